@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"lostreply/harness/judge"
 	"lostreply/harness/testinput"
 	"lostreply/harness/try/plan"
 )
@@ -93,6 +94,12 @@ func TestTableOfFaults(t *testing.T) {
 	before, rest, _ := strings.Cut(read(t, "docs", "TRY.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
 	generated(t, "docs/TRY.md", []byte(before+begin+"\n"+plan.Table()+"\n"+end+after))
+}
+
+func TestRules(t *testing.T) {
+	const begin = "<!-- rules -->\n"
+	before, _, _ := strings.Cut(read(t, "docs", "RULES.md"), begin)
+	generated(t, "docs/RULES.md", []byte(before+begin+judge.RulesInMarkdown()))
 }
 
 // Every subcommand needs a row. Flags are documented in --help.

@@ -167,6 +167,7 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 	for name := range r.Header {
 		sent.IsEvent = sent.IsEvent || eventHeader.MatchString(name)
 	}
+	sent.Document = graphQLDocument(fields)
 	sent.HasKey = anyKey(r, fields) != ""
 	return sent
 }
@@ -192,7 +193,7 @@ func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clie
 }
 
 // Postpone tells a client that its held request has succeeded. The request goes out only after the client's next one
-// with the same method and path. Postpone returns false, and does nothing, if anything else is held.
+// with the same method. Postpone returns false, and does nothing, if anything else is held.
 func Postpone(held fault.Target) bool {
 	g, isCall := held.(*gatedCall)
 	if !isCall || g.request == nil {
@@ -210,7 +211,7 @@ func Postpone(held fault.Target) bool {
 func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.postponed != nil && c.postponed.op.Command == next.op.Command {
+	if c.postponed != nil && c.postponed.op.Verb == next.op.Verb {
 		first, c.postponed = c.postponed, nil
 	}
 	return first

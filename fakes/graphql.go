@@ -17,6 +17,18 @@ var (
 	graphQLMutation = regexp.MustCompile(`(^|[\n}])\s*mutation\b`)
 )
 
+var graphQLArguments = regexp.MustCompile(`\(("(\\.|[^"\\])*"|[^")])*\)`)
+
+// graphQLDocument returns the history.Sent.Document of a request with these fields.
+func graphQLDocument(fields map[string]any) string {
+	query, _ := fields["query"].(string)
+	if !graphQLMutation.MatchString(query) && !graphQLQuery.MatchString(query) {
+		return ""
+	}
+	name, _ := fields["operationName"].(string)
+	return name + graphQLArguments.ReplaceAllString(query, "")
+}
+
 // graphQLStatus returns the status that a successful reply stands for, if it has errors of GraphQL; otherwise 0. See
 // history.Operation.StandsFor.
 func graphQLStatus(request *history.Sent, reply *http.Response, body []byte) int {

@@ -15,5 +15,5 @@ func (c *joinCommand) Run() error {
 	if err != nil {
 		return err
 	}
-	return conclusion{asJSON: c.JSON, folder: tell.DefaultFolder, interrupted: result.Tried < result.Planned}.print(result)
+	return conclusion{asJSON: c.JSON, folder: tell.DefaultFolder}.print(result)
 }

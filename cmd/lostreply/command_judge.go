@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,9 +25,12 @@ import (
 
 // judgeCommand judges the last try again, and takes the answers to its questions.
 type judgeCommand struct {
-	Role []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once and ignore." placeholder:"NAME=ROLE" sep:"none"`
-	Out  string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	JSON bool     `name:"json" help:"Print the findings and questions as JSON."`
+	Yes     []string `help:"Answer this question with: it is a bug." placeholder:"QUESTION"`
+	No      []string `help:"Answer this question with: it does no harm." placeholder:"QUESTION"`
+	Role    []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
+	Out     string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose bool     `short:"v" help:"Say which rule has excused what."`
+	JSON    bool     `name:"json" help:"Print the findings and questions as JSON."`
 }
 
 func (c *judgeCommand) Run(ctx context.Context) error {
@@ -37,6 +41,9 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 	asks := !c.JSON && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 	for input := bufio.NewScanner(os.Stdin); ; {
 		last, err := try.LastIn(c.Out)
+		if err == nil {
+			err = c.takeAnswers(last, roles)
+		}
 		if err == nil {
 			err = last.Declare(roles)
 		}
@@ -58,11 +65,29 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 		}
 		if len(roles) == 0 {
 			return conclusion{
-				asJSON: c.JSON, variant: last.Options.Variant, folder: c.Out, interrupted: ctx.Err() != nil,
+				asJSON: c.JSON, variant: last.Options.Variant, folder: c.Out, verbose: c.Verbose,
 				isShard: last.Options.Shards > 0, hasAsked: asks,
 			}.print(result)
 		}
 	}
+}
+
+// takeAnswers adds the roles for --yes and --no, once. A --role wins over them.
+func (c *judgeCommand) takeAnswers(last *try.Last, roles judge.Roles) error {
+	for _, name := range slices.Concat(c.Yes, c.No) {
+		if slices.Contains(c.Yes, name) && slices.Contains(c.No, name) {
+			return usageError{fmt.Errorf("%s has both --yes and --no: give one of them", name)}
+		}
+		answer, err := last.Answer(name, slices.Contains(c.Yes, name))
+		if err != nil {
+			return err
+		}
+		for subject, role := range answer {
+			roles[subject] = cmp.Or(roles[subject], role)
+		}
+	}
+	c.Yes, c.No = nil, nil
+	return nil
 }
 
 // ask asks about each subject of each question, until the input ends. It returns the answers.
@@ -73,14 +98,14 @@ func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, o
 		for _, s := range q.Subjects {
 			fmt.Fprintf(out, "\n   %s\n", s.Text)
 			for i, each := range s.Answers {
-				fmt.Fprintf(out, "   %d  If %s%s\n", i+1, each.If, map[bool]string{true: " (likely)"}[each.Likely])
+				fmt.Fprintf(out, "   %d  %s: %s%s\n", i+1, []string{"A bug", "No bug"}[i], each.If, map[bool]string{true: " (likely)"}[each.Likely])
 			}
 			choice, err := choose(ctx, input, out)
 			if err != nil {
 				return roles
 			}
 			if choice > 0 {
-				roles[s.Name] = s.Answers[choice-1].Role
+				maps.Copy(roles, s.Roles(choice-1))
 			}
 		}
 	}

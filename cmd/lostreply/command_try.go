@@ -13,6 +13,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"text/tabwriter"
 
 	"lostreply/harness/compose"
 	"lostreply/harness/input"
@@ -24,6 +25,7 @@ import (
 	"lostreply/harness/try"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
 )
 
 // tryCommand finds out what a crash or a lost reply does to a worker. It needs no files.
@@ -46,7 +48,7 @@ type tryCommand struct {
 	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out, and then use join." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose     bool              `short:"v" help:"List the faults before trying them."`
+	Verbose     bool              `short:"v" help:"List the faults before trying them, and say which rule has excused what."`
 	JSON        bool              `name:"json" help:"Print the findings as JSON."`
 }
 
@@ -100,7 +102,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 		return err
 	}
 	return conclusion{
-		asJSON: c.JSON, variant: c.Variant, folder: c.Out, interrupted: ctx.Err() != nil, isShard: shards > 0,
+		asJSON: c.JSON, variant: c.Variant, folder: c.Out, verbose: c.Verbose, isShard: shards > 0,
 	}.print(result)
 }
 
@@ -208,9 +210,9 @@ func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 
 // conclusion says how to print the end of a try.
 type conclusion struct {
-	variant, folder              string
-	asJSON, interrupted, isShard bool
-	hasAsked                     bool // the questions have been shown
+	variant, folder          string
+	asJSON, verbose, isShard bool
+	hasAsked                 bool // the questions have been shown
 }
 
 // print prints the result, and returns its exit status.
@@ -220,21 +222,17 @@ func (c conclusion) print(result tell.Report) error {
 			fmt.Println(findingText(each))
 		}
 		c.printQuestions(result.Questions)
-		printSummary(result, c.variant, c.interrupted)
+		printSummary(result, c.variant, c.verbose)
 	} else if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 		return err
 	}
 	switch {
-	case len(result.Findings) > 0:
-		return status(exitFailed)
-	case c.interrupted:
-		return status(exitInterrupted)
-	case len(result.Questions)+len(result.Mistakes) > 0:
+	case len(result.Mistakes) > 0 && result.Status < verdict.Unfinished:
 		return status(exitUsage)
-	case len(result.Inconclusive) > 0 || result.Judged == 0 && !c.isShard: // a shard may get nothing to try
-		return status(exitInconclusive)
+	case c.isShard && result.Status == verdict.Empty: // it has got nothing to try, and join gives the verdict
+		return nil
 	}
-	return nil
+	return status(result.Status.Exit())
 }
 
 // findingText is all that a finding says, after an empty line.
@@ -266,13 +264,13 @@ func (c conclusion) printQuestions(questions []tell.Question) {
 		} else {
 			fmt.Println(questionText(q) + "\n")
 		}
-		for _, other := range q.Subjects[1:] {
-			fmt.Println("   Also: " + other.Text)
+		sentence, conditions := q.Conditions()
+		fmt.Println("   " + strings.Join(append([]string{sentence}, conditions...), "\n      "))
+		table := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
+		for _, each := range q.Commands(tell.JudgeCommand(commandName(), c.folder)) {
+			fmt.Fprintf(table, "   %s:\t%s\n", each[0], each[1])
 		}
-		when, flags := q.Options()
-		for i := range when {
-			fmt.Printf("   %-*s   %s %s\n", max(len(when[0]), len(when[1]))+1, when[i]+":", tell.JudgeCommand(commandName(), c.folder), flags[i])
-		}
+		_ = table.Flush() // as with all other output
 	}
 }
 
@@ -364,18 +362,18 @@ func (c *tryCommand) readCompose(o *try.Options) (err error) {
 
 // printSummary prints the verdict, and what it rests on. Findings come last, the worst first, since they are what to do
 // next.
-func printSummary(r tell.Report, variant string, interrupted bool) {
+func printSummary(r tell.Report, variant string, verbose bool) {
 	fmt.Println()
 	switch {
-	case len(r.Findings) > 0:
-	case interrupted:
+	case r.Status == verdict.Failed:
+	case r.Status == verdict.Unfinished:
 		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Judged, r.Planned)
-	case len(r.Questions) > 0:
+	case r.Status == verdict.Unsure:
 		fmt.Printf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s\n", tell.Faults(r.Judged),
 			tell.Questions(len(r.Questions)), r.Picture)
 	case r.Judged == 0:
 		fmt.Println("NO VERDICT: no fault was judged")
-	case len(r.Inconclusive)+len(r.Mistakes) > 0:
+	case r.Status != verdict.Passed || len(r.Mistakes) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
 		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Judged, r.Tried+r.BeyondLimit)
@@ -393,6 +391,11 @@ func printSummary(r tell.Report, variant string, interrupted bool) {
 		printList("Compared", strings.Join(r.Compared, ", "))
 		printList("Replies made up", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
 		printList("Set aside", r.SetAside...)
+	}
+	if verbose {
+		for _, each := range r.Excused {
+			fmt.Println("   Excused by the rule " + each)
+		}
 	}
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)

@@ -51,8 +51,9 @@ Exit status:
 
   0    everything passed
   1    a check failed, or try found a problem
-  2    a mistake in the command line or in a file, or try has a question
+  2    a mistake in the command line or in a file
   3    inconclusive, or an error in lostreply
+  4    try has no finding, but a question
   130  interrupted`
 
 // version is set by goreleaser.

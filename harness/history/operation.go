@@ -108,6 +108,8 @@ const PostponedFault = "postpone"
 type Sent struct {
 	URL, Body string
 	Header    map[string][]string
+	// Document is the text of its GraphQL operation without the arguments; empty for any other request.
+	Document string
 	// HasKey is true if it has an idempotency key, and IsEvent if it has an event's id, as webhooks do.
 	HasKey, IsEvent bool
 }

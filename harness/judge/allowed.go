@@ -10,8 +10,7 @@ import (
 	"lostreply/harness/history"
 )
 
-// Lab makes a run without a fault that only some verdicts need. It returns an empty history if that fails. It is asked
-// for the same experiment many times, and from several goroutines.
+// Lab returns a run without a fault that only some judgements need. It returns an empty history if there is none.
 type Lab func(Experiment) history.History
 
 // Experiment describes a run without a fault. The zero value is the baseline.
@@ -26,6 +25,8 @@ type Experiment struct {
 	Withheld, Order []Request
 	// Swap is the number of a request that arrives after the next one.
 	Swap int
+	// Late is the number of a request whose copy arrives after the Downtime.
+	Late int
 	// Lasts is how long the run lasts, if that is not the usual day: see TestRun.Lasted.
 	Lasts time.Duration
 }
@@ -39,6 +40,9 @@ type Request struct {
 // String is the same for equal experiments.
 func (e Experiment) String() string {
 	text := fmt.Sprint("refuse ", e.Refuse, " jobs ", e.Jobs, e.Apart, " without ", e.Withheld, " order ", e.Order, " swap ", e.Swap)
+	if e.Late > 0 {
+		text += fmt.Sprint(" late ", e.Late)
+	}
 	if e.Lasts > 0 {
 		text += fmt.Sprint(" lasts ", e.Lasts)
 	}
@@ -48,91 +52,130 @@ func (e Experiment) String() string {
 // maxOrders limits the orders of requests that are run for one race. Beyond it, the race has no verdict.
 const maxOrders = 12
 
-// Judge returns the verdict on a run: that of the allowed end which it is nearest to.
-func (b *Model) Judge(run TestRun) Verdict {
+// Judge compares a run with the allowed end that it is nearest to.
+func (b *Model) Judge(run TestRun) Judgement {
 	switch run.Test {
 	case Alone, TwoJobs, Twins:
 		return b.judgeTwoJobs(run)
 	case NoJob:
 		return b.compare(run, b.Start)
+	case Swapped:
+		return b.judgeSwap(run)
 	case Missed:
 		if slices.ContainsFunc(run.History.Workers, func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() }) {
 			return b.compare(run, b.Baseline)
 		}
 	}
-	var nearest *Verdict
+	if late, like := b.lateFailure(run.History); late != nil && run.Test == OneJob {
+		return b.judgeLateCopy(run, late, like)
+	}
+	j := b.judgeByEnds(run)
+	if len(j.Open()) > 0 {
+		return b.judgeOtherStatus(run, j)
+	}
+	return j
+}
+
+const noExperiment = "a run without a fault that it must be compared with has no result"
+
+func (b *Model) judgeByEnds(run TestRun) Judgement {
+	var nearest *Judgement
 	var open []Difference // the questions of each end that the run may still turn out to have
 	doubt := ""
 	for _, end := range b.allowedEnds(run) {
-		allowed := end()
+		allowed := end.run()
 		if len(allowed.Workers) == 0 {
-			doubt = "a run without a fault that it must be compared with has no result"
+			doubt = noExperiment
 			continue
 		}
-		v := b.compare(run, allowed)
-		if len(v.Findings)+len(v.Questions) == 0 {
-			return v
+		j := b.compare(run, allowed)
+		findings, questions := len(j.Findings()), len(j.Questions())
+		if findings == 0 && end.rule != "" {
+			j = j.Replacing(b.compare(run, b.meantFor(run)), end.rule)
 		}
-		if len(v.Findings) == 0 {
-			open = append(open, v.Questions...)
+		if findings+questions == 0 {
+			return j
+		}
+		if findings == 0 {
+			open = append(open, j.Questions()...)
 		}
 		// Findings are told against the first end, as that is the one which was meant.
-		if nearest == nil || len(v.Findings) == 0 && (len(nearest.Findings) > 0 || len(v.Questions) < len(nearest.Questions)) {
-			nearest = &v
+		if nearest == nil || findings == 0 && (len(nearest.Findings()) > 0 || questions < len(nearest.Questions())) {
+			nearest = &j
 		}
 	}
-	if nearest == nil || doubt != "" {
-		return Verdict{Doubt: doubt}
+	if doubt != "" {
+		return Judgement{Doubt: doubt}
 	}
 	// A question about a table has all that depends on it. Otherwise its answer would only lead to the next one.
 	for _, d := range open {
-		asked := filter(nearest.Questions, func(other Difference) bool { return other.Table == d.Table })
+		asked := filter(nearest.Questions(), func(other Difference) bool { return other.Table == d.Table })
 		if len(asked) > 0 && !slices.ContainsFunc(asked, func(other Difference) bool { return other.Name == d.Name }) {
-			nearest.Questions = append(nearest.Questions, d)
+			nearest.Differences = append(nearest.Differences, d)
 		}
 	}
 	return *nearest
 }
 
-// allowedEnds returns a function for each run whose end is allowed. Most verdicts need only the first.
-func (b *Model) allowedEnds(run TestRun) (ends []func() history.History) {
-	known := func(h history.History) { ends = append(ends, func() history.History { return h }) }
-	add := func(e Experiment) {
-		e.Lasts = run.Lasted
-		ends = append(ends, func() history.History { return b.lab(e) })
+// meantFor returns the run with the same jobs and no fault.
+func (b *Model) meantFor(run TestRun) history.History {
+	if run.Test == Race {
+		return b.Two
+	}
+	return b.Baseline
+}
+
+// allowedEnd is a run whose end is allowed, and the rule that says so. The one of meantFor needs no rule.
+type allowedEnd struct {
+	run  func() history.History
+	rule Rule
+}
+
+// allowedEnds returns at least one end. Most judgements need only the first.
+func (b *Model) allowedEnds(run TestRun) (ends []allowedEnd) {
+	known := func(h history.History, rule Rule) {
+		ends = append(ends, allowedEnd{func() history.History { return h }, rule})
+	}
+	add := func(e Experiment, rule Rule) {
+		if e.Lasts = run.Lasted; len(e.Withheld) > 0 {
+			rule = AllOrNothing
+		}
+		ends = append(ends, allowedEnd{func() history.History { return b.lab(e) }, rule})
 	}
 	requests := b.requestsOf(run.History)
 	for _, withheld := range b.choices(requests) {
 		switch {
 		case run.Test != Race && len(withheld) == 0:
-			if run.Lasted > 0 { // a job that was done late may not have aged yet, so the usual end is allowed too
-				add(Experiment{})
+			if run.Lasted > 0 { // a job that was done late may not have aged yet, so the baseline's end is allowed too
+				add(Experiment{}, MoreTime)
 			}
-			known(b.Baseline)
+			known(b.Baseline, "")
 		case run.Test != Race:
-			add(Experiment{Withheld: withheld})
+			add(Experiment{Withheld: withheld}, AllOrNothing)
 		case len(requests) == 0:
-			known(b.Two)
-			add(Experiment{Jobs: []int{2, 1}})
-			add(Experiment{Jobs: []int{1, 2}})
+			known(b.Two, "")
+			add(Experiment{Jobs: []int{2, 1}}, EitherOrder)
+			add(Experiment{Jobs: []int{1, 2}}, EitherOrder)
 		default:
 			if len(withheld) == 0 {
-				known(b.Two)
+				known(b.Two, "")
 			}
 			all := orders(filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) }), nil)
 			for _, order := range all[:min(len(all), maxOrders)] {
-				add(Experiment{Jobs: []int{1, 2}, Withheld: withheld, Order: order})
+				add(Experiment{Jobs: []int{1, 2}, Withheld: withheld, Order: order}, EitherOrder)
 			}
+			// A worker may do the jobs after both clients have their replies, and in the other order.
+			add(Experiment{Jobs: []int{2, 1}, Withheld: withheld}, EitherOrder)
 			if len(all) > maxOrders {
-				known(history.History{})
+				known(history.History{}, EitherOrder)
 			}
 		}
 	}
 	switch run.Test {
 	case Overlap:
-		add(Experiment{Swap: run.Request})
+		add(Experiment{Swap: run.Request}, EitherOrder)
 	case KilledSender:
-		known(b.Start)
+		known(b.Start, AllOrNothing)
 	}
 	return ends
 }

@@ -1,11 +1,13 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"lostreply/harness/history"
 )
@@ -19,8 +21,12 @@ type background struct {
 	changed map[change][]State
 	// ownValues are those by which the job's records stand out in a group to which the background adds too.
 	ownValues map[field]map[string]bool
-	// ownSteps has, for a number that moves anyway, the sizes of the steps by which only the job moves it.
+	// ownSteps has, for a number that moves anyway, the steps by which only the job moves it.
 	ownSteps map[change]map[float64]bool
+	// ownShapes has, for such a number, the statements with which only the job moves it: see ShapeOf.
+	ownShapes map[field]map[string]bool
+	// mixed has what the job changes too, although nothing tells its part from the rest. The name is empty for new records.
+	mixed map[field]bool
 }
 
 type change struct{ group, id, name string }
@@ -68,6 +74,7 @@ func (b *Model) learnBackground() {
 	b.background = background{
 		added: map[string]map[string]map[string]bool{}, changed: map[change][]State{},
 		ownValues: map[field]map[string]bool{}, ownSteps: map[change]map[float64]bool{},
+		ownShapes: map[field]map[string]bool{}, mixed: map[field]bool{},
 	}
 	start, restart, baseline := grouped(Records(b.Start)), grouped(Records(b.Restart)), grouped(Records(b.Baseline))
 	for group, records := range restart {
@@ -97,6 +104,7 @@ func (b *Model) learnBackground() {
 		start = nil
 	}
 	b.learnOwnChanges(start, restart)
+	b.learnOwnStatements()
 }
 
 var word = regexp.MustCompile(`[\w@+][\w@.+-]*`)
@@ -107,7 +115,7 @@ func WordsOf(text string) []string { return word.FindAllString(text, -1) }
 // learnOwnChanges finds what the job does in the midst of the background, such as a payment in a ledger that gets
 // interest too. That is a value or a step that no run without a job has, that is the same at another date, and that the
 // job's own text, statements or other records have. So a heartbeat's counter is none. A text also counts if it differs
-// from the background's by more than numbers, and a step if all steps of the background have one size.
+// from the background's by more than numbers, and a step if the run without a job has no counterpart for it.
 func (b *Model) learnOwnChanges(start, restart groups) {
 	words, heartbeats := map[string]bool{}, Heartbeats(b.Restart)
 	texts := []string{b.Job}
@@ -141,10 +149,17 @@ func (b *Model) learnOwnChanges(start, restart groups) {
 			if !b.background.moves(r, name) {
 				continue
 			}
-			anyway, again := stepSizes(idle, name), stepSizes(later[r.Group], name)
-			for size := range stepSizes([]*Record{r}, name) {
-				if !anyway[size] && again[size] && !isTime(b.Baseline, value) && (len(anyway) == 1 || words[numberText(size)]) {
-					b.background.ownSteps[changeOf(r, name)] = with(b.background.ownSteps[changeOf(r, name)], size)
+			same := filter(idle, func(other *Record) bool { return changeOf(other, name) == changeOf(r, name) })
+			anyway, again, steps := stepsOf(idle, name), stepsOf(later[r.Group], name), stepsOf([]*Record{r}, name)
+			further := withoutNearest(steps, stepsOf(same[:min(1, len(same))], name))
+			for _, step := range steps {
+				size := math.Abs(step)
+				if !slices.Contains(anyway, step) && slices.Contains(again, step) && !isTime(b.Baseline, value) &&
+					(slices.Contains(further, step) || words[numberText(size)]) {
+					b.background.ownSteps[changeOf(r, name)] = with(b.background.ownSteps[changeOf(r, name)], step)
+					if !slices.Contains(anyway, -step) { // a fault may lead the job to take it back
+						b.background.ownSteps[changeOf(r, name)][-step] = true
+					}
 				}
 			}
 		}
@@ -160,13 +175,106 @@ func with[T comparable](set map[T]bool, item T) map[T]bool {
 	return set
 }
 
-func stepSizes(records []*Record, name string) (sizes map[float64]bool) {
+func stepsOf(records []*Record, name string) (steps []float64) {
 	for _, r := range records {
-		for _, step := range r.steps(name) {
-			sizes = with(sizes, math.Abs(step))
+		for i := range r.states {
+			if step := r.stepTo(i, name); step != 0 {
+				steps = append(steps, step)
+			}
 		}
 	}
-	return sizes
+	return steps
+}
+
+// withoutNearest returns the steps that are left if each of the others takes the nearest one away.
+func withoutNearest(steps, others []float64) []float64 {
+	steps = slices.Clone(steps)
+	for _, other := range others[:min(len(others), len(steps))] {
+		nearest := slices.MinFunc(steps, func(a, b float64) int { return cmp.Compare(math.Abs(a-other), math.Abs(b-other)) })
+		at := slices.Index(steps, nearest)
+		steps = slices.Delete(steps, at, at+1)
+	}
+	return steps
+}
+
+// learnOwnStatements finds the statements that move a number of the background, and that come only with a job.
+func (b *Model) learnOwnStatements() {
+	anyway := Heartbeats(b.Restart)
+	if !b.Seeded {
+		maps.Copy(anyway, Heartbeats(b.Start))
+	}
+	again := Heartbeats(b.Later)
+	for _, h := range []history.History{b.Baseline, b.Two} {
+		commits := sync.OnceValue(h.Commits)
+		for _, r := range Records(h) {
+			for _, name := range filter(r.Changed(), func(name string) bool { return b.background.moves(r, name) && !isTime(h, r.Final()[name]) }) {
+				for i := range r.states {
+					f, shapes := field{r.Group, name}, r.shapesAt(i, commits())
+					if r.stepTo(i, name) == 0 || slices.ContainsFunc(shapes, func(shape string) bool { return anyway[shape] }) {
+						continue
+					}
+					// A statement with a random word has another shape in each run. So may that of the second job.
+					for _, shape := range filter(shapes, func(shape string) bool { return again[shape] || b.background.ownShapes[f] != nil }) {
+						b.background.ownShapes[f] = with(b.background.ownShapes[f], shape)
+					}
+				}
+			}
+		}
+	}
+}
+
+// shapesAt returns the shapes of the statements that may have given a record its ith state.
+func (r *Record) shapesAt(i int, commits history.Commits) (shapes []string) {
+	for _, op := range commits.Of(r.place, r.transactions[i]).Statements {
+		if slices.Contains(op.Writes, r.object) || len(op.Writes) == 0 && !op.Has(history.CommitName) {
+			shapes = append(shapes, ShapeOf(op))
+		}
+	}
+	return shapes
+}
+
+func (b background) hasOwnSteps(r *Record, name string) bool {
+	return b.ownSteps[changeOf(r, name)] != nil || b.ownShapes[field{r.Group, name}] != nil
+}
+
+// ownStepTo is Record.stepTo if the job has made that step, and otherwise 0.
+func (b background) ownStepTo(i int, r *Record, name string, commits func() history.Commits) float64 {
+	step, shapes := r.stepTo(i, name), b.ownShapes[field{r.Group, name}]
+	if step == 0 || b.ownSteps[changeOf(r, name)][step] ||
+		shapes != nil && slices.ContainsFunc(r.shapesAt(i, commits()), func(shape string) bool { return shapes[shape] }) {
+		return step
+	}
+	return 0
+}
+
+// count returns how often the background changes a field of some records, or how many it adds if the name is empty.
+func (b background) count(records []*Record, name string) (count int) {
+	for _, r := range lasting(records) {
+		if name == "" && b.adds(r) {
+			count++
+		} else if name != "" && b.moves(r, name) && !b.hasOwnSteps(r, name) {
+			count += r.moves(name)
+		}
+	}
+	return count
+}
+
+// learnMixed finds what looks like the background, although each job adds the same number of changes to it. If the user has
+// declared a result of which the end has nothing, that counts too.
+func (b *Model) learnMixed() {
+	start, later, two := grouped(Records(b.Start)), grouped(Records(b.Later)), grouped(Records(b.Two))
+	for group, records := range grouped(Records(b.Baseline)) {
+		for _, name := range append(fieldsOf(records...), "") {
+			r, count := records[0], b.background.count(records, name)
+			if count == 0 || r.IsFile() {
+				continue
+			}
+			added := count - b.background.count(start[group], name)
+			growsWithJobs := added > 0 && b.background.count(later[group], name) == count &&
+				b.background.count(two[group], name) == count+added && dateOf(r.Final()[name]).IsZero()
+			b.background.mixed[field{group, name}] = growsWithJobs || b.declared(r, name) == Result && (name != "" || len(b.baseline[group]) == 0)
+		}
+	}
 }
 
 // learnReports adds those calls to the background that the programs make anyway, although the job changes what they say.

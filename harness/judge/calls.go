@@ -32,14 +32,14 @@ func (b *Model) roleOfCall(r *Record) Role {
 // compareCalls gives each call of the allowed end a partner in the run. What is left over is missing, or is too much.
 func (c *comparison) compareCalls() {
 	undone := c.removeUndone()
-	wanted, extra := unmatched(c.callsOf(c.want), c.callsOf(c.got), c.equal, nil)
+	wanted, extra := unmatched(c.callsOf(c.want), c.callsOf(c.got), c.equal, c.compareMoves)
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
 		return want.Group == got.Group && c.copied(got) == nil
 	}, c.compareBodies)
 	wanted, extra = unmatched(wanted, extra, c.replaces, func(want, got *Record) {
 		d := about(Lost, got, "", "%s gets the %s instead of %s", got.call.Server, nounOf(want), want.call.Server)
 		d.Name, d.Expectation = d.Name+":instead", c.expect(want, nil, "")
-		c.add(entry{Difference: d}, c.Known.of("", d.Name), AboutInstead)
+		c.add(entry{Difference: d, want: want, got: got}, c.Known.of("", d.Name), AboutInstead)
 	})
 	for _, want := range wanted {
 		d := c.aboutCalls(Lost, want)
@@ -60,7 +60,7 @@ func (c *comparison) compareCalls() {
 func (c *comparison) removeUndone() map[string]*Record {
 	undone := map[string]*Record{}
 	for _, undo := range c.callsOf(c.got) {
-		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.baseline[undo.Group]) > 0 {
+		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.baseline[undo.Group]) > 0 || c.declared(undo, "") == Result {
 			continue
 		}
 		earlier := filter(c.callsOf(c.got), func(r *Record) bool {
@@ -78,9 +78,10 @@ func (c *comparison) removeUndone() map[string]*Record {
 		}
 		for _, r := range []*Record{undo, target} {
 			c.got[r.Group] = filter(c.got[r.Group], func(other *Record) bool { return other != r })
+			c.excuse(entry{Difference: about(Twice, r, "", "a further %s", nounOf(r))}, Compensated,
+				fmt.Sprintf("after a fault, it undoes a %s with a %s", nounOf(target), nounOf(undo)))
 		}
 		undone[target.Group] = undo
-		c.note("after a fault, it undoes a %s with a %s", nounOf(target), nounOf(undo))
 	}
 	return undone
 }
@@ -153,12 +154,19 @@ func (c *comparison) judgeExtraCall(got *Record, excused map[*Record]int) {
 			role = c.Known.of("", e.Name)
 		}
 		c.add(e, role, AboutCall)
-	case c.endsTheSame(got):
-	case slices.Contains(c.Known.Keyless, got.Group) && len(c.want[got.Group]) > 0 && c.Known.Declared.of("", got.Group) == "" &&
-		excused[original] < c.timesInFlight(original):
+	case c.endsTheSame(got) && c.declared(got, "") == "":
+		e.Difference = c.aboutCalls(Twice, original)
+		c.excuse(e, SamePut, "")
+	case c.mayBeUnavoidable(got) && excused[original] < c.timesInFlight(original):
 		excused[original]++
-		c.note("a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)",
-			nounOf(got), got.call.Server)
+		e.Difference = c.aboutCalls(Twice, original)
+		if slices.Contains(c.Known.Keyless, got.Group) {
+			c.excuse(e, InFlight, fmt.Sprintf("a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)",
+				nounOf(got), got.call.Server))
+			return
+		}
+		e.Name += ":in-flight"
+		c.add(e, c.Known.of("", e.Name), AboutInFlight)
 	default:
 		if got.call.Verb == http.MethodPatch && c.copied(got) != nil {
 			role = c.given(got, "")
@@ -166,6 +174,14 @@ func (c *comparison) judgeExtraCall(got *Record, excused map[*Record]int) {
 		e.Difference = c.aboutCalls(Twice, original)
 		c.add(e, role, AboutRepeat)
 	}
+}
+
+// mayBeUnavoidable reports whether a call's service has no idempotency keys, or may have none. A call with an amount must
+// not be repeated even then. And a program that sends a key knows that there are keys.
+func (c *comparison) mayBeUnavoidable(r *Record) bool {
+	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, r.Group) && c.roleOfCall(r) == Result && r.call.Verb != http.MethodPatch &&
+		!slices.ContainsFunc(c.baseline[r.Group], c.hasAmount) && r.call.Call.Key == ""
+	return (mayBeKeyless || slices.Contains(c.Known.Keyless, r.Group)) && len(c.want[r.Group]) > 0 && c.declared(r, "") == ""
 }
 
 // endsTheSame reports whether a call is a PUT or a DELETE whose URL ends as in the allowed end, after the same calls. Both
@@ -214,16 +230,16 @@ func (c *comparison) compareKeys() {
 	isReplay := func(op *history.Operation) bool { return op.Call.Replayed }
 	for _, group := range keysOf(c.want) {
 		r := c.want[group][0]
-		usual := len(filter(c.allowed.Calls(group), isReplay))
-		if r.call == nil || len(filter(c.History.Calls(group), isReplay)) <= usual {
+		allowed := len(filter(c.allowed.Calls(group), isReplay))
+		if r.call == nil || len(filter(c.History.Calls(group), isReplay)) <= allowed {
 			continue
 		}
 		d := about(Twice, r, "", "%s gets %s again, with the same key", r.call.Server, r.call.Label())
 		d.Name, d.Money = d.Name+":key", c.hasAmount(r)
-		d.Expectation = Expectation{Group: group, Count: len(c.want[group]) + usual, Replays: true}
+		d.Expectation = Expectation{Group: group, Count: len(c.want[group]) + allowed, Replays: true}
 		role := c.Known.of("", d.Name)
 		if role == "" && (!slices.Contains(c.Known.UnknownKeys, group) || c.given(r, "") == AtLeastOnce) {
-			c.note("%s gets a repeat with the same key, and ignores it", r.call.Server)
+			c.excuse(entry{Difference: d}, SameKey, r.call.Server+" gets a repeat with the same key, and ignores it")
 			continue
 		}
 		c.add(entry{Difference: d}, role, AboutKey)
@@ -231,11 +247,16 @@ func (c *comparison) compareKeys() {
 }
 
 // faultsOf returns the operations that a fault has hit. That includes one at which a worker was stopped, or kept so long
-// that a lease may have expired.
+// that a lease may have expired, or that it has stopped waiting and has made the call again.
 func faultsOf(run history.History) []*history.Operation {
 	const long = 30 * time.Second
 	return run.Where(func(op *history.Operation) bool {
 		return op.Fault != "" || slices.ContainsFunc(run.Steps, func(s history.Step) bool {
+			if op.Call != nil && s.Event != 0 && s.Event == op.Request.Sequence && s.Time-op.Request.Time > long {
+				return run.Of(op.WorkerID).Any(func(again *history.Operation) bool {
+					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command && again.Call.Body == op.Call.Body
+				})
+			}
 			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)
 		})
 	}).Operations

@@ -2,7 +2,6 @@ package judge
 
 import (
 	"maps"
-	"math"
 	"path"
 	"regexp"
 	"slices"
@@ -21,7 +20,7 @@ type Experiments struct {
 	Start, Restart history.History
 	// Baseline is the baseline: a run with one job. Later is the same at another date. In Renumbered, each sequence of ids
 	// starts elsewhere; it may be empty.
-	Baseline          history.History `json:"Plain"`
+	Baseline          history.History
 	Later, Renumbered history.History
 	// Two is a run with two jobs; empty if there can be none. Marks are the words that only the first job has.
 	Two   history.History
@@ -42,13 +41,15 @@ type Experiments struct {
 type Model struct {
 	Experiments
 	lab   Lab
-	roles sync.Map // the results of given, by field: a document has hundreds, and each is asked about in each run
+	roles *sync.Map // the results of given, by field: a document has hundreds, and each is asked about in each run
 
 	background background
 	expiring   map[string]bool // groups whose rows are deleted when they are old
 	uneven     map[string]bool // groups whose size differs between Baseline and Later
 	views      map[field]view
 	numbered   map[field]bool // fields that derive from a sequence
+	dated      map[field]bool // fields that depend on the date, and on nothing else
+	motions    map[field]motion
 	measures
 }
 
@@ -66,8 +67,9 @@ const (
 )
 
 // Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
-func Learn(e Experiments, lab Lab) *Model {
-	b := &Model{Experiments: e, lab: lab, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
+func Learn(e Experiments) *Model {
+	b := &Model{Experiments: e, roles: &sync.Map{}, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
+	b.dated, b.lab = map[field]bool{}, func(Experiment) history.History { return history.History{} }
 	b.learnBackground()
 	b.learnExpiring()
 	baseline, later := b.end(e.Baseline), b.end(e.Later)
@@ -79,17 +81,29 @@ func Learn(e Experiments, lab Lab) *Model {
 	b.learnViews(baseline, later, mentions) // which needs the amounts
 	b.learnReports(baseline)
 	b.learnJob(b.end(e.Baseline))
+	b.later = b.end(e.Later)
+	b.learnMotions()
+	b.learnMixed()
 	return b
 }
 
+// With returns a model that gets further runs without a fault from a lab. Without one, each of them has failed.
+func (b *Model) With(lab Lab) *Model {
+	asking := *b
+	asking.lab = lab
+	return &asking
+}
+
 // end returns the records of a run without the background, files, and what has the role Ignore.
-func (b *Model) end(h history.History) groups {
-	end := groups{}
-	for _, r := range withExpired(Records(h), b.expiring) {
-		if r.IsFile() || b.background.adds(r) || b.given(r, "") == Ignore {
+func (b *Model) end(h history.History) groups { return b.endOf(h, Records(h)) }
+
+func (b *Model) endOf(h history.History, records []*Record) groups {
+	end, commits := groups{}, sync.OnceValue(h.Commits)
+	for _, r := range withExpired(records, b.expiring) {
+		if r.IsFile() || b.background.adds(r) || b.isIgnored(r, "") {
 			continue
 		}
-		r = b.withoutNoise(r)
+		r = b.withoutNoise(r, commits)
 		if r.added || r.Final() == nil || len(r.Changed()) > 0 {
 			end[r.Group] = append(end[r.Group], r)
 		}
@@ -99,8 +113,8 @@ func (b *Model) end(h history.History) groups {
 
 // withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee,
 // the job's own steps stay.
-func (b *Model) withoutNoise(r *Record) *Record {
-	noisy := filter(fieldsOf(r), func(name string) bool { return b.background.moves(r, name) || b.given(r, name) == Ignore })
+func (b *Model) withoutNoise(r *Record, commits func() history.Commits) *Record {
+	noisy := filter(fieldsOf(r), func(name string) bool { return b.background.moves(r, name) || b.isIgnored(r, name) })
 	if len(noisy) == 0 {
 		return r
 	}
@@ -109,15 +123,13 @@ func (b *Model) withoutNoise(r *Record) *Record {
 		states = append(states, maps.Clone(state))
 	}
 	for _, name := range noisy {
-		own := b.background.ownSteps[changeOf(r, name)]
+		hasOwn := b.background.hasOwnSteps(r, name) && !b.isIgnored(r, name)
 		sum, _ := number(r.states[0][name])
 		for i, state := range states {
-			if step := r.with(r.states[max(0, i-1) : i+1]...).steps(name); len(step) > 0 && own[math.Abs(step[0])] {
-				sum += step[0]
-			}
 			delete(state, name)
-			if state != nil && own != nil && b.given(r, name) != Ignore {
-				state[name] = strconv.FormatFloat(sum, 'g', 12, 64)
+			if state != nil && hasOwn {
+				sum += b.background.ownStepTo(i, r, name, commits)
+				state[name] = numberText(rounded(sum))
 			}
 		}
 	}
@@ -138,6 +150,7 @@ func (b *Model) learnViews(baseline, later groups, first view) {
 			b.views[f] = whole
 			isDated := !b.areAlike(records, later[group], name)
 			b.numbered[f] = !isDated && len(same) == len(other) && !b.areAlike(same, other, name)
+			b.dated[f] = isDated && b.areAlike(same, other, name)
 			for next := first; next <= nothing; next++ {
 				if !b.areAlike(records, later[group], name) || b.numbered[f] && !b.areAlike(same, other, name) {
 					b.views[f] = next
@@ -188,8 +201,9 @@ func (b *Model) areAlike(first, second []*Record, name string) bool {
 // isSet is the value of a field that has one, if that is all that is compared.
 const isSet = "set"
 
-// longNumber matches a number in a text that is too long to be a part of a date or a time, apart from the year.
-var longNumber = regexp.MustCompile(`\b(\d+\.\d+|\d{4,})\b`)
+// longNumber matches a number in a text that is too long to be a part of a date or a time, apart from the year. One
+// that begins with 0 is an id.
+var longNumber = regexp.MustCompile(`\b(\d+\.\d+|[1-9]\d{3,})\b`)
 
 // timeOfDay matches 10:23:49.001, whose seconds would otherwise pass for the amount 4900.
 var timeOfDay = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+`)
@@ -303,7 +317,7 @@ func (b *Model) SetAside() []string {
 			if r.Lasts() && !slices.ContainsFunc(idle, func(other *Record) bool { return other.Group == r.Group }) {
 				files = append(files, path.Base(r.object))
 			}
-		case b.given(r, "") == Ignore:
+		case b.isIgnored(r, ""):
 			ignored = append(ignored, r.table())
 		case b.background.adds(r):
 			anyway = append(anyway, r.Name())
@@ -313,11 +327,11 @@ func (b *Model) SetAside() []string {
 			for _, name := range fieldsOf(r) {
 				column, _, _ := strings.Cut(name, ".") // one document can have hundreds of fields
 				switch {
-				case b.given(r, name) == Ignore:
+				case b.isIgnored(r, name):
 					ignored = append(ignored, r.nameOf(column))
-				case b.background.moves(r, name) && b.background.ownSteps[changeOf(r, name)] == nil:
+				case b.background.moves(r, name) && !b.background.hasOwnSteps(r, name) && !b.background.mixed[field{r.Group, name}]:
 					anyway = append(anyway, r.nameOf(column))
-				case !b.isWhole(r, name) && !r.isTransient():
+				case !b.isWhole(r, name) && !r.isTransient() && b.motions[field{r.Group, name}] == irregular:
 					generated = append(generated, r.nameOf(column))
 				}
 			}

@@ -24,6 +24,18 @@ type Expectation struct {
 	Expired bool
 	// Replays counts a call again if its service has ignored it because of its key.
 	Replays bool
+	// Summed is a column, or empty. Its Sum then counts in place of the number of records.
+	Summed, Sum string
+}
+
+// SumOf adds up the column Summed in the records that match.
+func (e Expectation) SumOf(records []*Record) string {
+	total := 0.0
+	for _, r := range e.Matching(records) {
+		value, _ := number(r.Final()[e.Summed])
+		total = rounded(total + value)
+	}
+	return numberText(total)
 }
 
 // Matching returns the records that the expectation counts.
@@ -36,6 +48,9 @@ func (e Expectation) Matching(records []*Record) []*Record {
 
 // Holds reports whether a run meets the expectation.
 func (e Expectation) Holds(h history.History) bool {
+	if e.Summed != "" {
+		return e.SumOf(Records(h)) == e.Sum
+	}
 	count := len(e.Matching(Records(h)))
 	if e.Replays {
 		count = len(filter(h.Calls(e.Group), func(op *history.Operation) bool { return op.Call.Accepted }))
@@ -69,9 +84,6 @@ func (b *Model) keyFields(r *Record) State {
 // expect returns the simplest expectation that holds for the allowed end, and not for the run. It is about the right
 // record or else about the wrong one, either of which may be nil, and about a field if one is named.
 func (c *comparison) expect(want, got *Record, name string) Expectation {
-	if c.records[0] == nil {
-		c.records = [2][]*Record{Records(c.allowed), Records(c.History)}
-	}
 	var choices []State
 	for _, r := range filter([]*Record{want, got}, func(r *Record) bool { return r != nil }) {
 		few := c.keyFields(r)
@@ -123,8 +135,9 @@ func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation
 		count := len(e.Matching(records))
 		switch {
 		case b.uneven[group] || group == finding.Expectation.Group || r.Final() == nil:
+		case slices.ContainsFunc(append(fieldsOf(r), ""), func(name string) bool { return b.given(r, name) == Sum }): // it may have any number of rows
 		case r.call != nil && (count > 0 || finding.Kind != 0):
-			e.OrMore = count > e.Count || slices.Contains(b.Known.Keyless, group) || b.roleOfCall(r) != Result
+			e.OrMore = count > e.Count || slices.Contains(b.Known.Keyless, group) || b.Known.of("", group+":in-flight") == Ignore || b.roleOfCall(r) != Result
 			all = append(all, e)
 		case r.kind == history.MessageEffect:
 			e.OrMore = true
@@ -151,7 +164,7 @@ func (b *Model) twice(r *Record) Expectation {
 func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 	for _, each := range first {
 		records := b.baseline[each.Group]
-		if len(records) == 0 || !records[0].added || b.background.added[each.Group] != nil {
+		if len(records) == 0 || !records[0].added || each.Summed != "" || b.background.added[each.Group] != nil {
 			continue
 		}
 		e := b.twice(records[0])

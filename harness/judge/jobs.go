@@ -9,15 +9,15 @@ import (
 
 // judgeTwoJobs judges what needs no fault. One job must not make the same call twice. Two jobs must have their calls
 // and results each, and the same amounts as if the workers were started again between them.
-func (b *Model) judgeTwoJobs(run TestRun) Verdict {
-	c := &comparison{Model: b, TestRun: run, allowed: b.Two, want: b.end(b.Two), got: b.end(run.History)}
+func (b *Model) judgeTwoJobs(run TestRun) Judgement {
+	c := b.comparisonOf(run, b.Two)
 	if run.Test == Alone {
 		c.findEqualCalls()
-		return c.verdict()
+		return c.judgement()
 	}
 	if slices.ContainsFunc(b.requestsOf(run.History), func(s sending) bool { return s.told() != history.Acknowledged }) &&
 		len(b.choices(b.requestsOf(run.History))[0]) > 0 {
-		v := c.verdict()
+		v := c.judgement()
 		v.NotTested = "whether two jobs get an effect each, as the second is refused"
 		return v
 	}
@@ -30,7 +30,7 @@ func (b *Model) judgeTwoJobs(run TestRun) Verdict {
 	if run.Test == TwoJobs && len(c.found) == 0 && len(b.amounts) > 0 {
 		c.compareAmounts()
 	}
-	return c.verdict()
+	return c.judgement()
 }
 
 // findEqualCalls asks about two calls of the baseline that say the same, and that their service takes for two.
@@ -88,10 +88,10 @@ func (c *comparison) compareAmounts() {
 	for i, jobs := range [][]int{{1, 2}, {2, 1}} {
 		apart := c.lab(Experiment{Jobs: jobs, Apart: true})
 		if len(apart.Workers) == 0 {
-			c.note("the amounts of two jobs are not compared, as the jobs could not be run one after the other")
+			c.notTested = "the amounts of two jobs, as they could not be run one after the other"
 			return
 		}
-		wrong := filter(c.compare(TestRun{History: c.History, Test: Race}, apart).Findings, func(d Difference) bool {
+		wrong := filter(c.compare(TestRun{History: c.History, Test: Race}, apart).Findings(), func(d Difference) bool {
 			return d.Money && (d.Field != "" || d.Call != nil && len(c.got[d.Subject]) == len(c.end(apart)[d.Subject]))
 		})
 		if len(wrong) == 0 {

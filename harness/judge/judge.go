@@ -1,12 +1,14 @@
-// Package judge says whether a run has ended as it may. It is a pure function of histories, and needs no server. Its
-// contract is "How it judges" in docs/TRY.md:
+// Package judge compares the end of one run with the ends that are allowed. It is a pure function of histories, and needs
+// no server. Each difference gets a [Fate]: a finding, a question, or excused by one of the [Rules].
 //
-//  1. A run is reduced to its end. See record.go, and end.go for what is left out.
-//  2. Runs without a fault give the allowed ends. See allowed.go, and jobs.go for two jobs without a fault.
-//  3. Each call, table, key and column has a role, or none. See roles.go.
-//  4. An end that is not allowed is a finding if it differs in a result, and otherwise a question. See calls.go and
-//     stores.go, and outcome.go for a job that ends in a state of its own.
-//  5. No name makes a difference disappear. So this package knows none. Package propose may propose answers.
+//  1. A run is reduced to its end. See record.go, and end.go and background.go for what is left out.
+//  2. Runs without a fault give the allowed ends. See allowed.go, requests.go, and jobs.go for two jobs without a fault.
+//  3. Each call, table, key and column has a role, or none. See roles.go and whole.go.
+//  4. A difference in a result is a finding, and any other one a question. See calls.go, stores.go, moves.go and
+//     ledger.go, and outcome.go for a job that ends in a state of its own.
+//  5. What was left out in step 1 is compared too, to name the rule for it. See rest.go.
+//
+// No name of a table or a column means anything here. Package verdict joins the judgements of all runs.
 //
 // Start at [Learn] and [Model.Judge].
 package judge
@@ -45,6 +47,8 @@ const (
 	Missed       Test = "missed"        // a webhook does not arrive: if its sender reports no error, it counts all the same
 	KeptError    Test = "kept error"    // a service keeps an error under the job's key: the job can't be finished
 	AnyOrder     Test = "any order"     // webhooks or messages come in another order, which must not matter
+	Swapped      Test = "swapped"       // two other requests come in another order, which may matter
+	oldCopy      Test = "old copy"      // a request can't be repeated, as its copy has expired
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
 	Alone        Test = "alone"         // the baseline itself
@@ -52,16 +56,80 @@ const (
 	Twins        Test = "twins"         // two jobs with equal amounts, and no fault
 )
 
-// Verdict is what a run has shown. Findings and questions are sorted by [Compare].
-type Verdict struct {
-	Findings, Questions []Difference
-	// Notes are differences that the contract or a role allows.
-	Notes []string
-	// Doubt says why there is no verdict; empty if there is one.
+// isAboutOrder reports whether no work was interrupted.
+func (r TestRun) isAboutOrder() bool {
+	return r.Test == AnyOrder || r.Test == Overlap || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+}
+
+// Judgement is what one run has shown.
+type Judgement struct {
+	// Differences has those of each fate in the order of [Compare].
+	Differences []Difference
+	// Doubt says why the run can't be judged; empty if it can.
 	Doubt string
 	// NotTested says what this run can't show; empty for nothing.
 	NotTested string
+	// HasExpiredCopy is true if the fault must also be tried without its downtime: see ExpiredRequest.
+	HasExpiredCopy bool
 }
+
+// With returns the differences that have a fate.
+func (j Judgement) With(fate Fate) (all []Difference) {
+	for i := range j.Differences {
+		if j.Differences[i].Fate() == fate {
+			all = append(all, j.Differences[i])
+		}
+	}
+	return all
+}
+
+// Findings returns the differences that do harm.
+func (j Judgement) Findings() []Difference { return j.With(Finding) }
+
+// Questions returns the differences of which only the user knows whether they do harm.
+func (j Judgement) Questions() []Difference { return j.With(Question) }
+
+// Open returns the findings, and then the questions.
+func (j Judgement) Open() []Difference { return append(j.Findings(), j.Questions()...) }
+
+// Excusing returns the judgement in which a rule excuses some findings, questions and consequences. The other
+// consequences then stand for themselves, since their cause may be gone.
+func (j Judgement) Excusing(rule Rule, covers func(Difference) bool) Judgement {
+	j.Differences = slices.Clone(j.Differences)
+	for i, d := range j.Differences {
+		switch {
+		case d.Rule != "" && d.Rule != Consequence:
+		case covers(d):
+			j.Differences[i].Rule = rule
+		default:
+			j.Differences[i].Rule = ""
+		}
+	}
+	return j
+}
+
+// Replacing returns the judgement with what was open in an earlier one of the same fault, which a rule now excuses.
+func (j Judgement) Replacing(earlier Judgement, rule Rule) Judgement {
+	open := j.Open()
+	j.Differences = slices.Clone(j.Differences)
+	for _, d := range earlier.Open() {
+		if !slices.ContainsFunc(open, func(other Difference) bool { return other.Subject == d.Subject && other.Field == d.Field }) {
+			d.Rule = rule
+			j.Differences = append(j.Differences, d)
+		}
+	}
+	return j
+}
+
+// Fate is what becomes of a difference.
+type Fate int
+
+// The fates.
+const (
+	Finding Fate = iota
+	Question
+	Excused
+)
 
 // Kind is what has gone wrong.
 type Kind int
@@ -104,14 +172,19 @@ type Topic int
 
 // The topics of questions.
 const (
-	AboutValue   Topic = iota + 1 // does this table, key or column matter?
-	AboutCall                     // does this call matter, which only a fault causes?
-	AboutRepeat                   // may this call be repeated?
-	AboutKey                      // does this service ignore a repeat with the same key?
-	AboutInstead                  // does this call do the work of the one that is missing?
-	AboutParking                  // does somebody look after a job in this state?
-	AboutEquals                   // is it meant that one job makes two equal calls?
-	AboutBatch                    // does this call serve both jobs?
+	AboutValue    Topic = iota + 1 // does this table, key or column matter?
+	AboutCall                      // does this call matter, which only a fault causes?
+	AboutRepeat                    // may this call be repeated?
+	AboutKey                       // does this service ignore a repeat with the same key?
+	AboutInstead                   // does this call do the work of the one that is missing?
+	AboutParking                   // does somebody look after a job in this state?
+	AboutEquals                    // is it meant that one job makes two equal calls?
+	AboutBatch                     // does this call serve both jobs?
+	AboutInFlight                  // can a program avoid this repeat at this service?
+	AboutSum                       // do only the sums of this ledger matter?
+	AboutStatus                    // is this status below 400 a refusal?
+	AboutOrder                     // can these requests overtake each other?
+	AboutExpiry                    // would a real client make this request anew?
 )
 
 // Difference is one way in which an end differs from an allowed one.
@@ -130,8 +203,24 @@ type Difference struct {
 	Name, Table string
 	// Topic is zero for a finding.
 	Topic Topic
+	// Implies has the further roles that each answer declares: first the answer that makes it a finding.
+	Implies [2]Roles
+	// Rule excuses it; empty if none does. Note is what the summary should say about that, if anything.
+	Rule Rule
+	Note string
 	// Expectation holds for the allowed end, and not for the run. Its Group is empty if no effect shows the difference.
 	Expectation Expectation
+}
+
+// Fate says whether the difference is a finding, a question, or excused.
+func (d Difference) Fate() Fate {
+	switch {
+	case d.Rule != "":
+		return Excused
+	case d.Topic != 0:
+		return Question
+	}
+	return Finding
 }
 
 // Headline is the difference in capitals: CHARGED TWICE.
@@ -162,10 +251,13 @@ type comparison struct {
 	TestRun
 	allowed   history.History
 	want, got groups       // the ends of the two
-	records   [2][]*Record // all records of the two, if expect has needed them
+	records   [2][]*Record // all records of the two
 
-	found []entry
-	notes []string
+	// An entry only ever moves from one of these to another.
+	found     []entry // findings and questions
+	following []entry // see Consequence
+	excused   []entry
+	notTested string
 }
 
 // entry is a difference, with what outcome.go must know about it.
@@ -173,51 +265,73 @@ type entry struct {
 	Difference
 	want, got *Record // either may be nil
 	lacks     bool    // something is missing, or has not reached its last value
+	isPassing bool    // it has a value that the allowed end has only on its way
 	isNew     bool    // it has a value or a place that the allowed end never has
 }
 
-// compare returns the verdict on a run if only one end were allowed.
-func (b *Model) compare(run TestRun, allowed history.History) Verdict {
-	c := &comparison{Model: b, TestRun: run, allowed: allowed, want: b.end(allowed), got: b.end(run.History)}
+func (b *Model) comparisonOf(run TestRun, allowed history.History) *comparison {
+	c := &comparison{Model: b, TestRun: run, allowed: allowed, records: [2][]*Record{Records(allowed), Records(run.History)}}
+	c.want, c.got = b.endOf(allowed, c.records[0]), b.endOf(run.History, c.records[1])
+	return c
+}
+
+// compare judges a run as if only one end were allowed.
+func (b *Model) compare(run TestRun, allowed history.History) Judgement {
+	c := b.comparisonOf(run, allowed)
 	c.compareCalls()
 	c.compareKeys()
 	c.compareStores()
+	c.compareLinks()
+	c.accountForRest()
+	c.judgeWholeJob()
 	c.judgeOutcome()
 	c.compareReplies()
 	c.comparePrograms()
-	if run.Test == KeptError {
-		c.allowWaiting()
+	switch run.Test {
+	case KeptError:
+		c.excuseAll(StoredError, func(e entry) bool {
+			waits := e.lacks || e.isPassing || e.Kind == WontStart // a program may end with that error at each attempt
+			return (waits && !c.isFinished() || e.Kind == Stuck) && e.Shape != Refused && e.Shape != Undone
+		})
+	case oldCopy:
+		c.excuseAll(ExpiredRequest, func(e entry) bool { return e.lacks })
 	}
-	return c.verdict()
+	if at := slices.IndexFunc(c.found, func(e entry) bool { return e.Kind == Stuck }); at >= 0 && c.History.RealTime {
+		c.notTested = fmt.Sprintf("work that is unfinished after a few seconds, as the clock is real (%s)", c.found[at].Text)
+		c.excuseAll(RealClock, func(e entry) bool { return e.Kind == Stuck })
+	}
+	return c.judgement()
 }
 
-func (c *comparison) verdict() Verdict {
-	v, seen := Verdict{Notes: c.notes}, map[string]bool{}
-	slices.SortStableFunc(c.found, func(a, b entry) int { return Compare(a.Difference, b.Difference) })
-	for _, each := range c.found {
-		d := each.Difference
-		switch {
-		case seen[d.Subject+d.Text]:
-		case d.Kind == Stuck && c.History.RealTime:
-			v.NotTested = fmt.Sprintf("work that is unfinished after a few seconds, as the clock is real (%s)", d.Text)
-		case d.Topic == 0:
-			v.Findings = append(v.Findings, d)
-		default:
-			v.Questions = append(v.Questions, d)
+func (c *comparison) judgement() Judgement {
+	for i := range c.following {
+		c.following[i].Rule = Consequence
+	}
+	type key struct {
+		subject, name, text string
+		topic               Topic
+		rule                Rule
+	}
+	j, seen := Judgement{NotTested: c.notTested}, map[key]bool{}
+	all := slices.Concat(c.found, c.following, c.excused)
+	slices.SortStableFunc(all, func(a, b entry) int { return Compare(a.Difference, b.Difference) })
+	for _, e := range all {
+		if k := (key{e.Subject, e.Name, e.Text, e.Topic, e.Rule}); !seen[k] {
+			j.Differences, seen[k] = append(j.Differences, e.Difference), true
 		}
-		seen[d.Subject+d.Text] = true
 	}
-	return v
+	return j
 }
 
-// add applies rule 4 to a difference in something with this role. Without a role, it is a question about the topic.
+// add gives a difference the fate that follows from a role. Without a role, it is a question about the topic.
 func (c *comparison) add(e entry, role Role, topic Topic) {
+	note := fmt.Sprintf("%s has the role %s: %s", e.Name, role, e.Text)
 	switch {
-	case role == Result:
-		c.found = append(c.found, e)
-	case role == Ignore || role == AtLeastOnce && e.Kind == Twice:
-		c.note("%s has the role %s: %s", e.Name, role, e.Text)
-	case role == AtLeastOnce:
+	case role == Ignore:
+		c.excuse(e, Ignored, note)
+	case role == AtLeastOnce && e.Kind == Twice:
+		c.excuse(e, MayRepeat, note)
+	case role != "":
 		c.found = append(c.found, e)
 	default:
 		e.Topic = topic
@@ -225,8 +339,31 @@ func (c *comparison) add(e entry, role Role, topic Topic) {
 	}
 }
 
-func (c *comparison) note(format string, arguments ...any) {
-	c.notes = append(c.notes, fmt.Sprintf(format, arguments...))
+func (c *comparison) excuse(e entry, rule Rule, note string) {
+	e.Rule, e.Note = rule, note
+	c.excused = append(c.excused, e)
+}
+
+// take removes the findings and questions that match, and returns them.
+func (c *comparison) take(match func(entry) bool) []entry {
+	taken := filter(c.found, match)
+	c.found = slices.DeleteFunc(c.found, match)
+	return taken
+}
+
+// subsume marks findings and questions as consequences of another one.
+func (c *comparison) subsume(match func(entry) bool) {
+	c.following = append(c.following, c.take(match)...)
+}
+
+// excuseAll excuses unfinished work, with all that follows from it.
+func (c *comparison) excuseAll(rule Rule, match func(entry) bool) {
+	if taken := c.take(match); len(taken) > 0 {
+		for _, e := range append(taken, c.following...) {
+			c.excuse(e, rule, e.Note)
+		}
+		c.following = nil
+	}
 }
 
 // about begins a difference in a record, or in one of its fields.
@@ -236,13 +373,6 @@ func about(kind Kind, r *Record, field, format string, arguments ...any) Differe
 		Kind: kind, Subject: r.Group, Field: field, Call: r.call, Name: r.nameOf(column), Table: r.table(),
 		Text: fmt.Sprintf(format, arguments...),
 	}
-}
-
-// allowWaiting leaves only a repeat, and what shows that the program takes the work for failed.
-func (c *comparison) allowWaiting() {
-	c.found = filter(c.found, func(e entry) bool {
-		return e.Topic == 0 && (e.Kind == Twice || e.Shape == Failed || e.Shape == Refused || e.Shape == Undone)
-	})
 }
 
 // comparePrograms looks for a program that fails at every start, or that no longer exits.
@@ -265,7 +395,7 @@ func (c *comparison) comparePrograms() {
 			d.Kind, d.Text = WontStart, "every later start fails with an error"
 			// What is missing follows from that. But if the fault has hit another program, it may be the other way round.
 			if faults := faultsOf(c.History); len(faults) == 0 || faults[0].Worker == first.Worker {
-				c.found = filter(c.found, func(e entry) bool { return !e.lacks })
+				c.subsume(func(e entry) bool { return e.lacks })
 			}
 		case runs(last) && !slices.ContainsFunc(baseline, runs):
 			d.Kind, d.Shape, d.Text = Stuck, Hangs, fmt.Sprintf("the %s hangs and never exits", last.Worker)
@@ -290,7 +420,7 @@ func counted(count int, noun string) string {
 // tally counts records like r: "2 charges", "no row in orders". The noun for a call comes from its verb.
 func tally(count int, r *Record) string {
 	if r.call == nil {
-		nouns := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message", history.ObjectEffect: "object"}
+		nouns := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message", history.ObjectEffect: "object", history.FileEffect: "file"}
 		return counted(count, cmp.Or(nouns[r.kind], "row")) + " in " + r.object
 	}
 	words := strings.Fields(cmp.Or(r.call.Call.Does, "calls"))

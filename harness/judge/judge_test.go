@@ -140,6 +140,7 @@ type trial struct {
 	other               string // any other experiment
 	reverse             string // two jobs in the other order, if that differs
 	job                 string
+	late                string // an old copy of a request
 	roles               Roles
 }
 
@@ -152,15 +153,18 @@ func (c trial) learn(t *testing.T) *Model {
 		Job: c.job, Noun: "order", Senders: []string{"job"}, Marks: []string{"4900", "A7"},
 		Known: Knowledge{
 			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"},
-			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"},
+			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"}, MayBeKeyless: []string{"mailer.send"},
 		},
 	}
 	if strings.HasPrefix(c.baseline, "orders 1 ") || strings.HasPrefix(c.baseline, "jobs 1 ") {
 		e.Added = map[string]int{"main": 1}
 	}
-	return Learn(e, func(e Experiment) history.History {
+	return Learn(e).With(func(e Experiment) history.History {
 		if e.Refuse != "" {
 			return historyOf(t, "2026-01-01", c.refused+";"+refusal)
+		}
+		if e.Late > 0 {
+			return historyOf(t, "2026-01-01", c.late)
 		}
 		if c.reverse != "" && slices.Equal(e.Jobs, []int{2, 1}) {
 			return historyOf(t, "2026-01-01", c.reverse)
@@ -170,17 +174,17 @@ func (c trial) learn(t *testing.T) *Model {
 }
 
 // verdict has the findings, or else the names that are asked about, or else "note", or else nothing.
-func verdict(v Verdict) string {
+func verdict(v Judgement) string {
 	var lines []string
-	for _, d := range v.Findings {
+	for _, d := range v.Findings() {
 		lines = append(lines, d.Headline()+": "+d.Text)
 	}
-	for _, d := range v.Questions {
-		if len(v.Findings) == 0 && !slices.Contains(lines, d.Name+"?") {
+	for _, d := range v.Questions() {
+		if len(v.Findings()) == 0 && !slices.Contains(lines, d.Name+"?") {
 			lines = append(lines, d.Name+"?")
 		}
 	}
-	if len(lines) == 0 && len(v.Notes) > 0 {
+	if len(lines) == 0 && slices.ContainsFunc(v.Differences, func(d Difference) bool { return d.Note != "" }) {
 		return "note"
 	}
 	return strings.Join(lines, "; ") + v.Doubt
@@ -242,15 +246,15 @@ func TestVerdicts(t *testing.T) {
 			want: "DONE TWICE: 1 order, 2 calls; WRONG: only after a fault, it calls POST /refund at stripe",
 		},
 		"a date never moves": {
-			baseline: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "plans.until?",
+			baseline: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "LOST: plans.until stays as it was",
 		},
 		"a date moves twice": {
-			baseline: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "plans.until?",
+			baseline: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "DONE TWICE: plans.until is 2035-01-15, and not 2031-01-08",
 			run: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"}; plans 7 {"until": "203DAY-01-15"};` + paid,
 		},
 		"a time is set twice": {
-			baseline: due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"};` + paid,
-			run:      due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "203DAY-01-01"}; plans 7 {"seen": "203DAY-01-09"};` + paid,
+			baseline: due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "2020-01-01"};` + paid,
+			run:      due + `plans 7* {"seen": "203DAY-01-08"}|{"seen": "2020-01-01"}; plans 7 {"seen": "203DAY-01-09"};` + paid,
 		},
 		"a message among those of each start": {
 			idle: `POST chat.post {"text": "started at DATE"}`, run: `POST chat.post {"text": "started at DATE"}`,
@@ -354,7 +358,7 @@ func TestVerdicts(t *testing.T) {
 		"a balance that depends on the date, twice": {
 			baseline: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
 			run:      `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
-			want:     "wallets.balance?",
+			want:     "DONE TWICE: wallets.balance is 200, and not 110",
 		},
 		"a refund less its fee, only after a fault": {
 			baseline: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "wallets.balance?",
@@ -563,7 +567,7 @@ func TestVerdicts(t *testing.T) {
 			if got := verdict(v); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
-			for _, d := range v.Findings {
+			for _, d := range v.Findings() {
 				if e := d.Expectation; e.Group != "" && d.Shape != Refused && (e.Holds(run) || !e.Holds(b.Later)) {
 					t.Errorf("%+v does not tell the run from the baseline", e)
 				}
@@ -753,7 +757,7 @@ func TestACallThatComesAnyway(t *testing.T) {
 		b := Learn(Experiments{
 			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Baseline: baseline, Later: baseline,
 			Two: run(job + "POST partner.sync " + c.two), Job: "A7",
-		}, nil)
+		})
 		if compared := slices.Contains(b.Compared(), "POST /sync at partner"); compared != c.compared {
 			t.Errorf("%s: compared is %t, want %t", c.name, compared, c.compared)
 		}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -16,13 +17,14 @@ import (
 func (c *comparison) judgeOutcome() {
 	at := c.findOutcome()
 	if at < 0 {
-		c.dropWhatFollows()
+		c.subsumeUnderStuck()
 		return
 	}
 	e := c.found[at]
 	lacks := slices.ContainsFunc(c.found, isLacking)
-	c.found = filter(slices.Delete(c.found, at, at+1), func(other entry) bool {
-		return !other.lacks && (other.got != e.got || other.Topic == 0) && (!other.isNew || !c.isState(other))
+	c.found = slices.Delete(c.found, at, at+1)
+	c.subsume(func(other entry) bool {
+		return other.lacks || other.got == e.got && other.Topic != 0 && other.Kind != Twice || other.isNew && c.isState(other)
 	})
 	e.Kind, e.Topic, e.lacks, e.Name = Stuck, 0, false, e.Name+":parked"
 	if value := c.last(e.got, e.Field); e.Field != "" && value != isSet && len(WordsOf(value)) == 1 && !strings.Contains(e.Field, ".") {
@@ -49,7 +51,13 @@ func (c *comparison) judgeOutcome() {
 			e.Text, e.Money = tally(len(c.got[call.Group]), call)+" arrived, and "+e.Text, c.hasAmount(call)
 		}
 	}
-	c.add(e, role, AboutParking)
+	if role != Ignore {
+		c.add(e, role, AboutParking)
+		return
+	}
+	e.Note = fmt.Sprintf("%s has the role %s: %s", e.Name, role, e.Text)
+	c.found = append(c.found, e)
+	c.excuseAll(Parked, func(other entry) bool { return other.Name == e.Name })
 }
 
 // isLacking reports whether a result is missing, or the job is unfinished.
@@ -71,7 +79,8 @@ func (c *comparison) looksDone(e entry) bool {
 }
 
 // findOutcome returns the index of the difference that says what has become of the job, or -1. That is a new state. If
-// work is left, and no state says that the job is done, it may also be a new place, or any new value in the job's record.
+// work is left, and no state says that the job is done, it may also be a new place, or any new value in the job's record,
+// or a new state in a row that the job has added.
 func (c *comparison) findOutcome() int {
 	if states := filter(c.found, func(e entry) bool { return e.isNew && c.isState(e) && !c.looksDone(e) }); len(states) > 0 {
 		// The job goes through more states than the account of one attempt does.
@@ -83,8 +92,23 @@ func (c *comparison) findOutcome() int {
 	if !slices.ContainsFunc(c.found, isLacking) || hasState && !isUnfinished {
 		return -1
 	}
+	if at := slices.IndexFunc(c.found, func(e entry) bool {
+		return e.isNew && e.want != nil && e.want.added && c.isWhole(e.got, e.Field) &&
+			isWord(e.want.Final()[e.Field]) && isWord(e.got.Final()[e.Field]) && !c.looksDone(e)
+	}); at >= 0 {
+		return at
+	}
 	return slices.IndexFunc(c.found, func(e entry) bool {
 		return e.isNew && e.Topic != 0 && (e.Field == "" || c.own[e.Subject] || c.Added == nil)
+	})
+}
+
+// isFinished reports whether the job has a state, and that is the one in which the baseline ends.
+func (c *comparison) isFinished() bool {
+	return len(c.states) > 0 && !slices.ContainsFunc(c.statesOfJob(), func(f field) bool {
+		return !slices.ContainsFunc(c.got[f.group], func(r *Record) bool {
+			return slices.ContainsFunc(c.baseline[f.group], func(done *Record) bool { return c.last(done, f.name) == c.last(r, f.name) })
+		})
 	})
 }
 
@@ -105,13 +129,13 @@ func (c *comparison) callAtFault() *Record {
 	return cmp.Or(firstOf(calls, func(r *Record) bool { return len(faults) > 0 && faults[0].Has(r.Group) }), first)
 }
 
-// dropWhatFollows leaves out what is missing because the job is stuck. But a client that has its success relies on the
+// subsumeUnderStuck marks what is missing because the job is stuck. But a client that has its success relies on the
 // calls, whatever the state is.
-func (c *comparison) dropWhatFollows() {
+func (c *comparison) subsumeUnderStuck() {
 	isStuck := func(e entry) bool { return e.Kind == Stuck && e.Topic == 0 }
 	if !slices.ContainsFunc(c.found, isStuck) {
 		return
 	}
 	hasClient := len(c.requestsOf(c.History)) > 0
-	c.found = filter(c.found, func(e entry) bool { return !e.lacks || isStuck(e) || hasClient && e.Call != nil })
+	c.subsume(func(e entry) bool { return e.lacks && !isStuck(e) && !(hasClient && e.Call != nil) })
 }

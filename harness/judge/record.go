@@ -33,6 +33,9 @@ type Record struct {
 	dates []time.Time
 	// transaction is that of its first effect.
 	transaction int
+	// transactions has, for each state, the one that has made it.
+	transactions []int
+	repeats      int // of a PUT or a DELETE, with the same content
 }
 
 // State has the fields of a record as texts. Nested fields are named a.b. A null or an empty text is left out. The
@@ -118,35 +121,19 @@ func (r *Record) distance(field string) float64 {
 	return last
 }
 
-// quantity returns the value of a number, or of a date as a Unix time. It returns false for any other text.
-func quantity(text string) (float64, bool) {
-	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07", time.DateTime, "2006-01-02T15:04:05", time.DateOnly} {
-		if date, err := time.Parse(layout, text); err == nil {
-			return float64(date.Unix()), true
-		}
-	}
-	return number(text)
-}
-
 // isStamp reports whether a field ends with the time of one of the record's own changes, as updated_at does.
 func (r *Record) isStamp(field string) bool {
-	seconds, _ := quantity(r.Final()[field])
-	return slices.ContainsFunc(r.dates, func(date time.Time) bool {
-		return slices.ContainsFunc([]float64{1, 1e3, 1e6, 1e9}, func(perSecond float64) bool {
-			return time.Unix(int64(seconds/perSecond), 0).Sub(date).Abs() < time.Minute
-		})
-	})
+	value := dateOf(r.Final()[field])
+	return !value.IsZero() && slices.ContainsFunc(r.dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
 }
 
-// steps returns how far a number has moved each time, or a date in seconds.
-func (r *Record) steps(field string) (steps []float64) {
-	for i, state := range r.states[1:] {
-		from, was := quantity(r.states[i][field])
-		if to, is := quantity(state[field]); was && is && to != from {
-			steps = append(steps, math.Round((to-from)/precision)*precision)
-		}
+// stepTo returns how far a number has moved from one state to the ith. It is 0 for the first state, and for any other value.
+func (r *Record) stepTo(i int, field string) float64 {
+	from, was := number(r.states[max(0, i-1)][field])
+	if to, is := number(r.states[i][field]); was && is {
+		return rounded(to - from)
 	}
-	return steps
+	return 0
 }
 
 var plainNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
@@ -161,6 +148,8 @@ func hasDigit(text string) bool { return strings.ContainsAny(text, "0123456789")
 
 // precision is finer than any amount, and coarser than the errors of floating-point numbers.
 const precision = 1e-6
+
+func rounded(value float64) float64 { return math.Round(value/precision) / (1 / precision) }
 
 // firstOf returns the first record that matches, or nil.
 func firstOf(records []*Record, match func(*Record) bool) *Record {
@@ -232,10 +221,11 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) {
 		}
 		b.records = append(b.records, record)
 		if before != nil {
-			record.states, record.dates = []State{stateOf(before)}, []time.Time{{}}
+			record.states, record.dates, record.transactions = []State{stateOf(before)}, []time.Time{{}}, []int{0}
 		}
 	}
 	record.states, record.dates = append(record.states, stateOf(after)), append(record.dates, e.Committed)
+	record.transactions = append(record.transactions, e.Transaction)
 	if id != "" {
 		b.byID[target+id] = record
 	} else if after != nil {
@@ -292,6 +282,7 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 	url, whole := fmt.Sprint(e.Place, " ", content["path"]), asJSON(content)
 	repeats := b.lastWrite[url] == whole && (op.Verb == http.MethodPut || op.Verb == http.MethodDelete) // RFC 9110, 9.2.2
 	if b.lastWrite[url] = whole; repeats {
+		b.byID[url].repeats++
 		return
 	}
 	state := State{}
@@ -302,6 +293,7 @@ func (b *builder) addCall(e history.Effect, op *history.Operation) {
 		Group: e.Place + "." + e.Object, kind: e.Kind, place: e.Place, object: e.Object, added: true, states: []State{state},
 		dates: []time.Time{e.Committed}, call: op,
 	})
+	b.byID[url] = b.records[len(b.records)-1]
 }
 
 func stateOf(value any) State {

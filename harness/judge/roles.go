@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -17,6 +18,7 @@ type Role string
 const (
 	Result      Role = "result"        // any difference is a finding
 	AtLeastOnce Role = "at-least-once" // it may be repeated, but must not be lost
+	Sum         Role = "sum"           // it is a ledger, or its column of amounts: each account's sum is a result
 	Ignore      Role = "ignore"        // it does not matter
 )
 
@@ -37,6 +39,8 @@ type Knowledge struct {
 	MayRead []string
 	// UnknownKeys are the calls whose fake honours idempotency keys, although nobody knows whether the service does.
 	UnknownKeys []string
+	// MayBeKeyless are the calls of which nobody knows whether their service offers a way to avoid a repeat.
+	MayBeKeyless []string
 }
 
 // of returns the role of the first name that has one. For each name, the longest pattern wins.
@@ -97,10 +101,32 @@ func (b *Model) given(r *Record, name string) Role {
 	return role.(Role)
 }
 
+// declared is given for the user's own roles.
+func (b *Model) declared(r *Record, name string) Role {
+	return b.Known.Declared.of(r.place, namesOf(r, name)...)
+}
+
+// hasDeclaredResult reports whether the user has said that a field of a record matters.
+func (b *Model) hasDeclaredResult(r *Record) bool {
+	return len(b.Known.Declared) > 0 && slices.ContainsFunc(fieldsOf(r), func(name string) bool {
+		return b.given(r, name) == Result || b.given(r, name) == Sum
+	})
+}
+
+// isIgnored reports whether a field has the role Ignore, or a whole record if the name is empty. The role of a column wins
+// over that of its table.
+func (b *Model) isIgnored(r *Record, name string) bool {
+	return cmp.Or(b.given(r, name), b.given(r, "")) == Ignore && (name != "" || !b.hasDeclaredResult(r))
+}
+
 // Unused returns the names of the roles that match nothing in any of the runs.
 func (all Roles) Unused(runs ...history.History) []string {
 	names := map[string]bool{}
+	var routes []string // see requestName
 	for _, h := range runs {
+		for _, op := range h.Where(func(op *history.Operation) bool { return op.Sending > 0 }).Operations {
+			routes = append(routes, withoutIDs(op.Object))
+		}
 		for _, r := range Records(h) {
 			for _, field := range append(fieldsOf(r), "") {
 				for _, name := range namesOf(r, field) {
@@ -112,17 +138,21 @@ func (all Roles) Unused(runs ...history.History) []string {
 	known := keysOf(names)
 	return filter(keysOf(all), func(pattern string) bool {
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
-		return !slices.ContainsFunc(known, func(name string) bool { return Matches(pattern, name) || Matches(stem, name) })
+		return !slices.ContainsFunc(known, func(name string) bool { return Matches(pattern, name) || Matches(stem, name) }) &&
+			!slices.ContainsFunc(routes, func(route string) bool { return Matches(stem, route) })
 	})
 }
 
 // measures is what the experiments show about roles.
 type measures struct {
 	baseline groups // the end of Baseline
+	later    groups
 	amounts  map[float64]bool
 	own      map[string]bool // the groups in which the job was added
 	states   map[field]bool  // the job's own state
 	only     field           // the one thing that the job changes, if there is just one. The name is empty for a new record
+	// hasDeclaredParts is true if the user has given a role to a table, a key or a call of the job.
+	hasDeclaredParts bool
 }
 
 // ofJob returns the records of Baseline that a run without a job lacks.
@@ -276,6 +306,9 @@ func (b *Model) learnJob(baseline groups) {
 			}
 		}
 	}
+	b.hasDeclaredParts = slices.ContainsFunc(Records(b.Baseline), func(r *Record) bool {
+		return r.Lasts() && !b.background.adds(r) && b.declared(r, "") != ""
+	})
 	if len(things) == 1 {
 		b.only = slices.Collect(maps.Keys(things))[0]
 	}
@@ -286,9 +319,17 @@ func (b *Model) IsState(group, name string) bool {
 	return b.states[field{group, name}] || b.own[group] && b.views[field{group, name}] == whole
 }
 
+// givenToRecord is given for a record that is missing, or is too much. So are its columns then.
+func (b *Model) givenToRecord(r *Record) Role {
+	if role := b.given(r, ""); role == AtLeastOnce || !b.hasDeclaredResult(r) {
+		return role
+	}
+	return Result
+}
+
 // roleOfRecord returns the role of a record that is missing, or is too much.
 func (b *Model) roleOfRecord(r *Record) Role {
-	if role := b.given(r, ""); role != "" {
+	if role := b.givenToRecord(r); role != "" {
 		return role
 	}
 	baseline := lasting(b.baseline[r.Group])

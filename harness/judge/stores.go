@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 
 	"lostreply/harness/history"
@@ -13,22 +12,29 @@ import (
 func (c *comparison) compareStores() {
 	for _, group := range keysOf(c.want, c.got) {
 		all := slices.Concat(c.want[group], c.got[group])
-		if len(all) == 0 || c.uneven[group] || c.compareSharing(lasting(c.want[group]), lasting(c.got[group])) ||
-			all[0].call != nil {
+		if len(all) == 0 {
 			continue
 		}
-		isNew := func(r *Record) bool { return r.added && !r.isTransient() }
-		c.compareNew(filter(c.want[group], isNew), filter(c.got[group], isNew))
-		isOld := func(r *Record) bool { return !r.added }
-		c.compareOld(filter(c.want[group], isOld), filter(c.got[group], isOld))
+		if c.uneven[group] {
+			c.compareUneven(all[0])
+			continue
+		}
+		if all[0].call == nil {
+			isNew := func(r *Record) bool { return r.added && !r.isTransient() }
+			c.compareAdded(filter(c.want[group], isNew), filter(c.got[group], isNew))
+			isOld := func(r *Record) bool { return !r.added }
+			c.compareOld(filter(c.want[group], isOld), filter(c.got[group], isOld))
+		}
+		c.compareWording(group)
+		c.compareSharing(lasting(c.want[group]), lasting(c.got[group]))
 	}
 }
 
 // compareSharing finds two records with the same number, such as that of an invoice or an order, where the allowed end
-// has another in each. It reports whether there are any.
-func (c *comparison) compareSharing(wanted, got []*Record) (found bool) {
+// has another in each.
+func (c *comparison) compareSharing(wanted, got []*Record) {
 	if len(wanted) < 2 || len(wanted) != len(got) || !wanted[0].added {
-		return false
+		return
 	}
 	repeated := func(records []*Record, name string) *Record {
 		return firstOf(records, func(r *Record) bool {
@@ -52,17 +58,18 @@ func (c *comparison) compareSharing(wanted, got []*Record) (found bool) {
 		} else if role == "" {
 			role = c.roleOfRecord(r)
 		}
+		if role == Result && r.call == nil {
+			c.subsume(func(e entry) bool { return e.Subject == r.Group && (e.Field == name || e.Field == "") })
+		}
 		c.add(entry{Difference: d, want: r, got: r}, role, AboutValue)
-		found = true
 	}
-	return found
 }
 
 // compareOld compares the records that existed before the run. One that a run has not changed is as it began.
 func (c *comparison) compareOld(wanted, got []*Record) {
 	isSame := func(want, got *Record) bool { return want.id == got.id && want.id != "" }
 	wanted, got = unmatched(wanted, got, isSame, c.compareRecords)
-	wanted, got = unmatched(wanted, got, c.equal, nil) // the setup may give them random ids
+	wanted, got = unmatched(wanted, got, c.equal, c.compareMoves) // the setup may give them random ids
 	for _, want := range wanted {
 		c.compareRecords(want, want.with(want.states[0]))
 	}
@@ -74,10 +81,10 @@ func (c *comparison) compareOld(wanted, got []*Record) {
 // compareNew compares the records that the runs have added. Each without an equal partner gets the nearest one.
 func (c *comparison) compareNew(wanted, got []*Record) {
 	c.compareExpiries(wanted, got)
-	_, usualRepeats := splitRepeats(c.allowed, wanted)
+	_, allowedRepeats := splitRepeats(c.allowed, wanted)
 	firsts, repeats := splitRepeats(c.History, got)
-	usual := min(len(repeats), len(usualRepeats))
-	wanted, got = unmatched(wanted, append(firsts, repeats[:usual]...), c.equal, c.compareGeneratedMoves)
+	allowed := min(len(repeats), len(allowedRepeats))
+	wanted, got = unmatched(wanted, append(firsts, repeats[:allowed]...), c.equal, c.compareMoves)
 	for _, want := range wanted {
 		others := filter(got, func(r *Record) bool { return c.copied(r) == nil })
 		if len(others) == 0 {
@@ -89,7 +96,7 @@ func (c *comparison) compareNew(wanted, got []*Record) {
 		got = filter(got, func(r *Record) bool { return r != nearest })
 		c.compareRecords(want, nearest)
 	}
-	for _, r := range append(got, repeats[usual:]...) {
+	for _, r := range append(got, repeats[allowed:]...) {
 		c.judgeExtra(r)
 	}
 }
@@ -128,18 +135,18 @@ func (c *comparison) judgeExtra(r *Record) {
 	e := entry{Difference: c.aboutCount(Twice, r), got: r}
 	passing := firstOf(c.want[r.Group], (*Record).isTransient)
 	isRepeat := slices.ContainsFunc(lasting(c.got[r.Group]), func(other *Record) bool { return isSameContent(c.History, r, other) })
-	switch usual := lasting(slices.Concat(c.want[r.Group], c.baseline[r.Group])); {
-	case r.kind == history.MessageEffect && len(usual) > 0 && isRepeat && slices.Contains(c.Known.Keyless, r.place):
-		c.note("%s gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)", r.object)
+	switch allowed := lasting(slices.Concat(c.want[r.Group], c.baseline[r.Group])); {
+	case r.kind == history.MessageEffect && len(allowed) > 0 && isRepeat && slices.Contains(c.Known.Keyless, r.place) && c.declared(r, "") == "":
+		c.excuse(e, SameMessage, r.object+" gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)")
 	case passing != nil && c.copied(r) == nil:
 		c.judgeLeftover(passing, r)
-	case len(usual) == 0:
+	case len(allowed) == 0:
 		e.Kind, e.isNew = Wrong, true
 		if r.Final()[history.DeadField] != "" {
 			e.Text = "its message is dead, in " + r.object
 		}
-		c.add(e, c.given(r, ""), AboutValue)
-	case slices.ContainsFunc(usual, func(like *Record) bool { return c.isCopy(like, r) }):
+		c.add(e, c.givenToRecord(r), AboutValue)
+	case slices.ContainsFunc(allowed, func(like *Record) bool { return c.isCopy(like, r) }):
 		role := c.roleOfRecord(r)
 		// The program takes care to add it only once: two jobs in turn do.
 		if role == "" && c.Test == Race && len(lasting(c.want[r.Group])) == len(lasting(c.baseline[r.Group])) && c.copied(r) != nil {
@@ -147,7 +154,7 @@ func (c *comparison) judgeExtra(r *Record) {
 		}
 		c.add(e, role, AboutValue)
 	default: // it says something else than the job's records do, as a line about an error would
-		c.add(e, c.given(r, ""), AboutValue)
+		c.add(e, c.givenToRecord(r), AboutValue)
 	}
 }
 
@@ -163,18 +170,18 @@ func (c *comparison) judgeLeftover(want, got *Record) {
 		d.Shape = Midway
 	}
 	d.Expectation = c.expect(nil, got, "")
-	role := c.given(got, "")
+	role := c.givenToRecord(got)
 	if role == "" && (c.own[got.Group] || got.kind == history.MessageEffect) {
 		role = Result
 	} else if role == "" {
-		d.Text = fmt.Sprintf("a %s is never removed", nounOf(got))
+		d.Text = fmt.Sprintf("1 %s is never removed", nounOf(got))
 	}
 	c.add(entry{Difference: d, want: want, got: got, lacks: true}, role, AboutValue)
 	for _, name := range filter(keysOf(got.Final()), func(name string) bool { return got.moves(name) > 0 }) {
 		if value := c.last(got, name); isWord(value) && !c.passes(want, name, value) {
 			d := about(Wrong, got, name, "%s is %s", got.nameOf(name), shown(value))
 			d.Expectation = c.expect(nil, got, name)
-			c.add(entry{Difference: d, want: want, got: got, isNew: true}, "", AboutValue)
+			c.add(entry{Difference: d, want: want, got: got, isNew: true}, c.given(got, name), AboutValue)
 		}
 	}
 }
@@ -188,16 +195,16 @@ func (c *comparison) passes(r *Record, name, value string) bool {
 func (c *comparison) compareRecords(want, got *Record) {
 	switch {
 	case want.Final() == nil && got.Final() != nil:
-		d := about(Lost, got, "", "a %s is not removed", nounOf(got))
+		d := about(Lost, got, "", "1 %s is not removed", nounOf(got))
 		d.Expectation = c.expect(nil, got, "")
 		c.add(entry{Difference: d, want: want, got: got, lacks: true}, c.roleOfRecord(want), AboutValue)
 	case want.Final() != nil && got.Final() == nil:
-		c.add(entry{Difference: about(Lost, got, "", "a %s is removed", nounOf(got)), got: got}, c.roleOfRecord(got), AboutValue)
+		c.add(entry{Difference: about(Lost, got, "", "1 %s is removed", nounOf(got)), got: got}, c.roleOfRecord(got), AboutValue)
 	default:
 		for _, name := range c.differing(want, got) {
 			c.compareField(want, got, name)
 		}
-		c.compareGeneratedMoves(want, got)
+		c.compareMoves(want, got)
 	}
 }
 
@@ -214,17 +221,21 @@ func (c *comparison) compareField(want, got *Record, name string) {
 	if c.background.moves(want, name) { // its value is not the real one: see withoutNoise
 		e.Text = fmt.Sprintf("the %s moves %s by %.10g, and not by %.10g", c.Noun, want.nameOf(name), got.distance(name), step)
 	}
+	isMovedDate := c.motions[field{want.Group, name}] == byStep && !dateOf(wanted).IsZero()
+	if role == "" && isMovedDate && !c.own[want.Group] {
+		role = Result
+	}
 	switch passed := c.passes(want, name, value); {
-	case isNumber && step*excess > 0 && got.moves(name) > want.moves(name):
+	case (isNumber && step*excess > 0 || isMovedDate && value > wanted) && got.moves(name) > want.moves(name):
 		e.Kind = Twice
-	case c.Test == AnyOrder || c.Test == Overlap || c.Test == Race: // no work was interrupted
+	case c.isAboutOrder():
 	case passed && isState && (c.own[want.Group] || want.added || len(want.states) > 2):
 		e.Kind, e.lacks, e.Text = Stuck, true, fmt.Sprintf("%s stays %s", want.nameOf(name), shown(value))
 		if value != c.value(want, want.states[0], name) {
 			e.Shape = Midway
 		}
 	case passed:
-		e.Kind, e.lacks = Lost, wanted != c.value(want, want.states[0], name)
+		e.Kind, e.isPassing, e.lacks = Lost, true, wanted != c.value(want, want.states[0], name)
 	default:
 		e.isNew = !isNumber || isState
 	}
@@ -233,34 +244,6 @@ func (c *comparison) compareField(want, got *Record, name string) {
 		role = Result
 	}
 	c.add(e, role, AboutValue)
-}
-
-// compareGeneratedMoves judges the values that differ in each run, such as a balance that gets a prorated refund, or the
-// end of a subscription. What they must be is not known. But they must change, and not move on by the same step again.
-func (c *comparison) compareGeneratedMoves(want, got *Record) {
-	for _, name := range filter(keysOf(want.Final()), func(name string) bool { return !c.isWhole(want, name) && !want.isStamp(name) }) {
-		wanted, steps := want.steps(name), got.steps(name)
-		_, isNumber := number(want.Final()[name])
-		var d Difference
-		switch {
-		case !want.added && want.states[0][name] != want.Final()[name] && got.moves(name) == 0 && got.Final()[name] != "":
-			d = about(Lost, want, name, "%s stays as it was", want.nameOf(name))
-		case len(steps) <= len(wanted) || c.numbered[field{want.Group, name}]:
-			continue
-		// A time that is set from the present, such as the end of a lease, moves by another step each time.
-		case isNumber && !isTime(c.allowed, want.Final()[name]) && math.Abs(got.distance(name)) > math.Abs(want.distance(name)),
-			len(wanted) > 0 && !slices.ContainsFunc(steps, func(step float64) bool { return step != steps[0] }):
-			d = about(Twice, want, name, "%s moves %d times, and not %d", want.nameOf(name), len(steps), len(wanted))
-			d.Expectation = Expectation{Group: want.Group, With: State{name: got.Final()[name]}}
-		default:
-			continue
-		}
-		if d.Kind == Lost {
-			d.Expectation = c.counting(nil, want.Group, nil)
-			d.Expectation.Count, d.Expectation.OrMore = len(c.want[want.Group]), true
-		}
-		c.add(entry{Difference: d, want: want, got: got}, c.roleOfField(want, got, name), AboutValue)
-	}
 }
 
 // compareExpiries finds a row that the allowed end deletes when it is old, and that the run has kept for twice as long.
@@ -276,7 +259,7 @@ func (c *comparison) compareExpiries(wanted, got []*Record) {
 		}
 	}
 	if r := firstOf(got, func(r *Record) bool { return !hasExpired(r) && end.Sub(r.dates[len(r.dates)-1]) > 2*life }); r != nil {
-		d := about(Stuck, r, "", "a %s is never removed", nounOf(r))
+		d := about(Stuck, r, "", "1 %s is never removed", nounOf(r))
 		d.Expectation = Expectation{Group: r.Group}
 		c.add(entry{Difference: d, want: wanted[0], got: r}, c.given(r, ""), AboutValue)
 	}

@@ -14,9 +14,11 @@ import (
 
 // Answer is one way to answer a question.
 type Answer struct {
-	// If says when it is right: "it is a balance, this is a bug".
+	// If says when it is right: "it is a balance".
 	If   string     `json:"if"`
 	Role judge.Role `json:"role"`
+	// Also has the roles that it gives to other names.
+	Also judge.Roles `json:"also,omitempty"`
 	// Likely is true if the name speaks for it.
 	Likely bool `json:"likely,omitempty"`
 }
@@ -74,6 +76,16 @@ func Answers(d judge.Difference) [2]Answer {
 		bug.If, fine.If = "once is enough", "both are meant"
 	case judge.AboutBatch:
 		bug.If, fine.If = "each job needs its own", "one call serves both"
+	case judge.AboutInFlight:
+		bug.If, fine.If = "the service takes idempotency keys, or twice is worse than never", "nothing can avoid this repeat"
+	case judge.AboutSum:
+		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", judge.Sum, true
+	case judge.AboutStatus:
+		bug.If, fine.If = "a client takes this status for a success", "it tells the client that nothing was done"
+	case judge.AboutOrder:
+		bug.If, fine.If = "these requests can overtake each other, as webhooks do", "their client waits for each reply"
+	case judge.AboutExpiry:
+		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"
 	default:
 		bug.If, fine.If = "it is a result of the job", "it is only a log or a counter"
 		if d.Field != "" && d.Kind == judge.Twice {
@@ -81,7 +93,6 @@ func Answers(d judge.Difference) [2]Answer {
 		}
 		bug.Likely, fine.Likely = ends(d.Name, money), ends(d.Name, bookkeeping)
 	}
-	bug.If += ", this is a bug"
 	return [2]Answer{bug, fine}
 }
 

@@ -40,6 +40,9 @@ type TrialFinding struct {
 // TrialQuestion is a difference of which only the user can say whether it does harm.
 type TrialQuestion struct {
 	Summary string
+	// Sentence says which finding it would be, and Conditions when.
+	Sentence   string
+	Conditions []string
 	// Answers has for each answer when it is right, and the command that gives it.
 	Answers [][2]string
 	Run     TrialRun

@@ -22,7 +22,8 @@ type Subject struct {
 	// With is for Effects.
 	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, and an empty text is no value."`
 	// Expired is for Effects.
-	Expired bool `key:"expired" doc:"With effects: also count the rows that were deleted a minute or more after their last change."`
+	Expired bool   `key:"expired" doc:"With effects: also count the rows that were deleted a minute or more after their last change."`
+	Sum     string `key:"sum" doc:"With effects: compare only the sum of this column, as one row with one text."`
 }
 
 // Comparison is what the subject must be. It has exactly one of these keys, with two exceptions: `event` must come with
@@ -162,6 +163,8 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 		p.Problemf(subject.With.At, "with is for effects: leave it out")
 	} else if subject.Expired {
 		p.Problemf(at, "expired is for effects: leave it out")
+	} else if subject.Sum != "" {
+		p.Problemf(at, "sum is for effects: leave it out")
 	}
 	for _, name := range subject.Worker {
 		p.startedWorker(name)

@@ -43,7 +43,7 @@ type System struct {
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Accept    yaml.Map[string]     `key:"accept" keys:"names" doc:"Findings of try that you accept, each with your reason. They become notes."`
-	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once or ignore."`
+	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, sum or ignore."`
 	Try       *Try                 `key:"try" doc:"What lostreply try repeats if it gets no command."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
@@ -73,7 +73,7 @@ type Try struct {
 }
 
 // RoleNames returns the values of System.Roles.
-func RoleNames() []string { return []string{"result", "at-least-once", "ignore"} }
+func RoleNames() []string { return []string{"result", "at-least-once", "sum", "ignore"} }
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {

@@ -65,6 +65,9 @@ var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
 func (c benchCase) expect(t *testing.T, finds, variable string) {
 	t.Helper()
 	project := filepath.Join(t.TempDir(), filepath.Base(c.Folder))
+	if err := os.Chmod(filepath.Dir(filepath.Dir(project)), 0o755); err != nil { // a program may run as another user
+		t.Fatal(err)
+	}
 	if err := os.CopyFS(project, os.DirFS(c.Folder)); err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +97,7 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	least, most := 1, len(findings)
 	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
 	switch {
-	case status == 2 && len(headlines) > 0 && c.Keys["unsure"] != "":
+	case status == 4 && len(headlines) > 0 && c.Keys["unsure"] != "":
 		if finds != "NOTHING" && !strings.Contains(output, c.Keys["says"]) {
 			t.Fatalf("no question says %q", c.Keys["says"])
 		}

@@ -200,7 +200,7 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 }
 
 func wantedEffects(subject *scenario.Subject) judge.Expectation {
-	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}, Expired: subject.Expired}
+	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}, Expired: subject.Expired, Summed: subject.Sum}
 	for _, entry := range subject.With.Entries {
 		wanted.With[entry.Name] = entry.Value
 	}
@@ -222,6 +222,9 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted judge.Expectat
 		if err := requireTable(ctx, fx, wanted.Group); err != nil {
 			return check.Table{}, err
 		}
+	}
+	if wanted.Summed != "" {
+		return check.Table{Columns: []string{wanted.Summed}, Rows: [][]any{{wanted.SumOf(records)}}}, nil
 	}
 	records = wanted.Matching(records)
 	var table check.Table

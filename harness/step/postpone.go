@@ -12,13 +12,13 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Postpone lets a client's next request to the same path overtake the held one, as webhooks can. The client is told 200
+// Postpone lets a client's next request with the same method overtake the held one, as webhooks can. The client is told 200
 // at once. The held request goes out when that next one has its first reply.
 type Postpone struct{ HeldEvent }
 
 // Doc is the step's line in the reference.
 func (*Postpone) Doc() string {
-	return "Tell a client 200 for its held request, and deliver that only after its next one to the same path."
+	return "Tell a client 200 for its held request, and deliver that only after its next one with the same method."
 }
 
 // Plan checks that a request of a client is held.

@@ -57,8 +57,8 @@ func tablesOfFiles(ctx context.Context, fx *fixture.Fixture) (tables []poll, err
 
 // findPolled returns the jobs for those tables of embedded databases in which the workers look for work. It finds them by
 // an experiment: each table gets a row, and the workers change or remove some.
-func (t *trial) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Job, error) {
-	t.Stage("running with a row in each table")
+func (t *learner) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Job, error) {
+	t.options.Stage("running with a row in each table")
 	var added cut
 	fill := probe(func(ctx context.Context, fx *fixture.Fixture) error {
 		for _, each := range jobs {
@@ -108,7 +108,7 @@ func askForRow(jobs []plan.Job) error {
 const maxTableList = 400
 
 // unseen says what is not tested because a run has embedded databases.
-func (t *trial) unseen(baseline *observation) (lines []string) {
+func (t *learner) unseen(baseline *observation) (lines []string) {
 	for _, each := range t.system.Loaded().Stores() {
 		if baseline.History.Any(func(op *history.Operation) bool { return op.Observed && op.To == each.Name }) {
 			lines = append(lines, fmt.Sprintf("faults at the writes to %s, as they don't pass through lostreply",
@@ -116,7 +116,7 @@ func (t *trial) unseen(baseline *observation) (lines []string) {
 		}
 	}
 	for _, file := range baseline.files {
-		if t.Scenario != nil { // otherwise it is temporary: see AddFiles
+		if t.options.Scenario != nil { // otherwise it is temporary: see AddFiles
 			lines = append(lines, fmt.Sprintf("the rows in %s (add it to databases in system.yaml)", file.Path))
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"slices"
-	"sync"
 
 	"lostreply/fakes"
 	"lostreply/harness/fixture"
@@ -14,41 +13,29 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// lab returns what makes the runs without a fault that the judge asks for. Each is made once.
-func (t *trial) lab(ctx context.Context) judge.Lab {
-	var made sync.Map // by the experiment, a func() history.History
-	return func(e judge.Experiment) history.History {
-		once, _ := made.LoadOrStore(e.String(), sync.OnceValue(func() history.History {
-			r, err := t.saved.remember(experimentKey+e.String(), func() (*observation, error) { return t.experiment(ctx, e) })
-			if err != nil || !r.complete {
-				return history.History{}
-			}
-			return r.History
-		}))
-		return once.(func() history.History)()
-	}
-}
-
-func (t *trial) experiment(ctx context.Context, e judge.Experiment) (*observation, error) {
-	nothingArrives := e.Jobs == nil && t.Job.Requests && t.Job.SQL[0] == "" && !slices.ContainsFunc(t.Requests, func(r *plan.JobRequest) bool {
+// experiment makes a run without a fault that the judge asks for.
+func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experiment) (*observation, error) {
+	nothingArrives := e.Jobs == nil && t.job.Requests && t.job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
 		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
 	})
 	switch {
 	case e.Refuse != "":
 		return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, refuseForGood(e.Refuse))
-	case len(e.Withheld) > 0 && len(t.Requests) == 0: // only a client's requests can be withheld
+	case len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests): // only a client's requests can be withheld
 		return &observation{}, nil
 	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0:
-		return observed(t.Model.Start), nil
-	case e.Jobs != nil && !t.Job.IsAdded(): // each run is a job, and all are alike
-		return observed(t.Model.Two), nil
+		return observed(pl.Experiments.Start), nil
+	case e.Jobs != nil && !t.job.IsAdded(): // each run is a job, and all are alike
+		return observed(pl.Experiments.Two), nil
 	}
 	return t.runValue(ctx, func(s *plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())
 		s.Thorough, s.Until = e.Lasts > 0, e.Lasts
 		switch {
+		case e.Late > 0:
+			plan.SendLate(s, pl.RequestPoint(pl.Requests[e.Late-1]))
 		case e.Swap > 0:
-			first := t.RequestPoint(t.Requests[e.Swap-1])
+			first := pl.RequestPoint(pl.Requests[e.Swap-1])
 			s.HoldAt(first, string(history.Request))
 			plan.SendNext(s, first)
 		case e.Jobs == nil:

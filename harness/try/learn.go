@@ -20,9 +20,28 @@ import (
 	"lostreply/harness/route"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
+	"lostreply/harness/timeline"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/tell"
 )
+
+// lessons is what the experiments have taught about a job.
+type lessons struct {
+	Experiments judge.Experiments
+	Remarks     tell.Remarks
+	Doubts      []string // see verdict.Facts
+	Needs       timeline.Needs
+
+	idle idle // for the next job: see learnIdle
+}
+
+// learner makes the experiments of one job. It also completes the runner's job, and the system.
+type learner struct {
+	*runner
+	remarks tell.Remarks
+	doubts  []string
+}
 
 // idle is what the workers do without a job: at their first start, and after a restart.
 type idle struct {
@@ -57,17 +76,17 @@ func (i idle) requestAdvice() string {
 
 // learnIdle finds out what the programs do without a job. That costs two starts and a day, and is the same for each job
 // that is only a command. So such a job takes it from an earlier one, if there is one.
-func (t *trial) learnIdle(ctx context.Context, earlier *trial) (idle, error) {
-	if earlier != nil && t.Job.Command != "" && t.Job.SQL[0] == "" {
+func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error) {
+	if earlier != nil && t.job.Command != "" && t.job.SQL[0] == "" {
 		without := earlier.idle
-		without.ignored, t.meter.needs = len(t.system.Loaded().Ignore), earlier.meter.needs
+		without.ignored, t.meter.needs = len(t.system.Loaded().Ignore), earlier.Needs
 		return without, nil
 	}
 	without, err := t.runIdle(ctx)
-	if main, _ := t.system.Loaded().StoreOf(text(t.Job.Database)); t.Job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
+	if main, _ := t.system.Loaded().StoreOf(text(t.job.Database)); t.job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
 		return idle{}, project.NeedsInputf("%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'", main.Kind.Name)
 	}
-	if len(without.addresses) > 0 && t.Scenario == nil {
+	if len(without.addresses) > 0 && t.options.Scenario == nil {
 		t.arrange(without.listening)
 		wasStranger, changeErr := t.system.AddAddresses(without.addresses)
 		if changeErr != nil {
@@ -80,7 +99,7 @@ func (t *trial) learnIdle(ctx context.Context, earlier *trial) (idle, error) {
 	if errors.As(err, new(project.NeedsInput)) && t.system.AddRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
 	}
-	if err == nil && t.Scenario != nil {
+	if err == nil && t.options.Scenario != nil {
 		without, err = t.findSenders(ctx, without)
 	}
 	if err == nil && without.hasJava {
@@ -89,60 +108,54 @@ func (t *trial) learnIdle(ctx context.Context, earlier *trial) (idle, error) {
 	return without, err
 }
 
-// learn makes the experiments without a fault. It stops if they can't be trusted. Earlier is the trial of the job before
+// learn makes the experiments without a fault. It stops if they can't be trusted. Earlier are the lessons of the job before
 // this one, or nil.
-func (t *trial) learn(ctx context.Context, earlier *trial) error {
+func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) {
 	t.system.HasLearnt = false
 	without, err := t.learnIdle(ctx, earlier)
 	if err != nil {
-		return err
+		return lessons{}, err
 	}
-	t.idle = without
-	t.Job.Requests = t.Job.Command != "" && len(without.listening) > 0
-	if t.Job.Requests {
-		err = t.system.AddServers(without.listening, t.Job.Name)
-	} else if len(without.listening) > 0 && t.Scenario == nil && len(t.Programs) == 1 {
-		t.NotTested = append(t.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
+	withoutJob := without // findJob may change that
+	t.job.Requests = t.job.Command != "" && len(without.listening) > 0
+	if t.job.Requests {
+		err = t.system.AddServers(without.listening, t.job.Name)
+	} else if len(without.listening) > 0 && t.options.Scenario == nil && len(t.options.Programs) == 1 {
+		t.remarks.NotTested = append(t.remarks.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
 			strings.Join(without.ports, " and "), without.ports[0]))
 	}
 	if err != nil {
-		return err
+		return lessons{}, err
 	}
 	t.arrange(without.listening)
 	baseline, err := t.findJob(ctx, &without)
 	if err != nil {
-		return err
+		return lessons{}, err
 	}
 	if err := t.checkRequests(baseline, without); err != nil {
-		return err
+		return lessons{}, err
 	}
-	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.Programs) > 1 && t.Jobs.Len() < 2 {
-		t.NotTested = append(t.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
+	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.options.Programs) > 1 && t.options.Jobs.Len() < 2 {
+		t.remarks.NotTested = append(t.remarks.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
 	}
 	e := judge.Experiments{
 		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
-		Job: t.Job.TextIn(baseline.History), Noun: t.Job.Noun, Senders: t.Job.Senders, Seeded: !t.Job.IsAdded(),
+		Job: t.job.TextIn(baseline.History), Noun: t.job.Noun, Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
 	}
-	if t.Job.IsMarked() {
-		e.Marks = t.Job.Marks()
+	if t.job.IsMarked() {
+		e.Marks = t.job.Marks()
 	}
-	t.Study(e)
-	t.NotTested = append(t.NotTested, t.Unreached...)
-	t.NotTested = append(t.NotTested, t.unseen(baseline)...)
-	t.say("it %s", describeWork(t.Points))
+	pl := plan.New(t.job, t.system.Loaded, e)
+	t.remarks.NotTested = append(t.remarks.NotTested, pl.Unreached...)
+	t.remarks.NotTested = append(t.remarks.NotTested, t.unseen(baseline)...)
+	t.say("it %s", describeWork(pl.Points))
 	t.setLimits(t.meter.deadline())
 	if err := t.runAgain(ctx, &e); err != nil {
-		return err
+		return lessons{}, err
 	}
-	t.adopt(ctx, e)
-	return t.distrust(without)
-}
-
-// adopt gives the experiments to the judge.
-func (t *trial) adopt(ctx context.Context, e judge.Experiments) {
-	e.Known = t.system.Knowledge(e.Baseline)
-	t.Model, t.system.HasLearnt = judge.Learn(e, t.lab(ctx)), true
-	t.Job.TakesOneAtATime = t.TakesOneAtATime()
+	e.Known, t.system.HasLearnt = t.system.Knowledge(e.Baseline), true
+	err = t.distrust(e, pl.Points, without)
+	return lessons{e, t.remarks, t.doubts, t.meter.needs, withoutJob}, err
 }
 
 const (
@@ -152,8 +165,8 @@ const (
 )
 
 // runIdle runs the workers without a job, twice over.
-func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
-	t.Stage("running without a job")
+func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
+	t.options.Stage("running without a job")
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *fixture.Fixture) error {
 		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
@@ -162,14 +175,14 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 			if len(worker.Ports()) > 0 {
 				without.listening = append(without.listening, worker.Program)
 			}
-			if len(worker.Ports()) > 0 && len(t.Programs) > 1 {
+			if len(worker.Ports()) > 0 && len(t.options.Programs) > 1 {
 				without.addresses[worker.Program] = worker.Ports()
 			}
 			for _, port := range worker.Ports() {
 				without.ports = append(without.ports, fmt.Sprint(port))
 			}
 		}
-		if len(without.addresses) > 0 && t.Job.Servers == nil { // a program may only lack these, so they must be known well
+		if len(without.addresses) > 0 && t.job.Servers == nil { // a program may only lack these, so they must be known well
 			return nil
 		}
 		return endIfCrashed(fx, func(history.Worker) bool { return true })
@@ -183,7 +196,7 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 		return nil
 	})
 	guess := probe(func(ctx context.Context, fx *fixture.Fixture) (err error) {
-		if h := fx.History(); !t.Job.IsAdded() && t.Scenario == nil {
+		if h := fx.History(); !t.job.IsAdded() && t.options.Scenario == nil {
 			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
 			_, restart := middle.split(h.WithKnownReads())
 			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart), maxGuesses)
@@ -191,24 +204,24 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 			if err = cmp.Or(err, tablesErr); err == nil {
 				without.unseen, err = t.guessJobs(ctx, fx, tables, len(tables))
 			}
-		} else if t.Job.SQL[0] != "" {
-			t.Job.Database = findDatabase(ctx, t.Job, fx)
+		} else if t.job.SQL[0] != "" {
+			t.job.Database = findDatabase(ctx, t.job, fx)
 		}
 		return err
 	})
 	r, err := t.runValue(ctx, func(s *plan.Script) {
 		s.Open()
-		if t.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
+		if t.options.Scenario != nil { // any of its programs may add a job each time, so only the last is run again
 			s.Job.Workers = s.Job.Workers[len(s.Job.Workers)-1:]
 		}
 		s.Rest()
 		s.Steps = append(s.Steps, listeners.step())
 		s.Settle()
 		s.Steps = append(s.Steps, middle.probe())
-		for _, worker := range t.Job.Workers {
+		for _, worker := range t.job.Workers {
 			s.Add("start", worker)
 		}
-		if len(t.Programs) > 1 {
+		if len(t.options.Programs) > 1 {
 			s.Rest()
 			s.Steps = append(s.Steps, sameAgain.step())
 		}
@@ -222,8 +235,8 @@ func (t *trial) runIdle(ctx context.Context) (without idle, err error) {
 }
 
 // archiveClasses makes the run in which Java saves its classes. If that has no result, later runs are only slower.
-func (t *trial) archiveClasses(ctx context.Context) error {
-	t.Stage("letting Java save its classes")
+func (t *learner) archiveClasses(ctx context.Context) error {
+	t.options.Stage("letting Java save its classes")
 	_, err := t.runValue(ctx, func(s *plan.Script) {
 		s.Steps = append(s.Steps, probe(func(_ context.Context, fx *fixture.Fixture) error {
 			fx.WritesClassArchives = true
@@ -239,10 +252,10 @@ func (t *trial) archiveClasses(ctx context.Context) error {
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.
-func (t *trial) guessJobs(ctx context.Context, fx *fixture.Fixture, polls []poll, limit int) (guesses []plan.Job, err error) {
+func (t *learner) guessJobs(ctx context.Context, fx *fixture.Fixture, polls []poll, limit int) (guesses []plan.Job, err error) {
 	for _, each := range polls {
 		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
-		guess := t.Job
+		guess := t.job
 		guess.Database = each.store
 		guess.Guessed, guess.Noun = strings.TrimPrefix(each.object, "public."), rowNoun(each.object)
 		for i := 0; ok && i < len(guess.SQL) && err == nil; i++ {
@@ -257,7 +270,7 @@ func (t *trial) guessJobs(ctx context.Context, fx *fixture.Fixture, polls []poll
 }
 
 // findSenders finds the programs of the user's scenario that add a job each time they run. They are not under test.
-func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
+func (t *learner) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
@@ -267,16 +280,16 @@ func (t *trial) findSenders(ctx context.Context, without idle) (idle, error) {
 			senders = append(senders, worker.Program)
 		}
 	}
-	if rest := t.Job.WithoutSenders(senders); len(senders) > 0 && len(rest.Workers) > 0 {
-		t.Job = rest
+	if rest := t.job.WithoutSenders(senders); len(senders) > 0 && len(rest.Workers) > 0 {
+		t.job = rest
 		return t.runIdle(ctx)
 	}
 	return without, nil
 }
 
 // findJob settles what the job is, and returns a run with it.
-func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error) {
-	if t.Job.IsAdded() {
+func (t *learner) findJob(ctx context.Context, without *idle) (*observation, error) {
+	if t.job.IsAdded() {
 		return t.runBaseline(ctx, *without)
 	}
 	exits := without.exits()
@@ -294,30 +307,30 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 	}
 	for _, guess := range without.guesses {
 		if exits && hasWork {
-			t.NotTested = append(t.NotTested, "new rows in table "+guess.Guessed+" (--job 'insert …' adds one)")
+			t.remarks.NotTested = append(t.remarks.NotTested, "new rows in table "+guess.Guessed+" (--job 'insert …' adds one)")
 			break
 		}
 		if flag := libraryJob(guess.Guessed); flag != "" {
 			return nil, project.NeedsInputf("your worker looks for work in %s. Give it something to do:\n  --job %s",
 				guess.Guessed, flag)
 		}
-		given := t.Job
-		t.Job = guess
+		given := t.job
+		t.job = guess
 		t.say("your worker looks for work in table %s, so lostreply adds a row", guess.Guessed)
 		baseline, err := t.runBaseline(ctx, *without)
 		if !errors.As(err, new(ignoredJob)) {
 			return baseline, err
 		}
-		t.Job, problem = given, cmp.Or(problem, err)
+		t.job, problem = given, cmp.Or(problem, err)
 	}
 	if exits {
 		if err := leavesJobs(*without); err != nil {
 			return nil, err
 		}
-		t.Job.Noun = map[bool]string{true: "run", false: "job"}[t.Scenario == nil]
+		t.job.Noun = map[bool]string{true: "run", false: "job"}[t.options.Scenario == nil]
 		calls := slices.ContainsFunc(judge.Records(without.restart), (*judge.Record).IsCall)
-		t.Job.Once = calls || !hasWork
-		if t.Job.Once { // what it does at each start is the job, and no background
+		t.job.Once = calls || !hasWork
+		if t.job.Once { // what it does at each start is the job, and no background
 			*without = idle{ignored: without.ignored}
 		}
 	} else if !hasWork || problem != nil && !without.start.Any(plan.IsServiceChange) {
@@ -328,7 +341,7 @@ func (t *trial) findJob(ctx context.Context, without *idle) (*observation, error
 		err = cmp.Or(problem, noRow, err)
 	}
 	if noRow != nil {
-		t.NotTested = append(t.NotTested, "new rows in a database without a server (--job 'insert …' adds one)")
+		t.remarks.NotTested = append(t.remarks.NotTested, "new rows in a database without a server (--job 'insert …' adds one)")
 	}
 	return baseline, err
 }
@@ -350,7 +363,7 @@ func leavesJobs(without idle) error {
 }
 
 // askForJob says what kind of job the workers seem to wait for.
-func (t *trial) askForJob(without idle) error {
+func (t *learner) askForJob(without idle) error {
 	requests := without.requestAdvice()
 	for _, op := range without.restart.Operations {
 		switch {
@@ -381,13 +394,13 @@ func (i ignoredJob) Unwrap() error { return i.NeedsInput }
 var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)`)
 
 // runBaseline runs the job without a fault.
-func (t *trial) runBaseline(ctx context.Context, without idle) (*observation, error) {
-	t.Stage("running the job without a fault")
+func (t *learner) runBaseline(ctx context.Context, without idle) (*observation, error) {
+	t.options.Stage("running the job without a fault")
 	var added cut
 	r, err := t.runValue(ctx, func(s *plan.Script) {
 		s.AfterJob = []scenario.Step{added.probe()}
 		s.Open(1)
-		if t.Job.Requests {
+		if t.job.Requests {
 			s.Steps = append(s.Steps, probe(func(ctx context.Context, fx *fixture.Fixture) error {
 				return cmp.Or(fx.AwaitRest(ctx, nil, plan.Moment), endIfCrashed(fx, t.isJob))
 			}).step())
@@ -396,31 +409,31 @@ func (t *trial) runBaseline(ctx context.Context, without idle) (*observation, er
 	if err != nil {
 		return nil, err
 	}
-	if t.hasFailedJob(r.History) && !t.Job.Requests { // it may be a test, which waits for the workers
-		t.Job.Requests = true
-		t.arrange(t.Job.Servers)
-		if err := t.system.AddServers(nil, t.Job.Name); err != nil {
+	if t.hasFailedJob(r.History) && !t.job.Requests { // it may be a test, which waits for the workers
+		t.job.Requests = true
+		t.arrange(t.job.Servers)
+		if err := t.system.AddServers(nil, t.job.Name); err != nil {
 			return nil, err
 		}
 		return t.runBaseline(ctx, without)
 	}
 	r.added = added.transactions
-	if why := r.problem(); t.Job.Guessed != "" && len(r.History.Workers) == 0 {
+	if why := r.Problem; t.job.Guessed != "" && len(r.History.Workers) == 0 {
 		return nil, ignoredJob{project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
 			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
-			why, t.Job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.Job.SQL[0], " values (…)$2")))}}
+			why, t.job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")))}}
 	}
 	if err := t.checkRun(r); err != nil {
 		return nil, err
 	}
 	everyone := func(history.Worker) bool { return true }
 	if ignored := t.system.Loaded().Ignore; len(ignored) > without.ignored {
-		if place := ignored[without.ignored]; place.IsLocal() && t.Job.Command != "" && len(without.ports) == 0 {
+		if place := ignored[without.ignored]; place.IsLocal() && t.job.Command != "" && len(without.ports) == 0 {
 			return nil, project.NeedsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
 				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
 				place, t.printed(r.History, everyone))
 		}
-		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.Job.Command, fmt.Sprint(":", place.Port)) {
+		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
 			return nil, project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
 				place, strings.Join(without.ports, " and "))
 		}
@@ -448,14 +461,14 @@ func (t *trial) runBaseline(ctx context.Context, without idle) (*observation, er
 }
 
 // tookJob reports whether the workers have changed something more often than they do without the job.
-func (t *trial) tookJob(h history.History, without idle) bool {
+func (t *learner) tookJob(h history.History, without idle) bool {
 	heartbeats, anyway := judge.Heartbeats(without.restart), map[string]int{}
 	for _, each := range plan.ChangesOf(without.start, heartbeats) {
 		anyway[each.Shape]++
 	}
-	return slices.ContainsFunc(plan.ChangesOf(t.WithoutSenders(h), heartbeats), func(each plan.Change) bool {
+	return slices.ContainsFunc(plan.ChangesOf(t.job.UnderTest(h), heartbeats), func(each plan.Change) bool {
 		anyway[each.Shape]--
-		return anyway[each.Shape] < 0 || !t.Job.IsAdded()
+		return anyway[each.Shape] < 0 || !t.job.IsAdded()
 	})
 }
 
@@ -463,9 +476,9 @@ func (t *trial) tookJob(h history.History, without idle) bool {
 var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) exist|no such table`)
 
 // checkRun rejects a run without a fault that did not finish, or in which a worker failed.
-func (t *trial) checkRun(r *observation) error {
+func (t *learner) checkRun(r *observation) error {
 	t.system.Publish(r.History)
-	if why := r.problem(); why != "" {
+	if why := r.Problem; why != "" {
 		return project.NeedsInputf("%s", why)
 	}
 	for _, worker := range r.History.Workers {
@@ -473,9 +486,9 @@ func (t *trial) checkRun(r *observation) error {
 			continue
 		}
 		advice := t.jobAdvice(r.History)
-		if !t.HasSetup() && noTable.MatchString(strings.Join(worker.Output, "\n")) {
+		if !t.options.HasSetup() && noTable.MatchString(strings.Join(worker.Output, "\n")) {
 			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
-			if t.Application != nil {
+			if t.options.Application != nil {
 				advice += ", or --setup SERVICE"
 			}
 		}
@@ -486,10 +499,10 @@ func (t *trial) checkRun(r *observation) error {
 }
 
 // jobAdvice names the flags that replace what lostreply has made up for a job: the last reply, and the row.
-func (t *trial) jobAdvice(h history.History) (advice string) {
+func (t *learner) jobAdvice(h history.History) (advice string) {
 	advice = t.answerAdvice(h)
-	if t.Job.Guessed != "" {
-		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.Job.SQL[0]))
+	if t.job.Guessed != "" {
+		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.job.SQL[0]))
 	}
 	return advice
 }
@@ -501,8 +514,8 @@ const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Seco
 const skippedIDs = 37
 
 // runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
-func (t *trial) runAgain(ctx context.Context, e *judge.Experiments) error {
-	t.Stage("running the job again, and two jobs")
+func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
+	t.options.Stage("running the job again, and two jobs")
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		again, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
@@ -531,54 +544,51 @@ func (t *trial) runAgain(ctx context.Context, e *judge.Experiments) error {
 		return err
 	})
 	why := "put " + plan.JobNumber + " into --job"
-	if !t.Job.IsAdded() {
+	if !t.job.IsAdded() {
 		why = "there is no --job"
 	}
-	if t.Job.IsAdded() || t.Job.Once {
+	if t.job.IsAdded() || t.job.Once {
 		group.Go(func() error {
 			two, err := t.runValue(ctx, (*plan.Script).OpenTwo, nil)
-			if err == nil && !t.Job.Requests && t.hasFailedJob(two.History) {
+			if err == nil && !t.job.Requests && t.hasFailedJob(two.History) {
 				why = "the command of the second fails"
-			} else if err == nil && two.problem() == "" {
+			} else if err == nil && two.Problem == "" {
 				e.Two = two.History
-			} else if err == nil && t.Job.IsMarked() {
-				why, _, _ = strings.Cut(two.problem(), "\n")
+			} else if err == nil && t.job.IsMarked() {
+				why, _, _ = strings.Cut(two.Problem, "\n")
 			}
 			return err
 		})
 	}
 	err := group.Wait()
-	if len(e.Two.Workers) == 0 || !t.Job.IsMarked() {
-		t.NotTested = append(t.NotTested, "whether two jobs get an effect each ("+why+")")
+	if len(e.Two.Workers) == 0 || !t.job.IsMarked() {
+		t.remarks.NotTested = append(t.remarks.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
 	return err
 }
 
 // distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
-func (t *trial) distrust(without idle) error {
-	baseline := t.Baseline()
+func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
+	baseline, compared := e.Baseline, judge.Learn(e).Compared()
 	anyway := without.start
-	if !t.Job.IsAdded() {
+	if !t.job.IsAdded() {
 		anyway = without.restart
 	}
 	if how := propose.Failed(baseline, anyway); how != "" {
 		return project.NeedsInputf("your worker %s, although there was no fault.%s%s", how,
-			t.printed(baseline, func(w history.Worker) bool { return !slices.Contains(t.Job.Senders, w.Program) }),
+			t.printed(baseline, func(w history.Worker) bool { return !slices.Contains(t.job.Senders, w.Program) }),
 			cmp.Or(t.jobAdvice(baseline), "\nGive a job that succeeds with --job"))
 	}
-	if len(t.Model.Compared()) == 0 && len(t.Model.Known.Declared) > 0 {
+	if len(compared) == 0 && len(e.Known.Declared) > 0 {
 		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
 			"or give another job", t.system.Loaded().File)
 	}
-	if len(t.Model.Compared()) == 0 {
+	if len(compared) == 0 {
 		return project.NeedsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
 			"Give a job that changes something with --job")
 	}
-	for _, group := range t.Model.Uneven() {
-		t.Inconclusive = append(t.Inconclusive, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
-	}
 	for _, place := range sortedKeys(baseline.Incomplete) {
-		unseen := slices.ContainsFunc(t.Points, func(p plan.Point) bool {
+		unseen := slices.ContainsFunc(points, func(p plan.Point) bool {
 			return p.To == place && !p.Routine && slices.ContainsFunc(p.Writes, func(table string) bool {
 				return !slices.ContainsFunc(baseline.Effects, func(e history.Effect) bool {
 					return strings.HasSuffix(table, e.Object)
@@ -586,21 +596,21 @@ func (t *trial) distrust(without idle) error {
 			})
 		})
 		if unseen {
-			t.Inconclusive = append(t.Inconclusive, "the changes in "+place+": "+baseline.Incomplete[place])
+			t.doubts = append(t.doubts, "the changes in "+place+": "+baseline.Incomplete[place])
 		} else {
-			t.NotTested = append(t.NotTested, "some changes in "+place+" ("+baseline.Incomplete[place]+")")
+			t.remarks.NotTested = append(t.remarks.NotTested, "some changes in "+place+" ("+baseline.Incomplete[place]+")")
 		}
 	}
 	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
 		call := route.RefusedConnection{Host: place.Host, Port: place.Port}
-		if t.Job.IsAdded() && i >= len(t.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
-			t.Notes = append(t.Notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
+		if t.job.IsAdded() && i >= len(t.options.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
+			t.remarks.Notes = append(t.remarks.Notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
 		} else {
-			t.NotTested = append(t.NotTested, place.String())
+			t.remarks.NotTested = append(t.remarks.NotTested, place.String())
 		}
 	}
-	if t.Scenario != nil && slices.ContainsFunc(t.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
-		t.NotTested = append(t.NotTested, "a client that sends its request again (give the request as --job)")
+	if t.options.Scenario != nil && slices.ContainsFunc(t.options.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
+		t.remarks.NotTested = append(t.remarks.NotTested, "a client that sends its request again (give the request as --job)")
 	}
 	return nil
 }
@@ -641,14 +651,14 @@ func describeWork(points []plan.Point) string {
 }
 
 // arrange says how the workers start, once it is known which of them are servers and whether the job is their client.
-func (t *trial) arrange(servers []string) {
-	t.Job.Servers = servers
-	if t.Scenario != nil {
+func (t *runner) arrange(servers []string) {
+	t.job.Servers = servers
+	if t.options.Scenario != nil {
 		return
 	}
-	t.Job.Workers = plan.ServersFirst(t.Job.Workers, servers)
-	for _, worker := range t.Job.Workers {
+	t.job.Workers = plan.ServersFirst(t.job.Workers, servers)
+	for _, worker := range t.job.Workers {
 		// For the sake of another job, it may be ready only when it listens. By then it may have begun this one.
-		worker.Early = t.Jobs.Len() > 1 && !t.Job.Requests
+		worker.Early = t.options.Jobs.Len() > 1 && !t.job.Requests
 	}
 }

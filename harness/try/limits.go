@@ -58,9 +58,9 @@ func (m *meter) awaitTurn() (end func()) {
 }
 
 // setLimits sets the limits for the runs from now on. None may be under way.
-func (t *trial) setLimits(deadline time.Duration) {
-	t.limits = limits{Deadline: deadline, Parallel: t.Parallel}
-	if t.Parallel == 0 {
+func (t *runner) setLimits(deadline time.Duration) {
+	t.limits = limits{Deadline: deadline, Parallel: t.options.Parallel}
+	if t.options.Parallel == 0 {
 		t.limits.Parallel = parallelFor(t.meter.needs, runtime.GOMAXPROCS(0), freeMemory())
 	}
 	t.meter.turns = make(chan struct{}, t.limits.Parallel)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/prepare"
 	"lostreply/harness/scenario/yaml"
 
 	"lostreply/harness"
@@ -21,14 +22,29 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
+
+// runner makes the runs of one job. It knows no verdict.
+type runner struct {
+	options Options
+	shared  *prepare.Shared
+	system  *project.System
+	job     plan.Job
+	date    time.Time // at which runs start; zero if the clock is real
+
+	saved    *saved
+	isRepeat bool // it judges a saved try again
+
+	waits waits
+	meter meter
+	// limits are generous until the experiments have measured the programs.
+	limits limits
+}
 
 // observation is what happened in one run. Its secrets are not concealed.
 type observation struct {
-	report.Result
-	complete     bool   // all steps ran
-	timedOut     bool   // a worker has stopped waiting for a reply that never came
-	savedProblem string // see problem; it is set if the run comes from the cache
+	verdict.Observation
 	refused      []route.RefusedConnection
 	storeFailure error // see harness.Hooks.StoreFailed
 	// These are known only for runs without a fault.
@@ -39,7 +55,7 @@ type observation struct {
 
 // observed returns the observation of a run that has ended well.
 func observed(h history.History) *observation {
-	return &observation{Result: report.Result{History: h}, complete: true}
+	return &observation{Observation: verdict.Observation{History: h, Complete: true}}
 }
 
 // probe is a step with which try looks into a run. It is in no file, and in no history.
@@ -74,7 +90,7 @@ const maxNewCalls = 40
 
 // run runs a scenario. A call for which there is no fake is refused, which no real service would do. So run then adds a
 // fake, and starts over with a new scenario from build.
-func (t *trial) run(
+func (t *runner) run(
 	ctx context.Context, build func(*scenario.System) (*scenario.Scenario, error),
 ) (*observation, error) {
 	hasRepeated := false
@@ -104,7 +120,7 @@ func (t *trial) run(
 }
 
 // runValue is run for a scenario that is in no file. The function change may be nil.
-func (t *trial) runValue(
+func (t *runner) runValue(
 	ctx context.Context, write func(*plan.Script), change func(*scenario.Scenario),
 ) (*observation, error) {
 	return t.run(ctx, func(system *scenario.System) (*scenario.Scenario, error) {
@@ -121,22 +137,22 @@ func (t *trial) runValue(
 // errUnknownCall ends a run: from then on, the worker would only react to the refusal.
 var errUnknownCall = errors.New("a worker made a call for which there is no fake")
 
-func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation {
+func (t *runner) runOnce(ctx context.Context, s *scenario.Scenario) *observation {
 	r := &observation{}
 	defer t.meter.awaitTurn()()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var running *fixture.Fixture
 	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
-		running, r.hasTables = fx, t.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
+		running, r.hasTables = fx, t.options.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
 		unknown, release := fx.UntilUnknownCall(ctx)
 		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
 		return nil
 	})
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
-	atStep, end := t.waits.begin(t.HasSetup(), func(what string) { t.WaitsFor(t.system.Conceal(what)) })
+	atStep, end := t.waits.begin(t.options.HasSetup(), func(what string) { t.options.WaitsFor(t.system.Conceal(what)) })
 	defer end()
-	r.Result = harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
+	result := harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
 		atStep(next)
 		if running != nil && !t.system.HasLearnt {
 			t.meter.note(running.Time.Needs())
@@ -145,34 +161,34 @@ func (t *trial) runOnce(ctx context.Context, s *scenario.Scenario) *observation 
 		StoreFailed: func(err error) { r.storeFailure = err },
 		End: func(_ context.Context, fx *fixture.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
-			r.complete = true
+			r.Complete = true
 			if !t.system.HasLearnt {
 				t.meter.note(fx.Time.Needs())
 			}
-			r.timedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
+			r.TimedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
 			if !t.system.HasLearnt {
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err
 		}})
-	if at := slices.IndexFunc(r.Entries, func(e report.Entry) bool { return e.Text == errDecided.Error() }); at >= 0 {
-		r.Entries, r.complete = slices.Delete(r.Entries, at, at+1), true
+	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Text == errDecided.Error() }); at >= 0 {
+		result.Entries, r.Complete = slices.Delete(result.Entries, at, at+1), true
 	}
-	r.History = r.History.WithKnownReads()
+	r.History = result.History.WithKnownReads()
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if running != nil {
 		r.refused = running.RefusedConnections()
 	} else if call, found := t.shared.StoreWantedBySetup(s.System); found {
 		r.refused = append(r.refused, call)
 	}
+	r.Problem = r.problem(result)
+	r.WasHeld = slices.ContainsFunc(result.Entries, func(e report.Entry) bool { return e.Kind == report.Held })
+	r.FailsACheck = slices.ContainsFunc(result.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
 	return r
 }
 
 // problem says why a run proves nothing; empty if it does. A worker that has ended by itself is for the judge.
-func (r *observation) problem() string {
-	if r.savedProblem != "" {
-		return r.savedProblem
-	}
+func (r *observation) problem(result report.Result) string {
 	for _, op := range r.History.Operations {
 		if op.Call != nil && op.Call.Violation != "" {
 			return fmt.Sprintf("%s at %s: %s", op.Label(), op.Server, op.Call.Violation)
@@ -181,20 +197,36 @@ func (r *observation) problem() string {
 	if len(r.refused) > 0 {
 		return fmt.Sprintf("a worker called %s, which has no fake", r.refused[0])
 	}
-	for _, entry := range r.Entries {
-		if entry.Kind == report.Inconclusive && (!entry.WorkerEnded || !r.complete) {
+	for _, entry := range result.Entries {
+		if entry.Kind == report.Inconclusive && (!entry.WorkerEnded || !r.Complete) {
 			return strings.Join(append([]string{entry.Text}, entry.Context...), "\n")
 		}
 	}
-	if !r.complete {
-		return cmp.Or(r.Skipped, "the run had no result")
+	if !r.Complete {
+		return cmp.Or(result.Skipped, "the run had no result")
 	}
 	return ""
 }
 
-// FailsACheck reports whether a check of the scenario has failed.
-func (r *observation) failsACheck() bool {
-	return slices.ContainsFunc(r.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
+// guessesIn returns the reads of a run whose replies a fake had to guess.
+func (t *runner) guessesIn(h, baseline history.History) (guesses []verdict.Guess) {
+	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
+	for _, read := range h.Operations {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName || t.options.Scenario != nil ||
+			read.Call.Recalled || t.system.AnswerTo(read.Command) != "" {
+			continue
+		}
+		guess := verdict.Guess{Server: read.Server, Label: t.system.Label(read), IsNew: !baseline.Any(func(op *history.Operation) bool {
+			return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
+		})}
+		for _, call := range calls {
+			if call.Call != nil && call.To == read.To && project.IsAbout(read, call) {
+				guess.About = append(guess.About, call.Names...)
+			}
+		}
+		guesses = append(guesses, guess)
+	}
+	return guesses
 }
 
 // cut is a moment in a run.
@@ -238,8 +270,8 @@ func sortedKeys[M ~map[string]V, V any](m M) []string { return slices.Sorted(map
 const patience = 5 * time.Minute
 
 // scenarioOf returns a scenario with the steps that write adds, and a day for the workers to finish.
-func (t *trial) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
-	s := &plan.Script{Job: t.Job}
+func (t *runner) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
+	s := &plan.Script{Job: t.job}
 	if t.system.Loaded().Databases.Len() < 2 {
 		s.Job.Database = ""
 	}
@@ -248,8 +280,8 @@ func (t *trial) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
 	result := &scenario.Scenario{
 		ID: text("tried"), Title: "what is left", Deadline: t.limits.Deadline, Patience: patience, Steps: s.Steps,
 	}
-	if t.Scenario != nil {
-		result.Clock, result.Services = t.Scenario.ClockOf(), t.Scenario.Services
+	if t.options.Scenario != nil {
+		result.Clock, result.Services = t.options.Scenario.ClockOf(), t.options.Scenario.Services
 	}
 	if result.Clock.Start.IsZero() {
 		result.Clock.Start = t.date

@@ -1,16 +1,14 @@
 package try
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -20,12 +18,13 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
-	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
 	"lostreply/harness/timeline"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
 )
 
 // saved is one job of the last try of a folder, with each of its runs. It lies in the private cache, since histories have secrets.
@@ -46,19 +45,15 @@ type savedIndex struct {
 	Date         time.Time
 	Deadline     time.Duration
 	Needs        timeline.Needs
-	FailedBefore []string // see trial
-	Failed       []string // the keys of the faults that have done harm
-	Report       tell.Report
-	Experiments  judge.Experiments
-	Sent         [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
-	Experimented []string                 // the keys of the experiments that the judge has asked for
-	Judged       []savedVerdict           // the runs that count, in order
-}
-
-// savedVerdict names a run, and says how it is judged. The history in Run is empty.
-type savedVerdict struct {
-	Key, Fault string
-	Run        judge.TestRun
+	// Failed has the keys of the faults that have done harm, and FailedBefore those of the try before.
+	Failed, FailedBefore []string
+	Remarks              tell.Remarks
+	Facts                verdict.Facts            // without their runs
+	Runs                 []string                 // the keys of those
+	Sent                 [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
+	// These are about all jobs, and only the first has them.
+	Mistakes  []string
+	Questions []tell.Question
 }
 
 type savedJob struct {
@@ -68,16 +63,7 @@ type savedJob struct {
 	Requests, Once                bool
 }
 
-type savedRun struct {
-	Result             report.Result
-	Complete, TimedOut bool
-	Problem            string
-}
-
-const (
-	indexFile     = "try"
-	experimentKey = "experiment: "
-)
+const indexFile = "try"
 
 // savedAt returns the place for the nth job, from 0, of a try that writes into a folder.
 func savedAt(folder string, nth int) (*saved, error) {
@@ -119,10 +105,9 @@ func (s *saved) read(name string, into any) error {
 	return err
 }
 
-func (s *saved) recall(key string) (*observation, error) {
-	var r savedRun
-	err := s.read(project.Checksum(key), &r)
-	return &observation{Result: r.Result, complete: r.Complete, timedOut: r.TimedOut, savedProblem: r.Problem}, err
+func (s *saved) recall(key string) (r verdict.Observation, err error) {
+	err = s.read(project.Checksum(key), &r)
+	return r, err
 }
 
 func (s *saved) has(key string) bool {
@@ -131,26 +116,18 @@ func (s *saved) has(key string) bool {
 }
 
 // remember returns the run that is saved under a key. If there is none, it makes and saves it.
-func (s *saved) remember(key string, makeRun func() (*observation, error)) (*observation, error) {
+func (s *saved) remember(key string, makeRun func() (verdict.Observation, error)) (verdict.Observation, error) {
 	if s.has(key) {
 		return s.recall(key)
 	}
 	r, err := makeRun()
-	if errors.As(err, new(project.NeedsInput)) { // a worker calls something that can have no fake
-		r, err = &observation{savedProblem: err.Error()}, nil
-	}
 	if err != nil {
-		return nil, err
+		return r, err
 	}
-	err = s.write(project.Checksum(key), savedRun{r.Result, r.complete, r.timedOut, r.problem()})
+	err = s.write(project.Checksum(key), r)
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.err == nil {
-		s.err = err
-	}
-	if strings.HasPrefix(key, experimentKey) {
-		s.index.Experimented = append(s.index.Experimented, key)
-	}
+	s.err, s.index.Runs = cmp.Or(s.err, err), append(s.index.Runs, key)
 	return r, nil
 }
 
@@ -165,25 +142,33 @@ func sentOf(h history.History) map[int]*history.Sent {
 }
 
 // noteLessons keeps what the experiments have taught.
-func (s *saved) noteLessons(t *trial) (err error) {
-	j, e := t.Job, t.Model.Experiments
-	s.index.Options, s.index.Date, s.index.Report, s.index.Experiments = t.Options, t.date, *t.Report, e
-	s.index.Report.NotTested, s.index.Report.Notes = slices.Clone(t.NotTested), slices.Clone(t.Notes)
-	s.index.Deadline, s.index.Needs, s.index.FailedBefore = t.limits.Deadline, t.meter.needs, t.failedBefore
+func (s *saved) noteLessons(t learnt) (err error) {
+	j, e := t.job, t.lessons.Experiments
+	s.index.Options, s.index.Date, s.index.Remarks = t.options, t.date, t.lessons.Remarks
+	s.index.Deadline, s.index.Needs = t.limits.Deadline, t.lessons.Needs
 	s.index.Job = savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once}
-	for _, each := range t.Jobs.Entries {
+	for _, each := range t.options.Jobs.Entries {
 		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
 	}
 	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Baseline), sentOf(e.Later)}
-	if t.Scenario != nil {
-		s.index.ScenarioFile, err = filepath.Abs(t.Scenario.File)
+	if t.options.Scenario != nil {
+		s.index.ScenarioFile, err = filepath.Abs(t.options.Scenario.File)
 	}
 	return err
 }
 
+// noteVerdict keeps the facts, and which faults have done harm.
+func (s *saved) noteVerdict(facts verdict.Facts, v verdict.Verdict) {
+	s.index.Facts, s.index.Failed = facts, nil
+	for _, o := range v.Outcomes() {
+		if len(o.Harms()) > 0 {
+			s.index.Failed = append(s.index.Failed, o.Fault.Key)
+		}
+	}
+}
+
 // close writes the index. Only then can the try be judged again.
-func (s *saved) close(known judge.Knowledge) error {
-	s.index.Experiments.Known = known
+func (s *saved) close() error {
 	if err := errors.Join(s.err, s.write(indexFile, s.index)); err != nil {
 		return fmt.Errorf("save the histories: %w", err)
 	}
@@ -211,7 +196,7 @@ func LastIn(folder string) (*Last, error) {
 			return nil, project.NeedsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
 		}
 		cache.Touch(filepath.Dir(s.path))
-		for i, h := range []history.History{s.index.Experiments.Baseline, s.index.Experiments.Later} {
+		for i, h := range []history.History{s.index.Facts.Experiments.Baseline, s.index.Facts.Experiments.Later} {
 			for _, op := range h.Operations {
 				op.Sent = s.index.Sent[i][op.ID]
 			}
@@ -236,40 +221,33 @@ func failedIn(folder string) map[string][]string {
 	return failed
 }
 
-// Histories is all that the judge gets to see in a try.
-type Histories struct {
-	Experiments judge.Experiments
-	// Lab has the experiments that it has asked for, by judge.Experiment.String.
-	Lab map[string]history.History
-	// Runs are those that it has judged, and Faults describes each.
-	Runs   []judge.TestRun
-	Faults []string
+// Facts reads all that the verdict on the try's first job rests on. It may have secrets.
+func (l *Last) Facts() (verdict.Facts, error) { return l.saved[0].facts() }
+
+func (s *saved) facts() (_ verdict.Facts, err error) {
+	facts := s.index.Facts
+	facts.Runs = map[string]verdict.Observation{}
+	for _, key := range s.index.Runs {
+		if facts.Runs[key], err = s.recall(key); err != nil {
+			return verdict.Facts{}, err
+		}
+	}
+	return facts, nil
 }
 
-// Histories reads the runs of the try's first job. They may have secrets.
-func (l *Last) Histories() (Histories, error) { return l.saved[0].histories() }
-
-func (s *saved) histories() (Histories, error) {
-	all := Histories{Experiments: s.index.Experiments, Lab: map[string]history.History{}}
-	for _, key := range s.index.Experimented {
-		r, err := s.recall(key)
-		if err != nil {
-			return Histories{}, err
+// Answer returns the roles that answer the question with a name. Its error is NeedsInput if the try has no such question.
+func (l *Last) Answer(name string, isBug bool) (judge.Roles, error) {
+	var names []string
+	for _, q := range l.saved[0].index.Questions {
+		if names = append(names, q.Name); q.Name == name {
+			return q.Roles(isBug), nil
 		}
-		if !r.complete {
-			r.History = history.History{}
-		}
-		all.Lab[strings.TrimPrefix(key, experimentKey)] = r.History
 	}
-	for _, each := range s.index.Judged {
-		r, err := s.recall(each.Key)
-		if err != nil {
-			return Histories{}, err
-		}
-		each.Run.History = r.History
-		all.Runs, all.Faults = append(all.Runs, each.Run), append(all.Faults, each.Fault)
+	if len(names) == 0 {
+		return nil, project.NeedsInputf("%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. To accept a finding, add it to `accept` there", name,
+			filepath.Join(l.Options.Folder, scenario.SystemFile))
 	}
-	return all, nil
+	return nil, project.NeedsInputf("%s", yaml.Unknown("question", name, names))
 }
 
 // Declare saves roles in system.yaml. Its error is NeedsInput if one matches nothing, and it then saves none.
@@ -294,20 +272,19 @@ const matchesNothing = "no run has a call, a table, a key or a column of this na
 func (l *Last) unused(roles judge.Roles) ([]string, error) {
 	var runs []history.History
 	for _, s := range l.saved {
-		runs = append(runs, s.index.Experiments.Baseline, s.index.Experiments.Restart)
+		runs = append(runs, s.index.Facts.Experiments.Baseline, s.index.Facts.Experiments.Restart)
 	}
 	if unused := roles.Unused(runs...); len(unused) == 0 {
 		return nil, nil
 	}
 	for _, s := range l.saved {
-		all, err := s.histories()
+		all, err := s.facts()
 		if err != nil {
 			return nil, err
 		}
 		for _, each := range all.Runs {
 			runs = append(runs, each.History)
 		}
-		runs = slices.AppendSeq(runs, maps.Values(all.Lab))
 	}
 	return roles.Unused(runs...), nil
 }
@@ -323,28 +300,29 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 		}
 		options.Scenario = suite.Scenarios[0]
 	}
-	trials, _, err := open(shared, options, true)
+	system, _, err := open(options, true)
 	if err != nil {
 		return tell.Report{}, err
 	}
-	for i, t := range trials {
+	system.HasLearnt = true
+	var jobs []learnt
+	for i, name := range options.JobNames() {
 		index := l.saved[i].index
-		*t.Report, t.date, t.saved = index.Report, index.Date, l.saved[i]
-		for _, list := range t.Lists() {
-			*list = slices.Clone(*list)
+		t := &runner{options: options, shared: shared, system: system, date: index.Date, saved: l.saved[i], isRepeat: true}
+		if t.job, err = options.JobNamed(name); err != nil {
+			return tell.Report{}, project.NeedsInput{Reason: err}
 		}
-		t.failedBefore, t.meter.needs = index.FailedBefore, index.Needs
+		t.meter.needs = index.Needs
 		t.setLimits(index.Deadline)
 		j := index.Job
-		if t.Scenario != nil {
-			t.Job = t.Job.WithoutSenders(j.Senders)
+		if t.options.Scenario != nil {
+			t.job = t.job.WithoutSenders(j.Senders)
 		}
-		t.Job.Noun, t.Job.Database, t.Job.Guessed, t.Job.Requests, t.Job.Once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
-		copy(t.Job.SQL[:], j.SQL)
+		t.job.Noun, t.job.Database, t.job.Guessed, t.job.Requests, t.job.Once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
+		copy(t.job.SQL[:], j.SQL)
 		t.arrange(j.Servers)
-		t.system.Publish(index.Experiments.Baseline)
-		t.Study(index.Experiments)
-		t.adopt(ctx, index.Experiments)
+		system.Publish(index.Facts.Experiments.Baseline)
+		jobs = append(jobs, learnt{t, lessons{Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts}})
 	}
-	return tryAndReport(ctx, trials)
+	return tryAll(ctx, jobs)
 }

@@ -20,12 +20,12 @@ import (
 
 // checkRequests returns an error if a request of the baseline has failed, if none has succeeded, or if a webhook was
 // acknowledged although its handler has failed. Each fault would be compared with that failure.
-func (t *trial) checkRequests(baseline *observation, without idle) error {
+func (t *learner) checkRequests(baseline *observation, without idle) error {
 	h := baseline.History
 	sendings := slices.DeleteFunc(h.Sendings(func(history.WorkerID) bool { return true }), func(s history.Sending) bool {
 		return s[0].Sending == 0
 	})
-	isWorker := func(w history.Worker) bool { return !slices.Contains(t.Job.Senders, w.Program) }
+	isWorker := func(w history.Worker) bool { return !slices.Contains(t.job.Senders, w.Program) }
 	fails := func(format string, arguments ...any) error {
 		return project.NeedsInputf("%s%s%s", fmt.Sprintf(format, arguments...), t.printed(h, isWorker), t.answerAdvice(h))
 	}
@@ -54,7 +54,7 @@ func (t *trial) checkRequests(baseline *observation, without idle) error {
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(tell.ErrorLines(w), func(line string) bool { return !without.logs(line) })
 	})
-	changes := plan.ChangesOf(t.WithoutSenders(h), t.HeartbeatsIn(without.start, without.restart))
+	changes := plan.ChangesOf(t.job.UnderTest(h), t.job.HeartbeatsIn(without.start, without.restart))
 	requests := plan.RequestsOf(h)
 	for _, r := range requests {
 		if r.Sent.IsEvent && logsError && !slices.ContainsFunc(changes, func(each plan.Change) bool {
@@ -68,13 +68,13 @@ func (t *trial) checkRequests(baseline *observation, without idle) error {
 }
 
 // isJob reports whether a worker runs the command of the job.
-func (t *trial) isJob(w history.Worker) bool {
-	return t.Scenario == nil && slices.Contains(t.Job.Senders, w.Program)
+func (t *learner) isJob(w history.Worker) bool {
+	return t.options.Scenario == nil && slices.Contains(t.job.Senders, w.Program)
 }
 
 // hasFailedJob reports whether the command of the job has ended with an error. That counts only without a fault: a test
 // may well fail if a reply is late.
-func (t *trial) hasFailedJob(h history.History) bool {
+func (t *learner) hasFailedJob(h history.History) bool {
 	return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return t.isJob(w) && w.Crashed() })
 }
 
@@ -90,9 +90,9 @@ func (i idle) logs(line string) bool {
 }
 
 // answerAdvice names the flag for the last reply that a fake had to guess, with a new line before it; or nothing.
-func (t *trial) answerAdvice(h history.History) string {
+func (t *learner) answerAdvice(h history.History) string {
 	for _, op := range slices.Backward(h.Operations) {
-		if op.Call == nil || op.Story != "" || t.system.AnswerTo(op.Command) != "" || t.Scenario != nil {
+		if op.Call == nil || op.Story != "" || t.system.AnswerTo(op.Command) != "" || t.options.Scenario != nil {
 			continue
 		}
 		if t.system.MakesUp(op) || op.Call.Kind == history.ReadCall && op.Access == history.Reads {
@@ -105,7 +105,7 @@ func (t *trial) answerAdvice(h history.History) string {
 
 // printed returns what the first start of some programs says about a failure, with a new line before it. It saves their
 // whole output, and names the file.
-func (t *trial) printed(h history.History, wanted func(history.Worker) bool) string {
+func (t *learner) printed(h history.History, wanted func(history.Worker) bool) string {
 	var shown, whole strings.Builder
 	for _, w := range h.Workers {
 		heading, lines := tell.Telling(w)

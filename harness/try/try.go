@@ -1,5 +1,5 @@
 // Package try finds out by itself what a worker does, and what goes wrong after a crash or a lost reply. For each
-// finding it writes a scenario, which fails until the worker is fixed. Package judge gives the verdicts; this one makes
+// finding it writes a scenario, which fails until the worker is fixed. Package verdict decides; this one makes
 // the runs that it needs.
 //
 // Start reading at Run. Package plan says which faults there are, package project keeps system.yaml, and package tell
@@ -7,12 +7,13 @@
 //
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
 //     databases.go guess a job. lab.go runs the experiments that the judge asks for
-//   - inject.go tries the faults, findings.go repeats those that did harm, and report.go saves their tests
+//   - inject.go makes the runs that the verdict wishes for, and tests.go writes the test of a finding
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
 //   - saved.go keeps the runs, to judge them again
 package try
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,32 +52,6 @@ type Options struct {
 	WaitsFor func(what string)       `json:"-"`
 }
 
-// trial is what is known about the programs and one of their jobs.
-type trial struct {
-	Options
-	*plan.Plan
-	*tell.Report // so far
-
-	teller *tell.Teller
-	shared *prepare.Shared
-	system *project.System
-	date   time.Time // at which runs start; zero if the clock is real
-	idle   idle      // for the next job: see learnIdle
-
-	saved    *saved
-	isRepeat bool // it judges a saved try again
-
-	accepted []string      // the names under `accept` that a run has shown
-	harmless *tell.Outcome // the first fault that showed nothing
-
-	waits waits
-	meter meter
-	// limits are generous until the experiments have measured the programs.
-	limits limits
-	// failedBefore has the keys of the faults that did harm in the last try.
-	failedBefore []string
-}
-
 // startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
 // back on another day. That shows a key that contains the hour or the date.
 const startOfRuns = 23*time.Hour + 50*time.Minute
@@ -87,62 +62,92 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 		return tell.Report{}, err
 	}
 	failedBefore := failedIn(options.Folder)
-	if err := removeSaved(options.Folder); err != nil {
-		return tell.Report{}, fmt.Errorf("make room for the histories: %w", err)
-	}
-	trials, folder, err := open(shared, options, false)
+	system, folder, err := open(options, false)
 	defer func() {
 		if err != nil && folder != nil {
 			folder.Restore()
 		}
 	}()
 	if err == nil {
-		err = shared.GetImages(ctx, trials[0].system.Loaded())
+		err = shared.GetImages(ctx, system.Loaded())
 	}
 	if err != nil {
 		return tell.Report{}, err
 	}
-	if err := learnWithIDs(trials, func() error { return learnAll(ctx, trials, failedBefore) }); err != nil {
+	jobs, err := learnWithIDs(ctx, shared, system, options)
+	if err != nil {
 		return tell.Report{}, err
 	}
-	removed, err := folder.RemoveStale(trials[0].system.Loaded())
+	removed, err := folder.RemoveStale(system.Loaded())
 	if err != nil {
 		return tell.Report{}, err
 	}
 	for _, file := range removed {
 		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
 	}
-	return tryAndReport(ctx, trials)
+	for _, each := range jobs {
+		each.saved.index.FailedBefore = failedBefore[each.job.Name]
+	}
+	return tryAll(ctx, jobs)
+}
+
+// learnt is a job whose experiments are over.
+type learnt struct {
+	*runner
+	lessons lessons
+}
+
+// learnWithIDs makes the experiments of all jobs. If they show ids in paths, it makes them once more: each history must
+// name the calls as system.yaml does.
+func learnWithIDs(ctx context.Context, shared *prepare.Shared, system *project.System, options Options) ([]learnt, error) {
+	jobs, err := learnAll(ctx, shared, system, options)
+	guessed := system.Loaded()
+	for _, each := range jobs {
+		e := each.lessons.Experiments
+		err = cmp.Or(err, system.LearnIDs(e.Baseline, e.Two, e.Later))
+	}
+	if err != nil || system.Loaded() == guessed {
+		return jobs, err
+	}
+	options.Say("the experiments have shown an id in the path of a call, so they start over")
+	return learnAll(ctx, shared, system, options)
 }
 
 // learnAll learns all jobs before any fault. So a mistake in the last shows soon, and each test is written for the whole system.
-func learnAll(ctx context.Context, trials []*trial, failedBefore map[string][]string) (err error) {
-	var earlier *trial
+func learnAll(ctx context.Context, shared *prepare.Shared, system *project.System, options Options) (jobs []learnt, err error) {
+	if err := removeSaved(options.Folder); err != nil {
+		return nil, fmt.Errorf("make room for the histories: %w", err)
+	}
+	var earlier *lessons
 	today := realtime.Now().UTC().Truncate(24 * time.Hour)
-	for i, t := range trials {
-		if t.shared.WhyRealClock(ctx) == "" {
+	for i, name := range options.JobNames() {
+		t := &runner{options: options, shared: shared, system: system}
+		if t.job, err = options.JobNamed(name); err != nil {
+			return nil, project.NeedsInput{Reason: err}
+		}
+		if t.setLimits(firstDeadline); shared.WhyRealClock(ctx) == "" {
 			t.date = today.Add(startOfRuns)
 		}
-		if t.saved, err = savedAt(t.Folder, i); err == nil {
+		if t.saved, err = savedAt(options.Folder, i); err == nil {
 			err = os.MkdirAll(t.saved.path, 0o700)
 		}
-		t.failedBefore = failedBefore[t.Job.Name]
+		job := learnt{runner: t}
 		if err == nil {
-			err, earlier = t.learn(ctx, earlier), t
+			job.lessons, err = (&learner{runner: t}).learn(ctx, earlier)
 		}
 		if err == nil {
-			err = t.saved.noteLessons(t)
+			err = t.saved.noteLessons(job)
 		}
 		if err != nil {
-			return t.ofJob(err)
+			return nil, t.ofJob(err)
 		}
+		jobs, earlier = append(jobs, job), &job.lessons
 	}
-	return nil
+	return jobs, nil
 }
 
-// open makes a trial for each job. All have the same system. It returns the folder even with an error, if it has opened
-// that.
-func open(shared *prepare.Shared, o Options, isRepeat bool) (trials []*trial, _ *project.Folder, _ error) {
+// open returns the system that all jobs share. It returns the folder even with an error, if it has opened that.
+func open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 	folder, err := project.OpenFolder(o.Folder, o.Scenario, o.Shards > 0, isRepeat)
 	if err != nil {
 		return nil, nil, project.NeedsInput{Reason: err}
@@ -154,86 +159,87 @@ func open(shared *prepare.Shared, o Options, isRepeat bool) (trials []*trial, _ 
 	if err != nil {
 		return nil, folder, project.NeedsInput{Reason: err}
 	}
-	for _, name := range o.JobNames() {
-		t := &trial{Options: o, Plan: &plan.Plan{Loaded: system.Loaded}, Report: &tell.Report{}, shared: shared, system: system, isRepeat: isRepeat}
-		t.teller = &tell.Teller{Plan: t.Plan, Report: t.Report, System: system}
-		if t.Job, err = o.JobNamed(name); err != nil {
-			return nil, folder, project.NeedsInput{Reason: err}
-		}
-		t.setLimits(firstDeadline)
-		trials = append(trials, t)
-	}
-	return trials, folder, nil
+	return system, folder, nil
 }
 
-// tryAndReport tries the faults of each job, and saves their runs for Last.Judge.
-func tryAndReport(ctx context.Context, trials []*trial) (tell.Report, error) {
-	for _, t := range trials {
-		t.saved.index.Judged, t.saved.index.Failed = nil, nil
-		outcomes, err := t.tryAll(ctx, t.chooseFaults())
-		if err == nil {
-			err = t.finish(ctx, outcomes)
-		}
+// tryAll tries the faults of each job, and saves their runs for Last.Judge.
+func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
+	var parts []tell.Part
+	var accepted []string
+	for _, t := range jobs {
+		e := t.lessons.Experiments
+		e.Known = t.system.Knowledge(e.Baseline)
+		pl := plan.New(t.job, t.system.Loaded, e)
+		t.job = pl.Job
+		faults, remarks := t.chooseFaults(pl, t.lessons.Remarks)
+		facts := t.factsOf(pl, faults, t.lessons.Doubts)
+		v, err := t.inject(ctx, pl, facts)
 		if err != nil {
 			return tell.Report{}, t.ofJob(err)
 		}
+		files, err := t.saveTests(pl, v)
+		if err != nil {
+			return tell.Report{}, t.ofJob(err)
+		}
+		t.saved.noteVerdict(facts, v)
+		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, remarks, files)), append(accepted, v.Accepted()...)
 	}
-	err := checkUse(trials)
-	var parts []tell.Part
-	for _, r := range trials {
-		parts, err = append(parts, r.teller.Part(r.Output)), errors.Join(err, r.saved.close(r.Model.Known))
+	mistakes, notes, err := checkUse(jobs, parts, accepted)
+	parts[0].Remark(jobs[0].system, mistakes, notes)
+	result, writeErr := jobs[0].options.Publish(parts)
+	jobs[0].saved.index.Questions = result.Questions
+	for _, each := range jobs {
+		err = errors.Join(err, each.saved.close())
 	}
-	result, writeErr := trials[0].Publish(parts)
 	return result, errors.Join(err, writeErr)
 }
 
-func (t *trial) say(format string, arguments ...any) {
-	t.Say(t.Job.Prefix(": ") + t.system.Conceal(fmt.Sprintf(format, arguments...)))
+func (t *runner) say(format string, arguments ...any) {
+	t.options.Say(t.job.Prefix(": ") + t.system.Conceal(fmt.Sprintf(format, arguments...)))
 }
 
-// checkUse notes each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
-// the verdict may then rest on something else than the user thinks. Any job may use them, so the first gets the notes.
-func checkUse(all []*trial) error {
-	first := all[0]
-	isDone := first.Shards == 0 && len(all) >= first.Jobs.Len() && first.HasAllJobs() &&
-		!slices.ContainsFunc(all, func(r *trial) bool { return r.Tried < r.Planned })
-	isWhole := isDone && len(first.Only)+len(first.Skip) == 0 &&
-		!slices.ContainsFunc(all, func(r *trial) bool { return r.BeyondLimit > 0 })
-	last, mistakes := &Last{}, &first.saved.index.Report.Mistakes
-	for _, r := range all {
-		last.saved = append(last.saved, r.saved)
+// checkUse finds each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
+// the verdict may then rest on something else than the user thinks.
+func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, notes []string, _ error) {
+	options, system, index := jobs[0].options, jobs[0].system, &jobs[0].saved.index
+	isDone := options.Shards == 0 && len(jobs) >= options.Jobs.Len() && options.HasAllJobs() &&
+		!slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.Tried < p.Report.Planned })
+	isLimited := slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.BeyondLimit > 0 })
+	last := &Last{}
+	for _, each := range jobs {
+		last.saved = append(last.saved, each.saved)
 	}
-	for _, name := range sortedKeys(first.Answers) {
-		if !first.isRepeat && isDone && !first.system.HasUsed(name) {
-			*mistakes = append(*mistakes, "--answer '"+name+"': no run has made this call. Write its method and its path "+
+	for _, name := range sortedKeys(options.Answers) {
+		if !jobs[0].isRepeat && isDone && !system.HasUsed(name) {
+			index.Mistakes = append(index.Mistakes, "--answer '"+name+"': no run has made this call. Write its method and its path "+
 				"without the host; * stands for any text")
 		}
 	}
-	first.Mistakes = slices.Clone(*mistakes)
-	unused, err := last.unused(first.Model.Known.Declared)
+	mistakes = slices.Clone(index.Mistakes)
+	unused, err := last.unused(index.Facts.Experiments.Known.Declared)
 	for _, name := range unused {
-		if isWhole {
-			first.Mistakes = append(first.Mistakes, "the role of "+name+" in "+first.system.Folder.SystemFile()+": "+matchesNothing)
-		} else if first.HasAllJobs() { // a fault that was left out may lead to it
-			first.Notes = append(first.Notes, "the role of "+name+" matches nothing in the faults that were tried")
+		if isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
+			mistakes = append(mistakes, "the role of "+name+" in "+system.Folder.SystemFile()+": "+matchesNothing)
+		} else if options.HasAllJobs() { // a fault that was left out may lead to it
+			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
 		}
 	}
-	for _, name := range first.system.Loaded().Accept.Names() {
-		if isDone && !slices.ContainsFunc(all, func(r *trial) bool { return r.BeyondLimit > 0 || slices.Contains(r.accepted, name) }) {
-			first.Notes = append(first.Notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
+	for _, name := range system.Loaded().Accept.Names() {
+		if isDone && !isLimited && !slices.Contains(accepted, name) {
+			notes = append(notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
 		}
 	}
-	return err
+	return mistakes, notes, err
 }
 
 // ofJob says which job an error is about.
-func (t *trial) ofJob(err error) error {
+func (t *runner) ofJob(err error) error {
 	if !errors.As(err, new(project.NeedsInput)) {
 		return err
 	}
 	text := t.system.Conceal(err.Error() + t.system.LastAdvice)
-	if t.Job.Prefix("") != "" {
-		text = fmt.Sprintf("job %s: %s", t.Job.Name, strings.ReplaceAll(text, "--job '", "--job '"+t.Job.Prefix(": ")))
+	if t.job.Prefix("") != "" {
+		text = fmt.Sprintf("job %s: %s", t.job.Name, strings.ReplaceAll(text, "--job '", "--job '"+t.job.Prefix(": ")))
 	}
 	return project.NeedsInput{Reason: errors.New(text)}
 }

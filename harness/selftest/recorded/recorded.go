@@ -6,6 +6,7 @@ package recorded
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,7 +16,9 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/try"
+	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
 
 // Case is a case of the benchmark: see ../testdata/bench/README.md.
@@ -52,17 +55,21 @@ func (c Case) File(fixed bool) string {
 	return filepath.Base(c.Folder) + map[bool]string{true: "+fixed"}[fixed] + ".json.zst"
 }
 
-// Write saves the histories of the last try in a folder, without what the judge does not read.
+// Write saves the facts of the last try in a folder, with each run that was made. It leaves out what a verdict does not read.
 func Write(file, folder string) error {
 	last, err := try.LastIn(folder)
 	if err != nil {
 		return err
 	}
-	all, err := last.Histories()
+	all, err := last.Facts()
 	if err != nil {
 		return err
 	}
 	Edit(&all, trimmed)
+	for key, run := range all.Runs {
+		run.Problem, _, _ = strings.Cut(run.Problem, "\n") // the rest is what the workers print
+		all.Runs[key] = run
+	}
 	all.Experiments.Known.Given = nil // the benchmark is judged with those of today
 	text, err := json.Marshal(all)
 	if err != nil {
@@ -73,7 +80,7 @@ func Write(file, folder string) error {
 }
 
 // Read reads what Write has saved.
-func Read(file string) (all try.Histories, err error) {
+func Read(file string) (all verdict.Facts, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return all, err
@@ -89,16 +96,15 @@ func Read(file string) (all try.Histories, err error) {
 }
 
 // Edit replaces each history of a try.
-func Edit(all *try.Histories, change func(history.History) history.History) {
+func Edit(all *verdict.Facts, change func(history.History) history.History) {
 	e := &all.Experiments
 	for _, h := range []*history.History{&e.Start, &e.Restart, &e.Baseline, &e.Later, &e.Renumbered, &e.Two} {
 		*h = change(*h)
 	}
-	for key, h := range all.Lab {
-		all.Lab[key] = change(h)
-	}
-	for i := range all.Runs {
-		all.Runs[i].History = change(all.Runs[i].History)
+	all.Runs = maps.Clone(all.Runs)
+	for key, run := range all.Runs {
+		run.History = change(run.History)
+		all.Runs[key] = run
 	}
 }
 
@@ -108,9 +114,11 @@ func trimmed(h history.History) history.History {
 	for i := range h.Workers {
 		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
 	}
+	requests := h.Where(func(op *history.Operation) bool { return op.Sending > 0 })
 	return h.Where(func(op *history.Operation) bool {
 		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool { return s.Event != 0 && s.Event == op.Reply.Sequence })
-		return op.Kind != history.Query || op.Fault != "" || isHeld || op.MayChange() && !op.Reply.Idle
+		return op.Kind != history.Query || op.Fault != "" || isHeld || op.MayChange() && !op.Reply.Idle ||
+			requests.Any(func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) })
 	}).Edit(func(op *history.Operation) {
 		op.Reply.Text, op.Reply.Detail, op.Request.Detail = "", "", ""
 		if op.Kind != history.Query {

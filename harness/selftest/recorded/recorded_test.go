@@ -2,6 +2,7 @@ package recorded
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"path/filepath"
 	"regexp"
@@ -11,12 +12,12 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/propose"
-	"lostreply/harness/try"
+	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
 )
 
 // forEach runs a test for the broken and the fixed program of each case. Finds is as in the file `case`.
-func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all try.Histories)) {
+func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all verdict.Facts)) {
 	cases, err := Cases("../testdata/bench")
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("no case: %v", err)
@@ -41,75 +42,64 @@ func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all try
 	}
 }
 
-// verdict is what the judge says about all runs of a try, with a line for each difference.
-type verdict struct{ findings, questions, doubts []string }
-
-func judgeAll(t *testing.T, all try.Histories) (v verdict) {
-	t.Helper()
-	baseline := judge.Learn(all.Experiments, func(e judge.Experiment) history.History {
-		h, isRecorded := all.Lab[e.String()]
-		if !isRecorded {
-			v.doubts = append(v.doubts, "this experiment is not recorded: "+e.String())
-		}
-		return h
-	})
-	for i, run := range all.Runs {
-		one := baseline.Judge(run)
-		for _, d := range one.Findings {
-			v.findings = append(v.findings, fmt.Sprintf("%s   %s   [%s]", d.Headline(), d.Text, all.Faults[i]))
-		}
-		for _, d := range one.Questions {
-			v.questions = append(v.questions, fmt.Sprintf("%s   %s   [%s]", d.Name, d.Text, all.Faults[i]))
-		}
-		if one.Doubt != "" {
-			v.doubts = append(v.doubts, one.Doubt+" ["+all.Faults[i]+"]")
+// describe lists the findings, questions, doubts and wishes of a verdict.
+func describe(v verdict.Verdict) string {
+	lines := []string{fmt.Sprint("exit status ", v.Status().Exit())}
+	for _, f := range v.Findings() {
+		lines = append(lines, fmt.Sprintf("%s   %s   [%s]", f.Harm.Headline(), f.Harm.Text, f.Run.Fault.Title))
+	}
+	for _, q := range v.Questions() {
+		for _, d := range q.Subjects {
+			lines = append(lines, fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.Name, d.Text, q.Run.Fault.Title))
 		}
 	}
-	return v
-}
-
-func (v verdict) String() string {
-	return fmt.Sprintf("findings:\n%s\nquestions:\n%s\ndoubts:\n%s", strings.Join(v.findings, "\n"),
-		strings.Join(v.questions, "\n"), strings.Join(v.doubts, "\n"))
+	for _, w := range v.Wishes() {
+		lines = append(lines, "not recorded: "+strings.TrimSpace(w.Key))
+	}
+	return strings.Join(append(lines, v.Doubts()...), "\n")
 }
 
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, finds string, all try.Histories) {
-		v := judgeAll(t, all)
-		t.Log(v)
-		switch {
-		case len(v.doubts) > 0:
-			t.Error("a run has no verdict")
-		case len(v.findings) == 0 && len(v.questions) > 0:
-			if c.Keys["unsure"] == "" {
-				t.Error("it asks, but the case has no key `unsure`")
+	forEach(t, func(t *testing.T, c Case, finds string, all verdict.Facts) {
+		v := verdict.Decide(all, nil)
+		t.Log(describe(v))
+		isFound := slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool {
+			return regexp.MustCompile(finds).MatchString(f.Harm.Headline())
+		})
+		switch status := v.Status().Exit(); {
+		case len(v.Wishes()) > 0:
+			t.Error("the verdict needs a run that is not recorded: see the top of recorded.go")
+		case status == 4 && c.Keys["unsure"] != "":
+		case finds == "NOTHING" && status != 0:
+			t.Errorf("exit status %d for a correct program", status)
+		case finds != "NOTHING" && (status != 1 || !isFound):
+			t.Errorf("exit status %d, want 1 and %s", status, finds)
+		}
+		for _, o := range v.Outcomes() {
+			if len(o.Open()) == 0 && slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Rule == judge.Consequence }) {
+				t.Errorf("%s: a difference follows from another one, but there is none", o.Fault.Title)
 			}
-		case finds == "NOTHING" && len(v.findings) > 0:
-			t.Error("a correct program has a finding")
-		case finds != "NOTHING" && !slices.ContainsFunc(v.findings, regexp.MustCompile(`^[A-Z' ]*(`+finds+`)`).MatchString):
-			t.Errorf("no finding is %s", finds)
 		}
 	})
 }
 
-// An answer must end its question, whichever it is.
+// Yes must lead to a finding, and no must end all questions.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all try.Histories) {
-		if v := judgeAll(t, all); len(v.findings) > 0 || len(v.questions) == 0 {
+	forEach(t, func(t *testing.T, c Case, _ string, all verdict.Facts) {
+		if c.Keys["unsure"] == "" {
 			return // there is nothing to answer, which TestVerdicts has checked
 		}
-		baseline := judge.Learn(all.Experiments, func(e judge.Experiment) history.History { return all.Lab[e.String()] })
-		for choice, wantsFinding := range []bool{true, false} {
+		asked := verdict.Decide(all, nil)
+		for isBug, want := range map[bool]verdict.Status{true: verdict.Failed, false: verdict.Passed} {
 			all.Experiments.Known.Declared = judge.Roles{}
-			for _, run := range all.Runs {
-				for _, d := range baseline.Judge(run).Questions {
-					all.Experiments.Known.Declared[d.Name] = propose.Answers(d)[choice].Role
-				}
+			for _, q := range asked.Questions() {
+				question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
+				maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
 			}
-			if v := judgeAll(t, all); len(v.findings) > 0 != wantsFinding || !wantsFinding && len(v.questions) > 0 {
-				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, v)
+			if v := verdict.Decide(all, nil); asked.Status() == verdict.Unsure && v.Status() != want {
+				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
 			}
 		}
 	})
@@ -175,23 +165,25 @@ func (r renamer) history(h history.History) history.History {
 	})
 }
 
-// Rule 5: a name never makes a difference disappear.
+// A name never makes a difference disappear.
 func TestNamesHideNothing(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all try.Histories) {
-		before := judgeAll(t, all)
-		for seed := range uint64(3) {
+	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts) {
+		before := verdict.Decide(all, nil)
+		if before.Status() == verdict.Passed {
+			return // there is nothing to hide
+		}
+		for seed := range uint64(2) {
 			r := renamer{rand.New(rand.NewPCG(seed, 0)), map[string]string{}}
 			Edit(&all, r.history)
 			known := &all.Experiments.Known
-			if seed == 2 { // as if each path were that of a search
+			hasRoles := len(known.Declared) > 0 || slices.ContainsFunc(before.Model().SetAside(), func(line string) bool { return strings.Contains(line, "role") })
+			if seed == 1 { // as if each path were that of a search
 				known.MayRead = known.UnknownKeys
 			}
-			after := judgeAll(t, all)
-			if len(before.findings) > 0 && len(after.findings)+len(after.questions) == 0 ||
-				seed < 2 && (len(after.findings) > 0) != (len(before.findings) > 0) ||
-				len(before.questions) > 0 && len(after.findings)+len(after.questions) == 0 {
-				t.Errorf("before:\n%s\nwith the names %v:\n%s", before, r.names, after)
+			after := verdict.Decide(all, nil)
+			if len(after.Findings())+len(after.Questions()) == 0 || seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
+				t.Errorf("before:\n%s\nwith the names %v:\n%s", describe(before), r.names, describe(after))
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -14,7 +15,7 @@ import (
 
 const (
 	// downtime takes a killed worker into the next day: see startOfRuns.
-	downtime = 15 * time.Minute
+	downtime = judge.Downtime
 	// outageLength is that of a failover or a bad deployment.
 	outageLength = 5 * time.Minute
 	// connectTime is long for a program that does not wait, and shorter than timeouts are.
@@ -176,6 +177,13 @@ func raceSecondJob(s *Script, p Point) {
 	release(s, p)
 }
 
+// addSecondJob gives the same worker a second job while it is held.
+func addSecondJob(s *Script, p Point) {
+	s.AddJob(2)
+	s.Add("wait", &step.Wait{Rest: true})
+	release(s, p)
+}
+
 // commitLate adds two jobs, and commits the second before the first. A worker that looks only for higher ids than it
 // has seen never finds the first job.
 func commitLate(s *Script, p Point) {
@@ -247,6 +255,16 @@ func reverseMessages(s *Script, p Point) {
 func resend(s *Script, p Point) {
 	s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+	release(s, p)
+}
+
+// SendLate holds a request of the job back, and sends a copy of it after the downtime.
+func SendLate(s *Script, p Point) {
+	s.HoldAt(p, string(history.Request))
+	s.pause(downtime)
+	s.Rest()
+	s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
+	s.Rest()
 	release(s, p)
 }
 

@@ -24,6 +24,8 @@ type Fault struct {
 	steps func(s *Script, p Point)
 	// twoAtOnce is true if the workers find two jobs when they start.
 	twoAtOnce bool
+	// oneWorker is true for a race in which no second worker starts.
+	oneWorker bool
 	// NeedsClock is true if minutes must pass for the workers too.
 	NeedsClock bool
 	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.TestRun.
@@ -89,6 +91,8 @@ var Faults = []Fault{
 		Words: "gets an error near the end of a batch", shows: "the batch starts over"},
 	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
 		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{FaultName: Reordered, at: atRequest, only: hasLaterRequest, Phase: history.Request, steps: postpone,
+		Test: judge.Swapped, Words: "gets the next request to this route first", shows: "drops a refund that comes before its payment"},
 	{FaultName: Missed, at: atRequest, only: isSentOnce, Phase: history.Request, steps: sever,
 		Test: judge.Missed, Words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
 	{FaultName: OutOfOrder, at: atQueue, steps: reverseMessages,
@@ -131,7 +135,9 @@ var Faults = []Fault{
 		steps: raceSecondJob,
 		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
 	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: raceSecondJob,
-		Test: judge.Race, Words: "has just taken its job when another one comes", shows: "works on more than it has taken"},
+		Test: judge.Race, Words: "has just taken its job when a second worker gets another one", shows: "works on more than it has taken"},
+	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: addSecondJob, oneWorker: true,
+		Test: judge.Race, Words: "has just taken its job when another one comes", shows: "checks one job, and books all that wait"},
 	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayBeClickedTwice, Phase: history.Request,
 		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
 	{FaultName: SecondWorker, at: atCall | atPeer, only: allowsSecond, Phase: history.Request, steps: overtake,
@@ -173,6 +179,8 @@ var Faults = []Fault{
 		Words: "loses its connection before this arrives", shows: "never repeats the call"},
 	{FaultName: CutOff, at: AtWrite, Phase: history.Request, steps: sever,
 		Words: "loses its connection before this is saved", shows: "takes it for saved"},
+	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRaceAlone, Phase: history.Request, steps: addSecondJob, oneWorker: true,
+		Test: judge.Race, Words: "is slow here, and gets another job meanwhile", shows: "marks all jobs as done, also the new one"},
 	{FaultName: LateCommit, at: atJob, steps: commitLate,
 		Test: judge.Race, Words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }
@@ -303,6 +311,11 @@ func (pl *Plan) hasRival() bool {
 
 func mayRace(pl *Plan, p Point) bool { return p.mayBeStale() && pl.hasRival() }
 
+// mayRaceAlone leaves out a request, whose race has only one server anyway.
+func mayRaceAlone(pl *Plan, p Point) bool {
+	return !p.InRequest && (p.afterRead || p.IsCall()) && pl.hasRival()
+}
+
 func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && pl.hasRival() }
 
 func commitsAfterPush(_ *Plan, p Point) bool { return p.straddles }
@@ -315,7 +328,7 @@ func (pl *Plan) hasTwoJobs() bool {
 	count := func(h history.History) int { // each job has its own messages, even if it is the same again
 		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
 	}
-	return pl.RanTwoJobs() && count(pl.Model.Two) > count(pl.Baseline())
+	return pl.RanTwoJobs() && count(pl.Experiments.Two) > count(pl.Baseline())
 }
 
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
@@ -331,7 +344,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
 	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Model.Two)) > len(judge.Records(pl.Baseline()))
+	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Experiments.Two)) > len(judge.Records(pl.Baseline()))
 }
 
 // Planned is a fault at one point.
@@ -342,13 +355,13 @@ type Planned struct {
 	Rank int // how many faults of any kind do, also in other shards
 	// HasTwin is true for a call whose method and path another service gets too.
 	hasTwin bool
-	// Prompt starts a killed program again at once: see Plan.MayExpire.
+	// Prompt starts a killed program again at once: see judge.ExpiredRequest.
 	Prompt bool
 }
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	s.twoAtOnce = p.twoAtOnce || p.FaultName == Race && s.Job.TakesOneAtATime
+	s.twoAtOnce = p.twoAtOnce || p.FaultName == Race && !p.oneWorker && s.Job.TakesOneAtATime
 	s.prompt = p.Prompt
 	if p.Phase != "" {
 		s.HoldAt(p.Point, phase)
@@ -386,9 +399,30 @@ func (p Planned) Where() string {
 	return fmt.Sprintf("%s, at %s", p.Worker, where)
 }
 
-// Applicable returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
+// Applicable returns all faults of the job, in the order in which they are tried.
+func (pl *Plan) Applicable() []Planned { return slices.Clone(pl.applicable()) }
+
+// WithoutFault returns the runs that may have a finding without any fault.
+func (pl *Plan) WithoutFault() []Planned {
+	all := []Planned{OneJob}
+	if pl.RanTwoJobs() && pl.Job.IsMarked() {
+		all = append(all, NoFault)
+	}
+	if len(all) > 1 && pl.Job.HasTwin() && pl.Baseline().Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.Key != "" }) {
+		all = append(all, Twins)
+	}
+	return all
+}
+
+// WithKey returns the fault with a key. It must be one of Applicable or WithoutFault.
+func (pl *Plan) WithKey(key string) Planned {
+	all := slices.Concat(pl.applicable(), pl.WithoutFault())
+	return all[slices.IndexFunc(all, func(p Planned) bool { return p.Key() == key })]
+}
+
+// placeFaults returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
 // points, so the first faults differ as much as they can.
-func (pl *Plan) Applicable() (all []Planned) {
+func (pl *Plan) placeFaults() (all []Planned) {
 	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints())
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
 	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles }) {

@@ -82,7 +82,7 @@ func ServersFirst(workers []*step.Start, servers []string) []*step.Start {
 // change more than once; nil if there is none.
 func (pl *Plan) RepeatedPeerCall(h history.History) *history.Operation {
 	seen, changes := map[string]int{}, ChangesOf(h, pl.Heartbeats)
-	for _, op := range pl.WithoutSenders(h).Operations {
+	for _, op := range pl.Job.UnderTest(h).Operations {
 		if !op.IsRouted() || !slices.ContainsFunc(changes, func(each Change) bool {
 			return IsServing(each.Operation, op) || !op.Replied() && each.Worker == op.To && each.ID > op.ID
 		}) {

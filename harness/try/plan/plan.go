@@ -8,6 +8,7 @@ package plan
 
 import (
 	"slices"
+	"sync"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -18,25 +19,29 @@ import (
 type Plan struct {
 	Job Job
 	// Loaded returns the system as it is known now.
-	Loaded func() *scenario.System
-	// Model is set when the experiments are over.
-	Model         *judge.Model
+	Loaded        func() *scenario.System
+	Experiments   judge.Experiments
 	Heartbeats    map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
 	baselineSteps []history.Step
 	Requests      []*JobRequest
 	Points        []Point
 	Unreached     []string // where no scenario can put a fault
+	applicable    func() []Planned
 }
 
-// Study finds the points of the baseline.
-func (pl *Plan) Study(e judge.Experiments) {
-	pl.Heartbeats = pl.HeartbeatsIn(e.Start, e.Restart)
+// New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more
+// than the points is wanted.
+func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
+	pl := &Plan{Job: job, Loaded: loaded, Experiments: e, Heartbeats: job.HeartbeatsIn(e.Start, e.Restart)}
 	pl.findPoints(e.Baseline, e)
+	pl.Job.TakesOneAtATime = pl.TakesOneAtATime()
+	pl.applicable = sync.OnceValue(pl.placeFaults)
+	return pl
 }
 
 // HeartbeatsIn returns the shapes of the requests that get no fault, from the halves of a run without a job.
-func (pl *Plan) HeartbeatsIn(start, restart history.History) map[string]bool {
-	if !pl.Job.IsAdded() && AllExit(start) { // a start is the job, with all that it does
+func (j Job) HeartbeatsIn(start, restart history.History) map[string]bool {
+	if !j.IsAdded() && AllExit(start) { // a start is the job, with all that it does
 		return nil
 	}
 	return judge.Heartbeats(restart)
@@ -48,16 +53,16 @@ func AllExit(h history.History) bool {
 }
 
 // Baseline returns the first run with one job and no fault.
-func (pl *Plan) Baseline() history.History { return pl.Model.Baseline }
+func (pl *Plan) Baseline() history.History { return pl.Experiments.Baseline }
 
 // RanTwoJobs reports whether there is a run with two jobs and no fault.
-func (pl *Plan) RanTwoJobs() bool { return len(pl.Model.Two.Workers) > 0 }
+func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 
-// WithoutSenders returns a run without the programs that add the job.
-func (pl *Plan) WithoutSenders(h history.History) history.History {
+// UnderTest returns a run without the programs that add the job.
+func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
 		return !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-			return w.WorkerID == op.WorkerID && slices.Contains(pl.Job.Senders, w.Program)
+			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
 		})
 	})
 }
@@ -74,12 +79,12 @@ func (pl *Plan) TakesOneAtATime() bool {
 			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(pl.Points[at].Operation)
 		}).Operations)
 	}
-	return count(pl.Model.Two) > count(pl.Baseline())
+	return count(pl.Experiments.Two) > count(pl.Baseline())
 }
 
-// RunOf returns what the judge must know about a run with a fault.
-func (pl *Plan) RunOf(p Planned, h history.History) judge.TestRun {
-	run := judge.TestRun{History: h, Test: p.Test, Told: p.told}
+// RunOf returns what the judge must know about a run with a fault, beside its history.
+func (pl *Plan) RunOf(p Planned) judge.TestRun {
+	run := judge.TestRun{Test: p.Test, Told: p.told}
 	if p.FaultName == SecondWorker && pl.Job.Once {
 		run.Test = judge.Race
 	}

@@ -183,7 +183,7 @@ func pollsOf(idle history.History) map[string]bool {
 
 // findPoints finds the requests and the points of the baseline, in order.
 func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) {
-	workers := pl.WithoutSenders(baseline)
+	workers := pl.Job.UnderTest(baseline)
 	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
 	changes = append(changes, peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
@@ -394,7 +394,7 @@ func (pl *Plan) senderPoints() (points []Point) {
 // queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
 // from which the workers take them.
 func (pl *Plan) queuePoints() (points []Point) {
-	first, workers := map[string]string{}, pl.WithoutSenders(pl.Baseline())
+	first, workers := map[string]string{}, pl.Job.UnderTest(pl.Baseline())
 	for _, e := range pl.Baseline().Effects {
 		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests {
 			continue
@@ -420,7 +420,7 @@ func (pl *Plan) senderChanges() []Change {
 	}
 	var again []Change
 	if pl.RanTwoJobs() {
-		again = of(pl.Model.Two, SecondOf(JobProgram))
+		again = of(pl.Experiments.Two, SecondOf(JobProgram))
 	}
 	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
 		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other Change) bool {

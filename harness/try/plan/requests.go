@@ -1,12 +1,15 @@
 package plan
 
 import (
+	"encoding/json"
+	"fmt"
+	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 )
 
 // MaxResends is how often the job's request is sent again after no reply or a 5xx.
@@ -75,9 +78,10 @@ func (pl *Plan) requestPoints() (points []Point) {
 	seen := map[string]int{}
 	for _, r := range pl.Requests {
 		p := pl.RequestPoint(r)
-		p.dullness = seen[LabelOf(r.Operation)]
-		seen[LabelOf(r.Operation)]++
-		if p.dullness < maxPointsPerShape || r.Sent.IsEvent { // each event may be of another type
+		route := LabelOf(r.Operation) + r.Sent.Document
+		p.dullness = seen[route]
+		seen[route]++
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent || pl.overtaker(r) != nil { // each event may be of another type
 			points = append(points, p)
 		}
 	}
@@ -109,11 +113,68 @@ func isSentOnce(_ *Plan, p Point) bool {
 	return p.Sent.IsEvent && p.JobRequest.changes && !strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
 }
 
-// hasLaterEvent selects a webhook that another one to the same route follows.
-func hasLaterEvent(_ *Plan, p Point) bool {
-	r := p.JobRequest
-	return r.Next != nil && r.Sent.IsEvent && r.Next.Sent.IsEvent && r.Label() == r.Next.Label() &&
-		r.Sent.Body != r.Next.Sent.Body && r.changes
+// overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that goes
+// to the same route or GraphQL operation, and says something else.
+func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
+	later := pl.Requests[r.Sending:]
+	at := slices.IndexFunc(later, func(next *JobRequest) bool { return next.Verb == r.Verb })
+	if at < 0 || !r.changes {
+		return nil
+	}
+	next := later[at]
+	if next.To != r.To || LabelOf(next.Operation) != LabelOf(r.Operation) || next.Sent.Document != r.Sent.Document ||
+		next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL {
+		return nil
+	}
+	return next
+}
+
+// hasLaterEvent selects a webhook that another one may overtake.
+func hasLaterEvent(pl *Plan, p Point) bool {
+	next := pl.overtaker(p.JobRequest)
+	return next != nil && p.Sent.IsEvent && next.Sent.IsEvent
+}
+
+// hasLaterRequest selects any other request that may be overtaken.
+func hasLaterRequest(pl *Plan, p Point) bool {
+	next := pl.overtaker(p.JobRequest)
+	return next != nil && !hasLaterEvent(pl, p) && !usesReply(next.Sent, p.Operation)
+}
+
+// usesReply reports whether a request has a value that the reply to an earlier one has brought: in its JSON, in a cookie or
+// as its Location.
+func usesReply(next *history.Sent, first *history.Operation) bool {
+	wordsOf := func(s *history.Sent) []string {
+		return judge.WordsOf(fmt.Sprintln(s.URL, s.Body, s.Header["Cookie"], s.Header["Authorization"]))
+	}
+	reply, _ := first.Reply.Content()
+	head, body, _ := strings.Cut(strings.ReplaceAll(reply, "\r", ""), "\n\n")
+	brought := judge.WordsOf(body)
+	if fields, err := history.Plain(json.RawMessage(body)); err == nil {
+		brought = valuesIn(fields)
+	}
+	for line := range strings.Lines(head) {
+		if name, value, _ := strings.Cut(line, ":"); name == "Set-Cookie" || name == "Location" {
+			brought = append(brought, judge.WordsOf(value)...)
+		}
+	}
+	known, used := wordsOf(first.Sent), wordsOf(next)
+	return slices.ContainsFunc(brought, func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) })
+}
+
+// valuesIn returns the texts and numbers of a plain JSON value, without its keys.
+func valuesIn(value any) (values []string) {
+	switch value := value.(type) {
+	case map[string]any:
+		return valuesIn(slices.Collect(maps.Values(value)))
+	case []any:
+		for _, each := range value {
+			values = append(values, valuesIn(each)...)
+		}
+	case string, json.Number:
+		return judge.WordsOf(fmt.Sprint(value))
+	}
+	return values
 }
 
 // precedesWebhook selects a call whose service may send the next request, as soon as it has done the work. That must be
@@ -135,16 +196,11 @@ func mayOverlap(pl *Plan, p Point) bool {
 	isPrepared := pl.Baseline().Of(next.WorkerID).Any(func(op *history.Operation) bool {
 		return op.ID > p.JobRequest.ID && op.ID < next.ID && op.Kind != history.PeerCall && IsChange(op)
 	})
-	return next.Sent.IsEvent || !isPrepared && pl.Model.Later.Any(func(other *history.Operation) bool {
+	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(func(other *history.Operation) bool {
 		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
 		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
 			sameHeader("Cookie") && sameHeader("Authorization")
 	})
-}
-
-// WasOwnRequest reports whether the request that a run has sent early was one that the job then made itself.
-func (pl *Plan) WasOwnRequest(h history.History) bool {
-	return !h.Any(func(op *history.Operation) bool { return op.Sending > len(pl.Requests) })
 }
 
 // RouteOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".
@@ -155,29 +211,4 @@ func (pl *Plan) RouteOf(p Point) string {
 		return ""
 	}
 	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"
-}
-
-// LateFailure returns the last copy of a client's request, if that has come only after a program's downtime, and has not
-// succeeded. Otherwise it returns nil.
-func LateFailure(h history.History) *history.Operation {
-	for _, s := range h.Sendings(func(id history.WorkerID) bool { return id.Worker == JobProgram }) {
-		if last := s[len(s)-1]; s.Outcome() != history.Acknowledged && last.Status > 0 && last.Request.Time-s[0].Request.Time >= downtime {
-			return last
-		}
-	}
-	return nil
-}
-
-// MayExpire reports whether the client makes a request otherwise at another date. It then may have a signature or a token that
-// is valid only for minutes. A real client would make it anew, but lostreply can send only a copy.
-func (pl *Plan) MayExpire(request *history.Operation) bool {
-	sent := func(h history.History) (all []*history.Sent) {
-		for _, op := range h.Operations {
-			if op.Worker == request.Worker && op.Sent != nil && LabelOf(op) == LabelOf(request) {
-				all = append(all, op.Sent)
-			}
-		}
-		return all
-	}
-	return !reflect.DeepEqual(sent(pl.Baseline()), sent(pl.Model.Later))
 }

@@ -74,6 +74,15 @@ roles:
   # RQ
   "rq:worker*": ignore
   "rq:results:*": ignore
+  "rq:queues": ignore
+  "rq:clean_registries:*": ignore
+  "rq:scheduler*": ignore
+  "rq:execution*": ignore
+  # It keeps the record of a failed job for a year, also if the work is done. So only its queues and the work itself count.
+  "rq:job:*": ignore
+  "rq:wip:*": ignore
+  "rq:finished:*": ignore
+  "rq:failed:*": ignore
   # Sidekiq
   "stat:processed*": ignore
   "stat:failed*": ignore

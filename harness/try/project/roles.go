@@ -59,6 +59,9 @@ func (s *System) Knowledge(baseline history.History) judge.Knowledge {
 		if s.Scenario == nil && service.OpenAPI.Value == "" && !slices.ContainsFunc(baseline.Calls(name), hasKnownKey) {
 			k.UnknownKeys = append(k.UnknownKeys, name)
 		}
+		if s.Scenario == nil && !s.ExactlyOnce && !slices.ContainsFunc(baseline.Calls(name), func(op *history.Operation) bool { return knownKeyAt(op.Server) != "" }) {
+			k.MayBeKeyless = append(k.MayBeKeyless, name)
+		}
 	}
 	for _, each := range system.Stores() {
 		if each.Kind.Broker && !s.ExactlyOnce {
@@ -71,12 +74,18 @@ func (s *System) Knowledge(baseline history.History) judge.Knowledge {
 // hasKnownKey reports whether a call has its key where its service is known to look for one.
 func hasKnownKey(op *history.Operation) bool {
 	request, _ := op.Request.Content()
+	name := knownKeyAt(op.Server)
+	return name != "" && strings.Contains(strings.ToLower(request), strings.ToLower(name))
+}
+
+// knownKeyAt returns the header or field in which a host takes idempotency keys; empty if that is not known.
+func knownKeyAt(server string) string {
 	for host, name := range known().Keys {
-		if judge.Matches(host, op.Server) && strings.Contains(strings.ToLower(request), strings.ToLower(name)) {
-			return true
+		if judge.Matches(host, server) {
+			return name
 		}
 	}
-	return false
+	return ""
 }
 
 // ParseRoles reads arguments such as accounts.credits=result.

@@ -10,11 +10,12 @@ import (
 	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
 )
 
 // signs are what a rule may ask about a finding.
 type signs struct {
-	*Outcome
+	*outcome
 	judge.Difference
 	calls         []*history.Operation // the subject's calls that were accepted
 	honoursKeys   bool                 // its service is known to ignore a repeat with the same key
@@ -59,7 +60,7 @@ var rules = []rule{
 		fix:  "after this refusal, and before you baseline up, look whether the result is there",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == undoes },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.Undoes },
 		why:  "after an error the worker undoes its call, but the JOB ends as after a success",
 		fix:  "repeat the call with the same key and keep it, or let the JOB fail",
 	},
@@ -115,17 +116,19 @@ var rules = []rule{
 		fix: "roll back before you try again",
 	},
 	{
-		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.BrokerRestart },
+		fits: func(e signs) bool { return verdict.IsUnfinished(e.Difference) && e.FaultName == plan.BrokerRestart },
 		why:  "the queue or the message is not durable, or it is acknowledged as soon as it is delivered",
 		fix:  "declare the queue as durable, publish with delivery mode 2, and acknowledge by hand",
 	},
 	{
-		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.OneFails && e.IsBatch },
-		why:  "a request with several messages succeeds even if one of them fails",
-		fix:  "look at the list of failed messages in the reply, and send those again",
+		fits: func(e signs) bool {
+			return verdict.IsUnfinished(e.Difference) && e.FaultName == plan.OneFails && e.IsBatch
+		},
+		why: "a request with several messages succeeds even if one of them fails",
+		fix: "look at the list of failed messages in the reply, and send those again",
 	},
 	{
-		fits: func(e signs) bool { return IsUnfinished(e.Difference) && e.FaultName == plan.OneFails },
+		fits: func(e signs) bool { return verdict.IsUnfinished(e.Difference) && e.FaultName == plan.OneFails },
 		why:  "the worker goes on after a message has failed, and then acknowledges that one too",
 		fix:  "acknowledge only what is done. With Kafka, go back to the offset of the message that has failed",
 	},
@@ -136,14 +139,14 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return IsUnfinished(e.Difference) && e.FaultName == plan.Killed && e.wasAcknowledged()
+			return verdict.IsUnfinished(e.Difference) && e.FaultName == plan.Killed && e.wasAcknowledged()
 		},
 		why: "the message is acknowledged before the work is done, so nothing brings it back if the worker dies",
 		fix: "acknowledge it only afterwards, and make the work safe to repeat",
 	},
 	{
 		fits: func(e signs) bool {
-			return IsUnfinished(e.Difference) && e.Handling == history.Publishes && e.OneWay
+			return verdict.IsUnfinished(e.Difference) && e.Handling == history.Publishes && e.OneWay
 		},
 		why: "the worker does not wait until the broker has the message",
 		fix: "ask the broker to confirm each message, and send it again if it does not",
@@ -155,7 +158,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return e.FaultName == plan.Race && e.Cause.Mistake == races && e.readTwice(e.Difference.Call == nil && e.Table != "" && !e.twice())
+			return e.FaultName == plan.Race && e.Cause.Mistake == verdict.Races && e.readTwice(e.Difference.Call == nil && e.Table != "" && !e.twice())
 		},
 		why: "both JOBs read the same value before either has written",
 		fix: "lock what is read until it is written, or change it in one statement",
@@ -196,7 +199,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return e.twice() && (e.FaultName == plan.Slow && !e.gaveUpWaiting() || e.FaultName == plan.Frozen) && !e.honoursKeys
+			return e.twice() && (e.FaultName == plan.Slow && !e.GaveUpWaiting() || e.FaultName == plan.Frozen) && !e.honoursKeys
 		},
 		why: "the lease expired, a second worker took the JOB, and the first one went on",
 		fix: "renew the lease while the JOB runs, and check that it is still held before each call and write",
@@ -207,7 +210,7 @@ var rules = []rule{
 		fix:  "save each call as done before the next",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == waitsForever },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.WaitsForever },
 		why:  "the call has no timeout: a day later, the worker still waits for the reply",
 		fix:  "give it one, and then repeat it with the same key",
 	},
@@ -235,7 +238,7 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return e.twice() && (e.FaultName == plan.SecondWorker || e.Cause.Mistake == twoWorkers) && !e.honoursKeys &&
+			return e.twice() && (e.FaultName == plan.SecondWorker || e.Cause.Mistake == verdict.TwoWorkers) && !e.honoursKeys &&
 				(e.sameKeys(false) || e.sameKeys(true))
 		},
 		why: "both workers took the same JOB",
@@ -321,19 +324,19 @@ var rules = []rule{
 		fix: "use a queue that keeps a job until it is done",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == ignoresError && e.Place == plan.AtRead },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.IgnoresError && e.Place == plan.AtRead },
 		why:  "the read failed, and the JOB counts as done all the same",
 		fix:  "pass the error on, so that the JOB is repeated",
 	},
 	{
 		fits: func(e signs) bool {
-			return e.Cause.Mistake == ignoresError && e.Operation.Kind != history.Query
+			return e.Cause.Mistake == verdict.IgnoresError && e.Operation.Kind != history.Query
 		},
 		why: "the call failed, and the worker never repeats it, but goes on as after a success",
 		fix: "let the JOB count as done only if the call succeeds, and otherwise retry later",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == ignoresError },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.IgnoresError },
 		why:  "the write failed, and the JOB counts as done all the same",
 		fix:  "pass the error on, so that the JOB is repeated",
 	},
@@ -347,42 +350,44 @@ var rules = []rule{
 	},
 	{
 		fits: func(e signs) bool {
-			return e.Cause.Mistake == forgets && e.lostCall() && e.Event == e.Subject && e.isOneOf(plan.CutOff, plan.RateLimit, plan.Unavailable, plan.Batch)
+			return e.Cause.Mistake == verdict.Forgets && e.lostCall() && e.Event == e.Subject && e.isOneOf(plan.CutOff, plan.RateLimit, plan.Unavailable, plan.Batch)
 		},
 		why: "the call failed, and the worker never repeats it: the JOB counts as done before the call has succeeded",
 		fix: "keep the JOB or the pending call in a store until the call succeeds, and retry it from there",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == forgets && (e.lostCall() || e.AfterObserved) },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.Forgets && (e.lostCall() || e.AfterObserved) },
 		why:  "the JOB counts as done, and nothing that lasts shows that the call is still pending",
 		fix:  "save the pending call in the same transaction, retry it at startup, and mark it as done only afterwards",
 	},
 	{
 		fits: func(e signs) bool {
-			return e.Cause.Mistake == forgets && e.Place == plan.AtWrite && e.Transactional && e.Difference.Call == nil &&
+			return e.Cause.Mistake == verdict.Forgets && e.Place == plan.AtWrite && e.Transactional && e.Difference.Call == nil &&
 				(e.Claimed || e.Phase == history.Reply && e.Sequel != "")
 		},
 		why: "the JOB's changes are committed one by one, and after an interruption the rest is never made",
 		fix: "make them in one transaction",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == abandons && (e.Shape == judge.Midway || e.Claimed) },
-		why:  "the JOB is marked before the work is done, and nothing picks it up if that is interrupted",
-		fix:  "find jobs that stay in this state too long, and retry them if that is safe",
+		fits: func(e signs) bool {
+			return e.Cause.Mistake == verdict.Abandons && (e.Shape == judge.Midway || e.Claimed)
+		},
+		why: "the JOB is marked before the work is done, and nothing picks it up if that is interrupted",
+		fix: "find jobs that stay in this state too long, and retry them if that is safe",
 	},
 	{
-		fits: func(e signs) bool { return e.Cause.Mistake == abandons },
+		fits: func(e signs) bool { return e.Cause.Mistake == verdict.Abandons },
 		why:  "the JOB is still there, but after the fault nothing takes it up",
 		fix:  "look for unfinished JOBs at each start and from time to time, and connect again after an error",
 	},
 }
 
 // explain returns the rule for a finding, with its texts filled in.
-func (r *Teller) explain(o *Outcome, d judge.Difference) rule {
+func (r *teller) explain(o *outcome, d judge.Difference) rule {
 	call, _ := r.System.Loaded().Call(d.Subject)
 	readyMade := plan.IsReadyMade(plan.ServiceOf(d.Subject))
 	e := signs{
-		Outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
+		outcome: o, Difference: d, honoursKeys: readyMade && call.Key != nil, unavoidable: readyMade && call.Key == nil,
 	}
 	service, caller, callee := "", "", ""
 	e.repeatedCall = r.RepeatedPeerCall(o.History)
@@ -434,7 +439,7 @@ func (e signs) wasAcknowledged() bool {
 }
 
 // isRefusedRepeat reports whether a service has refused a call because it has carried out the same one before.
-func (o *Outcome) isRefusedRepeat(op *history.Operation) bool {
+func (o *outcome) isRefusedRepeat(op *history.Operation) bool {
 	return op.Call != nil && op.Call.Status == http.StatusBadRequest && op.Fault == "" && !op.Call.Conflict &&
 		o.History.Any(func(first *history.Operation) bool {
 			return first.ID < op.ID && first.Call != nil && first.Call.Accepted && first.Command == op.Command && first.Call.Body == op.Call.Body
@@ -443,7 +448,7 @@ func (o *Outcome) isRefusedRepeat(op *history.Operation) bool {
 
 // wasDeliveredAfterSaving reports whether a worker has got a message after the fault, although its write had succeeded.
 func (e signs) wasDeliveredAfterSaving() bool {
-	hit := e.hit()
+	hit := e.Hit()
 	return hit != nil && hit.Transactional && hit.Replied() && e.History.Any(func(op *history.Operation) bool {
 		return op.ID > hit.ID && op.Handling == history.Receives && op.Replied() && !op.Reply.Idle
 	})

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
 
 // Output says where the result of a try goes.
@@ -58,6 +59,7 @@ type shard struct {
 type Part struct {
 	Report  Report
 	Details []findingDetail     // one for each finding
+	Asked   []verdict.Cause     // one for each question
 	Page    report.Trial        // with its faults, and the run of each question
 	All     []report.TrialFault // of all shards, as this one sees them
 }
@@ -66,13 +68,13 @@ type Part struct {
 type findingDetail struct {
 	Rank     judge.Difference // with only what judge.Compare needs
 	First    int              // the rank of its first fault
-	Cause    Cause
+	Cause    verdict.Cause
 	Subjects []string
 	Drawn    report.TrialFinding
 }
 
 func (p Part) isDamaged() bool {
-	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions)
+	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions) || len(p.Asked) != len(p.Report.Questions)
 }
 
 const shardFile = "shard-%v-of-%v.json"
@@ -153,6 +155,7 @@ func Join(folder string) (Report, error) {
 	for _, each := range parts {
 		for _, cell := range each.All {
 			if addCell(&page, cell) {
+				joined.Status = max(joined.Status, verdict.Inconclusive)
 				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
 					"%s, %s: no shard has tried it, as their runs without a fault differ", strings.Replace(cell.Point, ": ", ", ", 1), cell.Words))
 			}
@@ -167,6 +170,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {
 		r := each.Report
+		joined.Status = max(joined.Status, r.Status)
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
 		for i, list := range joined.Lists() {
@@ -176,7 +180,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			detail := each.Details[i]
 			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
 			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
-				return isShared(other.cause, f.cause, other.subjects, f.subjects)
+				return verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
 			})
 			if at < 0 {
 				joined.Findings = append(joined.Findings, f)
@@ -195,7 +199,10 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			}
 		}
 		for i, q := range r.Questions {
-			at := slices.IndexFunc(joined.Questions, func(other Question) bool { return other.Name == q.Name })
+			q.cause = each.Asked[i]
+			at := slices.IndexFunc(joined.Questions, func(other Question) bool {
+				return other.cause == q.cause || other.Name == q.Name || other.Subjects[0].Name == q.Subjects[0].Name
+			})
 			if at < 0 {
 				q.run = each.Page.Questions[i].Run
 				joined.Questions = append(joined.Questions, q)

@@ -15,19 +15,17 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
 
 // drawRun draws a run for the page. A finding gets its messages too.
-func (r *Teller) drawRun(o *Outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
-	if r.baselineStory == nil {
-		r.baselineStory = r.forStory(&Outcome{Result: report.Result{History: r.Baseline()}}, nil).Story()
-	}
+func (r *teller) drawRun(o *outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
 	var differences []string
-	for _, text := range append(listed(slices.Concat(o.Findings, o.Questions)), o.Notes...) {
+	for _, text := range append(listed(o.Open()), listed(o.With(judge.Excused))...) {
 		differences = append(differences, r.System.Conceal(text))
 	}
 	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
-		differences = []string{"not known: " + r.System.Conceal(why)}
+		differences = append([]string{"not known: " + r.System.Conceal(why)}, differences...)
 	}
 	return report.DrawRun(r.forStory(o, harms), r.baselineStory, differences, isFinding)
 }
@@ -35,8 +33,10 @@ func (r *Teller) drawRun(o *Outcome, harms []judge.Difference, isFinding bool) r
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
 func listed(all []judge.Difference) (texts []string) {
 	document := func(d judge.Difference) string {
-		if column, _, isPart := strings.Cut(d.Field, "."); isPart {
-			return d.Subject + " " + column
+		if d.Rule == judge.InFile {
+			return string(d.Rule)
+		} else if column, _, isPart := strings.Cut(d.Field, "."); isPart {
+			return d.Subject + " " + column + string(d.Rule)
 		}
 		return ""
 	}
@@ -48,32 +48,38 @@ func listed(all []judge.Difference) (texts []string) {
 		if more := len(all[i+1:]) - len(slices.DeleteFunc(slices.Clone(all[i+1:]), isSame)); more > 0 {
 			d.Text += fmt.Sprintf(" (and %d more in that document)", more)
 		}
+		if d.Rule == judge.InFile {
+			d.Text = "files differ"
+		}
+		if d.Rule != "" {
+			d.Text = "excused by the rule " + string(d.Rule) + ": " + cmp.Or(d.Note, d.Text)
+		}
 		texts = append(texts, d.Text)
 	}
 	return texts
 }
 
-// NoteCell keeps a fault that was tried for the page's grid.
-func (r *Teller) NoteCell(o *Outcome) {
+// triedCell returns a fault that was tried for the page's grid.
+func (r *teller) triedCell(o *outcome) report.TrialFault {
 	cell := r.cellOf(o.Planned)
 	cell.Run = r.drawRun(o, nil, false)
 	switch {
 	case o.Doubt != "":
 		cell.Outcome = report.Unproved
-	case len(o.Harms) > 0:
+	case len(o.Harms()) > 0:
 		cell.Outcome = report.Failed
-	case o.NotTested != "":
-	case len(o.Questions) > 0 && len(o.Findings) == 0:
+	case len(o.Questions()) > 0:
 		cell.Outcome = report.Unsure
-	case len(o.Findings)+len(o.Notes) > 0:
+	case o.NotTested != "":
+	case slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Note != "" }):
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
 	}
-	r.cells = append(r.cells, cell)
+	return cell
 }
 
-func (r *Teller) cellOf(p plan.Planned) report.TrialFault {
+func (r *teller) cellOf(p plan.Planned) report.TrialFault {
 	return report.TrialFault{Point: r.Job.Prefix(": ") + r.System.Conceal(p.Where()), Kind: p.FaultName, Words: p.Words, Outcome: report.NotTried}
 }
 
@@ -123,7 +129,7 @@ func (r *Report) Verdict() string {
 }
 
 func (r *Report) isComplete() bool {
-	return r.Judged+r.Impossible >= r.Planned && len(r.Inconclusive)+len(r.Questions)+len(r.Mistakes) == 0
+	return r.Status == verdict.Passed && len(r.Mistakes) == 0
 }
 
 // Faults returns a text such as "1 fault" or "20 faults".
@@ -148,18 +154,18 @@ func JudgeCommand(lostreply, folder string) string {
 // DefaultFolder is the usual Options.Folder.
 const DefaultFolder = "lostreply-tests"
 
-// Part returns the result of the job.
-func (r *Teller) Part(o Output) Part {
-	for _, list := range []*[]string{&r.SetAside, &r.NotTested} {
+// part adds what it takes to join and draw a report.
+func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
+	for _, list := range []*[]string{&result.SetAside, &result.NotTested} {
 		for i, each := range *list {
 			if each != "" {
 				(*list)[i] = r.Job.Prefix(": ") + each
 			}
 		}
 	}
-	r.tidy(r.System.Conceal)
-	p := Part{Report: *r.Report, Page: report.Trial{Faults: r.cells}}
-	for _, f := range r.Findings {
+	result.tidy(r.System.Conceal)
+	p := Part{Report: result, Page: report.Trial{Faults: cells}}
+	for _, f := range result.Findings {
 		f.drawn.Headline, f.drawn.Summary, f.drawn.Why, f.drawn.Fix = f.Headline, f.Title(), f.Why, f.Fix
 		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
 		rank := judge.Difference{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
@@ -172,8 +178,9 @@ func (r *Teller) Part(o Output) Part {
 		}
 		p.Details = append(p.Details, detail)
 	}
-	for _, q := range r.Questions {
+	for _, q := range result.Questions {
 		p.Page.Questions = append(p.Page.Questions, report.TrialQuestion{Run: q.run})
+		p.Asked = append(p.Asked, q.cause)
 	}
 	for _, each := range inOrder(o.InShard(r.Applicable())) {
 		addCell(&p.Page, r.cellOf(each))
@@ -182,6 +189,12 @@ func (r *Teller) Part(o Output) Part {
 		p.All = append(p.All, r.cellOf(each))
 	}
 	return p
+}
+
+// Remark adds what concerns all jobs of a try.
+func (p *Part) Remark(system *project.System, mistakes, notes []string) {
+	p.Report.Mistakes, p.Report.Notes = mistakes, append(p.Report.Notes, notes...)
+	p.Report.tidy(system.Conceal)
 }
 
 // Publish joins the results of the jobs and writes the page. For a shard, it also writes what Join needs.
@@ -228,11 +241,8 @@ const pageFile = "report.html"
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
 func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
 	for _, q := range r.Questions {
-		drawn := report.TrialQuestion{Summary: q.Summary, Run: q.run}
-		when, flags := q.Options()
-		for i := range when {
-			drawn.Answers = append(drawn.Answers, [2]string{when[i], JudgeCommand(lostreply, folder) + " " + flags[i]})
-		}
+		drawn := report.TrialQuestion{Summary: q.Summary, Run: q.run, Answers: q.Commands(JudgeCommand(lostreply, folder))}
+		drawn.Sentence, drawn.Conditions = q.Conditions()
 		page.Questions = append(page.Questions, drawn)
 	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()
@@ -240,11 +250,12 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		{Heading: "Mistakes", Items: r.Mistakes},
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
 		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
-		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Replies made up", Items: r.MadeUp},
+		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Excused, by rule", Items: r.Excused},
+		{Heading: "Replies made up", Items: r.MadeUp},
 	}
 	if len(r.Findings) > 0 {
 		page.Class = check.Fail.String()
-	} else if r.Judged == 0 || !r.isComplete() {
+	} else if !r.isComplete() {
 		page.Class = check.Inconclusive.String()
 	}
 	r.Picture = filepath.Join(folder, pageFile)

@@ -1,28 +1,30 @@
 package tell
 
 import (
+	"maps"
 	"slices"
-	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
-	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
 )
 
-// Question is a table, a key or a call that differs after a fault. No experiment can tell whether that does harm.
+// Question is a mistake of which no experiment can tell whether it does harm.
 type Question struct {
-	// Name is the table, the key or the call.
-	Name string `json:"name"`
+	// Name and Headline are those of the finding that it would be. `judge --yes` and `judge --no` take the name.
+	Name     string `json:"name"`
+	Headline string `json:"headline"`
 	// Summary says how it differs in the run that Story tells.
 	Summary string   `json:"summary"`
 	Story   []string `json:"story"`
-	// Subjects are the names that need a role, such as the columns of the table.
+	// Subjects are the tables, columns, keys and calls that would make it a finding.
 	Subjects []Subject `json:"subjects"`
 	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
 
-	run report.TrialRun
+	run   report.TrialRun
+	cause verdict.Cause
 }
 
 // Subject is a name that needs a role.
@@ -33,43 +35,82 @@ type Subject struct {
 	Answers [2]propose.Answer `json:"answers"`
 }
 
-// Options returns a line for each of the two answers: when it is right, and the flags for `judge` that give it.
-func (q Question) Options() (when, flags [2]string) {
-	for i := range when {
-		when[i] = "If " + q.Subjects[0].Answers[i].If
-		var each []string
-		for _, s := range q.Subjects {
-			each = append(each, "--role "+report.ShellWord(s.Name+"="+string(s.Answers[i].Role)))
+// Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
+// a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for the first.
+func (q Question) Roles(isBug bool) judge.Roles {
+	choice, subjects := 1, q.Subjects
+	if isBug {
+		choice = 0
+		if others := slices.DeleteFunc(slices.Clone(subjects), func(s Subject) bool { return s.Answers[1].Likely }); len(others) > 0 {
+			subjects = others
+		} else {
+			subjects = subjects[:1]
 		}
-		if q.Subjects[0].Answers[i].Likely {
-			when[i] += " (likely)"
-		}
-		flags[i] = strings.Join(each, " ")
 	}
-	return when, flags
+	roles := judge.Roles{}
+	for _, s := range subjects {
+		maps.Copy(roles, s.Roles(choice))
+	}
+	return roles
 }
 
-// Ask adds the questions of a run. There is one for each table, key or call, with the story of the first run that raises
-// it.
-func (r *Teller) Ask(o *Outcome) {
-	hide, raised := r.System.Conceal, map[string]bool{}
-	for _, d := range o.Questions {
-		if slices.Contains(r.harmed, d.Table) { // it is asked once that is fixed
-			continue
+// Roles returns what the first or the second answer declares, for the choice 0 or 1.
+func (s Subject) Roles(choice int) judge.Roles {
+	roles := judge.Roles{s.Name: s.Answers[choice].Role}
+	maps.Copy(roles, s.Answers[choice].Also)
+	return roles
+}
+
+// Conditions returns a sentence that says which finding it would be, and a line for each subject that would make it one.
+func (q Question) Conditions() (sentence string, lines []string) {
+	for i, s := range q.Subjects {
+		line := s.Name + ": " + s.Answers[0].If
+		if s.Answers[0].Likely {
+			line += " (likely)"
+		} else if s.Answers[1].Likely {
+			line += " (unlikely)"
 		}
-		at := slices.IndexFunc(r.Questions, func(q Question) bool { return q.Name == hide(d.Table) })
-		if at < 0 {
-			at, r.Questions = len(r.Questions), append(r.Questions, Question{
-				Name: hide(d.Table), Summary: hide(d.Text), Story: story.Text(r.storyOf(o, []judge.Difference{d})),
-				run: r.drawRun(o, []judge.Difference{d}, true),
-			})
+		if i > 0 {
+			line += ". Seen: " + s.Text
 		}
-		q := &r.Questions[at]
-		if !raised[d.Table] && o.FaultName != plan.NoFault.FaultName {
-			q.Faults++
+		lines = append(lines, line)
+	}
+	if len(lines) > 1 {
+		return "This is " + q.Headline + " if one of these is true:", lines
+	}
+	return "This is " + q.Headline + " if the following is true:", lines
+}
+
+// Commands returns each answer with the command that gives it. Judge is the result of JudgeCommand.
+func (q Question) Commands(judge string) [][2]string {
+	yes, no := [2]string{"Yes, this is a bug", judge + " --yes " + q.Name}, judge+" --no "+q.Name
+	if len(q.Subjects) == 1 {
+		return [][2]string{yes, {"No, " + q.Subjects[0].Answers[1].If, no}}
+	}
+	first := q.Subjects[0]
+	return [][2]string{yes, {"No, none is true", no}, {"To answer for only one", judge + " --role " + report.ShellWord(first.Name+"="+string(first.Answers[0].Role))}}
+}
+
+// SubjectsOf returns the subjects of a question, with hide applied to their texts.
+func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subject) {
+	for _, d := range q.Subjects {
+		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)}
+		for i, implied := range d.Implies {
+			s.Answers[i].Also = judge.Roles{}
+			for name, role := range implied {
+				s.Answers[i].Also[hide(name)] = role
+			}
 		}
-		raised[d.Table] = true
-		q.add(Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)})
+		subjects = append(subjects, s)
+	}
+	return subjects
+}
+
+func (r *teller) question(q verdict.Question) Question {
+	o, told := r.outcomeOf(q.Run), q.Subjects[:1]
+	return Question{
+		Name: q.Name, Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: story.Text(r.storyOf(o, told)),
+		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: r.drawRun(o, told, true), cause: q.Cause,
 	}
 }
 

@@ -1,20 +1,22 @@
-// Package tell turns judged runs into what the user reads. It changes no verdict, and makes no run. Start reading at
-// [Teller.Announce].
+// Package tell turns a verdict into what the user reads. It decides nothing, and makes no run. Start reading at
+// [Output.Tell].
 //
-//   - cause.go says which mistake a run shows, and outcome.go makes one finding of each
-//   - tell.go chooses its story, advice.go its Why and Fix, and questions.go collects what only the user can decide
+//   - outcome.go words a finding, and questions.go a question. tell.go chooses the story, and advice.go the Why and the Fix
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
 
 import (
 	"cmp"
+	"path"
 	"slices"
+	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
 
 // Finding is one mistake, with all the harm that it does.
@@ -35,15 +37,17 @@ type Finding struct {
 	Faults  int    `json:"faults"` // how many faults end like this; 0 if it needs none
 	File    string `json:"file"`   // the scenario that shows it
 
-	cause      Cause
+	cause      verdict.Cause
 	subjects   []string // all that it harms
 	difference judge.Difference
-	rank       int // of the run that tells it: see Outcome.order
+	rank       int // of the run that tells it: see verdict.Fault.Order
 	drawn      report.TrialFinding
 }
 
 // Report is the result of a try.
 type Report struct {
+	// Status is the verdict, of all jobs and shards together.
+	Status verdict.Status `json:"status"`
 	// Tried is how many of the Planned faults were tried: fewer after an interruption. Judged is how many of those had
 	// a verdict.
 	Tried   int `json:"tried"`
@@ -64,6 +68,8 @@ type Report struct {
 	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
 	Compared []string `json:"compared"`
 	SetAside []string `json:"set_aside,omitempty"`
+	// Excused says for each rule of docs/RULES.md what it has excused: "generated: orders.paid_at".
+	Excused []string `json:"excused,omitempty"`
 	// MadeUp are the calls whose replies lostreply has made up.
 	MadeUp []string `json:"made_up,omitempty"`
 	// Notes are differences that do no harm, and findings that the user has accepted.
@@ -74,15 +80,91 @@ type Report struct {
 	Inconclusive []string `json:"inconclusive,omitempty"`
 }
 
-// Teller turns the outcomes of one job into a Report.
-type Teller struct {
+// Remarks is what the stages before the verdict have to say: see Report.
+type Remarks struct {
+	Notes, NotTested     []string
+	Planned, BeyondLimit int
+}
+
+// teller has what it takes to word the verdict on one job.
+type teller struct {
 	*plan.Plan
-	*Report
+	Model  *judge.Model
 	System *project.System
 
-	cells         []report.TrialFault // of the faults that were tried
-	baselineStory []story.Line        // see drawRun
-	harmed        []string            // the tables, keys and calls that a finding names
+	baselineStory []story.Line
+}
+
+// Tell returns the result of one job. The files are those of the findings' tests.
+func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, remarks Remarks, files []string) Part {
+	t := &teller{Plan: pl, Model: v.Model(), System: system}
+	baseline := &outcome{}
+	baseline.History = pl.Baseline()
+	t.baselineStory = t.forStory(baseline, nil).Story()
+	r := Report{
+		Status: v.Status(), Planned: remarks.Planned, BeyondLimit: remarks.BeyondLimit, Findings: []Finding{},
+		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), Inconclusive: v.Doubts(),
+		Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested),
+	}
+	for i, each := range v.Findings() {
+		r.Findings = append(r.Findings, t.finding(each, files[i]))
+		if each.Tries > 0 && each.Shown == each.Tries && !each.FailsACheck {
+			r.NotTested = append(r.NotTested, each.Name+" by its saved scenario, whose checks don't show it")
+		}
+	}
+	for _, each := range v.Questions() {
+		r.Questions = append(r.Questions, t.question(each))
+	}
+	var cells []report.TrialFault
+	for _, each := range v.Outcomes() {
+		if r.count(each); each.Fault.Kind != "" {
+			cells = append(cells, t.triedCell(t.outcomeOf(each)))
+		}
+	}
+	for _, op := range pl.Baseline().Operations {
+		if op.Call != nil && system.MakesUp(op) {
+			r.MadeUp = append(r.MadeUp, system.Label(op)+" at "+op.Server)
+		}
+	}
+	return t.part(r, cells, o)
+}
+
+// count counts a run, and notes what it has shown beside its findings and questions.
+func (r *Report) count(o verdict.Outcome) {
+	if o.Counts() {
+		r.Tried++
+	}
+	if o.Doubt != "" {
+		return
+	}
+	if o.IsJudged() {
+		r.Judged++
+	} else if o.Counts() {
+		r.Impossible++
+	}
+	r.NotTested = append(r.NotTested, o.NotTested)
+	for _, d := range o.Differences {
+		r.Notes = append(r.Notes, d.Note)
+	}
+}
+
+// excusedIn returns a line for each rule that has excused something, with the names of all that.
+func excusedIn(outcomes []verdict.Outcome) (lines []string) {
+	names := map[judge.Rule][]string{}
+	for _, o := range outcomes {
+		for _, d := range o.With(judge.Excused) {
+			if d.Rule == judge.InFile {
+				d.Name = path.Base(d.Table)
+			}
+			names[d.Rule] = append(names[d.Rule], cmp.Or(d.Name, d.Subject))
+		}
+	}
+	for _, rule := range judge.Rules {
+		if all := slices.Compact(slices.Sorted(slices.Values(names[rule.Name]))); len(all) > 0 {
+			lines = append(lines, string(rule.Name)+": "+strings.Join(all, ", "))
+		}
+	}
+	return lines
 }
 
 // CompareFindings puts the worst first.
@@ -92,7 +174,7 @@ func CompareFindings(a, b Finding) int {
 
 // Lists returns the lists of texts.
 func (r *Report) Lists() []*[]string {
-	return []*[]string{&r.Compared, &r.SetAside, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Mistakes}
+	return []*[]string{&r.Compared, &r.SetAside, &r.Excused, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Mistakes}
 }
 
 // tidy removes secrets and repeats from the lists.

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -18,16 +17,16 @@ import (
 
 // forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as idle,
 // and not removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
-func (r *Teller) forStory(o *Outcome, harms []judge.Difference) report.Result {
-	result, h := o.Result, o.History
+func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
+	result, h := report.Result{}, o.History
 	work, showsExit := map[int]bool{}, len(harms) > 0 && harms[0].Kind == judge.WontStart
-	for _, each := range plan.ChangesOf(r.WithoutSenders(h), r.Heartbeats) {
+	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Heartbeats) {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
 	}
 	for _, op := range h.Operations {
 		work[op.ID] = work[op.ID] || op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
-	for _, each := range plan.ChangesOf(r.WithoutSenders(h), judge.Heartbeats(r.Model.Restart)) {
+	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), judge.Heartbeats(r.Model.Restart)) {
 		work[each.ID] = true
 	}
 	polls := judge.Heartbeats(r.Model.Restart)
@@ -69,7 +68,7 @@ func (r *Teller) forStory(o *Outcome, harms []judge.Difference) report.Result {
 
 // tellingEffects returns the changes of the job's state and of what is harmed, each with its operation, and with only
 // the columns that matter.
-func (r *Teller) tellingEffects(h history.History, harms []judge.Difference) (telling []history.Effect) {
+func (r *teller) tellingEffects(h history.History, harms []judge.Difference) (telling []history.Effect) {
 	for _, e := range withOperations(h) {
 		group := judge.GroupOf(e)
 		isHarmed := func(field string) bool {
@@ -114,53 +113,12 @@ func (r *Teller) tellingEffects(h history.History, harms []judge.Difference) (te
 
 func isUnchanged(before, after map[string]any) bool { return fmt.Sprint(before) == fmt.Sprint(after) }
 
-// withOperations returns the changes of rows and keys for which it can be told which operation has made them last. A
-// server's log does not say. But both are in the same order, and name the same table or key. If the log has exact
-// times, those must fit too.
+// withOperations returns the changes of rows and keys for which it can be told which operation has made them last.
 func withOperations(h history.History) (linked []history.Effect) {
-	type commit struct {
-		*history.Operation
-		statements []*history.Operation
-	}
-	commits, open := map[string][]commit{}, map[string][]*history.Operation{}
-	for _, e := range h.Replies() {
-		if e.Kind != history.Query {
-			continue
-		}
-		session := fmt.Sprint(e.WorkerID, e.To, e.Session)
-		if !e.Idle && e.ErrorCode == "" && e.MayChange() {
-			open[session] = append(open[session], e.Operation)
-		}
-		if e.InTransaction || e.AwaitsSync {
-			continue
-		}
-		if len(open[session]) > 0 && !e.RollsBack && e.ErrorCode == "" {
-			commits[e.To] = append(commits[e.To], commit{e.Operation, open[session]})
-		}
-		delete(open, session)
-	}
-	found := map[string]int{} // the operation, by the place and the transaction
+	commits := h.Commits()
 	for _, e := range h.Effects {
-		transaction := fmt.Sprint(e.Place, " ", e.Transaction)
-		at := slices.IndexFunc(commits[e.Place], func(c commit) bool {
-			if at := e.Committed.Sub(h.Start); !e.Committed.IsZero() && !e.Roughly && !h.RealTime {
-				return at > c.Request.Time-time.Microsecond && at <= c.Reply.Time
-			}
-			return slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-				mayAdd := slices.ContainsFunc(op.Commands(), func(c history.Command) bool {
-					return c.Object != "" && c.Verb != "update" && c.Verb != "delete"
-				})
-				return op.Item == e.Object || slices.Contains(op.Writes, e.Object) && (e.Before != nil || mayAdd)
-			})
-		})
-		if found[transaction] == 0 && at >= 0 && e.Kind != history.CallEffect {
-			found[transaction] = commits[e.Place][at].ID
-			commits[e.Place] = slices.Delete(commits[e.Place], at, at+1)
-		}
-	}
-	for _, e := range h.Effects {
-		e.Operation = found[fmt.Sprint(e.Place, " ", e.Transaction)]
-		if e.Operation != 0 && (e.Kind == history.RowEffect || e.Kind == history.KeyEffect) {
+		if commit := commits.Of(e.Place, e.Transaction); commit.Operation != nil && (e.Kind == history.RowEffect || e.Kind == history.KeyEffect) {
+			e.Operation = commit.ID
 			linked = append(linked, e)
 		}
 	}
@@ -172,7 +130,7 @@ const fewCalls = 3
 
 // storyOf tells a run from the first line that is needed. These are the fault, the request that it hits, each change of
 // the job's state, and each operation that does harm.
-func (r *Teller) storyOf(o *Outcome, harms []judge.Difference) []story.Line {
+func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {

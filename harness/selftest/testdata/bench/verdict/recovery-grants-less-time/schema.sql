@@ -1,0 +1,2 @@
+create table orders (id int primary key, status text not null default 'due', expires_at timestamptz);
+

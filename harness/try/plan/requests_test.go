@@ -1,0 +1,30 @@
+package plan
+
+import (
+	"testing"
+
+	"lostreply/harness/history"
+)
+
+func TestWhichRequestsAreSwapped(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		reply  string
+		second history.Sent
+		want   bool
+	}{
+		"another body":                {"200 OK\n\n[accepted]", history.Sent{Body: "do=refund"}, true},
+		"the same body":               {"200 OK\n\n", history.Sent{Body: "do=pay&ref=a7"}, false},
+		"an id from the reply":        {"200 OK\n\n" + `{"payment": {"id": 17}}`, history.Sent{Body: "do=refund&of=17"}, false},
+		"a cookie from the reply":     {"200 OK\nSet-Cookie: s=x1\n\n", history.Sent{Header: map[string][]string{"Cookie": {"s=x1"}}}, false},
+		"a value that is only echoed": {"200 OK\n\n" + `{"ref": "a7", "refund": false}`, history.Sent{Body: "do=refund&ref=a7"}, true},
+		"another GraphQL operation":   {"200 OK\n\n", history.Sent{Document: "mutation { refund }"}, false},
+	} {
+		route := history.Command{Verb: "POST", Object: "/events"}
+		first := &history.Operation{Command: route, Sending: 1, Sent: &history.Sent{Body: "do=pay&ref=a7"}, Reply: history.Message{Text: c.reply}}
+		pl := &Plan{Requests: []*JobRequest{{Operation: first, changes: true}, {Operation: &history.Operation{Command: route, Sending: 2, Sent: &c.second}}}}
+		if got := hasLaterRequest(pl, Point{Operation: first, JobRequest: pl.Requests[0]}); got != c.want {
+			t.Errorf("%s: swapped is %t, want %t", name, got, c.want)
+		}
+	}
+}

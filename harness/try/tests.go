@@ -1,0 +1,175 @@
+package try
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
+)
+
+// test returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
+//
+//   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked
+//     as done too early.
+//   - A second job follows. If all jobs have the same key, that is lost, or refused until the key expires.
+//
+// A key that contains the hour needs no guard: see startOfRuns.
+func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
+	o, d, run := pl.WithKey(test.Run.Fault.Key), test.Harm, test.Run
+	o.Prompt = run.Prompt
+	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race && !o.BeforeJob
+	phase := string(o.Phase)
+	call, isCall := t.system.Loaded().Call(d.Subject)
+	bothPhases := guards && o.FaultName == plan.Killed && o.Phase == history.Reply &&
+		!(isCall && call.Key == nil && plan.IsReadyMade(plan.ServiceOf(d.Subject)) && o.Event == d.Subject) // twice or never
+	if bothPhases {
+		phase = "${matrix.phase}"
+	}
+	checks := checksOf(test.Checks)
+	if d.Kind == judge.WontStart || d.Shape == judge.Hangs {
+		checks = append([]scenario.Step{endingCheck(pl.Baseline(), d.Subject)}, checks...)
+	} else if len(checks) == 0 {
+		checks = []scenario.Step{endingCheck(pl.Baseline(), plan.NameOf(t.job.Workers[0]))}
+	}
+	if d.Shape == judge.Refused {
+		checks = []scenario.Step{outcomesCheck(pl.Baseline())}
+	}
+	if d.Shape == judge.Rival {
+		checks = errorChecks(run.History)
+	}
+	var second []judge.Expectation
+	if guards && pl.RanTwoJobs() && t.job.IsMarked() {
+		second = test.AfterSecondJob
+	}
+	s := t.scenarioOf(func(s *plan.Script) {
+		s.Thorough = verdict.IsUnfinished(d)
+		if !s.Thorough && run.HadMoreTime && o.FaultName != plan.Slow { // the harm has come only with that time
+			s.Thorough, s.Until = true, run.Lasted()
+		}
+		if o.FaultName == plan.Slow && d.Kind != 0 {
+			call, release := run.HeldFor()
+			s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
+		}
+		o.Write(s, phase)
+		if len(second) > 0 {
+			s.Settle()
+			s.AddAll(checks)
+			s.Open(t.job.Follower())
+			checks = checksOf(second)
+			if isCall && call.Key != nil {
+				checks = append(checks, journalCheck(d.Subject, "conflicts", 0))
+			}
+		}
+	})
+	if bothPhases {
+		s.Matrix.Set("phase", []yaml.Value{{Data: string(history.Reply)}, {Data: string(history.Request)}})
+	}
+	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
+	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", t.job.Noun, 1) +
+		", although the " + map[bool]string{true: "sender", false: "worker"}[o.Place == plan.AtSender] + " " + o.Words
+	s.ID, s.SystemName, s.Expect = text(test.Name), text(t.system.Loaded().Name.Value), checks
+	return s
+}
+
+// saveTests writes the test of each finding, and returns their files. It removes the tests of what is accepted.
+func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, err error) {
+	save := func(test verdict.Test, comment string) (string, error) {
+		return t.system.Folder.Save(test.Name, comment, func(name string) string {
+			test.Name = name
+			return t.system.Print(t.test(pl, test, true))
+		})
+	}
+	for _, each := range v.Findings() {
+		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)))
+		if err != nil {
+			return nil, err
+		}
+		files = append(files, file)
+	}
+	for _, name := range v.Accepted() {
+		t.system.Folder.Remove(name)
+	}
+	if test, exists := v.PassingTest(); exists && t.system.Folder.HasNone(t.job.Prefix("-")) {
+		test.Name = plan.NameFrom(t.job.Prefix("-")+t.job.Noun, "-")
+		_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n")
+	}
+	return files, err
+}
+
+// checksOf returns a check for each expectation.
+func checksOf(all []judge.Expectation) (checks []scenario.Step) {
+	for _, each := range all {
+		check := &step.Check{}
+		if each.Replays {
+			checks = append(checks, journalCheck(each.Group, "acceptances", each.Count))
+			continue
+		}
+		check.Expired = each.Expired
+		check.Effects, check.Count = text(each.Group), &scenario.Count{Amount: scenario.Amount{Min: int64(each.Count)}}
+		if !each.OrMore {
+			check.Count.Max = &check.Count.Min
+		}
+		if each.Summed != "" {
+			check.Title, check.Sum, check.Count, check.Column = "sum of "+each.Summed+" in "+each.Group, each.Summed, nil, &[]yaml.Value{{Data: each.Sum}}
+		}
+		for _, name := range sortedKeys(each.With) {
+			check.With.Set(name, each.With[name])
+		}
+		checks = append(checks, scenario.Step{Kind: "check", Action: check})
+	}
+	return checks
+}
+
+// journalCheck checks one of the counts of a call's journal.
+func journalCheck(call, counted string, count int) scenario.Step {
+	check := &step.Check{}
+	check.Journal, check.Count = text(call), &scenario.Count{ByName: &yaml.Map[scenario.Amount]{}}
+	check.Count.ByName.Set(counted, scenario.Amount{Min: int64(count), Max: new(int64(count))})
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// endingCheck checks that a worker's last start ends as in the baseline.
+func endingCheck(baseline history.History, worker string) scenario.Step {
+	check := &step.Check{Title: worker + " runs until the test ends it"}
+	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
+	if slices.ContainsFunc(baseline.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
+		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
+	}
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// outcomesCheck checks that the job's requests end as in the baseline.
+func outcomesCheck(baseline history.History) scenario.Step {
+	var outcomes []yaml.Value
+	for _, each := range baseline.Sendings(func(id history.WorkerID) bool { return id.Worker == plan.JobProgram }) {
+		outcomes = append(outcomes, yaml.Value{Data: each.Outcome()})
+	}
+	check := &step.Check{}
+	check.Requests, check.Field, check.Column = text(plan.JobProgram), "outcome", &outcomes
+	return scenario.Step{Kind: "check", Action: check}
+}
+
+// errorChecks checks that no request of a run's clients gets a 5xx.
+func errorChecks(h history.History) (checks []scenario.Step) {
+	for _, client := range []string{plan.JobProgram, plan.SecondOf(plan.JobProgram)} {
+		var errors []yaml.Value
+		for range h.Sendings(func(id history.WorkerID) bool { return id.Worker == client }) {
+			errors = append(errors, yaml.Value{Data: int64(0)})
+		}
+		check := &step.Check{}
+		check.Requests, check.Field, check.Column = text(client), "errors", &errors
+		if len(errors) > 0 {
+			checks = append(checks, scenario.Step{Kind: "check", Action: check})
+		}
+	}
+	return checks
+}

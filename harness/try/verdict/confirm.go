@@ -1,0 +1,176 @@
+package verdict
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+)
+
+// Confirmation says how the repeats of a finding have ended.
+type Confirmation struct {
+	// Tries is how often its run was made, and Shown how often that has shown it. Both are 0 if it was not repeated.
+	Shown, Tries int
+	// FailsACheck is true if its test has failed then.
+	FailsACheck bool
+
+	instead *Outcome // counts in place of the run, which is then not confirmed
+}
+
+// confirmAll returns the findings of the outcomes. It looks at the repeats of one run for each. They may clear that run, or
+// show another cause. It then replaces the outcome, and goes on until each finding has a run that has repeated.
+func (d *decider) confirmAll(all []Outcome) []Finding {
+	if len(d.wishes) > 0 { // another run may still tell a finding better
+		return d.findingsOf(all)
+	}
+	for {
+		found, isSettled := d.findingsOf(all), true
+		for i, f := range found {
+			if d.cache.results["test of "+f.Run.Key].lacks != nil {
+				continue
+			}
+			c, isFinal := cached(d, "repeats of "+f.Run.Key, func() Confirmation { return d.confirm(f.Test) })
+			if isFinal && c.instead != nil {
+				all[slices.IndexFunc(all, func(o Outcome) bool { return o.Key == f.Run.Key && o.Doubt == "" })], isSettled = *c.instead, false
+			} else if isFinal {
+				found[i].Confirmation = c
+			}
+		}
+		if isSettled {
+			return found
+		}
+	}
+}
+
+// maxTries is how often a run is made in all, if its first repeat ends otherwise.
+const maxTries = 5
+
+// confirm looks at the runs of a test as it will be saved.
+func (d *decider) confirm(test Test) Confirmation {
+	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
+	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries); c.Tries++ {
+		again := o
+		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), o.Key)
+		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
+		second := d.judgeRepeat(o, again, harm)
+		if d.lacks != nil {
+			return Confirmation{}
+		}
+		// Unfinished work is repeated with more time, in which the worker may finish it, or show why it does not. A slow
+		// call is repeated with time in which the worker may renew its lease.
+		knowsBetter := o.Fault.Kind == plan.Slow && !second.shows(harm) ||
+			IsUnfinished(harm) && (!second.shows(harm) || second.Cause != o.Cause) && d.differsByTime(second, o)
+		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
+			second.Judgement, second.HadMoreTime = second.Replacing(o.Judgement, judge.MoreTime), true
+			if at := slices.IndexFunc(second.Differences, func(each judge.Difference) bool { return each.Rule == judge.MoreTime }); at >= 0 &&
+				IsUnfinished(harm) && len(second.Findings()) == 0 {
+				second.Differences[at].Note = d.noteOnDelay(second.History)
+			}
+			return Confirmation{instead: &second}
+		}
+		if second.shows(harm) {
+			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck
+		}
+	}
+	if c.Shown == 1 {
+		o.Doubt = fmt.Sprintf("1 of %d runs ended with %s (%s). It may depend on timing", c.Tries, harm.Headline(), harm.Text)
+		c.instead = &o
+	}
+	return c
+}
+
+// shows reports whether a run has a finding like d.
+func (o Outcome) shows(d judge.Difference) bool {
+	return slices.ContainsFunc(o.Findings(), func(other judge.Difference) bool {
+		return other.Kind == d.Kind && other.Subject == d.Subject
+	})
+}
+
+// IsUnfinished reports whether more time could still make a difference go away.
+func IsUnfinished(d judge.Difference) bool {
+	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.General || d.Shape == judge.Failed)
+}
+
+// judgeRepeat judges the repeat of a run with a harm. If that has had more time than the baseline, what differs may
+// only come with the time, such as a weekly report. So it is then compared with a baseline that had the same time.
+func (d *decider) judgeRepeat(first, again Outcome, harm judge.Difference) Outcome {
+	kept := again
+	kept.History = withoutCleanup(again.History, harm)
+	kept = d.judged(kept, 0)
+	isAbout := func(o Outcome) bool {
+		return slices.ContainsFunc(o.Open(), func(other judge.Difference) bool { return other.Subject == harm.Subject })
+	}
+	if !IsUnfinished(harm) && !first.HadMoreTime || kept.shows(harm) || len(kept.Open()) == 0 {
+		return kept
+	}
+	aged := d.judged(again, again.Lasted())
+	cameLate := len(kept.History.Effects) < len(again.History.Effects)
+	if IsUnfinished(harm) && !cameLate && isAbout(kept) && !isAbout(aged) && aged.Doubt == "" {
+		// Time has only wiped out the traces, as a sweep does that deletes old jobs whether they are done or not.
+		return first
+	}
+	return aged
+}
+
+// withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is written
+// late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
+func withoutCleanup(h history.History, d judge.Difference) history.History {
+	if d.Kind == judge.Lost && d.Field == "" {
+		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+			return e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject &&
+				e.Committed.After(h.Start.Add(longestSettle)) && d.Expectation.Count > 0
+		})
+	}
+	return h
+}
+
+// noteOnDelay says why a run that has looked unfinished is no finding.
+func (d *decider) noteOnDelay(h history.History) string {
+	changes := plan.ChangesOf(h, d.Job.Heartbeats)
+	if len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle {
+		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Experiments.Noun)
+	}
+	return fmt.Sprintf("after some faults, the %s looked unfinished at first, but the worker has taken it up with more time", d.Experiments.Noun)
+}
+
+// longestSettle is more than the step settle takes, unless it is thorough.
+const longestSettle = 24 * time.Hour
+
+// Lasted returns the age of the run at its last event, in whole hours.
+func (o Observation) Lasted() (age time.Duration) {
+	for _, op := range o.History.Operations {
+		age = max(age, op.Reply.Time)
+	}
+	return age.Truncate(time.Hour)
+}
+
+// differsByTime reports whether two runs with one fault have ended differently because the first got more time. They
+// then have made the same changes until their clocks took different ways, and the first has gone on after that.
+// Otherwise the cause is chance.
+func (d *decider) differsByTime(longer, shorter Outcome) bool {
+	split := func(h history.History) (before map[string]bool, goesOn bool) {
+		parting := step.FirstStretch
+		for _, each := range h.Steps {
+			if each.Kind == "settle" {
+				parting = each.Time + step.FirstStretch
+			}
+		}
+		before = map[string]bool{}
+		for _, each := range plan.ChangesOf(h, d.Job.Heartbeats) {
+			if each.Reply.Time < parting {
+				before[each.Shape] = true
+			} else {
+				goesOn = true
+			}
+		}
+		return before, goesOn
+	}
+	before, goesOn := split(longer.History)
+	expected, _ := split(shorter.History)
+	return (goesOn || longer.TimedOut && !shorter.TimedOut) && maps.Equal(before, expected)
+}

@@ -1,0 +1,126 @@
+package verdict
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
+)
+
+// Facts are all that a verdict rests on. They can be saved as JSON.
+type Facts struct {
+	// Experiments has the first runs without a fault, and the roles.
+	Experiments judge.Experiments
+	// Accept has the user's reason for each finding that is accepted, by its name.
+	Accept map[string]string
+	Job    Job
+	// Faults are those that are to be judged, and Untried counts those that an interruption has left out.
+	Faults  []Fault
+	Untried int
+	// Runs has each further run that was made, by the Wish.Key that has asked for it.
+	Runs map[string]Observation
+	// Doubts say what the runs can't show although they should, each as "WHAT: REASON".
+	Doubts []string
+	// Conceal removes secrets from the name of a finding. It may be nil.
+	Conceal func(string) string `json:"-"`
+}
+
+// Job is what the plan knows about the job.
+type Job struct {
+	IsClient   bool // see plan.Job.Requests
+	Requests   int  // how many the baseline has
+	MayClaim   bool // its worker keeps jobs in a store. A client or a broker just repeats them
+	Heartbeats map[string]bool
+}
+
+// JobOf returns the facts about a plan's job.
+func JobOf(pl *plan.Plan) Job {
+	return Job{
+		IsClient: pl.Job.Requests, Requests: len(pl.Requests), Heartbeats: pl.Heartbeats,
+		MayClaim: !pl.Job.Requests && slices.ContainsFunc(pl.Points, func(p plan.Point) bool { return p.Place == plan.AtWrite }) &&
+			!pl.Baseline().Any(func(op *history.Operation) bool { return op.Handling == history.Receives }),
+	}
+}
+
+// Fault is what the plan knows about a fault: see plan.Planned.
+type Fault struct {
+	Key   string
+	Kind  string // empty for a run that is judged without any fault, such as that with two jobs
+	Title string // worker, at POST /charges, is killed before the reply arrives
+	// Route begins the names of its findings. It has the job's name, and the request if the job has several.
+	Route string
+	// Order is lower for a fault whose story is simpler.
+	Order   int
+	IsRival bool
+	// Judged says how its runs are judged. It has no history.
+	Judged judge.TestRun
+
+	// These describe its point. Operation is an ID in the baseline.
+	Worker            history.WorkerID
+	Operation         int
+	Event, To, Origin string
+	Routine           bool
+	Request           int    // whose client waits for it, from 1; or 0
+	NextRequest       string // as a label
+}
+
+// FaultOf returns the facts about a planned fault.
+func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
+	f := Fault{
+		Key: p.Key(), Kind: p.FaultName, Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point), Order: p.Rank, IsRival: p.IsRival(),
+		Title: pl.Job.Prefix(", ") + p.Where() + ", " + p.Words, Judged: pl.RunOf(p), Event: p.Event, Origin: p.Origin, Routine: p.Routine,
+	}
+	const last = 1 << 20
+	if f.IsRival {
+		f.Order += last
+	}
+	if f.IsRival && (p.NeedsClock || f.Kind == plan.Race) {
+		f.Order += last
+	}
+	if p.Operation != nil {
+		f.Worker, f.Operation, f.To = p.WorkerID, p.ID, p.To
+	}
+	if p.InRequest {
+		f.Request = p.JobRequest.Sending
+	}
+	if p.JobRequest != nil && p.JobRequest.Next != nil {
+		f.NextRequest = plan.LabelOf(p.JobRequest.Next.Operation)
+	}
+	return f
+}
+
+// Observation is what happened in one run.
+type Observation struct {
+	History history.History
+	// Problem says why the run proves nothing; empty if it does.
+	Problem string
+	// Complete is true if all steps ran, WasHeld if a breakpoint was reached, and FailsACheck if a check has failed.
+	Complete, WasHeld, FailsACheck bool
+	// TimedOut is true if a worker has stopped waiting for a reply that never came.
+	TimedOut bool
+	Guesses  []Guess
+}
+
+// Guess is a read whose reply a fake had to guess.
+type Guess struct {
+	Server, Label string
+	// IsNew is true if the baseline has no such read. About has the calls whose effect it asks about, such as partner.pay.
+	IsNew bool
+	About []string
+}
+
+// Wish is a run that a verdict needs.
+type Wish struct {
+	// Key is its name in Facts.Runs.
+	Key string
+	// Experiment is set for a run without a fault, and Repeat for the test of a finding.
+	Experiment *judge.Experiment
+	Repeat     *Test
+	// Otherwise it is a run with the fault that has this key. With Prompt, a killed program starts again at once.
+	Fault  string
+	Prompt bool
+}
+
+// IsFirstRun reports whether it asks for a fault that has had no run so far.
+func (w Wish) IsFirstRun() bool { return w.Key == w.Fault }

@@ -1,0 +1,137 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/propose"
+)
+
+// Finding is a mistake, with the runs that have shown it.
+type Finding struct {
+	// Test is that of the run that tells it best, which is the first of Runs.
+	Test
+	Runs []Outcome
+	// Subjects are all that they harm.
+	Subjects []string
+	Confirmation
+}
+
+// Test is what a scenario needs to make a run again, and to check for its harm.
+type Test struct {
+	Name string
+	Run  Outcome
+	// Harm is the zero value if the run has shown nothing.
+	Harm judge.Difference
+	// AfterSecondJob are the Checks if a second job follows.
+	Checks, AfterSecondJob []judge.Expectation
+}
+
+func (d *decider) testOf(o Outcome, harm judge.Difference) Test {
+	test, _ := cached(d, "test of "+o.Key, func() Test {
+		checks := d.model.Expectations(o.TestRun(), harm)
+		for _, other := range o.Harms() { // a fix may protect only one of the things that are done twice
+			if e := other.Expectation; other.Kind == judge.Twice && other.Call == nil && e.Group != "" &&
+				!slices.ContainsFunc(checks, func(check judge.Expectation) bool { return check.Group == e.Group }) {
+				checks = append(checks, e)
+			}
+		}
+		return Test{Name: d.nameOf(o.Cause, harm), Run: o, Harm: harm, Checks: checks, AfterSecondJob: d.model.SecondJob(checks)}
+	})
+	return test
+}
+
+// findingsOf groups the runs that have done harm by their cause. The run with the worst harm tells it.
+func (d *decider) findingsOf(all []Outcome) (found []Finding) {
+	for _, o := range all {
+		joined := Finding{Runs: []Outcome{o}}
+		for _, harm := range o.Harms() {
+			joined.Subjects = append(joined.Subjects, harm.Subject)
+		}
+		if len(joined.Subjects) == 0 {
+			continue
+		}
+		found = slices.DeleteFunc(found, func(f Finding) bool {
+			isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
+			if isSame {
+				joined.Runs, joined.Subjects = append(f.Runs, joined.Runs...), append(f.Subjects, joined.Subjects...)
+			}
+			return isSame
+		})
+		found = append(found, joined)
+	}
+	for i, f := range found {
+		slices.SortStableFunc(f.Runs, func(a, b Outcome) int {
+			return cmp.Or(judge.Compare(Leading(a.Harms()), Leading(b.Harms())), a.Fault.Order-b.Fault.Order)
+		})
+		found[i].Test = d.testOf(f.Runs[0], Leading(f.Runs[0].Harms()))
+	}
+	return found
+}
+
+// Question is a mistake of which only the user can say whether it does harm.
+type Question struct {
+	// Name is that of the finding which it would be.
+	Name  string
+	Cause Cause
+	// Subjects has a difference for each name that needs a role. The first is the one that Run tells.
+	Subjects []judge.Difference
+	Run      Outcome
+	// Faults counts those that raise it.
+	Faults int
+}
+
+// Asks reports whether one of the question's subjects has the name of a difference.
+func (q Question) Asks(d judge.Difference) bool {
+	return slices.ContainsFunc(q.Subjects, func(subject judge.Difference) bool { return subject.Name == d.Name })
+}
+
+// questionsOf groups the questions by their cause, and asks about each name once. The questions of a run with a finding
+// are told with that finding, as they may only follow from it.
+func (d *decider) questionsOf(all []Outcome) (asked []Question) {
+	all = slices.DeleteFunc(slices.Clone(all), func(o Outcome) bool { return o.Doubt != "" || len(o.Findings()) > 0 })
+	slices.SortStableFunc(all, func(a, b Outcome) int { return a.Fault.Order - b.Fault.Order })
+	// What is likely harmless comes last, so that it does not give its headline to a question about a balance.
+	for _, isHarmless := range []bool{false, true} {
+		for _, o := range all {
+			asked = d.ask(asked, o, slices.DeleteFunc(o.Questions(), func(each judge.Difference) bool {
+				return propose.Answers(each)[1].Likely != isHarmless
+			}))
+		}
+	}
+	for i, q := range asked {
+		for _, o := range all {
+			if o.Counts() && slices.ContainsFunc(o.Questions(), q.Asks) {
+				asked[i].Faults++
+			}
+		}
+	}
+	return asked
+}
+
+// ask adds some questions of a run to those that are asked.
+func (d *decider) ask(asked []Question, o Outcome, open []judge.Difference) []Question {
+	open = slices.DeleteFunc(open, func(each judge.Difference) bool {
+		return slices.ContainsFunc(asked, func(q Question) bool { return q.Asks(each) })
+	})
+	if len(open) == 0 {
+		return asked
+	}
+	first := Leading(open)
+	cause, _ := cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Cause { return d.causeOf(o, []judge.Difference{first}) })
+	q := Question{Name: d.nameOf(cause, first), Cause: cause, Subjects: []judge.Difference{first}, Run: o}
+	at := slices.IndexFunc(asked, func(other Question) bool {
+		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key
+	})
+	if at < 0 {
+		at, asked = len(asked), append(asked, q)
+	}
+	for _, each := range open {
+		if !asked[at].Asks(each) {
+			asked[at].Subjects = append(asked[at].Subjects, each)
+		}
+	}
+	return asked
+}

@@ -1,0 +1,221 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+)
+
+// Outcome is a run with a fault, and what it has shown.
+type Outcome struct {
+	Fault Fault
+	// Key names the run in Facts.Runs.
+	Key string
+	Observation
+	judge.Judgement
+	// Cause is that of its findings.
+	Cause Cause
+	// Accepted has the names under `accept` that it has shown.
+	Accepted []string
+	// Prompt is true for a second run of the fault, without its downtime: see judge.ExpiredRequest.
+	Prompt bool
+	// HadMoreTime is true if it replaces a run that has left work unfinished.
+	HadMoreTime bool
+}
+
+// Harms returns the findings of a run that has a verdict.
+func (o Outcome) Harms() []judge.Difference {
+	if o.Doubt != "" {
+		return nil
+	}
+	return o.Findings()
+}
+
+// Counts reports whether it is the outcome by which a fault is counted.
+func (o Outcome) Counts() bool { return o.Fault.Kind != "" && !o.Prompt }
+
+// IsJudged reports whether it counts as a fault that has happened and has a verdict.
+func (o Outcome) IsJudged() bool {
+	return o.Counts() && o.Doubt == "" && (o.NotTested == "" || o.HasExpiredCopy || len(o.Open()) > 0)
+}
+
+// TestRun returns the run as the judge sees it.
+func (o Outcome) TestRun() judge.TestRun {
+	run := o.Fault.Judged
+	run.History = o.History
+	return run
+}
+
+// judgeAll returns the outcome of each fault that has all its runs.
+func (d *decider) judgeAll() (outcomes []Outcome) {
+	for _, f := range d.Faults {
+		for _, w := range []Wish{{Key: f.Key, Fault: f.Key}, {Key: "prompt " + f.Key, Fault: f.Key, Prompt: true}} {
+			o, isFinal := cached(d, w.Key, func() Outcome {
+				o := Outcome{Fault: f, Key: w.Key, Prompt: w.Prompt}
+				switch f.Judged.Test {
+				case judge.Alone:
+					o.History = d.Experiments.Baseline
+				case judge.TwoJobs:
+					o.History = d.Experiments.Two
+				default:
+					o.Observation, _ = d.run(w)
+				}
+				return d.judged(o, 0)
+			})
+			if isFinal {
+				outcomes = append(outcomes, o)
+			}
+			if !isFinal || !o.HasExpiredCopy {
+				break
+			}
+		}
+	}
+	return outcomes
+}
+
+// judged returns an outcome with the judgement of its run. For lasted, see judge.TestRun.
+func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
+	o.Judgement, o.Cause, o.Accepted = judge.Judgement{}, Cause{}, nil
+	if d.lacks != nil {
+		return o
+	}
+	if o.NotTested = d.whyImpossible(o); o.NotTested != "" {
+		return o
+	}
+	if o.Doubt, _, _ = strings.Cut(o.Problem, "\n"); o.Doubt != "" {
+		return o
+	}
+	run := o.TestRun()
+	run.Lasted = lasted
+	o.Judgement = d.model.Judge(run)
+	o = d.withoutAccepted(o)
+	if open := o.Open(); len(open) > 0 && (open[0].Fate() == judge.Finding || open[0].Topic == judge.AboutInFlight) {
+		o.Doubt = guessedReply(o.Guesses, open[0])
+	} else if d.secondFailed(o) {
+		o.NotTested = cannotStartSecond
+	}
+	if harms := o.Harms(); len(harms) > 0 {
+		o.Cause = d.causeOf(o, harms)
+	}
+	return o
+}
+
+// withoutAccepted excuses each difference whose own name the user has accepted. What is left may then show another
+// mistake, and so gets other names.
+func (d *decider) withoutAccepted(o Outcome) Outcome {
+	open := o.Findings()
+	if len(open) == 0 {
+		open = o.Questions()
+	}
+	if len(open) == 0 || len(d.Accept) == 0 {
+		return o
+	}
+	cause := d.causeOf(o, open)
+	for _, each := range open {
+		name := d.nameOf(cause, each)
+		reason, isAccepted := d.Accept[name]
+		if !isAccepted {
+			continue
+		}
+		o.Judgement = o.Excusing(judge.Accepted, func(other judge.Difference) bool { return d.nameOf(cause, other) == name })
+		for i, other := range o.Differences {
+			if other.Rule == judge.Accepted && other.Note == "" {
+				o.Differences[i].Note = fmt.Sprintf("you accept %s (%s): %s", name, each.Text, reason)
+			}
+		}
+		o.Accepted = append(o.Accepted, name)
+		return d.withoutAccepted(o)
+	}
+	return o
+}
+
+// nameOf is the name of a finding, and of its scenario. It is the same in the next try.
+func (d *decider) nameOf(c Cause, harm judge.Difference) string {
+	subject := harm.Subject
+	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
+		column, _, _ := strings.Cut(harm.Field, ".")
+		subject = object + "-" + strings.TrimPrefix(column, "value")
+	}
+	if subject = c.Route + subject; d.Conceal != nil {
+		subject = d.Conceal(subject)
+	}
+	return plan.NameFrom(subject+"-"+harm.Kind.String()+c.Mistake.suffix(harm.Kind), "-")
+}
+
+// whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
+func (d *decider) whyImpossible(o Outcome) string {
+	f, steps, stoppedAt := o.Fault, o.History.Steps, ""
+	if len(steps) > 0 {
+		stoppedAt = steps[len(steps)-1].Kind
+	}
+	switch {
+	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook):
+		if o.History.Any(func(op *history.Operation) bool { return op.Sending > d.Job.Requests }) { // the job has made another one
+			return f.NextRequest + " before its turn, as it depends on what came before"
+		}
+	case o.Problem == "" && f.Kind == plan.Reordered:
+		if first := o.Hit(); first != nil && !o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
+			return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first reply"
+		}
+	case o.Problem == "":
+	case f.Judged.Test == judge.Twins && len(o.History.Workers) == 0:
+		return "two jobs with equal amounts, which can't be added"
+	case f.Kind == plan.LateCommit && len(o.History.Workers) == 0: // the second job waits for a lock of the first
+		return "two jobs that commit in reverse order, which can't be added"
+	case f.Kind == plan.Race && o.WasHeld && stoppedAt == "sql":
+		return "a race with a second job, which can't be added while the first is done"
+	case stoppedAt == "broker" && strings.Contains(o.Problem, step.NoSuchMessages):
+		return f.Kind + " at " + f.To + ", " + step.NoSuchMessages
+	case f.Routine && !o.WasHeld:
+		return "faults at " + f.Event + ", which comes only in some runs"
+	case o.WasHeld && stoppedAt == "start" && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):
+		return cannotStartSecond
+	}
+	return ""
+}
+
+const cannotStartSecond = "a second worker, which can't start beside the first"
+
+// secondFailed reports whether the second worker has ended with an error before it has changed anything.
+func (d *decider) secondFailed(o Outcome) bool {
+	second := history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
+	return slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }) &&
+		!o.History.Of(second).Any(func(op *history.Operation) bool {
+			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !d.Job.Heartbeats[judge.ShapeOf(op)]
+		})
+}
+
+// guessedReply looks for a read with which the worker may ask a service whether the work is already done. The worker
+// may have acted on the fake's guess. The result is advice for the user; empty if there is no such read.
+func guessedReply(guesses []Guess, harm judge.Difference) string {
+	for _, read := range guesses {
+		if read.IsNew || slices.Contains(read.About, harm.Subject) {
+			return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+
+				"reply, add --answer '%[2]s={\"FIELD\": ${count}}': FIELD is the field your worker reads, "+
+				"and ${count} is how often it was done", read.Server, read.Label)
+		}
+	}
+	return ""
+}
+
+// HeldFor returns the operation that a run has held and released, and the step that has released it.
+func (o Outcome) HeldFor() (*history.Operation, history.Step) {
+	step := o.History.Steps[slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "release" })]
+	events := o.History.Events()
+	return events[slices.IndexFunc(events, func(e history.Event) bool { return e.Sequence == step.Event })].Operation, step
+}
+
+// GaveUpWaiting reports whether a worker has ended, or has repeated a call, while the reply to that was held.
+func (o Outcome) GaveUpWaiting() bool {
+	call, release := o.HeldFor()
+	return o.History.Of(call.WorkerID).Any(func(op *history.Operation) bool {
+		at := max(op.Request.Sequence, op.Reply.Sequence)
+		return at > call.Reply.Sequence && at <= release.After && (op.Kind == history.Exit || op.Label() == call.Label())
+	})
+}

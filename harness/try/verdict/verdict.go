@@ -1,0 +1,196 @@
+// Package verdict decides what a try has shown. [Decide] is the only place that does. It is a pure function of [Facts], so
+// recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package tell
+// prints it.
+//
+//   - facts.go has its input, and outcome.go judges one run and applies `accept`
+//   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
+//   - confirm.go looks at the repeats of a finding
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
+)
+
+// Status is a verdict in one word. Of several, the greatest counts.
+type Status int
+
+// The statuses.
+const (
+	Empty        Status = iota // no fault was judged
+	Passed                     // each difference is excused
+	Inconclusive               // a run has proved nothing
+	Unsure                     // there is a question
+	Unfinished                 // runs are missing
+	Failed                     // there is a finding
+)
+
+var statusNames = []string{"empty", "passed", "inconclusive", "unsure", "unfinished", "failed"}
+
+// MarshalText returns the status's name.
+func (s Status) MarshalText() ([]byte, error) { return []byte(statusNames[s]), nil }
+
+// UnmarshalText reads what MarshalText wrote.
+func (s *Status) UnmarshalText(name []byte) error {
+	if *s = Status(slices.Index(statusNames, string(name))); *s < 0 {
+		return fmt.Errorf("unknown status %q", name)
+	}
+	return nil
+}
+
+// Exit returns the exit status of the command: see docs/COMMANDS.md.
+func (s Status) Exit() int {
+	return [...]int{Empty: 3, Passed: 0, Inconclusive: 3, Unsure: 4, Unfinished: 130, Failed: 1}[s]
+}
+
+// Verdict is what the runs of one job have shown. Only Decide can make one.
+type Verdict struct {
+	status    Status
+	model     *judge.Model
+	wishes    []Wish
+	outcomes  []Outcome
+	findings  []Finding
+	questions []Question
+	doubts    []string
+	passing   *Test
+}
+
+// Status is Unfinished or Failed as long as there are wishes.
+func (v Verdict) Status() Status { return v.status }
+
+// Wishes returns the runs that the facts lack, the most urgent first. Add any of them, and call Decide again.
+func (v Verdict) Wishes() []Wish { return slices.Clone(v.wishes) }
+
+// Outcomes returns the run that counts for each fault, with the fate of each difference.
+func (v Verdict) Outcomes() []Outcome { return slices.Clone(v.outcomes) }
+
+// Findings returns one finding for each mistake.
+func (v Verdict) Findings() []Finding { return slices.Clone(v.findings) }
+
+// Questions returns one question for each mistake that may do harm.
+func (v Verdict) Questions() []Question { return slices.Clone(v.questions) }
+
+// Accepted returns the names under `accept` that a run has shown.
+func (v Verdict) Accepted() (names []string) {
+	for _, o := range v.outcomes {
+		names = append(names, o.Accepted...)
+	}
+	return names
+}
+
+// Model returns what the judge has learnt from the experiments.
+func (v Verdict) Model() *judge.Model { return v.model }
+
+// Doubts returns what has proved nothing, each as "WHAT: REASON".
+func (v Verdict) Doubts() []string { return slices.Clone(v.doubts) }
+
+// PassingTest returns the test of the first fault that has shown nothing, if there is one and there is no finding.
+func (v Verdict) PassingTest() (Test, bool) {
+	if v.passing == nil {
+		return Test{}, false
+	}
+	return *v.passing, true
+}
+
+// Decide returns the verdict on some facts. The cache only saves time, and may be nil.
+func Decide(facts Facts, cache *Cache) Verdict {
+	d := &decider{Facts: facts, cache: cmp.Or(cache, &Cache{})}
+	if d.cache.model == nil {
+		*d.cache = Cache{model: judge.Learn(facts.Experiments), results: map[string]result{}}
+	}
+	d.model = d.cache.model.With(d.experiment)
+
+	v := Verdict{model: d.cache.model, outcomes: d.judgeAll(), doubts: slices.Clone(facts.Doubts)}
+	v.findings = d.confirmAll(v.outcomes)
+	v.questions = d.questionsOf(v.outcomes)
+	for _, group := range d.model.Uneven() {
+		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
+	}
+	for _, o := range v.outcomes {
+		if o.Doubt != "" {
+			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
+		}
+		if o.IsJudged() && len(o.Open()) == 0 && len(o.Accepted) == 0 && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
+			v.passing = new(d.testOf(o, judge.Difference{}))
+		}
+	}
+	v.wishes = d.wishes
+	slices.SortStableFunc(v.wishes, func(a, b Wish) int { return plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()) })
+
+	switch {
+	case len(v.findings) > 0:
+		v.status = Failed
+	case len(v.wishes) > 0 || facts.Untried > 0:
+		v.status = Unfinished
+	case len(v.questions) > 0:
+		v.status = Unsure
+	case len(v.doubts) > 0:
+		v.status = Inconclusive
+	case slices.ContainsFunc(v.outcomes, Outcome.IsJudged):
+		v.status = Passed
+	}
+	return v
+}
+
+// Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs. The zero
+// value is empty.
+type Cache struct {
+	model   *judge.Model
+	results map[string]result
+}
+
+// result is a value, which is not final if a run was lacking.
+type result struct {
+	value any
+	lacks *Wish
+}
+
+// decider is one call of Decide.
+type decider struct {
+	Facts
+	cache  *Cache
+	model  *judge.Model
+	wishes []Wish
+	lacks  *Wish // the first run that the current step has missed. What else it needs may depend on that one
+}
+
+// run returns a run, or notes that it is lacking.
+func (d *decider) run(w Wish) (_ Observation, found bool) {
+	r, found := d.Runs[w.Key]
+	if !found && d.lacks == nil {
+		d.lacks = &w
+	}
+	return r, found
+}
+
+// experiment is the judge's lab.
+func (d *decider) experiment(e judge.Experiment) history.History {
+	if r, _ := d.run(Wish{Key: "experiment: " + e.String(), Experiment: &e}); r.Complete {
+		return r.History
+	}
+	return history.History{}
+}
+
+// cached does one step of the decision. If that lacks a run, it wishes for the run and returns false. Steps don't nest.
+func cached[T any](d *decider, key string, step func() T) (_ T, isFinal bool) {
+	known, isKnown := d.cache.results[key]
+	if known.lacks != nil {
+		_, hasCome := d.Runs[known.lacks.Key]
+		isKnown = !hasCome
+	}
+	if !isKnown {
+		d.lacks = nil
+		known.value = step()
+		known.lacks = d.lacks
+		d.cache.results[key] = known
+	}
+	if known.lacks != nil && !slices.ContainsFunc(d.wishes, func(w Wish) bool { return w.Key == known.lacks.Key }) {
+		d.wishes = append(d.wishes, *known.lacks)
+	}
+	return known.value.(T), known.lacks == nil
+}
