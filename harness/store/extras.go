@@ -32,6 +32,14 @@ type Process interface {
 	Health(ctx context.Context) error
 }
 
+// Rewinder is a Store that can go back to an earlier state, while the workers stay connected.
+type Rewinder interface {
+	// Checkpoint notes the present state. Each call of rewind brings it back, with its sequences. Store.Effects then has only
+	// what happens after that call. The workers are at rest, and time stands still: neither function may wait for it.
+	// If the state can't be restored exactly, rewind fails, and the store is only fit to be closed.
+	Checkpoint(ctx context.Context) (rewind func(context.Context) error, err error)
+}
+
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
 // scenario.Scenario.HasStandby.
 type Standby interface {
