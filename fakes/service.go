@@ -53,21 +53,28 @@ type Service struct {
 
 	processing sync.Mutex // one call is processed at a time, so that each finds the state that the last has left
 
-	mutex             sync.Mutex // guards the fields below
-	arrivals, effects int
-	waits             []time.Duration // see Waits
-	skippedIDs        int
-	arrivalsByKind    map[history.CallKind]int
-	countsForScript   map[selection]int
-	used              map[*scenario.ScriptEntry]bool // entries of the script that matched a call
-	lastIDs           map[string]int                 // the number in the last new id, by its prefix
-	acceptances       map[string]acceptance          // by idempotency key
-	idsByRef          map[string][]string
-	objects           map[string]map[string]any // the fields of the last reply, by id
-	collections       map[string][]listed       // by their path, the oldest first
-	taken             map[string]taken          // by the id of the object
-	servers           map[history.WorkerID]*Server
-	closed            bool
+	mutex sync.Mutex // guards the fields below
+	memory
+	waits     []time.Duration // see Waits
+	forgotten map[int]bool    // the IDs of the operations that a rewind has taken out of the journal
+	servers   map[history.WorkerID]*Server
+	closed    bool
+}
+
+// memory is what calls leave in a service. Its method clone must copy each map and list.
+type memory struct {
+	arrivals        []int // the IDs of their operations
+	effects         int
+	skippedIDs      int
+	arrivalsByKind  map[history.CallKind]int
+	countsForScript map[selection]int
+	used            map[*scenario.ScriptEntry]bool // entries of the script that matched a call
+	lastIDs         map[string]int                 // the number in the last new id, by its prefix
+	acceptances     map[string]acceptance          // by idempotency key
+	idsByRef        map[string][]string
+	objects         map[string]map[string]any // the fields of the last reply, by id
+	collections     map[string][]listed       // by their path, the oldest first
+	taken           map[string]taken          // by the id of the object
 }
 
 // endpoint is a call of system.yaml, prepared for matching.
@@ -84,11 +91,13 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 	s := &Service{
 		name: name, displayName: definition.DisplayName(name), logPath: definition.Log,
 		procedures: definition.Proto.Methods, usual: definition.Objects, script: script, gate: gate,
-		arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
-		used:    map[*scenario.ScriptEntry]bool{},
-		lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-		objects: map[string]map[string]any{}, collections: map[string][]listed{}, taken: map[string]taken{},
-		servers: map[history.WorkerID]*Server{},
+		memory: memory{
+			arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
+			used:    map[*scenario.ScriptEntry]bool{},
+			lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
+			objects: map[string]map[string]any{}, collections: map[string][]listed{}, taken: map[string]taken{},
+		},
+		forgotten: map[int]bool{}, servers: map[history.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()

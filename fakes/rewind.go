@@ -1,0 +1,43 @@
+package fakes
+
+import (
+	"maps"
+	"slices"
+)
+
+// Checkpoint notes the present state. Each call of rewind makes the service forget all later calls, and its Waits. Calls,
+// effects and ids are then numbered on from the checkpoint, and each idempotency key is as old as it was there.
+func (s *Service) Checkpoint() (rewind func()) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	saved, date, calls := s.memory.clone(), s.gate.Date(), len(s.arrivals)
+	return func() {
+		s.mutex.Lock()
+		defer s.mutex.Unlock()
+		for _, operation := range s.arrivals[calls:] {
+			s.forgotten[operation] = true
+		}
+		s.memory, s.waits = saved.clone(), nil
+		for key, accepted := range s.acceptances {
+			accepted.date = accepted.date.Add(s.gate.Date().Sub(date))
+			s.acceptances[key] = accepted
+		}
+	}
+}
+
+// clone shares the fields of objects and replies. Those are replaced, but never changed.
+func (m memory) clone() memory {
+	m.arrivals, m.arrivalsByKind = slices.Clone(m.arrivals), maps.Clone(m.arrivalsByKind)
+	m.countsForScript, m.used = maps.Clone(m.countsForScript), maps.Clone(m.used)
+	m.lastIDs, m.acceptances, m.idsByRef = maps.Clone(m.lastIDs), maps.Clone(m.acceptances), cloneLists(m.idsByRef)
+	m.objects, m.collections, m.taken = maps.Clone(m.objects), cloneLists(m.collections), maps.Clone(m.taken)
+	return m
+}
+
+func cloneLists[T any](lists map[string][]T) map[string][]T {
+	copies := make(map[string][]T, len(lists))
+	for key, list := range lists {
+		copies[key] = slices.Clone(list)
+	}
+	return copies
+}
