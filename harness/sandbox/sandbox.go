@@ -43,7 +43,7 @@ func Main() {
 	enterMain()
 	spawner.Main(append(network.Requests(),
 		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
-		&findFiles{}, &pack{}, &unpack{},
+		&findFiles{}, &pack{}, &unpack{}, &listVersions{}, &rewindFiles{},
 		&makeClockFile{}, &tryClock{})...)
 }
 
@@ -189,6 +189,7 @@ type Sandbox struct {
 	namespaces []*os.File // those of files that programs enter
 
 	mutex        sync.Mutex
+	checkpoints  []Layer
 	covered      []Cover
 	startUpFiles map[string]version // see NoteConnection; nil during the start-up
 }
@@ -326,6 +327,10 @@ func (b *Sandbox) Close() error {
 	}
 	if m.storage.Disk != "" {
 		_, err = m.spawner.Call(&remove{Path: filepath.Join(m.storage.Disk, b.view.Name)})
+	}
+	for _, layer := range b.checkpoints {
+		_, failure := m.spawner.Call(&remove{Path: string(layer)})
+		err = errors.Join(err, failure)
 	}
 	return err
 }
