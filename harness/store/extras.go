@@ -40,6 +40,9 @@ type Rewinder interface {
 	Checkpoint(ctx context.Context) (rewind func(context.Context) error, err error)
 }
 
+// RewindTimeout is the real time after which a Rewinder gives up. A server's own timeouts never come while time stands still.
+const RewindTimeout = 30 * time.Second
+
 // Standby is a Store with a second server that can take over, if the scenario has planned that: see
 // scenario.Scenario.HasStandby.
 type Standby interface {

@@ -43,6 +43,7 @@ var _ interface {
 	store.Clock
 	store.Sessions
 	store.Locks
+	store.Rewinder
 	store.Snapshots
 } = (*Database)(nil)
 

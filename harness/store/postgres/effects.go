@@ -30,13 +30,14 @@ func (d *Database) recordEffects(ctx context.Context) error {
 	return d.borrow(ctx, func(conn *pgx.Conn) error {
 		_, err := conn.Exec(ctx, recordSQL)
 		if err == nil {
-			_, err = conn.Exec(ctx, "SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')")
+			_, err = conn.Exec(ctx, createSlotSQL)
 		}
 		return err
 	})
 }
 
 const (
+	createSlotSQL = "SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')"
 	// flushSQL commits something, and so writes out the log. Otherwise it could lack the last commits of a worker that has
 	// turned synchronous_commit off. It returns the position up to which the log is then complete.
 	flushSQL = `SELECT set_config('synchronous_commit', 'on', true), pg_logical_emit_message(true, 'lostreply', '')::text`

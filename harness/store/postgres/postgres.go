@@ -5,6 +5,7 @@
 //	database.go    a database during a run: crashes, the standby, lostreply's own sessions
 //	query.go       reads facts
 //	effects.go     reads the committed rows from the write-ahead log
+//	rewind.go      goes back to a checkpoint
 //	sample.go      makes up a job
 //	listener.go    connects a worker, through package wire
 //
