@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -46,12 +47,11 @@ func (r *replay) catchUp(ctx context.Context, s *Store) error {
 	if len(files) == 0 {
 		files = []string{filepath.Join(s.folder, "appendonly.aof")} // before Redis 7
 	}
-	data, err := os.ReadFile(files[len(files)-1])
+	data, isSame, err := readFrom(files[len(files)-1], r.offset)
 	if err != nil {
 		return err
 	}
-	if len(files) > 1 || strings.HasSuffix(files[0], ".incr.aof") && !strings.HasSuffix(files[0], ".1.incr.aof") ||
-		len(data) < r.offset || len(data) > 0 && data[0] != '*' {
+	if len(files) > 1 || strings.HasSuffix(files[0], ".incr.aof") && !strings.HasSuffix(files[0], ".1.incr.aof") || !isSame {
 		return errors.New("a worker has made Redis rewrite its append-only file")
 	}
 	if r.server == nil && len(data) > 0 {
@@ -63,15 +63,33 @@ func (r *replay) catchUp(ctx context.Context, s *Store) error {
 		}
 	}
 	for {
-		commands, size, err := nextTransaction(data[r.offset:])
+		commands, size, err := nextTransaction(data)
 		if size == 0 {
 			return err
 		}
-		r.offset += size
+		r.offset, data = r.offset+size, data[size:]
 		if err := r.run(ctx, s.spec.Name, commands); err != nil {
 			return fmt.Errorf("repeat the commands of its append-only file: %w", err)
 		}
 	}
+}
+
+// readFrom returns the rest of an append-only file. The result isSame is false if it has shrunk, or begins with a snapshot.
+func readFrom(path string, offset int) (data []byte, isSame bool, err error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, false, err
+	}
+	defer file.Close()
+	size, err := file.Seek(0, io.SeekEnd)
+	if err != nil || int(size) < offset {
+		return nil, false, err
+	}
+	first := []byte{'*'}
+	_, _ = file.ReadAt(first, 0) // it may be empty
+	data = make([]byte, int(size)-offset)
+	_, err = file.ReadAt(data, int64(offset))
+	return data, first[0] == '*', err
 }
 
 // nextTransaction returns the first command in data, or those between MULTI and EXEC. The size is 0 if the server has
@@ -143,6 +161,9 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 				Before: r.values[key], After: value, Transaction: transaction})
 			r.values[key] = value
 		}
+	}
+	if touched[rewindKey] {
+		r.effects = nil
 	}
 	return nil
 }

@@ -3,6 +3,7 @@
 //	server.go     starts and crashes it
 //	read.go       reads facts
 //	effects.go    reads the changed keys from the append-only file
+//	rewind.go     goes back to a checkpoint
 //	protocol.go   follows a worker's connection; resp.go, commands.go and scripts.go help it
 package redis
 
@@ -98,6 +99,7 @@ type Store struct {
 var _ interface {
 	store.Store
 	store.Clock
+	store.Rewinder
 } = (*Store)(nil)
 
 // Listen makes the proxy for a worker.
