@@ -27,8 +27,10 @@ type Database struct {
 	slot   *slot
 	polls  sample.Polls // they are noted only if the scenario is DiscoveryOnly
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
-	sessions map[string]*client
-	threads  sync.Map // by a worker's session, the server's number for that connection
+	sessions  map[string]*client
+	threads   sync.Map // by a worker's session, the server's number for that connection
+	lockNames sync.Map // the set of first arguments of GET_LOCK; "" for one that is no literal
+	hidden    int      // how many changes of the log a rewind has kept. They are no effects any more
 
 	mutex sync.Mutex // guards idle
 	idle  []*client
@@ -39,6 +41,7 @@ var _ interface {
 	store.Sessions
 	store.Sampler
 	store.Locks
+	store.Rewinder
 	store.Snapshots
 } = (*Database)(nil)
 

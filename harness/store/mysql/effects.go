@@ -22,7 +22,12 @@ func (d *Database) Effects(_ context.Context, after int) (effects []history.Effe
 	log := &d.slot.log
 	log.catchUp(d.slot.folder)
 	home, tables := d.slot.original.home, map[string]*store.Rows{}
+	hidden := 0 // transactions
+	if d.hidden > 0 {
+		hidden = log.changes[d.hidden-1].transaction
+	}
 	for _, each := range log.changes {
+		each.transaction -= hidden
 		home = cmp.Or(home, each.table.database)
 		if own := each.effects(d.spec.Name, home, tables); each.transaction > after {
 			effects = append(effects, own...)
@@ -83,7 +88,7 @@ const (
 		"where constraint_schema not in " + systemDatabases + " and delete_rule not in ('RESTRICT', 'NO ACTION') order by 1"
 )
 
-// stateOf reads the state of a new server.
+// stateOf reads the state of a server.
 func stateOf(ctx context.Context, c *client) (s state, err error) {
 	read := func(statement string) [][]string {
 		rows, readErr := c.texts(ctx, statement)
@@ -123,7 +128,7 @@ func (s state) mayCascade(c change) bool {
 }
 
 // errChanged means that a server can't be used again.
-var errChanged = errors.New("the server differs from its template")
+var errChanged = errors.New("the server has changes that can't be undone")
 
 // reset undoes what a run has done. After an error, the server must not be used again.
 func (s *slot) reset(ctx context.Context) error {
@@ -137,20 +142,26 @@ func (s *slot) reset(ctx context.Context) error {
 	if err := c.endSessions(ctx, "id <> connection_id() and command <> 'Daemon'"); err != nil {
 		return err
 	}
-	if s.log.catchUp(s.folder); s.log.irreversible || s.log.gap != nil {
+	if s.log.catchUp(s.folder); s.log.irreversible > 0 || s.log.gap != nil {
 		return errChanged
 	}
-	if _, err := c.exec(ctx, s.log.undo(s.original)...); err != nil {
+	err = s.original.restore(ctx, c, s.log.undo(s.original, 0), s.log.redefined > 0)
+	s.log.changes, s.log.redefined = nil, 0
+	return err
+}
+
+// restore runs the statements of an undo, and checks that the server has this state again.
+func (s state) restore(ctx context.Context, c *client, undo []string, redefined bool) error {
+	if _, err := c.exec(ctx, undo...); err != nil {
 		return err
 	}
-	if err := s.original.restoreTables(ctx, c); err != nil {
+	if err := s.restoreTables(ctx, c); err != nil {
 		return err
 	}
-	wanted := maps.Clone(s.original.contents)
-	if s.log.redefined {
-		maps.Copy(wanted, s.original.definitions)
+	wanted := maps.Clone(s.contents)
+	if redefined {
+		maps.Copy(wanted, s.definitions)
 	}
-	s.log.changes, s.log.redefined = nil, false
 	for query, original := range wanted {
 		if rows, err := c.texts(ctx, query); !reflect.DeepEqual(rows, original) {
 			return cmp.Or(err, errChanged)
@@ -195,13 +206,13 @@ func (c *client) endSessions(ctx context.Context, condition string) error {
 }
 
 // undo returns the statements that put the changed rows back: the log's own events, reversed. As on a replica, they
-// fire no triggers.
-func (b *binlog) undo(original state) []string {
+// fire no triggers. The parameter kept says how many of the first changes stay.
+func (b *binlog) undo(original state, kept int) []string {
 	replay := func(events ...[]byte) string {
 		return "binlog '" + base64.StdEncoding.EncodeToString(slices.Concat(events...)) + "'"
 	}
 	statements := []string{"set sql_log_bin = 0, foreign_key_checks = 0", replay(b.format), "begin"}
-	for _, each := range slices.Backward(b.changes) {
+	for _, each := range slices.Backward(b.changes[kept:]) {
 		_, stays := original.counters[quoted(each.table.database)+"."+quoted(each.table.name)]
 		if stays && each.table.event != nil { // a TRUNCATE has none
 			statements = append(statements, replay(each.table.event, each.inverse()))
