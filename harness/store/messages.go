@@ -14,6 +14,7 @@ type Messages struct {
 	// Place is the store's name.
 	Place   string
 	effects []history.Effect
+	hidden  int // how many of them a rewind has kept
 }
 
 // Add records a new message in a queue. Its result is for Remove.
@@ -38,7 +39,17 @@ func (m *Messages) Remove(id int) {
 
 // After is for Store.Effects.
 func (m *Messages) After(transaction int) []history.Effect {
-	return slices.Clone(m.effects[min(transaction, len(m.effects)):])
+	effects := slices.Clone(m.effects[min(m.hidden+transaction, len(m.effects)):])
+	for i := range effects {
+		effects[i].Transaction -= m.hidden
+	}
+	return effects
+}
+
+// Checkpoint is for a Rewinder. Each call of rewind forgets the later effects, and hides the earlier ones from After.
+func (m *Messages) Checkpoint() (rewind func()) {
+	kept := len(m.effects)
+	return func() { m.effects, m.hidden = m.effects[:kept], kept }
 }
 
 // Left is for Store.Query. It returns the messages that are in a queue, in the order of their arrival.

@@ -37,6 +37,7 @@ type server struct {
 var _ interface {
 	store.Broker
 	store.Clock
+	store.Rewinder
 } = (*server)(nil)
 
 // poll is a ReceiveMessage that has no reply yet.
