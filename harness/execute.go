@@ -109,7 +109,7 @@ func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks H
 	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r, hooks) {
 		return
 	}
-	if mustAwaitRest(s, s.Steps[:checksStart]) {
+	if mustAwaitRest(s, s.Steps[:checksStart]) && !fx.IsWarm { // settle would have ended its workers
 		if err := fx.AwaitRest(stepsCtx, nil, 0); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"lostreply/harness/compose"
 	"lostreply/harness/input"
@@ -42,7 +43,10 @@ type tryCommand struct {
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
-	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: 50. Use 0 for no limit." default:"50" placeholder:"N"`
+	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: all." placeholder:"N"`
+	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
+	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
+	Warm        bool              `help:"Let the programs live on even if they start quickly." xor:"starts"`
 	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
 	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
 	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
@@ -62,6 +66,9 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	}
 	if c.MaxFaults < 0 {
 		return usageError{fmt.Errorf("--max-faults %d: expected 0 or more", c.MaxFaults)}
+	}
+	if c.Time < 0 {
+		return usageError{fmt.Errorf("--time %s: expected a length of time, such as 5m", c.Time)}
 	}
 	if err := checkParallel(c.Parallel); err != nil {
 		return err
@@ -91,6 +98,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	options.Earlier, options.Selected = recalled.system, recalled.selected
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
+	options.Time, options.Cold, options.Warm = c.Time, c.Cold, c.Warm
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
@@ -194,7 +202,7 @@ func withNarrator(
 			err, seeDoctor())
 	}
 	options.Rerun = report.Rerun{Command: commandName()}
-	options.Say, options.Suspect, options.Progress = narrator.say, narrator.suspect, narrator.progress
+	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
 	return do(shared)
 }
@@ -376,7 +384,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 	case r.Status != verdict.Passed || len(r.Mistakes) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
-		fmt.Printf("NOTHING FOUND with %d of %d faults (--max-faults 0 tries all)\n", r.Judged, r.Tried+r.BeyondLimit)
+		fmt.Printf("NOTHING FOUND with %d of %d faults\n", r.Judged, r.Tried+r.BeyondLimit)
 	default:
 		fmt.Println("NOTHING FOUND with " + tell.Faults(r.Judged))
 	}
@@ -396,6 +404,9 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 		for _, each := range r.Excused {
 			fmt.Println("   Excused by the rule " + each)
 		}
+	}
+	if r.Warm > 0 {
+		printList("Runs", fmt.Sprintf("%d warm, %d cold (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
 	}
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
 	"lostreply/harness/realtime"
+	"lostreply/harness/try/tell"
 )
 
 // narrator prints what try finds out, and shows that it is still at work: with a live line on a terminal, and otherwise
@@ -21,7 +23,7 @@ type narrator struct {
 	started, lastLine              time.Time
 	firstFaultBegan, lastFaultDone time.Time
 	stage, task, waitsFor          string // a task replaces the others while it lasts
-	done, planned                  int
+	done, planned, further         int    // see try.Options.Progress
 }
 
 // maxSilence is how long a log gets no line.
@@ -73,7 +75,7 @@ func (n *narrator) status() string {
 	}
 	if n.done > 0 && n.done < n.planned {
 		each := n.lastFaultDone.Sub(n.firstFaultBegan) / time.Duration(n.done)
-		left := max(each*time.Duration(n.planned-n.done)-n.now().Sub(n.lastFaultDone), each)
+		left := max(each*time.Duration(n.planned-n.done+n.further)-n.now().Sub(n.lastFaultDone), each)
 		text += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}
 	if n.waitsFor != "" {
@@ -104,7 +106,7 @@ func (n *narrator) setWait(what string) {
 	n.waitsFor = what
 }
 
-func (n *narrator) progress(done, planned int) {
+func (n *narrator) progress(done, planned, further int) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if done > n.done {
@@ -113,7 +115,7 @@ func (n *narrator) progress(done, planned int) {
 	if n.planned == 0 || done == 0 && n.done >= n.planned { // the faults of a job begin
 		n.firstFaultBegan, n.done = n.now(), 0
 	}
-	n.done, n.planned = max(done, n.done), planned
+	n.done, n.planned, n.further = max(done, n.done), planned, further
 }
 
 // print prints a text above the live line.
@@ -130,5 +132,7 @@ func (n *narrator) show(text string) { n.print(n.out, text) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
-// suspect says at once that a run has done harm. Its story must wait until all runs with the same cause are known.
-func (n *narrator) suspect(harm string) { n.log(n.stamped("a fault ends badly, " + harm)) }
+// found tells a finding while other faults go on. The result has it again, with all that they add.
+func (n *narrator) found(f tell.Finding) {
+	n.log(n.stamped("found " + strings.ReplaceAll(strings.TrimSpace(findingText(f)), "\n   ", "\n          ")))
+}

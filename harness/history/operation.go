@@ -74,6 +74,8 @@ type Operation struct {
 	// Fault is the step that hit it, such as "kill", "sever" or "fail". If there is a reply, the fault hit that, and
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
+
+	rewinds int // how often its record had been rewound when it got its ID
 }
 
 // Handling is what an operation does with a message.

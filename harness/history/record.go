@@ -12,9 +12,10 @@ import (
 // operation that gets its reply is not changed: a new version of it is added. So a Snapshot is only a length, and its
 // reader does the rest of the work while the run goes on.
 type Record struct {
-	now    Snapshot
-	events int
-	texts  []*perishable // of the latest events, as a ring
+	now     Snapshot
+	events  int
+	texts   []*perishable // of the latest events, as a ring
+	rewinds int
 }
 
 // Snapshot is a record at one moment. It can be read while the record is written.
@@ -26,7 +27,11 @@ type Snapshot struct {
 
 // Put adds an operation. If that has an ID already, it replaces the earlier version. Put returns it as it is recorded.
 func (r *Record) Put(op Operation) *Operation {
+	if op.ID != 0 && op.rewinds != r.rewinds { // it belongs to a run that is over
+		return &op
+	}
 	if op.ID == 0 {
+		op.rewinds = r.rewinds
 		r.now.operations++
 		op.ID = r.now.operations
 	}
@@ -36,17 +41,31 @@ func (r *Record) Put(op Operation) *Operation {
 
 // AddEvent is Put for an operation that has reached a phase. That makes its message the next event.
 func (r *Record) AddEvent(op Operation, phase Phase) Event {
+	if op.ID != 0 && op.rewinds != r.rewinds { // it has waited since an earlier run, as BLPOP does. So it begins anew
+		op.ID, op.Request.Time = 0, op.At(phase).Time
+		if phase == Reply {
+			op = *r.AddEvent(op, Request).Operation
+		}
+	}
 	r.events++
 	message, text := op.At(phase).Message, new(perishable)
 	text.raw.Store(new(message.Raw))
 	message.Sequence, message.Raw = r.events, text
 	if at := (r.events - 1) % keptTexts; at < len(r.texts) {
-		r.texts[at].raw.Store(nil)
+		if r.events > keptTexts { // otherwise it is from before a rewind
+			r.texts[at].raw.Store(nil)
+		}
 		r.texts[at] = text
 	} else {
 		r.texts = append(r.texts, text)
 	}
 	return r.Put(op).At(phase)
+}
+
+// Checkpoint returns the function that removes all that is recorded from now on.
+func (r *Record) Checkpoint() (rewind func()) {
+	now, events := Snapshot{slices.Clip(r.now.versions), r.now.operations, slices.Clip(r.now.effects)}, r.events
+	return func() { r.now, r.events, r.rewinds = now, events, r.rewinds+1 }
 }
 
 // AddEffects adds effects.

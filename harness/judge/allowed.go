@@ -76,6 +76,12 @@ func (b *Model) Judge(run TestRun) Judgement {
 	return j
 }
 
+// EndsLikeBaseline reports whether a run has the baseline's own end, and not only an allowed one.
+func (b *Model) EndsLikeBaseline(h history.History) bool {
+	j := b.compare(TestRun{History: h}, b.Baseline)
+	return len(j.Open()) == 0 && !slices.ContainsFunc(j.Differences, func(d Difference) bool { return d.Rule == Parked })
+}
+
 const noExperiment = "a run without a fault that it must be compared with has no result"
 
 func (b *Model) judgeByEnds(run TestRun) Judgement {

@@ -184,6 +184,7 @@ func aboutMoves(want, got *Record, name string) Difference {
 func (c *comparison) compareDates(want, got *Record, name string) (_ Difference, isResult bool) {
 	wanted, course, motion := want.courseOf(name), got.courseOf(name), c.motions[field{want.Group, name}]
 	d, later := aboutMoves(want, got, name), course.lead.to.Sub(wanted.lead.to)
+	startsLater := c.History.Start.Sub(c.allowed.Start) // as a warm run does
 	// A date such as current_date + 30 follows the clock only at midnight.
 	followsDays := course.lead.isKnown() && wanted.lead.isKnown() && later == course.lead.from.Truncate(day).Sub(wanted.lead.from.Truncate(day))
 	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
@@ -202,7 +203,7 @@ func (c *comparison) compareDates(want, got *Record, name string) (_ Difference,
 		return d, false
 	// A date that is set from the clock can only be as much later as its write is.
 	case course.lead.isKnown() && c.hasFixedLead(want.Group, name, wanted.lead) &&
-		later.Abs() > course.lead.from.Sub(wanted.lead.from).Abs()+day:
+		(later-startsLater).Abs() > (course.lead.from.Sub(wanted.lead.from)-startsLater).Abs()+day:
 		return d, false
 	}
 	return Difference{}, false
@@ -234,3 +235,17 @@ func (c *comparison) compareNumbers(want, got *Record, name string) Difference {
 }
 
 func isSameDay(a, b time.Time) bool { return !a.IsZero() && a.Truncate(day).Equal(b.Truncate(day)) }
+
+// DatedNumbers returns the names of the job's numbers that depend on the date and are no dates, such as a prorated amount.
+// They can be compared only on the baseline's day.
+func (b *Model) DatedNumbers() (names []string) {
+	for _, r := range b.ofJob(b.baseline) {
+		for _, name := range keysOf(r.Final()) {
+			f, value := field{r.Group, name}, r.Final()[name]
+			if b.dated[f] && b.motions[f] != byStep && plainNumber.MatchString(value) && dateOf(value).IsZero() && (r.added || r.moves(name) > 0) {
+				names = append(names, r.nameOf(name))
+			}
+		}
+	}
+	return names
+}

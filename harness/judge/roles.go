@@ -248,6 +248,17 @@ func (b *Model) HoldsAmounts(group, name string) bool {
 	return slices.ContainsFunc(b.baseline[group], func(r *Record) bool { return b.isAmountField(r, name) })
 }
 
+// HasAmounts reports whether the baseline has an amount in a group.
+func (b *Model) HasAmounts(group string) bool {
+	return slices.ContainsFunc(b.baseline[group], b.hasAmount)
+}
+
+// MayBeResult reports whether a group has the job's state or an amount, or is all that the job changes.
+func (b *Model) MayBeResult(group string) bool {
+	return b.own[group] || b.only.group == group || b.HasAmounts(group) ||
+		slices.ContainsFunc(b.statesOfJob(), func(f field) bool { return f.group == group })
+}
+
 func (b *Model) hasAmount(r *Record) bool { return r != nil && len(b.amountFields(r)) > 0 }
 
 // followsAmount reports whether a field has the job's amount, and is absent if a service refuses the call with that

@@ -2,6 +2,8 @@ package selftest
 
 import (
 	"bytes"
+	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -15,6 +17,8 @@ import (
 
 	"lostreply/harness/selftest/recorded"
 	"lostreply/harness/testinput"
+	"lostreply/harness/try"
+	"lostreply/harness/try/verdict"
 )
 
 const (
@@ -56,6 +60,8 @@ func TestBenchmark(t *testing.T) {
 	}
 }
 
+var warm = flag.Bool("warm", false, "force warm runs in the benchmark, and compare each verdict with that of the cold recording")
+
 type benchCase struct{ recorded.Case }
 
 // headline matches the first line of a finding.
@@ -85,12 +91,15 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if !testinput.Long() {
 		arguments += " " + c.Keys["quick"]
 	}
-	output, status := lostreply(arguments)
-	if *update && testinput.Long() && c.Keys["asks"] == "" {
+	output, status := lostreply(arguments + map[bool]string{false: " --cold", true: " --warm"}[*warm])
+	if *update && !*warm && testinput.Long() && c.Keys["asks"] == "" {
 		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
 		if err := recorded.Write(file, filepath.Join(project, savedTests)); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if *warm && testinput.Long() && c.Keys["asks"] == "" {
+		compareWithCold(t, filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0")), filepath.Join(project, savedTests))
 	}
 	headlines := headline.FindAllString(output, -1)
 	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool { return strings.HasPrefix(each, "UNSURE") })
@@ -128,7 +137,7 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if !maps.EqualFunc(before, after, bytes.Equal) {
 		t.Error("try has changed the project's files")
 	}
-	if status != 1 || !testinput.Long() {
+	if status != 1 || !testinput.Long() || *warm { // saved tests are cold anyway
 		return
 	}
 	if _, status := lostreply(savedTests); status != 1 {
@@ -144,6 +153,31 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	}
 	if _, status := lostreply(savedTests); status != 0 {
 		t.Errorf("with the twin's program, the saved scenarios end with exit status %d", status)
+	}
+}
+
+// compareWithCold checks that the try in a folder has the status of a recording, and that no warm run has passed whose cold one has not.
+func compareWithCold(t *testing.T, recording, folder string) {
+	t.Helper()
+	recordedFacts, err := recorded.Read(recording)
+	last, lastErr := try.LastIn(folder)
+	if err = errors.Join(err, lastErr); err != nil {
+		t.Fatal(err)
+	}
+	facts, err := last.Facts()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cold, warm := verdict.Decide(recordedFacts, nil), verdict.Decide(facts, nil)
+	if cold.Status() != warm.Status() {
+		t.Errorf("exit status %d, but %d with cold runs", warm.Status().Exit(), cold.Status().Exit())
+	}
+	for _, o := range warm.Outcomes() {
+		for _, other := range cold.Outcomes() {
+			if o.IsWarm() && o.Key == other.Key && len(o.Open()) == 0 && len(other.Open()) > 0 {
+				t.Errorf("%s: the warm run passes, but in the cold one %s", o.Fault.Title, other.Open()[0].Text)
+			}
+		}
 	}
 }
 

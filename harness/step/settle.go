@@ -158,7 +158,7 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	if err := state.outlastOutages(ctx); err != nil {
 		return nil, err
 	}
-	spent := fx.Time.Elapsed()
+	spent := fx.Age()
 	for i := 0; i < trueMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
 		if err := fx.Advance(ctx, time.Minute, false); err != nil {
 			return nil, err
@@ -178,7 +178,7 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		}
 	}
 	for _, worker := range fx.Workers() {
-		if worker.HasEnded() {
+		if worker.HasEnded() || fx.IsWarm {
 			continue
 		}
 		if err := worker.Kill(ctx); err != nil && !worker.HasEnded() {

@@ -48,6 +48,12 @@ func (n *News) Read() NewsSoFar {
 	return n.seen
 }
 
+// Forget makes each write new again. Only the goroutine that waits may call it.
+func (n *News) Forget() {
+	n.Read()
+	n.same, n.alike = nil, nil
+}
+
 var (
 	// timePattern matches a timestamp in SQL or JSON, or a number that may be a Unix time in s, ms, µs or ns.
 	timePattern = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*|\b\d{9,10}(\d{3}){0,3}(\.\d+)?\b`)

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -28,6 +30,9 @@ func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) 
 		faults = append(pl.WithoutFault(), faults...)
 	}
 	for _, p := range faults {
+		if slices.Contains(t.saved.index.OutOfTime, p.Key()) {
+			continue
+		}
 		if t.isRepeat && p.FaultName != "" && !t.saved.has(p.Key()) { // the try was interrupted
 			facts.Untried++
 		} else {
@@ -37,36 +42,56 @@ func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) 
 	return facts
 }
 
-// inject makes the runs that the verdict wishes for, until it has no wish left or the context ends.
-func (t *runner) inject(ctx context.Context, pl *plan.Plan, facts verdict.Facts) (_ verdict.Verdict, err error) {
+// inject makes the runs that the verdict wishes for, until it has no wish left or the context ends. Once the time is up, it
+// removes the faults that have not begun from the facts. It returns those facts too, without their runs.
+func (t *runner) inject(
+	ctx context.Context, pl *plan.Plan, facts verdict.Facts, isTimeUp func() bool,
+) (_ verdict.Verdict, _ verdict.Facts, err error) {
 	type made struct {
 		key string
+		in  *batch
 		run verdict.Observation
 		err error
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	facts.Runs = map[string]verdict.Observation{}
-	cache, results, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}
-	progress := progress{runner: t, faults: facts.Faults, told: map[any]bool{}}
+	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
+	progress, batches := progress{runner: t, plan: pl, told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
 	for {
-		v := verdict.Decide(facts, cache)
-		progress.tell(v)
-		for _, w := range v.Wishes() {
-			// One run more than can be made at once is ready to begin while the last one is judged.
-			if ctx.Err() == nil && !underWay[w.Key] && len(underWay) <= t.limits.Parallel {
-				underWay[w.Key] = true
-				go func() {
-					run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) { return t.grant(ctx, pl, w) })
-					results <- made{w.Key, run, err}
-				}()
-			}
+		if isTimeUp() {
+			facts.Faults = t.onlyBegun(facts.Faults, begun)
 		}
-		if len(underWay) == 0 {
-			return v, err
+		v := verdict.Decide(facts, cache)
+		progress.tell(v, facts.Faults)
+		waiting := slices.DeleteFunc(v.Wishes(), func(w verdict.Wish) bool { return begun[w.Key] })
+		// One run more than can be made at once is ready to begin while the last one is judged.
+		for i := 0; i < len(waiting) && ctx.Err() == nil && underWay <= t.limits.Parallel; i++ {
+			w := waiting[i]
+			in, mayBegin := batches.assign(w, waiting)
+			if !mayBegin {
+				continue
+			}
+			begun[w.Key], underWay = true, underWay+1
+			go func() {
+				run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
+					if in != nil {
+						return batches.run(ctx, in, pl, w)
+					}
+					return t.grant(ctx, pl, w)
+				})
+				results <- made{w.Key, in, run, err}
+			}()
+		}
+		if underWay == 0 {
+			facts.Runs = nil
+			return v, facts, errors.Join(err, batches.close(ctx))
 		}
 		result := <-results
-		if delete(underWay, result.key); result.err == nil {
+		if underWay--; result.in != nil {
+			batches.release(result.in)
+		}
+		if result.err == nil {
 			facts.Runs[result.key] = result.run
 		} else if ctx.Err() == nil {
 			err = result.err
@@ -75,10 +100,42 @@ func (t *runner) inject(ctx context.Context, pl *plan.Plan, facts verdict.Facts)
 	}
 }
 
-// grant makes the run that a verdict wishes for.
+// shareOfTime returns the function that says when the first of some jobs has had its part of the time that is left.
+func (o Options) shareOfTime(jobs int) (isUp func() bool) {
+	end := realtime.Now().Add((o.Time - realtime.Since(o.began())) / time.Duration(jobs))
+	return func() bool { return o.Time > 0 && realtime.Now().After(end) }
+}
+
+// onlyBegun returns the faults whose first run has begun, and notes the others.
+func (t *runner) onlyBegun(faults []verdict.Fault, begun map[string]bool) (kept []verdict.Fault) {
+	for _, f := range faults {
+		if begun[f.Key] || f.Kind == "" {
+			kept = append(kept, f)
+		} else {
+			t.saved.index.OutOfTime = append(t.saved.index.OutOfTime, f.Key)
+		}
+	}
+	return kept
+}
+
+// withTimeLimit adds the faults that --time has left to the remarks.
+func (t *runner) withTimeLimit(pl *plan.Plan, remarks tell.Remarks) tell.Remarks {
+	var left []plan.Planned
+	for _, key := range t.saved.index.OutOfTime {
+		left = append(left, pl.WithKey(key))
+	}
+	if remarks.Planned, remarks.BeyondLimit = remarks.Planned-len(left), remarks.BeyondLimit+len(left); len(left) > 0 {
+		remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" for which --time was too short: "+countKinds(left))
+	}
+	return remarks
+}
+
+// grant makes a cold run that a verdict wishes for.
 func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ verdict.Observation, err error) {
 	var r *observation
 	switch {
+	case w.Control != "":
+		return verdict.Observation{Problem: "the try was interrupted before this run"}, nil
 	case w.Experiment != nil:
 		r, err = t.experiment(ctx, pl, *w.Experiment)
 	case w.Repeat != nil:
@@ -104,12 +161,12 @@ func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ ve
 // progress tells the user how the faults end, while they are tried.
 type progress struct {
 	*runner
-	faults []verdict.Fault
-	told   map[any]bool // doubts and causes
+	plan *plan.Plan
+	told map[any]bool // doubts and causes
 }
 
-func (p progress) tell(v verdict.Verdict) {
-	done, planned := 0, len(slices.DeleteFunc(slices.Clone(p.faults), func(f verdict.Fault) bool { return f.Kind == "" }))
+func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
+	done, planned := 0, len(slices.DeleteFunc(slices.Clone(faults), func(f verdict.Fault) bool { return f.Kind == "" }))
 	for _, o := range v.Outcomes() {
 		if !o.Counts() {
 			continue
@@ -119,18 +176,18 @@ func (p progress) tell(v verdict.Verdict) {
 		} else {
 			planned--
 		}
-		switch harms := o.Harms(); {
-		case p.isRepeat:
-		case o.Doubt != "" && !p.told[o.Doubt]:
+		if o.Doubt != "" && !p.told[o.Doubt] && !p.isRepeat {
 			p.told[o.Doubt] = true
 			p.options.Say(p.system.Conceal(fmt.Sprintf("no verdict for %s (%s): %s", o.Fault.Title, o.Fault.Kind, o.Doubt)))
-		case len(harms) > 0 && !p.told[o.Cause]:
-			p.told[o.Cause] = true
-			harm := verdict.Leading(harms)
-			p.options.Suspect(p.job.Prefix(", ") + p.system.Conceal(strings.ToLower(harm.Headline())+": "+harm.Text))
 		}
 	}
-	p.options.Progress(done, planned)
+	p.options.Progress(done, planned, len(slices.DeleteFunc(v.Wishes(), func(w verdict.Wish) bool { return w.Fault != "" })))
+	for _, f := range v.Findings() {
+		if f.Tries > 0 && !p.told[f.Run.Cause] && !p.isRepeat && len(v.Wishes()) > 0 {
+			p.told[f.Run.Cause] = true
+			p.options.Found(tell.Early(f, v, p.plan, p.system))
+		}
+	}
 }
 
 // chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks.
@@ -153,9 +210,9 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 		say("beginning with the %s that did harm last time", tell.Faults(count))
 	}
 	if limit := t.options.MaxFaults; limit > 0 && limit < len(all) {
-		say("trying %d of %d faults, the most harmful ones (--max-faults 0 tries all)", limit, len(all))
+		say("trying %d of %d faults, the most harmful ones", limit, len(all))
 		remarks.NotTested = append(remarks.NotTested,
-			fmt.Sprintf("%d less harmful faults (--max-faults 0): %s", len(all)-limit, countKinds(all[limit:])))
+			fmt.Sprintf("%d less harmful faults that --max-faults leaves out: %s", len(all)-limit, countKinds(all[limit:])))
 		all, remarks.BeyondLimit = all[:limit], len(all)-limit
 	} else {
 		say("trying %s, such as crashes and lost replies", tell.Faults(len(all)))

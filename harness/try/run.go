@@ -36,8 +36,9 @@ type runner struct {
 	saved    *saved
 	isRepeat bool // it judges a saved try again
 
-	waits waits
-	meter meter
+	waits     waits
+	meter     meter
+	startCost time.Duration // the CPU time in which the programs start
 	// limits are generous until the experiments have measured the programs.
 	limits limits
 }
@@ -138,8 +139,17 @@ func (t *runner) runValue(
 var errUnknownCall = errors.New("a worker made a call for which there is no fake")
 
 func (t *runner) runOnce(ctx context.Context, s *scenario.Scenario) *observation {
-	r := &observation{}
 	defer t.meter.awaitTurn()()
+	return t.observe(ctx, s, func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) report.Result {
+		return harness.RunScenario(ctx, t.shared, s, hooks)
+	})
+}
+
+// observe watches how execute runs a scenario.
+func (t *runner) observe(
+	ctx context.Context, s *scenario.Scenario, execute func(context.Context, *scenario.Scenario, harness.Hooks) report.Result,
+) *observation {
+	r := &observation{}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var running *fixture.Fixture
@@ -152,8 +162,9 @@ func (t *runner) runOnce(ctx context.Context, s *scenario.Scenario) *observation
 	s.Steps = append([]scenario.Step{watch.step()}, s.Steps...)
 	atStep, end := t.waits.begin(t.options.HasSetup(), func(what string) { t.options.WaitsFor(t.system.Conceal(what)) })
 	defer end()
-	result := harness.RunScenario(ctx, t.shared, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
+	result := execute(ctx, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
 		atStep(next)
+		t.options.began()
 		if running != nil && !t.system.HasLearnt {
 			t.meter.note(running.Time.Needs())
 		}
@@ -182,7 +193,9 @@ func (t *runner) runOnce(ctx context.Context, s *scenario.Scenario) *observation
 		r.refused = append(r.refused, call)
 	}
 	r.Problem = r.problem(result)
-	r.WasHeld = slices.ContainsFunc(result.Entries, func(e report.Entry) bool { return e.Kind == report.Held })
+	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Kind == report.Held }); at >= 0 {
+		r.WasHeld, r.Held = true, result.History.Events()[result.Entries[at].Event-1].ID
+	}
 	r.FailsACheck = slices.ContainsFunc(result.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
 	return r
 }

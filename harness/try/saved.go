@@ -18,6 +18,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -47,6 +48,7 @@ type savedIndex struct {
 	Needs        timeline.Needs
 	// Failed has the keys of the faults that have done harm, and FailedBefore those of the try before.
 	Failed, FailedBefore []string
+	OutOfTime            []string // the keys of the faults that --time has left
 	Remarks              tell.Remarks
 	Facts                verdict.Facts            // without their runs
 	Runs                 []string                 // the keys of those
@@ -293,6 +295,7 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 // as the one that confirms a new finding.
 func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, error) {
 	options := l.Options
+	options.Time, options.began = 0, realtime.Now
 	if file := l.saved[0].index.ScenarioFile; file != "" {
 		suite, err := scenario.Load(step.All(), file)
 		if err != nil {

@@ -8,6 +8,7 @@
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
 //     databases.go guess a job. lab.go runs the experiments that the judge asks for
 //   - inject.go makes the runs that the verdict wishes for, and tests.go writes the test of a finding
+//   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
 //   - saved.go keeps the runs, to judge them again
 package try
@@ -20,6 +21,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lostreply/harness/prepare"
@@ -35,6 +37,11 @@ type Options struct {
 	tell.Output
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
+	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
+	Time  time.Duration
+	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
+	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
+	Cold, Warm bool
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
 	Only, Skip []string
 	// Parallel is how many runs are made at once; 0 to choose that from the cores and the memory.
@@ -43,13 +50,14 @@ type Options struct {
 	ListFaults bool
 	// Say is called with each thing that Run has found out about the worker, from any goroutine.
 	Say func(text string) `json:"-"`
-	// Suspect is called, from any goroutine, with the harm of each run that may lead to a new finding.
-	Suspect func(harm string) `json:"-"`
-	// Stage is called when an experiment begins, and Progress before the first fault and after each. WaitsFor is called
+	// Found is called with each finding as soon as it is confirmed. Later faults may add to it.
+	Found func(tell.Finding) `json:"-"`
+	// Stage is called when an experiment begins, and Progress before the first fault and after each run, with the number of
+	// further runs that are due, such as the repeats of findings. WaitsFor is called
 	// with what the oldest run waits for, whenever that changes. These two are called from any goroutine.
-	Stage    func(name string)       `json:"-"`
-	Progress func(done, planned int) `json:"-"`
-	WaitsFor func(what string)       `json:"-"`
+	Stage    func(name string)                `json:"-"`
+	Progress func(done, planned, further int) `json:"-"`
+	WaitsFor func(what string)                `json:"-"`
 }
 
 // startOfRuns is the time of day, in UTC, at which runs start. A worker that is down for a quarter of an hour comes
@@ -61,6 +69,7 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 	if err := options.checkKinds(); err != nil {
 		return tell.Report{}, err
 	}
+	options.began = sync.OnceValue(realtime.Now)
 	failedBefore := failedIn(options.Folder)
 	system, folder, err := open(options, false)
 	defer func() {
@@ -166,14 +175,13 @@ func open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
 	var parts []tell.Part
 	var accepted []string
-	for _, t := range jobs {
+	for i, t := range jobs {
 		e := t.lessons.Experiments
 		e.Known = t.system.Knowledge(e.Baseline)
 		pl := plan.New(t.job, t.system.Loaded, e)
 		t.job = pl.Job
 		faults, remarks := t.chooseFaults(pl, t.lessons.Remarks)
-		facts := t.factsOf(pl, faults, t.lessons.Doubts)
-		v, err := t.inject(ctx, pl, facts)
+		v, facts, err := t.inject(ctx, pl, t.factsOf(pl, faults, t.lessons.Doubts), t.options.shareOfTime(len(jobs)-i))
 		if err != nil {
 			return tell.Report{}, t.ofJob(err)
 		}
@@ -182,7 +190,7 @@ func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
 			return tell.Report{}, t.ofJob(err)
 		}
 		t.saved.noteVerdict(facts, v)
-		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, remarks, files)), append(accepted, v.Accepted()...)
+		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, t.withTimeLimit(pl, remarks), files)), append(accepted, v.Accepted()...)
 	}
 	mistakes, notes, err := checkUse(jobs, parts, accepted)
 	parts[0].Remark(jobs[0].system, mistakes, notes)

@@ -3,6 +3,8 @@ package plan
 import (
 	"slices"
 	"testing"
+
+	"lostreply/harness/history"
 )
 
 func TestEachRequestHasItsTurnAndWindowsComeFirst(t *testing.T) {
@@ -35,5 +37,19 @@ func TestFailedFaultsComeFirst(t *testing.T) {
 	count := FailedFirst(all, []string{all[2].Key(), "a fault that is gone"})
 	if order := all[0].FaultName + all[1].FaultName + all[2].FaultName; count != 1 || order != "cab" {
 		t.Errorf("%d faults were moved, and the order is %s; want 1 and cab", count, order)
+	}
+}
+
+func TestMoneyIsAtStakeFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
+	t.Parallel()
+	var points []Point
+	for _, at := range []place{AtWrite, AtWrite, atCall, inTransaction, AtWrite, AtWrite, atJob} {
+		points = append(points, Point{Operation: &history.Operation{}, Place: at})
+	}
+	weigh(points, func(p Point) stake { return map[place]stake{atCall: money}[p.Place] })
+	for i, want := range []stake{otherData, money, money, money, money, otherData, money} {
+		if points[i].stake != want {
+			t.Errorf("point %d has the stake %d, want %d", i, points[i].stake, want)
+		}
 	}
 }

@@ -428,6 +428,7 @@ func (pl *Plan) placeFaults() (all []Planned) {
 	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles }) {
 		points = append(points, p)
 	}
+	weigh(points, pl.stakeAt)
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.dullness, b.dullness) })
 	turns := map[place]int{}
 	for _, f := range Faults {
@@ -444,6 +445,9 @@ func (pl *Plan) placeFaults() (all []Planned) {
 		}
 		turns[own[0].Place]++
 		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
+			if f.isRedundant(p, points) {
+				p.dullness += dull
+			}
 			all = append(all, Planned{Fault: f, Point: p, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
 				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
 			})})

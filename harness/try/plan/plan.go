@@ -27,6 +27,7 @@ type Plan struct {
 	Points        []Point
 	Unreached     []string // where no scenario can put a fault
 	applicable    func() []Planned
+	model         func() *judge.Model
 }
 
 // New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more
@@ -36,6 +37,10 @@ func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
 	pl.findPoints(e.Baseline, e)
 	pl.Job.TakesOneAtATime = pl.TakesOneAtATime()
 	pl.applicable = sync.OnceValue(pl.placeFaults)
+	pl.model = sync.OnceValue(func() *judge.Model {
+		e.Known.Declared = nil // an answer must not change which faults come first
+		return judge.Learn(e)
+	})
 	return pl
 }
 

@@ -62,6 +62,7 @@ type Point struct {
 	Routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
+	stake    stake
 
 	store         *scenario.StoreKind // nil for a call
 	afterRead     bool                // since its last change, the worker has read something for the job

@@ -170,7 +170,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {
 		r := each.Report
-		joined.Status = max(joined.Status, r.Status)
+		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
 		for i, list := range joined.Lists() {

@@ -53,9 +53,11 @@ type Report struct {
 	Tried   int `json:"tried"`
 	Planned int `json:"planned"`
 	Judged  int `json:"judged"`
+	// Warm is how many of the tried faults have hit programs that were running already.
+	Warm int `json:"warm,omitempty"`
 	// Impossible is how many of the tried faults could not happen to these programs. NotTested says why.
 	Impossible int `json:"impossible,omitempty"`
-	// BeyondLimit is how many more faults there are than MaxFaults allows.
+	// BeyondLimit is how many more faults there are than --max-faults or --time allow.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
 	// Findings has the worst first.
 	Findings []Finding `json:"findings"`
@@ -129,10 +131,18 @@ func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, r
 	return t.part(r, cells, o)
 }
 
+// Early words a finding while other faults are still tried. It has no test yet.
+func Early(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.System) Finding {
+	return (&teller{Plan: pl, Model: v.Model(), System: system}).finding(f, "")
+}
+
 // count counts a run, and notes what it has shown beside its findings and questions.
 func (r *Report) count(o verdict.Outcome) {
 	if o.Counts() {
 		r.Tried++
+	}
+	if o.Counts() && o.IsWarm() {
+		r.Warm++
 	}
 	if o.Doubt != "" {
 		return

@@ -19,30 +19,40 @@ type Confirmation struct {
 	// FailsACheck is true if its test has failed then.
 	FailsACheck bool
 
-	instead *Outcome // counts in place of the run, which is then not confirmed
+	instead    *Outcome // counts in place of the run, which is then not confirmed
+	isOnlyWarm bool     // the run was warm, and its cold repeat ends otherwise
 }
 
 // confirmAll returns the findings of the outcomes. It looks at the repeats of one run for each. They may clear that run, or
 // show another cause. It then replaces the outcome, and goes on until each finding has a run that has repeated.
-func (d *decider) confirmAll(all []Outcome) []Finding {
-	if len(d.wishes) > 0 { // another run may still tell a finding better
-		return d.findingsOf(all)
+// A finding that only a warm run has shown is none yet.
+func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
+	judged := map[string]bool{}
+	for _, o := range all {
+		judged[o.Fault.Key] = true
 	}
 	for {
 		found, isSettled := d.findingsOf(all), true
 		for i, f := range found {
-			if d.cache.results["test of "+f.Run.Key].lacks != nil {
+			mayBeToldBetter := slices.ContainsFunc(d.Faults, func(other Fault) bool { return !judged[other.Key] && other.Order < f.Run.Fault.Order })
+			if mayBeToldBetter || d.cache.results["test of "+f.Run.Key].lacks != nil {
 				continue
 			}
-			c, isFinal := cached(d, "repeats of "+f.Run.Key, func() Confirmation { return d.confirm(f.Test) })
-			if isFinal && c.instead != nil {
+			switch c, isFinal := cached(d, "repeats of "+f.Run.Key, func() Confirmation { return d.confirm(f.Test) }); {
+			case !isFinal:
+			case c.isOnlyWarm:
+				for _, warm := range slices.DeleteFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() }) {
+					d.wish(coldRun(warm.Fault))
+					all, isSettled = slices.DeleteFunc(all, func(o Outcome) bool { return o.Key == warm.Key }), false
+				}
+			case c.instead != nil:
 				all[slices.IndexFunc(all, func(o Outcome) bool { return o.Key == f.Run.Key && o.Doubt == "" })], isSettled = *c.instead, false
-			} else if isFinal {
+			default:
 				found[i].Confirmation = c
 			}
 		}
 		if isSettled {
-			return found
+			return slices.DeleteFunc(found, func(f Finding) bool { return f.Run.IsWarm() && f.Tries == 0 }), all
 		}
 	}
 }
@@ -67,11 +77,16 @@ func (d *decider) confirm(test Test) Confirmation {
 			IsUnfinished(harm) && (!second.shows(harm) || second.Cause != o.Cause) && d.differsByTime(second, o)
 		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
 			second.Judgement, second.HadMoreTime = second.Replacing(o.Judgement, judge.MoreTime), true
+			changes := plan.ChangesOf(second.History, d.Job.Heartbeats)
+			second.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle
 			if at := slices.IndexFunc(second.Differences, func(each judge.Difference) bool { return each.Rule == judge.MoreTime }); at >= 0 &&
 				IsUnfinished(harm) && len(second.Findings()) == 0 {
-				second.Differences[at].Note = d.noteOnDelay(second.History)
+				second.Differences[at].Note = d.noteOnDelay(second)
 			}
 			return Confirmation{instead: &second}
+		}
+		if o.IsWarm() && (second.IsWarm() || !second.shows(harm) || second.Cause != o.Cause) {
+			return Confirmation{isOnlyWarm: true}
 		}
 		if second.shows(harm) {
 			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck
@@ -130,9 +145,8 @@ func withoutCleanup(h history.History, d judge.Difference) history.History {
 }
 
 // noteOnDelay says why a run that has looked unfinished is no finding.
-func (d *decider) noteOnDelay(h history.History) string {
-	changes := plan.ChangesOf(h, d.Job.Heartbeats)
-	if len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle {
+func (d *decider) noteOnDelay(o Outcome) string {
+	if o.WorksLate {
 		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Experiments.Noun)
 	}
 	return fmt.Sprintf("after some faults, the %s looked unfinished at first, but the worker has taken it up with more time", d.Experiments.Noun)

@@ -100,7 +100,14 @@ type Observation struct {
 	// TimedOut is true if a worker has stopped waiting for a reply that never came.
 	TimedOut bool
 	Guesses  []Guess
+	// Batch is the same for the warm runs that have shared their programs. It is empty for a cold run.
+	Batch string `json:",omitempty"`
+	// Held is the ID of the operation at its breakpoint.
+	Held int `json:",omitempty"`
 }
+
+// IsWarm reports whether its programs were started for several runs.
+func (o Observation) IsWarm() bool { return o.Batch != "" }
 
 // Guess is a read whose reply a fake had to guess.
 type Guess struct {
@@ -117,9 +124,13 @@ type Wish struct {
 	// Experiment is set for a run without a fault, and Repeat for the test of a finding.
 	Experiment *judge.Experiment
 	Repeat     *Test
+	// Control is the batch whose programs are to get the job without a fault, after their last fault.
+	Control string
 	// Otherwise it is a run with the fault that has this key. With Prompt, a killed program starts again at once.
 	Fault  string
 	Prompt bool
+	// IsRedone is true if the fault has had a warm run that does not count. Only a first run may be warm.
+	IsRedone bool
 }
 
 // IsFirstRun reports whether it asks for a fault that has had no run so far.

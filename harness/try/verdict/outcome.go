@@ -25,8 +25,8 @@ type Outcome struct {
 	Accepted []string
 	// Prompt is true for a second run of the fault, without its downtime: see judge.ExpiredRequest.
 	Prompt bool
-	// HadMoreTime is true if it replaces a run that has left work unfinished.
-	HadMoreTime bool
+	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
+	HadMoreTime, WorksLate bool
 }
 
 // Harms returns the findings of a run that has a verdict.
@@ -55,7 +55,11 @@ func (o Outcome) TestRun() judge.TestRun {
 // judgeAll returns the outcome of each fault that has all its runs.
 func (d *decider) judgeAll() (outcomes []Outcome) {
 	for _, f := range d.Faults {
-		for _, w := range []Wish{{Key: f.Key, Fault: f.Key}, {Key: "prompt " + f.Key, Fault: f.Key, Prompt: true}} {
+		first := Wish{Key: f.Key, Fault: f.Key}
+		if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
+			first = coldRun(f)
+		}
+		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Prompt: true}} {
 			o, isFinal := cached(d, w.Key, func() Outcome {
 				o := Outcome{Fault: f, Key: w.Key, Prompt: w.Prompt}
 				switch f.Judged.Test {
@@ -68,6 +72,10 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 				}
 				return d.judged(o, 0)
 			})
+			if isFinal && o.IsWarm() && o.Doubt+o.NotTested != "" {
+				d.wish(coldRun(f))
+				break
+			}
 			if isFinal {
 				outcomes = append(outcomes, o)
 			}

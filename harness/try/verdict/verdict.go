@@ -4,7 +4,7 @@
 //
 //   - facts.go has its input, and outcome.go judges one run and applies `accept`
 //   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
-//   - confirm.go looks at the repeats of a finding
+//   - confirm.go looks at the repeats of a finding, and warm.go says when a warm run counts
 package verdict
 
 import (
@@ -105,8 +105,9 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	}
 	d.model = d.cache.model.With(d.experiment)
 
-	v := Verdict{model: d.cache.model, outcomes: d.judgeAll(), doubts: slices.Clone(facts.Doubts)}
-	v.findings = d.confirmAll(v.outcomes)
+	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
+	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
+	v.outcomes = d.withoutLateWork(v.outcomes)
 	v.questions = d.questionsOf(v.outcomes)
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
@@ -137,7 +138,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	return v
 }
 
-// Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs. The zero
+// Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs, or lost faults. The zero
 // value is empty.
 type Cache struct {
 	model   *judge.Model
@@ -168,6 +169,12 @@ func (d *decider) run(w Wish) (_ Observation, found bool) {
 	return r, found
 }
 
+func (d *decider) wish(w Wish) {
+	if !slices.ContainsFunc(d.wishes, func(other Wish) bool { return other.Key == w.Key }) {
+		d.wishes = append(d.wishes, w)
+	}
+}
+
 // experiment is the judge's lab.
 func (d *decider) experiment(e judge.Experiment) history.History {
 	if r, _ := d.run(Wish{Key: "experiment: " + e.String(), Experiment: &e}); r.Complete {
@@ -189,8 +196,8 @@ func cached[T any](d *decider, key string, step func() T) (_ T, isFinal bool) {
 		known.lacks = d.lacks
 		d.cache.results[key] = known
 	}
-	if known.lacks != nil && !slices.ContainsFunc(d.wishes, func(w Wish) bool { return w.Key == known.lacks.Key }) {
-		d.wishes = append(d.wishes, *known.lacks)
+	if known.lacks != nil {
+		d.wish(*known.lacks)
 	}
 	return known.value.(T), known.lacks == nil
 }

@@ -1,0 +1,44 @@
+package plan
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+// WhyCold says why each fault of the job needs programs that have just started. It is empty if some may run warm.
+func (pl *Plan) WhyCold() string {
+	dated := judge.Learn(pl.Experiments).DatedNumbers()
+	switch {
+	case !pl.Job.IsAdded():
+		return "the job comes with it"
+	case !pl.Job.Requests && slices.ContainsFunc(pl.Experiments.Start.Workers, history.Worker.Succeeded):
+		return "a program exits after its work"
+	case len(dated) > 0: // each warm run is on another day
+		return dated[0] + " depends on the date"
+	}
+	return ""
+}
+
+// MayRunWarm reports whether programs that run already can get the fault.
+func (p Planned) MayRunWarm() bool {
+	switch {
+	case p.Phase == "" || p.twoAtOnce: // it prepares something before they start
+		return false
+	case p.Routine, p.FaultName == Deployment, p.FaultName == BrokerRestart:
+		return false
+	}
+	return p.Phase == history.Reply || !p.Blocking && p.Handling != history.Receives // a worker that waits has sent that request
+}
+
+// WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
+func WayTo(point *history.Operation, h history.History, heartbeats map[string]bool) map[string]int {
+	way := map[string]int{"at " + point.To + " " + LabelOf(point): 1}
+	for _, op := range h.Of(point.WorkerID).Operations {
+		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) && !heartbeats[judge.ShapeOf(op)] {
+			way[op.To+" "+LabelOf(op)]++
+		}
+	}
+	return way
+}

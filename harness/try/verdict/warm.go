@@ -1,0 +1,90 @@
+package verdict
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/try/plan"
+)
+
+// A warm run has programs that have had other faults before, and may remember them. It counts only with these guards.
+// Otherwise its fault runs cold.
+//
+//  1. It has reached its point in the same way as the baseline.
+//  2. After the last fault of its batch, the job without a fault ends like the baseline. That is the control run.
+//  3. A cold run shows each finding and each question too.
+//  4. No fault of its batch has left work for a later day. That work could make up for what another fault has lost.
+
+// coldRun is the wish to make a warm run again.
+func coldRun(f Fault) Wish { return Wish{Key: "cold " + f.Key, Fault: f.Key, IsRedone: true} }
+
+// isSound applies the first two guards. Until the control run has come, it goes by the first.
+func (d *decider) isSound(f Fault, warm Observation) bool {
+	hasSameWay, _ := cached(d, "way of "+f.Key, func() bool {
+		operation := func(h history.History, id int) *history.Operation {
+			return append(h.Where(func(op *history.Operation) bool { return op.ID == id }).Operations, nil)[0]
+		}
+		wanted, held := operation(d.Experiments.Baseline, f.Operation), operation(warm.History, warm.Held)
+		if warm.Problem != "" || wanted == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
+			return false
+		}
+		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
+		for step, times := range plan.WayTo(wanted, d.Experiments.Baseline, d.Job.Heartbeats) {
+			if way[step] < times {
+				return false
+			}
+		}
+		return true
+	})
+	if !hasSameWay {
+		return false
+	}
+	key := "control of batch " + warm.Batch
+	isAsBefore, isFinal := cached(d, key, func() bool {
+		control, found := d.run(Wish{Key: key, Control: warm.Batch})
+		return found && control.Problem == "" && d.model.EndsLikeBaseline(control.History)
+	})
+	return isAsBefore || !isFinal
+}
+
+// withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for that.
+func (d *decider) withColdQuestions(all []Outcome) []Outcome {
+	asked := map[string]bool{}
+	asksAnew := func(o Outcome) (isNew bool) {
+		for _, each := range o.Questions() {
+			if len(o.Findings()) == 0 && o.Doubt == "" {
+				isNew, asked[each.Name] = isNew || !asked[each.Name], true
+			}
+		}
+		return isNew
+	}
+	for _, o := range all {
+		if !o.IsWarm() {
+			asksAnew(o)
+		}
+	}
+	return slices.DeleteFunc(all, func(o Outcome) bool {
+		isOpen := o.IsWarm() && asksAnew(o)
+		if isOpen {
+			d.wish(coldRun(o.Fault))
+		}
+		return isOpen
+	})
+}
+
+// withoutLateWork applies the fourth guard to the warm runs that have passed.
+func (d *decider) withoutLateWork(all []Outcome) []Outcome {
+	isSpoilt := map[string]bool{}
+	for _, o := range all {
+		if o.WorksLate {
+			isSpoilt[d.Runs[o.Fault.Key].Batch] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(o Outcome) bool {
+		isInDoubt := o.IsWarm() && isSpoilt[o.Batch] && len(o.Findings()) == 0
+		if isInDoubt {
+			d.wish(coldRun(o.Fault))
+		}
+		return isInDoubt
+	})
+}

@@ -1,0 +1,193 @@
+package try
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"lostreply/harness"
+	"lostreply/harness/fixture"
+	"lostreply/harness/report"
+	"lostreply/harness/scenario"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
+)
+
+// This file makes warm runs. Whether one counts is for the verdict: see verdict/warm.go.
+
+const (
+	// batchSize limits the faults that the same programs get, and so those that run again if the programs turn out to have changed.
+	batchSize = 40
+	// Warm runs pay if a start takes this much CPU time, and each batch gets this many faults. It costs a start and a control run.
+	slowStart    = 750 * time.Millisecond
+	fewestFaults = 5
+)
+
+// batch is one start of the programs, with the faults that they get.
+type batch struct {
+	name   string
+	isBusy bool
+	// While it is busy, only its run may use these.
+	programs *harness.Warm // nil before its first run, and after its last
+	system   *scenario.System
+	faults   int
+	isOver   bool
+	failure  error // why its programs could not start or go back
+}
+
+// batches decides which runs are warm. One goroutine uses it.
+type batches struct {
+	*runner
+	faults       map[string]plan.Planned // that may run warm, by their keys
+	most         int                     // batches at once
+	all          []*batch
+	warm, redone int
+}
+
+func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
+	b := &batches{runner: t, faults: map[string]plan.Planned{}}
+	if t.options.Cold || t.isRepeat || t.date.IsZero() || t.startCost < slowStart && !t.options.Warm {
+		return b
+	}
+	if why := pl.WhyCold(); why != "" {
+		t.say("each fault gets a new start, as %s", why)
+		return b
+	}
+	for _, f := range faults {
+		if p := pl.WithKey(f.Key); p.MayRunWarm() {
+			b.faults[f.Key] = p
+		}
+	}
+	if b.most = min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults); t.options.Warm {
+		b.most = max(1, b.most)
+	}
+	return b
+}
+
+func (b *batches) takes(w verdict.Wish) bool {
+	_, mayRunWarm := b.faults[w.Key]
+	return mayRunWarm && b.most > 0
+}
+
+// assign returns the batch for one of some wishes, and marks it as busy. It returns nil for a cold run, and false if the
+// wish must wait.
+func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayBegin bool) {
+	isOpen := func(each *batch) bool {
+		return each.isBusy || !each.isOver && each.faults < batchSize && each.system == b.system.Loaded()
+	}
+	at := slices.IndexFunc(b.all, func(each *batch) bool { return each.name == w.Control })
+	switch {
+	case at >= 0 && (b.all[at].isBusy || isOpen(b.all[at]) && slices.ContainsFunc(waiting, b.takes)):
+		return nil, false
+	case at >= 0:
+	case !b.takes(w):
+		if w.IsRedone {
+			b.redone++
+		}
+		return nil, true
+	default:
+		at = slices.IndexFunc(b.all, func(each *batch) bool { return !each.isBusy && isOpen(each) })
+		if closed := len(slices.DeleteFunc(slices.Clone(b.all), isOpen)); at < 0 && len(b.all)-closed >= b.most {
+			return nil, false
+		}
+		if b.warm++; at < 0 {
+			at, b.all = len(b.all), append(b.all, &batch{name: fmt.Sprint(len(b.all) + 1)})
+		}
+	}
+	b.all[at].isBusy = true
+	return b.all[at], true
+}
+
+// release frees a batch after a run. It gives warm runs up if they fail, or if most of them have to be made again.
+func (b *batches) release(done *batch) {
+	done.isBusy = false
+	switch {
+	case b.most == 0:
+	case done.failure != nil:
+		b.say("from now on each fault gets a new start: %v", done.failure)
+		b.most = 0
+	case b.redone >= fewestFaults && 2*b.redone > b.warm:
+		b.say("from now on each fault gets a new start: your programs do the same job otherwise the second time")
+		b.most = 0
+	}
+}
+
+func (b *batches) close(ctx context.Context) (err error) {
+	for _, each := range b.all {
+		err = errors.Join(err, each.end(ctx))
+	}
+	return err
+}
+
+func (b *batch) end(ctx context.Context) (err error) {
+	if b.isOver = true; b.programs != nil {
+		err, b.programs = b.programs.Close(ctx), nil
+	}
+	return err
+}
+
+// run makes a warm run: a fault, or the control run that ends a batch. If that fails, the observation has a problem.
+func (b *batches) run(ctx context.Context, in *batch, pl *plan.Plan, w verdict.Wish) (_ verdict.Observation, err error) {
+	defer b.meter.awaitTurn()()
+	prepared := func(write func(*plan.Script)) *scenario.Scenario {
+		s := b.scenarioOf(write)
+		s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: eventsOf(b.faults)}}, s.Steps...)
+		s.Prepare()
+		return s
+	}
+	if in.system == nil {
+		in.system = b.system.Loaded()
+		steps := 1 // that of the events
+		start := prepared(func(s *plan.Script) {
+			s.StartWorkers()
+			s.Add("wait", &step.Wait{Rest: true, Quiet: plan.Moment})
+			steps += len(s.Steps)
+			s.AddJob(1) // for the plan, which then has its program
+		})
+		start.Steps = start.Steps[:steps]
+		in.programs, in.failure = harness.StartWarm(ctx, b.shared, start)
+	}
+	p, r := plan.OneJob, &observation{}
+	if w.Control == "" {
+		p, in.faults = b.faults[w.Key], in.faults+1
+	}
+	if in.failure == nil {
+		r = b.observe(ctx, prepared(func(s *plan.Script) { p.Write(s, string(p.Phase)) }), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
+			result, in.failure = in.programs.Run(ctx, s, hooks)
+			return result
+		})
+	}
+	switch {
+	case ctx.Err() != nil:
+		in.failure = nil
+		return verdict.Observation{}, context.Cause(ctx)
+	case in.failure != nil:
+		r.Problem = in.failure.Error()
+	case b.system.AddCalls(r.History, r.refused, false, b.say) != nil || w.Control == "" && b.system.Loaded() != in.system:
+		r.Problem = errUnknownCall.Error()
+	}
+	if in.failure != nil || w.Control != "" {
+		err = in.end(ctx)
+	}
+	r.Batch, r.Guesses = in.name, b.guessesIn(r.History, pl.Baseline())
+	return r.Observation, err
+}
+
+// eventsOf is a step that only tells the plan the events of some faults. A worker names only those that its scenario uses, and a
+// warm one outlives that.
+type eventsOf map[string]plan.Planned
+
+func (eventsOf) Doc() string { return "" }
+
+func (faults eventsOf) Plan(p *scenario.Plan) {
+	for _, each := range faults {
+		p.ValidateEvent(text(each.Event))
+		p.ValidateEvent(text(each.Sequel))
+	}
+}
+
+func (eventsOf) Do(context.Context, *fixture.Fixture) ([]report.Entry, error) { return nil, nil }
