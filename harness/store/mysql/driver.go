@@ -27,7 +27,7 @@ type driver struct {
 	idle    map[slotKey]*slot
 }
 
-// templateKey identifies a template: all that its setup programs can notice.
+// templateKey identifies a template. Only that of a failure has the number of stores.
 type templateKey struct{ system, database, schema, variant, stores, start string }
 
 // template is the files of a server that has been shut down, or why they could not be made.
@@ -66,20 +66,26 @@ func (d *driver) template(ctx context.Context, spec store.Spec) *template {
 	}
 	key := templateKey{system: system.File, database: spec.Name, schema: fmt.Sprint(spec.Schema.Values())}
 	if len(spec.Setup) > 0 {
-		key.variant, key.stores, key.start = spec.Variant, fmt.Sprint(len(system.Stores())), clock.Start.String()
+		key.variant, key.start = spec.Variant, clock.Start.String()
 	}
+	failed := key // with another store, a setup may succeed
+	failed.stores = fmt.Sprint(len(system.Stores()))
 	d.preparing.Lock()
 	defer d.preparing.Unlock()
-	if made := d.templates[key]; made != nil {
-		return made
+	for _, each := range []templateKey{key, failed} {
+		if made := d.templates[each]; made != nil {
+			return made
+		}
 	}
 	data, err := d.makeTemplate(ctx, spec)
 	made := &template{data: data}
 	if err != nil {
 		made.err = fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
 	}
-	if err == nil || ctx.Err() == nil {
+	if err == nil {
 		d.templates[key] = made
+	} else if ctx.Err() == nil {
+		d.templates[failed] = made
 	}
 	return made
 }
