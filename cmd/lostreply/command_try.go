@@ -86,6 +86,8 @@ func (c *tryCommand) Run(ctx context.Context) error {
 			if _, err := input.ReadFile(file); err != nil {
 				return usageError{fmt.Errorf("--answer '%s=%s': %w", call, body, err)}
 			}
+		} else if err := scenario.CheckAnswerBody(body); err != nil {
+			return usageError{fmt.Errorf("--answer '%s': %w", call, err)}
 		} else if project.LooksLikeJSON(body) && !json.Valid([]byte(filled.Replace(body))) {
 			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes. "+
 				"To send it as it is, give it as @FILE", call, body)}

@@ -718,6 +718,17 @@ const FieldPrefix = "call."
 // answerPlaceholders returns the placeholders of an answer, except those that begin with FieldPrefix. See Answer.
 func answerPlaceholders() []string { return []string{"id", "replayed", "ref", "count", "ids"} }
 
+// CheckAnswerBody returns an error if the body of an answer has an unknown placeholder.
+func CheckAnswerBody(body string) error {
+	for _, name := range Placeholders(variablePlaceholder.ReplaceAllString(body, "")) {
+		if !slices.Contains(answerPlaceholders(), name) && !strings.HasPrefix(name, FieldPrefix) {
+			return fmt.Errorf("an answer can't have ${%s}, only %s and ${%sFIELD}",
+				name, strings.Join(placeholdersOf(answerPlaceholders()), ", "), FieldPrefix)
+		}
+	}
+	return nil
+}
+
 // validateAnswer reports the mistakes of an answer that is not Hang or Reset. The argument names lists the placeholders
 // that the answer may use.
 func (p *problemList) validateAnswer(answer *Answer, names []string) {
