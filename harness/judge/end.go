@@ -22,6 +22,8 @@ type Experiments struct {
 	// starts elsewhere; it may be empty.
 	Baseline          history.History
 	Later, Renumbered history.History
+	// OneSetup is true if Later had no setup of its own. What that makes up by chance is then the same in all runs.
+	OneSetup bool `json:",omitempty"`
 	// Two is a run with two jobs; empty if there can be none. Marks are the words that only the first job has.
 	Two   history.History
 	Marks []string

@@ -67,7 +67,7 @@ func (b *Model) counting(records []*Record, group string, with State) Expectatio
 
 func (b *Model) wholeFields(r *Record) State {
 	values := maps.Clone(r.Final())
-	maps.DeleteFunc(values, func(name, _ string) bool { return !b.isWhole(r, name) || b.background.moves(r, name) })
+	maps.DeleteFunc(values, func(name, _ string) bool { return !b.isRepeatable(r, name) || b.background.moves(r, name) })
 	return values
 }
 
@@ -87,7 +87,7 @@ func (c *comparison) expect(want, got *Record, name string) Expectation {
 	var choices []State
 	for _, r := range filter([]*Record{want, got}, func(r *Record) bool { return r != nil }) {
 		few := c.keyFields(r)
-		if name != "" && r == want && !c.isWhole(r, name) && r.Final()[name] != "" {
+		if name != "" && r == want && !c.isRepeatable(r, name) && r.Final()[name] != "" {
 			continue // the right value differs in each run
 		}
 		if name != "" {

@@ -101,7 +101,11 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		shared.options.warnOfMachine("programs run in real time, and `advance` moves only the stores' clocks: " + whyReal)
 		return timeline.Real(slot, limits), nil
 	}
-	return shared.clocks.Begin(shared.sandboxes, slot, s.ClockOf().Start, limits)
+	start := s.ClockOf().Start
+	if slot != timeline.SetupSlot {
+		start = start.Add(s.ClockOf().Pause)
+	}
+	return shared.clocks.Begin(shared.sandboxes, slot, start, limits)
 }
 
 func (shared *Shared) routesOf(ctx context.Context, s *scenario.Scenario, box *sandbox.Sandbox, t *timeline.Timeline) (route.Config, error) {

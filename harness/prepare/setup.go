@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
@@ -80,6 +81,21 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 		shared.clocks.NoteSetupEnd(s.ClockOf().Start, t.Now())
 	}
 	return nil
+}
+
+// HadSlowSetup reports whether setup programs have run at a date, and are too slow to be run again without need.
+func (shared *Shared) HadSlowSetup(date time.Time) bool { return shared.setupTime(date) >= worthSaving }
+
+// setupTime returns how much real time the setup programs have taken at a date. The start of the servers does not count.
+func (shared *Shared) setupTime(date time.Time) time.Duration {
+	stored, _ := shared.setupTimes.Load(date.UTC())
+	took, _ := stored.(time.Duration)
+	return took
+}
+
+// addSetupTime adds to setupTime. Call it only while Shared.setup is held.
+func (shared *Shared) addSetupTime(date time.Time, took time.Duration) {
+	shared.setupTimes.Store(date.UTC(), shared.setupTime(date)+took)
 }
 
 // setupKey identifies the run of a database's setup programs.

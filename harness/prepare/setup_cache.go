@@ -44,6 +44,9 @@ const worthSaving = 3 * time.Second
 type savedSetup struct {
 	// Began is the real time before the setup. Ended is the date that the programs saw at its end.
 	Began, Ended time.Time
+	// Took is Shared.setupTime. Listings is listingsAbove the system's folder, before the setup.
+	Took     time.Duration
+	Listings map[string]string
 
 	folder  string
 	isSaved bool // the folder has a result that is still valid
@@ -68,8 +71,8 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	entry := &savedSetup{folder: folder}
 	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
 	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
-		projectChanged(s.System, entry.Began) {
-		entry.Began = realtime.Now()
+		projectChanged(s.System, entry) {
+		entry.Began, entry.Listings = realtime.Now(), listingsAbove(s.System)
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
 	}
@@ -83,6 +86,7 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	entry.isSaved, entry.isTaken = cache.Touch(folder), true
 	shared.savedSetups.Store(folder, entry)
 	shared.clocks.NoteSetupEnd(s.ClockOf().Start, entry.Ended)
+	shared.addSetupTime(s.ClockOf().Start, entry.Took)
 	shared.options.Log("the setup's result comes from the cache, as your files have not changed (--fresh runs it again)")
 	return entry, nil
 }
@@ -129,9 +133,27 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 }
 
-// projectChanged reports whether a file was changed, added or removed since a time: in the folder of a program, or in
+// listingsAbove returns a hash of the names in each folder above the system's own. A try that fails removes its folder,
+// and the next makes it again. So the times of these folders change, although the project is the same.
+func listingsAbove(system *scenario.System) map[string]string {
+	listings := map[string]string{}
+	for folder, _ := filepath.Abs(filepath.Dir(system.File)); folder != filepath.Dir(folder); {
+		folder = filepath.Dir(folder)
+		if entries, err := os.ReadDir(folder); err == nil {
+			hash := sha256.New()
+			for _, each := range entries {
+				fmt.Fprint(hash, each.Name(), "/")
+			}
+			listings[folder] = fmt.Sprintf("%x", hash.Sum(nil))
+		}
+	}
+	return listings
+}
+
+// projectChanged reports whether a file was changed, added or removed since a setup: in the folder of a program, or in
 // the Git repository around it. The system's own folder is left out, as try writes there.
-func projectChanged(system *scenario.System, since time.Time) bool {
+func projectChanged(system *scenario.System, since *savedSetup) bool {
+	listings := listingsAbove(system)
 	own, _ := filepath.Abs(filepath.Dir(system.File))
 	var projects []string
 	for _, program := range system.Programs.Entries {
@@ -150,12 +172,15 @@ func projectChanged(system *scenario.System, since time.Time) bool {
 			if errors.Is(err, fs.ErrPermission) || err == nil && entry.IsDir() && (path == own || entry.Name() == ".git") {
 				return fs.SkipDir
 			}
+			if names, isAbove := listings[filepath.Clean(path)]; isAbove && names == since.Listings[filepath.Clean(path)] {
+				return err
+			}
 			var info fs.FileInfo
 			if err == nil {
 				info, err = entry.Info()
 			}
 			// Unlike the time of modification, that of the last change can't be set, as tar and rsync do.
-			if err == nil && time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(since) {
+			if err == nil && time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(since.Began) {
 				err = fs.ErrExist
 			}
 			return err
@@ -168,7 +193,7 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	if entry == nil || entry.isSaved {
 		return
 	}
-	entry.isSaved, entry.Ended = true, t.Now()
+	entry.isSaved, entry.Ended, entry.Took = true, t.Now(), shared.setupTime(s.ClockOf().Start)
 	if realtime.Since(entry.Began) < worthSaving {
 		_ = os.Remove(filepath.Join(entry.folder, "setup.json")) // an older result must not come back
 		return

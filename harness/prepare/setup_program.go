@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lostreply/harness/fault"
@@ -29,6 +30,16 @@ type holdNothing struct{}
 // Decide lets every event pass.
 func (holdNothing) Decide(history.Event) *fault.Breakpoint { return nil }
 
+// systemForSetup returns a system as its setup programs see it. If try has written it, they get the installed Redis too.
+// That starts in milliseconds, while a migration may miss it only after minutes, and would have to start over.
+func systemForSetup(system *scenario.System) *scenario.System {
+	offered := *system
+	if system.Try != nil && offered.AddServer(scenario.RedisName) && all.Named("Redis").Missing() == nil {
+		return &offered
+	}
+	return system
+}
+
 // prepareStore lets the driver prepare a store. Its setup programs get the other kinds of stores too, which they may need
 // to start at all, and the databases with the same setup that they can ask for by name. What they write there does not
 // reach the scenario. So a program that makes the tables of several databases runs once for each.
@@ -37,7 +48,7 @@ func (shared *Shared) prepareStore(
 ) (err error) {
 	var siblings, strangers []scenario.Store
 	hasName := func(place scenario.Place) bool { return place.Database != "" }
-	for _, other := range s.System.Stores() {
+	for _, other := range systemForSetup(s.System).Stores() {
 		hasSetup := len(other.Setup) > 0
 		sharesSetup := hasSetup && slices.Equal(scenario.Names(other.Setup).Values(), scenario.Names(definition.Setup).Values())
 		other.Setup = nil
@@ -94,7 +105,7 @@ func (shared *Shared) runSetupProgram(
 	if err != nil {
 		return err
 	}
-	config.Program, config.Peers, config.Abort = program, &route.Peers{}, stop
+	config.System, config.Program, config.Peers, config.Abort = systemForSetup(s.System), program, &route.Peers{}, stop
 	routes, err := route.Connect(config)
 	if err != nil {
 		return err
@@ -115,12 +126,15 @@ func (shared *Shared) runSetupProgram(
 	}
 	spec.Name = "setup program " + program
 	spec.Marker = process.Marker(shared.runID, run+":"+program, 1)
+	defer shared.showOutput(&spec, s.Secrets().WithPasswords(routes.Password))()
+	began := realtime.Now()
 	err = runToCompletion(ctx, spec, t)
 	for _, call := range route.OtherDatabase(ctx) {
 		shared.wantedBySetup.Store(s.System, call)
 		return context.Cause(ctx)
 	}
 	if err == nil { // then its refused calls did no harm
+		shared.addSetupTime(s.ClockOf().Start, realtime.Since(began))
 		written, err := box.Save()
 		shared.setupFiles.Store(key, slices.Concat(earlier, written))
 		return err
@@ -141,6 +155,31 @@ func (shared *Shared) runSetupProgram(
 		err = errors.Join(err, errors.New("it "+violation))
 	}
 	return concealedError{err, s.Secrets().WithPasswords(routes.Password)}
+}
+
+// showOutput lets Options.Progress show the last line of a setup program, until hide is called.
+func (shared *Shared) showOutput(spec *process.Spec, secrets *secret.Set) (hide func()) {
+	const maxLength = 200
+	if shared.options.Progress == nil {
+		return func() {}
+	}
+	var mutex sync.Mutex
+	isHidden := false // a child may print after the program's end
+	spec.OnLine = func(line process.Line) {
+		mutex.Lock()
+		defer mutex.Unlock()
+		text := secrets.Conceal(line.Text)                // first, while each secret is whole
+		text = text[strings.LastIndexByte(text, '\r')+1:] // a progress bar overwrites itself
+		if line.Text = strings.Join(strings.Fields(text), " "); line.Text != "" && !isHidden {
+			shared.options.Progress("running the setup: " + history.Truncate(line.Printable(), maxLength))
+		}
+	}
+	return func() {
+		mutex.Lock()
+		defer mutex.Unlock()
+		isHidden = true
+		shared.options.Progress("")
+	}
 }
 
 // StoreWantedBySetup returns a connection of a setup program to a kind of store that the system lacks, if any.

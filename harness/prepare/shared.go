@@ -48,7 +48,7 @@ type Options struct {
 	SetupCache SetupCache
 	// Log gets a line for each slow operation, and for warnings. It may be nil.
 	Log func(line string)
-	// Progress gets a line that replaces the last one while an image is unpacked, and then "". It may be nil.
+	// Progress gets a line that replaces the last one while an image is unpacked or a setup program runs, and then "". It may be nil.
 	Progress func(line string)
 	// Advice is logged once, after the first warning about the machine. It may be empty.
 	Advice string
@@ -86,6 +86,7 @@ type Shared struct {
 	setup           sync.Mutex // held while SetupSlot is in use
 
 	setupFiles  sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
+	setupTimes  sync.Map // time.Duration by date: see setupTime
 	savedSetups sync.Map // *savedSetup by its folder
 	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
 	wantedBySetup sync.Map

@@ -12,6 +12,8 @@ type Clock struct {
 	At     yaml.Position `key:"-"`
 	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now."`
 	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far, also on machines without a virtual clock. So no row comes due while a step waits."`
+	// Pause makes the run begin that much later than Start, while its setup programs still run at Start. Only try sets it.
+	Pause time.Duration `key:"-"`
 }
 
 // FirstDate and LastDate are the limits of Clock.Start. Certificates are valid for ten years more on either side.
@@ -32,7 +34,7 @@ func (c Clock) IsFrozen() bool { return c.Frozen != nil && *c.Frozen }
 // ClockOf returns the scenario's clock. For what that leaves out, the system's applies.
 func (s *Scenario) ClockOf() Clock {
 	own, system := s.Clock, s.System.Clock
-	return Clock{Start: cmp.Or(own.Start, system.Start).UTC(), Frozen: cmp.Or(own.Frozen, system.Frozen)}
+	return Clock{Start: cmp.Or(own.Start, system.Start).UTC(), Frozen: cmp.Or(own.Frozen, system.Frozen), Pause: own.Pause}
 }
 
 const (

@@ -97,7 +97,8 @@ func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error)
 			without, err = t.runIdle(ctx)
 		}
 	}
-	if errors.As(err, new(project.NeedsInput)) && t.system.AddRedis() { // a program may fail because it has no REDIS_URL
+	hasStarted := len(without.start.Workers)+len(without.restart.Workers) > 0         // a setup that has failed has had Redis already
+	if errors.As(err, new(project.NeedsInput)) && hasStarted && t.system.AddRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
 	}
 	if err == nil && t.options.Scenario != nil {
@@ -509,34 +510,22 @@ func (t *learner) jobAdvice(h history.History) (advice string) {
 	return advice
 }
 
-// otherDate is added to the date of the second baseline. Each part of the two dates differs.
-const otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
-
 // skippedIDs is how far each sequence is moved for the renumbered run. It is odd, and fits into the smallest columns.
 const skippedIDs = 37
 
 // runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
 func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	t.options.Stage("running the job again, and two jobs")
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error {
-		again, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
-			if !t.date.IsZero() {
-				s.Clock.Start = s.Clock.Start.Add(otherDate)
-			}
-		})
-		if err != nil {
-			return err
-		}
-		e.Later = again.History
-		if t.hasFailedJob(again.History) { // it may have a date in it
-			return project.NeedsInputf("the job fails at a date that is over a year later.%s", t.printed(again.History, t.isJob))
-		}
-		return t.checkRun(again)
+	pauses := t.pauses()
+	var later *observation
+	group, during := errgroup.WithContext(ctx)
+	group.Go(func() (err error) {
+		later, err = t.runLater(during, pauses)
+		return err
 	})
 	group.Go(func() error {
 		skip := probe(func(ctx context.Context, fx *fixture.Fixture) error { return fixture.SkipIDs(ctx, fx, skippedIDs) })
-		renumbered, err := t.runValue(ctx, func(s *plan.Script) {
+		renumbered, err := t.runValue(during, func(s *plan.Script) {
 			s.BeforeJob = []scenario.Step{skip.step()}
 			s.Open(1)
 		}, nil)
@@ -551,7 +540,7 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	}
 	if t.job.IsAdded() || t.job.Once {
 		group.Go(func() error {
-			two, err := t.runValue(ctx, (*plan.Script).OpenTwo, nil)
+			two, err := t.runValue(during, (*plan.Script).OpenTwo, nil)
 			if err == nil && !t.job.Requests && t.hasFailedJob(two.History) {
 				why = "the command of the second fails"
 			} else if err == nil && two.Problem == "" {
@@ -562,11 +551,13 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 			return err
 		})
 	}
-	err := group.Wait()
+	if err := group.Wait(); err != nil {
+		return err
+	}
 	if len(e.Two.Workers) == 0 || !t.job.IsMarked() {
 		t.remarks.NotTested = append(t.remarks.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
-	return err
+	return t.chooseLater(ctx, e, later, pauses)
 }
 
 // distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.

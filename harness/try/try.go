@@ -6,7 +6,7 @@
 // writes the result. The rest is in these files:
 //
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
-//     databases.go guess a job. lab.go runs the experiments that the judge asks for
+//     databases.go guess a job. later.go reaches another date. lab.go runs the experiments that the judge asks for
 //   - inject.go makes the runs that the verdict wishes for, and tests.go writes the test of a finding
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for

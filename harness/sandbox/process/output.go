@@ -49,6 +49,7 @@ func (l Line) String() string { return string(l.Stream) + ": " + l.Text }
 type output struct {
 	sources []*source
 	work    *realtime.Work
+	onLine  func(Line)    // see Spec
 	drained chan struct{} // closed when both streams have been read to EOF
 
 	mutex   sync.Mutex // guards the fields below
@@ -69,8 +70,8 @@ type source struct {
 }
 
 // drain begins to read streams to their ends.
-func drain(sources []*source, work *realtime.Work) *output {
-	o := &output{sources: sources, work: work, drained: make(chan struct{})}
+func drain(sources []*source, work *realtime.Work, onLine func(Line)) *output {
+	o := &output{sources: sources, work: work, onLine: onLine, drained: make(chan struct{})}
 	var readers sync.WaitGroup
 	for _, src := range sources {
 		work.Watch(src.file, realtime.Readable) // a worker blocks if the pipe is full
@@ -155,6 +156,9 @@ func (o *output) addLine(stream Stream, text []byte) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	line := Line{stream, strings.ToValidUTF8(string(bytes.TrimSuffix(text, []byte{'\r'})), "\uFFFD")}
+	if o.onLine != nil {
+		o.onLine(line)
+	}
 	o.lines = append(o.lines, line)
 	o.size += len(line.Text) + lineOverhead
 	if o.size <= maxOutputBytes {

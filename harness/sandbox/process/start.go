@@ -46,6 +46,8 @@ type Spec struct {
 	Owns func(pid int) bool
 	// Work counts the reading of its output. It may be nil.
 	Work *realtime.Work
+	// OnLine gets each line of its output, one at a time. It may be nil.
+	OnLine func(Line)
 }
 
 // Host is a place where programs run, such as a sandbox.
@@ -145,7 +147,7 @@ func (g *Group) fork() error {
 		}
 		return explain(g.spec, program, err)
 	}
-	g.output = drain(sources, g.spec.Work)
+	g.output = drain(sources, g.spec.Work, g.spec.OnLine)
 	return nil
 }
 

@@ -1,0 +1,67 @@
+package try
+
+import (
+	"context"
+	"time"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+)
+
+const (
+	// otherDate is added to the date of the second baseline. Each part of the two dates differs.
+	otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
+	// nearDate replaces it if the setup's data does not last that long. The year may then be the same. But the longest
+	// runs have 32 days, so they don't reach another year either.
+	nearDate = otherDate - 365*24*time.Hour
+)
+
+// pauses returns the pauses that may spare a second setup, the best first. The judge learns more from a second setup.
+// So there are none if that is quick, or if an earlier job has paid for it.
+func (t *learner) pauses() []time.Duration {
+	if t.date.IsZero() || !t.options.HasSetup() || !t.shared.HadSlowSetup(t.date) || t.shared.HadSlowSetup(t.date.Add(otherDate)) {
+		return nil
+	}
+	return []time.Duration{otherDate, nearDate}
+}
+
+// runLater runs the job after the first of the pauses. Without any, the setup runs at the later date too.
+func (t *learner) runLater(ctx context.Context, pauses []time.Duration) (*observation, error) {
+	return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
+		if len(pauses) > 0 {
+			s.Clock.Pause = pauses[0]
+		} else if !t.date.IsZero() {
+			s.Clock.Start = s.Clock.Start.Add(otherDate)
+		}
+	})
+}
+
+// chooseLater completes the experiments with the result of runLater. If the pause has changed what the job does, it takes
+// the next way to a later date.
+func (t *learner) chooseLater(ctx context.Context, e *judge.Experiments, later *observation, pauses []time.Duration) error {
+	e.Later, e.OneSetup, e.Known = later.History, len(pauses) > 0, t.system.Knowledge(e.Baseline)
+	err := t.checkRun(later)
+	if t.hasFailedJob(e.Later) { // it may have a date in it
+		err = project.NeedsInputf("the job fails at a date that is over a year later.%s", t.printed(e.Later, t.isJob))
+	}
+	if len(pauses) == 0 {
+		return err
+	}
+	why := "the job fails"
+	if err == nil {
+		aged := judge.Learn(*e).Aged()
+		if aged == "" {
+			return nil
+		}
+		why = aged + " ends differently"
+	}
+	if len(pauses) == 1 {
+		t.say("%s a month after the setup, so the setup runs again for a later date", why)
+	}
+	if later, err = t.runLater(ctx, pauses[1:]); err != nil {
+		return err
+	}
+	return t.chooseLater(ctx, e, later, pauses[1:])
+}
