@@ -32,7 +32,7 @@ func (b *Model) roleOfCall(r *Record) Role {
 // compareCalls gives each call of the allowed end a partner in the run. What is left over is missing, or is too much.
 func (c *comparison) compareCalls() {
 	undone := c.removeUndone()
-	wanted, extra := unmatched(c.callsOf(c.want), c.callsOf(c.got), c.equal, c.compareMoves)
+	wanted, extra := c.withoutEqual(c.callsOf(c.want), c.callsOf(c.got))
 	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
 		return want.Group == got.Group && c.copied(got) == nil
 	}, c.compareBodies)

@@ -52,6 +52,7 @@ type Model struct {
 	numbered   map[field]bool // fields that derive from a sequence
 	dated      map[field]bool // fields that depend on the date, and on nothing else
 	motions    map[field]motion
+	notID      map[field]bool // fields that differ from the id of their record in some experiment
 	measures
 }
 
@@ -72,6 +73,7 @@ const (
 func Learn(e Experiments) *Model {
 	b := &Model{Experiments: e, roles: &sync.Map{}, uneven: map[string]bool{}, views: map[field]view{}, numbered: map[field]bool{}}
 	b.dated, b.lab = map[field]bool{}, func(Experiment) history.History { return history.History{} }
+	b.learnIDs()
 	b.learnBackground()
 	b.learnExpiring()
 	baseline, later := b.end(e.Baseline), b.end(e.Later)
@@ -231,6 +233,22 @@ func (b *Model) isWhole(r *Record, name string) bool {
 	return b.views[field{r.Group, name}] == whole
 }
 
+func (b *Model) learnIDs() {
+	b.notID = map[field]bool{}
+	for _, r := range slices.Concat(Records(b.Baseline), Records(b.Renumbered), Records(b.Two)) {
+		for name, value := range r.Final() {
+			if value != r.id {
+				b.notID[field{r.Group, name}] = true
+			}
+		}
+	}
+}
+
+// isID reports whether a field is the id of a new record. A quantity of 1 in row 1 is not.
+func (b *Model) isID(r *Record, name string) bool {
+	return r.added && r.Final()[name] == r.id && !b.notID[field{r.Group, name}]
+}
+
 // differing returns the fields in which two records end differently. The number of a new row does not count: a table
 // without a sequence may still count its rows up. Of a row that existed before, only what a run has changed counts.
 func (b *Model) differing(want, got *Record) []string {
@@ -241,7 +259,7 @@ func (b *Model) differing(want, got *Record) []string {
 		}
 		first, isNumber := number(one)
 		second, isAlsoNumber := number(other)
-		isID := want.added && one == want.id && other == got.id
+		isID := b.isID(want, name) && b.isID(got, name)
 		return !isNumber || !isAlsoNumber || first != second && !isID
 	})
 }

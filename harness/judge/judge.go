@@ -289,9 +289,11 @@ func (b *Model) compare(run TestRun, allowed history.History) Judgement {
 	c.comparePrograms()
 	switch run.Test {
 	case KeptError:
+		isWaiting := !c.isFinished() || c.keepsTrying()
 		c.excuseAll(StoredError, func(e entry) bool {
-			waits := e.lacks || e.isPassing || e.Kind == WontStart // a program may end with that error at each attempt
-			return (waits && !c.isFinished() || e.Kind == Stuck) && e.Shape != Refused && e.Shape != Undone
+			// A program may note its next attempt somewhere, or end with that error each time.
+			waits := e.lacks || e.isPassing || e.isNew && e.Topic != 0 || e.Kind == WontStart
+			return (waits && isWaiting || e.Kind == Stuck) && e.Shape != Refused && e.Shape != Undone
 		})
 	case oldCopy:
 		c.excuseAll(ExpiredRequest, func(e entry) bool { return e.lacks })

@@ -132,8 +132,21 @@ func (r *Record) shift(name string) float64 {
 	return rounded(last - first)
 }
 
-// compareMoves judges the generated values of a record and its partner in the allowed end.
-func (c *comparison) compareMoves(want, got *Record) {
+// withoutEqual removes the pairs of records that end alike, and judges their generated values. Those that agree in these too
+// are paired first, so that the order of the records does not matter.
+func (c *comparison) withoutEqual(wanted, got []*Record) (wantedLeft, gotLeft []*Record) {
+	wanted, got = unmatched(wanted, got, func(want, got *Record) bool {
+		agree := c.equal(want, got)
+		if agree {
+			c.forOtherMoves(want, got, func(Difference, bool) { agree = false })
+		}
+		return agree
+	}, nil)
+	return unmatched(wanted, got, c.equal, c.compareMoves)
+}
+
+// forOtherMoves calls do for each generated value that a run has moved otherwise than the allowed end.
+func (c *comparison) forOtherMoves(want, got *Record, do func(d Difference, isResult bool)) {
 	for _, name := range keysOf(want.Final()) {
 		value, isDeclared := got.Final()[name], c.declared(want, name) == Result
 		if c.isWhole(want, name) || value == "" || value == want.Final()[name] || want.isStamp(name) && !isDeclared {
@@ -153,9 +166,16 @@ func (c *comparison) compareMoves(want, got *Record) {
 		default:
 			d = c.compareNumbers(want, got, name)
 		}
-		if d.Kind == 0 {
-			continue
+		if d.Kind != 0 {
+			do(d, isResult)
 		}
+	}
+}
+
+// compareMoves judges the generated values of a record and its partner in the allowed end.
+func (c *comparison) compareMoves(want, got *Record) {
+	c.forOtherMoves(want, got, func(d Difference, isResult bool) {
+		name, value := d.Field, got.Final()[d.Field]
 		d.Expectation = Expectation{Group: want.Group, With: State{name: value}}
 		if len(d.Expectation.Matching(c.records[1])) == 0 { // the run has not touched the row
 			d.Expectation = Expectation{Group: want.Group, Count: len(c.want[want.Group]), OrMore: true}
@@ -165,7 +185,7 @@ func (c *comparison) compareMoves(want, got *Record) {
 			role = Result
 		}
 		c.add(entry{Difference: d, want: want, got: got, lacks: d.Kind == Lost && !c.isAboutOrder()}, role, AboutValue)
-	}
+	})
 }
 
 // aboutMoves describes a value that has moved too often, too seldom, or by another step.

@@ -112,6 +112,12 @@ func (c *comparison) isFinished() bool {
 	})
 }
 
+// keepsTrying reports whether the call that got the fault is still repeated in the second half of the run's day.
+func (c *comparison) keepsTrying() bool {
+	call := c.callAtFault()
+	return call != nil && slices.ContainsFunc(c.History.Calls(call.Group), func(op *history.Operation) bool { return op.Request.Time > day/2 })
+}
+
 func (b *Model) statesOfJob() (all []field) {
 	for f := range b.states {
 		all = append(all, f)

@@ -86,7 +86,7 @@ func (b *Model) ruleFor(records []*Record, name string, isBackground bool) Rule 
 		return InFile
 	case isBackground || name != "" && slices.ContainsFunc(records, func(r *Record) bool { return b.background.moves(r, name) }):
 		return Background
-	case name != "" && (!b.isWhole(r, name) || slices.ContainsFunc(records, func(r *Record) bool { return r.added && r.Final()[name] == r.id })):
+	case name != "" && (!b.isWhole(r, name) || slices.ContainsFunc(records, func(r *Record) bool { return b.isID(r, name) })):
 		return Generated
 	case b.uneven[r.Group]:
 		return VaryingCount

@@ -65,8 +65,9 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 			trial{baseline: entries("7 a 49 49", "7 b 15 64"), roles: sum, job: "64"}, AnyOrder, entries("7 b 15 15", "7 a 49 49"), "LOST ledger.cents, WRONG ledger.cents",
 		},
 
-		"a further fee":       {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 5970}`, "[background]"},
-		"a top-up among fees": {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 10982}`, "DONE TWICE wallets.cents, [background]"},
+		"a count that equals its id": {trial{baseline: charge + `items SEQ {"count": 1}`}, "", charge + `items 2 {"count": 2}`, "items.count?"},
+		"a further fee":              {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 5970}`, "[background]"},
+		"a top-up among fees":        {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 10982}`, "DONE TWICE wallets.cents, [background]"},
 		"a row like a heartbeat": {
 			trial{idle: beat, baseline: charge + beat + `events 2 {"at": "DATE"}`, two: beat + `events 2 {"at": "DATE"}; events 3 {"at": "DATE"}`},
 			"", charge + beat, "[background], events?",

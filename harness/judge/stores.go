@@ -69,7 +69,7 @@ func (c *comparison) compareSharing(wanted, got []*Record) {
 func (c *comparison) compareOld(wanted, got []*Record) {
 	isSame := func(want, got *Record) bool { return want.id == got.id && want.id != "" }
 	wanted, got = unmatched(wanted, got, isSame, c.compareRecords)
-	wanted, got = unmatched(wanted, got, c.equal, c.compareMoves) // the setup may give them random ids
+	wanted, got = c.withoutEqual(wanted, got) // the setup may give them random ids
 	for _, want := range wanted {
 		c.compareRecords(want, want.with(want.states[0]))
 	}
@@ -84,7 +84,7 @@ func (c *comparison) compareNew(wanted, got []*Record) {
 	_, allowedRepeats := splitRepeats(c.allowed, wanted)
 	firsts, repeats := splitRepeats(c.History, got)
 	allowed := min(len(repeats), len(allowedRepeats))
-	wanted, got = unmatched(wanted, append(firsts, repeats[:allowed]...), c.equal, c.compareMoves)
+	wanted, got = c.withoutEqual(wanted, append(firsts, repeats[:allowed]...))
 	for _, want := range wanted {
 		others := filter(got, func(r *Record) bool { return c.copied(r) == nil })
 		if len(others) == 0 {

@@ -129,6 +129,12 @@ func damagesOf(e judge.Experiments) (all []damage) {
 				add("doubled", effect, doubled)
 			}
 		}
+		isOnTarget := func(other history.Effect) bool { return targetOf(other) == targetOf(effect) }
+		before := effect
+		if before.After = effect.Before; effect.Before != nil && slices.IndexFunc(h.Effects, isOnTarget) == i && effect.ID != "" &&
+			count(without, isOnTarget) == 0 && outlineOf(before) != outlineOf(h.Effects[own[len(own)-1]]) {
+			add("left as it was", effect, slices.DeleteFunc(slices.Clone(h.Effects), isOnTarget))
+		}
 		for _, name := range slices.Sorted(maps.Keys(fieldsIn(effect.After))) {
 			move := moveOf(effect, name)
 			isSameStep := func(other history.Effect) bool {
