@@ -98,6 +98,9 @@ func TestAnswers(t *testing.T) {
 				question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
 				maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
 			}
+			if !isBug && len(asked.Doubts()) > 0 {
+				want = verdict.Inconclusive // no answer mends a run that has failed
+			}
 			if v := verdict.Decide(all, nil); asked.Status() == verdict.Unsure && v.Status() != want {
 				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
 			}
