@@ -91,7 +91,10 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if !testinput.Long() {
 		arguments += " " + c.Keys["quick"]
 	}
-	output, status := lostreply(arguments + map[bool]string{false: " --cold", true: " --warm"}[*warm])
+	if *warm {
+		arguments += " --warm"
+	}
+	output, status := lostreply(arguments)
 	if *update && !*warm && testinput.Long() && c.Keys["asks"] == "" {
 		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
 		if err := recorded.Write(file, filepath.Join(project, savedTests)); err != nil {

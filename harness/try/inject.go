@@ -55,7 +55,12 @@ func (t *runner) inject(
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	facts.Runs = map[string]verdict.Observation{}
+	// A try that is judged again begins with all its runs. A cold run still counts when nothing asks for it any more.
+	before, err := t.saved.facts()
+	if err != nil {
+		return verdict.Verdict{}, facts, err
+	}
+	facts.Runs = before.Runs
 	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
 	progress, batches := progress{runner: t, plan: pl, told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
 	for {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"time"
 
 	"lostreply/harness"
 	"lostreply/harness/fixture"
@@ -22,8 +21,7 @@ import (
 const (
 	// batchSize limits the faults that the same programs get, and so those that run again if the programs turn out to have changed.
 	batchSize = 40
-	// Warm runs pay if a start takes this much CPU time, and each batch gets this many faults. It costs a start and a control run.
-	slowStart    = 750 * time.Millisecond
+	// A batch pays if it gets this many faults. It costs a start and a control run.
 	fewestFaults = 5
 )
 
@@ -50,7 +48,7 @@ type batches struct {
 
 func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
 	b := &batches{runner: t, faults: map[string]plan.Planned{}}
-	if t.options.Cold || t.isRepeat || t.date.IsZero() || t.startCost < slowStart && !t.options.Warm {
+	if !t.options.Warm || t.isRepeat || t.date.IsZero() {
 		return b
 	}
 	if why := pl.WhyCold(); why != "" {
@@ -62,9 +60,7 @@ func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
 			b.faults[f.Key] = p
 		}
 	}
-	if b.most = min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults); t.options.Warm {
-		b.most = max(1, b.most)
-	}
+	b.most = max(1, min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults))
 	return b
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/try/plan"
 )
 
@@ -12,6 +13,7 @@ import (
 //
 //  1. It has reached its point in the same way as the baseline.
 //  2. After the last fault of its batch, the job without a fault ends like the baseline. That is the control run.
+//     And no generated idempotency key has come in two runs of the batch.
 //  3. A cold run shows each finding and each question too.
 //  4. No fault of its batch has left work for a later day. That work could make up for what another fault has lost.
 
@@ -42,9 +44,36 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 	key := "control of batch " + warm.Batch
 	isAsBefore, isFinal := cached(d, key, func() bool {
 		control, found := d.run(Wish{Key: key, Control: warm.Batch})
-		return found && control.Problem == "" && d.model.EndsLikeBaseline(control.History)
+		return found && control.Problem == "" && d.model.EndsLikeBaseline(control.History) && !d.remembersKey(warm.Batch)
 	})
 	return isAsBefore || !isFinal
+}
+
+// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which the baseline does not have.
+// The program then keeps its keys in memory, and a key from an earlier run can protect a retry that has none of its own.
+func (d *decider) remembersKey(batch string) bool {
+	firstKeys := func(h history.History) map[string]string {
+		keys := map[string]string{}
+		for _, op := range slices.Backward(h.Operations) {
+			if op.Call != nil && op.Call.Key != "" {
+				keys[judge.ShapeOf(op)] = op.Call.Key
+			}
+		}
+		return keys
+	}
+	usual, isUsed := firstKeys(d.Experiments.Baseline), map[[2]string]bool{}
+	for _, run := range d.Runs {
+		if run.Batch != batch {
+			continue
+		}
+		for call, key := range firstKeys(run.History) {
+			if isUsed[[2]string{call, key}] {
+				return true
+			}
+			isUsed[[2]string{call, key}] = key != usual[call]
+		}
+	}
+	return false
 }
 
 // withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for that.
