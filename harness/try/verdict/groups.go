@@ -111,6 +111,13 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 	return asked
 }
 
+// isToldBy reports whether a yes would only lead to a finding that is there already.
+func (q Question) isToldBy(f Finding) bool {
+	return q.Name == f.Name && !slices.ContainsFunc(q.Subjects, func(asked judge.Difference) bool {
+		return !slices.ContainsFunc(f.Run.Findings(), func(found judge.Difference) bool { return found.Name == asked.Name })
+	})
+}
+
 // ask adds some questions of a run to those that are asked.
 func (d *decider) ask(asked []Question, o Outcome, open []judge.Difference) []Question {
 	open = slices.DeleteFunc(open, func(each judge.Difference) bool {

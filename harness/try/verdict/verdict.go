@@ -108,7 +108,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes = d.withoutLateWork(v.outcomes)
-	v.questions = d.questionsOf(v.outcomes)
+	v.questions = slices.DeleteFunc(d.questionsOf(v.outcomes), func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) })
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
 	}
