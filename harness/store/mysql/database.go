@@ -225,7 +225,9 @@ func (s snapshot) Query(ctx context.Context, query ...string) (check.Table, erro
 	return table, err
 }
 
-func (s snapshot) Close(context.Context) error {
+// Close ends the transaction first: the server notices a closed connection only later, and a rewind would find it in its way.
+func (s snapshot) Close(ctx context.Context) error {
+	_, _ = s.exec(ctx, "rollback") // if that fails, closing ends it
 	s.close()
 	return nil
 }

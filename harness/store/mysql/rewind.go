@@ -51,7 +51,8 @@ func (d *Database) Checkpoint(ctx context.Context) (func(context.Context) error,
 
 const sequencesSQL = "select 1 from information_schema.tables where table_type = 'SEQUENCE' and table_schema not in " + systemDatabases
 
-var activeTransaction = regexp.MustCompile(`(?m)^---TRANSACTION .*, ACTIVE`)
+// activeTransaction matches that of a connection. InnoDB's own, such as one that saves statistics, has no thread id or 0.
+var activeTransaction = regexp.MustCompile(`(?m)^---TRANSACTION .*, ACTIVE.*\n(?:[^-\n].*\n)*\w+ thread id [1-9]`)
 
 // atRest reads the log, and calls use with the named locks that are held. It fails if another connection is in the way: the
 // timeout of a lock would never come.
