@@ -75,7 +75,8 @@ type Operation struct {
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
 
-	rewinds int // how often its record had been rewound when it got its ID
+	// Rewinds is how often its record had been rewound when it got its ID. Only Record uses it.
+	Rewinds int `json:"-"`
 }
 
 // Handling is what an operation does with a message.

@@ -27,11 +27,11 @@ type Snapshot struct {
 
 // Put adds an operation. If that has an ID already, it replaces the earlier version. Put returns it as it is recorded.
 func (r *Record) Put(op Operation) *Operation {
-	if op.ID != 0 && op.rewinds != r.rewinds { // it belongs to a run that is over
+	if op.ID != 0 && op.Rewinds != r.rewinds { // it belongs to a run that is over
 		return &op
 	}
 	if op.ID == 0 {
-		op.rewinds = r.rewinds
+		op.Rewinds = r.rewinds
 		r.now.operations++
 		op.ID = r.now.operations
 	}
@@ -41,7 +41,7 @@ func (r *Record) Put(op Operation) *Operation {
 
 // AddEvent is Put for an operation that has reached a phase. That makes its message the next event.
 func (r *Record) AddEvent(op Operation, phase Phase) Event {
-	if op.ID != 0 && op.rewinds != r.rewinds { // it has waited since an earlier run, as BLPOP does. So it begins anew
+	if op.ID != 0 && op.Rewinds != r.rewinds { // it has waited since an earlier run, as BLPOP does. So it begins anew
 		op.ID, op.Request.Time = 0, op.At(phase).Time
 		if phase == Reply {
 			op = *r.AddEvent(op, Request).Operation
