@@ -24,7 +24,7 @@ import (
 type Settle struct {
 	Supervised
 	Once     bool          `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
-	Thorough bool          `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes with each of their timers, and after the day up to 32 days."`
+	Thorough bool          `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a pause, and after the day up to 32 days."`
 	Until    time.Duration `key:"until" doc:"With thorough: go on until the run has lasted this long, whatever the checks say."`
 }
 
@@ -121,7 +121,7 @@ const (
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6
-	// In trueMinutes, the workers meet each of their timers. That outlasts the timeouts of libraries that count ticks,
+	// In trueMinutes, time passes without a pause. That outlasts the timeouts of libraries that count ticks,
 	// such as the 300 s of Node.js's fetch, and a reconciler that runs each quarter of an hour.
 	trueMinutes = 16
 	// ticks is a number of short pauses, for a worker that looks for old jobs only at every twentieth tick of a timer.
@@ -160,10 +160,12 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	}
 	spent := fx.Age()
 	for i := 0; i < trueMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
-		if err := fx.Advance(ctx, time.Minute, false); err != nil {
-			return nil, err
+		running := len(fx.Running())
+		err := fx.Hurry(ctx, time.Minute)
+		if err == nil && (len(fx.Running()) < running || i == trueMinutes-1) {
+			err = state.stretch(ctx, glance)
 		}
-		if err := state.stretch(ctx, glance); err != nil {
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -272,6 +272,16 @@ func (t *Timeline) During(ctx context.Context, do func(context.Context)) {
 
 // Pass lets a length of time pass. Without a pause, the workers meet each of their timers.
 func (t *Timeline) Pass(ctx context.Context, length time.Duration, pause bool) error {
+	return t.pass(ctx, length, Course{exact: true, pause: pause})
+}
+
+// Hurry is Pass without a pause, at the pace of a wait for an event: if a program wakes thousands of times without any news,
+// its waits of under a second become longer. It goes on at the pace at which the last wait has ended.
+func (t *Timeline) Hurry(ctx context.Context, length time.Duration) error {
+	return t.pass(ctx, length, Course{keepsPace: true})
+}
+
+func (t *Timeline) pass(ctx context.Context, length time.Duration, pace Course) error {
 	if t.Clock == nil {
 		passing, cancel := realtime.WithDeadline(ctx, length)
 		defer cancel()
@@ -279,7 +289,7 @@ func (t *Timeline) Pass(ctx context.Context, length time.Duration, pause bool) e
 		return context.Cause(ctx)
 	}
 	end := time.Duration(-1)
-	return t.Drive(ctx, Course{exact: true, pause: pause, ForTime: true,
+	return t.Drive(ctx, Course{exact: pace.exact, pause: pace.pause, keepsPace: pace.keepsPace, ForTime: true,
 		Look: func(_ context.Context, idle *virtual.Idle) (time.Duration, error) {
 			if end < 0 && idle != nil { // what was under way is finished first
 				end = t.Elapsed() + length
@@ -296,6 +306,7 @@ type Course struct {
 	// Look returns the time up to which the clock may move now, or Arrived. Its argument is nil while the run is busy.
 	Look         func(context.Context, *virtual.Idle) (time.Duration, error)
 	exact, pause bool // see virtual.Move
+	keepsPace    bool // see Hurry
 	// ForTime is true if the wait is for a time, and not for an event. The Deadline then limits the real time
 	// between two moves.
 	ForTime bool
@@ -308,7 +319,7 @@ const Arrived time.Duration = -1
 func (t *Timeline) Drive(ctx context.Context, c Course) error {
 	t.AwaitsTime.Store(c.ForTime)
 	defer t.AwaitsTime.Store(false)
-	for move := (virtual.Move{News: true}); ; {
+	for move := (virtual.Move{News: !c.keepsPace}); ; {
 		before, _ := t.Work.Idle()
 		idle, until, err := t.step(ctx, c, move)
 		if err != nil || until == Arrived {
