@@ -45,7 +45,8 @@ type tryCommand struct {
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: all." placeholder:"N"`
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
-	Warm        bool              `help:"Experimental. Let the programs live on from one fault to the next, and rewind the stores. What they remember can hide a bug."`
+	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
+	Warm        bool              `help:"Let the programs live on even if they start quickly." xor:"starts"`
 	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
 	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
 	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
@@ -99,7 +100,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	options.Earlier, options.Selected = recalled.system, recalled.selected
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
-	options.Time, options.Warm = c.Time, c.Warm
+	options.Time, options.Cold, options.Warm = c.Time, c.Cold, c.Warm
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
@@ -407,7 +408,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 		}
 	}
 	if r.Warm > 0 {
-		printList("Runs", fmt.Sprintf("%d warm, %d cold (what a warm program remembers can hide a bug: try without --warm too)", r.Warm, r.Tried-r.Warm))
+		printList("Runs", fmt.Sprintf("%d warm, %d cold (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
 	}
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)

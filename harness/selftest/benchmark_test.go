@@ -91,10 +91,7 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if !testinput.Long() {
 		arguments += " " + c.Keys["quick"]
 	}
-	if *warm {
-		arguments += " --warm"
-	}
-	output, status := lostreply(arguments)
+	output, status := lostreply(arguments + map[bool]string{false: " --cold", true: " --warm"}[*warm])
 	if *update && !*warm && testinput.Long() && c.Keys["asks"] == "" {
 		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
 		if err := recorded.Write(file, filepath.Join(project, savedTests)); err != nil {

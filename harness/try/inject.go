@@ -65,7 +65,7 @@ func (t *runner) inject(
 	progress, batches := progress{runner: t, plan: pl, told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
 	for {
 		if isTimeUp() {
-			facts.Faults = t.onlyBegun(facts.Faults, begun)
+			facts.Faults = t.onlyBegun(facts.Faults, verdict.Decide(facts, cache).Wishes(), begun)
 		}
 		v := verdict.Decide(facts, cache)
 		progress.tell(v, facts.Faults)
@@ -81,7 +81,7 @@ func (t *runner) inject(
 			go func() {
 				run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
 					if in != nil {
-						return batches.run(ctx, in, pl, w)
+						return batches.run(ctx, in, w)
 					}
 					return t.grant(ctx, pl, w)
 				})
@@ -111,10 +111,11 @@ func (o Options) shareOfTime(jobs int) (isUp func() bool) {
 	return func() bool { return o.Time > 0 && realtime.Now().After(end) }
 }
 
-// onlyBegun returns the faults whose first run has begun, and notes the others.
-func (t *runner) onlyBegun(faults []verdict.Fault, begun map[string]bool) (kept []verdict.Fault) {
+// onlyBegun returns the faults whose run has begun, and notes the others. A warm run that has failed a guard is no run.
+func (t *runner) onlyBegun(faults []verdict.Fault, wishes []verdict.Wish, begun map[string]bool) (kept []verdict.Fault) {
 	for _, f := range faults {
-		if begun[f.Key] || f.Kind == "" {
+		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool { return w.Fault == f.Key && !begun[w.Key] && (w.IsFirstRun() || w.IsRedone) })
+		if !isLeft || f.Kind == "" {
 			kept = append(kept, f)
 		} else {
 			t.saved.index.OutOfTime = append(t.saved.index.OutOfTime, f.Key)
@@ -163,6 +164,9 @@ func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ ve
 	return r.Observation, nil
 }
 
+// costOfWeeks is about how many faults take as long as one run of 32 virtual days. Only the estimate uses it.
+const costOfWeeks = 6
+
 // progress tells the user how the faults end, while they are tried.
 type progress struct {
 	*runner
@@ -186,7 +190,15 @@ func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
 			p.options.Say(p.system.Conceal(fmt.Sprintf("no verdict for %s (%s): %s", o.Fault.Title, o.Fault.Kind, o.Doubt)))
 		}
 	}
-	p.options.Progress(done, planned, len(slices.DeleteFunc(v.Wishes(), func(w verdict.Wish) bool { return w.Fault != "" })))
+	further := 0
+	for _, w := range v.Wishes() {
+		if w.TakesWeeks() {
+			further += costOfWeeks
+		} else if !w.IsFirstRun() {
+			further++
+		}
+	}
+	p.options.Progress(done, planned, further)
 	for _, f := range v.Findings() {
 		if f.Tries > 0 && !p.told[f.Run.Cause] && !p.isRepeat && len(v.Wishes()) > 0 {
 			p.told[f.Run.Cause] = true

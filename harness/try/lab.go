@@ -13,22 +13,41 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// experiment makes a run without a fault that the judge asks for.
+// experiment makes a cold run without a fault that the judge asks for.
 func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experiment) (*observation, error) {
-	nothingArrives := e.Jobs == nil && t.job.Requests && t.job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
+	if e.Refuse != "" {
+		return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, refuseForGood(e.Refuse))
+	}
+	if known := knownResult(pl, e); known != nil {
+		return known, nil
+	}
+	return t.runValue(ctx, stepsOf(pl, e), nil)
+}
+
+// knownResult returns the result of an experiment that needs no run, or nil.
+func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
+	nothingArrives := e.Jobs == nil && pl.Job.Requests && pl.Job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
 		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
 	})
 	switch {
-	case e.Refuse != "":
-		return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, refuseForGood(e.Refuse))
 	case len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests): // only a client's requests can be withheld
-		return &observation{}, nil
+		return &observation{}
 	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0:
-		return observed(pl.Experiments.Start), nil
-	case e.Jobs != nil && !t.job.IsAdded(): // each run is a job, and all are alike
-		return observed(pl.Experiments.Two), nil
+		return observed(pl.Experiments.Start)
+	case e.Jobs != nil && !pl.Job.IsAdded(): // each run is a job, and all are alike
+		return observed(pl.Experiments.Two)
 	}
-	return t.runValue(ctx, func(s *plan.Script) {
+	return nil
+}
+
+// mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
+// weeks of their own.
+func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
+	return pl.Job.Requests && e.Refuse == "" && !e.Apart && e.Lasts == 0 && knownResult(pl, e) == nil
+}
+
+func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
+	return func(s *plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())
 		s.Thorough, s.Until = e.Lasts > 0, e.Lasts
 		switch {
@@ -50,7 +69,7 @@ func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experime
 		default:
 			s.OpenInTurn(e.Jobs[0], e.Jobs[1])
 		}
-	}, nil)
+	}
 }
 
 func refuseForGood(call string) func(*scenario.Scenario) {

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -50,6 +51,7 @@ type idle struct {
 	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
 	guesses        []plan.Job          // jobs for the tables that they poll, the most likely first
 	unseen         []plan.Job          // jobs for the tables that they may poll unseen: see findPolled
+	startCost      time.Duration
 	hasJava        bool
 	ignored        int // how many addresses they call in vain
 }
@@ -116,6 +118,7 @@ func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) 
 	if err != nil {
 		return lessons{}, err
 	}
+	t.startCost = without.startCost
 	withoutJob := without // findJob may change that
 	t.job.Requests = t.job.Command != "" && len(without.listening) > 0
 	if t.job.Requests {
@@ -170,7 +173,7 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *fixture.Fixture) error {
 		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
-		without.hasJava = len(fx.JavaProcesses()) > 0
+		without.hasJava, without.startCost = len(fx.JavaProcesses()) > 0, fx.Usage().CPU
 		for _, worker := range fx.Workers() {
 			if len(worker.Ports()) > 0 {
 				without.listening = append(without.listening, worker.Program)

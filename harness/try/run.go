@@ -36,8 +36,9 @@ type runner struct {
 	saved    *saved
 	isRepeat bool // it judges a saved try again
 
-	waits waits
-	meter meter
+	waits     waits
+	meter     meter
+	startCost time.Duration // the CPU time in which the programs start
 	// limits are generous until the experiments have measured the programs.
 	limits limits
 }

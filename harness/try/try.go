@@ -40,8 +40,8 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
-	// Warm lets the programs live on from one fault to the next.
-	Warm bool
+	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
+	Cold, Warm bool
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
 	Only, Skip []string
 	// Parallel is how many runs are made at once; 0 to choose that from the cores and the memory.

@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"lostreply/harness"
 	"lostreply/harness/fixture"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -21,7 +23,8 @@ import (
 const (
 	// batchSize limits the faults that the same programs get, and so those that run again if the programs turn out to have changed.
 	batchSize = 40
-	// A batch pays if it gets this many faults. It costs a start and a control run.
+	// Warm runs pay if a start takes this much CPU time, and each batch gets this many faults. It costs a start and a control run.
+	slowStart    = 750 * time.Millisecond
 	fewestFaults = 5
 )
 
@@ -34,12 +37,15 @@ type batch struct {
 	system   *scenario.System
 	faults   int
 	isOver   bool
-	failure  error // why its programs could not start or go back
+	// hasNew is true if a program has ended in its last run. The one that takes its place may not have seen the job.
+	hasNew  bool
+	failure error // why its programs could not start or go back
 }
 
 // batches decides which runs are warm. One goroutine uses it.
 type batches struct {
 	*runner
+	plan         *plan.Plan
 	faults       map[string]plan.Planned // that may run warm, by their keys
 	most         int                     // batches at once
 	all          []*batch
@@ -47,8 +53,8 @@ type batches struct {
 }
 
 func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
-	b := &batches{runner: t, faults: map[string]plan.Planned{}}
-	if !t.options.Warm || t.isRepeat || t.date.IsZero() {
+	b := &batches{runner: t, plan: pl, faults: map[string]plan.Planned{}}
+	if t.options.Cold || t.isRepeat || t.date.IsZero() || t.startCost < slowStart && !t.options.Warm {
 		return b
 	}
 	if why := pl.WhyCold(); why != "" {
@@ -60,24 +66,31 @@ func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
 			b.faults[f.Key] = p
 		}
 	}
-	b.most = max(1, min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults))
+	if b.most = min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults); t.options.Warm {
+		b.most = max(1, b.most)
+	}
 	return b
 }
 
 func (b *batches) takes(w verdict.Wish) bool {
-	_, mayRunWarm := b.faults[w.Key]
-	return mayRunWarm && b.most > 0
+	if w.Experiment != nil { // it is not worth a batch of its own
+		return b.most > 0 && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) && slices.ContainsFunc(b.all, b.isOpen)
+	}
+	_, isListed := b.faults[w.Key]
+	return isListed && b.most > 0
+}
+
+// isOpen reports whether a batch may get a further run, now or when it is no longer busy.
+func (b *batches) isOpen(each *batch) bool {
+	return each.isBusy || !each.isOver && each.faults < batchSize && each.system == b.system.Loaded()
 }
 
 // assign returns the batch for one of some wishes, and marks it as busy. It returns nil for a cold run, and false if the
 // wish must wait.
 func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayBegin bool) {
-	isOpen := func(each *batch) bool {
-		return each.isBusy || !each.isOver && each.faults < batchSize && each.system == b.system.Loaded()
-	}
 	at := slices.IndexFunc(b.all, func(each *batch) bool { return each.name == w.Control })
 	switch {
-	case at >= 0 && (b.all[at].isBusy || isOpen(b.all[at]) && slices.ContainsFunc(waiting, b.takes)):
+	case at >= 0 && (b.all[at].isBusy || b.isOpen(b.all[at]) && slices.ContainsFunc(waiting, b.takes)):
 		return nil, false
 	case at >= 0:
 	case !b.takes(w):
@@ -86,8 +99,8 @@ func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayB
 		}
 		return nil, true
 	default:
-		at = slices.IndexFunc(b.all, func(each *batch) bool { return !each.isBusy && isOpen(each) })
-		if closed := len(slices.DeleteFunc(slices.Clone(b.all), isOpen)); at < 0 && len(b.all)-closed >= b.most {
+		at = slices.IndexFunc(b.all, func(each *batch) bool { return !each.isBusy && b.isOpen(each) })
+		if closed := len(slices.DeleteFunc(slices.Clone(b.all), b.isOpen)); at < 0 && (len(b.all)-closed >= b.most || w.Experiment != nil) {
 			return nil, false
 		}
 		if b.warm++; at < 0 {
@@ -126,51 +139,82 @@ func (b *batch) end(ctx context.Context) (err error) {
 	return err
 }
 
-// run makes a warm run: a fault, or the control run that ends a batch. If that fails, the observation has a problem.
-func (b *batches) run(ctx context.Context, in *batch, pl *plan.Plan, w verdict.Wish) (_ verdict.Observation, err error) {
+// run makes a warm run: a fault, an experiment, or the control run that ends a batch. If that fails, the observation has a problem.
+func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict.Observation, err error) {
 	defer b.meter.awaitTurn()()
-	prepared := func(write func(*plan.Script)) *scenario.Scenario {
-		s := b.scenarioOf(write)
-		s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: eventsOf(b.faults)}}, s.Steps...)
-		s.Prepare()
-		return s
-	}
 	if in.system == nil {
-		in.system = b.system.Loaded()
-		steps := 1 // that of the events
-		start := prepared(func(s *plan.Script) {
-			s.StartWorkers()
-			s.Add("wait", &step.Wait{Rest: true, Quiet: plan.Moment})
-			steps += len(s.Steps)
-			s.AddJob(1) // for the plan, which then has its program
-		})
-		start.Steps = start.Steps[:steps]
-		in.programs, in.failure = harness.StartWarm(ctx, b.shared, start)
-	}
-	p, r := plan.OneJob, &observation{}
-	if w.Control == "" {
-		p, in.faults = b.faults[w.Key], in.faults+1
-	}
-	if in.failure == nil {
-		r = b.observe(ctx, prepared(func(s *plan.Script) { p.Write(s, string(p.Phase)) }), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
-			result, in.failure = in.programs.Run(ctx, s, hooks)
-			return result
-		})
+		b.start(ctx, in)
 	}
 	switch {
-	case ctx.Err() != nil:
+	case w.Control != "":
+		r = b.control(ctx, in)
+	case w.Experiment != nil:
+		r = b.runSteps(ctx, in, stepsOf(b.plan, *w.Experiment))
+		r.Control = new(b.control(ctx, in))
+	default:
+		p := b.faults[w.Key]
+		r = b.runSteps(ctx, in, func(s *plan.Script) { p.Write(s, string(p.Phase)) })
+		in.faults++
+	}
+	if ctx.Err() != nil {
 		in.failure = nil
 		return verdict.Observation{}, context.Cause(ctx)
-	case in.failure != nil:
-		r.Problem = in.failure.Error()
-	case b.system.AddCalls(r.History, r.refused, false, b.say) != nil || w.Control == "" && b.system.Loaded() != in.system:
+	}
+	if w.Control == "" && b.system.Loaded() != in.system {
 		r.Problem = errUnknownCall.Error()
 	}
 	if in.failure != nil || w.Control != "" {
 		err = in.end(ctx)
 	}
-	r.Batch, r.Guesses = in.name, b.guessesIn(r.History, pl.Baseline())
-	return r.Observation, err
+	return r, err
+}
+
+// control gives the job without a fault to programs that have all had it before. Only those can show that they remember it.
+func (b *batches) control(ctx context.Context, in *batch) verdict.Observation {
+	job := func(s *plan.Script) { s.Open(1) }
+	if in.hasNew {
+		b.runSteps(ctx, in, job)
+	}
+	return b.runSteps(ctx, in, job)
+}
+
+func (b *batches) start(ctx context.Context, in *batch) {
+	in.system = b.system.Loaded()
+	steps := 1 // that of the events
+	start := b.prepared(in, func(s *plan.Script) {
+		s.StartWorkers()
+		s.Add("wait", &step.Wait{Rest: true, Quiet: plan.Moment})
+		steps += len(s.Steps)
+		s.AddJob(1) // for the plan, which then has its program
+	})
+	start.Steps = start.Steps[:steps]
+	in.programs, in.failure = harness.StartWarm(ctx, b.shared, start)
+}
+
+func (b *batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenario {
+	s := b.scenarioOf(write)
+	s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: eventsOf(b.faults)}}, s.Steps...)
+	s.Prepare()
+	return s
+}
+
+func (b *batches) runSteps(ctx context.Context, in *batch, write func(*plan.Script)) verdict.Observation {
+	r := &observation{}
+	if in.failure == nil {
+		r = b.observe(ctx, b.prepared(in, write), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
+			result, in.failure = in.programs.Run(ctx, s, hooks)
+			return result
+		})
+	}
+	if in.failure != nil {
+		r.Problem = in.failure.Error()
+	} else if ctx.Err() == nil && b.system.AddCalls(r.History, r.refused, false, b.say) != nil {
+		r.Problem = errUnknownCall.Error()
+	}
+	in.hasNew = slices.ContainsFunc(r.History.Workers, func(w history.Worker) bool { return !w.StillRunning() && !slices.Contains(b.job.Senders, w.Program) }) ||
+		r.History.Any(func(op *history.Operation) bool { return op.Fault == "blackhole" }) // a program that may hang is replaced
+	r.Batch, r.Guesses = in.name, b.guessesIn(r.History, b.plan.Baseline())
+	return r.Observation
 }
 
 // eventsOf is a step that only tells the plan the events of some faults. A worker names only those that its scenario uses, and a

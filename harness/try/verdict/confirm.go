@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -21,6 +22,7 @@ type Confirmation struct {
 
 	instead    *Outcome // counts in place of the run, which is then not confirmed
 	isOnlyWarm bool     // the run was warm, and its cold repeat ends otherwise
+	isWipedOut bool     // the run was warm, and the 32 days of its cold repeat have left no trace of either end
 }
 
 // confirmAll returns the findings of the outcomes. It looks at the repeats of one run for each. They may clear that run, or
@@ -40,9 +42,9 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 			}
 			switch c, isFinal := cached(d, "repeats of "+f.Run.Key, func() Confirmation { return d.confirm(f.Test) }); {
 			case !isFinal:
-			case c.isOnlyWarm:
-				for _, warm := range slices.DeleteFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() }) {
-					d.wish(coldRun(warm.Fault))
+			case c.isOnlyWarm || c.isWipedOut:
+				for _, warm := range slices.DeleteFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || c.isWipedOut && o.Key != f.Run.Key }) {
+					d.wish(confirmingRun(warm.Fault))
 					all, isSettled = slices.DeleteFunc(all, func(o Outcome) bool { return o.Key == warm.Key }), false
 				}
 			case c.instead != nil:
@@ -52,7 +54,7 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 			}
 		}
 		if isSettled {
-			return slices.DeleteFunc(found, func(f Finding) bool { return f.Run.IsWarm() && f.Tries == 0 }), all
+			return d.withColdProof(found), all
 		}
 	}
 }
@@ -65,7 +67,7 @@ func (d *decider) confirm(test Test) Confirmation {
 	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
 	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries); c.Tries++ {
 		again := o
-		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), o.Key)
+		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), strings.TrimPrefix(o.Key, coldPrefix))
 		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
 		second := d.judgeRepeat(o, again, harm)
 		if d.lacks != nil {
@@ -86,7 +88,7 @@ func (d *decider) confirm(test Test) Confirmation {
 			return Confirmation{instead: &second}
 		}
 		if o.IsWarm() && (second.IsWarm() || !second.shows(harm) || second.Cause != o.Cause) {
-			return Confirmation{isOnlyWarm: true}
+			return Confirmation{isOnlyWarm: !second.IsWarm(), isWipedOut: second.IsWarm()}
 		}
 		if second.shows(harm) {
 			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck

@@ -102,6 +102,8 @@ type Observation struct {
 	Guesses  []Guess
 	// Batch is the same for the warm runs that have shared their programs. It is empty for a cold run.
 	Batch string `json:",omitempty"`
+	// Control is set for a warm experiment: it is the job without a fault, which the same programs got next.
+	Control *Observation `json:",omitempty"`
 	// Held is the ID of the operation at its breakpoint.
 	Held int `json:",omitempty"`
 }
@@ -129,9 +131,14 @@ type Wish struct {
 	// Otherwise it is a run with the fault that has this key. With Prompt, a killed program starts again at once.
 	Fault  string
 	Prompt bool
-	// IsRedone is true if the fault has had a warm run that does not count. Only a first run may be warm.
+	// IsRedone is true if it replaces a warm run that has failed a guard.
 	IsRedone bool
 }
 
 // IsFirstRun reports whether it asks for a fault that has had no run so far.
 func (w Wish) IsFirstRun() bool { return w.Key == w.Fault }
+
+// TakesWeeks reports whether its run may go on for 32 virtual days.
+func (w Wish) TakesWeeks() bool {
+	return w.Repeat != nil && IsUnfinished(w.Repeat.Harm) || w.Experiment != nil && w.Experiment.Lasts > 0
+}

@@ -177,7 +177,12 @@ func (d *decider) wish(w Wish) {
 
 // experiment is the judge's lab.
 func (d *decider) experiment(e judge.Experiment) history.History {
-	if r, _ := d.run(Wish{Key: "experiment: " + e.String(), Experiment: &e}); r.Complete {
+	key := "experiment: " + e.String()
+	r, _ := d.run(Wish{Key: key, Experiment: &e})
+	if r.IsWarm() && (r.Problem != "" || r.Control == nil || !d.passesControl(*r.Control)) {
+		r, _ = d.run(Wish{Key: coldPrefix + key, Experiment: &e, IsRedone: true})
+	}
+	if r.Complete {
 		return r.History
 	}
 	return history.History{}

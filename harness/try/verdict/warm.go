@@ -16,9 +16,14 @@ import (
 //     And no generated idempotency key has come in two runs of the batch.
 //  3. A cold run shows each finding and each question too.
 //  4. No fault of its batch has left work for a later day. That work could make up for what another fault has lost.
+//
+// A warm experiment says which ends are allowed, so it can't wait for the end of its batch. It has a control run of its own.
+
+// coldPrefix begins the key of a run that replaces a warm one.
+const coldPrefix = "cold "
 
 // coldRun is the wish to make a warm run again.
-func coldRun(f Fault) Wish { return Wish{Key: "cold " + f.Key, Fault: f.Key, IsRedone: true} }
+func coldRun(f Fault) Wish { return Wish{Key: coldPrefix + f.Key, Fault: f.Key, IsRedone: true} }
 
 // isSound applies the first two guards. Until the control run has come, it goes by the first.
 func (d *decider) isSound(f Fault, warm Observation) bool {
@@ -38,15 +43,19 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 		}
 		return true
 	})
-	if !hasSameWay {
-		return false
-	}
 	key := "control of batch " + warm.Batch
 	isAsBefore, isFinal := cached(d, key, func() bool {
 		control, found := d.run(Wish{Key: key, Control: warm.Batch})
-		return found && control.Problem == "" && d.model.EndsLikeBaseline(control.History) && !d.remembersKey(warm.Batch)
+		return found && d.passesControl(control) && !d.remembersKey(warm.Batch)
 	})
-	return isAsBefore || !isFinal
+	return hasSameWay && (isAsBefore || !isFinal)
+}
+
+// confirmingRun is the wish to see in a cold run what a warm one has shown.
+func confirmingRun(f Fault) Wish { return Wish{Key: coldRun(f).Key, Fault: f.Key} }
+
+func (d *decider) passesControl(control Observation) bool {
+	return control.Problem == "" && d.model.EndsLikeBaseline(control.History)
 }
 
 // remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which the baseline does not have.
@@ -77,6 +86,7 @@ func (d *decider) remembersKey(batch string) bool {
 }
 
 // withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for that.
+// It waits for the first run of each fault, and then begins with those that ask most. So few cold runs cover all names.
 func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	asked := map[string]bool{}
 	asksAnew := func(o Outcome) (isNew bool) {
@@ -92,13 +102,33 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 			asksAnew(o)
 		}
 	}
-	return slices.DeleteFunc(all, func(o Outcome) bool {
-		isOpen := o.IsWarm() && asksAnew(o)
-		if isOpen {
-			d.wish(coldRun(o.Fault))
+	isEarly, isOpen := slices.ContainsFunc(d.wishes, Wish.IsFirstRun), map[string]bool{}
+	for _, o := range slices.SortedStableFunc(slices.Values(all), func(a, b Outcome) int { return len(b.Questions()) - len(a.Questions()) }) {
+		if isOpen[o.Key] = o.IsWarm() && !isEarly && asksAnew(o); isOpen[o.Key] {
+			d.wish(confirmingRun(o.Fault))
 		}
-		return isOpen
-	})
+	}
+	return slices.DeleteFunc(all, func(o Outcome) bool { return isOpen[o.Key] })
+}
+
+// withColdProof returns the findings that a cold run has shown. While the repeat of a warm run is lacking, as after Ctrl-C,
+// another run of its finding may tell it.
+func (d *decider) withColdProof(found []Finding) (proven []Finding) {
+	confirmationOf := func(o Outcome) Confirmation {
+		c, _ := d.cache.results["repeats of "+o.Key].value.(Confirmation)
+		return c
+	}
+	for _, f := range found {
+		at := slices.IndexFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || confirmationOf(o).Tries > 0 })
+		if at > 0 {
+			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
+			f.Test, f.Confirmation = d.testOf(f.Runs[0], Leading(f.Runs[0].Harms())), confirmationOf(f.Runs[0])
+		}
+		if at >= 0 {
+			proven = append(proven, f)
+		}
+	}
+	return proven
 }
 
 // withoutLateWork applies the fourth guard to the warm runs that have passed.
