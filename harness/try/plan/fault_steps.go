@@ -94,13 +94,20 @@ func failWithLockTimeout(s *Script, p Point) {
 	s.Add("fail", &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: p.store.LockTimeout})
 }
 
+func beginOutage(s *Script, p Point, readOnly bool) {
+	if len(s.Job.Workers) > 1 { // or chance would decide which writes of the others come before it
+		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+	}
+	s.Add("outage", &step.Outage{Of: text(p.To), For: outageLength, ReadOnly: readOnly})
+}
+
 func failReadOnly(s *Script, p Point) {
-	s.Add("outage", &step.Outage{Of: text(p.To), For: outageLength, ReadOnly: true})
+	beginOutage(s, p, true)
 	failQuery(s, p, p.store.ReadOnly)
 }
 
 func severInOutage(s *Script, p Point) {
-	s.Add("outage", &step.Outage{Of: text(p.To), For: outageLength})
+	beginOutage(s, p, false)
 	sever(s, p)
 }
 
