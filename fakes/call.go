@@ -20,6 +20,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // MaxBodyBytes bounds the body of a call. A call with a longer body is refused.
@@ -108,7 +109,7 @@ func isDisconnect(err error) bool {
 func (s *Service) match(call *call) {
 	for _, endpoint := range s.endpoints {
 		params, ok := endpoint.match(call)
-		if !ok {
+		if !ok || !s.hasFields(endpoint.call.With, call, textOf(params["id"])) {
 			continue
 		}
 		call.Name, call.definition, call.Kind = endpoint.name, endpoint.call, history.RequestCall
@@ -120,15 +121,19 @@ func (s *Service) match(call *call) {
 	}
 }
 
+// hasFields reports whether a call has some values, or else the object with an id.
+func (s *Service) hasFields(wanted yaml.Map[yaml.Value], call *call, id string) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return !slices.ContainsFunc(wanted.Entries, func(each yaml.Entry[yaml.Value]) bool {
+		return cmp.Or(textOf(field(call.Fields, each.Name)), textOf(field(s.objects[id], each.Name))) != textOf(each.Value.Plain())
+	})
+}
+
 // match reports whether a call goes to the endpoint. If so, it also returns the value of each {NAME} in the path.
 func (e *endpoint) match(call *call) (params map[string]any, ok bool) {
 	if e.method != call.method {
 		return nil, false
-	}
-	for _, wanted := range e.call.With.Entries {
-		if fmt.Sprint(field(call.Fields, wanted.Name)) != fmt.Sprint(wanted.Value.Plain()) {
-			return nil, false
-		}
 	}
 	for _, pattern := range e.patterns {
 		match := pattern.FindStringSubmatch(call.path)

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"lostreply/harness/fault"
@@ -34,10 +35,13 @@ type Client struct {
 	Turn func(nth int) Turn
 	// AnyDown reports whether a program of the run is down or starting again.
 	AnyDown func() bool
+	// Webhooks are the endpoints at which each POST is an event.
+	Webhooks []*url.URL
 
-	mutex    sync.Mutex
-	requests []*clientRequest // see history.Operation.Sending
-	last     *clientRequest   // that the worker has made
+	lastReply atomic.Value // see LastReply
+	mutex     sync.Mutex
+	requests  []*clientRequest // see history.Operation.Sending
+	last      *clientRequest   // that the worker has made
 	// postponed waits for the next request like it; nil if none does.
 	postponed *clientRequest
 }
@@ -174,6 +178,8 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 
 // add numbers a request. If the same one was sent early, it returns that.
 func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clientRequest {
+	op.Sent.IsEvent = op.Sent.IsEvent ||
+		op.Verb == http.MethodPost && slices.ContainsFunc(c.Webhooks, func(endpoint *url.URL) bool { return endpoint.Path == op.Object })
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	at := slices.IndexFunc(c.requests, func(r *clientRequest) bool {
@@ -228,7 +234,7 @@ func (s *Server) Resend() error {
 	if request == nil {
 		return ErrNothingSent
 	}
-	s.Client.beside(func() { s.resendUntilAnswered(s.ctx, request, s.sendCopy(s.ctx, request)) })
+	beside(s.Client.Work, func() { s.resendUntilAnswered(s.ctx, request, s.sendCopy(s.ctx, request)) })
 	return nil
 }
 
@@ -239,7 +245,7 @@ func (s *Server) SendEarly(r *http.Request, route Route) {
 	op := s.describePeerCall(route.Name, r, body)
 	op.Sent = sentOf(r, body)
 	request := s.Client.add(op, route, &earlyReply{known: make(chan struct{})})
-	s.Client.beside(func() {
+	beside(s.Client.Work, func() {
 		defer close(request.early.known)
 		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.meaning() < http.StatusBadRequest {
 			request.early.success = reply
@@ -248,10 +254,10 @@ func (s *Server) SendEarly(r *http.Request, route Route) {
 }
 
 // beside runs a task while the worker goes on.
-func (c *Client) beside(task func()) {
-	c.Work.Begin()
+func beside(work *realtime.Work, task func()) {
+	work.Begin()
 	go func() {
-		defer c.Work.End()
+		defer work.End()
 		task()
 	}()
 }
@@ -266,7 +272,7 @@ func (s *Server) resendUntilAnswered(ctx context.Context, request *clientRequest
 			reply = s.sendCopy(ctx, request)
 		}
 		if ctx.Err() != nil && !reply.isAnswer() && s.ctx.Err() == nil {
-			s.Client.beside(func() { s.resendUntilAnswered(s.ctx, request, nil) })
+			beside(s.Client.Work, func() { s.resendUntilAnswered(s.ctx, request, nil) })
 		}
 		if ctx.Err() != nil {
 			break
@@ -288,14 +294,18 @@ func (c *Client) awaitCopy(ctx context.Context, earlier int) {
 
 // sendCopy sends a request over a new connection, and returns nil if no reply comes.
 func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientReply {
-	c, sent := s.Client, request.op.Sent
 	conn := request.route.Dial(ctx.Done())
 	if conn == nil {
 		return nil
 	}
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	op, _, decision := s.gate.Admit(request.op, history.Request) // without a name, it is never held
+	return exchange(s.gate, s.Client.Time, s.Client.Work, conn, request.op, request.op.Sent)
+}
+
+// exchange sends a request of lostreply itself, and records it. It returns nil if no reply comes. The caller is a task of work.
+func exchange(gate *fault.Gate, timer Timer, work *realtime.Work, conn net.Conn, request history.Operation, sent *history.Sent) *clientReply {
+	op, _, decision := gate.Admit(request, history.Request) // without a name, it is never held
 	r, err := http.NewRequest(op.Verb, sent.URL, bytes.NewReader([]byte(sent.Body)))
 	if decision.Abandoned || err != nil {
 		return nil
@@ -305,18 +315,18 @@ func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientRe
 	if r.Header["User-Agent"] == nil {
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own
 	}
-	stop := c.Time.After(clientTimeout, func() {
-		c.Work.Begin()
+	stop := timer.After(clientTimeout, func() {
+		work.Begin()
 		_ = conn.Close()
 	})
 	_ = r.Write(conn) // the program may reply without reading all
-	c.Work.End()      // the connection counts instead
+	work.End()        // the connection counts instead
 	reply := &clientReply{}
 	if reply.Response, err = http.ReadResponse(bufio.NewReader(conn), r); err == nil {
 		reply.body, err = io.ReadAll(io.LimitReader(reply.Body, MaxBodyBytes))
 	}
 	if stop() {
-		c.Work.Begin()
+		work.Begin()
 	}
 	if err != nil {
 		return nil
@@ -325,8 +335,18 @@ func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientRe
 	replied := *op
 	replied.StandsFor = reply.standsFor
 	replied.Status, replied.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, reply.body)
-	s.gate.Admit(replied, history.Reply)
+	gate.Admit(replied, history.Reply)
 	return reply
+}
+
+// LastReply returns the Location and the body of the last reply that the worker has got from another program.
+func (c *Client) LastReply() string { return textOf(c.lastReply.Load()) }
+
+// noteReply does nothing for a nil client.
+func (c *Client) noteReply(header http.Header, body []byte) {
+	if c != nil {
+		c.lastReply.Store(header.Get("Location") + "\n" + string(body))
+	}
 }
 
 // relayCopy gives the worker the reply to a copy of its request, and closes its connection.
@@ -334,6 +354,7 @@ func (g *gatedCall) relayCopy(reply *clientReply) connAction {
 	if reply == nil {
 		return hangUp
 	}
+	g.server.Client.noteReply(reply.Header, reply.body)
 	whole := *reply.Response
 	whole.Body, whole.Close = io.NopCloser(bytes.NewReader(reply.body)), true
 	return g.relayReply(&whole)

@@ -266,19 +266,19 @@ func readMail(raw []byte) map[string]any {
 		subject = decoded
 	}
 	fields["subject"] = subject
-	fields["text"] = textOf(message.Header.Get, message.Body)
+	fields["text"] = mailText(message.Header.Get, message.Body)
 	return fields
 }
 
-// textOf returns the first text of a mail, or of one of its parts (RFC 2045 and 2046).
-func textOf(header func(string) string, body io.Reader) string {
+// mailText returns the first text of a mail, or of one of its parts (RFC 2045 and 2046).
+func mailText(header func(string) string, body io.Reader) string {
 	mediaType, parameters, _ := mime.ParseMediaType(header("Content-Type"))
 	if strings.HasPrefix(mediaType, "multipart/") {
 		part, err := multipart.NewReader(body, parameters["boundary"]).NextRawPart()
 		if err != nil {
 			return ""
 		}
-		return textOf(part.Header.Get, part)
+		return mailText(part.Header.Get, part)
 	}
 	switch strings.ToLower(header("Content-Transfer-Encoding")) {
 	case "quoted-printable":

@@ -175,6 +175,7 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 		gated.decision.ReportApplied()
 		return hangUp, true
 	}
+	gated.server.Client.noteReply(reply.Header, body)
 	return gated.relayReply(reply), false
 }
 

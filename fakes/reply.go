@@ -111,6 +111,8 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		}
 		if answer == base && !accepted.replayed {
 			applyRules(call, fields, values)
+			s.addTotals(call, fields)
+			s.addExpiry(fields)
 		} else if answer == base && len(call.definition.Rules) > 0 {
 			maps.Copy(fields, accepted.replyFields)
 		}
@@ -121,9 +123,15 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 	if result.body == nil {
 		s.saveReply(call, accepted, fields, values)
 		if call.definition.Lists == "" && scenario.IsSuccess(result.status) {
-			fields = s.completed(call.path, fields)
+			fields = s.expanded(call, s.completed(call.path, fields))
+		}
+		if part, isShown := fields[call.definition.Shows].(map[string]any); isShown {
+			fields = part
 		}
 		result.body = mustMarshal(fields)
+	}
+	if entry == nil {
+		return s.withDocument(call, result)
 	}
 	return result
 }
@@ -224,19 +232,24 @@ func (p placeholders) fill(template string, insideJSON bool) string {
 
 // fillAll replaces each ${NAME} in all texts of a body.
 func (p placeholders) fillAll(body any) any {
+	return mapTexts(body, func(text string) any { return p.fill(text, false) })
+}
+
+// mapTexts returns a copy of a plain JSON value in which each text is replaced.
+func mapTexts(body any, replace func(string) any) any {
 	switch data := body.(type) {
 	case string:
-		return p.fill(data, false)
+		return replace(data)
 	case []any:
 		list := make([]any, len(data))
 		for i, item := range data {
-			list[i] = p.fillAll(item)
+			list[i] = mapTexts(item, replace)
 		}
 		return list
 	case map[string]any:
 		object := make(map[string]any, len(data))
 		for name, value := range data {
-			object[name] = p.fillAll(value)
+			object[name] = mapTexts(value, replace)
 		}
 		return object
 	default:

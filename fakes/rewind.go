@@ -17,7 +17,8 @@ func (s *Service) Checkpoint() (rewind func()) {
 		for _, operation := range s.arrivals[calls:] {
 			s.forgotten[operation] = true
 		}
-		s.memory, s.waits = saved.clone(), nil
+		s.cancelLater()
+		s.memory, s.waits, s.rewinds = saved.clone(), nil, s.rewinds+1
 		for key, accepted := range s.acceptances {
 			accepted.date = accepted.date.Add(s.gate.Date().Sub(date))
 			s.acceptances[key] = accepted
@@ -31,6 +32,8 @@ func (m memory) clone() memory {
 	m.countsForScript, m.used = maps.Clone(m.countsForScript), maps.Clone(m.used)
 	m.lastIDs, m.acceptances, m.idsByRef = maps.Clone(m.lastIDs), maps.Clone(m.acceptances), cloneLists(m.idsByRef)
 	m.objects, m.collections, m.taken = maps.Clone(m.objects), cloneLists(m.collections), maps.Clone(m.taken)
+	m.documents, m.visited, m.unanswered = maps.Clone(m.documents), maps.Clone(m.visited), maps.Clone(m.unanswered)
+	m.declines, m.declinedAs, m.sent, m.withheld = maps.Clone(m.declines), maps.Clone(m.declinedAs), slices.Clone(m.sent), slices.Clone(m.withheld)
 	return m
 }
 

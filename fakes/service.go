@@ -14,6 +14,8 @@
 // If the worker hangs up, its held request still counts: it is accepted when the breakpoint ends, and the reply goes
 // nowhere. The request is dropped only if a fault stops it, or if the worker is killed.
 //
+// A service may call back: see webhooks.go, and buyer.go for payments on its own page.
+//
 // Peer calls over HTTP use the same Server, and also pass the gate twice: see peer_call.go. The other program sends the
 // reply, and no journal has these calls.
 package fakes
@@ -42,12 +44,17 @@ var ErrClosed = errors.New("the service is closed")
 
 // Service is the fake of one service in one run. All its methods are safe for concurrent use.
 type Service struct {
+	// Outside is set before the first call. Without it, the service sends no webhooks.
+	Outside *Outside
+
 	name        string
 	displayName string
 	logPath     string
 	endpoints   []endpoint
 	procedures  []protoreflect.MethodDescriptor
 	usual       yaml.Map[yaml.Value] // see scenario.Service.Objects
+	webhooks    *scenario.Webhooks   // nil if it has none
+	page        *endpoint            // on which a buyer pays; nil if it has none
 	script      Script
 	gate        *fault.Gate
 
@@ -59,6 +66,8 @@ type Service struct {
 	forgotten map[int]bool    // the IDs of the operations that a rewind has taken out of the journal
 	servers   map[history.WorkerID]*Server
 	closed    bool
+	rewinds   int
+	alarms    []func() bool // each stops a task: see later
 }
 
 // memory is what calls leave in a service. Its method clone must copy each map and list.
@@ -75,6 +84,17 @@ type memory struct {
 	objects         map[string]map[string]any // the fields of the last reply, by id
 	collections     map[string][]listed       // by their path, the oldest first
 	taken           map[string]taken          // by the id of the object
+	documents       map[string]document       // by their path
+
+	visited      map[history.WorkerID]string // by buyer, the id of the offer
+	isBuyerHasty bool                        // see HurryBuyers
+	declines     map[string]int              // how many more calls are declined, by their name
+	declinedAs   map[string]string           // the id of a declined object, by idempotency key
+
+	sent, withheld []webhook
+	isWithholding  bool
+	lastDue        time.Time   // of the first attempts
+	unanswered     map[int]int // how many first attempts are not over, by their cause
 }
 
 // endpoint is a call of system.yaml, prepared for matching.
@@ -90,18 +110,23 @@ type endpoint struct {
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
 		name: name, displayName: definition.DisplayName(name), logPath: definition.Log,
-		procedures: definition.Proto.Methods, usual: definition.Objects, script: script, gate: gate,
+		procedures: definition.Proto.Methods, usual: definition.Objects, webhooks: definition.Webhooks, script: script, gate: gate,
 		memory: memory{
 			arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
 			used:    map[*scenario.ScriptEntry]bool{},
 			lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
 			objects: map[string]map[string]any{}, collections: map[string][]listed{}, taken: map[string]taken{},
+			documents: map[string]document{}, visited: map[history.WorkerID]string{}, unanswered: map[int]int{},
+			declines: map[string]int{}, declinedAs: map[string]string{},
 		},
 		forgotten: map[int]bool{}, servers: map[history.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()
 		s.endpoints = append(s.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
+		if entry.Value.Page != nil {
+			s.page = new(s.endpoints[len(s.endpoints)-1])
+		}
 	}
 	return s
 }
@@ -110,6 +135,7 @@ func New(name string, definition scenario.Service, script Script, gate *fault.Ga
 func (s *Service) Close() {
 	s.mutex.Lock()
 	s.closed = true
+	s.cancelLater()
 	servers := slices.Collect(maps.Values(s.servers))
 	s.mutex.Unlock()
 	for _, server := range servers {
@@ -179,6 +205,7 @@ type acceptance struct {
 	hasFailed   bool           // a fault has made its reply a 500, which its key keeps
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 	conflict    bool           // it was refused, as another request has used its key
+	declined    bool           // it was refused for its card
 }
 
 // accept carries out a call, and records its effect under the ID of its operation. If the call has a known idempotency
@@ -229,13 +256,19 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refused
 		if call.Ref != "" {
 			s.idsByRef[call.Ref] = append(s.idsByRef[call.Ref], accepted.id)
 		}
-		s.effects++
-		s.gate.AddEffects(history.Effect{
-			Place: s.name, Kind: history.CallEffect, Object: call.Name, ID: call.Key, After: call.content(),
-			Transaction: s.effects, Operation: operation,
-		})
+		s.keepDocument(call)
+		s.addEffect(operation, call)
 	}
 	return accepted, nil
+}
+
+// addEffect records that a call is carried out. The caller holds the mutex.
+func (s *Service) addEffect(operation int, call call) {
+	s.effects++
+	s.gate.AddEffects(history.Effect{
+		Place: s.name, Kind: history.CallEffect, Object: call.Name, ID: call.Key, After: call.content(),
+		Transaction: s.effects, Operation: operation,
+	})
 }
 
 // keepError makes each further call with a key fail.
@@ -273,16 +306,23 @@ func (s *Service) SkipIDs(count int) {
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
-	prefix, format := call.definition.ID, "%s%d"
+	prefix := call.definition.ID
 	if example := call.exampleFields()["id"]; example != nil && prefix == "" {
 		s.lastIDs[""]++
 		return idLike(example, s.skippedIDs+s.lastIDs[""])
 	}
-	if prefix == "" {
-		prefix, format = s.name+"-msg-", "%s%04d"
+	if prefix != "" {
+		return s.nextID(prefix)
 	}
+	prefix = s.name + "-msg-"
 	s.lastIDs[prefix]++
-	return fmt.Sprintf(format, prefix, s.skippedIDs+s.lastIDs[prefix])
+	return fmt.Sprintf("%s%04d", prefix, s.skippedIDs+s.lastIDs[prefix])
+}
+
+// nextID returns the next id with a prefix, such as pi_1. The caller holds the mutex.
+func (s *Service) nextID(prefix string) string {
+	s.lastIDs[prefix]++
+	return fmt.Sprint(prefix, s.skippedIDs+s.lastIDs[prefix])
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.

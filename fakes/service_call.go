@@ -37,21 +37,31 @@ func (c *serviceCall) run() connAction {
 		return c.action
 	}
 	c.op, c.entry = c.server.service.arrive(c.op, c.call)
-	reply, accepted := c.process()
+	reply := c.carryOut()
+	c.decision.ReportApplied()
+	if c.call.definition.Page != nil {
+		c.awaitWebhooks()
+	}
+	if !c.askGate(history.Reply) {
+		return c.action
+	}
+	return c.sendReply(reply)
+}
+
+// carryOut processes a call that has arrived, and records what has come of it.
+func (c *serviceCall) carryOut() (reply reply) {
+	var accepted acceptance
+	c.server.service.change(c.op.ID, func() { reply, accepted = c.process() })
 	if accepted.key != "" && c.call.definition.Key.KeepsErrors {
 		c.key = accepted.key
 	}
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
-		call.Conflict = accepted.conflict
+		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.Page != nil
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
-	c.decision.ReportApplied()
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
-	if !c.askGate(history.Reply) {
-		return c.action
-	}
-	return c.sendReply(reply)
+	return reply
 }
 
 // operationOf describes a call for the history. A call that system.yaml does not list has no name, so no scenario can
@@ -67,6 +77,7 @@ func (s *Server) operationOf(call call) history.Operation {
 	switch {
 	case call.mail && call.method == "DATA":
 		op.Story = "sends a mail to " + call.path
+	case call.definition.Page != nil:
 	case call.mail:
 		op.Access = history.Configures
 	case call.method == http.MethodGet || call.method == http.MethodHead || call.onlyReads():
@@ -123,12 +134,15 @@ func (s *Server) recordRefusal(line string, incomplete bool) {
 // process does the service's work between the two events: it accepts or refuses the call, and makes the reply.
 func (c *serviceCall) process() (reply, acceptance) {
 	service, accepted := c.server.service, acceptance{}
-	service.processing.Lock()
-	defer service.processing.Unlock()
 	if c.call.Violation != "" {
 		return refusal(c.call.rejection, c.call.Violation), accepted
 	}
 	if c.call.Kind == history.RequestCall && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
+		if isDeclined := service.isDeclined(c.call); c.call.definition.Page != nil {
+			return service.visit(c.op, c.call, isDeclined)
+		} else if isDeclined {
+			return service.decline(c.call), acceptance{declined: true}
+		}
 		var refused *reply
 		if accepted, refused = service.accept(c.op.ID, c.call); refused != nil {
 			return *refused, accepted

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file applies what system.yaml says about a service's objects: their usual fields, and the rules for their states.
@@ -19,7 +20,7 @@ import (
 func (s *Service) refuseByState(call call) *reply {
 	object := s.objects[idOf(call)]
 	for _, rule := range call.definition.Rules {
-		if rule.Refuse != "" && object != nil && holds(rule, object) {
+		if rule.Refuse != "" && object != nil && holds(rule.If, object) {
 			shown := s.completed(call.path, object)
 			return stateRefusal(rule.Refuse, "the state of "+idOf(call)+" does not allow this call", shown)
 		}
@@ -47,9 +48,9 @@ func stateRefusal(code, explanation string, object map[string]any) *reply {
 	return &reply{status: http.StatusBadRequest, body: append(mustMarshal(map[string]any{"error": details}), '\n')}
 }
 
-func holds(rule scenario.Rule, fields map[string]any) bool {
-	for _, wanted := range rule.If.Entries {
-		if !slices.Contains(wanted.Value, fmt.Sprint(field(fields, wanted.Name))) {
+func holds(conditions yaml.Map[scenario.Strings], fields map[string]any) bool {
+	for _, wanted := range conditions.Entries {
+		if !slices.Contains(wanted.Value, textOf(field(fields, wanted.Name))) {
 			return false
 		}
 	}
@@ -59,9 +60,11 @@ func holds(rule scenario.Rule, fields map[string]any) bool {
 // applyRules sets the fields of a reply that depend on others.
 func applyRules(call call, fields map[string]any, values placeholders) {
 	for _, rule := range call.definition.Rules {
-		if rule.Refuse == "" && holds(rule, fields) {
+		if rule.Refuse == "" && holds(rule.If, fields) {
 			for _, each := range rule.Set.Entries {
-				fields[each.Name] = values.fillAll(each.Value.Plain())
+				if value := filled(values.fillAll(each.Value.Plain()), fields); value != nil || each.Value.Plain() == nil {
+					fields[each.Name] = value
+				}
 			}
 		}
 	}
@@ -128,6 +131,70 @@ func (s *Service) completed(path string, fields map[string]any) map[string]any {
 		}
 	}
 	return fields
+}
+
+// whole returns the object with an id, with the usual fields of its collection. The caller holds the mutex.
+func (s *Service) whole(id string) map[string]any {
+	for path, items := range s.collections {
+		if slices.ContainsFunc(items, func(item listed) bool { return item.id == id }) {
+			return s.completed(path, s.objects[id])
+		}
+	}
+	return s.objects[id]
+}
+
+// expanded replaces the ids in the fields that a call names with their objects (https://docs.stripe.com/api/expanding_objects).
+func (s *Service) expanded(call call, fields map[string]any) map[string]any {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	var expand func(object map[string]any, path string) map[string]any
+	expand = func(object map[string]any, path string) map[string]any {
+		name, rest, _ := strings.Cut(path, ".")
+		inner, _ := object[name].(map[string]any)
+		if id, isID := object[name].(string); isID {
+			inner = s.whole(id)
+		}
+		if inner != nil {
+			object = maps.Clone(object)
+			object[name] = expand(inner, rest)
+		}
+		return object
+	}
+	paths, _ := call.Fields["expand"].([]any)
+	for _, path := range paths {
+		fields = expand(fields, textOf(path))
+	}
+	return fields
+}
+
+// addTotals carries out a call's Totals. A price that was made before the run has the usual fields.
+func (s *Service) addTotals(call call, fields map[string]any) {
+	name := call.definition.Totals
+	if name == "" {
+		return
+	}
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	items, _ := field(s.completed(call.path, fields), name+".data").([]any)
+	var total int64
+	var priced []any
+	for _, each := range items {
+		item, _ := each.(map[string]any)
+		usual, _ := item["price"].(map[string]any)
+		if usual == nil {
+			continue
+		}
+		own, _ := item["price_data"].(map[string]any)
+		price := merge(merge(usual, s.objects[textOf(usual["id"])]), own)
+		unit, _ := strconv.ParseInt(textOf(price["unit_amount"]), 10, 64)
+		quantity, _ := strconv.ParseInt(textOf(item["quantity"]), 10, 64)
+		price["unit_amount"], fields["currency"], total = numberOf(unit), price["currency"], total+unit*quantity
+		priced = append(priced, merge(item, map[string]any{
+			"price": price, "quantity": numberOf(quantity), "currency": price["currency"], "amount_total": numberOf(unit * quantity),
+			"amount_subtotal": numberOf(unit * quantity), "description": cmp.Or(textOf(field(own, "product_data.name")), textOf(item["description"])),
+		}))
+	}
+	fields[name], fields["amount_total"], fields["amount_subtotal"] = priced, numberOf(total), numberOf(total)
 }
 
 // fitted returns a value with all that its example has beside it. Requests give lists and references in a short form:

@@ -38,6 +38,7 @@ type tryCommand struct {
 	Images      []string          `help:"Take the images from this file, which 'docker save' has written." placeholder:"FILE"`
 	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
 	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …'. Default: add a row to the table that the worker polls." placeholder:"[NAME: ]SQL|COMMAND" sep:"none"`
+	Webhook     []string          `help:"Where your program gets webhooks, such as localhost:3000/webhooks/stripe. Stripe then sends its events there." placeholder:"URL" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	OpenAPI     []string          `name:"openapi" help:"Make a fake from this OpenAPI description of a service." placeholder:"[HOST=]FILE" sep:"none"`
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
@@ -178,6 +179,9 @@ func (c *tryCommand) recall() (r recalled, err error) {
 	unique := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 	c.Answer, c.Ignore, c.OpenAPI = answers, unique(c.Ignore), unique(append(c.OpenAPI, last.OpenAPI...))
 	c.Without, c.Profile, c.Images = unique(append(c.Without, last.Without...)), unique(append(c.Profile, last.Profiles...)), unique(append(c.Images, last.Images...))
+	if len(c.Webhook) == 0 {
+		c.Webhook = last.Webhooks
+	}
 	c.ExactlyOnce = c.ExactlyOnce || last.ExactlyOnce
 	return r, err
 }
@@ -300,12 +304,17 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			}
 			o.Ignore = append(o.Ignore, place)
 		}
+		for _, each := range c.Webhook {
+			if _, err := scenario.ParseEndpoint(each); err != nil {
+				return o, fmt.Errorf("--webhook %w", err)
+			}
+		}
 		if o.Jobs, err = project.ParseJobs(c.Job); err != nil {
 			return o, err
 		}
 		o.Given = &scenario.Try{
 			Commands: c.Commands, Without: c.Without, Profiles: c.Profile, Images: c.Images, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
-			ExactlyOnce: c.ExactlyOnce,
+			Webhooks: c.Webhook, ExactlyOnce: c.ExactlyOnce,
 		}
 		for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
 			o.Given.Answers.Set(call, c.Answer[call])
@@ -314,12 +323,12 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			return o, err
 		}
 		o.Programs, err = c.programs(o.Application)
-		o.Setup, o.Answers, o.OpenAPI = expandNPMScript(c.Setup), c.Answer, c.OpenAPI
+		o.Setup, o.Answers, o.OpenAPI, o.Webhooks = expandNPMScript(c.Setup), c.Answer, c.OpenAPI, c.Webhook
 		return o, err
 	}
-	if c.Setup != "" || len(c.Without)+len(c.Profile)+len(c.Images)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore) > 0 {
+	if c.Setup != "" || len(c.Without)+len(c.Profile)+len(c.Images)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore)+len(c.Webhook) > 0 {
 		return o, errors.New("a scenario brings its own system and job: " +
-			"leave --setup, --job, --answer, --openapi, --ignore and the flags for Compose out")
+			"leave --setup, --job, --answer, --openapi, --ignore, --webhook and the flags for Compose out")
 	}
 	suite, err := scenario.Load(step.All(), c.Commands[0])
 	if err != nil {
@@ -408,7 +417,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 		}
 	}
 	if r.Warm > 0 {
-		printList("Runs", fmt.Sprintf("%d warm, %d cold (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
+		printList("Runs", fmt.Sprintf("%d warm, %d cold, without the cold repeats of findings (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
 	}
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)

@@ -52,7 +52,7 @@ type Operation struct {
 	// Opaque is true for a peer call in a protocol other than HTTP/1. How many there are may vary from run to run.
 	Opaque bool `json:"opaque,omitempty"`
 	// Observed is true for a write that lostreply has seen only by its result, as in a file of SQLite. No fault can hit
-	// it, and its worker is the one that was active last.
+	// it, and its worker is the one that was active last. It is also true for a payment that no program has requested.
 	Observed bool `json:"observed,omitempty"`
 
 	// Request is what was sent. An exit has none.
@@ -69,6 +69,8 @@ type Operation struct {
 	// Sending numbers the requests of a client, from 1: a program whose peer calls lostreply may send again. All copies of
 	// a request have the same number. It is 0 for any other operation.
 	Sending int `json:"sending,omitempty"`
+	// Webhook is set if a service delivers an event to a program. Its Worker is then the service, as people call it.
+	Webhook *Webhook `json:"webhook,omitempty"`
 	// Sent is the exact request of a client. It may have secrets, so it is never saved.
 	Sent *Sent `json:"-"`
 	// Fault is the step that hit it, such as "kill", "sever" or "fail". If there is a reply, the fault hit that, and
@@ -77,6 +79,14 @@ type Operation struct {
 
 	// Rewinds is how often its record had been rewound when it got its ID. Only Record uses it.
 	Rewinds int `json:"-"`
+}
+
+// Webhook is an event of a service.
+type Webhook struct {
+	ID   string `json:"event_id"` // evt_1
+	Type string `json:"type"`     // charge.succeeded
+	// Cause is the ID of the call that has led to it; 0 if time has.
+	Cause int `json:"cause,omitempty"`
 }
 
 // Handling is what an operation does with a message.
@@ -377,6 +387,9 @@ type Call struct {
 	Replayed bool `json:"replayed,omitempty"`
 	// Conflict is true if it was refused because another request had used its key.
 	Conflict bool `json:"conflict,omitempty"`
+	// ByBuyer is true for a payment on the service's own page. Declined is true if the card was refused.
+	ByBuyer  bool `json:"by_buyer,omitempty"`
+	Declined bool `json:"declined,omitempty"`
 	// Recalled is true for a read whose reply shows what earlier calls have made: an object, or a list, even an empty
 	// one. The reply to any other read comes from system.yaml, or is a guess.
 	Recalled bool `json:"recalled,omitempty"`

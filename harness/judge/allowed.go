@@ -59,6 +59,10 @@ func (b *Model) Judge(run TestRun) Judgement {
 		return b.judgeTwoJobs(run)
 	case NoJob:
 		return b.compare(run, b.Start)
+	case Decline:
+		return b.judgeDecline(run)
+	case BuyerLeaves:
+		return b.judgeLeaving(run)
 	case Swapped:
 		return b.judgeSwap(run)
 	case Missed:
@@ -76,9 +80,13 @@ func (b *Model) Judge(run TestRun) Judgement {
 	return j
 }
 
-// EndsLikeBaseline reports whether a run has the baseline's own end, and not only an allowed one.
-func (b *Model) EndsLikeBaseline(h history.History) bool {
-	j := b.compare(TestRun{History: h}, b.Baseline)
+// EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an allowed one.
+func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
+	run := TestRun{History: h}
+	if hasTwoJobs {
+		run.Test = Race
+	}
+	j := b.compare(run, b.meantFor(run))
 	return len(j.Open()) == 0 && !slices.ContainsFunc(j.Differences, func(d Difference) bool { return d.Rule == Parked })
 }
 
@@ -176,6 +184,10 @@ func (b *Model) allowedEnds(run TestRun) (ends []allowedEnd) {
 				known(history.History{}, EitherOrder)
 			}
 		}
+	}
+	isUndoing := func(op *history.Operation) bool { return slices.ContainsFunc(b.Known.Undoing, op.Has) }
+	if payment := b.purchase(); payment != nil && run.Test != Race && run.History.Any(isUndoing) {
+		add(Experiment{Refuse: payment.Group}, Compensated)
 	}
 	switch run.Test {
 	case Overlap:

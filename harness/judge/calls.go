@@ -70,6 +70,9 @@ func (c *comparison) removeUndone() map[string]*Record {
 			return r.place == undo.place && len(c.baseline[r.Group]) > 0 && !isPart
 		})
 		target := firstOf(earlier, func(r *Record) bool { return mentionsAny(undo, r.call.Call.ID) })
+		if target == nil { // a refund names the intent, and not the session that the buyer has paid
+			target = firstOf(earlier, func(r *Record) bool { return r.call.Call.ByBuyer })
+		}
 		if target == nil {
 			target = firstOf(earlier, func(r *Record) bool { return c.hasAmount(r) && c.hasAmount(undo) })
 		}
@@ -220,6 +223,9 @@ func (c *comparison) aboutCalls(kind Kind, r *Record) Difference {
 		d.Text = fmt.Sprintf("%s, and not %d", tally(got, r), wanted)
 	case got == 0 && r.call.Call.Does == "":
 		d.Text += " to " + r.call.Server
+	}
+	if open := c.openReservations(c.records[1], r.Group); open > 0 {
+		d.Text += fmt.Sprintf(", %d not captured or cancelled", open)
 	}
 	d.Money, d.Expectation = c.hasAmount(r), c.expect(r, nil, "")
 	return d

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -122,7 +121,7 @@ func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation
 	}
 	allowed := b.Baseline
 	switch {
-	case run.Test == Alone || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || finding.Shape == Refused:
+	case run.Test == Alone || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || run.Test == Decline || finding.Shape == Refused:
 		return all
 	case run.Test == Race:
 		allowed = b.Two
@@ -192,15 +191,19 @@ func (b *Model) Books(run TestRun, finding Difference) string {
 				// A number inside a document is a copy of the call, and no account of it.
 				for _, name := range filter(fieldsOf(b.baseline[group]...), func(name string) bool { return !strings.Contains(name, ".") }) {
 					r, booked, baseline := b.baseline[group][0], sum(b.baseline, group, name), sum(b.baseline, call.Group, sent)
-					if run.Test == Race || run.Test == TwoJobs || run.Test == Twins || r.kind != history.RowEffect ||
+					if run.Test == Race || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfCall(call) == AtLeastOnce || r.kind != history.RowEffect ||
 						!b.HoldsAmounts(group, name) || !sameAmount(booked, baseline) || finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}
 					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/baseline
 					if math.Abs(books-service) > precision && (books != booked || finding.Kind == Twice) {
+						done := call.call.Call.Done
+						if done == "" || call.call.Call.ByBuyer {
+							done = "got"
+						}
 						return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", r.nameOf(name),
 							map[bool]string{true: "adds up to", false: "has moved by"}[r.added], books, call.call.Server,
-							cmp.Or(call.call.Call.Done, "got"), service)
+							done, service)
 					}
 				}
 			}

@@ -5,7 +5,7 @@
 //  2. Runs without a fault give the allowed ends. See allowed.go, requests.go, and jobs.go for two jobs without a fault.
 //  3. Each call, table, key and column has a role, or none. See roles.go and whole.go.
 //  4. A difference in a result is a finding, and any other one a question. See calls.go, stores.go, moves.go and
-//     ledger.go, and outcome.go for a job that ends in a state of its own.
+//     ledger.go, and outcome.go for a job that ends in a state of its own. payment.go compares the money with the order.
 //  5. What was left out in step 1 is compared too, to name the rule for it. See rest.go.
 //
 // No name of a table or a column means anything here. Package verdict joins the judgements of all runs.
@@ -51,6 +51,8 @@ const (
 	oldCopy      Test = "old copy"      // a request can't be repeated, as its copy has expired
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
+	Decline      Test = "decline"       // a card is declined: the job must not end as with the money
+	BuyerLeaves  Test = "buyer leaves"  // the buyer pays, and never comes back
 	Alone        Test = "alone"         // the baseline itself
 	TwoJobs      Test = "two jobs"      // two jobs, and no fault
 	Twins        Test = "twins"         // two jobs with equal amounts, and no fault
@@ -165,6 +167,7 @@ const (
 	Shared          // two records have a value that each should have for itself
 	Rival           // a request gets a 5xx only because another one runs beside it
 	Discarded       // a request has worked, its repeats fail for that reason, and its result is removed
+	Unpaid          // it is there without the money
 )
 
 // Topic is what a question is about. Each is answered with a [Role].
@@ -185,6 +188,8 @@ const (
 	AboutStatus                    // is this status below 400 a refusal?
 	AboutOrder                     // can these requests overtake each other?
 	AboutExpiry                    // would a real client make this request anew?
+	AboutUnpaid                    // may this be there without the money?
+	AboutReturn                    // does this request complete the purchase?
 )
 
 // Difference is one way in which an end differs from an allowed one.
@@ -285,6 +290,7 @@ func (b *Model) compare(run TestRun, allowed history.History) Judgement {
 	c.accountForRest()
 	c.judgeWholeJob()
 	c.judgeOutcome()
+	c.judgePurchase()
 	c.compareReplies()
 	c.comparePrograms()
 	switch run.Test {

@@ -349,7 +349,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a row after an error": {baseline: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
 		"a skipped id":         {baseline: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
-		"a row never":          {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments, and not 1"},
+		"a row never":          {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments"},
 		"a balance twice": {
 			baseline: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
 			run:      `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
@@ -505,7 +505,7 @@ func TestVerdicts(t *testing.T) {
 
 		"a result that expires is lost": {
 			baseline: `request 200; posts 1 {"text": "hi"}; later; posts 1 gone`, run: "request 200; later",
-			want: "LOST: no row in posts, and not 1",
+			want: "LOST: no row in posts",
 		},
 		"a result that expires is doubled": {
 			baseline: `posts 1 {"text": "hi"}; later; posts 1 gone`,
@@ -532,7 +532,7 @@ func TestVerdicts(t *testing.T) {
 		"accepted, lost, and then not found": {
 			other:    "request 201;" + payment,
 			baseline: "request 201;" + payment + "request 200", run: "request 201; request 404",
-			want: "LOST: no row in lease_payments, and not 1",
+			want: "LOST: no row in lease_payments",
 		},
 		"refused, nothing done": {baseline: "request 200;" + charge, run: "request 402"},
 		"refused, but done": {

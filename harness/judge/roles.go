@@ -35,6 +35,8 @@ type Knowledge struct {
 	Keyless []string
 	// Undoing are the calls that undo an earlier one, such as stripe.refund.
 	Undoing []string
+	// Charging are the calls that are known to take money or to reserve it, and Reserving those that only reserve it.
+	Charging, Reserving []string `json:",omitempty"`
 	// MayRead are the calls that may only read, although their method is POST.
 	MayRead []string
 	// UnknownKeys are the calls whose fake honours idempotency keys, although nobody knows whether the service does.

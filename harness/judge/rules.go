@@ -24,6 +24,7 @@ const (
 	InFlight       Rule = "in-flight"
 	SameMessage    Rule = "same-message"
 	Compensated    Rule = "compensated"
+	Declined       Rule = "declined"
 	StoredError    Rule = "stored-error"
 	Background     Rule = "background"
 	Generated      Rule = "generated"
@@ -93,6 +94,9 @@ var Rules = []struct {
 	{Compensated, byProtocol,
 		"A call does not count if a later one is known to undo all of it.",
 		"Stripe gets 2 charges of 49.00 and a refund of 49.00. That counts as 1 charge."},
+	{Declined, byProtocol,
+		"After a declined card, the job may end in any way that shows it. What it has in common with a paid job is reported.",
+		"Stripe replies with 402. The order is `declined` instead of `paid`, and the buyer gets another mail. If the order is shipped all the same, `try` asks."},
 	{StoredError, byProtocol,
 		"While a service repeats a stored error for the job's key, the job may stay unfinished or be parked. It must count neither as failed nor as done.",
 		"Stripe charges the card, but replies with 500, and again for each retry. The order stays `paying`."},

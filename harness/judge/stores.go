@@ -123,6 +123,8 @@ func (c *comparison) aboutCount(kind Kind, r *Record) Difference {
 	switch wanted, got := count(c.want), count(c.got); {
 	case got == wanted || got < wanted && kind == Twice:
 		d.Text = fmt.Sprintf("one %s is doubled, and another is missing", nounOf(r))
+	case got == 0 && wanted == 1:
+		d.Text = tally(0, r)
 	case wanted == 0:
 		d.Text = "it leaves " + tally(count(c.got), r)
 	}

@@ -84,6 +84,10 @@ func Answers(d judge.Difference) [2]Answer {
 		bug.If, fine.If = "a client takes this status for a success", "it tells the client that nothing was done"
 	case judge.AboutOrder:
 		bug.If, fine.If = "these requests can overtake each other, as webhooks do", "their client waits for each reply"
+	case judge.AboutUnpaid:
+		bug.If, fine.If = "the call can be declined, and this needs its money", "this is right without a payment too"
+	case judge.AboutReturn:
+		bug.If, fine.If = "the buyer's browser sends this request to complete the purchase", "it is another matter, such as a refund"
 	case judge.AboutExpiry:
 		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"
 	default:

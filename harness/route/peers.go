@@ -1,10 +1,14 @@
 package route
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
+	"net"
+	"net/url"
 	"slices"
+	"strconv"
 	"sync"
 
 	"lostreply/harness/realtime"
@@ -147,4 +151,28 @@ func (p *Peers) listeningAt(caller *Router, host string, port uint16) (found []*
 		}
 	}
 	return found, to.port, to.program != "" || p.addresses.Match(host, port)
+}
+
+// DialEndpoint is fakes.Outside.Dial. A public address, such as https://shop.example.com, leads to the first program that
+// listens, as a proxy would.
+func (p *Peers) DialEndpoint(endpoint *url.URL) (_ net.Conn, program string) {
+	port, _ := strconv.ParseUint(cmp.Or(endpoint.Port(), "80"), 10, 16) // an invalid port leads nowhere
+	caller, host := &Router{Config: Config{Peers: p}}, endpoint.Hostname()
+	callees, theirs, inSystem := p.listeningAt(caller, host, uint16(port))
+	if !inSystem && !(scenario.Place{Host: host}).IsLocal() {
+		p.mutex.Lock()
+		callees = slices.Clone(p.running)
+		p.mutex.Unlock()
+	}
+	for _, callee := range callees {
+		if ports := p.listeningPorts(callee); !inSystem && len(ports) > 0 && !slices.Contains(ports, theirs) {
+			theirs = ports[0]
+		} else if !inSystem && len(ports) == 0 {
+			continue
+		}
+		if server, err := caller.dial(callee, host, theirs); err == nil {
+			return server, callee.Program
+		}
+	}
+	return nil, ""
 }

@@ -28,38 +28,43 @@ import (
 
 // Service describes everything that the fake of a service does.
 type Service struct {
-	At      yaml.Position        `key:"-"`
-	Host    Places               `key:"host" doc:"Where programs call it."`
-	Key     *Key                 `key:"key" doc:"The idempotency key of all calls except GETs."`
-	Calls   yaml.Map[Call]       `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
-	Objects yaml.Map[yaml.Value] `key:"objects" doc:"The fields that each of its objects has unless a call sets them, by the path that lists them."`
-	Proto   Proto                `key:"proto" doc:"The .proto file of a gRPC service."`
-	OpenAPI yaml.Text            `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
-	Log     string               `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
+	At       yaml.Position        `key:"-"`
+	Host     Places               `key:"host" doc:"Where programs call it."`
+	Key      *Key                 `key:"key" doc:"The idempotency key of all calls except GETs."`
+	Calls    yaml.Map[Call]       `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
+	Objects  yaml.Map[yaml.Value] `key:"objects" doc:"The fields that each of its objects has unless a call sets them, by the path that lists them."`
+	Webhooks *Webhooks            `key:"webhooks" doc:"The events that it sends when its objects change."`
+	Proto    Proto                `key:"proto" doc:"The .proto file of a gRPC service."`
+	OpenAPI  yaml.Text            `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
+	Log      string               `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 }
 
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
 // call of the same name in a ready-made service.
 type Call struct {
-	At      yaml.Position                  `key:"-"`
-	Get     Strings                        `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
-	Post    Strings                        `key:"post" most:"method" doc:"The same, for a POST."`
-	Put     Strings                        `key:"put" most:"method" doc:"The same, for a PUT."`
-	Patch   Strings                        `key:"patch" most:"method" doc:"The same, for a PATCH."`
-	Delete  Strings                        `key:"delete" most:"method" doc:"The same, for a DELETE."`
-	With    yaml.Map[yaml.Value]           `key:"with" doc:"Fields that the request must match, such as {confirm: true}. a.b is a nested field."`
-	Headers Strings                        `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
-	Key     *Key                           `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
-	Ref     string                         `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
-	ID      string                         `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
-	Answer  *Answer                        `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
-	File    yaml.Text                      `key:"file" doc:"A file that is the body of its usual answer, byte for byte."`
-	Says    Strings                        `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
-	Reads   bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
-	Lists   string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
-	Makes   yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
-	Rules   []Rule                         `key:"rules" doc:"What depends on the state of the object whose id it has."`
-	Takes   *Takes                         `key:"takes" doc:"The object from whose amount it takes its own, as a refund does."`
+	At       yaml.Position                  `key:"-"`
+	Get      Strings                        `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
+	Post     Strings                        `key:"post" most:"method" doc:"The same, for a POST."`
+	Put      Strings                        `key:"put" most:"method" doc:"The same, for a PUT."`
+	Patch    Strings                        `key:"patch" most:"method" doc:"The same, for a PATCH."`
+	Delete   Strings                        `key:"delete" most:"method" doc:"The same, for a DELETE."`
+	With     yaml.Map[yaml.Value]           `key:"with" doc:"Fields that the request or its object must have, such as {confirm: true}. a.b is a nested field."`
+	Headers  Strings                        `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
+	Key      *Key                           `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
+	Ref      string                         `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
+	ID       string                         `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
+	Answer   *Answer                        `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
+	File     yaml.Text                      `key:"file" doc:"A file that is the body of its usual answer, byte for byte."`
+	Says     Strings                        `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
+	Reads    bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
+	Lists    string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
+	Makes    yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
+	Rules    []Rule                         `key:"rules" doc:"What depends on the state of the object whose id it has."`
+	Takes    *Takes                         `key:"takes" doc:"The object from whose amount it takes its own, as a refund does."`
+	Totals   string                         `key:"totals" doc:"The field with its line items, each with a quantity and a price or price_data. Their sum becomes amount_total."`
+	Shows    string                         `key:"shows" doc:"The field of its object that is its whole reply, such as line_items."`
+	Declined yaml.Map[yaml.Value]           `key:"declined" doc:"It takes money. These are the fields of its object if the card is declined."`
+	Page     *Page                          `key:"page" doc:"It is the GET with which a buyer pays."`
 
 	// Example comes from File, or from the service's description. It is nil without either.
 	Example *Example `key:"-"`
@@ -71,7 +76,7 @@ type Rule struct {
 	At     yaml.Position        `key:"-"`
 	If     yaml.Map[Strings]    `key:"if,required" doc:"Fields of the object, each with one value or several: {status: [succeeded, canceled]}."`
 	Refuse string               `key:"refuse" one:"then" min:"1" doc:"Refuse the call with 400, this error code, and the object."`
-	Set    yaml.Map[yaml.Value] `key:"set" one:"then" doc:"Give the object these fields after the call."`
+	Set    yaml.Map[yaml.Value] `key:"set" one:"then" doc:"Give the object these fields after the call. ${amount} stands for its field amount."`
 }
 
 // Takes limits the field amount of a call to what is left of another object's. A call without an amount takes all.
@@ -195,7 +200,7 @@ func (c *Call) SetMethod(method string, paths Strings) bool {
 }
 
 // IsRead returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
-func (c *Call) IsRead() bool { return len(c.Get) > 0 }
+func (c *Call) IsRead() bool { return len(c.Get) > 0 && c.Page == nil }
 
 // quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
 var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
@@ -570,6 +575,7 @@ func (s *Service) inherit(base Service) {
 	if s.Objects.Len() == 0 {
 		s.Objects = base.Objects
 	}
+	s.Webhooks = cmp.Or(s.Webhooks, base.Webhooks)
 	base.shareKey()
 	for _, call := range base.Calls.Entries {
 		s.addCall(call)
@@ -611,7 +617,11 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	if len(custom.Rules) > 0 {
 		merged.Rules = custom.Rules
 	}
-	merged.Takes = cmp.Or(custom.Takes, merged.Takes)
+	merged.Takes, merged.Page = cmp.Or(custom.Takes, merged.Takes), cmp.Or(custom.Page, merged.Page)
+	merged.Totals, merged.Shows = cmp.Or(custom.Totals, merged.Totals), cmp.Or(custom.Shows, merged.Shows)
+	if custom.Declined.Len() > 0 {
+		merged.Declined = custom.Declined
+	}
 	if custom.With.Len() > 0 {
 		merged.With = custom.With
 	}
@@ -666,6 +676,9 @@ func ValidateService(service Service) yaml.Problems {
 }
 
 func (p *problemList) validateCall(call *Call) {
+	if call.Page != nil && (len(call.Get) == 0 || !strings.Contains(call.Get[0], "{id}")) {
+		p.addf(call.At, `a page needs a GET with the id of what is paid, such as get: "/pay/{id}"`)
+	}
 	for _, header := range call.Headers {
 		p.validateHeader(call.At, header)
 	}

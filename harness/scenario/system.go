@@ -34,6 +34,7 @@ type System struct {
 	Databases yaml.Map[Database] `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
 	Servers   Servers
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
+	Webhooks  Strings              `key:"webhooks" doc:"Where your programs get the events of services, such as localhost:3000/webhooks/stripe."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Named queries for checks."`
@@ -69,6 +70,7 @@ type Try struct {
 	Answers     yaml.Map[string]  `key:"answers" doc:"As --answer, by method and path."`
 	OpenAPI     Strings           `key:"openapi" doc:"As --openapi."`
 	Ignore      Places            `key:"ignore" doc:"As --ignore."`
+	Webhooks    Strings           `key:"webhooks" doc:"As --webhook."`
 	ExactlyOnce bool              `key:"exactly_once" doc:"As --exactly-once."`
 }
 
@@ -224,6 +226,11 @@ func (s *System) validate(problems *problemList) {
 	}
 	for _, entry := range s.Roles.Entries {
 		problems.mustBeOneOf("role", entry.Value, RoleNames())
+	}
+	for _, each := range s.Webhooks {
+		if _, err := ParseEndpoint(each); err != nil {
+			problems.addf(s.At, "webhooks: %v", err)
+		}
 	}
 	validateStores(s, problems)
 	s.validateRequirements(problems)

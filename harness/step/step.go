@@ -51,6 +51,7 @@ func All() []yaml.Kind {
 		kind[Check]("check"),
 		kind[Continue]("continue"),
 		kind[Database]("database"),
+		kind[Decline]("decline"),
 		kind[Delay]("delay"),
 		kind[Fail]("fail"),
 		kind[Kill]("kill"),
@@ -72,6 +73,7 @@ func All() []yaml.Kind {
 		kind[Takeover]("takeover"),
 		kind[Terminate]("terminate"),
 		kind[Wait]("wait"),
+		kind[Webhooks]("webhooks"),
 	}
 }
 

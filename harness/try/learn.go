@@ -149,6 +149,9 @@ func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) 
 		e.Marks = t.job.Marks()
 	}
 	pl := plan.New(t.job, t.system.Loaded, e)
+	if err := t.checkPayments(baseline.History, pl.Heartbeats); err != nil {
+		return lessons{}, err
+	}
 	t.remarks.NotTested = append(t.remarks.NotTested, pl.Unreached...)
 	t.remarks.NotTested = append(t.remarks.NotTested, t.unseen(baseline)...)
 	t.say("it %s", describeWork(pl.Points))
@@ -562,7 +565,9 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 
 // distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
 func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
-	baseline, compared := e.Baseline, judge.Learn(e).Compared()
+	model := judge.Learn(e)
+	baseline, compared := e.Baseline, model.Compared()
+	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
 	anyway := without.start
 	if !t.job.IsAdded() {
 		anyway = without.restart

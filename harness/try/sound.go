@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/scenario"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
@@ -63,6 +65,58 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 		}) {
 			return fails("the webhook %s is acknowledged, but changes nothing, and your program logs an error.", r.Label())
 		}
+	}
+	return nil
+}
+
+// checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about payments.
+func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) error {
+	deliveries, purchase := plan.Deliveries(h), plan.Purchase(h)
+	printed := func() string { return t.printed(h, func(w history.Worker) bool { return !t.isJob(w) }) }
+	failed := slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
+		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
+			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
+		})
+	})
+	sendsItsOwn := h.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
+	switch {
+	case len(failed) == 0:
+	case failed[0].To == "":
+		return project.NeedsInputf("%s can't deliver its webhooks: none of your programs listens at the address of %s. Change the port in --webhook",
+			failed[0].Worker, failed[0].Object)
+	case len(failed) == len(deliveries) && !sendsItsOwn:
+		return project.NeedsInputf("no webhook of %s succeeds, although there was no fault: %s gets %d.%s\nCheck the path in --webhook. "+
+			"Each event is signed with the variable that begins with whsec_, in the environment or in .env. If your program has its secret "+
+			"elsewhere, put it into any variable too", failed[0].Worker, failed[0].Label(), failed[0].Status, printed())
+	}
+	for _, op := range failed {
+		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
+			return project.NeedsInputf("your program fails at each delivery of %s, although there was no fault.%s%s", op.Webhook.Type, printed(), t.answerAdvice(h))
+		}
+		if line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status); !slices.Contains(t.remarks.NotTested, line) {
+			t.remarks.NotTested = append(t.remarks.NotTested, line)
+		}
+	}
+	if purchase != nil && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
+		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[judge.ShapeOf(op)]
+	}) {
+		return project.NeedsInputf("the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
+			"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does", printed())
+	}
+	for _, op := range h.Where(plan.IsServiceChange).Operations {
+		service, _ := t.system.Loaded().Services.Get(op.To)
+		call, _ := service.Calls.Get(op.Call.Name)
+		switch isOffer := service.IsOffer(call); {
+		case service.Webhooks == nil || sendsItsOwn || !isOffer && !call.TakesMoney():
+			continue
+		case len(deliveries) == 0 && len(t.system.Loaded().Webhooks) == 0:
+			t.remarks.NotTested = append(t.remarks.NotTested, op.Server+"'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
+		case isOffer && !h.Any(func(other *history.Operation) bool {
+			return other.To == op.To && other.Call != nil && other.Call.Does != ""
+		}):
+			t.remarks.NotTested = append(t.remarks.NotTested, "the buyer's payment (let the job open the payment page, or end with the reply that names it)")
+		}
+		break
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness"
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -37,9 +38,10 @@ type batch struct {
 	system   *scenario.System
 	faults   int
 	isOver   bool
-	// hasNew is true if a program has ended in its last run. The one that takes its place may not have seen the job.
-	hasNew  bool
-	failure error // why its programs could not start or go back
+	// jobs is the most that one of its runs has had, and seen is how many all its programs have had in the last run.
+	// That is 0 if one has ended then.
+	jobs, seen int
+	failure    error // why its programs could not start or go back
 }
 
 // batches decides which runs are warm. One goroutine uses it.
@@ -149,11 +151,14 @@ func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict
 	case w.Control != "":
 		r = b.control(ctx, in)
 	case w.Experiment != nil:
-		r = b.runSteps(ctx, in, stepsOf(b.plan, *w.Experiment))
+		r = b.runSteps(ctx, in, max(1, len(w.Experiment.Jobs)), stepsOf(b.plan, *w.Experiment))
 		r.Control = new(b.control(ctx, in))
 	default:
-		p := b.faults[w.Key]
-		r = b.runSteps(ctx, in, func(s *plan.Script) { p.Write(s, string(p.Phase)) })
+		p, jobs := b.faults[w.Key], 1
+		if p.Test == judge.Race {
+			jobs = 2
+		}
+		r = b.runSteps(ctx, in, jobs, func(s *plan.Script) { p.Write(s, string(p.Phase)) })
 		in.faults++
 	}
 	if ctx.Err() != nil {
@@ -169,13 +174,15 @@ func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict
 	return r, err
 }
 
-// control gives the job without a fault to programs that have all had it before. Only those can show that they remember it.
+// control gives the jobs without a fault to programs that have all had them before. Only those can show that they remember one.
 func (b *batches) control(ctx context.Context, in *batch) verdict.Observation {
-	job := func(s *plan.Script) { s.Open(1) }
-	if in.hasNew {
-		b.runSteps(ctx, in, job)
+	jobs := func(s *plan.Script) { s.Open([]int{1, 2}[:in.jobs]...) }
+	if in.seen < in.jobs {
+		b.runSteps(ctx, in, in.jobs, jobs)
 	}
-	return b.runSteps(ctx, in, job)
+	r := b.runSteps(ctx, in, in.jobs, jobs)
+	r.HasTwoJobs = in.jobs == 2
+	return r
 }
 
 func (b *batches) start(ctx context.Context, in *batch) {
@@ -198,7 +205,7 @@ func (b *batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenar
 	return s
 }
 
-func (b *batches) runSteps(ctx context.Context, in *batch, write func(*plan.Script)) verdict.Observation {
+func (b *batches) runSteps(ctx context.Context, in *batch, jobs int, write func(*plan.Script)) verdict.Observation {
 	r := &observation{}
 	if in.failure == nil {
 		r = b.observe(ctx, b.prepared(in, write), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
@@ -211,8 +218,11 @@ func (b *batches) runSteps(ctx context.Context, in *batch, write func(*plan.Scri
 	} else if ctx.Err() == nil && b.system.AddCalls(r.History, r.refused, false, b.say) != nil {
 		r.Problem = errUnknownCall.Error()
 	}
-	in.hasNew = slices.ContainsFunc(r.History.Workers, func(w history.Worker) bool { return !w.StillRunning() && !slices.Contains(b.job.Senders, w.Program) }) ||
-		r.History.Any(func(op *history.Operation) bool { return op.Fault == "blackhole" }) // a program that may hang is replaced
+	in.jobs, in.seen = max(in.jobs, jobs), jobs
+	if slices.ContainsFunc(r.History.Workers, func(w history.Worker) bool { return !w.StillRunning() && !slices.Contains(b.job.Senders, w.Program) }) ||
+		r.History.Any(func(op *history.Operation) bool { return op.Fault == "blackhole" }) { // a program that may hang is replaced
+		in.seen = 0
+	}
 	r.Batch, r.Guesses = in.name, b.guessesIn(r.History, b.plan.Baseline())
 	return r.Observation
 }

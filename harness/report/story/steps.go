@@ -20,7 +20,7 @@ func (t *teller) addSteps(sequence int) {
 		switch step.Kind {
 		case "advance":
 			t.advanced += step.By
-		case "database", "outage", "broker":
+		case "database", "outage", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
 		case "restart": // of a server
 			line.What = step.Text
@@ -159,7 +159,7 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
 	// The lines of a client show in which order it was served. And nobody waits for the reply to an acknowledgement.
-	if !known || step.Kind == "release" && (e.Sending > 0 || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
+	if !known || step.Kind == "release" && (e.Sending > 0 || e.Call != nil && e.Call.Declined || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
 		return
 	}
 	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply
@@ -179,6 +179,8 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 	line := noteLine(e, wording.textAt(e, canLoseChanges))
 	line.Step, line.Fault = step.Kind, true
 	switch {
+	case step.Kind == "kill" && e.Call != nil && e.Call.ByBuyer:
+		line.What = "the buyer never comes back"
 	case step.Kind == "fail" && step.Text != "":
 		line.What = strings.Replace(line.What, "an error", "error "+step.Text, 1)
 	case step.Kind == "delay" && e.Fault != "":

@@ -99,6 +99,8 @@ func (t *teller) add(line Line) {
 func (t *teller) addEvent(e history.Event) {
 	switch {
 	case e.Idle: // an empty poll
+	case e.Webhook != nil:
+		t.addWebhook(e)
 	case e.Sending > 0:
 		t.addSending(e)
 	case e.Kind == history.PeerCall:
@@ -143,6 +145,21 @@ func (t *teller) addSending(e history.Event) {
 		t.late[e.Sequence] = line
 		return
 	}
+	t.add(line)
+}
+
+// addWebhook adds the line of an event that a program gets, and one for an error in its reply.
+func (t *teller) addWebhook(e history.Event) {
+	line := noteLine(e, "gets "+e.Webhook.Type+" from "+e.Worker)
+	switch line.WorkerID = t.peerLine(e, "").Receiver; {
+	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices:
+		return
+	case e.Phase == history.Reply:
+		line.What = fmt.Sprint("replies with ", e.Status, " to ", e.Worker)
+	case t.accepted[e.Webhook.ID+e.Object]:
+		line.What += " again"
+	}
+	t.accepted[e.Webhook.ID+e.Object] = true
 	t.add(line)
 }
 
@@ -219,7 +236,7 @@ func (t *teller) addExit(id history.WorkerID) {
 // call itself at the reply.
 func (t *teller) addCall(e history.Event) {
 	_, held := t.stepAt[e.Request.Sequence]
-	atRequest, delayed := e.Phase == history.Request, held && e.Replied()
+	atRequest, delayed := e.Phase == history.Request, held && e.Replied() && !(e.Call != nil && e.Call.Declined)
 	switch {
 	case !e.MayChange():
 	case e.Fault == history.OutageFault:
@@ -253,7 +270,11 @@ func (t *teller) callLine(e history.Event) Line {
 func (t *teller) addOutcome(e history.Event) {
 	call, line := e.Call, t.callLine(e)
 	if call.Does != "" {
-		line.What += amount(call.Reply)
+		money := amount(call.Reply)
+		if money != "" && strings.Contains(call.Does, " a ") {
+			money = " of" + money
+		}
+		line.What += money
 	}
 	line.Key = call.Key
 	fingerprint := strings.Join([]string{e.To, call.Name, call.Ref, call.Body}, "\n")
@@ -272,6 +293,12 @@ func (t *teller) addOutcome(e history.Event) {
 		line.Refused = call.Refusal
 	}
 	t.add(line)
+	if call.Declined && call.Status == http.StatusSeeOther {
+		t.lines[len(t.lines)-1].What = "opens the payment page"
+		t.add(Line{WorkerID: e.WorkerID, What: "the buyer comes back without having paid", Fault: true})
+	} else if call.Declined {
+		t.add(Line{WorkerID: e.WorkerID, What: "the card is declined", Fault: true})
+	}
 	if call.Outcome.LostByScript() {
 		t.add(Line{WorkerID: e.WorkerID, To: e.Server, What: "the reply never comes", Fault: true})
 	}

@@ -29,7 +29,11 @@ func newNameServer() *nameServer {
 // of networks (RFC 2544), so no program expects another machine there.
 var hostAddress = [4]byte{198, 18, 0, 1}
 
-// addressOf is the address of a name. No other name has it. These addresses follow hostAddress.
+// publicAddress begins a range that is public, but that no service uses: it belongs to the UK's Ministry of Defence. A guard
+// against SSRF would refuse a private address. No packet leaves the private network.
+var publicAddress = [4]byte{25, 18, 0, 1}
+
+// addressOf is the address of a name. No other name has it. A bare name, such as that of a program, follows hostAddress.
 func (n *nameServer) addressOf(name string) netip.Addr {
 	name = strings.ToLower(strings.TrimSuffix(name, "."))
 	if name == "localhost" || strings.HasSuffix(name, ".localhost") { // RFC 6761, section 6.3
@@ -39,8 +43,11 @@ func (n *nameServer) addressOf(name string) netip.Addr {
 	defer n.mutex.Unlock()
 	address, known := n.byName[name]
 	if !known {
-		var bytes [4]byte
-		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(hostAddress[:])+1+uint32(len(n.byName)))
+		bytes := hostAddress
+		if strings.Contains(name, ".") {
+			bytes = publicAddress
+		}
+		binary.BigEndian.PutUint32(bytes[:], binary.BigEndian.Uint32(bytes[:])+1+uint32(len(n.byName)))
 		address = netip.AddrFrom4(bytes)
 		n.byName[name], n.byAddress[address] = address, name
 	}

@@ -1,11 +1,23 @@
 # Stripe, https://docs.stripe.com/api. It rejects a key that is reused with different parameters, or while
 # its first request is in progress. It may forget a key after 24 hours. Until then, a key keeps its first reply, even a
 # 500 (https://docs.stripe.com/api/idempotent_requests).
-host: api.stripe.com
+host: [api.stripe.com, checkout.stripe.com]
 key: {header: Idempotency-Key, reused: 400, in_use: 409, expires: 24h, keeps_errors: true}
 calls:
   customer: {post: /v1/customers, id: cus_, answer: {body: {object: customer}}}
-  # Money moves at `pay`, `confirm`, `capture`, `charge`, `refund`, `transfer`, `payout` and `pay_invoice`.
+  # Money moves at `pay`, `confirm`, `capture`, `charge`, `buy`, `refund`, `transfer`, `payout` and `pay_invoice`. The calls that
+  # begin with `reserve` only hold it (https://docs.stripe.com/payments/place-a-hold-on-a-payment-method).
+  reserve:
+    post: /v1/payment_intents
+    with: {confirm: true, capture_method: manual}
+    id: pi_
+    says: [makes a reservation, reserved]
+    answer:
+      body: {object: payment_intent, status: requires_capture, client_secret: "${id}_secret", latest_charge: "ch_${id}"}
+    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", status: succeeded, paid: true, refunded: false, captured: false}}
+    declined:
+      {object: payment_intent, status: requires_payment_method,
+       last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
   pay:
     post: /v1/payment_intents
     with: {confirm: true}
@@ -13,36 +25,72 @@ calls:
     says: [charges, charged]
     answer:
       body: {object: payment_intent, status: succeeded, client_secret: "${id}_secret", latest_charge: "ch_${id}"}
-    rules: [{if: {capture_method: manual}, set: {status: requires_capture}}]
-    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", paid: true, refunded: false}}
+    rules: [{if: {status: succeeded}, set: {amount_received: "${amount}"}}]
+    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", status: succeeded, paid: true, refunded: false, captured: true}}
+    declined:
+      {object: payment_intent, status: requires_payment_method,
+       last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
   payment_intent:
     post: /v1/payment_intents
     id: pi_
     answer: {body: {object: payment_intent, status: requires_confirmation, client_secret: "${id}_secret"}}
+  reserve_intent:
+    post: "/v1/payment_intents/{id}/confirm"
+    with: {capture_method: manual}
+    says: [makes a reservation, reserved]
+    answer: {body: {object: payment_intent, status: requires_capture, latest_charge: "ch_${id}"}}
+    rules: [{if: {status: [succeeded, requires_capture, canceled]}, refuse: payment_intent_unexpected_state}]
+    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", status: succeeded, paid: true, refunded: false, captured: false}}
+    declined:
+      {object: payment_intent, status: requires_payment_method,
+       last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
   confirm:
     post: "/v1/payment_intents/{id}/confirm"
     says: [charges, charged]
-    answer: {body: {status: succeeded, latest_charge: "ch_${id}"}}
+    answer: {body: {object: payment_intent, status: succeeded, latest_charge: "ch_${id}"}}
     rules:
       - {if: {status: [succeeded, requires_capture, canceled]}, refuse: payment_intent_unexpected_state}
-      - {if: {capture_method: manual}, set: {status: requires_capture}}
-    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", paid: true, refunded: false}}
+      - {if: {status: succeeded}, set: {amount_received: "${amount}"}}
+    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", status: succeeded, paid: true, refunded: false, captured: true}}
+    declined:
+      {object: payment_intent, status: requires_payment_method,
+       last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
   capture:
     post: "/v1/payment_intents/{id}/capture"
     says: [charges, charged]
-    answer: {body: {status: succeeded, latest_charge: "ch_${id}"}}
-    # Any other state may be out of date: the buyer's browser confirms an intent without the worker.
-    rules: [{if: {status: [succeeded, canceled]}, refuse: payment_intent_unexpected_state}]
-    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", paid: true, refunded: false}}
+    answer: {body: {object: payment_intent, status: succeeded, latest_charge: "ch_${id}"}}
+    rules:
+      # Any other state may be out of date: the buyer's browser confirms an intent without the worker.
+      - {if: {status: [succeeded, canceled]}, refuse: payment_intent_unexpected_state}
+      - {if: {status: succeeded}, set: {amount_received: "${amount}"}}
+      - {if: {status: succeeded}, set: {amount_received: "${amount_to_capture}"}}
+    makes: {/v1/charges: {id: "ch_${id}", object: charge, payment_intent: "${id}", status: succeeded, paid: true, refunded: false, captured: true}}
+    declined:
+      {object: payment_intent, status: requires_payment_method,
+       last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
   cancel:
     post: "/v1/payment_intents/{id}/cancel"
-    answer: {body: {status: canceled}}
+    answer: {body: {object: payment_intent, status: canceled}}
     rules: [{if: {status: [succeeded, canceled]}, refuse: payment_intent_unexpected_state}]
+  reserve_charge:
+    post: /v1/charges
+    with: {capture: false}
+    id: ch_
+    says: [makes a reservation, reserved]
+    answer: {body: {object: charge, status: succeeded, paid: true, refunded: false, captured: false}}
+    declined: {object: charge, status: failed, paid: false, captured: false, failure_code: card_declined}
+  capture_charge:
+    post: "/v1/charges/{id}/capture"
+    says: [charges, charged]
+    answer: {body: {object: charge, captured: true}}
+    rules: [{if: {captured: "true"}, refuse: charge_already_captured}]
+    declined: {object: charge, failure_code: card_declined}
   charge:
     post: /v1/charges
     id: ch_
     says: [charges, charged]
     answer: {body: {object: charge, status: succeeded, paid: true, refunded: false}}
+    declined: {object: charge, status: failed, paid: false, captured: false, failure_code: card_declined}
   refund:
     post: /v1/refunds
     id: re_
@@ -62,11 +110,85 @@ calls:
     post: "/v1/invoices/{id}/pay"
     says: [charges, charged]
     answer: {body: {object: invoice, status: paid, paid: true}}
+    declined: {object: invoice, status: open, attempted: true}
   subscription: {post: /v1/subscriptions, id: sub_, answer: {body: {object: subscription, status: active}}}
   checkout:
     post: /v1/checkout/sessions
     id: cs_
-    answer: {body: {object: checkout.session, status: open, url: "https://checkout.stripe.com/c/pay/${id}"}}
+    totals: line_items
+    answer: {body: {object: checkout.session, status: open, client_secret: "${id}_secret", url: "https://checkout.stripe.com/c/pay/${id}"}}
+  expire:
+    post: "/v1/checkout/sessions/{id}/expire"
+    answer: {body: {object: checkout.session, status: expired}}
+    rules: [{if: {status: [complete, expired]}, refuse: checkout_session_not_open}]
+  line_items: {get: "/v1/checkout/sessions/{id}/line_items", shows: line_items}
+  # https://docs.stripe.com/checkout/fulfillment. Checkout waits up to 10 seconds for the webhook before it redirects.
+  buy:
+    get: "/c/pay/{id}"
+    says: [makes a payment, paid]
+    declined:
+      {status: requires_payment_method, last_payment_error: {type: card_error, code: card_declined, message: Your card was declined.}}
+    page:
+      returns: [success_url, return_url]
+      fills: "{CHECKOUT_SESSION_ID}"
+      waits: 10s
+      offers:
+        - {if: {object: checkout.session, status: open}, amount: amount_total, known_by: id, expires: 24h, expired: {status: expired}}
+        - {if: {object: payment_intent, status: requires_confirmation}, amount: amount, known_by: client_secret}
+      pays:
+        - if: {object: payment_intent}
+          makes:
+            /v1/charges:
+              {id: "ch_${id}", object: charge, status: succeeded, amount: "${amount}", currency: "${currency}", customer: "${customer}",
+               metadata: "${metadata}", payment_intent: "${id}"}
+          set: {status: succeeded, amount_received: "${amount}", latest_charge: "ch_${id}", payment_method: "pm_${id}"}
+        - if: {object: payment_intent, capture_method: manual}
+          makes: {/v1/charges: {id: "ch_${id}", captured: false}}
+          set: {status: requires_capture, amount_received: 0, amount_capturable: "${amount}"}
+        - if: {object: checkout.session}
+          set: {status: complete, payment_status: paid, customer_details: {name: Ann Buyer, email: "${customer_email}"}}
+        - if: {object: checkout.session, customer_email: ""}
+          set: {customer_details: {name: Ann Buyer, email: buyer@example.com}}
+        - if: {mode: setup}
+          set: {payment_status: no_payment_required, setup_intent: "seti_${id}"}
+        - if: {mode: subscription}
+          set: {customer_creation: always}
+        - if: {customer_creation: always, customer: ""}
+          makes: {/v1/customers: {id: "cus_${id}", object: customer, email: "${customer_details.email}", name: Ann Buyer}}
+          set: {customer: "cus_${id}"}
+        - if: {mode: [payment, subscription]}
+          makes:
+            /v1/payment_intents:
+              {id: "pi_${id}", object: payment_intent, status: succeeded, amount: "${amount_total}", amount_received: "${amount_total}",
+               currency: "${currency}", customer: "${customer}", metadata: "${payment_intent_data.metadata}", latest_charge: "ch_pi_${id}",
+               payment_method: "pm_${id}"}
+            /v1/charges:
+              {id: "ch_pi_${id}", object: charge, status: succeeded, amount: "${amount_total}", currency: "${currency}",
+               customer: "${customer}", metadata: "${payment_intent_data.metadata}", payment_intent: "pi_${id}"}
+        - if: {mode: payment}
+          set: {payment_intent: "pi_${id}"}
+        - if: {payment_intent_data.capture_method: manual}
+          makes:
+            /v1/payment_intents: {id: "pi_${id}", status: requires_capture, capture_method: manual, amount_received: 0}
+            /v1/charges: {id: "ch_pi_${id}", captured: false}
+          set: {payment_status: unpaid}
+        - if: {mode: subscription}
+          makes:
+            /v1/subscriptions:
+              {id: "sub_${id}", object: subscription, status: active, customer: "${customer}", currency: "${currency}",
+               items: "${line_items.data}", metadata: "${subscription_data.metadata}", latest_invoice: "in_${id}",
+               current_period_start: 1721954054, current_period_end: 1896570518}
+            /v1/invoices:
+              {id: "in_${id}", object: invoice, status: paid, paid: true, billing_reason: subscription_create, customer: "${customer}",
+               customer_email: "${customer_details.email}", currency: "${currency}", amount_due: "${amount_total}",
+               amount_paid: "${amount_total}", amount_remaining: 0, total: "${amount_total}", subtotal: "${amount_total}",
+               lines: "${line_items}", subscription: "sub_${id}", payment_intent: "pi_${id}",
+               parent: {type: subscription_details, subscription_details: {subscription: "sub_${id}", metadata: "${subscription_data.metadata}"}}}
+          set: {subscription: "sub_${id}", invoice: "in_${id}"}
+  webhook_endpoint:
+    post: /v1/webhook_endpoints
+    id: we_
+    answer: {body: {object: webhook_endpoint, status: enabled, secret: whsec_lostreply}}
   # The rest of the API.
   action: {post: ["/v1/checkout/sessions/{id}/*", "/v1/{kind}/{id}/*"]}
   update: {post: "/v1/{kind}/{id}"}
@@ -76,6 +198,39 @@ calls:
   list: {get: ["/v1/{kind}", /v1/checkout/sessions], lists: data, answer: {body: {object: list}}}
   read: {get: ["/v1/{kind}/{id}", "/v1/checkout/sessions/{id}"]}
   other: {get: "/v1/*", answer: {body: {object: list, data: [], has_more: false}}}
+# https://docs.stripe.com/webhooks, and https://docs.stripe.com/api/events/types
+webhooks:
+  id: evt_
+  list: /v1/events
+  endpoints: /v1/webhook_endpoints
+  retries: 72h
+  signature: {header: Stripe-Signature, secret: whsec_, signs: "${time}.${body}", begins: "t=${time}", each: ",v1=${signature}"}
+  body:
+    {id: "${id}", object: event, api_version: 2025-09-30.clover, type: "${type}", created: "${time}", data: {object: "${object}"},
+     livemode: false, pending_webhooks: 1, request: {id: null, idempotency_key: null}}
+  types:
+    - {type: customer.created, if: {object: customer}}
+    - {type: payment_intent.created, if: {object: payment_intent}}
+    - {type: charge.succeeded, if: {object: charge, status: succeeded}}
+    - {type: charge.failed, if: {object: charge, status: failed}}
+    - {type: charge.captured, if: {object: charge, captured: "true"}, changes: captured}
+    - {type: charge.updated, if: {object: charge}, changes: [metadata, description]}
+    - {type: payment_intent.amount_capturable_updated, if: {object: payment_intent, status: requires_capture}}
+    - {type: payment_intent.succeeded, if: {object: payment_intent, status: succeeded}}
+    - {type: payment_intent.payment_failed, if: {object: payment_intent, status: requires_payment_method}}
+    - {type: payment_intent.canceled, if: {object: payment_intent, status: canceled}}
+    - {type: checkout.session.completed, if: {object: checkout.session, status: complete}}
+    - {type: checkout.session.expired, if: {object: checkout.session, status: expired}}
+    - {type: customer.subscription.created, if: {object: subscription}}
+    - {type: customer.subscription.updated, if: {object: subscription}, changes: [items, metadata, cancel_at_period_end]}
+    - {type: customer.subscription.deleted, if: {object: subscription, deleted: "true"}}
+    - {type: invoice.created, if: {object: invoice}}
+    - {type: invoice.paid, if: {object: invoice, status: paid}}
+    - {type: invoice.payment_succeeded, if: {object: invoice, status: paid}}
+    - {type: invoice.payment_failed, if: {object: invoice, status: open, attempted: "true"}}
+    - {type: refund.created, if: {object: refund}}
+    - {type: refund.updated, if: {object: refund}, changes: metadata}
+    - {type: charge.refunded, if: {object: charge}, changes: amount_refunded}
 # These are from openapi/fixtures3.json in https://github.com/stripe/openapi, at f6c2a48f. A fixture fills each field, and
 # so is cancelled, disputed and in a trial at once. Here, such fields are null, and what only a call can say is left out.
 #
@@ -176,7 +331,9 @@ objects:
      shipping_options: [], status: open, submit_type: null, subscription: null, success_url: null, total_details: null,
      ui_mode: null, url: null, adaptive_pricing: null, discounts: null, collected_information: null, permissions: null,
      wallet_options: null, origin_context: null, currency_conversion: null, customer_account: null,
-     integration_identifier: null, managed_payments: null}
+     integration_identifier: null, managed_payments: null,
+     line_items: {object: list, has_more: false, data: [{id: li_1, object: item, description: An item, quantity: 1,
+     price: {id: price_1, object: price, product: prod_1, unit_amount: 2000, currency: usd, metadata: {}}}]}}
   /v1/transfers:
     {amount_reversed: 0, balance_transaction: null, created: 1234567890, description: null, destination: null,
      destination_payment: null, livemode: false, metadata: {}, object: transfer, reversals: {data: [], has_more: false,

@@ -177,8 +177,11 @@ func raceSecondJob(s *Script, p Point) {
 	if !s.twoAtOnce {
 		s.AddJob(2)
 	}
-	if !p.InRequest {
+	if !p.isServed() {
 		startSecond(s, p)
+	}
+	if p.Delivery != nil {
+		s.Add("advance", &step.Advance{By: webhookTime})
 	}
 	s.Add("wait", &step.Wait{Rest: true})
 	release(s, p)

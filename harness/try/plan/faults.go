@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
+	"lostreply/harness/step"
 	"lostreply/harness/store"
 )
 
@@ -77,6 +79,11 @@ const (
 	Rebalance        = "rebalance"
 	OneFails         = "one-fails"
 	BrokerRestart    = "broker-restart"
+
+	Declined     = "declined"
+	NoReturn     = "no-return"
+	UnpaidReturn = "unpaid-return"
+	LateWebhook  = "late-webhook"
 )
 
 // Faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
@@ -85,6 +92,24 @@ var Faults = []Fault{
 		Words: "is killed before the reply arrives", shows: "calls again without a key"},
 	{FaultName: Repeated, at: atRequest, only: isRepeatable, Phase: history.Reply, steps: resend,
 		Words: "gets the request again", shows: "handles a webhook twice"},
+	{FaultName: Repeated, at: atWebhooks, steps: repeatWebhooks,
+		Words: "gets each event of the service again", shows: "handles a webhook twice"},
+	{FaultName: NoReturn, at: atBuyer, only: opensPage, Phase: history.Reply, steps: leave,
+		Test: judge.BuyerLeaves, Words: "has a buyer who pays, and never comes back", shows: "only the success page makes the order"},
+	{FaultName: UnpaidReturn, at: atBuyer, only: opensPage, steps: decline,
+		Test: judge.Decline, Words: "has a buyer who comes back without having paid", shows: "the success page believes its URL"},
+	{FaultName: Declined, at: atBuyer, only: paysInShop, steps: decline,
+		Test: judge.Decline, Words: "has a buyer whose card is declined", shows: "takes each event for a success"},
+	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: keepsBuyerWaiting, Phase: history.Request, steps: meanwhile(step.Overtake),
+		Test: judge.AnyOrder, Words: "is slow with a webhook here, and the buyer comes back", shows: "both make the order"},
+	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayMissRival, Phase: history.Request, steps: meanwhile(step.Repeat),
+		Words: "is slow with a webhook here, and gets it again", shows: "checks, then acts, without a lock"},
+	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse),
+		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
+	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
+		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
+	{FaultName: EarlyWebhook, at: atCall, only: sendsWebhook, Phase: history.Reply, steps: awaitWebhooks, NeedsClock: true,
+		Test: judge.AnyOrder, Words: "gets the events of this call before its reply", shows: "finds no order yet, and drops the webhook"},
 	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
 		Words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
 	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
@@ -142,6 +167,8 @@ var Faults = []Fault{
 		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
 	{FaultName: SecondWorker, at: atCall | atPeer, only: allowsSecond, Phase: history.Request, steps: overtake,
 		Words: "is slow here, and a second worker starts", shows: "both take the job"},
+	{FaultName: Declined, at: atCall, only: takesMoney, Phase: history.Request, steps: decline,
+		Test: judge.Decline, Words: "gets 402, as the card is declined", shows: "the order counts as paid"},
 	{FaultName: RateLimit, at: atCall, only: speaksHTTP, Phase: history.Request, steps: fail(http.StatusTooManyRequests),
 		told: true, Words: "gets 429 with Retry-After", shows: "gives up at once"},
 	{FaultName: KilledAfterReply, at: AtWrite, only: mayFollowReply, Phase: history.Request, steps: kill(0), window: isAfterSuccess,
@@ -238,12 +265,12 @@ func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
 // allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
 // worker is compared with two runs.
 func allowsSecond(pl *Plan, p Point) bool {
-	return (!pl.Job.Once || pl.RanTwoJobs()) && (!p.InRequest || p.IsCall())
+	return (!pl.Job.Once || pl.RanTwoJobs()) && (!p.isServed() || p.IsCall())
 }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
 func differsFromKillBefore(pl *Plan, p Point) bool {
-	return !p.afterChange || p.JobRequest != nil ||
+	return !p.afterChange || p.JobRequest != nil || p.Delivery != nil ||
 		slices.ContainsFunc(pl.Baseline().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
 }
 
@@ -268,7 +295,7 @@ func mayBeInBatch(pl *Plan, p Point) bool {
 func mayBeForgotten(_ *Plan, p Point) bool { return p.Handling == history.Receives && p.store.Forgets }
 
 func isClaim(pl *Plan, p Point) bool {
-	return p.Sequel != "" && !p.InRequest && !p.isCalled() && !pl.Job.Once
+	return p.Sequel != "" && !p.isServed() && !p.isCalled() && !pl.Job.Once
 }
 
 // mayFreeze selects the claims, or the calls after one that can't be held.
@@ -313,7 +340,7 @@ func mayRace(pl *Plan, p Point) bool { return p.mayBeStale() && pl.hasRival() }
 
 // mayRaceAlone leaves out a request, whose race has only one server anyway.
 func mayRaceAlone(pl *Plan, p Point) bool {
-	return !p.InRequest && (p.afterRead || p.IsCall()) && pl.hasRival()
+	return !p.isServed() && (p.afterRead || p.IsCall()) && pl.hasRival()
 }
 
 func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && pl.hasRival() }
@@ -379,7 +406,7 @@ func (p Planned) Key() string { return fmt.Sprintln(p.FaultName, p.Where(), p.Wo
 func (p Planned) Where() string {
 	where := p.Event
 	switch {
-	case p.at == atJob || p.at == atQueue:
+	case p.at&(atJob|atQueue|atBuyer|atWebhooks) != 0:
 		return "the worker"
 	case p.Place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
@@ -423,7 +450,7 @@ func (pl *Plan) WithKey(key string) Planned {
 // placeFaults returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
 // points, so the first faults differ as much as they can.
 func (pl *Plan) placeFaults() (all []Planned) {
-	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints())
+	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
 	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles }) {
 		points = append(points, p)
@@ -433,7 +460,7 @@ func (pl *Plan) placeFaults() (all []Planned) {
 	turns := map[place]int{}
 	for _, f := range Faults {
 		own := slices.DeleteFunc(slices.Clone(points), func(p Point) bool {
-			return f.at&p.Place == 0 || p.Observed || f.only != nil && !f.only(pl, p) || p.BeforeJob && f.needsJob()
+			return f.at&p.Place == 0 || p.Observed && p.Place != atBuyer || f.only != nil && !f.only(pl, p) || p.BeforeJob && f.needsJob()
 		})
 		if len(own) == 0 {
 			continue

@@ -2,7 +2,7 @@
 // fault. Start reading at [Plan.Applicable].
 //
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
-//   - points.go, requests.go and peers.go find the points at which a fault can hurt
+//   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
 //   - faults.go lists the faults, fault_steps.go has their steps, and budget.go says which come first
 package plan
 
@@ -63,10 +63,10 @@ func (pl *Plan) Baseline() history.History { return pl.Experiments.Baseline }
 // RanTwoJobs reports whether there is a run with two jobs and no fault.
 func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 
-// UnderTest returns a run without the programs that add the job.
+// UnderTest returns a run without the programs that add the job, and without the services' webhooks.
 func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
-		return !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+		return op.Webhook == nil && !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
 		})
 	})

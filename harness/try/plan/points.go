@@ -30,6 +30,8 @@ const (
 	AtSender                        // a lasting change of the program that adds the job, after its first
 	atJob                           // no event, but the way in which jobs arrive
 	atQueue                         // no event, but the messages that the job has left in a broker
+	atBuyer                         // the payment on a service's own page
+	atWebhooks                      // no event, but all that the services send
 )
 
 // String names the places for the docs.
@@ -37,7 +39,7 @@ func (p place) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job",
+		"the job", "the job", "the buyer", "webhooks",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -82,7 +84,14 @@ type Point struct {
 
 	JobRequest                               *JobRequest // that has led to it; nil if none has
 	InRequest, firstOfRequest, lastOfRequest bool        // InRequest: the client still waits for the reply
+
+	// Delivery is the service's webhook that has led to it; nil if none has. With inDelivery, that has no reply yet.
+	Delivery   *history.Operation
+	inDelivery bool
 }
+
+// isServed reports whether a client or a service waits for it. A second server never gets such work.
+func (p Point) isServed() bool { return p.InRequest || p.inDelivery }
 
 // isCalled reports whether another of the user's programs waits for it.
 func (p Point) isCalled() bool { return p.Origin != p.Worker }
@@ -222,7 +231,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		}
 		all, shapes = append(all, p), append(shapes, each.Shape)
 	}
-	relate(all, reads, pl.Requests)
+	relate(all, reads, pl.Requests, Deliveries(baseline))
 	for i := range all { // the reads of a store whose writes are only observed may be anywhere
 		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
 	}
@@ -265,7 +274,7 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 }
 
 // relate fills in what each point has to do with the others of its worker, with reads, and with requests.
-func relate(points []Point, reads []*history.Operation, requests []*JobRequest) {
+func relate(points []Point, reads []*history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
 	for i := range points {
 		p := &points[i]
 		if p.Routine {
@@ -306,13 +315,18 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest) 
 		origin := originOf(p.Operation, points)
 		p.Origin = origin.Worker
 		p.JobRequest, p.InRequest = CauseOf(origin, requests)
+		if !p.InRequest {
+			if p.Delivery, p.inDelivery = deliveryOf(origin, p.JobRequest, deliveries); p.Delivery != nil {
+				p.JobRequest = nil
+			}
+		}
 		if p.JobRequest != nil && p.Place != AtRead {
 			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true
 			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
 		}
 		p.isAfterSuccess = p.JobRequest != nil && !p.InRequest && p.Place == AtWrite &&
 			!slices.ContainsFunc(points[:i], func(o Point) bool { return o.JobRequest == p.JobRequest && o.isAfterSuccess })
-		p.takesJob = p.Place == AtWrite && !p.InRequest && !p.isCalled() &&
+		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() &&
 			(p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != "")
 	}
 	markRepeatable(requests)

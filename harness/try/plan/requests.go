@@ -105,7 +105,7 @@ func mayBeClickedTwice(_ *Plan, p Point) bool {
 
 // mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
 func mayFollowReply(_ *Plan, p Point) bool {
-	return p.JobRequest != nil && (p.lastOfRequest || !p.InRequest)
+	return (p.JobRequest != nil || p.Delivery != nil) && (p.lastOfRequest || !p.isServed())
 }
 
 // isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.

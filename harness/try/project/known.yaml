@@ -4,6 +4,9 @@
 # Calls that undo an earlier call.
 undoing: [stripe.refund, stripe.cancel]
 
+# Calls that only reserve money.
+reserving: [stripe.reserve, stripe.reserve_intent, stripe.reserve_charge]
+
 # Services without a ready-made fake that ignore a repeat with the same key, and the header or field in which they want it.
 keys:
   "*.adyen.com": Idempotency-Key # https://docs.adyen.com/development-resources/api-idempotency

@@ -22,9 +22,9 @@ import (
 var knownFile []byte
 
 var known = sync.OnceValue(func() (data struct {
-	Undoing []string
-	Keys    map[string]string
-	Roles   judge.Roles
+	Undoing, Reserving []string
+	Keys               map[string]string
+	Roles              judge.Roles
 },
 ) {
 	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
@@ -39,7 +39,7 @@ func KnownRoles() judge.Roles { return known().Roles }
 // Knowledge returns what is known about the system's calls and stores without an experiment.
 func (s *System) Knowledge(baseline history.History) judge.Knowledge {
 	system := s.Loaded()
-	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing}
+	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving}
 	for _, each := range system.Roles.Entries {
 		k.Declared[each.Name] = judge.Role(each.Value.Value)
 	}
@@ -47,6 +47,9 @@ func (s *System) Knowledge(baseline history.History) judge.Knowledge {
 		call, _ := system.Call(name)
 		service, _ := system.Services.Get(plan.ServiceOf(name))
 		_, paths := call.Method()
+		if call.TakesMoney() {
+			k.Charging = append(k.Charging, name)
+		}
 		if plan.IsReadyMade(plan.ServiceOf(name)) {
 			if call.Key == nil && !s.ExactlyOnce {
 				k.Keyless = append(k.Keyless, name)

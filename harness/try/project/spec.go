@@ -40,6 +40,8 @@ type Spec struct {
 	OpenAPI []string
 	// Ignore are addresses that the job may call in vain.
 	Ignore scenario.Places
+	// Webhooks are the endpoints of the programs: see scenario.ParseEndpoint.
+	Webhooks []string
 	// ExactlyOnce makes every repeated call a finding, unless a ready-made service is known to ignore it.
 	ExactlyOnce bool
 }

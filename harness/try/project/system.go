@@ -77,7 +77,7 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 		s.described = o.Application.describe(o.Compose, workDir)
 		public += " " + strings.Join(slices.Concat(o.Compose.Files, o.Application.hosts()), " ")
 	}
-	s.described.Name = name
+	s.described.Name, s.described.Webhooks = name, o.Webhooks
 	programOf := func(command string) scenario.Program {
 		return scenario.Program{Command: commandList(command), Folder: text(workDir)}
 	}
@@ -156,7 +156,7 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 func (s *System) keep(earlier *scenario.System) {
 	kept := *earlier
 	kept.Try, kept.Programs, kept.Ignore = s.described.Try, s.described.Programs, s.described.Ignore
-	kept.Compose, kept.Images = s.described.Compose, s.described.Images
+	kept.Compose, kept.Images, kept.Webhooks = s.described.Compose, s.described.Images, s.described.Webhooks
 	for _, place := range earlier.Ignore {
 		if !kept.Ignore.Match(place.Host, place.Port) {
 			kept.Ignore = append(kept.Ignore, place)

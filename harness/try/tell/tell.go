@@ -24,7 +24,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
 	}
 	for _, op := range h.Operations {
-		work[op.ID] = work[op.ID] || op.Worker == plan.JobProgram && o.Place == plan.AtSender
+		work[op.ID] = work[op.ID] || op.Call != nil && op.Call.ByBuyer || op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
 	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), judge.Heartbeats(r.Model.Restart)) {
 		work[each.ID] = true
@@ -47,7 +47,9 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	}).Edit(func(op *history.Operation) {
 		isPoll := op.Access == history.Reads && len(op.Writes) > 0 // see History.WithKnownReads
 		isEmpty := isPoll || plan.IsChange(op) && !work[op.ID]
-		if op.Kind == history.PeerCall {
+		if op.Webhook != nil { // most programs ignore most types
+			isEmpty = !slices.ContainsFunc([]history.History{h, r.Baseline()}, func(run history.History) bool { return handles(run, op.Webhook.Type) })
+		} else if op.Kind == history.PeerCall {
 			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[judge.ShapeOf(op)] &&
 				!h.Any(func(other *history.Operation) bool { return work[other.ID] && plan.IsServing(other, op) })
 		}
@@ -64,6 +66,16 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	}
 	result.Conceal(r.System.Conceal)
 	return result
+}
+
+// handles reports whether a program does anything after an event of a type, before the next request or event.
+func handles(h history.History, eventType string) bool {
+	for i, op := range h.Operations[:max(0, len(h.Operations)-1)] {
+		if op.Webhook != nil && op.Webhook.Type == eventType && h.Operations[i+1].Worker == op.To {
+			return true
+		}
+	}
+	return false
 }
 
 // tellingEffects returns the changes of the job's state and of what is harmed, each with its operation, and with only
@@ -134,7 +146,8 @@ func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || o.isRefusedRepeat(e.Operation) ||
+		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || o.isRefusedRepeat(e.Operation) || e.Webhook != nil && o.Test == judge.AnyOrder ||
+
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
 			slices.ContainsFunc(harms, func(d judge.Difference) bool {

@@ -43,6 +43,8 @@ const (
 	Miscomputes  Mistake = "miscomputes"
 	FailsToStart Mistake = "fails-to-start"
 
+	SkipsPayment Mistake = "unpaid"
+	NeedsReturn  Mistake = "no-return"
 	Races        Mistake = "race"
 	MissesHook   Mistake = "missed"
 	IsNotDurable Mistake = "not-durable"
@@ -69,6 +71,7 @@ func (m Mistake) suffix(harm judge.Kind) string {
 // byFault has the faults in which nothing fails. Each can show only one mistake.
 var byFault = map[string]Mistake{
 	plan.Race: Races, plan.Reordered: NeedsOrder, plan.OutOfOrder: NeedsOrder, plan.EarlyWebhook: NeedsItsTurn, plan.LateCommit: SkipsIDs,
+	plan.Declined: SkipsPayment, plan.UnpaidReturn: SkipsPayment, plan.NoReturn: NeedsReturn, plan.LateWebhook: NeedsOrder,
 	plan.SenderSlow: QueuesEarly, plan.SenderKilled: AddsInSteps, plan.Missed: MissesHook, plan.BrokerRestart: IsNotDurable,
 }
 

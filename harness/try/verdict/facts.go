@@ -104,6 +104,8 @@ type Observation struct {
 	Batch string `json:",omitempty"`
 	// Control is set for a warm experiment: it is the job without a fault, which the same programs got next.
 	Control *Observation `json:",omitempty"`
+	// HasTwoJobs is true for the control run of programs that have had the second job too.
+	HasTwoJobs bool `json:",omitempty"`
 	// Held is the ID of the operation at its breakpoint.
 	Held int `json:",omitempty"`
 }

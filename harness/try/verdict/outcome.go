@@ -163,7 +163,7 @@ func (d *decider) whyImpossible(o Outcome) string {
 		stoppedAt = steps[len(steps)-1].Kind
 	}
 	switch {
-	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook):
+	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):
 		if o.History.Any(func(op *history.Operation) bool { return op.Sending > d.Job.Requests }) { // the job has made another one
 			return f.NextRequest + " before its turn, as it depends on what came before"
 		}
@@ -180,6 +180,8 @@ func (d *decider) whyImpossible(o Outcome) string {
 		return "a race with a second job, which can't be added while the first is done"
 	case stoppedAt == "broker" && strings.Contains(o.Problem, step.NoSuchMessages):
 		return f.Kind + " at " + f.To + ", " + step.NoSuchMessages
+	case stoppedAt == "webhooks" && !o.WasHeld:
+		return f.Kind + ", as the webhooks come only long after the job"
 	case f.Routine && !o.WasHeld:
 		return "faults at " + f.Event + ", which comes only in some runs"
 	case o.WasHeld && stoppedAt == "start" && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):

@@ -107,7 +107,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 
 	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
-	v.outcomes = d.withoutLateWork(v.outcomes)
+	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
 	v.questions = slices.DeleteFunc(d.questionsOf(v.outcomes), func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) })
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
@@ -116,7 +116,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 		if o.Doubt != "" {
 			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
 		}
-		if o.IsJudged() && len(o.Open()) == 0 && len(o.Accepted) == 0 && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
+		if o.IsJudged() && len(o.Open()) == 0 && len(o.Accepted) == 0 && o.Fault.Judged.Test != judge.Decline && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
 			v.passing = new(d.testOf(o, judge.Difference{}))
 		}
 	}
@@ -158,6 +158,8 @@ type decider struct {
 	model  *judge.Model
 	wishes []Wish
 	lacks  *Wish // the first run that the current step has missed. What else it needs may depend on that one
+
+	unconfirmed []string // what only warm runs have shown so far
 }
 
 // run returns a run, or notes that it is lacking.

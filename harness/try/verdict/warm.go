@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"fmt"
 	"slices"
 
 	"lostreply/harness/history"
@@ -55,10 +56,10 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 func confirmingRun(f Fault) Wish { return Wish{Key: coldRun(f).Key, Fault: f.Key} }
 
 func (d *decider) passesControl(control Observation) bool {
-	return control.Problem == "" && d.model.EndsLikeBaseline(control.History)
+	return control.Problem == "" && d.model.EndsLikeBaseline(control.History, control.HasTwoJobs)
 }
 
-// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which the baseline does not have.
+// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which no cold run without a fault has.
 // The program then keeps its keys in memory, and a key from an earlier run can protect a retry that has none of its own.
 func (d *decider) remembersKey(batch string) bool {
 	firstKeys := func(h history.History) map[string]string {
@@ -70,7 +71,11 @@ func (d *decider) remembersKey(batch string) bool {
 		}
 		return keys
 	}
-	usual, isUsed := firstKeys(d.Experiments.Baseline), map[[2]string]bool{}
+	isUsual := func(key string) bool {
+		hasIt := func(op *history.Operation) bool { return op.Call != nil && op.Call.Key == key }
+		return d.Experiments.Baseline.Any(hasIt) || d.Experiments.Two.Any(hasIt)
+	}
+	isUsed := map[[2]string]bool{}
 	for _, run := range d.Runs {
 		if run.Batch != batch {
 			continue
@@ -79,7 +84,7 @@ func (d *decider) remembersKey(batch string) bool {
 			if isUsed[[2]string{call, key}] {
 				return true
 			}
-			isUsed[[2]string{call, key}] = key != usual[call]
+			isUsed[[2]string{call, key}] = !isUsual(key)
 		}
 	}
 	return false
@@ -126,6 +131,8 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		}
 		if at >= 0 {
 			proven = append(proven, f)
+		} else {
+			d.unconfirmed = append(d.unconfirmed, fmt.Sprintf("%s: %s (%s) in a warm run, which no cold run has confirmed yet", f.Run.Fault.Title, f.Harm.Headline(), f.Harm.Text))
 		}
 	}
 	return proven

@@ -1,0 +1,65 @@
+package fakes
+
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+
+	"lostreply/harness/history"
+)
+
+// This file makes a GET give what was PUT at its path (RFC 9110, 9.3.4). Otherwise "read the credit, add, write it back"
+// would write the same sum each time.
+
+// document is what calls have left at a path: fields, or else any body.
+type document struct {
+	fields map[string]any
+	body   string
+}
+
+// keepDocument notes what an accepted call leaves at its path. The caller holds the mutex.
+func (s *Service) keepDocument(call call) {
+	switch {
+	case call.method == http.MethodDelete:
+		delete(s.documents, call.path)
+	case call.method == http.MethodPut && !call.structured:
+		s.documents[call.path] = document{body: call.Body}
+	case call.method == http.MethodPut || call.method == http.MethodPatch && call.structured:
+		fields := objectIn([]byte(call.Body)) // without the parts of the path, which are always texts
+		if fields == nil {
+			fields = formFields(call.Body)
+		}
+		if earlier := s.documents[call.path].fields; earlier != nil && call.method == http.MethodPatch {
+			fields = merge(earlier, fields)
+		}
+		s.documents[call.path] = document{fields: fields}
+	}
+}
+
+// withDocument returns the reply to a GET with what was put there. Other fields stay, as a service adds its own, such as an id.
+func (s *Service) withDocument(call call, usual reply) reply {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	kept := s.documents[call.path]
+	if call.Kind != history.ReadCall || kept.fields == nil && kept.body == "" {
+		return usual
+	}
+	body := []byte(kept.body)
+	if fields := objectIn(usual.body); kept.fields != nil && fields != nil && usual.status == http.StatusOK {
+		body = mustMarshal(merge(fields, kept.fields))
+	} else if kept.fields != nil {
+		body = mustMarshal(kept.fields)
+	}
+	usual.status, usual.body, usual.recalled = http.StatusOK, body, true
+	return usual
+}
+
+// objectIn returns the fields of a JSON object; nil for anything else.
+func objectIn(text []byte) (fields map[string]any) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	if decoder.Decode(&fields) != nil {
+		return nil
+	}
+	return fields
+}
