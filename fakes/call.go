@@ -263,7 +263,8 @@ func fieldsOf(r *http.Request, body string) (fields map[string]any, structured b
 	return fields, !decoder.More()
 }
 
-// field returns the field with a name, or nil. The name a.b stands for the field b of the object a.
+// field returns the field with a name, or nil. The name a.b stands for the field b of the object a, and a.0 for the
+// first item of a list.
 func field(fields map[string]any, name string) any {
 	if value, ok := fields[name]; ok {
 		return value
@@ -271,6 +272,13 @@ func field(fields map[string]any, name string) any {
 	first, rest, nested := strings.Cut(name, ".")
 	if object, ok := fields[first].(map[string]any); nested && ok {
 		return field(object, rest)
+	}
+	if list, ok := fields[first].([]any); nested && ok {
+		items := map[string]any{}
+		for i, item := range list {
+			items[strconv.Itoa(i)] = item
+		}
+		return field(items, rest)
 	}
 	return nil
 }

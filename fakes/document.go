@@ -17,22 +17,25 @@ type document struct {
 	body   string
 }
 
+// addressOf is the URL of a call: ?user=1 and ?user=2 are two documents.
+func addressOf(call call) string { return call.path + string(mustMarshal(call.parameters)) }
+
 // keepDocument notes what an accepted call leaves at its path. The caller holds the mutex.
 func (s *Service) keepDocument(call call) {
 	switch {
 	case call.method == http.MethodDelete:
-		delete(s.documents, call.path)
+		delete(s.documents, addressOf(call))
 	case call.method == http.MethodPut && !call.structured:
-		s.documents[call.path] = document{body: call.Body}
+		s.documents[addressOf(call)] = document{body: call.Body}
 	case call.method == http.MethodPut || call.method == http.MethodPatch && call.structured:
 		fields := objectIn([]byte(call.Body)) // without the parts of the path, which are always texts
 		if fields == nil {
 			fields = formFields(call.Body)
 		}
-		if earlier := s.documents[call.path].fields; earlier != nil && call.method == http.MethodPatch {
+		if earlier := s.documents[addressOf(call)].fields; earlier != nil && call.method == http.MethodPatch {
 			fields = merge(earlier, fields)
 		}
-		s.documents[call.path] = document{fields: fields}
+		s.documents[addressOf(call)] = document{fields: fields}
 	}
 }
 
@@ -40,7 +43,10 @@ func (s *Service) keepDocument(call call) {
 func (s *Service) withDocument(call call, usual reply) reply {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	kept := s.documents[call.path]
+	kept, found := s.documents[addressOf(call)]
+	if call.parameters = (map[string]any{}); !found { // they may only choose a view, as ?fields=credit does
+		kept = s.documents[addressOf(call)]
+	}
 	if call.Kind != history.ReadCall || kept.fields == nil && kept.body == "" {
 		return usual
 	}

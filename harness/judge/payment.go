@@ -72,6 +72,13 @@ func (c *comparison) findUnpaid(payment *Record, signs []entry) {
 			kept = []entry{{Difference: about(Lost, payment, "", "the %s ends as if it were paid", c.Noun), want: payment}}
 		}
 	}
+	if len(kept) == 0 { // a row from before the payment may be an order's item, or a licence that nobody takes back
+		follows := c.follows(payment)
+		for _, e := range c.keptWithout(payment, func(r *Record) bool { return !follows(r) && !c.own[r.Group] && r.place != payment.place }) {
+			e.isNew = true
+			kept = append(kept, e)
+		}
+	}
 	// A buyer who comes back tells the program of no failure. So it has no reason to save a result.
 	hasAllResults := byBuyer && !slices.ContainsFunc(signs, func(e entry) bool { return e.Topic == 0 && e.Call == nil })
 	for _, e := range kept {
@@ -103,15 +110,15 @@ func (c *comparison) keptWithout(payment *Record, matters func(*Record) bool) (k
 			hasOtherState := slices.ContainsFunc(others, func(name string) bool { return c.states[field{want.Group, name}] })
 			reached := filter(want.Changed(), func(name string) bool {
 				return matters(want) && !slices.Contains(others, name) && got.moves(name) > 0 &&
-					(c.states[field{want.Group, name}] && !hasOtherState || c.isAmountField(want, name) && !want.added)
+					(c.states[field{want.Group, name}] || c.isAmountField(want, name) && !want.added)
 			})
-			e := entry{want: want, got: got, isNew: len(others) > 0 && len(reached) == 0}
+			e := entry{want: want, got: got, isNew: len(others) > 0 && len(reached) == 0 || hasOtherState}
 			with := c.keyFields(got)
 			switch {
 			case len(reached) > 0:
 				e.Difference = about(Lost, want, reached[0], "%s is %s", want.nameOf(reached[0]), shown(c.last(got, reached[0])))
 				with = State{reached[0]: got.Final()[reached[0]]}
-			case !matters(want) || e.isNew && !(payment.call.Call.ByBuyer && len(want.states) == 1 && len(c.got[want.Group]) >= len(c.want[want.Group])):
+			case !matters(want) || e.isNew && !c.mayStandFor(want, got, others, payment):
 				continue
 			case want.added:
 				e.Difference, with = about(Lost, want, "", "there is a %s", nounOf(want)), c.wholeFields(got)
@@ -126,6 +133,13 @@ func (c *comparison) keptWithout(payment *Record, matters func(*Record) bool) (k
 	return kept
 }
 
+// mayStandFor reports whether a new record may say "paid", although some of its fields differ. A program that was told of a
+// decline would note that in one of them. But nobody tells it that a buyer has not paid.
+func (c *comparison) mayStandFor(want, got *Record, differing []string, payment *Record) bool {
+	saysMore := slices.ContainsFunc(differing, func(name string) bool { return got.Final()[name] != "" })
+	return len(want.states) == 1 && len(c.got[want.Group]) >= len(c.want[want.Group]) && (payment.call.Call.ByBuyer || !saysMore)
+}
+
 // judgePurchase makes a finding of a buyer's payment from which nothing follows. Each table that is missing might be a mere
 // log, but not all of them.
 func (c *comparison) judgePurchase() {
@@ -133,9 +147,12 @@ func (c *comparison) judgePurchase() {
 	if payment == nil || len(c.got[payment.Group]) == 0 || len(c.want[payment.Group]) != 1 || !slices.ContainsFunc(c.found, func(e entry) bool { return e.lacks }) {
 		return
 	}
-	isForNothing := len(c.comparisonOf(c.TestRun, c.Baseline).keptWithout(payment, c.follows(payment))) == 0 && !c.hasDeclaredParts
+	kept := c.comparisonOf(c.TestRun, c.Baseline).keptWithout(payment, c.follows(payment))
+	isForNothing := len(kept) == 0 && !c.hasDeclaredParts
 	for i, e := range c.found {
-		if e.lacks && e.Call == nil && (e.Topic == 0 || e.Topic == AboutValue && isForNothing) {
+		if c.Test == BuyerLeaves && e.want != nil && c.states[field{e.Subject, e.Field}] && c.given(e.want, e.Field) == "" && slices.ContainsFunc(kept, c.isResult) {
+			c.found[i].Topic = AboutValue // it may only say that the buyer has seen the receipt
+		} else if e.lacks && e.Call == nil && (e.Topic == 0 || e.Topic == AboutValue && isForNothing) {
 			c.found[i].Kind, c.found[i].Shape, c.found[i].Topic, c.found[i].Money = Lost, General, 0, true
 			c.found[i].Text = "the buyer has paid, but " + e.Text
 		}

@@ -572,9 +572,18 @@ func (s *Service) inherit(base Service) {
 	if len(s.Host) == 0 {
 		s.Host = base.Host
 	}
-	if s.Objects.Len() == 0 {
-		s.Objects = base.Objects
+	for _, own := range s.Objects.Entries {
+		usual, _ := base.Objects.Get(own.Name)
+		fields, _ := usual.Data.(yaml.Map[yaml.Value])
+		if added, isMapping := own.Value.Data.(yaml.Map[yaml.Value]); isMapping {
+			for _, each := range added.Entries {
+				fields.Set(each.Name, each.Value)
+			}
+			own.Value.Data = fields
+		}
+		base.Objects.Set(own.Name, own.Value)
 	}
+	s.Objects = base.Objects
 	s.Webhooks = cmp.Or(s.Webhooks, base.Webhooks)
 	base.shareKey()
 	for _, call := range base.Calls.Entries {

@@ -91,7 +91,8 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 	}
 	for _, op := range failed {
 		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
-			return project.NeedsInputf("your program fails at each delivery of %s, although there was no fault.%s%s", op.Webhook.Type, printed(), t.answerAdvice(h))
+			return project.NeedsInputf("your program fails at each delivery of %s, although there was no fault.%s\n"+
+				"If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type, printed())
 		}
 		if line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status); !slices.Contains(t.remarks.NotTested, line) {
 			t.remarks.NotTested = append(t.remarks.NotTested, line)
@@ -102,6 +103,9 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 	}) {
 		return project.NeedsInputf("the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
 			"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does", printed())
+	}
+	if purchase != nil && purchase.Observed && purchase.Call.Status == http.StatusSeeOther {
+		t.remarks.NotTested = append(t.remarks.NotTested, "your success page (let the job open the session's url with curl -L)")
 	}
 	for _, op := range h.Where(plan.IsServiceChange).Operations {
 		service, _ := t.system.Loaded().Services.Get(op.To)

@@ -146,9 +146,9 @@ calls:
           makes: {/v1/charges: {id: "ch_${id}", captured: false}}
           set: {status: requires_capture, amount_received: 0, amount_capturable: "${amount}"}
         - if: {object: checkout.session}
-          set: {status: complete, payment_status: paid, customer_details: {name: Ann Buyer, email: "${customer_email}"}}
+          set: {status: complete, payment_status: paid, customer_details: {name: Ann Buyer, address: {country: US}, email: "${customer_email}"}}
         - if: {object: checkout.session, customer_email: ""}
-          set: {customer_details: {name: Ann Buyer, email: buyer@example.com}}
+          set: {customer_details: {name: Ann Buyer, address: {country: US}, email: buyer@example.com}}
         - if: {mode: setup}
           set: {payment_status: no_payment_required, setup_intent: "seti_${id}"}
         - if: {mode: subscription}
@@ -176,13 +176,20 @@ calls:
           makes:
             /v1/subscriptions:
               {id: "sub_${id}", object: subscription, status: active, customer: "${customer}", currency: "${currency}",
-               items: "${line_items.data}", metadata: "${subscription_data.metadata}", latest_invoice: "in_${id}",
+               items: [{id: "si_${id}", quantity: "${line_items.data.0.quantity}", price: "${line_items.data.0.price}",
+               plan: {id: "${line_items.data.0.price.id}", object: plan, product: "${line_items.data.0.price.product}"}}],
+               default_payment_method: "pm_${id}", metadata: "${subscription_data.metadata}", latest_invoice: "in_${id}",
                current_period_start: 1721954054, current_period_end: 1896570518}
             /v1/invoices:
               {id: "in_${id}", object: invoice, status: paid, paid: true, billing_reason: subscription_create, customer: "${customer}",
                customer_email: "${customer_details.email}", currency: "${currency}", amount_due: "${amount_total}",
                amount_paid: "${amount_total}", amount_remaining: 0, total: "${amount_total}", subtotal: "${amount_total}",
-               lines: "${line_items}", subscription: "sub_${id}", payment_intent: "pi_${id}",
+               subscription: "sub_${id}", payment_intent: "pi_${id}", number: "N-${id}", status_transitions: {paid_at: 1721954054},
+               hosted_invoice_url: "https://invoice.stripe.com/i/in_${id}", invoice_pdf: "https://pay.stripe.com/invoice/in_${id}/pdf",
+               lines: {data: [{id: "il_${id}", object: line_item, amount: "${amount_total}", currency: "${currency}", metadata: {},
+               description: "${line_items.data.0.description}", quantity: "${line_items.data.0.quantity}", price: "${line_items.data.0.price}",
+               period: {start: 1721954054, end: 1896570518}, pricing: {type: price_details,
+               price_details: {price: "${line_items.data.0.price.id}", product: "${line_items.data.0.price.product}"}}}]},
                parent: {type: subscription_details, subscription_details: {subscription: "sub_${id}", metadata: "${subscription_data.metadata}"}}}
           set: {subscription: "sub_${id}", invoice: "in_${id}"}
   webhook_endpoint:
@@ -328,7 +335,8 @@ objects:
      payment_method_collection: null, payment_method_configuration_details: null, payment_method_options: null,
      payment_method_types: [card], payment_status: unpaid, phone_number_collection: null, recovered_from: null,
      saved_payment_method_options: null, setup_intent: null, shipping_address_collection: null, shipping_cost: null,
-     shipping_options: [], status: open, submit_type: null, subscription: null, success_url: null, total_details: null,
+     shipping_options: [], status: open, submit_type: null, subscription: null, success_url: null,
+     total_details: {amount_discount: 0, amount_shipping: 0, amount_tax: 0},
      ui_mode: null, url: null, adaptive_pricing: null, discounts: null, collected_information: null, permissions: null,
      wallet_options: null, origin_context: null, currency_conversion: null, customer_account: null,
      integration_identifier: null, managed_payments: null,

@@ -1,0 +1,2 @@
+create table orders (id text primary key, status text, payment text, viewed bool default false);
+create table licences (id text primary key);
