@@ -73,6 +73,8 @@ func (c *comparison) compareCounts(one []*Record) {
 		d.Kind, d.Shape, d.Expectation.OrMore = Twice, General, false
 		c.add(entry{Difference: d}, role(r), AboutRepeat)
 	case count >= wanted || count > len(one) && c.Test == TwoJobs && r.call == nil:
+	case !sameKey && !isMarked && c.Known.of("", d.Name+":batch") == Ignore:
+		c.excuse(entry{Difference: d}, Ignored, "")
 	case sameKey || c.Test == Twins && d.Money || count <= len(one) && len(missing) == 0 && (isMarked || r.call != nil && d.Money):
 		c.add(entry{Difference: d}, role(r), AboutValue) // nothing shows the second job
 	case r.call != nil:

@@ -5,6 +5,8 @@ host: [api.stripe.com, checkout.stripe.com]
 key: {header: Idempotency-Key, reused: 400, in_use: 409, expires: 24h, keeps_errors: true}
 calls:
   customer: {post: /v1/customers, id: cus_, answer: {body: {object: customer}}}
+  product: {post: /v1/products, id: prod_, answer: {body: {object: product}}}
+  price: {post: /v1/prices, id: price_, answer: {body: {object: price}}}
   # Money moves at `pay`, `confirm`, `capture`, `charge`, `buy`, `refund`, `transfer`, `payout` and `pay_invoice`. The calls that
   # begin with `reserve` only hold it (https://docs.stripe.com/payments/place-a-hold-on-a-payment-method).
   reserve:

@@ -98,6 +98,8 @@ var Faults = []Fault{
 		Test: judge.BuyerLeaves, Words: "has a buyer who pays, and never comes back", shows: "only the success page makes the order"},
 	{FaultName: UnpaidReturn, at: atBuyer, only: opensPage, steps: decline,
 		Test: judge.Decline, Words: "has a buyer who comes back without having paid", shows: "the success page believes its URL"},
+	{FaultName: UnpaidReturn, at: atBuyer, only: hearsOfExpiry, steps: letExpire, NeedsClock: true,
+		Test: judge.Decline, Words: "has a buyer who never pays, until the session expires", shows: "takes each event for a success"},
 	{FaultName: Declined, at: atBuyer, only: paysInShop, steps: decline,
 		Test: judge.Decline, Words: "has a buyer whose card is declined", shows: "takes each event for a success"},
 	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: keepsBuyerWaiting, Phase: history.Request, steps: meanwhile(step.Overtake),

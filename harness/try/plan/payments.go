@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
@@ -57,6 +58,10 @@ func takesMoney(pl *Plan, p Point) bool {
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
 
+func hearsOfExpiry(pl *Plan, p Point) bool {
+	return p.Call.Status == http.StatusSeeOther && len(Deliveries(pl.Baseline())) > 0
+}
+
 func paysInShop(_ *Plan, p Point) bool { return p.Observed }
 
 func sendsWebhook(pl *Plan, p Point) bool {
@@ -81,6 +86,12 @@ func decline(s *Script, p Point) {
 	} else {
 		release(s, p)
 	}
+}
+
+func letExpire(s *Script, p Point) {
+	decline(s, p)
+	s.Rest()
+	s.pause(24 * time.Hour)
 }
 
 func leave(s *Script, p Point) { s.Add("kill", &step.Kill{Target: target(p)}) }

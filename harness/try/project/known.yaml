@@ -21,6 +21,9 @@ roles:
   # No money moves until a buyer opens the page, or until the intent is confirmed. One that is not used expires.
   stripe.checkout: at-least-once
   stripe.payment_intent: at-least-once
+  # One product and one price may serve all buyers.
+  "stripe.product:batch": ignore
+  "stripe.price:batch": ignore
   slack.update: at-least-once
 
   # Each library's own account of attempts. The state of its jobs is not here, so that is still compared.
