@@ -113,7 +113,7 @@ func (c *comparison) keptWithout(payment *Record, matters func(*Record) bool) (k
 					(c.states[field{want.Group, name}] || c.isAmountField(want, name) && !want.added)
 			})
 			e := entry{want: want, got: got, isNew: len(others) > 0 && len(reached) == 0 || hasOtherState}
-			with := c.keyFields(got)
+			var with State
 			switch {
 			case len(reached) > 0:
 				e.Difference = about(Lost, want, reached[0], "%s is %s", want.nameOf(reached[0]), shown(c.last(got, reached[0])))
