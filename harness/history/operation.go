@@ -27,7 +27,7 @@ type Operation struct {
 	Then []Command `json:"then,omitzero"`
 	// Item is the key or the channel that it names first. It may differ between runs, so the label leaves it out.
 	Item string `json:"item,omitempty"`
-	// Story replaces the label in stories and pictures, if it is set: "adds a job to Redis".
+	// Story replaces the label in stories and pictures, if it is set: "queues a job in Redis".
 	Story string `json:"story,omitempty"`
 	// Names are the names by which steps can refer to it, such as "stripe.pay", "commit" or "update orders". There can
 	// be several, because users may define additional names for SQL statements. There can also be none: to keep the
@@ -43,6 +43,9 @@ type Operation struct {
 	RollsBack bool `json:"rolls_back,omitempty"`
 	// Blocking is true for a read that waits until there is work, such as BLPOP in Redis.
 	Blocking bool `json:"blocking,omitempty"`
+	// PushesTo is the list or the stream to which it adds an item. Pops is true if it asks for an item of the one named Item.
+	PushesTo string `json:"pushes_to,omitempty"`
+	Pops     bool   `json:"pops,omitempty"`
 	// Handling says what it does with a message of a broker. It is empty for any other operation.
 	Handling Handling `json:"handling,omitempty"`
 	// IsBatch is true if it publishes several messages, and one of them can fail by itself: see OneOfBatch.
@@ -158,6 +161,11 @@ func (op *Operation) Has(name string) bool { return slices.Contains(op.Names, na
 // IsRouted reports whether it is a call to another program that has a method and a path: by HTTP or gRPC.
 func (op *Operation) IsRouted() bool {
 	return op.Kind == PeerCall && op.Object != "" && (!op.Opaque || op.Verb == http.MethodPost)
+}
+
+// TakesJob reports whether a program gets a job or a message from a queue with it.
+func (op *Operation) TakesJob() bool {
+	return (op.Handling == Receives || op.Blocking || op.Pops) && op.Replied() && !op.Reply.Idle && op.Reply.ErrorCode == ""
 }
 
 // Replied reports whether the other side has replied.

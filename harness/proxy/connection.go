@@ -286,7 +286,7 @@ func (c *connection) operation(req *Request) history.Operation {
 	op := history.Operation{
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
 		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
-		Command: req.Command, Item: req.Item, Story: req.Story, Names: c.listener.namesOf(req, server),
+		Command: req.Command, Item: req.Item, PushesTo: req.PushesTo, Pops: req.Pops, Story: req.Story, Names: c.listener.namesOf(req, server),
 		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay, IsBatch: req.IsBatch,
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
 	}

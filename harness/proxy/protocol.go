@@ -43,8 +43,11 @@ type Request struct {
 	history.Command
 	// Item is the key or the channel that it names first.
 	Item string
-	// Story is its text in a story, such as "adds a job to Redis". It is empty if the label is enough.
+	// Story is its text in a story, such as "queues a job in Redis". It is empty if the label is enough.
 	Story string
+	// PushesTo and Pops are as in history.Operation.
+	PushesTo string
+	Pops     bool
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
 	// Peer says that it goes to another of the user's programs. Some such requests never get a reply.

@@ -65,8 +65,16 @@ func Write(file, folder string) error {
 	if err != nil {
 		return err
 	}
-	Edit(&all, trimmed)
+	whole := all.Runs
+	differs := map[string]bool{}
+	for _, o := range verdict.Decide(all, nil).Outcomes() {
+		differs[o.Fault.Key] = len(o.Open())+len(o.Accepted) > 0
+	}
+	Edit(&all, func(h history.History) history.History { return trimmed(h, false) })
 	for key, run := range all.Runs {
+		if differs[key] || strings.HasPrefix(key, "repeat") { // its reads may show the mistake
+			run.History = trimmed(whole[key].History, true)
+		}
 		run.Problem, _, _ = strings.Cut(run.Problem, "\n") // the rest is what the workers print
 		all.Runs[key] = run
 	}
@@ -109,15 +117,24 @@ func Edit(all *verdict.Facts, change func(history.History) history.History) {
 }
 
 // trimmed leaves out polls, replies, files and what the workers print. The last two also name the recording machine.
-func trimmed(h history.History) history.History {
-	h.Effects = slices.DeleteFunc(h.Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+// With reads, it keeps all of them but a poll that finds nothing again.
+func trimmed(h history.History, withReads bool) history.History {
+	h.Workers = slices.Clone(h.Workers)
+	last := map[history.WorkerID]history.Command{}
+	h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.FileEffect })
 	for i := range h.Workers {
 		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
 	}
 	requests := h.Where(func(op *history.Operation) bool { return op.Sending > 0 })
 	return h.Where(func(op *history.Operation) bool {
-		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool { return s.Event != 0 && s.Event == op.Reply.Sequence })
-		return op.Kind != history.Query || op.Fault != "" || isHeld || op.MayChange() && !op.Reply.Idle ||
+		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool {
+			return s.Event != 0 && (s.Event == op.Reply.Sequence || s.Event == op.Request.Sequence)
+		})
+		isNew := withReads && op.Object != "" && (last[op.WorkerID] != op.Command || !op.Reply.Idle)
+		if op.Object != "" {
+			last[op.WorkerID] = op.Command
+		}
+		return op.Kind != history.Query || op.Fault != "" || isHeld || isNew || op.MayChange() && !op.Reply.Idle ||
 			requests.Any(func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) })
 	}).Edit(func(op *history.Operation) {
 		op.Reply.Text, op.Reply.Detail, op.Request.Detail = "", "", ""

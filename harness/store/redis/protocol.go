@@ -2,6 +2,7 @@ package redis
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -106,7 +107,9 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 	case kind == reads:
 		req.Access = history.Reads
 	case kind == pops:
-		req.Story, req.Polls = "takes work from Redis", true
+		req.Story, req.Polls = takesJob, true
+	case name == "lpush" || name == "rpush" || name == "xadd":
+		req.PushesTo = req.Item
 	case kind == blocks:
 		req.Story = "asks Redis for work"
 		timeout := first // the timeout is the last argument, except in BLMPOP and BZMPOP, where it is the first
@@ -116,7 +119,9 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Blocking = isLongTimeout(timeout, time.Second)
 		req.Polls = !req.Blocking
 	}
+	req.Pops = req.Story == takesJob || kind == blocks || name == "xreadgroup"
 	if r.transaction != nil && kind != noEvent {
+		r.transaction.PushesTo = cmp.Or(r.transaction.PushesTo, req.PushesTo)
 		r.transaction.Aliases = append(r.transaction.Aliases, req.Verb)
 		r.transaction.Access = min(r.transaction.Access, req.Access)
 		req.NoEvent, req.Blocking = true, false

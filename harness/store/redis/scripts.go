@@ -25,20 +25,22 @@ type script struct {
 	polls        bool
 }
 
+const takesJob = "takes a job from Redis"
+
 // libraryScripts are scripts of known libraries. Each is recognized by a marker near its beginning.
 var libraryScripts = []struct {
 	marker string
 	script
 }{
 	// BullMQ's, which are the same in each language
-	{"Adds a job to the queue", script{label: "addStandardJob", story: "adds a job to Redis"}},
-	{"Adds a delayed job", script{label: "addDelayedJob", story: "adds a delayed job to Redis"}},
-	{"Adds a prioritized job", script{label: "addPrioritizedJob", story: "adds a job to Redis"}},
-	{"Adds a parent job", script{label: "addParentJob", story: "adds a job to Redis"}},
+	{"Adds a job to the queue", script{label: "addStandardJob", story: "queues a job in Redis"}},
+	{"Adds a delayed job", script{label: "addDelayedJob", story: "queues a delayed job in Redis"}},
+	{"Adds a prioritized job", script{label: "addPrioritizedJob", story: "queues a job in Redis"}},
+	{"Adds a parent job", script{label: "addParentJob", story: "queues a job in Redis"}},
 	{"Adds a job scheduler", script{label: "addJobScheduler"}},
 	{"Updates a job scheduler", script{label: "updateJobScheduler"}},
 	{"Move next job to be processed to active",
-		script{label: "moveToActive", story: "takes a job from Redis", polls: true}},
+		script{label: "moveToActive", story: takesJob, polls: true}},
 	{"Move stalled jobs to wait",
 		script{label: "moveStalledJobsToWait", story: "looks for stalled jobs in Redis", polls: true}},
 	{"Move job from active to a finished status", script{label: "moveToFinished", story: "ends a job in Redis"}},
@@ -50,9 +52,9 @@ var libraryScripts = []struct {
 	{"Update job progress", script{label: "updateProgress"}},
 	{"Remove a job from all", script{label: "removeJob", story: "removes a job from Redis"}},
 	// asynq's
-	{`"state", "pending",`, script{label: "enqueue", story: "adds a job to Redis"}},
+	{`"state", "pending",`, script{label: "enqueue", story: "queues a job in Redis"}},
 	{`local id = redis.call("RPOPLPUSH", KEYS[1], KEYS[3])`,
-		script{label: "dequeue", story: "takes a job from Redis", polls: true}},
+		script{label: "dequeue", story: takesJob, polls: true}},
 	{`redis.call("DEL", KEYS[3]) == 0`, script{label: "done", story: "marks a job as done in Redis"}},
 	{`redis.call("ZADD", KEYS[3], ARGV[3], ARGV[1]) ~= 1`,
 		script{label: "markAsComplete", story: "marks a job as done in Redis"}},

@@ -228,6 +228,12 @@ func holdSender(s *Script, p Point) {
 	release(s, p)
 }
 
+// holdCommit is holdSender for a program that runs already.
+func holdCommit(s *Script, p Point) {
+	s.Add("wait", &step.Wait{Rest: true})
+	release(s, p)
+}
+
 func killSender(s *Script, p Point) {
 	s.AddJob(1)
 	s.breakAt(p, string(history.Request))

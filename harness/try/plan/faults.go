@@ -41,7 +41,7 @@ type Fault struct {
 	Words, shows string
 }
 
-// The kinds of faults that the verdict or the advice depends on.
+// The kinds of faults that other code depends on.
 const (
 	Killed       = "killed"
 	LostReply    = "lost-reply"
@@ -126,6 +126,8 @@ var Faults = []Fault{
 		Test: judge.AnyOrder, Words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
 	{FaultName: SenderSlow, at: AtSender, only: commitsAfterPush, steps: holdSender,
 		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
+	{FaultName: SenderSlow, at: AtWrite, only: commitsAfterPush, Phase: history.Request, steps: holdCommit, window: isCommit,
+		Words: "commits only after the workers have seen its message", shows: "queues a job inside a transaction"},
 	{FaultName: SenderKilled, at: AtSender, only: leavesHalf, steps: killSender,
 		Test: judge.KilledSender, Words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
 	{FaultName: EarlyWebhook, at: atCall, only: precedesWebhook, Phase: history.Reply, steps: SendNext,
@@ -454,7 +456,7 @@ func (pl *Plan) WithKey(key string) Planned {
 func (pl *Plan) placeFaults() (all []Planned) {
 	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
-	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles }) {
+	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender }) {
 		points = append(points, p)
 	}
 	weigh(points, pl.stakeAt)

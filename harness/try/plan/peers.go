@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -76,26 +75,4 @@ func ServersFirst(workers []*step.Start, servers []string) []*step.Start {
 	return slices.SortedStableFunc(slices.Values(workers), func(a, b *step.Start) int {
 		return CompareBools(!slices.Contains(servers, a.Program.Value), !slices.Contains(servers, b.Program.Value))
 	})
-}
-
-// RepeatedPeerCall returns a call to another program that the run has more often than the baseline, and that has led to a
-// change more than once; nil if there is none.
-func (pl *Plan) RepeatedPeerCall(h history.History) *history.Operation {
-	seen, changes := map[string]int{}, ChangesOf(h, pl.Heartbeats)
-	for _, op := range pl.Job.UnderTest(h).Operations {
-		if !op.IsRouted() || !slices.ContainsFunc(changes, func(each Change) bool {
-			return IsServing(each.Operation, op) || !op.Replied() && each.Worker == op.To && each.ID > op.ID
-		}) {
-			continue
-		}
-		call := fmt.Sprint(op.To, op.Command)
-		baseline := pl.Baseline().Where(func(other *history.Operation) bool {
-			return other.IsRouted() && other.To == op.To && other.Command == op.Command
-		})
-		seen[call]++
-		if seen[call] > max(1, len(baseline.Operations)) {
-			return op
-		}
-	}
-	return nil
 }

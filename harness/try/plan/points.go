@@ -291,6 +291,7 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
 			p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
 		}
+		p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
 		p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
 		if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
 			p.received = &earlier[at]
@@ -336,6 +337,19 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			points[i].lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
 		}
 	}
+}
+
+// queuesBefore reports whether a worker has queued something since the first write of the transaction that it now commits.
+func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
+	isOpen := false
+	for _, p := range earlier {
+		if p.To == commit.To && p.Session == commit.Session {
+			isOpen = p.Place == inTransaction
+		}
+		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
+		hasQueued = isOpen && (hasQueued || p.Handling == history.Publishes || p.PushesTo != "" || isScript)
+	}
+	return hasQueued
 }
 
 // choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first and

@@ -34,10 +34,10 @@ func describeHarm(d judge.Difference) string {
 
 // finding words a finding whose test is in a file.
 func (r *teller) finding(found verdict.Finding, file string) Finding {
-	o, d, harms := r.outcomeOf(found.Run), found.Harm, found.Run.Harms()
-	hide, advice := r.System.Conceal, r.explain(o, d)
+	o, d, harms := r.outcomeOf(found.Run), found.Harm, slices.Clone(found.Run.Caused)
+	hide, advice := r.System.Conceal, o.Diagnosis
 	f := Finding{
-		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
+		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Mistake: advice.Mistake, Why: hide(advice.Why), Fix: hide(advice.Fix),
 		Story: story.Text(r.storyOf(o, harms)), Repeats: repeatsOf(found), File: file,
 		cause: o.Cause, subjects: found.Subjects, difference: d, rank: found.Run.Fault.Order,
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
@@ -45,11 +45,11 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	var questions []judge.Difference
 	faults := map[string]bool{}
 	for i, each := range found.Runs {
-		harms, questions = append(harms, each.Harms()...), append(questions, each.Questions()...)
+		harms, questions = append(harms, each.Caused...), append(questions, each.Questions()...)
 		if each.Fault.Kind != "" {
 			faults[each.Fault.Key] = true
 		}
-		if books := r.Model.Books(each.TestRun(), verdict.Leading(each.Harms())); f.Books == "" && books != "" {
+		if books := r.Model.Books(each.TestRun(), each.Caused[0]); f.Books == "" && books != "" {
 			f.Books = hide(map[bool]string{true: "after another fault, "}[i > 0] + books)
 		}
 	}

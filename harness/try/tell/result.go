@@ -1,7 +1,7 @@
 // Package tell turns a verdict into what the user reads. It decides nothing, and makes no run. Start reading at
 // [Output.Tell].
 //
-//   - outcome.go words a finding, and questions.go a question. tell.go chooses the story, and advice.go the Why and the Fix
+//   - outcome.go words a finding, and questions.go a question. tell.go chooses the story
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
 
@@ -22,7 +22,7 @@ import (
 // Finding is one mistake, with all the harm that it does.
 type Finding struct {
 	Job      string   `json:"job,omitempty"` // the name of its job; empty if that has none
-	Name     string   `json:"name"`          // stripe-pay-twice; `accept` in system.yaml takes it
+	Name     string   `json:"name"`          // stripe-pay-new-key-per-attempt; `accept` in system.yaml takes it
 	Headline string   `json:"headline"`      // CHARGED TWICE
 	Summary  string   `json:"summary"`       // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
@@ -32,7 +32,9 @@ type Finding struct {
 	Also []string `json:"also,omitempty"`
 	// Repeats says why its test may not fail each time; empty if it has repeated.
 	Repeats string `json:"repeats,omitempty"`
-	Why     string `json:"why,omitempty"` // empty if no rule applies
+	// Mistake is a name that `lostreply explain` takes. It is empty, like Why and Fix, if the operations show none.
+	Mistake string `json:"mistake,omitempty"`
+	Why     string `json:"why,omitempty"`
 	Fix     string `json:"fix,omitempty"`
 	Faults  int    `json:"faults"` // how many faults end like this; 0 if it needs none
 	File    string `json:"file"`   // the scenario that shows it

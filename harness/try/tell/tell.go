@@ -146,7 +146,7 @@ func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || o.isRefusedRepeat(e.Operation) || e.Webhook != nil && o.Test == judge.AnyOrder ||
+		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test == judge.AnyOrder ||
 
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||

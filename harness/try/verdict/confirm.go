@@ -37,10 +37,10 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 		found, isSettled := d.findingsOf(all), true
 		for i, f := range found {
 			mayBeToldBetter := slices.ContainsFunc(d.Faults, func(other Fault) bool { return !judged[other.Key] && other.Order < f.Run.Fault.Order })
-			if mayBeToldBetter || d.cache.results["test of "+f.Run.Key].lacks != nil {
+			if mayBeToldBetter || d.cache.results["test of "+f.Run.id()].lacks != nil {
 				continue
 			}
-			switch c, isFinal := cached(d, "repeats of "+f.Run.Key, func() Confirmation { return d.confirm(f.Test) }); {
+			switch c, isFinal := cached(d, "repeats of "+f.Run.id(), func() Confirmation { return d.confirm(f.Test) }); {
 			case !isFinal:
 			case c.isOnlyWarm || c.isWipedOut:
 				for _, warm := range slices.DeleteFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || c.isWipedOut && o.Key != f.Run.Key }) {
@@ -48,7 +48,9 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 					all, isSettled = slices.DeleteFunc(all, func(o Outcome) bool { return o.Key == warm.Key }), false
 				}
 			case c.instead != nil:
-				all[slices.IndexFunc(all, func(o Outcome) bool { return o.Key == f.Run.Key && o.Doubt == "" })], isSettled = *c.instead, false
+				if at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == f.Run.Key && o.Doubt == "" }); at >= 0 {
+					all[at], isSettled = *c.instead, false
+				}
 			default:
 				found[i].Confirmation = c
 			}
@@ -76,7 +78,7 @@ func (d *decider) confirm(test Test) Confirmation {
 		// Unfinished work is repeated with more time, in which the worker may finish it, or show why it does not. A slow
 		// call is repeated with time in which the worker may renew its lease.
 		knowsBetter := o.Fault.Kind == plan.Slow && !second.shows(harm) ||
-			IsUnfinished(harm) && (!second.shows(harm) || second.Cause != o.Cause) && d.differsByTime(second, o)
+			IsUnfinished(harm) && (!second.shows(harm) || !second.has(o.Cause)) && d.differsByTime(second, o)
 		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
 			second.Judgement, second.HadMoreTime = second.Replacing(o.Judgement, judge.MoreTime), true
 			changes := plan.ChangesOf(second.History, d.Job.Heartbeats)
@@ -87,7 +89,7 @@ func (d *decider) confirm(test Test) Confirmation {
 			}
 			return Confirmation{instead: &second}
 		}
-		if o.IsWarm() && (second.IsWarm() || !second.shows(harm) || second.Cause != o.Cause) {
+		if o.IsWarm() && (second.IsWarm() || !second.shows(harm) || !second.has(o.Cause)) {
 			return Confirmation{isOnlyWarm: !second.IsWarm(), isWipedOut: second.IsWarm()}
 		}
 		if second.shows(harm) {

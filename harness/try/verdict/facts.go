@@ -28,19 +28,17 @@ type Facts struct {
 
 // Job is what the plan knows about the job.
 type Job struct {
-	IsClient   bool // see plan.Job.Requests
-	Requests   int  // how many the baseline has
-	MayClaim   bool // its worker keeps jobs in a store. A client or a broker just repeats them
+	Requests   int // how many the baseline has
 	Heartbeats map[string]bool
+	Keyless    []string `json:",omitempty"` // see mistake.Run
 }
 
 // JobOf returns the facts about a plan's job.
 func JobOf(pl *plan.Plan) Job {
-	return Job{
-		IsClient: pl.Job.Requests, Requests: len(pl.Requests), Heartbeats: pl.Heartbeats,
-		MayClaim: !pl.Job.Requests && slices.ContainsFunc(pl.Points, func(p plan.Point) bool { return p.Place == plan.AtWrite }) &&
-			!pl.Baseline().Any(func(op *history.Operation) bool { return op.Handling == history.Receives }),
-	}
+	return Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats, Keyless: slices.DeleteFunc(pl.Loaded().CallNames(), func(name string) bool {
+		call, _ := pl.Loaded().Call(name)
+		return call.Key != nil || !plan.IsReadyMade(plan.ServiceOf(name))
+	})}
 }
 
 // Fault is what the plan knows about a fault: see plan.Planned.
@@ -51,38 +49,32 @@ type Fault struct {
 	// Route begins the names of its findings. It has the job's name, and the request if the job has several.
 	Route string
 	// Order is lower for a fault whose story is simpler.
-	Order   int
-	IsRival bool
+	Order int
 	// Judged says how its runs are judged. It has no history.
 	Judged judge.TestRun
 
 	// These describe its point. Operation is an ID in the baseline.
-	Worker            history.WorkerID
 	Operation         int
 	Event, To, Origin string
 	Routine           bool
-	Request           int    // whose client waits for it, from 1; or 0
 	NextRequest       string // as a label
 }
 
 // FaultOf returns the facts about a planned fault.
 func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
-		Key: p.Key(), Kind: p.FaultName, Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point), Order: p.Rank, IsRival: p.IsRival(),
+		Key: p.Key(), Kind: p.FaultName, Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point), Order: p.Rank,
 		Title: pl.Job.Prefix(", ") + p.Where() + ", " + p.Words, Judged: pl.RunOf(p), Event: p.Event, Origin: p.Origin, Routine: p.Routine,
 	}
 	const last = 1 << 20
-	if f.IsRival {
+	if p.IsRival() {
 		f.Order += last
 	}
-	if f.IsRival && (p.NeedsClock || f.Kind == plan.Race) {
+	if p.IsRival() && (p.NeedsClock || f.Kind == plan.Race) {
 		f.Order += last
 	}
 	if p.Operation != nil {
-		f.Worker, f.Operation, f.To = p.WorkerID, p.ID, p.To
-	}
-	if p.InRequest {
-		f.Request = p.JobRequest.Sending
+		f.Operation, f.To = p.ID, p.To
 	}
 	if p.JobRequest != nil && p.JobRequest.Next != nil {
 		f.NextRequest = plan.LabelOf(p.JobRequest.Next.Operation)

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
+	"lostreply/harness/try/mistake"
 )
 
 // Finding is a mistake, with the runs that have shown it.
@@ -30,9 +31,9 @@ type Test struct {
 }
 
 func (d *decider) testOf(o Outcome, harm judge.Difference) Test {
-	test, _ := cached(d, "test of "+o.Key, func() Test {
+	test, _ := cached(d, "test of "+o.id(), func() Test {
 		checks := d.model.Expectations(o.TestRun(), harm)
-		for _, other := range o.Harms() { // a fix may protect only one of the things that are done twice
+		for _, other := range o.Caused { // a fix may protect only one of the things that are done twice
 			if e := other.Expectation; other.Kind == judge.Twice && other.Call == nil && e.Group != "" &&
 				!slices.ContainsFunc(checks, func(check judge.Expectation) bool { return check.Group == e.Group }) {
 				checks = append(checks, e)
@@ -45,30 +46,48 @@ func (d *decider) testOf(o Outcome, harm judge.Difference) Test {
 
 // findingsOf groups the runs that have done harm by their cause. The run with the worst harm tells it.
 func (d *decider) findingsOf(all []Outcome) (found []Finding) {
-	for _, o := range all {
-		joined := Finding{Runs: []Outcome{o}}
-		for _, harm := range o.Harms() {
-			joined.Subjects = append(joined.Subjects, harm.Subject)
-		}
-		if len(joined.Subjects) == 0 {
-			continue
-		}
-		found = slices.DeleteFunc(found, func(f Finding) bool {
-			isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
-			if isSame {
-				joined.Runs, joined.Subjects = append(f.Runs, joined.Runs...), append(f.Subjects, joined.Subjects...)
+	for _, o := range slices.DeleteFunc(slices.Clone(all), func(o Outcome) bool { return o.Doubt != "" }) {
+		for _, o.Blame = range o.Blames {
+			joined := Finding{Runs: []Outcome{o}}
+			for _, harm := range o.Caused {
+				joined.Subjects = append(joined.Subjects, harm.Subject)
 			}
-			return isSame
+			found = slices.DeleteFunc(found, func(f Finding) bool {
+				isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
+				if isSame {
+					joined.Runs, joined.Subjects = append(f.Runs, joined.Runs...), append(f.Subjects, joined.Subjects...)
+				}
+				return isSame
+			})
+			found = append(found, joined)
+		}
+	}
+	for _, f := range found {
+		slices.SortStableFunc(f.Runs, func(a, b Outcome) int {
+			return cmp.Or(judge.Compare(a.Caused[0], b.Caused[0]), a.Fault.Order-b.Fault.Order)
 		})
-		found = append(found, joined)
+	}
+	for i := len(found) - 1; i >= 0; i-- {
+		f := found[i]
+		if at := slices.IndexFunc(found, func(other Finding) bool {
+			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects)
+		}); at >= 0 {
+			found[at].Runs = append(found[at].Runs, f.Runs...)
+			found = slices.Delete(found, i, i+1)
+		}
 	}
 	for i, f := range found {
-		slices.SortStableFunc(f.Runs, func(a, b Outcome) int {
-			return cmp.Or(judge.Compare(Leading(a.Harms()), Leading(b.Harms())), a.Fault.Order-b.Fault.Order)
-		})
-		found[i].Test = d.testOf(f.Runs[0], Leading(f.Runs[0].Harms()))
+		found[i].Test = d.testOf(f.Runs[0], f.Runs[0].Caused[0])
 	}
 	return found
+}
+
+// Includes reports whether a second finding would only repeat a first one. It harms nothing else, and it either shows no
+// mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it.
+func Includes(first, second Cause, subjects, others []string) bool {
+	isMended := first.Mistake != "" && second.Mistake == "" || mistake.Mends(first.Mistake, second.Mistake)
+	return isMended && first.Route == second.Route && (second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
+		!slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })
 }
 
 // Question is a mistake of which only the user can say whether it does harm.
@@ -127,8 +146,8 @@ func (d *decider) ask(asked []Question, o Outcome, open []judge.Difference) []Qu
 		return asked
 	}
 	first := Leading(open)
-	cause, _ := cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Cause { return d.causeOf(o, []judge.Difference{first}) })
-	q := Question{Name: d.nameOf(cause, first), Cause: cause, Subjects: []judge.Difference{first}, Run: o}
+	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Blame { return d.blamesOf(o, []judge.Difference{first})[0] })
+	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Difference{first}, Run: o}
 	at := slices.IndexFunc(asked, func(other Question) bool {
 		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key
 	})

@@ -19,8 +19,9 @@ type Outcome struct {
 	Key string
 	Observation
 	judge.Judgement
-	// Cause is that of its findings.
-	Cause Cause
+	// Blames are the causes of its findings. In a finding or a question, Blame is the one that this is about.
+	Blames []Blame
+	Blame
 	// Accepted has the names under `accept` that it has shown.
 	Accepted []string
 	// Prompt is true for a second run of the fault, without its downtime: see judge.ExpiredRequest.
@@ -89,7 +90,7 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 
 // judged returns an outcome with the judgement of its run. For lasted, see judge.TestRun.
 func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
-	o.Judgement, o.Cause, o.Accepted = judge.Judgement{}, Cause{}, nil
+	o.Judgement, o.Blames, o.Blame, o.Accepted = judge.Judgement{}, nil, Blame{}, nil
 	if d.lacks != nil {
 		return o
 	}
@@ -109,7 +110,7 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 		o.NotTested = cannotStartSecond
 	}
 	if harms := o.Harms(); len(harms) > 0 {
-		o.Cause = d.causeOf(o, harms)
+		o.Blames = d.blamesOf(o, harms)
 	}
 	return o
 }
@@ -124,37 +125,31 @@ func (d *decider) withoutAccepted(o Outcome) Outcome {
 	if len(open) == 0 || len(d.Accept) == 0 {
 		return o
 	}
-	cause := d.causeOf(o, open)
-	for _, each := range open {
-		name := d.nameOf(cause, each)
-		reason, isAccepted := d.Accept[name]
-		if !isAccepted {
-			continue
-		}
-		o.Judgement = o.Excusing(judge.Accepted, func(other judge.Difference) bool { return d.nameOf(cause, other) == name })
-		for i, other := range o.Differences {
-			if other.Rule == judge.Accepted && other.Note == "" {
-				o.Differences[i].Note = fmt.Sprintf("you accept %s (%s): %s", name, each.Text, reason)
+	accepted := len(o.Accepted)
+	for _, b := range d.blamesOf(o, open) {
+		for _, each := range b.Caused {
+			name := d.nameOf(b.Cause, each)
+			reason, isAccepted := d.Accept[name]
+			if !isAccepted {
+				continue
 			}
+			o.Judgement = o.Excusing(judge.Accepted, func(other judge.Difference) bool { return other.Kind == each.Kind && d.nameOf(b.Cause, other) == name })
+			for i, other := range o.Differences {
+				if other.Rule == judge.Accepted && other.Note == "" {
+					o.Differences[i].Note = fmt.Sprintf("you accept %s (%s): %s", name, each.Text, reason)
+				}
+			}
+			o.Accepted = append(o.Accepted, name)
 		}
-		o.Accepted = append(o.Accepted, name)
-		return d.withoutAccepted(o)
 	}
-	return o
+	if len(o.Accepted) == accepted {
+		return o
+	}
+	return d.withoutAccepted(o)
 }
 
-// nameOf is the name of a finding, and of its scenario. It is the same in the next try.
-func (d *decider) nameOf(c Cause, harm judge.Difference) string {
-	subject := harm.Subject
-	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
-		column, _, _ := strings.Cut(harm.Field, ".")
-		subject = object + "-" + strings.TrimPrefix(column, "value")
-	}
-	if subject = c.Route + subject; d.Conceal != nil {
-		subject = d.Conceal(subject)
-	}
-	return plan.NameFrom(subject+"-"+harm.Kind.String()+c.Mistake.suffix(harm.Kind), "-")
-}
+// id tells a run of one finding from the same run of another.
+func (o Outcome) id() string { return o.Key + o.Cause.Mistake }
 
 // whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
 func (d *decider) whyImpossible(o Outcome) string {
@@ -219,13 +214,4 @@ func (o Outcome) HeldFor() (*history.Operation, history.Step) {
 	step := o.History.Steps[slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "release" })]
 	events := o.History.Events()
 	return events[slices.IndexFunc(events, func(e history.Event) bool { return e.Sequence == step.Event })].Operation, step
-}
-
-// GaveUpWaiting reports whether a worker has ended, or has repeated a call, while the reply to that was held.
-func (o Outcome) GaveUpWaiting() bool {
-	call, release := o.HeldFor()
-	return o.History.Of(call.WorkerID).Any(func(op *history.Operation) bool {
-		at := max(op.Request.Sequence, op.Reply.Sequence)
-		return at > call.Reply.Sequence && at <= release.After && (op.Kind == history.Exit || op.Label() == call.Label())
-	})
 }

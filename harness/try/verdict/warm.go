@@ -120,14 +120,14 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 // another run of its finding may tell it.
 func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 	confirmationOf := func(o Outcome) Confirmation {
-		c, _ := d.cache.results["repeats of "+o.Key].value.(Confirmation)
+		c, _ := d.cache.results["repeats of "+o.id()].value.(Confirmation)
 		return c
 	}
 	for _, f := range found {
 		at := slices.IndexFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || confirmationOf(o).Tries > 0 })
 		if at > 0 {
 			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
-			f.Test, f.Confirmation = d.testOf(f.Runs[0], Leading(f.Runs[0].Harms())), confirmationOf(f.Runs[0])
+			f.Test, f.Confirmation = d.testOf(f.Runs[0], f.Runs[0].Caused[0]), confirmationOf(f.Runs[0])
 		}
 		if at >= 0 {
 			proven = append(proven, f)

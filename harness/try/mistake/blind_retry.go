@@ -1,0 +1,41 @@
+package mistake
+
+import (
+	"slices"
+
+	"lostreply/harness/judge"
+)
+
+var blindRetry = Mistake{
+	Name:  "blind-retry",
+	mends: []string{"expired-lease"},
+	check: func(r *run) *Diagnosis {
+		if r.harm.Shape == judge.Elsewhere && r.gotError() && r.wasDone() {
+			other := first(r.changes, func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) })
+			return r.advise("without a reply, the worker can't know whether "+r.hit.Server+" has done it, but it turns to another service",
+				"repeat the call with the same idempotency key until "+r.hit.Server+" replies. Turn elsewhere only after a clear refusal", other.statement(""), r.hit)
+		}
+		if !r.isBlind() {
+			return nil
+		}
+		switch p := r.repeat; {
+		case p.again.Call == nil:
+			return r.advise("the worker does not hear that "+words(r.pair()[1])+" has succeeded, and makes it again",
+				"save a unique id of the JOB together with the change, and make the change only if that id is new", r.pair()...)
+		case p.again.Call.Key != "":
+			return r.advise("the call is repeated with the same key, but "+p.again.Server+" does not know that any more",
+				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded", r.pair()...)
+		case slices.Contains(r.Keyless, r.harm.Subject):
+			return r.advise(p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
+				"if twice is worse than never, mark it as done before the call. If not, accept this finding", r.pair()...)
+		}
+		return r.advise("the worker can't know whether "+words(r.pair()[1])+" has succeeded, and makes it again",
+			"send the JOB's id with the call, and look for that id at "+r.repeat.again.Server+" before each attempt", r.pair()...)
+	},
+	Page: Page{},
+}
+
+// isBlind reports whether the program has repeated something whose outcome it did not know.
+func (r *run) isBlind() bool {
+	return r.isSequel() && (r.repeat.again.Call != nil && r.wasInFlight() || r.repeat.again.Call == nil && r.retriesCommit())
+}

@@ -1,0 +1,59 @@
+package mistake
+
+import (
+	"cmp"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+var checkThenAct = Mistake{
+	Name: "check-then-act",
+	check: func(r *run) *Diagnosis {
+		if refused := r.refusedRival(); refused != nil {
+			return r.advise("two requests find no row and add one, and the database's refusal of the second becomes a 5xx",
+				"add the row with insert … on conflict do nothing, or repeat the transaction after the conflict", refused, r.readBefore(refused, refused.Writes...))
+		}
+		p := r.repeat
+		if p == nil || !p.overlaps || r.needsKey() || r.ignoresCopy() || r.lease() != nil || r.overwrite() != nil {
+			return nil
+		}
+		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
+		if stale := shown[0]; stale != nil {
+			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return judge.ShapeOf(op) == judge.ShapeOf(stale) }))
+		}
+		switch {
+		case r.ofTwoJobs() && r.hit.Blocking, r.ofTwoJobs() && r.wasDone(): // the first job had not looked at anything yet
+			return nil
+		case r.ofTwoJobs():
+			return r.advise("both JOBs check before either has saved its change, so both go on",
+				"lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed", shown...)
+		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }):
+			return r.advise("both workers find the JOB not done, and both take it",
+				"take it with select … for update skip locked, and keep that transaction open until it is saved as done", shown...)
+		}
+		return r.advise("both look whether the work is done before either has saved that, so both do it",
+			"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index", shown...)
+	},
+	Page: Page{},
+}
+
+// refusedRival returns an insert that has failed only because another request has run beside it; or nil.
+func (r *run) refusedRival() *history.Operation {
+	// These are the codes for a duplicate key in PostgreSQL, MySQL and MongoDB.
+	return first(r.History.Operations, func(op *history.Operation) bool {
+		return r.harm.Shape == judge.Rival && slices.Contains([]string{"23505", "23000", "1062", "11000"}, op.Reply.ErrorCode)
+	})
+}
+
+// staleRead returns the held worker's last read of a table that is written afterwards; or nil.
+func (r *run) staleRead() *history.Operation {
+	var tables []string
+	for _, c := range filter(r.changes, func(c *change) bool { return !r.precedesFault(c) }) {
+		for _, op := range c.statements {
+			tables = append(tables, op.Writes...)
+		}
+	}
+	return cmp.Or(r.readBefore(r.hit, r.harm.Table), r.readBefore(r.hit, tables...))
+}

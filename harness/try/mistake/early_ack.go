@@ -1,0 +1,69 @@
+package mistake
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+var earlyAck = Mistake{
+	Name:  "early-ack",
+	mends: []string{"no-retry"},
+	check: func(r *run) *Diagnosis {
+		switch ack := r.acknowledgement(); {
+		case ack == nil:
+			return nil
+		case ack.Kind == history.PeerCall:
+			return r.advise("the client has its success before the JOB is saved, so it never asks again",
+				"save the JOB in a store, and reply only after the commit", r.hit, ack)
+		case ack.Handling == history.Publishes:
+			return r.advise("the worker counts the message as sent before the broker has it",
+				"ask the broker to confirm each message, and send it again if it does not", ack)
+		case slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "database" }):
+			return r.advise("the broker has accepted the message, but has kept it only in memory",
+				"declare the queue as durable, publish with delivery mode 2, and acknowledge by hand", ack)
+		case ack.Handling == history.Acknowledges:
+			return r.advise("the message is acknowledged before the work is done, so nothing brings it back",
+				"acknowledge it only afterwards, and make the work safe to repeat", ack)
+		default:
+			return r.advise("the queue forgets the job when it hands it out, so nothing brings it back",
+				"leave it in the store until it is done, and queue it again if its worker is gone. Make the work safe to repeat", ack)
+		}
+	},
+	Page: Page{},
+}
+
+// acknowledgement returns the operation after which an interrupted job was only in memory, and its sender took it for done; or nil.
+func (r *run) acknowledgement() *history.Operation {
+	if r.loss != nil && r.hit.Handling == history.Publishes && r.hit.OneWay && r.gotError() && !r.wasDone() {
+		return r.hit
+	}
+	if !r.reacts(stops) {
+		return nil
+	}
+	own := filter(r.History.Operations, func(op *history.Operation) bool {
+		return op.WorkerID == r.hit.WorkerID && (op == r.hit || op.Replied() && op.Reply.Sequence <= r.step.After)
+	})
+	if taken := last(own, func(op *history.Operation) bool {
+		return op.TakesJob() || op == r.hit && op.Handling == history.Receives
+	}); taken != nil {
+		if ack := last(own, func(op *history.Operation) bool {
+			return op.Handling == history.Acknowledges && op.ID > taken.ID && op.Replied()
+		}); ack != nil {
+			return ack
+		}
+		isKept := slices.ContainsFunc(r.remaining(), func(c *change) bool { return c.To == taken.To })
+		if (!isKept || taken == r.hit && taken.Handling != "") && !r.History.Any(func(op *history.Operation) bool { return op.ID > r.hit.ID && op.TakesJob() }) {
+			return taken
+		}
+		return nil
+	}
+	request := last(r.History.Operations, func(op *history.Operation) bool {
+		return op.Kind == history.PeerCall && op.MayChange() && op.To == r.programOf(r.hit) && op.ID < r.hit.ID
+	})
+	if request == nil || !succeeded(request) || request.Reply.Sequence > r.step.After ||
+		slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID > request.ID && r.precedesFault(c) && c.Call == nil }) {
+		return nil
+	}
+	return request
+}

@@ -1,0 +1,181 @@
+package mistake
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
+)
+
+// loss is work that is missing after a crash or an error.
+type loss struct {
+	reaction reaction
+	// done is the last change that the program has made before. missing is the change of the baseline that should have
+	// followed. Either may be nil.
+	done, missing *change
+	// sign is the operation that shows the reaction; nil if there is none.
+	sign *history.Operation
+}
+
+// reaction is what a program has done after the fault.
+type reaction int
+
+const (
+	stops     reaction = iota // nothing more for this attempt: it has crashed, or has passed the error on
+	waits                     // for ever
+	goesOn                    // as after a success
+	givesUp                   // it saves or replies that the job has failed
+	handles                   // it does something else about it, which may be right
+	isRefused                 // it repeats a call, which the other side refuses because it is done
+)
+
+func (r *run) findLoss() *loss {
+	if r.hit == nil || r.wasHeld() || r.hit.Fault == history.PostponedFault || r.hit.Sending > 0 || r.harm.Kind == judge.WontStart ||
+		r.harm.Shape == judge.Elsewhere || r.Test == judge.BuyerLeaves || r.overtaking() != nil ||
+		r.harm.Kind == judge.Twice && r.harm.Expectation.Count > 0 {
+		return nil
+	}
+	l, remaining := &loss{}, r.remaining()
+	l.done = last(r.changes, func(c *change) bool {
+		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) && !(c.Operation == r.hit && c.Call != nil && r.isNeverRetried())
+	})
+	missing := filter(remaining, func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() })
+	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
+	l.missing = append(slices.Concat(r.makers(remaining), missing, altered), nil)[0]
+	switch {
+	case r.refusedRepeat() != nil:
+		l.reaction, l.sign = isRefused, r.refusedRepeat()
+	case r.step.Kind == "blackhole" && !r.TimedOut:
+		l.reaction = waits
+	case r.gotError() && (!r.hasRecovered() || r.harm.Shape == judge.Undone):
+		l.reaction, l.sign = r.reactionToError(remaining)
+	case r.harm.Shape == judge.Failed:
+		l.reaction = givesUp
+	case r.harm.Topic == judge.AboutParking:
+		l.reaction = handles
+	case len(missing) == 0 && r.harm.Kind == judge.Wrong && !r.harm.Money || r.gotError() && r.harm.Kind == judge.Wrong:
+		return nil // it has done all of the work, in another way
+	}
+	return l
+}
+
+func (r *run) jobs() int { return map[bool]int{false: 1, true: 2}[r.Test == judge.Race] }
+
+// countLike counts the changes with the same statements on the same tables.
+func countLike(c *change, all []*change) int {
+	return len(filter(all, func(other *change) bool {
+		return other.To == c.To && slices.EqualFunc(other.statements, c.statements, func(a, b *history.Operation) bool {
+			return a.Command == b.Command || a.Call != nil && slices.Equal(a.Names, b.Names)
+		})
+	}))
+}
+
+func (c *change) hasShapeOf(other *change) bool { return c.Shape == other.Shape }
+
+// sharesWrite reports whether two changes have a statement or a call in common, apart from a COMMIT.
+func (c *change) sharesWrite(other *change) bool {
+	return c.hasShapeOf(other) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
+		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, func(like *history.Operation) bool { return judge.ShapeOf(op) == judge.ShapeOf(like) })
+	})
+}
+
+// isNeverRetried reports whether the hit operation has ended with an error, and none like it has followed.
+func (r *run) isNeverRetried() bool {
+	return r.gotError() && !r.History.Any(func(op *history.Operation) bool {
+		return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command
+	})
+}
+
+// isOfAttempt leaves out what the program changes at its start, and for earlier requests.
+func (r *run) isOfAttempt(c *change) bool {
+	request := last(r.History.Operations, func(op *history.Operation) bool {
+		isOpen := !op.Replied() || op.Reply.Sequence > r.hit.Request.Sequence
+		return op.ID < r.hit.ID && op.Kind == history.PeerCall && op.To == r.programOf(r.hit) && isOpen
+	})
+	if request != nil {
+		return c.ID > request.ID
+	}
+	return r.Seeded || c.TakesJob() || c.Call != nil || !slices.ContainsFunc(plan.ChangesOf(r.Start, nil), func(other plan.Change) bool { return other.Shape == c.Shape })
+}
+
+// hasRecovered reports whether the operation that has failed has succeeded at a later attempt.
+func (r *run) hasRecovered() bool {
+	usual := first(r.usual, func(c *change) bool {
+		return slices.ContainsFunc(c.statements, func(op *history.Operation) bool { return op.ID == r.Point })
+	})
+	if usual == nil { // a read, or a call to another program
+		return r.History.Any(func(op *history.Operation) bool {
+			return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command && op.Replied() && op.Fault == ""
+		})
+	}
+	isLike := func(c *change) bool {
+		return c.Shape == usual.Shape && c.Fault == "" && (c.Call == nil || c.Call.Status < http.StatusBadRequest)
+	}
+	return len(filter(r.changes, isLike)) >= len(filter(r.usual, isLike))*r.jobs()
+}
+
+func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation) {
+	request := r.openRequest()
+	later := filter(r.changes, func(c *change) bool {
+		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && (request == nil || c.Reply.Sequence < request.Reply.Sequence)
+	})
+	unusual := first(later, func(c *change) bool { return !slices.ContainsFunc(r.usual, c.hasShapeOf) })
+	next := first(later, func(c *change) bool {
+		return slices.ContainsFunc(remaining, func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) })
+	})
+	switch {
+	case r.harm.Shape == judge.Failed || r.harm.Shape == judge.Undone || r.harm.Topic == judge.AboutParking:
+		return givesUp, cmp.Or(last(later, func(c *change) bool { return c.makes(r.harm) }), unusual).statement(r.harm.Table)
+	case unusual != nil && unusual.Handling == history.Publishes: // a dead letter
+		return givesUp, unusual.Operation
+	case unusual != nil && unusual.Call != nil && strings.HasSuffix(r.harm.Name, ":instead"):
+		return handles, unusual.Operation
+	case request != nil && !succeeded(request) && request.Meaning() < http.StatusInternalServerError:
+		return givesUp, request
+	case request != nil && succeeded(request):
+		return goesOn, request
+	case request == nil && next != nil:
+		return goesOn, next.statement("")
+	}
+	return stops, nil
+}
+
+// refusedRepeat returns a call or a write that was refused because the same one had been carried out before; or nil.
+func (r *run) refusedRepeat() *history.Operation {
+	for _, request := range r.History.Sendings(func(history.WorkerID) bool { return true }) {
+		if refused := r.History.RefusedRepeat(request); refused != nil {
+			return refused
+		}
+	}
+	return first(r.History.Operations, func(op *history.Operation) bool { return r.originalOf(op) != nil })
+}
+
+// originalOf returns the call that has succeeded, if an operation is its refused repeat; or nil.
+func (r *run) originalOf(op *history.Operation) *history.Operation {
+	if op.Call == nil || op.Call.Status != http.StatusBadRequest || op.Fault != "" || op.Call.Conflict {
+		return nil
+	}
+	return first(r.History.Operations, func(earlier *history.Operation) bool {
+		return earlier.ID < op.ID && earlier.Call != nil && earlier.Call.Accepted && earlier.Command == op.Command && earlier.Call.Body == op.Call.Body
+	})
+}
+
+// reacts reports whether work is missing after a reaction.
+func (r *run) reacts(with reaction) bool { return r.loss != nil && r.loss.reaction == with }
+
+// isHalfDone reports whether a program has stopped between two changes, and has not given the job away before.
+func (r *run) isHalfDone() bool {
+	return r.reacts(stops) && r.loss.done != nil && r.loss.missing != nil && r.acknowledgement() == nil
+}
+
+// isOneStore reports whether a transaction could span from a change of the run to a later one of the baseline.
+func (r *run) isOneStore(done, next *change) bool {
+	return done.Kind == history.Query && done.To == next.To && done.Handling == "" &&
+		!r.Baseline.Any(func(op *history.Operation) bool {
+			return op.Worker == next.Worker && op.ID >= r.Point && op.ID < next.ID && op.Kind != history.Query && op.MayChange()
+		})
+}

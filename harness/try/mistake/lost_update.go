@@ -1,0 +1,55 @@
+package mistake
+
+import (
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+var lostUpdate = Mistake{
+	Name: "lost-update",
+	check: func(r *run) *Diagnosis {
+		shown := r.overwrite()
+		if shown == nil {
+			return nil
+		}
+		return r.advise("both read the same value of "+r.harm.Name+", and the second write overwrites the first",
+			"change it in one statement, as in set n = n - 1. Or read it with select … for update, in one transaction with the write", shown...)
+	},
+	Page: Page{},
+}
+
+// overwrite returns a write whose value rests on a read from before another write, that read, and the other write with its read; or nil.
+func (r *run) overwrite() []*history.Operation {
+	if !r.overlaps() || r.harm.Field == "" || r.harm.Call != nil || r.harm.Kind == judge.Twice {
+		return nil
+	}
+	group, _, _ := strings.Cut(r.harm.Subject, "[")
+	writes := filter(r.changes, func(c *change) bool {
+		return !r.precedesFault(c) && (slices.Contains(c.statement(r.harm.Table).Writes, r.harm.Table) || c.makes(r.harm))
+	})
+	for i, second := range writes {
+		write := second.statement(r.harm.Table)
+		earlier := last(writes[:i], func(c *change) bool { return c.makes(r.harm) && sessionOf(c.Operation) != sessionOf(write) })
+		read := r.readBefore(write, r.harm.Table)
+		if earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence && second.setsValue(group, r.harm.Field) {
+			return []*history.Operation{write, read, earlier.statement(r.harm.Table), r.readBefore(earlier.statement(r.harm.Table), r.harm.Table)}
+		}
+	}
+	return nil
+}
+
+// setsValue reports whether a change has sent the new value of a column, and not an amount to add. A change without an effect
+// has sent the value that was there.
+func (c *change) setsValue(group, field string) bool {
+	column, _, isPart := strings.Cut(field, ".")
+	return len(c.effects) == 0 || isPart || slices.ContainsFunc(c.effects, func(e history.Effect) bool {
+		value := valueIn(e.After, column)
+		return judge.GroupOf(e) == group && (value == valueIn(e.Before, column) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
+			text, _ := op.Request.Content()
+			return strings.Contains(text, value)
+		}))
+	})
+}

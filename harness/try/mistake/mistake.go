@@ -1,0 +1,102 @@
+// Package mistake names what a program has done wrong, such as a lost update. It looks at the operations of a run that has
+// done harm, and is not told the name of its fault. Whether there is harm is for package judge to say.
+//
+// Each mistake is one file, with its check, its advice and its page. run.go has what all checks need, repeat.go what those
+// for doubled work need, and loss.go what those for missing work need.
+package mistake
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+// Mistake is a kind of bug.
+type Mistake struct {
+	// Name never changes, because users have it in their files.
+	Name string
+	// check returns nil unless the run's operations show that this mistake has done the harm.
+	check func(r *run) *Diagnosis
+	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
+	mends []string
+	Page
+}
+
+// All are the mistakes. Their order decides nothing, as their checks exclude each other.
+var All = []Mistake{
+	noIdempotencyKey, newKeyPerAttempt, sharedKey, blindRetry, noDeduplication, noCheckpoint,
+	checkThenAct, lostUpdate, expiredLease, assumedOrder, publishBeforeCommit,
+	dualWrite, splitTransaction, earlyAck, orphanedJob,
+	swallowedError, noRetry, noTimeout, unknownAsFailure, uncheckedPayment,
+}
+
+// Named returns the mistake with a name.
+func Named(name string) (_ Mistake, exists bool) {
+	at := slices.IndexFunc(All, func(m Mistake) bool { return m.Name == name })
+	if at < 0 {
+		return Mistake{}, false
+	}
+	return All[at], true
+}
+
+// Mends reports whether the Fix for one mistake removes another one too. For example, an idempotency key protects a charge
+// from a second worker as well as from a restart.
+func Mends(name, other string) bool {
+	m, _ := Named(name)
+	return slices.Contains(m.mends, other)
+}
+
+// Diagnosis is a mistake as one run shows it. The zero value stands for none.
+type Diagnosis struct {
+	Mistake  string
+	Why, Fix string
+	// Operations are the IDs of those that show it. A developer would begin at the first.
+	Operations []int
+}
+
+// Diagnose returns the mistake behind one harm of a run. If several checks claim that harm, the operations are not clear.
+// It then returns none, because a wrong Fix is worse than none.
+func Diagnose(facts Run, harm judge.Difference) (found Diagnosis) {
+	r := newRun(facts, harm)
+	for _, m := range All {
+		if d := m.check(r); d != nil && found.Mistake != "" {
+			return Diagnosis{}
+		} else if d != nil {
+			found, found.Mistake = *d, m.Name
+		}
+	}
+	return found
+}
+
+// advise words a diagnosis. In its texts, JOB stands for the job's noun. Operations may be nil.
+func (r *run) advise(why, fix string, operations ...*history.Operation) *Diagnosis {
+	// A restart is a new run, so the advice must be about the items that a run works on.
+	fill := strings.NewReplacer("JOB", strings.Replace(r.Noun, "run", "job", 1))
+	d := &Diagnosis{Why: fill.Replace(why), Fix: fill.Replace(fix)}
+	for _, op := range operations {
+		if op != nil && !slices.Contains(d.Operations, op.ID) {
+			d.Operations = append(d.Operations, op.ID)
+		}
+	}
+	return d
+}
+
+// Page is what `lostreply explain` prints.
+type Page struct {
+	// Summary is one line, for lists. Text says what goes wrong, and how to fix that.
+	Summary, Text string
+	// Case is a folder of the benchmark. Broken and Fixed are lines of its programs, so the fix is known to work.
+	Case, Broken, Fixed string
+	// Incident is a public report of this mistake: a sentence, and its address.
+	Incident string
+}
+
+// Markdown returns the page. It reads as well in a terminal.
+func (m Mistake) Markdown() string {
+	code := func(text string) string { return "    " + strings.ReplaceAll(strings.Trim(text, "\n"), "\n", "\n    ") }
+	return fmt.Sprintf("## %s\n\n%s\n\nBroken:\n\n%s\n\nFixed:\n\n%s\n\nIt has happened: %s\n",
+		m.Name, strings.TrimSpace(m.Text), code(m.Broken), code(m.Fixed), strings.TrimSpace(m.Incident))
+}

@@ -1,0 +1,48 @@
+package mistake
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+var noDeduplication = Mistake{
+	Name:  "no-deduplication",
+	mends: []string{"check-then-act", "blind-retry", "split-transaction", "expired-lease"},
+	check: func(r *run) *Diagnosis {
+		if !r.ignoresCopy() {
+			return nil
+		}
+		resent, fix := r.repeat.resent, "under a unique index, in one transaction with the work. If it is there already, skip the work"
+		if r.repeat.again.Call != nil {
+			fix = "under a unique index, and mark it as done after the call. Let a repeat lock that row, and skip the call only if it is done"
+		}
+		shown := append(r.pair(), resent)
+		switch {
+		case resent.TakesJob():
+			return r.advise("a queue can deliver a message again, and the worker takes that for a new one", "save the message's id "+fix, shown...)
+		case resent.Webhook != nil:
+			return r.advise(resent.Worker+" can send an event again, and the worker takes that for a new one", "save the id of the event's object "+fix, shown...)
+		case resent.Sending == 0:
+			return r.advise(resent.Worker+" calls again, and "+resent.To+" does not recognise the repeat", "send the JOB's id with the call. In "+resent.To+", save it "+fix, shown...)
+		}
+		return r.advise("clients send a request again, and the worker does not recognise the repeat",
+			"take an id that each copy has, such as an idempotency key or an event's id. Save it "+fix+", and reply with success", shown...)
+	},
+	Page: Page{},
+}
+
+// ignoresCopy reports whether a second copy of a request or a message has led to the repeat. If both copies are handled at once,
+// that shows only if the second one looks nothing up.
+func (r *run) ignoresCopy() bool {
+	if r.repeat == nil || r.repeat.resent == nil || r.needsKey() {
+		return false
+	}
+	if r.repeat.overlaps {
+		return r.repeat.resent.Kind == history.PeerCall && r.Test == judge.OneJob && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool {
+			return op.Kind == history.Query && op.Access == history.Reads || op.Observed
+		})
+	}
+	return r.isSequel() && !r.isBlind() && !r.startsOver()
+}

@@ -1,0 +1,197 @@
+package mistake
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
+)
+
+// repeat is work that was done again.
+type repeat struct {
+	first, again *change
+	// extra is how many more such changes there are than in the baseline.
+	extra int
+	// resent is a request or a message that has come once more before the repeat; nil if none has.
+	resent *history.Operation
+	// overlaps is true if one worker or request has begun it while the other one was held.
+	overlaps bool
+}
+
+func (r *run) findRepeat() *repeat {
+	makers, usual := r.makers(r.changes), len(r.makers(r.usual))
+	if r.hit == nil && !r.History.Any(r.isCopy) || r.harm.Shape != judge.General || r.harm.Expectation.Replays || len(makers) < 2 ||
+		r.harm.Kind != judge.Twice && (r.harm.Kind != judge.Wrong || len(makers) <= usual || r.Test != judge.OneJob || !r.addsUp(makers)) {
+		return nil
+	}
+	p := &repeat{extra: len(makers) - usual, overlaps: r.overlaps()}
+	// Among the mails of a batch, the pair is that with one address. It is best if the fault lies between the two.
+	for _, isAcross := range []bool{false, true} {
+		for i, earlier := range slices.Backward(makers) {
+			again := first(makers[i+1:], func(c *change) bool {
+				isSame := c.Call == nil || usual <= 1 || c.Command == earlier.Command && c.Call.Ref == earlier.Call.Ref
+				return isSame && (!isAcross || r.precedesFault(earlier) && !r.precedesFault(c))
+			})
+			if again != nil {
+				p.first, p.again = earlier, again
+				break
+			}
+		}
+	}
+	if p.again == nil {
+		return nil
+	}
+	p.resent = last(r.History.Operations, func(op *history.Operation) bool {
+		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
+	})
+	return p
+}
+
+// leadsTo reports whether the program that gets a copy makes the repeat itself, or saves a second job for another one.
+func (r *run) leadsTo(resent *history.Operation, p *repeat) bool {
+	if resent.Kind != history.PeerCall {
+		return r.programOf(resent) == r.programOf(p.again.Operation)
+	}
+	isInside := p.again.ID > resent.ID && p.again.Reply.Sequence < resent.Reply.Sequence
+	return isInside || resent.To == r.programOf(p.again.Operation) || slices.ContainsFunc(r.changes, func(c *change) bool {
+		return plan.IsServing(c.Operation, resent) && c.ID < p.again.ID && countLike(c, r.changes) > countLike(c, r.usual) && p.first.Worker == p.again.Worker
+	})
+}
+
+// addsUp reports whether the harmed value was changed once more in the same way.
+func (r *run) addsUp(makers []*change) bool {
+	return r.harm.Call == nil && makers[len(makers)-1].Shape == makers[len(makers)-2].Shape
+}
+
+// isCopy reports whether an operation brings a request, a webhook or a message that has come before.
+func (r *run) isCopy(op *history.Operation) bool {
+	isSame := func(other *history.Operation) bool {
+		switch {
+		case op.Webhook != nil:
+			return other.Webhook != nil && other.Webhook.ID == op.Webhook.ID
+		case op.Sending > 0:
+			return other.Sending == op.Sending && other.Worker == op.Worker && other.Fault != history.PostponedFault
+		}
+		return other.To == op.To && other.Command == op.Command && other.TakesJob() == op.TakesJob()
+	}
+	if op.Webhook == nil && op.Sending == 0 && !op.TakesJob() && !(op.IsRouted() && op.MayChange() && !r.Restart.Any(isSame)) {
+		return false
+	}
+	usual := 1
+	if op.Webhook == nil && op.Sending == 0 {
+		usual = max(1, len(map[bool]history.History{false: r.Baseline, true: r.Two}[r.Test == judge.Race].Where(isSame).Operations))
+	}
+	return len(filter(r.History.Operations, func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) })) > usual
+}
+
+// overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was held.
+func (r *run) overlaps() bool {
+	if !r.wasHeld() || r.isSender(r.hit) || r.hit.Handling == history.Acknowledges {
+		return false
+	}
+	meanwhile := r.meanwhile()
+	hasGivenUp := r.wasDone() && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
+		return op.WorkerID == r.hit.WorkerID && r.hit.Call != nil && (op.Kind == history.Exit || op.Command == r.hit.Command)
+	})
+	return !hasGivenUp && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
+		return r.programOf(op) == r.programOf(r.hit) || r.programOf(op) != op.Worker && !r.isSender(op) || op.Kind == history.PeerCall
+	})
+}
+
+// meanwhile returns the operations that began while the hit one was held.
+func (r *run) meanwhile() []*history.Operation {
+	end := r.step.After
+	for _, s := range r.History.Steps {
+		if s.Kind == "continue" {
+			end = s.After
+		}
+	}
+	return filter(r.History.Operations, func(op *history.Operation) bool {
+		begin := cmp.Or(op.Request.Sequence, op.Reply.Sequence)
+		return begin > r.step.Event && begin <= end
+	})
+}
+
+// ofTwoJobs reports whether each of two jobs has done the work once, although only one of them should have.
+func (r *run) ofTwoJobs() bool {
+	return r.Test == judge.Race && r.repeat.extra <= len(r.makers(r.usual)) && len(r.Two.Workers) > 0
+}
+
+// needsKey reports whether a call was repeated, and a stable idempotency key is the remedy.
+func (r *run) needsKey() bool {
+	p := r.repeat
+	if p == nil || p.again.Call == nil || slices.Contains(r.Keyless, r.harm.Subject) || r.ofTwoJobs() || p.again.Verb == http.MethodPut {
+		return false
+	}
+	key := p.first.Call.Key
+	followsDouble := (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) })
+	if key != "" { // it may well be built from the id of an order, which is there twice
+		return key != p.again.Call.Key && !followsDouble
+	}
+	return r.takesKeys() || r.wasInFlight() && !followsDouble
+}
+
+// addsDouble reports whether a change adds a row or an amount that the run has too often.
+func (r *run) addsDouble(c *change) bool {
+	return c.Call == nil && slices.ContainsFunc(r.Harms, func(harm judge.Difference) bool {
+		return harm.Kind == judge.Twice && (harm.Field == "" || harm.Money) && c.makes(harm)
+	})
+}
+
+// takesKeys reports whether the harmed call's service is known to honour idempotency keys.
+func (r *run) takesKeys() bool {
+	return !slices.Contains(r.Keyless, r.harm.Subject) && !slices.Contains(r.Known.UnknownKeys, r.harm.Subject)
+}
+
+// wasInFlight reports whether the fault came after the first call, and before the program could note that anywhere.
+func (r *run) wasInFlight() bool {
+	p := r.repeat
+	if p.overlaps || r.hit == nil || r.hit.WorkerID != p.first.WorkerID || r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
+		return false
+	}
+	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) })
+	return len(own) > 0 && own[len(own)-1] == p.first && (p.extra <= 1 || len(r.makers(own)) == 1)
+}
+
+// isSequel reports whether the work was done again after the first attempt had ended, and no key is the remedy.
+func (r *run) isSequel() bool {
+	return r.repeat != nil && !r.repeat.overlaps && !r.needsKey() && !r.ofTwoJobs()
+}
+
+// mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was
+// repeated for another reason.
+func (r *run) mark() *change {
+	if !r.isSequel() || r.repeat.again.Call != nil || r.repeat.resent != nil || r.hit == nil || r.hit.WorkerID != r.repeat.first.WorkerID || r.retriesCommit() {
+		return nil
+	}
+	return last(r.remaining(), func(c *change) bool { return c.Call == nil && c.Shape != r.repeat.first.Shape })
+}
+
+// retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading anything.
+func (r *run) retriesCommit() bool {
+	p := r.repeat
+	return r.gotError() && r.hit == p.first.Operation && p.again.WorkerID == r.hit.WorkerID && (p.resent == nil || p.resent.ID < r.hit.ID) &&
+		!slices.ContainsFunc(r.remaining(), func(c *change) bool {
+			read := r.readBefore(p.again.statements[0], c.statement("").Writes...)
+			return read != nil && read.ID > r.hit.ID
+		})
+}
+
+// pair returns the repeat and its original.
+func (r *run) pair() []*history.Operation {
+	return []*history.Operation{r.repeat.again.statement(r.harm.Table), r.repeat.first.statement(r.harm.Table)}
+}
+
+// identity says from what a program can tell that two attempts are one piece of work.
+func (r *run) identity() string {
+	switch resent := r.repeat.resent; {
+	case resent == nil || resent.TakesJob() || r.programOf(r.repeat.again.Operation) != resent.To:
+		return "the JOB's id"
+	case resent.Webhook != nil:
+		return "the id of the event's object"
+	}
+	return "an id that each copy of the request has"
+}

@@ -1,0 +1,233 @@
+package mistake
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
+)
+
+// Run is what is known about a run that has done harm.
+type Run struct {
+	judge.TestRun
+	// Harms are all that it has done.
+	Harms []judge.Difference
+	*judge.Experiments
+	// Point is the ID in the baseline of the operation at which the run was disturbed; 0 if there is none.
+	Point      int
+	Heartbeats map[string]bool
+	// Keyless are the calls whose service is known to have no idempotency keys.
+	Keyless []string
+	// TimedOut is true if a program has stopped waiting for a reply that never came.
+	TimedOut bool
+}
+
+// run is a Run with the harm that is to be explained.
+type run struct {
+	Run
+	harm judge.Difference
+	// hit is the operation that got the fault or was held, and step is what has ended the hold. Without one, hit is nil.
+	hit  *history.Operation
+	step history.Step
+	// moment is the sequence of the last event before the fault took effect.
+	moment int
+	// changes are those of the run, and usual those of the baseline.
+	changes, usual []*change
+	repeat         *repeat // nil unless the harm is work that was done again
+	loss           *loss   // nil unless work has stopped after a crash or an error
+}
+
+func newRun(facts Run, harm judge.Difference) *run {
+	r := &run{Run: facts, harm: harm}
+	for _, s := range r.History.Steps {
+		if s.Event != 0 && s.Kind != "breakpoint" && r.hit == nil {
+			r.step = s
+			r.hit = first(r.History.Operations, func(op *history.Operation) bool {
+				return op.Request.Sequence == s.Event || op.Reply.Sequence == s.Event
+			})
+		}
+	}
+	if r.moment = r.step.Event; r.hit != nil {
+		r.findMoment()
+	}
+	r.changes, r.usual = r.changesOf(r.History), r.changesOf(r.Baseline)
+	if r.repeat = r.findRepeat(); r.repeat == nil {
+		r.loss = r.findLoss()
+	}
+	return r
+}
+
+// findMoment allows for what a program does between the hit operation and its end.
+func (r *run) findMoment() {
+	exit := first(r.History.Of(r.hit.WorkerID).Operations, func(op *history.Operation) bool { return op.Kind == history.Exit })
+	if exit != nil && (r.step.Kind == "kill" || r.step.Kind == "terminate" || r.step.Kind == "delay") {
+		r.moment = exit.Reply.Sequence
+	}
+	r.TimedOut = r.TimedOut || r.openRequest() != nil // only a fake notices that by itself
+}
+
+// openRequest returns the request that the hit program was serving at the fault, if it has replied to that; or nil.
+func (r *run) openRequest() *history.Operation {
+	return last(r.History.Operations, func(op *history.Operation) bool {
+		return op.Kind == history.PeerCall && op.ID < r.hit.ID && op.Reply.Sequence > r.step.After && op.To == r.programOf(r.hit)
+	})
+}
+
+// change is something that lasts: a call that has succeeded, a command, or a whole transaction with its COMMIT.
+type change struct {
+	plan.Change
+	statements []*history.Operation
+	effects    []history.Effect
+}
+
+// changesOf returns the changes of a run in the order in which they began to last.
+func (r *run) changesOf(h history.History) (all []*change) {
+	shapes, effects, commits := map[int]string{}, map[int][]history.Effect{}, h.Commits()
+	for _, each := range plan.ChangesOf(h, r.Heartbeats) {
+		shapes[each.ID] = each.Shape
+	}
+	for _, op := range h.Calls(r.harm.Subject) { // also if the program makes such calls without a job
+		shapes[op.ID] = judge.ShapeOf(op)
+	}
+	for _, e := range h.Effects {
+		if commit := commits.Of(e.Place, e.Transaction); commit.Operation != nil {
+			e.Operation = commit.ID
+		}
+		effects[e.Operation] = append(effects[e.Operation], e)
+	}
+	open := map[string][]*history.Operation{}
+	for _, e := range h.Replies() {
+		session := sessionOf(e.Operation)
+		if shapes[e.ID] != "" {
+			open[session] = append(open[session], e.Operation)
+		}
+		if e.InTransaction || e.AwaitsSync {
+			continue
+		}
+		if shapes[e.ID] != "" && (e.Kind == history.Query || e.Call != nil && (e.Call.Accepted || e.Call.Replayed)) {
+			all = append(all, &change{plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}, open[session], effects[e.ID]})
+		}
+		delete(open, session)
+	}
+	return all
+}
+
+func sessionOf(op *history.Operation) string {
+	return fmt.Sprint(op.WorkerID, " ", op.To, " ", op.Session)
+}
+
+// statement returns the one that writes a table, or else the first that writes any. It is nil for a nil change.
+func (c *change) statement(table string) *history.Operation {
+	if c == nil {
+		return nil
+	}
+	return cmp.Or(first(c.statements, func(op *history.Operation) bool { return slices.Contains(op.Writes, table) }),
+		first(c.statements, func(op *history.Operation) bool { return len(op.Writes) > 0 }), c.Operation)
+}
+
+// words name an operation in a sentence: "the call to Stripe", "the write to orders".
+func words(op *history.Operation) string {
+	switch {
+	case op.Kind != history.Query:
+		return "the call to " + cmp.Or(op.Server, op.To)
+	case op.Handling == history.Publishes:
+		return "the message to " + op.Object
+	case len(op.Writes) > 0:
+		return "the write to " + op.Writes[0]
+	}
+	return "the write to " + op.Server
+}
+
+// makes reports whether a change makes the call, or changes the rows or the column, that a harm is about.
+func (c *change) makes(harm judge.Difference) bool {
+	if c.Call != nil {
+		return c.Has(harm.Subject) && !c.Call.Replayed
+	}
+	group, _, _ := strings.Cut(harm.Subject, "[")
+	column, _, _ := strings.Cut(harm.Field, ".")
+	if len(c.effects) == 0 {
+		return c.Handling == history.Publishes && c.To+"."+c.Object == group || slices.Contains(c.statement(harm.Table).Writes, harm.Table)
+	}
+	return slices.ContainsFunc(c.effects, func(e history.Effect) bool {
+		isNew, isChanged := e.Before == nil, valueIn(e.Before, column) != valueIn(e.After, column)
+		return judge.GroupOf(e) == group && (e.Kind == history.KeyEffect || column == "" && isNew || column != "" && isChanged)
+	})
+}
+
+// valueIn returns a column of a row, or the whole value of a key.
+func valueIn(row any, column string) string {
+	if fields, isRow := row.(map[string]any); isRow {
+		return fmt.Sprint(fields[column])
+	}
+	return fmt.Sprint(row)
+}
+
+// makers returns the changes that are about the harm's call, rows or column.
+func (r *run) makers(changes []*change) []*change {
+	return filter(changes, func(c *change) bool { return c.makes(r.harm) })
+}
+
+// isSender reports whether an operation is one of the program that adds the job.
+func (r *run) isSender(op *history.Operation) bool {
+	return slices.Contains(r.Senders, r.programOf(op))
+}
+
+func (r *run) programOf(op *history.Operation) string {
+	for _, w := range r.History.Workers {
+		if w.Worker == op.Worker {
+			return w.Program
+		}
+	}
+	return op.Worker
+}
+
+// wasHeld reports whether the hit operation has only had to wait.
+func (r *run) wasHeld() bool {
+	return r.hit != nil && (r.step.Kind == "release" || r.step.Kind == "stop")
+}
+
+// gotError reports whether the program has lived to see the hit operation fail.
+func (r *run) gotError() bool {
+	return r.hit != nil && (r.step.Kind == "fail" || r.step.Kind == "sever" || r.step.Kind == "blackhole" && r.TimedOut)
+}
+
+// wasDone reports whether the other side had carried out the hit operation before the fault.
+func (r *run) wasDone() bool { return r.hit != nil && r.step.Event == r.hit.Reply.Sequence }
+
+// precedesFault reports whether a change had been made when the fault came.
+func (r *run) precedesFault(c *change) bool { return c.Reply.Sequence <= r.moment }
+
+// remaining returns what the hit program has still to change at the fault, as the baseline shows it.
+func (r *run) remaining() []*change {
+	return filter(r.usual, func(c *change) bool {
+		return r.hit != nil && c.Worker == r.hit.Worker && (c.ID > r.Point || c.ID == r.Point && !r.wasDone())
+	})
+}
+
+func succeeded(request *history.Operation) bool {
+	return request.Status > 0 && request.Meaning() < http.StatusBadRequest
+}
+
+// readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
+func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
+	return last(r.History.Operations, func(read *history.Operation) bool {
+		return read.WorkerID == op.WorkerID && read.ID < op.ID && read.Access == history.Reads && read.Kind == history.Query &&
+			(slices.Contains(tables, read.Object) || read.Item != "" && read.Item == op.Item)
+	})
+}
+
+func filter[T any](all []T, match func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(each T) bool { return !match(each) })
+}
+
+func first[T any](all []*T, match func(*T) bool) *T { return append(filter(all, match), nil)[0] }
+
+func last[T any](all []*T, match func(*T) bool) *T {
+	matches := append([]*T{nil}, filter(all, match)...)
+	return matches[len(matches)-1]
+}

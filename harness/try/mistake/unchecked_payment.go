@@ -1,0 +1,32 @@
+package mistake
+
+import (
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+var uncheckedPayment = Mistake{
+	Name: "unchecked-payment",
+	check: func(r *run) *Diagnosis {
+		payment := first(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer) })
+		if payment == nil {
+			return nil
+		}
+		result := last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)
+		switch isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid; {
+		case isUnpaid && result != nil && result.ID < payment.ID:
+			return r.advise("this is saved before the payment, and stays when that fails", "save it only after the payment has succeeded", result, payment)
+		case isUnpaid && payment.Call.ByBuyer:
+			return r.advise("the worker takes the buyer's return, or any event, as proof of a payment",
+				"get the session or the intent from "+payment.Server+", and go on only if its status says that it is paid", result, payment)
+		case isUnpaid:
+			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
+				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
+		case r.hit == payment && payment.Call.Accepted && r.harm.Kind != judge.Twice:
+			return r.advise("the worker learns of the payment only if the buyer comes back",
+				"do the same work for the webhook checkout.session.completed, under a lock, so that it is done once", result, payment)
+		}
+		return nil
+	},
+	Page: Page{},
+}

@@ -1,0 +1,36 @@
+package mistake
+
+import (
+	"lostreply/harness/judge"
+)
+
+var unknownAsFailure = Mistake{
+	Name: "unknown-as-failure",
+	check: func(r *run) *Diagnosis {
+		switch {
+		case r.reacts(isRefused):
+			refused := r.loss.sign
+			fix := "after this refusal, ask " + refused.Server + " whether the result is there, and go on if it is"
+			return r.advise(refused.Server+" has done it, so it refuses the repeat, and the worker takes that for a failure", fix, refused, r.originalOf(refused))
+		case r.reacts(stops) && r.harm.Shape == judge.Refused && r.loss.missing == nil && r.loss.done != nil:
+			return r.advise("the work is done, but the repeat of the request is refused, so the client takes it for failed",
+				"recognise the repeat, and give it the reply of the first request", r.loss.done.statement(r.harm.Table), r.hit)
+		case !r.reacts(givesUp) || !r.wasDone() || !r.gotError() || r.failsHalfDone():
+			return nil
+		case r.harm.Shape == judge.Refused:
+			return r.advise("the worker takes an unknown outcome for a refusal, and so the client won't ask again",
+				"reply with a 5xx unless it is certain that nothing was done, and make the request safe to repeat", r.hit, r.loss.sign)
+		case r.harm.Shape == judge.Undone:
+			return r.advise("after an error the worker undoes its call, but the JOB ends as after a success",
+				"repeat the call with the same idempotency key and keep it, or let the JOB fail", r.loss.sign, r.hit)
+		case r.Test == judge.KeptError:
+			return r.advise(r.hit.Server+" has done it, but keeps the 500 under its key, and the worker takes that for a failure",
+				"after a 500, ask "+r.hit.Server+" what it has done, or park the JOB in a state of its own", r.hit, r.loss.sign)
+		case r.harm.Topic == judge.AboutParking: // the new state may well mean "unknown"
+			return nil
+		}
+		return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
+			"find out whether it has succeeded, for example by a repeat with the same idempotency key. Until then, keep the JOB in a state of its own", r.hit, r.loss.sign)
+	},
+	Page: Page{},
+}
