@@ -207,7 +207,7 @@ func withNarrator(
 		return tell.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
 			err, seeDoctor())
 	}
-	options.Rerun = report.Rerun{Command: commandName()}
+	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
 	return do(shared)
@@ -231,6 +231,7 @@ type conclusion struct {
 
 // print prints the result, and returns its exit status.
 func (c conclusion) print(result tell.Report) error {
+	annotate(result)
 	if !c.asJSON {
 		for _, each := range result.Findings {
 			fmt.Println(findingText(each))

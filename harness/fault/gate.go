@@ -43,6 +43,8 @@ type Gate struct {
 	BeforeRequest func(*history.Operation)
 	// BeforeEvent is called next, and before each reply and exit. It may call Observe, and may be nil.
 	BeforeEvent func(history.Event)
+	// Inspect may add to a request before it is recorded, also to an observed one. It may be nil.
+	Inspect func(*history.Operation)
 	// Start is the date from which Now counts.
 	Start time.Time
 	// Standing returns the action for a request that no step is after, such as one during an outage. It is called under
@@ -78,6 +80,9 @@ func New(policy Policy) *Gate {
 func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operation, *Breakpoint, Decision) {
 	if op.Incarnation == 0 { // a sidecar is not under test, so it has no events
 		return &op, nil, Decision{}
+	}
+	if phase == history.Request && g.Inspect != nil {
+		g.Inspect(&op)
 	}
 	if phase == history.Request && g.BeforeRequest != nil {
 		g.BeforeRequest(&op)
@@ -252,6 +257,9 @@ func (g *Gate) Put(op history.Operation) *history.Operation {
 
 // Observe records both events of an operation that is over already. No breakpoint holds them.
 func (g *Gate) Observe(op history.Operation) {
+	if g.Inspect != nil {
+		g.Inspect(&op)
+	}
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.addEvent(*g.addEvent(op, history.Request).Operation, history.Reply)

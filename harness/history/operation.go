@@ -76,6 +76,8 @@ type Operation struct {
 	// Fault is the step that hit it, such as "kill", "sever" or "fail". If there is a reply, the fault hit that, and
 	// the other side has done the work. Otherwise it hit the request.
 	Fault string `json:"fault,omitempty"`
+	// Source is the line that has sent it. Only a located run has it, and saves it apart: see package source.
+	Source *Source `json:"-"`
 
 	// Rewinds is how often its record had been rewound when it got its ID. Only Record uses it.
 	Rewinds int `json:"-"`

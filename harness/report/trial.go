@@ -85,6 +85,8 @@ type TrialRun struct {
 	Messages string // see packMessages
 	// Differences are those from the run without a fault, in words.
 	Differences []string
+	// Source is the code at which to begin.
+	Source Excerpt `json:",omitzero"`
 }
 
 // DrawRun draws a run, and colours the lines that the baseline lacks. With messages, a click on a line shows them.

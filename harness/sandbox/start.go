@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 
@@ -44,20 +45,51 @@ func (p Program) Stopped(pid int) (some, all bool) {
 
 // Stat is os.Stat, for a file as the program sees it.
 func (p Program) Stat(path string) (fs.FileInfo, error) {
+	file, err := p.openInRoot(path, unix.O_PATH)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return file.Stat()
+}
+
+// Open is Sandbox.Open, for a file as the program sees it.
+func (p Program) Open(path string) (*os.File, error) {
+	return p.openInRoot(path, unix.O_RDONLY|unix.O_NONBLOCK)
+}
+
+// AddFolder makes a folder where the program sees it, with files that are contents by name. The program may change its
+// user, so everybody may read and write them.
+func (p Program) AddFolder(path string, files map[string][]byte) error {
+	parent, err := p.openInRoot(filepath.Dir(path), unix.O_PATH)
+	if err != nil {
+		return err
+	}
+	defer parent.Close()
+	root, err := os.OpenRoot(pathOf(parent)) // no link can lead out of it
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	folder := filepath.Base(path)
+	err = errors.Join(root.Mkdir(folder, 0o755), root.Chmod(folder, 0o755))
+	for name, content := range files {
+		name = filepath.Join(folder, name)
+		err = errors.Join(err, root.WriteFile(name, content, 0o666), root.Chmod(name, 0o666))
+	}
+	return err
+}
+
+func (p Program) openInRoot(path string, flags int) (*os.File, error) {
 	if p.User == nil {
-		return p.Sandbox.Stat(path)
+		return p.open(path, flags)
 	}
 	root, err := p.open(containersFolder+p.User.Container, unix.O_PATH)
 	if err != nil {
 		return nil, err
 	}
 	defer root.Close()
-	file, err := openIn(root, path, unix.O_PATH)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	return file.Stat()
+	return openIn(root, path, flags)
 }
 
 // Dial connects to a TCP address of a program from Maker.Server, for a server that has no Unix socket.

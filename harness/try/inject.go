@@ -62,7 +62,7 @@ func (t *runner) inject(
 	}
 	facts.Runs = before.Runs
 	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
-	progress, batches := progress{runner: t, plan: pl, told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
+	progress, batches := progress{runner: t, plan: pl, lines: t.locate(ctx, pl), told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
 	for {
 		if isTimeUp() {
 			facts.Faults = t.onlyBegun(facts.Faults, verdict.Decide(facts, cache).Wishes(), begun)
@@ -107,8 +107,9 @@ func (t *runner) inject(
 
 // shareOfTime returns the function that says when the first of some jobs has had its part of the time that is left.
 func (o Options) shareOfTime(jobs int) (isUp func() bool) {
-	end := realtime.Now().Add((o.Time - realtime.Since(o.began())) / time.Duration(jobs))
-	return func() bool { return o.Time > 0 && realtime.Now().After(end) }
+	now := func() time.Time { return realtime.Now().Add(-*o.locating) }
+	end := now().Add((o.Time - now().Sub(o.began())) / time.Duration(jobs))
+	return func() bool { return o.Time > 0 && now().After(end) }
 }
 
 // onlyBegun returns the faults whose run has begun, and notes the others. A warm run that has failed a guard is no run.
@@ -170,8 +171,9 @@ const costOfWeeks = 6
 // progress tells the user how the faults end, while they are tried.
 type progress struct {
 	*runner
-	plan *plan.Plan
-	told map[any]bool // doubts and causes
+	plan  *plan.Plan
+	lines tell.Locate
+	told  map[any]bool // doubts and causes
 }
 
 func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
@@ -202,7 +204,7 @@ func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
 	for _, f := range v.Findings() {
 		if f.Tries > 0 && !p.told[f.Run.Cause] && !p.isRepeat && len(v.Wishes()) > 0 {
 			p.told[f.Run.Cause] = true
-			p.options.Found(tell.Early(f, v, p.plan, p.system))
+			p.options.Found(tell.Early(f, v, p.plan, p.system, p.lines))
 		}
 	}
 }

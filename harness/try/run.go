@@ -155,6 +155,9 @@ func (t *runner) observe(
 	var running *fixture.Fixture
 	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
 		running, r.hasTables = fx, t.options.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
+		if !t.system.HasLearnt {
+			t.watchLanguages(fx)
+		}
 		unknown, release := fx.UntilUnknownCall(ctx)
 		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
 		return nil

@@ -53,6 +53,8 @@ type savedIndex struct {
 	Facts                verdict.Facts            // without their runs
 	Runs                 []string                 // the keys of those
 	Sent                 [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
+	// Locatable are the programs in a language that package source supports.
+	Locatable []string
 	// These are about all jobs, and only the first has them.
 	Mistakes  []string
 	Questions []tell.Question
@@ -295,7 +297,7 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 // as the one that confirms a new finding.
 func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, error) {
 	options := l.Options
-	options.Time, options.began = 0, realtime.Now
+	options.Time, options.began, options.locating = 0, realtime.Now, new(time.Duration)
 	if file := l.saved[0].index.ScenarioFile; file != "" {
 		suite, err := scenario.Load(step.All(), file)
 		if err != nil {

@@ -11,6 +11,7 @@
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
 //   - saved.go keeps the runs, to judge them again
+//   - locate.go makes the runs that show the lines of the programs
 package try
 
 import (
@@ -40,6 +41,8 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
+	// locating is how long the located runs have taken. Time does not count it, or they would displace faults.
+	locating *time.Duration
 	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
 	Cold, Warm bool
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
@@ -69,7 +72,7 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 	if err := options.checkKinds(); err != nil {
 		return tell.Report{}, err
 	}
-	options.began = sync.OnceValue(realtime.Now)
+	options.began, options.locating = sync.OnceValue(realtime.Now), new(time.Duration)
 	failedBefore := failedIn(options.Folder)
 	system, folder, err := open(options, false)
 	defer func() {
@@ -190,7 +193,7 @@ func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
 			return tell.Report{}, t.ofJob(err)
 		}
 		t.saved.noteVerdict(facts, v)
-		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, t.withTimeLimit(pl, remarks), files)), append(accepted, v.Accepted()...)
+		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, t.withTimeLimit(pl, remarks), files, t.locate(ctx, pl))), append(accepted, v.Accepted()...)
 	}
 	mistakes, notes, err := checkUse(jobs, parts, accepted)
 	parts[0].Remark(jobs[0].system, mistakes, notes)

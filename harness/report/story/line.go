@@ -46,6 +46,8 @@ type Line struct {
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
 	Events []int
+	// Location is the line of the program that did it; zero if that is not known.
+	Location history.Location
 }
 
 // Shape says how a line is drawn.
@@ -148,6 +150,7 @@ func Text(all []Line) []string {
 			texts[i] = strings.TrimRight(text, " ")
 		}
 	}
+	addLocations(texts, lines)
 	if omitted == 1 {
 		texts = append(texts, "… 1 line is left out")
 	} else if omitted > 0 {
@@ -240,5 +243,5 @@ func farthest(lines []Line) int {
 // sameText reports whether two lines have the same text.
 func sameText(a, b Line) bool {
 	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
-		a.TimePasses == b.TimePasses
+		a.TimePasses == b.TimePasses && a.Location == b.Location
 }

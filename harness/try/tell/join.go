@@ -28,6 +28,8 @@ type Output struct {
 	Subject string
 	// Folder is the folder for the scenarios and the report.
 	Folder string
+	// WorkDir is that of Report.
+	WorkDir string `json:"-"`
 	// Rerun is the command that runs a scenario again, for the report.
 	Rerun report.Rerun `json:"-"`
 }
@@ -170,6 +172,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {
 		r := each.Report
+		joined.WorkDir = r.WorkDir
 		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible

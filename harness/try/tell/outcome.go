@@ -8,7 +8,6 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
@@ -36,12 +35,14 @@ func describeHarm(d judge.Difference) string {
 func (r *teller) finding(found verdict.Finding, file string) Finding {
 	o, d, harms := r.outcomeOf(found.Run), found.Harm, found.Run.Harms()
 	hide, advice := r.System.Conceal, r.explain(o, d)
+	at := r.locatedStory(o, harms, r.suspectsOf(o, d))
 	f := Finding{
 		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Why: hide(advice.why), Fix: hide(advice.fix),
-		Story: story.Text(r.storyOf(o, harms)), Repeats: repeatsOf(found), File: file,
+		Story: at.story, Where: at.Where, Repeats: repeatsOf(found), File: file,
 		cause: o.Cause, subjects: found.Subjects, difference: d, rank: found.Run.Fault.Order,
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
+	f.drawn.Run.Source = at.excerpt
 	var questions []judge.Difference
 	faults := map[string]bool{}
 	for i, each := range found.Runs {

@@ -7,7 +7,6 @@ import (
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/try/verdict"
 )
 
@@ -22,6 +21,7 @@ type Question struct {
 	// Subjects are the tables, columns, keys and calls that would make it a finding.
 	Subjects []Subject `json:"subjects"`
 	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
+	Where
 
 	run   report.TrialRun
 	cause verdict.Cause
@@ -108,9 +108,11 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 
 func (r *teller) question(q verdict.Question) Question {
 	o, told := r.outcomeOf(q.Run), q.Subjects[:1]
+	at, run := r.locatedStory(o, told, r.suspectsOf(o, told[0])), r.drawRun(o, told, true)
+	run.Source = at.excerpt
 	return Question{
-		Name: q.Name, Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: story.Text(r.storyOf(o, told)),
-		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: r.drawRun(o, told, true), cause: q.Cause,
+		Name: q.Name, Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: at.story, Where: at.Where,
+		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: run, cause: q.Cause,
 	}
 }
 

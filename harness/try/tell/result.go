@@ -36,6 +36,7 @@ type Finding struct {
 	Fix     string `json:"fix,omitempty"`
 	Faults  int    `json:"faults"` // how many faults end like this; 0 if it needs none
 	File    string `json:"file"`   // the scenario that shows it
+	Where
 
 	cause      verdict.Cause
 	subjects   []string // all that it harms
@@ -67,6 +68,8 @@ type Report struct {
 	Mistakes []string `json:"mistakes,omitempty"`
 	// Picture is the file of the page that shows the verdict, the findings and all faults.
 	Picture string `json:"picture"`
+	// WorkDir is the folder in the repository from which the locations start. It is known only on GitHub.
+	WorkDir string `json:"work_dir,omitempty"`
 	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
 	Compared []string `json:"compared"`
 	SetAside []string `json:"set_aside,omitempty"`
@@ -94,19 +97,20 @@ type teller struct {
 	Model  *judge.Model
 	System *project.System
 
+	locate        Locate
 	baselineStory []story.Line
 }
 
 // Tell returns the result of one job. The files are those of the findings' tests.
-func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, remarks Remarks, files []string) Part {
-	t := &teller{Plan: pl, Model: v.Model(), System: system}
+func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, remarks Remarks, files []string, locate Locate) Part {
+	t := &teller{Plan: pl, Model: v.Model(), System: system, locate: locate}
 	baseline := &outcome{}
 	baseline.History = pl.Baseline()
 	t.baselineStory = t.forStory(baseline, nil).Story()
 	r := Report{
 		Status: v.Status(), Planned: remarks.Planned, BeyondLimit: remarks.BeyondLimit, Findings: []Finding{},
 		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), Inconclusive: v.Doubts(),
-		Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested),
+		Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested), WorkDir: o.WorkDir,
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
@@ -132,8 +136,8 @@ func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, r
 }
 
 // Early words a finding while other faults are still tried. It has no test yet.
-func Early(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.System) Finding {
-	return (&teller{Plan: pl, Model: v.Model(), System: system}).finding(f, "")
+func Early(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.System, locate Locate) Finding {
+	return (&teller{Plan: pl, Model: v.Model(), System: system, locate: locate}).finding(f, "")
 }
 
 // count counts a run, and notes what it has shown beside its findings and questions.

@@ -1,0 +1,111 @@
+package source
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
+
+// Lines has the sources of a run's operations, by their IDs. It lacks those that are in doubt.
+type Lines map[int]*history.Source
+
+// Of returns the source that all these operations have, or nil.
+func (l Lines) Of(operations ...*history.Operation) *history.Source {
+	return agreed(operations, func(op *history.Operation) *history.Source { return l[op.ID] })
+}
+
+// agreed returns the source that all items have, or nil.
+func agreed[T any](items []T, sourceOf func(T) *history.Source) (common *history.Source) {
+	for _, item := range items {
+		source := sourceOf(item)
+		if source == nil || common != nil && source.Location != common.Location {
+			return nil
+		}
+		common = source
+	}
+	return common
+}
+
+// Run is a located run. It can be saved as JSON, and may have secrets.
+type Run struct {
+	Operations []*history.Operation
+	Lines      Lines
+}
+
+// Match returns the lines for some operations of another run, which had the same steps up to those. It also reports
+// whether each has a counterpart in r.
+func (r Run) Match(h history.History, wanted []*history.Operation) (lines Lines, hasAll bool) {
+	own, other := indexOf(r.Operations), indexOf(h.Operations)
+	lines, hasAll = Lines{}, true
+	for _, op := range wanted {
+		located, judged := own.alike[other.shapes[op.ID]], other.alike[other.shapes[op.ID]]
+		nth := slices.IndexFunc(judged, func(each *history.Operation) bool { return each.ID == op.ID })
+		if nth < 0 || nth >= len(located) {
+			hasAll = false
+			continue
+		}
+		equal := slices.DeleteFunc(slices.Clone(located), func(each *history.Operation) bool {
+			return each.Request.Text != judged[nth].Request.Text || each.Item != judged[nth].Item
+		})
+		// Several lines may send such a request. Then its values tell which, or else its place in the order.
+		source := r.Lines.Of(located...)
+		if source == nil {
+			source = r.Lines.Of(equal...)
+		}
+		if twin := located[nth]; source == nil && (len(equal) == 0 || slices.Contains(equal, twin)) &&
+			isSerial(located) && isSerial(judged) && own.previous[twin.ID] == other.previous[op.ID] {
+			source = r.Lines[twin.ID]
+		}
+		if source != nil {
+			lines[op.ID] = source
+		}
+	}
+	return lines, hasAll
+}
+
+// index groups the operations of a run by their shapes.
+type index struct {
+	alike map[string][]*history.Operation
+	// These have by ID the shape of an operation, and of the one that its worker has sent to the same server before.
+	shapes, previous map[int]string
+}
+
+func indexOf(operations []*history.Operation) index {
+	x, last := index{map[string][]*history.Operation{}, map[int]string{}, map[int]string{}}, map[string]string{}
+	for _, op := range operations {
+		shape, pair := shapeOf(op), fmt.Sprint(op.WorkerID, op.To)
+		x.alike[shape], x.shapes[op.ID], x.previous[op.ID] = append(x.alike[shape], op), shape, last[pair]
+		if !op.Reply.Idle {
+			last[pair] = shape
+		}
+	}
+	return x
+}
+
+// literal matches a string in SQL or a value in JSON, even if its end is cut off.
+var literal = regexp.MustCompile(`'[^']*('|$)|: ?"[^"]*("|$)`)
+
+// shapeOf is the same for requests of one start of a worker that differ only in their values. Empty polls have their own,
+// as their number varies.
+func shapeOf(op *history.Operation) string {
+	const compared = 1000 // bytes. Where a longer text is cut depends on its values
+	bare := *op
+	bare.Request = history.Message{}
+	if op.Transactional && !op.Observed {
+		bare.Request.Text = literal.ReplaceAllString(statementOf(op.Request.Text), "?")
+	}
+	return fmt.Sprint(op.WorkerID, op.Reply.Idle, history.Truncate(judge.ShapeOf(&bare), compared))
+}
+
+// isSerial reports whether each operation began after the reply to the one before. Otherwise their order is chance.
+func isSerial(operations []*history.Operation) bool {
+	for i := 1; i < len(operations); i++ {
+		if operations[i].Request.Sequence < operations[i-1].Reply.Sequence {
+			return false
+		}
+	}
+	return true
+}

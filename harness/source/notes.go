@@ -1,0 +1,231 @@
+package source
+
+import (
+	"bytes"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"math"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"lostreply/harness/history"
+)
+
+// notesFile lies beside the preloads. Before a request is sent, a preload appends a line with four fields between tabs:
+//
+//   - the request's first bytes in hexadecimal digits: as they are sent, or only the SQL, or "POST /path "
+//   - "project"; or "package" if the stack has only lines of the installed package that was started
+//   - the number of the line, and the absolute path of its file
+//
+// A request whose line is unknown needs a note too, with the number 0. Otherwise it could take that of another.
+const notesFile = "notes"
+
+// note is a request that has not arrived yet.
+type note struct {
+	text   string          // in lower case, as drivers differ in how they write verbs
+	source *history.Source // nil if it is in doubt
+}
+
+// notebook has the notes of one start of a worker.
+type notebook struct {
+	files   Files
+	path    string
+	offset  int64
+	pending []*note
+	sources map[string]*history.Source // by the last three fields
+	// A started package may only be the library that runs the project's code. Its lines count if there is no such code.
+	ofPackage  []*history.Source
+	hasProject bool
+}
+
+// Locator gives the operations of one run their lines. Its zero value is ready. Any goroutine may call its methods.
+type Locator struct {
+	mutex sync.Mutex
+	books map[history.WorkerID]*notebook
+}
+
+// Preload prepares the start of a worker, and returns its new environment.
+func (l *Locator) Preload(worker history.WorkerID, files Files, environment []string) ([]string, error) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if l.books == nil {
+		l.books = map[history.WorkerID]*notebook{}
+	}
+	folder := fmt.Sprint("/dev/shm/lostreply-source-", len(l.books)) // each image has that, even one without /tmp
+	l.books[worker] = &notebook{files: files, path: folder + "/" + notesFile, sources: map[string]*history.Source{}}
+	contents := map[string][]byte{notesFile: nil}
+	entries, _ := preloads.ReadDir("preload") // they are embedded
+	for _, each := range entries {
+		contents[each.Name()], _ = preloads.ReadFile("preload/" + each.Name())
+	}
+	return withPreloads(environment, folder), files.AddFolder(folder, contents)
+}
+
+// Locate sets the Source of a request that arrives now. All notes that fit it must agree.
+func (l *Locator) Locate(op *history.Operation) {
+	fits := matcher(op)
+	if fits == nil {
+		return
+	}
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	var fitting []*note
+	for worker, book := range l.books {
+		if worker != op.WorkerID && !op.Observed { // the worker of an observed write is a guess
+			continue
+		}
+		book.readNew()
+		book.pending = slices.DeleteFunc(book.pending, func(n *note) bool {
+			if !fits(n.text) {
+				return false
+			}
+			fitting = append(fitting, n)
+			return len(fitting) == 1 || op.Observed // that stands for all statements since the last one
+		})
+	}
+	if op.Source = agreed(fitting, func(n *note) *history.Source { return n.source }); op.Source == nil {
+		for _, n := range fitting { // nobody knows which of them are left
+			n.source = nil
+		}
+	}
+}
+
+// Result returns the run, once it is over.
+func (l *Locator) Result(h history.History) Run {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	var ofLibraries []*history.Source
+	for _, book := range l.books {
+		if book.hasProject {
+			ofLibraries = append(ofLibraries, book.ofPackage...)
+		}
+	}
+	run := Run{Operations: h.Operations, Lines: Lines{}}
+	for _, op := range h.Operations {
+		if op.Source != nil && !slices.Contains(ofLibraries, op.Source) {
+			run.Lines[op.ID] = op.Source
+		}
+	}
+	return run
+}
+
+// readNew reads the notes that were added since its last call.
+func (b *notebook) readNew() {
+	file, err := b.files.Open(b.path)
+	if err != nil {
+		b.pending = nil
+		return
+	}
+	defer file.Close()
+	added, _ := io.ReadAll(io.NewSectionReader(file, b.offset, math.MaxInt32)) // the next call reads what is left
+	added = added[:bytes.LastIndexByte(added, '\n')+1]
+	b.offset += int64(len(added))
+	for line := range strings.Lines(string(added)) {
+		digits, place, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
+		if text, err := hex.DecodeString(digits); err == nil {
+			b.pending = append(b.pending, &note{strings.ToLower(string(text)), b.sourceAt(place)})
+		}
+	}
+}
+
+func (b *notebook) sourceAt(place string) *history.Source {
+	source, isKnown := b.sources[place]
+	fields := strings.SplitN(place, "\t", 3)
+	if isKnown || len(fields) < 3 {
+		return source
+	}
+	if line, _ := strconv.Atoi(fields[1]); line > 0 {
+		source = read(b.files, fields[2], line)
+	}
+	if fields[0] == "package" {
+		b.ofPackage = append(b.ofPackage, source)
+	}
+	b.sources[place], b.hasProject = source, b.hasProject || fields[0] == "project"
+	return source
+}
+
+// CanLocate reports whether a line of a program may have sent an operation.
+func CanLocate(op *history.Operation) bool {
+	return op.Kind != history.Exit && op.Sending == 0 && op.Webhook == nil && (op.Call == nil || !op.Call.ByBuyer) &&
+		(op.Handling == "" || op.Handling == history.Publishes)
+}
+
+// matcher returns the function that says whether the text of a note may be that of a request. It is nil if none can be.
+func matcher(op *history.Operation) func(text string) bool {
+	content, _ := op.Request.Content()
+	content, verb, object := strings.ToLower(content), strings.ToLower(op.Verb), strings.ToLower(op.Object)
+	switch {
+	case !CanLocate(op):
+		return nil
+	case op.Kind != history.Query && verb == "data": // of SMTP
+		return func(text string) bool { return strings.TrimSpace(text) == verb }
+	case op.Kind != history.Query:
+		return func(text string) bool {
+			rest, found := strings.CutPrefix(text, verb+" ")
+			if !found {
+				return false
+			}
+			target, _, _ := strings.Cut(rest, " ")
+			address, err := url.ParseRequestURI(target)
+			return err == nil && (address.Path == object || address.EscapedPath() == object)
+		}
+	case op.Observed:
+		return func(text string) bool {
+			match := writtenTable.FindStringSubmatch(text)
+			return match != nil && match[1] == object && hasWord(text, verb)
+		}
+	case op.Transactional && !strings.HasPrefix(content, "{"):
+		statement, isCut := strings.CutSuffix(statementOf(content), "…")
+		return func(text string) bool {
+			_, rest, found := strings.Cut(text, statement)
+			rest = strings.TrimLeft(rest, "; \t\r\n")
+			return found && statement != "" && (isCut || rest == "" || rest[0] == 0)
+		}
+	}
+	words := []string{verb, object, strings.ToLower(op.Item)}
+	if values := strings.Split(strings.ToLower(op.Request.Values), "\r\n"); len(values) > 2 {
+		words = []string{values[0], values[1], strings.ToLower(op.Item)} // its verb may be the name of a script
+	} else if op.Handling == history.Publishes {
+		body := strings.TrimSuffix(content, "…")
+		return func(text string) bool { return len(body) >= shortestBody && strings.Contains(text, body) }
+	}
+	if words = slices.DeleteFunc(words, func(word string) bool { return word == "" }); len(words) < 2 {
+		return nil
+	}
+	return func(text string) bool {
+		return !slices.ContainsFunc(words, func(word string) bool { return !hasWord(text, word) })
+	}
+}
+
+// shortestBody is the length below which a message may be in any note by chance.
+const shortestBody = 6
+
+var writtenTable = regexp.MustCompile(`^\s*(?:insert|replace|update|delete)(?:\s+or\s+\w+)?(?:\s+into|\s+from)?\s+\W?(\w+)`)
+
+// statementOf returns the text of a query without its parameters.
+func statementOf(content string) string {
+	statement, _, _ := strings.Cut(content, "\n$1 = ")
+	return statement
+}
+
+// hasWord reports whether a text has a word, and not just as a part of a longer one.
+func hasWord(text, word string) bool {
+	isLetter := func(at int) bool {
+		return at >= 0 && at < len(text) && strings.IndexByte("abcdefghijklmnopqrstuvwxyz0123456789_", text[at]) >= 0
+	}
+	for at := 0; at < len(text); at++ {
+		next := strings.Index(text[at:], word)
+		if next < 0 {
+			break
+		}
+		if at += next; !isLetter(at-1) && !isLetter(at+len(word)) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,186 @@
+// Notes which line of a Node.js program sends what. See ../notes.go for the format.
+//
+// A write to a socket comes too late for that: a pool sends one caller's query on the stack of another. So a note is
+// made where a driver takes the request. If no line of the program is on the stack then, promises lead back to one.
+'use strict';
+const fs = require('fs'), path = require('path'), url = require('url'), Module = require('module'), hooks = require('async_hooks');
+
+const MAX_BYTES = 8192, MAX_FRAMES = 200;
+const LAUNCHERS = /^(npm|pnpm|yarn|tsx|ts-node|nodemon|pm2|next|@nestjs)$/;
+
+// A mistake here must not reach the program.
+function quietly(action) {
+  try { return action(); } catch { return undefined; }
+}
+
+// The package of a file, or its scope, which its sister packages share.
+const packageOf = (file) => /.*\/(?:node_modules|share\/nodejs)\/([^/]+)/.exec(file)?.[1];
+const started = quietly(() => packageOf(fs.realpathSync(process.argv[1])));
+const pathOf = (name) => name.startsWith('file:') ? url.fileURLToPath(name) : name;
+
+function cached(cache, key, make) {
+  if (!cache.has(key)) cache.set(key, quietly(make));
+  return cache.get(key);
+}
+
+function ownerOf(file) {
+  if (!path.isAbsolute(file)) return undefined;
+  const name = packageOf(file);
+  if (!name) return 'project';
+  return started && !LAUNCHERS.test(started) && (name + '-').startsWith(started + '-') ? 'package' : undefined;
+}
+
+// The place in the source for a place in the code that runs.
+function placeOf(name, line, column) {
+  const file = pathOf(name), map = Module.findSourceMap(name);
+  if (!map) { // a loader may have moved the lines
+    return /\.([cm]?ts|[jt]sx)$/.test(file) && !process.features.typescript ? { owner: 'project' } : { owner: ownerOf(file), file, line };
+  }
+  const entry = map.findEntry(line - 1, column - 1);
+  if (entry.generatedLine !== line - 1) return undefined; // a compiler has added it
+  const original = path.resolve(path.dirname(file), pathOf(entry.originalSource)), owner = ownerOf(original);
+  return fs.existsSync(original) ? { owner, file: original, line: entry.originalLine + 1 } : { owner, file, line };
+}
+
+function stack() {
+  const { prepareStackTrace, stackTraceLimit } = Error, holder = {};
+  Error.prepareStackTrace = (_, frames) => frames;
+  Error.stackTraceLimit = MAX_FRAMES;
+  try {
+    Error.captureStackTrace(holder, stack);
+    return holder.stack;
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+// An origin is { place, sent, isDeferred }: a line at one moment, and the requests that it has led to.
+const origins = new WeakMap(), owners = new Map(), places = new Map();
+let waiter; // the origin for which a pool runs a callback now
+
+function origin(inherited = origins.get(hooks.executionAsyncResource())) {
+  const frames = stack();
+  let inPackage;
+  if (frames.length === MAX_FRAMES) inherited = undefined;
+  for (const frame of frames) {
+    const name = frame.getFileName();
+    if (frame.isAsync()) break;
+    if (name === __filename && frame.getFunctionName() === 'forWaiter') { // the rest is the stack of another caller
+      inherited = waiter;
+      break;
+    }
+    if (name === __filename || !cached(owners, name, () => ownerOf(pathOf(name)))) continue;
+    const line = frame.getLineNumber(), column = frame.getColumnNumber();
+    const place = cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column));
+    if (place?.owner === 'project') return { place, sent: {} };
+    if (place?.owner) inPackage ??= { place, sent: {} };
+  }
+  return inherited?.place.owner === 'project' && !inherited.isDeferred ? inherited : inPackage ?? inherited;
+}
+
+function note(text, from = origin()) {
+  // One timer may send the requests of many callers. Only a retry surely belongs to the one who has set it.
+  const place = from?.isDeferred && from.sent.last !== text ? undefined : from?.place;
+  if (place) from.sent.last = text;
+  const hex = Buffer.from(text).subarray(0, MAX_BYTES).toString('hex');
+  fs.appendFileSync(path.join(__dirname, 'notes'), `${hex}\t${place?.owner ?? ''}\t${place?.line ?? 0}\t${place?.file ?? ''}\n`);
+}
+
+// Lets look see and change the arguments of each call of a method.
+function before(object, method, look) {
+  if (typeof object?.[method] !== 'function') return;
+  object[method] = new Proxy(object[method], {
+    apply(target, self, args) {
+      quietly(() => look(args, self));
+      return Reflect.apply(target, self, args);
+    },
+  });
+}
+
+function keepWaiter(args) {
+  const callback = args[0], from = origin();
+  if (typeof callback !== 'function') return;
+  args[0] = function forWaiter(...results) {
+    const outer = waiter;
+    waiter = from;
+    try { return callback.apply(this, results); } finally { waiter = outer; }
+  };
+}
+
+const seen = new WeakSet();
+const isNew = (object) => !seen.has(object) && seen.add(object);
+
+// Each driver is a pattern for one of its files, and a function that gets the exports of that.
+const drivers = [
+  [/\/pg\/lib\/(native\/)?client\.js$/, (c) => before(c.prototype, 'query', ([query]) => note(query.text ?? query))],
+  [/\/pg-pool\/index\.js$/, (c) => before(c.prototype, 'connect', keepWaiter)],
+  [/\/mysql2?\/lib\/(base\/)?pool\.js$/i, (c) => before(c.prototype, 'getConnection', keepWaiter)],
+  [/\/mysql2?\/lib\/(base\/)?connection\.js$/i, (c) => {
+    if (!Object.hasOwn(c.prototype, 'query')) return;
+    before(c.prototype, 'execute', ([query]) => note(query.sql ?? query));
+    before(c.prototype, 'query', ([query, values], self) =>
+      note(self.format(query.sql ?? query, (typeof values === 'function' ? undefined : values) ?? query.values ?? [])));
+  }],
+  [/\/better-sqlite3\/lib\/database\.js$/, (c) => {
+    const { prepare } = c.prototype;
+    before(c.prototype, 'exec', ([sql]) => note(sql));
+    c.prototype.prepare = function (sql) {
+      const statement = prepare.call(this, sql);
+      if (!statement.readonly) for (const method of ['run', 'get', 'all']) before(statement, method, () => note(sql));
+      return statement;
+    };
+  }],
+  [/\/io(redis|valkey)\/built\/Redis\.js$/, (m) =>
+    before(m.default.prototype, 'sendCommand', ([command]) => isNew(command) && note([command.name, ...command.args].join('\n')))],
+  [/\/@redis\/client\/.*\/commands-queue\.js$/, (m) => before(m.default.prototype, 'addCommand', ([words]) => note(words.join('\n')))],
+  [/\/amqplib\/lib\/channel\.js$/, (m) => before(m.Channel.prototype, 'sendMessage', ([, , content]) => note(content))],
+  [/\/mongodb\/lib\/sdam\/server\.js$/, (m) => before(m.Server.prototype, 'command', ([first, command]) =>
+    note(first.commandName ? `${first.commandName} ${first.ns.collection}` : Object.entries(command)[0].join(' ')))],
+];
+
+// Postgres.js may be an ES module, which can't be changed as it loads. But each of its queries is a promise.
+function watchPostgresJS(prototype) {
+  if (prototype.constructor.name !== 'Query' || !prototype.cursor) return;
+  const statements = new WeakMap();
+  Object.defineProperty(prototype, 'statement', {
+    get() { return statements.get(this); },
+    set(statement) {
+      statements.set(this, statement);
+      if (statement) quietly(() => note(statement.string, origins.get(this) ?? null));
+    },
+  });
+}
+
+// So may Nodemailer. But its transport is an emitter.
+function watchNodemailer(_, emitter) {
+  const prototype = Object.getPrototypeOf(emitter);
+  if (prototype.sendMail && prototype.getVersionString && isNew(prototype)) before(prototype, 'sendMail', () => note('DATA'));
+}
+
+quietly(() => {
+  process.setSourceMapsEnabled(true);
+  hooks.createHook({
+    init: (_id, type, _trigger, resource) => quietly(() => {
+      if (type !== 'PROMISE' && type !== 'Timeout') return;
+      const from = origin(), prototype = Object.getPrototypeOf(resource);
+      if (from) origins.set(resource, type === 'PROMISE' ? from : { ...from, isDeferred: true });
+      if (isNew(prototype)) watchPostgresJS(prototype);
+    }),
+  }).enable();
+  // A query builder that an async function returns runs in that function's promise, which is from its first line.
+  require('v8').promiseHooks?.onSettled((promise) => quietly(() => {
+    const made = origins.get(promise), now = made && origin(null);
+    if (now && now.place.file === made.place.file) origins.set(promise, now);
+  }));
+
+  const { load } = Module.prototype;
+  Module.prototype.load = function (file) {
+    const result = load.apply(this, arguments);
+    for (const [pattern, watch] of drivers) if (pattern.test(file)) quietly(() => watch(this.exports));
+    return result;
+  };
+  before(require('events'), 'init', watchNodemailer);
+  before(require('http').Agent.prototype, 'addRequest', ([request]) => isNew(request) && note(`${request.method} ${request.path} `));
+  before(globalThis, 'fetch', ([target, options]) =>
+    note(`${options?.method ?? target.method ?? 'GET'} ${new URL(target.url ?? target).pathname} `));
+});

@@ -1,0 +1,54 @@
+// Package source finds the line of a program that has sent a request. When in doubt, it gives none.
+//
+// A preload in the program writes a note for each request. That changes the program, so such a located run is never judged.
+//
+//   - source.go lists the languages, and the folder preload has a file for each
+//   - notes.go joins the notes to the operations of their run, and files.go reads the source
+//   - match.go carries the lines over to a run that was judged
+package source
+
+import (
+	"embed"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+//go:embed preload/*.*
+var preloads embed.FS
+
+// language says how a runtime loads its preload.
+type language struct {
+	programs *regexp.Regexp // the names of its executables
+	// The variable begins with the value, in which $DIR is the folder of the preloads. The user's value follows the separator.
+	variable, value, separator string
+}
+
+var languages = []language{
+	{regexp.MustCompile(`^node(js)?$`), "NODE_OPTIONS", "--require $DIR/node.cjs", " "},
+	{regexp.MustCompile(`^(python[\d.]*|uwsgi)$`), "PYTHONPATH", "$DIR", ":"},
+	{regexp.MustCompile(`^ruby[\d.]*$`), "RUBYOPT", "-r$DIR/ruby.rb", " "},
+}
+
+// Supports reports whether there is a preload for the executable with this path.
+func Supports(executable string) bool {
+	return slices.ContainsFunc(languages, func(l language) bool { return l.programs.MatchString(path.Base(executable)) })
+}
+
+// withPreloads returns an environment in which each language loads its preload from a folder.
+func withPreloads(environment []string, folder string) []string {
+	environment = slices.Clone(environment)
+	for _, l := range languages {
+		prefix := l.variable + "="
+		entry := prefix + strings.ReplaceAll(l.value, "$DIR", folder)
+		if at := slices.IndexFunc(environment, func(each string) bool { return strings.HasPrefix(each, prefix) }); at >= 0 {
+			if own := environment[at][len(prefix):]; own != "" {
+				entry += l.separator + own
+			}
+			environment = slices.Delete(environment, at, at+1)
+		}
+		environment = append(environment, entry)
+	}
+	return environment
+}

@@ -1,0 +1,163 @@
+package tell
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/report"
+	"lostreply/harness/report/story"
+	"lostreply/harness/source"
+	"lostreply/harness/try/verdict"
+)
+
+// Locate returns the lines that have sent some operations of a run. It may take as long as a run.
+type Locate func(o verdict.Outcome, wanted []*history.Operation) source.Lines
+
+// Where says where in the program a finding or a question is.
+type Where struct {
+	// Location is the line at which to begin; zero if none is known.
+	Location history.Location `json:"location,omitzero"`
+	// StoryLocations has the location at the end of each line of the story, or null. It is empty if no line has one.
+	StoryLocations []*history.Location `json:"story_locations,omitempty"`
+}
+
+// located is a story with the lines of the program.
+type located struct {
+	Where
+	story   []string
+	excerpt report.Excerpt
+}
+
+// locatedStory tells a run. The suspects are the IDs of the operations at which the user should begin, the best first.
+func (r *teller) locatedStory(o *outcome, harms []judge.Difference, suspects []int) (result located) {
+	lines, effects := r.storyOf(o, harms), r.tellingEffects(o.History, harms)
+	senders := make([][]*history.Operation, len(lines))
+	for i, line := range lines {
+		senders[i] = sendersOf(line, o.History, effects)
+	}
+	suspected := o.History.Where(func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) }).Operations
+	known := r.locate(o.Outcome, append(slices.Concat(senders...), suspected...))
+	hidden := func(s *history.Source) history.Location {
+		return history.Location{File: r.System.Conceal(s.File), Line: s.Line}
+	}
+	for i := range lines {
+		if found := known.Of(senders[i]...); found != nil {
+			lines[i].Location = hidden(found)
+		}
+	}
+	result.story = story.Text(lines)
+	result.StoryLocations = story.Locations(result.story, lines)
+	if main := mainSource(known, suspects); main != nil {
+		result.Location = hidden(main)
+		result.excerpt = report.ExcerptOf(result.Location, main.First, r.System.Conceal(main.Text))
+	}
+	return result
+}
+
+// mainSource returns the source of the first suspect that has one, or nil.
+func mainSource(known source.Lines, suspects []int) *history.Source {
+	for _, id := range suspects {
+		if known[id] != nil {
+			return known[id]
+		}
+	}
+	return nil
+}
+
+// suspectsOf returns the IDs of the calls or writes that do a harm, the last first, and then of what the fault has hit.
+func (r *teller) suspectsOf(o *outcome, harm judge.Difference) (ids []int) {
+	h := o.History
+	harmful := slices.DeleteFunc(h.Calls(harm.Subject), func(op *history.Operation) bool { return !op.Call.Accepted })
+	subject, _, _ := strings.Cut(harm.Subject, "[")
+	for _, e := range r.tellingEffects(h, []judge.Difference{harm}) {
+		if judge.GroupOf(e) == subject {
+			harmful = append(harmful, writersOf(e, h)...)
+		}
+	}
+	slices.Reverse(harmful)
+	for _, op := range h.Operations {
+		if op.ID == o.Held || o.Held == 0 && op.Fault != "" {
+			harmful = append(harmful, statementsOf(op, h)...)
+		}
+	}
+	for _, op := range harmful {
+		ids = append(ids, op.ID)
+	}
+	return ids
+}
+
+// sendersOf returns the operations that may have done what a line of a story shows first. The effects are the story's.
+func sendersOf(line story.Line, h history.History, effects []history.Effect) (senders []*history.Operation) {
+	if line.Fault || len(line.Events) == 0 {
+		return nil
+	}
+	own := h.Where(func(op *history.Operation) bool {
+		return slices.Contains(line.Events, op.Request.Sequence) || slices.Contains(line.Events, op.Reply.Sequence)
+	})
+	if !line.Database {
+		return own.Operations
+	}
+	for _, e := range effects {
+		if line.Done != "" && own.Any(func(op *history.Operation) bool { return op.ID == e.Operation }) {
+			return writersOf(e, h)
+		}
+	}
+	for _, op := range own.Operations {
+		senders = append(senders, statementsOf(op, h)...)
+	}
+	// The line names only tables, so the first write to any of them is right.
+	senders = narrowed(senders, func(op *history.Operation) bool { return len(op.Writes) > 0 })
+	return senders[:min(1, len(senders))]
+}
+
+// statementsOf returns the writes that a COMMIT saves. Any other operation stands for itself.
+func statementsOf(last *history.Operation, h history.History) (writes []*history.Operation) {
+	if !last.Transactional || len(last.Writes) > 0 || last.Verb != history.CommitName && !last.Has(history.CommitName) {
+		return []*history.Operation{last}
+	}
+	for _, op := range h.Operations {
+		switch {
+		case op.ID >= last.ID || op.WorkerID != last.WorkerID || op.To != last.To || op.Session != last.Session:
+		case !op.Reply.InTransaction && !op.Reply.AwaitsSync:
+			writes = nil
+		case op.MayChange() && !op.Reply.Idle && op.Reply.ErrorCode == "":
+			writes = append(writes, op)
+		}
+	}
+	return narrowed(writes, func(op *history.Operation) bool { return len(op.Writes) > 0 })
+}
+
+// writersOf returns the statements that may have made an effect which names its operation.
+func writersOf(e history.Effect, h history.History) []*history.Operation {
+	last := h.Operations[slices.IndexFunc(h.Operations, func(op *history.Operation) bool { return op.ID == e.Operation })]
+	writers := slices.DeleteFunc(statementsOf(last, h), func(op *history.Operation) bool {
+		return op != last && len(op.Writes) > 0 && !slices.Contains(op.Writes, e.Object)
+	})
+	writers = narrowed(writers, func(op *history.Operation) bool {
+		switch op.Verb {
+		case "delete":
+			return e.After == nil
+		case "update":
+			return e.Before != nil && e.After != nil
+		case "insert":
+			return e.Before == nil || e.After != nil && strings.Contains(strings.ToLower(op.Request.Text), " update ") // on a conflict
+		}
+		return true
+	})
+	if columns, _ := e.After.(map[string]any); len(columns) > 0 && e.Before != nil {
+		first := slices.Min(slices.Collect(maps.Keys(columns)))
+		writers = narrowed(writers, func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) })
+	}
+	return writers
+}
+
+// narrowed returns the operations that match, or all if none does.
+func narrowed(all []*history.Operation, match func(*history.Operation) bool) []*history.Operation {
+	if some := (history.History{Operations: all}).Where(match).Operations; len(some) > 0 {
+		return some
+	}
+	return all
+}
