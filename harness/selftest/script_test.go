@@ -44,7 +44,7 @@ func TestScripts(t *testing.T) {
 			env.Values[testKey{}] = &scriptTest{T: env.T()}
 			env.Vars = append(env.Vars, os.Environ()...)
 			env.Vars = append(env.Vars, installed.Environment()...)
-			env.Vars = append(env.Vars, callersDatabase, "PGHOST=203.0.113.1", "CI=",
+			env.Vars = append(env.Vars, callersDatabase, "PGHOST=203.0.113.1", "CI=", "GITHUB_ACTIONS=",
 				calledBy, "TMPDIR="+os.TempDir(), "REPOSITORY="+repository)
 			return nil
 		},

@@ -1,0 +1,122 @@
+package source
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"lostreply/harness/history"
+)
+
+// image is a root folder.
+type image string
+
+func (root image) Open(path string) (*os.File, error) { return os.Open(string(root) + path) }
+
+func (root image) AddFolder(path string, files map[string][]byte) error {
+	err := os.MkdirAll(string(root)+path, 0o755)
+	for name, content := range files {
+		if err == nil {
+			err = os.WriteFile(filepath.Join(string(root), path, name), content, 0o644)
+		}
+	}
+	return err
+}
+
+func (root image) write(t *testing.T, path, text string) {
+	t.Helper()
+	if err := root.AddFolder(filepath.Dir(path), map[string][]byte{filepath.Base(path): []byte(text)}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func query(id int, text string) *history.Operation {
+	return &history.Operation{
+		ID: id, Kind: history.Query, Transactional: true,
+		Request: history.Message{Text: text, Sequence: 2 * id}, Reply: history.Message{Sequence: 2*id + 1},
+	}
+}
+
+func lineOf(s *history.Source) int {
+	if s == nil {
+		return 0
+	}
+	return s.Line
+}
+
+func TestNoRequestGetsTheLineOfAnother(t *testing.T) {
+	// "a1" is a note for the statement a at line 1, and "a" is its arrival.
+	for events, want := range map[string][]int{
+		"a1 a a2 a":           {1, 2},
+		"a1 b2 b a":           {2, 1},
+		"a1 a1 a a":           {1, 1},
+		"a1 a2 a a":           {0, 0},
+		"a1 a2 a a3 a a a4 a": {0, 0, 0, 4},
+		"a0 a1 a a":           {0, 0},
+		"a1 a a":              {1, 0},
+		"ab1 a":               {0},
+	} {
+		root, locator, notes := image(t.TempDir()), &Locator{}, ""
+		root.write(t, "/app/main", "1\n2\n3\n4\n")
+		if _, err := locator.Preload(history.WorkerID{}, root, nil); err != nil {
+			t.Fatal(err)
+		}
+		var got []int
+		for event := range strings.FieldsSeq(events) {
+			if last := len(event) - 1; last > 0 {
+				notes += fmt.Sprintf("%x\tproject\t%s\t/app/main\n", event[:last], event[last:])
+				root.write(t, locator.books[history.WorkerID{}].path, notes)
+				continue
+			}
+			op := query(1, event)
+			locator.Locate(op)
+			got = append(got, lineOf(op.Source))
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", events, got, want)
+		}
+	}
+}
+
+func TestMatch(t *testing.T) {
+	located := Run{[]*history.Operation{query(1, "set 'a'"), query(2, "set 'b'")}, Lines{
+		1: {Location: history.Location{Line: 1}}, 2: {Location: history.Location{Line: 2}},
+	}}
+	for _, c := range []struct {
+		values   string
+		overlaps bool
+		want     []int
+	}{
+		{"ba", true, []int{2, 1}},
+		{"xy", false, []int{1, 2}},
+		{"xy", true, []int{0, 0}},
+		{"abb", false, []int{1, 2, 0}},
+	} {
+		var h history.History
+		for i, value := range c.values {
+			h.Operations = append(h.Operations, query(i+1, fmt.Sprintf("set '%c'", value)))
+		}
+		if c.overlaps {
+			h.Operations[0].Reply.Sequence = 9
+		}
+		lines, _ := located.Match(h, h.Operations)
+		for i, want := range c.want {
+			if got := lineOf(lines[i+1]); got != want {
+				t.Errorf("%+v: operation %d has line %d", c, i+1, got)
+			}
+		}
+	}
+}
+
+func TestFileOfAnImage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	image(".").write(t, "/api/src/main.py", "new")
+	for content, want := range map[string]string{"new": "api/src/main.py", "old": "/app/src/main.py"} {
+		if got := inProject("/app/src/main.py", []byte(content)); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
