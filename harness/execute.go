@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
 	"lostreply/harness/report"
+	"lostreply/harness/report/story"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -43,6 +44,9 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	r := report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
+	}
+	if s.Story != nil {
+		r.Focus = story.Focus(*s.Story)
 	}
 	secrets := secret.Of(nil)
 	if !hooks.KeepSecrets {

@@ -103,6 +103,10 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
 	options.Time, options.Cold, options.Warm = c.Time, c.Cold, c.Warm
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
+	options.CommandLine = commandName()
+	for _, word := range os.Args[1:] {
+		options.CommandLine += " " + report.ShellWord(word)
+	}
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
 	}
@@ -207,7 +211,7 @@ func withNarrator(
 		return tell.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
 			err, seeDoctor())
 	}
-	options.Rerun = report.Rerun{Command: commandName()}
+	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
 	return do(shared)
@@ -231,6 +235,7 @@ type conclusion struct {
 
 // print prints the result, and returns its exit status.
 func (c conclusion) print(result tell.Report) error {
+	annotate(result)
 	if !c.asJSON {
 		for _, each := range result.Findings {
 			fmt.Println(findingText(each))
@@ -241,7 +246,7 @@ func (c conclusion) print(result tell.Report) error {
 		return err
 	}
 	switch {
-	case len(result.Mistakes) > 0 && result.Status < verdict.Unfinished:
+	case len(result.Unused) > 0 && result.Status < verdict.Unfinished:
 		return status(exitUsage)
 	case c.isShard && result.Status == verdict.Empty: // it has got nothing to try, and join gives the verdict
 		return nil
@@ -251,15 +256,16 @@ func (c conclusion) print(result tell.Report) error {
 
 // findingText is all that a finding says, after an empty line.
 func findingText(f tell.Finding) string {
-	text := strings.Join(append([]string{"\n" + f.Headline + "   " + f.Title()}, f.Story...), "\n   ")
-	lines := f.Ends()
-	if f.Why != "" {
-		lines = append(lines, [2]string{"Why", f.Why}, [2]string{"Fix", f.Fix})
-	}
-	if len(lines) > 0 {
+	return storyText(f.Headline+"   "+f.Title(), f.Mistake, f.Story, append(f.Ends(), f.Lines(commandName())...))
+}
+
+// storyText puts a headline and a mistake above a story, and lines with headings below it.
+func storyText(headline, mistake string, story []string, below [][2]string) string {
+	text := strings.Join(append([]string{strings.TrimRight(fmt.Sprintf("\n%-64s   %s", headline, mistake), " ")}, story...), "\n   ")
+	if len(below) > 0 {
 		text += "\n"
 	}
-	for _, each := range lines {
+	for _, each := range below {
 		text += fmt.Sprintf("\n   %-5s %s", each[0], each[1])
 	}
 	return text
@@ -267,7 +273,7 @@ func findingText(f tell.Finding) string {
 
 // questionText is the headline of a question and its story, after an empty line.
 func questionText(q tell.Question) string {
-	return strings.Join(append([]string{"\nUNSURE   " + q.Summary}, q.Story...), "\n   ")
+	return storyText("UNSURE   "+q.Summary, q.Mistake, q.Story, q.Lines(commandName()))
 }
 
 // printQuestions prints each question with the commands that answer it.
@@ -392,7 +398,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 			tell.Questions(len(r.Questions)), r.Picture)
 	case r.Judged == 0:
 		fmt.Println("NO VERDICT: no fault was judged")
-	case r.Status != verdict.Passed || len(r.Mistakes) > 0:
+	case r.Status != verdict.Passed || len(r.Unused) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
 		fmt.Printf("NOTHING FOUND with %d of %d faults\n", r.Judged, r.Tried+r.BeyondLimit)
@@ -422,7 +428,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)
 	printInconclusive(r.Inconclusive)
-	printList("Mistake", r.Mistakes...)
+	printList("Unused", r.Unused...)
 	if len(r.Findings) == 0 {
 		return
 	}

@@ -28,6 +28,7 @@ import (
 type commands struct {
 	Try        tryCommand        `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
 	Judge      judgeCommand      `cmd:"" help:"Answer the questions of the last try, and judge it again from its saved histories."`
+	Explain    explainCommand    `cmd:"" help:"Explain a mistake that try has named, with broken and fixed code."`
 	Join       joinCommand       `cmd:"" help:"Make one verdict and one page from the results of try --shard."`
 	Run        runCommand        `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
 	Show       showCommand       `cmd:"" help:"Run one scenario, and draw what happened."`

@@ -120,7 +120,7 @@ func (c *comparison) saysOtherwise(want, got *Record, name string) bool {
 // compareBodies judges a call that has other values. A number that is no amount may only say which attempt it is.
 func (c *comparison) compareBodies(want, got *Record) {
 	for _, name := range c.differing(want, got) {
-		d := about(Wrong, want, name, "the %s to %s has %s %s, and not %s", nounOf(want), want.call.Server, name,
+		d := about(Wrong, want, name, "the %s to %s has %s %s instead of %s", nounOf(want), want.call.Server, name,
 			shown(got.Final()[name]), shown(want.Final()[name]))
 		d.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(WordsOf(c.last(want, name)), c.isAmount)
 		d.Expectation = c.expect(want, got, name)
@@ -220,7 +220,7 @@ func (c *comparison) aboutCalls(kind Kind, r *Record) Difference {
 	case wanted == 0:
 		d.Text = tally(got, r) + " arrived"
 	case wanted > 1:
-		d.Text = fmt.Sprintf("%s, and not %d", tally(got, r), wanted)
+		d.Text = fmt.Sprintf("%s instead of %d", tally(got, r), wanted)
 	case got == 0 && r.call.Call.Does == "":
 		d.Text += " to " + r.call.Server
 	}

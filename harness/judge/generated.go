@@ -36,7 +36,7 @@ func (c *comparison) compareWording(group string) {
 			}) {
 				continue
 			}
-			d := about(Wrong, want, name, "%s is %s, and not like %s", want.nameOf(name), shown(others[0].Final()[name]), shown(text))
+			d := about(Wrong, want, name, "%s is %s instead of a text like %s", want.nameOf(name), shown(others[0].Final()[name]), shown(text))
 			d.Expectation = c.expect(nil, others[0], name)
 			c.add(entry{Difference: d, want: want, got: others[0]}, c.given(want, name), AboutValue)
 		}

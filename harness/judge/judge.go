@@ -150,10 +150,10 @@ func (k Kind) String() string {
 	return [...]string{"", "twice", "lost", "wrong", "wont-start", "stuck"}[k]
 }
 
-// Shape says more exactly what a difference is, for advice.
+// Shape says more exactly what a difference is.
 type Shape int
 
-// The shapes of differences that have advice of their own.
+// The shapes of differences.
 const (
 	General   Shape = iota
 	Elsewhere       // another service has done it too
@@ -291,6 +291,7 @@ func (b *Model) compare(run TestRun, allowed history.History) Judgement {
 	c.judgeWholeJob()
 	c.judgeOutcome()
 	c.judgePurchase()
+	c.leadWithCharge()
 	c.compareReplies()
 	c.comparePrograms()
 	switch run.Test {

@@ -92,7 +92,7 @@ func (l ledger) compareSums() (wanted, added []*Record) {
 func (l ledger) aboutSum(r *Record, want, got float64) entry {
 	account := l.wholeFields(r)
 	maps.DeleteFunc(account, func(name, _ string) bool { return !slices.Contains(l.accounts, name) })
-	e := entry{Difference: about(Wrong, r, l.amount, "%s adds up to %.10g, and not %.10g", r.nameOf(l.amount), got, want)}
+	e := entry{Difference: about(Wrong, r, l.amount, "%s adds up to %.10g instead of %.10g", r.nameOf(l.amount), got, want)}
 	if len(account) > 0 {
 		e.Text += ", for " + account.String()
 	}

@@ -191,7 +191,7 @@ func (c *comparison) compareMoves(want, got *Record) {
 // aboutMoves describes a value that has moved too often, too seldom, or by another step.
 func aboutMoves(want, got *Record, name string) Difference {
 	wanted, moves := want.moves(name), got.moves(name)
-	d := about(Wrong, want, name, "%s is %s, and not %s", want.nameOf(name), shown(got.Final()[name]), shown(want.Final()[name]))
+	d := about(Wrong, want, name, "%s is %s instead of %s", want.nameOf(name), shown(got.Final()[name]), shown(want.Final()[name]))
 	if moves > wanted {
 		d.Kind = Twice
 	} else if moves < wanted {

@@ -159,6 +159,25 @@ func (c *comparison) judgePurchase() {
 	}
 }
 
+// leadWithCharge makes a missing row the worst harm if a card was charged for it. It adds no finding to a run that has lost nothing.
+func (c *comparison) leadWithCharge() {
+	charge := firstOf(c.callsOf(c.got), func(r *Record) bool {
+		return slices.Contains(c.Known.Charging, r.Group) && !slices.Contains(c.Known.Reserving, r.Group) && !r.call.Call.ByBuyer
+	})
+	if charge == nil || !slices.ContainsFunc(c.found, func(e entry) bool { return isLacking(e) && e.Kind == Lost && e.Shape == General }) {
+		return
+	}
+	isRow := func(e entry) bool {
+		return isLacking(e) && e.Kind == Lost && e.Field == "" && e.want != nil && e.want.kind == history.RowEffect
+	}
+	c.found, c.following = append(c.found, filter(c.following, isRow)...), slices.DeleteFunc(c.following, isRow)
+	for i, e := range c.found {
+		if isRow(e) && len(c.got[charge.Group]) >= len(c.want[charge.Group]) {
+			c.found[i].Money, c.found[i].Text = true, "charged, but "+e.Text
+		}
+	}
+}
+
 // judgeLeaving judges a run whose buyer pays, and never comes back. If the job goes on with a request that changes something,
 // only the user knows whether that completes the purchase, or is another matter such as a refund.
 func (b *Model) judgeLeaving(run TestRun) Judgement {

@@ -42,11 +42,11 @@ func (c *comparison) accountForRest() {
 func rawDifferences(r *Record, wanted, got []*Record) (all []Difference) {
 	comesOrGoes := func(r *Record) bool { return r.added || r.Final() == nil }
 	if one, other := len(filter(wanted, comesOrGoes)), len(filter(got, comesOrGoes)); one != other {
-		return []Difference{about(Wrong, r, "", "%s, and not %d", tally(other, r), one)}
+		return []Difference{about(Wrong, r, "", "%s instead of %d", tally(other, r), one)}
 	}
 	for _, name := range fieldsOf(slices.Concat(wanted, got)...) {
 		if one, other := newValues(wanted, name), newValues(got, name); !slices.Equal(one, other) {
-			all = append(all, about(Wrong, r, name, "%s is %s, and not %s", r.nameOf(name), listOf(other), listOf(one)))
+			all = append(all, about(Wrong, r, name, "%s is %s instead of %s", r.nameOf(name), listOf(other), listOf(one)))
 		}
 	}
 	return all
@@ -102,7 +102,7 @@ func (c *comparison) compareMixed(r *Record, wanted, got []*Record) {
 			continue
 		}
 		one, other := c.background.count(wanted, name), c.background.count(got, name)
-		d := about(Twice, r, name, "%s changes %d times, and not %d", r.nameOf(name), other, one)
+		d := about(Twice, r, name, "%s changes %d times instead of %d", r.nameOf(name), other, one)
 		if other < one {
 			d.Kind = Lost
 		}
@@ -142,7 +142,7 @@ func (c *comparison) compareRepeatedPuts(wanted, got []*Record) {
 func (c *comparison) compareUneven(r *Record) {
 	size := func(end groups) int { return len(lasting(end[r.Group])) }
 	spread, excess := size(c.later)-size(c.baseline), size(c.got)-size(c.want)
-	e := entry{Difference: about(Twice, r, "", "%s, and not %d", tally(size(c.got), r), size(c.want)), lacks: excess < 0}
+	e := entry{Difference: about(Twice, r, "", "%s instead of %d", tally(size(c.got), r), size(c.want)), lacks: excess < 0}
 	if e.Expectation = c.counting(c.records[0], r.Group, nil); e.lacks {
 		e.Kind = Lost
 	}

@@ -119,7 +119,7 @@ func (c *comparison) aboutCount(kind Kind, r *Record) Difference {
 	count := func(end groups) int {
 		return len(filter(lasting(end[r.Group]), func(r *Record) bool { return r.added }))
 	}
-	d := about(kind, r, "", "%s, and not %d", tally(count(c.got), r), count(c.want))
+	d := about(kind, r, "", "%s instead of %d", tally(count(c.got), r), count(c.want))
 	switch wanted, got := count(c.want), count(c.got); {
 	case got == wanted || got < wanted && kind == Twice:
 		d.Text = fmt.Sprintf("one %s is doubled, and another is missing", nounOf(r))
@@ -213,7 +213,7 @@ func (c *comparison) compareRecords(want, got *Record) {
 // compareField judges a field that ends with another value.
 func (c *comparison) compareField(want, got *Record, name string) {
 	wanted, value := c.last(want, name), c.last(got, name)
-	d := about(Wrong, want, name, "%s is %s, and not %s", want.nameOf(name), shown(value), shown(wanted))
+	d := about(Wrong, want, name, "%s is %s instead of %s", want.nameOf(name), shown(value), shown(wanted))
 	d.Expectation = c.expect(want, got, name)
 	e, role := entry{Difference: d, want: want, got: got}, c.roleOfField(want, got, name)
 	isState := c.states[field{want.Group, name}]
@@ -221,7 +221,7 @@ func (c *comparison) compareField(want, got *Record, name string) {
 	step, excess := want.distance(name), got.distance(name)-want.distance(name)
 	e.Money = c.HoldsAmounts(want.Group, name) || c.isAmountField(got, name)
 	if c.background.moves(want, name) { // its value is not the real one: see withoutNoise
-		e.Text = fmt.Sprintf("the %s moves %s by %.10g, and not by %.10g", c.Noun, want.nameOf(name), got.distance(name), step)
+		e.Text = fmt.Sprintf("the %s moves %s by %.10g instead of %.10g", c.Noun, want.nameOf(name), got.distance(name), step)
 	}
 	isMovedDate := c.motions[field{want.Group, name}] == byStep && !dateOf(wanted).IsZero()
 	if role == "" && isMovedDate && !c.own[want.Group] {

@@ -230,11 +230,18 @@ func runToCompletion(ctx context.Context, spec process.Spec, t *timeline.Timelin
 	if ending.Signal == "" && ending.Exit == 0 {
 		return nil
 	}
-	var last []string
-	for _, line := range group.LastLines(20) {
-		last = append(last, "  "+line.Printable())
+	var printed history.Worker
+	for _, line := range group.Lines() {
+		printed.Output = append(printed.Output, line.Printable())
 	}
-	return fmt.Errorf("it ended with %s; its last lines:\n%s", ending, strings.Join(last, "\n"))
+	for _, line := range group.LastLines(20) {
+		printed.LastLines = append(printed.LastLines, line.Printable())
+	}
+	heading, lines := "its last lines", printed.LastLines
+	if _, stated := printed.Telling(); len(printed.ErrorLines()) > 0 && !strings.Contains(strings.Join(lines, "\n"), stated[0]) {
+		heading, lines = "it has logged", stated
+	}
+	return fmt.Errorf("it ended with %s; %s:\n  %s", ending, heading, strings.Join(lines, "\n  "))
 }
 
 // concealedError is an error with the secrets removed from its text.

@@ -68,6 +68,8 @@ type Result struct {
 	Skipped string          `json:"skipped,omitempty"`
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`
+	// Focus selects what Story tells. The zero value selects all.
+	Focus story.Focus `json:"-"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`
@@ -112,7 +114,7 @@ func (r *Result) Conceal(hide func(string) string) {
 }
 
 // Story is what happened in the run, line by line.
-func (r Result) Story() []story.Line { return story.Tell(r.History) }
+func (r Result) Story() []story.Line { return r.Focus.Tell(r.History) }
 
 // storyLines returns the story as text, indented.
 func storyLines(r Result) []string {

@@ -16,6 +16,8 @@ var trialTemplate string
 
 // Trial is the page that `try` writes: the verdict, each finding, and a grid of all faults. It loads nothing.
 type Trial struct {
+	// Project is the system's name, and Command the one that has started the try.
+	Project, Command string
 	// Verdict is one sentence. Class is pass, fail or inconclusive.
 	Verdict, Class string
 	Findings       []TrialFinding
@@ -29,7 +31,7 @@ type Trial struct {
 
 // TrialFinding is one thing that goes wrong.
 type TrialFinding struct {
-	Headline, Summary, Why, Fix string
+	Headline, Summary, Mistake string
 	// Also has further lines, each with its heading.
 	Also [][2]string
 	// Again is the command that runs its scenario.
@@ -39,7 +41,9 @@ type TrialFinding struct {
 
 // TrialQuestion is a difference of which only the user can say whether it does harm.
 type TrialQuestion struct {
-	Summary string
+	Summary, Mistake string
+	// Advice has lines with their headings.
+	Advice [][2]string
 	// Sentence says which finding it would be, and Conditions when.
 	Sentence   string
 	Conditions []string
@@ -85,6 +89,8 @@ type TrialRun struct {
 	Messages string // see packMessages
 	// Differences are those from the run without a fault, in words.
 	Differences []string
+	// Source is the code at which to begin.
+	Source Excerpt `json:",omitzero"`
 }
 
 // DrawRun draws a run, and colours the lines that the baseline lacks. With messages, a click on a line shows them.

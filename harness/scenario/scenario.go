@@ -40,6 +40,7 @@ type Scenario struct {
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
+	Story      *Story                  `key:"story" doc:"What to tell if the scenario fails. try writes it, so that a saved test tells the story of its finding."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
@@ -62,6 +63,12 @@ type Scenario struct {
 	planned  *planResult
 	document *yaml.Node    // the outermost mapping, with the values of the matrix put in
 	warnings yaml.Problems // for lint
+}
+
+// Story selects what the story of a failed scenario tells.
+type Story struct {
+	Operations []string `key:"operations" doc:"Each with its worker and its occurrences, such as 'worker.1 update orders #2'. If the run lacks one, all of it is told."`
+	Values     []string `key:"values" doc:"The columns, tables and keys whose values are told, such as orders.status."`
 }
 
 // Name returns the scenario's short name, with its combination of the matrix.

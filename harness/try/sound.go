@@ -15,7 +15,6 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
-	"lostreply/harness/try/tell"
 )
 
 // This file rejects a baseline whose requests have failed, and shows what a program has said about its failure.
@@ -47,14 +46,14 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 		reply, _ := first.Reply.Content()
 		_, body, _ := strings.Cut(strings.ReplaceAll(reply, "\r", ""), "\n\n")
 		return fails("no request of the job succeeds, although there was no fault: %s gets %s %s", first.Label(), first.StatusText(),
-			history.Truncate(strings.Join(strings.Fields(body), " "), tell.MaxErrorLine))
+			history.Truncate(strings.Join(strings.Fields(body), " "), history.MaxErrorLine))
 	}
 	if t.hasFailedJob(h) {
 		return project.NeedsInputf("the job's command fails, although there was no fault.%s%s",
-			t.printed(h, func(w history.Worker) bool { return t.isJob(w) || len(tell.ErrorLines(w)) > 0 }), t.answerAdvice(h))
+			t.printed(h, func(w history.Worker) bool { return t.isJob(w) || len(w.ErrorLines()) > 0 }), t.answerAdvice(h))
 	}
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-		return isWorker(w) && slices.ContainsFunc(tell.ErrorLines(w), func(line string) bool { return !without.logs(line) })
+		return isWorker(w) && slices.ContainsFunc(w.ErrorLines(), func(line string) bool { return !without.logs(line) })
 	})
 	changes := plan.ChangesOf(t.job.UnderTest(h), t.job.HeartbeatsIn(without.start, without.restart))
 	requests := plan.RequestsOf(h)
@@ -141,7 +140,7 @@ var digits = regexp.MustCompile(`\d+`)
 // logs reports whether the programs log this error without a job too, apart from its numbers.
 func (i idle) logs(line string) bool {
 	return slices.ContainsFunc(slices.Concat(i.start.Workers, i.restart.Workers), func(w history.Worker) bool {
-		return slices.ContainsFunc(tell.ErrorLines(w), func(other string) bool {
+		return slices.ContainsFunc(w.ErrorLines(), func(other string) bool {
 			return digits.ReplaceAllString(other, "") == digits.ReplaceAllString(line, "")
 		})
 	})
@@ -166,12 +165,12 @@ func (t *learner) answerAdvice(h history.History) string {
 func (t *learner) printed(h history.History, wanted func(history.Worker) bool) string {
 	var shown, whole strings.Builder
 	for _, w := range h.Workers {
-		heading, lines := tell.Telling(w)
+		heading, lines := w.Telling()
 		if w.Incarnation > 1 || len(lines) == 0 || !wanted(w) {
 			continue
 		}
 		fmt.Fprintf(&shown, "\n%s\n  %s", heading, strings.Join(lines, "\n  "))
-		fmt.Fprintf(&whole, "== %s\n%s\n", w.Worker, tell.Colour.ReplaceAllString(strings.Join(w.Output, "\n"), ""))
+		fmt.Fprintf(&whole, "== %s\n%s\n", w.Worker, history.Colour.ReplaceAllString(strings.Join(w.Output, "\n"), ""))
 	}
 	file := filepath.Join(t.saved.path, "output.txt")
 	if whole.Len() == 0 {

@@ -82,14 +82,16 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 
 // saveTests writes the test of each finding, and returns their files. It removes the tests of what is accepted.
 func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, err error) {
-	save := func(test verdict.Test, comment string) (string, error) {
+	save := func(test verdict.Test, comment string, story *scenario.Story) (string, error) {
 		return t.system.Folder.Save(test.Name, comment, func(name string) string {
 			test.Name = name
-			return t.system.Print(t.test(pl, test, true))
+			s := t.test(pl, test, true)
+			s.Story = story
+			return t.system.Print(s)
 		})
 	}
 	for _, each := range v.Findings() {
-		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)))
+		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)), new(scenario.Story(tell.Focus(each, v, pl, t.system))))
 		if err != nil {
 			return nil, err
 		}
@@ -100,7 +102,7 @@ func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, er
 	}
 	if test, exists := v.PassingTest(); exists && t.system.Folder.HasNone(t.job.Prefix("-")) {
 		test.Name = plan.NameFrom(t.job.Prefix("-")+t.job.Noun, "-")
-		_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n")
+		_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n", nil)
 	}
 	return files, err
 }

@@ -38,6 +38,9 @@ type Line struct {
 	// TimePasses marks that a clock was moved.
 	TimePasses bool
 	passed     time.Duration // how far
+	// sends marks a client's request, and told is the status that the client gets on this line.
+	sends bool
+	told  string
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
 	// Needed marks a line that Text never leaves out, however long the story gets.
@@ -46,6 +49,8 @@ type Line struct {
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
 	Events []int
+	// Location is the line of the program that did it; zero if that is not known.
+	Location history.Location
 }
 
 // Shape says how a line is drawn.
@@ -148,6 +153,7 @@ func Text(all []Line) []string {
 			texts[i] = strings.TrimRight(text, " ")
 		}
 	}
+	addLocations(texts, lines)
 	if omitted == 1 {
 		texts = append(texts, "… 1 line is left out")
 	} else if omitted > 0 {
@@ -186,8 +192,8 @@ func (l Line) String() string {
 // without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
-	lines = slices.CompactFunc(slices.DeleteFunc(slices.Clone(all), isSQL), func(a, b Line) bool {
-		return sameText(a, b) && (!a.Main || a.Database || a.Done == "" || a.Again) // two such calls may be the finding
+	lines = slices.CompactFunc(folded(slices.DeleteFunc(slices.Clone(all), isSQL)), func(a, b Line) bool {
+		return sameText(a, b) && (!a.Main || a.Database || a.Done == "") // two such calls may be the finding
 	})
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
@@ -240,5 +246,5 @@ func farthest(lines []Line) int {
 // sameText reports whether two lines have the same text.
 func sameText(a, b Line) bool {
 	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
-		a.TimePasses == b.TimePasses
+		a.TimePasses == b.TimePasses && a.Location == b.Location
 }

@@ -164,7 +164,7 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 	}
 	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply
 	// The event is a write, a COMMIT, or another statement of a transaction that has already written.
-	canLoseChanges := e.Transactional && len(t.unsaved[e.WorkerID].with(e).tables) > 0
+	canLoseChanges := e.Transactional && len(t.unsaved[sessionOf(e)].with(e).tables) > 0
 	request, hasLine := t.heldRequest(e, canLoseChanges)
 	if !hasLine {
 		request.RequestLost = lostRequest
@@ -174,7 +174,7 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 		t.add(request)
 	}
 	if canLoseChanges && lostRequest {
-		delete(t.unsaved, e.WorkerID) // the database rolls the transaction back
+		delete(t.unsaved, sessionOf(e)) // the database rolls the transaction back
 	}
 	line := noteLine(e, wording.textAt(e, canLoseChanges))
 	line.Step, line.Fault = step.Kind, true
@@ -205,7 +205,7 @@ func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, h
 	case e.Kind == history.ServiceCall:
 		return t.callLine(e), e.MayChange()
 	case canLoseChanges:
-		return arrowLine(e, "wants to save "+t.unsaved[e.WorkerID].with(e).String()), isReply
+		return arrowLine(e, "wants to save "+t.unsaved[sessionOf(e)].with(e).String()), isReply
 	}
-	return arrowLine(e, QueryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
+	return arrowLine(e, t.queryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
 }

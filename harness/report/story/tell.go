@@ -23,7 +23,7 @@ func Tell(h history.History) []Line {
 	t := teller{
 		realTime: h.RealTime, workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
 		known: map[string]*history.Call{}, accepted: map[string]bool{}, lostReplies: map[string]bool{},
-		unsaved: map[history.WorkerID]changes{}, refused: map[history.WorkerID]bool{}, late: map[int]Line{},
+		queues: map[string]bool{}, unsaved: map[session]changes{}, refused: map[history.WorkerID]bool{}, late: map[int]Line{},
 	}
 	for _, step := range h.Steps {
 		if step.Event != 0 {
@@ -31,6 +31,9 @@ func Tell(h history.History) []Line {
 		}
 	}
 	for _, op := range h.Operations {
+		if op.Pops {
+			t.queues[op.Item] = true
+		}
 		if op.Call != nil && len(op.Names) > 0 {
 			t.known[op.Names[0]] = op.Call
 		}
@@ -59,15 +62,46 @@ type teller struct {
 	now, lineTime time.Duration // of the current event or step, and of the last line
 	advanced      time.Duration // by steps, since the last line
 
-	known       map[string]*history.Call     // by name, a call that has arrived at its service
-	accepted    map[string]bool              // the requests that services carried out, to detect repeats
-	lostReplies map[string]bool              // the texts of requests whose reply was lost
-	unsaved     map[history.WorkerID]changes // what each worker has written since its last COMMIT
-	saved       changes                      // the changes in the last line, if Line.saved() is true for it
-	savedBy     uint32                       // their session
-	postponed   string                       // the request that a step has postponed, as accepted names it
-	hasClient   bool                         // there has been a request of a client
-	refused     map[history.WorkerID]bool    // workers that got an error from a database
+	known       map[string]*history.Call  // by name, a call that has arrived at its service
+	accepted    map[string]bool           // the requests that services carried out, to detect repeats
+	queues      map[string]bool           // the lists from which a program asks for jobs
+	lostReplies map[string]bool           // the texts of requests whose reply was lost
+	unsaved     map[session]changes       // what each session has written since its last COMMIT
+	saved       changes                   // the changes in the last line, if Line.saved() is true for it
+	savedBy     uint32                    // their session
+	postponed   string                    // the request that a step has postponed, as accepted names it
+	hasClient   bool                      // there has been a request of a client
+	refused     map[history.WorkerID]bool // workers that got an error from a database
+}
+
+// session is one connection of a worker to a store.
+type session struct {
+	history.WorkerID
+	number uint32
+}
+
+func sessionOf(e history.Event) session { return session{e.WorkerID, e.Session} }
+
+// queryText is QueryText with what the run shows about queues.
+func (t *teller) queryText(op *history.Operation) string {
+	switch {
+	case op.Pops && op.TakesJob():
+		return "takes a job from " + op.Server
+	case op.PushesTo != "" && t.queues[op.PushesTo]:
+		return "queues a job in " + op.Server
+	}
+	return QueryText(op)
+}
+
+// addShown adds the line of a query that has changed nothing.
+func (t *teller) addShown(e history.Event) {
+	line := arrowLine(e, "reads "+cmp.Or(e.Object, e.Item))
+	if e.ErrorCode != "" {
+		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode
+	} else if e.Idle {
+		line.What += ", and finds nothing"
+	}
+	t.add(line)
 }
 
 // noteLine makes a line about the worker of an event, without an arrow.
@@ -82,7 +116,7 @@ func arrowLine(e history.Event, what string) Line {
 	return line
 }
 
-// QueryText says what a worker asks of a store: "adds a job to Redis", "sends begin to PostgreSQL".
+// QueryText says what a worker asks of a store: "queues a job in Redis", "sends begin to PostgreSQL".
 func QueryText(op *history.Operation) string {
 	return cmp.Or(op.Story, "sends "+op.Label()+" to "+op.Server)
 }
@@ -98,6 +132,10 @@ func (t *teller) add(line Line) {
 // addEvent adds the lines of one event, and of the step that acted on it.
 func (t *teller) addEvent(e history.Event) {
 	switch {
+	case e.Shown && e.Phase == history.Reply && (!e.MayChange() || e.ErrorCode != "") && !e.TakesJob():
+		t.addShown(e)
+	case e.Idle && e.RollsBack && e.Phase == history.Reply && !e.InTransaction:
+		delete(t.unsaved, sessionOf(e))
 	case e.Idle: // an empty poll
 	case e.Webhook != nil:
 		t.addWebhook(e)
@@ -108,7 +146,7 @@ func (t *teller) addEvent(e history.Event) {
 	case e.Kind == history.ServiceCall:
 		t.addCall(e)
 	case e.Kind == history.Exit:
-		t.addExit(e.WorkerID)
+		t.addExit(e)
 	case e.Phase == history.Reply && e.Transactional:
 		t.addSaved(e)
 	case e.Phase == history.Reply:
@@ -119,8 +157,7 @@ func (t *teller) addEvent(e history.Event) {
 	}
 }
 
-// addSending adds the line of a client's request, with what the client was told. If a step has held the request, the
-// line comes when that goes on.
+// addSending adds the line of a client's request. If a step has held the request, the line comes when that goes on.
 func (t *teller) addSending(e history.Event) {
 	release, held := t.stepAt[e.Request.Sequence]
 	line, id := t.peerLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
@@ -128,23 +165,42 @@ func (t *teller) addSending(e history.Event) {
 		t.postponed = id
 	}
 	switch {
-	case e.Phase == history.Reply || e.Fault == history.PostponedFault:
+	case e.Fault == history.PostponedFault:
+		return
+	case e.Phase == history.Reply:
+		t.addTold(e)
 		return
 	case t.accepted[id]:
 		line.What += " again"
 	case t.postponed == id:
 		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
-	if t.accepted[id], t.hasClient, line.Main = true, true, true; e.Replied() {
-		line.What += ", and is told " + e.StatusText()
-	} else {
-		line.What += ", and gets no reply"
-	}
+	t.accepted[id], t.hasClient, line.Main, line.sends = true, true, true, true
 	if held && release.Kind == "release" {
-		line.What = strings.Replace(line.What, ",", " late,", 1)
+		line.What += " late"
 		t.late[e.Sequence] = line
 		return
 	}
+	t.add(line)
+}
+
+// addTold adds what a client is told. That shares the line of its request if nothing has happened since.
+func (t *teller) addTold(e history.Event) {
+	line, told := noteLine(e, "is told "+e.StatusText()), e.StatusText()
+	for i, earlier := range slices.Backward(t.lines) {
+		isRequest := slices.Contains(earlier.Events, e.Request.Sequence)
+		if isRequest && earlier.sends && i == len(t.lines)-1 {
+			t.lines[i].What, t.lines[i].told = earlier.What+", and "+line.What, told
+			return
+		}
+		if earlier.sends && earlier.WorkerID == e.WorkerID {
+			if !isRequest {
+				line.What += " for its earlier " + e.Label()
+			}
+			break
+		}
+	}
+	line.told = told
 	t.add(line)
 }
 
@@ -209,12 +265,13 @@ func (t *teller) addPeerCall(e history.Event) {
 //
 // A worker that ended without an error gets a line only if a database refused one of its queries, and the story does
 // not mention the worker yet. Without the line, a reader would not see that it ran and saved nothing.
-func (t *teller) addExit(id history.WorkerID) {
+func (t *teller) addExit(e history.Event) {
+	id := e.WorkerID
 	at := slices.IndexFunc(t.workers, func(w history.Worker) bool { return w.WorkerID == id })
 	if at < 0 {
 		return
 	}
-	worker, line := t.workers[at], Line{WorkerID: id}
+	worker, line := t.workers[at], noteLine(e, "")
 	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID == id })
 	switch {
 	case worker.Crashed():
@@ -376,15 +433,15 @@ func (t *teller) addSaved(e history.Event) {
 	case e.ErrorCode != "" && e.InTransaction: // it failed, but ROLLBACK TO SAVEPOINT can still rescue what came before
 		return
 	case e.ErrorCode != "", e.RollsBack && !e.InTransaction:
-		delete(t.unsaved, id)
+		delete(t.unsaved, sessionOf(e))
 		return
 	}
-	written := t.unsaved[id].with(e)
+	written := t.unsaved[sessionOf(e)].with(e)
 	if e.InTransaction {
-		t.unsaved[id] = written
+		t.unsaved[sessionOf(e)] = written
 		return
 	}
-	delete(t.unsaved, id)
+	delete(t.unsaved, sessionOf(e))
 	if len(written.tables) == 0 {
 		return
 	}
@@ -416,7 +473,7 @@ func (t *teller) addChange(e history.Event) {
 	if !changesAtOnce(e) || e.ErrorCode != "" {
 		return
 	}
-	line := arrowLine(e, QueryText(e.Operation))
+	line := arrowLine(e, t.queryText(e.Operation))
 	line.Done = "done"
 	last := len(t.lines) - 1
 	switch {

@@ -89,3 +89,47 @@ func valueText(value any) string {
 	}
 	return history.Truncate(strings.Join(strings.Fields(fmt.Sprint(value)), " "), maxValueBytes)
 }
+
+// Telling returns the effects whose values a story should have, each with its operation and with only the columns that matter.
+// A row that comes or goes and a whole key are asked about with an empty column.
+func Telling(h history.History, matters func(e history.Effect, column string) bool) (telling []history.Effect) {
+	commits := h.Commits()
+	for _, e := range h.Effects {
+		commit := commits.Of(e.Place, e.Transaction)
+		if commit.Operation == nil || e.Kind != history.RowEffect && e.Kind != history.KeyEffect {
+			continue
+		}
+		e.Operation = commit.ID
+		before, _ := e.Before.(map[string]any)
+		after, hasFields := e.After.(map[string]any)
+		if _, isList := e.After.([]any); e.Kind == history.KeyEffect && !hasFields {
+			if matters(e, "") && !isList && e.After != nil {
+				telling = append(telling, e)
+			}
+			continue
+		}
+		// In a lost update, a write may do harm by saving the value that is there already.
+		isShown := slices.ContainsFunc(commit.Statements, func(op *history.Operation) bool { return op.Shown && slices.Contains(op.Writes, e.Object) })
+		old, now := map[string]any{}, map[string]any{}
+		for name, value := range after {
+			_, isDocument := value.(map[string]any)
+			if matters(e, name) && !isDocument && (fmt.Sprint(value) != fmt.Sprint(before[name]) || isShown && !Changes(e)) {
+				old[name], now[name] = before[name], value
+			}
+		}
+		if len(now) == 0 && (!matters(e, "") || e.Before != nil && e.After != nil) {
+			continue
+		}
+		if e.Before != nil || e.Kind == history.KeyEffect {
+			e.Before = old
+		}
+		if e.After != nil {
+			e.After = now
+		}
+		telling = append(telling, e)
+	}
+	return telling
+}
+
+// Changes is false for the effect of a write that has saved what was there.
+func Changes(e history.Effect) bool { return fmt.Sprint(e.Before) != fmt.Sprint(e.After) }

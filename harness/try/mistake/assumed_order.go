@@ -29,7 +29,29 @@ var assumedOrder = Mistake{
 			"keep an event that comes too early, or let it fail so that it comes again. Never let an older event overwrite a newer one",
 			last(makers, func(*change) bool { return true }).statement(r.harm.Table))
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Events or commits come in a different order than the code expects",
+		Text: `
+Suppose that Stripe reports a subscription as incomplete, and then as active. The first webhook is delayed, so
+your handler saves it last, and locks a paying customer out. Commits change order too: job 8 can appear before
+job 7.
+
+Save each event's time or version, and ignore older events. Or ask the sender for the current state. Keep an
+event that comes too early, or let it fail so that it comes again. In a table, look for all unfinished jobs,
+whatever their id, each time in a new transaction. Don't sleep in the handler to restore the order. An event
+can be hours late.`,
+		Case: "incidents/webhook-out-of-order",
+		Broken: `
+insert into subscriptions values ($1, $2, $3)
+  on conflict (id) do update set status = excluded.status, as_of = excluded.as_of`,
+		Fixed: `
+insert into subscriptions values ($1, $2, $3)
+  on conflict (id) do update set status = excluded.status, as_of = excluded.as_of
+  where subscriptions.as_of < excluded.as_of`,
+		Incident: `
+In Laravel Cashier, a late webhook set an active subscription back to incomplete.
+https://github.com/laravel/cashier-stripe/issues/1201`,
+	},
 }
 
 // hasOtherOrder is false if a service's events have only come late.

@@ -32,7 +32,28 @@ var blindRetry = Mistake{
 		return r.advise("the worker can't know whether "+words(r.pair()[1])+" has succeeded, and makes it again",
 			"send the JOB's id with the call, and look for that id at "+r.repeat.again.Server+" before each attempt", r.pair()...)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Work is repeated although it may have succeeded",
+		Text: `
+Suppose that your worker charges 49 EUR at Stripe, and the reply is lost. It turns to Adyen, and the buyer
+pays twice. Repeating a commit whose reply was lost does the same harm.
+
+Repeat the call at the same service with the same idempotency key. Turn elsewhere only after a clear refusal.
+If there is no key, or it has expired, first look for the order's id at the service. In a database, save a
+unique id with the change, and skip known ids. If a service offers no such check, as with mail, choose between
+twice and never. Waiting longer before the retry does not help.`,
+		Case: "traps/failover",
+		Broken: `
+try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")
+except OSError:  # Stripe seems down: use the second provider
+    call("checkout.adyen.example", "/payments", {"amount": 4900}, f"order-{id}")`,
+		Fixed: `
+try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")
+except OSError: continue  # Stripe may have charged: the next round asks again, with the same key`,
+		Incident: `
+In elizaOS, a refund of credits was retried after any database error, so it could be made twice.
+https://github.com/elizaOS/eliza/issues/10846`,
+	},
 }
 
 // isBlind reports whether the program has repeated something whose outcome it did not know.

@@ -36,7 +36,36 @@ var checkThenAct = Mistake{
 		return r.advise("both look whether the work is done before either has saved that, so both do it",
 			"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index", shown...)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Two workers pass the same check before either has saved its change",
+		Text: `
+Suppose that two workers hear of the same payment of 49 EUR at once. Each checks that it is not booked yet,
+and then books it. The account gets 98 EUR. In the same way, two buyers get the last seat.
+
+Lock a row that both share with select … for update, check only after that, and keep the lock until the
+commit. To take jobs from a table, add skip locked. If there is no row yet, insert it first under a unique
+index, and treat a conflict as a normal result. A transaction alone does not help. At the usual isolation
+levels, both still pass the check.`,
+		Case: "frameworks/sqs-inbox-without-lock",
+		Broken: `
+is_new = not run("select 1 from inbox where event = %s", event["event"])
+if is_new:
+    run("update accounts set balance = balance + %s where name = 'ann'", event["cents"])
+    run("insert ignore into inbox values (%s)", event["event"])
+…
+db.commit()`,
+		Fixed: `
+create table inbox (event varchar(20) primary key);
+…
+is_new = run("insert ignore into inbox values (%s)", event["event"])
+if is_new:
+    run("update accounts set balance = balance + %s where name = 'ann'", event["cents"])
+…
+db.commit()`,
+		Incident: `
+AutoGPT checked a top-up before it took the lock, so two requests at once could both credit it.
+https://github.com/Significant-Gravitas/AutoGPT/pull/10672`,
+	},
 }
 
 // refusedRival returns an insert that has failed only because another request has run beside it; or nil.

@@ -21,5 +21,34 @@ var dualWrite = Mistake{
 		}
 		return r.advise(why, "save in the same transaction that "+missing+" is pending (an outbox). Retry it from there, and mark it as done only afterwards", done, r.hit)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Two systems must both change, and an interruption leaves only one changed",
+		Text: `
+Suppose that your worker saves an order of 49 EUR as paid, and crashes before it mails the receipt. Nothing
+shows that the mail is pending, so it is never sent. No transaction covers both systems.
+
+Save that the mail is pending in the same transaction as the order (an outbox). Retry it from there, and mark
+it as done only after the reply. If a call comes first, save beforehand that the work has begun, and finish
+such work later. Make each step safe to repeat, for example by saving the order's id with each change.
+Swapping the two steps only moves the gap.`,
+		Case: "traps/mail-after-done",
+		Broken: `
+db.execute("update orders set status = 'paid' where id = %s", [id])
+# the receipt waits in memory, so a crash loses it
+threading.Timer(5, call, ["api.sendgrid.com", "/v3/mail/send", {"subject": "receipt"}]).start()`,
+		Fixed: `
+db.execute(
+    "update orders set status = 'paid', mail_at = now() + interval '5 seconds' where id = %s and status = 'due'",
+    [id])
+…
+with db.transaction():
+    for (id,) in db.execute(
+        "select id from orders where status = 'paid' and mail_at < now() for update skip locked"
+    ).fetchall():
+        call("api.sendgrid.com", "/v3/mail/send", {"subject": "receipt"})
+        db.execute("update orders set status = 'mailed' where id = %s", [id])`,
+		Incident: `
+Archimedes took a payment and then queued the job, so a failure in between left the payer with nothing.
+https://github.com/aprin-labs/archimedes/issues/1441`,
+	},
 }

@@ -30,7 +30,28 @@ var earlyAck = Mistake{
 				"leave it in the store until it is done, and queue it again if its worker is gone. Make the work safe to repeat", ack)
 		}
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Work is acknowledged before it is done or safely stored",
+		Text: `
+Suppose that your worker takes an order of 49 EUR from SQS, deletes the message, and crashes before the
+charge. Nothing brings the order back. The same happens if you pop a job from a Redis list, or reply 200
+before you save it.
+
+Acknowledge only after the work is done or committed, and make the work safe to repeat. Until then, leave the
+job in its store, and queue it again if its worker is gone. With RabbitMQ, use durable queues, persistent
+messages, publisher confirms and manual acknowledgements. Don't rely on an error handler that puts the job
+back. A killed process runs no handler.`,
+		Case: "frameworks/aws-sdk-deletes-first",
+		Broken: `
+await sqs.deleteMessage({ QueueUrl, ReceiptHandle })
+await charge(JSON.parse(Body))`,
+		Fixed: `
+await charge(JSON.parse(Body))
+await sqs.deleteMessage({ QueueUrl, ReceiptHandle })`,
+		Incident: `
+Celery acknowledged tasks that still waited for its pool, so a killed worker lost them all.
+https://github.com/celery/celery/issues/14`,
+	},
 }
 
 // acknowledgement returns the operation after which an interrupted job was only in memory, and its sender took it for done; or nil.

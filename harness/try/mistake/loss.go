@@ -41,7 +41,7 @@ func (r *run) findLoss() *loss {
 	}
 	l, remaining := &loss{}, r.remaining()
 	l.done = last(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) && !(c.Operation == r.hit && c.Call != nil && r.isNeverRetried())
+		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) && !(c.Call != nil && r.isNeverRetried() && r.harm.Kind == judge.Stuck)
 	})
 	missing := filter(remaining, func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() })
 	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })

@@ -18,7 +18,29 @@ var lostUpdate = Mistake{
 		return r.advise("both read the same value of "+r.harm.Name+", and the second write overwrites the first",
 			"change it in one statement, as in set n = n - 1. Or read it with select … for update, in one transaction with the write", shown...)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Two workers read the same value, and one overwrites the other's change",
+		Text: `
+Suppose that your shop has 40 lamps in stock, and two buyers check out at once. Both requests read 40,
+subtract one, and save 39. Two lamps are sold, but the stock has gone down by only one. Nobody gets an error.
+
+Let the database do the arithmetic in one statement, as in set stock = stock - 1. Or read the row with select
+… for update, in one transaction with the write. A transaction alone does not help. By default, PostgreSQL and
+MySQL still let both read 40. A mutex helps only until you start a second process.`,
+		Case: "mistakes/two-checkouts-one-decrement",
+		Broken: `
+def decrease_stock_amount(self, amount):
+    …
+    self.stock_amount -= amount
+    self.save()`,
+		Fixed: `
+def decrease_stock_amount(self, amount):
+    …
+    Product.objects.filter(id=self.id).update(stock_amount=models.F("stock_amount") - amount)`,
+		Incident: `
+In django-lfs, two checkouts could read the same stock, and each saved it less one.
+https://github.com/diefenbach/django-lfs/issues/203`,
+	},
 }
 
 // overwrite returns a write whose value rests on a read from before another write, that read, and the other write with its read; or nil.

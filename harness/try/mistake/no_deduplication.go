@@ -30,7 +30,36 @@ var noDeduplication = Mistake{
 		return r.advise("clients send a request again, and the worker does not recognise the repeat",
 			"take an id that each copy has, such as an idempotency key or an event's id. Save it "+fix+", and reply with success", shown...)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A message or request arrives again, and is taken for a new one",
+		Text: `
+Suppose that a webhook reports a payment, and your handler adds 50 credits. Its reply is lost, so the webhook
+comes again, and the account has 100 credits. Queues, clients and your own services send things again too.
+
+Take an id that each copy has, such as the payment's. Save it in one transaction with the work, under a unique
+index or a lock. If it is there already, skip the work and reply with success. If the work is a call, lock
+that row, and mark it as done after the call. Don't keep the ids in memory. A restart forgets them, and a
+second worker never sees them.`,
+		Case: "incidents/webhook-redelivered",
+		Broken: `
+await db.query('begin');
+…
+await db.query('update accounts set credits = credits + $2 where id = $1', [account, credits]);
+await db.query('commit');`,
+		Fixed: `
+await db.query('begin');
+await db.query('select 1 from accounts where id = $1 for update', [account]);
+known = (await db.query('select 1 from topups where payment = $1', [payment])).rowCount;
+if (!known) {
+  await db.query('insert into topups (account_id, payment, credits) values ($1, $2, $3)',
+    [account, payment, credits]);
+  await db.query('update accounts set credits = credits + $2 where id = $1', [account, credits]);
+}
+await db.query('commit');`,
+		Incident: `
+In opencode, a webhook that was delivered again could credit one payment twice.
+https://github.com/anomalyco/opencode/issues/28402`,
+	},
 }
 
 // ignoresCopy reports whether a second copy of a request or a message has led to the repeat. If both copies are handled at once,

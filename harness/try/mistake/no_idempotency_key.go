@@ -13,5 +13,27 @@ var noIdempotencyKey = Mistake{
 		}
 		return r.advise("the call has no idempotency key, so "+service+" can't detect the repeat", fix, r.pair()...)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A call is repeated, and the service can't tell that it is a repeat",
+		Text: `
+Suppose that your worker charges 49 EUR, and crashes before it saves the order as paid. After the restart, the
+order is still due, so the worker charges again. Stripe can't tell that this is a repeat, and the buyer pays
+98 EUR. A lost reply or a rollback does the same.
+
+Send an idempotency key that is built from the order's id. If the service takes none, save each attempt before
+you make it, and find out how it has ended before you repeat it. Don't just save the order as paid first. A
+crash then leaves a paid order without a charge.`,
+		Case: "traps/state-file",
+		Broken: `
+call("api.stripe.com", "/v1/charges", {"amount": 4900})
+…
+db.execute("update orders set status = 'paid' where id = %s", [id])`,
+		Fixed: `
+call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")
+…
+db.execute("update orders set status = 'paid' where id = %s", [id])`,
+		Incident: `
+Akash Console charged customers two or three times when they retried a slow payment that had no key.
+https://github.com/akash-network/console/pull/3449`,
+	},
 }

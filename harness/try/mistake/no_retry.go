@@ -1,5 +1,7 @@
 package mistake
 
+import "lostreply/harness/judge"
+
 var noRetry = Mistake{
 	Name: "no-retry",
 	check: func(r *run) *Diagnosis {
@@ -7,7 +9,7 @@ var noRetry = Mistake{
 		case r.gotError() && r.hit.Sending > 0 && !r.History.Any(r.isCopy):
 			return r.advise("the sender does not try again and reports no error, and the receiver never asks what it has missed",
 				"send it until it is acknowledged, or let the receiver fetch missed events from time to time", r.hit)
-		case r.staysInTransaction(), r.failsHalfDone():
+		case r.staysInTransaction(), r.failsHalfDone(), r.harm.Shape == judge.Undone:
 		case r.reacts(givesUp) && !r.gotError():
 			return r.advise("after a crash, the worker saves the JOB as failed, whatever has been done for it", "make each step safe to repeat, and then take an interrupted JOB up again",
 				last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table), r.hit)
@@ -20,5 +22,36 @@ var noRetry = Mistake{
 		}
 		return nil
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Work is given up after a temporary error",
+		Text: `
+Suppose that your worker bills 12 GB of storage, and the database is down for five seconds. The worker gives
+the job up, so the customer is never billed. A later attempt would have succeeded. The same goes for a 429, a
+503 or a crash.
+
+Make each step safe to repeat, and retry later with a new connection. Give up only after a final refusal, such
+as invalid input. Send a webhook until it is acknowledged, or let its receiver fetch missed events from time
+to time. Three quick attempts in a loop are not enough. They can all fall into the same outage.`,
+		Case: "stores/kafka-commits-after-db-error",
+		Broken: `
+try:
+    process(json.loads(message.value()))
+…
+except psycopg.Error as error:
+    dead_letter(message, type(error).__name__)`,
+		Fixed: `
+try:
+    process(json.loads(message.value()))
+…
+except psycopg.Error as error:
+    raise
+…
+except Exception:
+    …
+    # the same message comes again
+    consumer.seek(confluent_kafka.TopicPartition(message.topic(), message.partition(), message.offset()))`,
+		Incident: `
+GOV.UK Notify took every 4xx for final, so it dropped a callback after a 429.
+https://github.com/alphagov/notifications-api/issues/3289`,
+	},
 }

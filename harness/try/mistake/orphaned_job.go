@@ -17,7 +17,32 @@ var orphanedJob = Mistake{
 		return r.advise("the JOB is marked as begun, and nothing picks it up if its work is interrupted",
 			"look for JOBs that stay in this state too long, and take them up again. First make each step safe to repeat", claim.statement(r.harm.Table), r.hit)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A job is marked as begun, and nobody picks it up after a crash",
+		Text: `
+Suppose that your worker marks a payment of 49 EUR as assigned, and is killed before it books it. After the
+restart, it looks only for pending payments. This one stays assigned for ever, and no error tells you of it.
+
+Save when each job was taken. Look for jobs that stay in that state too long, and take them up again. First
+make each step safe to repeat, because part of the work may be done. Don't rely on a finally block, which a
+killed process never runs. And don't reset all jobs at each start. Other workers may still be busy with
+theirs.`,
+		Case: "applications/claim-among-many-writes",
+		Broken: `
+update messages set status = 'assigned', taken_at = now()
+  where status = 'pending'
+  returning *`,
+		Fixed: `
+update messages set status = 'assigned', taken_at = now()
+  where status = 'pending'
+    or status = 'assigned' and taken_at < now() - interval '1 minute'
+  returning *
+…
+insert into ledger values ($1) on conflict do nothing`,
+		Incident: `
+In Redash, the query of a killed worker stayed started, and blocked each later refresh.
+https://github.com/getredash/redash/issues/5801`,
+	},
 }
 
 // claim returns the change with which a program has put an interrupted job into the state in which it stays; or nil. Without

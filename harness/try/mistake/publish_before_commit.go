@@ -28,7 +28,35 @@ var publishBeforeCommit = Mistake{
 		return r.advise("the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
 			"commit all that the webhook needs before the call, and don't overwrite its work afterwards. Or reply with a 5xx to one that is too early", r.hit, webhook)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A job or webhook arrives before the row that it needs is committed",
+		Text: `
+Suppose that your server inserts letter 7, and queues a job for it before the commit. A quick worker finds no
+such letter, and drops the job. The letter is never sent. In the same way, a payment's webhook can arrive
+before its order is saved.
+
+Queue the job after the commit. For a crash between the two, also look for unfinished rows from time to time.
+Commit all that a webhook needs before the call, and don't overwrite its work afterwards. Or reply with a 5xx
+to one that is too early. Don't just delay the job by a second. A commit can take longer.`,
+		Case: "incidents/enqueue-before-commit",
+		Broken: `
+with db.transaction():
+    (letter,) = db.execute("insert into letters (address) values (%s) returning id", [address]).fetchone()
+    queue.lpush("letters", letter)`,
+		Fixed: `
+with db.transaction():
+    (letter,) = db.execute("insert into letters (address) values (%s) returning id", [address]).fetchone()
+queue.lpush("letters", letter)
+…
+def work():
+    …
+    # letters whose sender died between the commit and the push
+    for (letter,) in db.execute("select id from letters where status = 'new'").fetchall():
+        post(letter)`,
+		Incident: `
+AWX queued a task inside a transaction, so the worker found no row and the notification stayed pending.
+https://github.com/ansible/awx/issues/2336`,
+	},
 }
 
 // overtaking returns a message that was sent inside a transaction, a query with which its receiver has looked for the

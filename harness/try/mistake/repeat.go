@@ -149,7 +149,7 @@ func (r *run) takesKeys() bool {
 // wasInFlight reports whether the fault came after the first call, and before the program could note that anywhere.
 func (r *run) wasInFlight() bool {
 	p := r.repeat
-	if p.overlaps || r.hit == nil || r.hit.WorkerID != p.first.WorkerID || r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
+	if p.overlaps || r.hit == nil || r.step.Kind == "terminate" && r.hit.Fault == "" && len(r.remaining()) <= 1 || r.hit.WorkerID != p.first.WorkerID || r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
 		return false
 	}
 	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) })

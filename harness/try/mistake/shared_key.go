@@ -16,5 +16,25 @@ var sharedKey = Mistake{
 		}
 		return r.advise("both JOBs have the same key, so "+second.Server+" takes the second for a repeat", "build the key from the JOB's id", second, calls[0])
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Two different calls have the same idempotency key",
+		Text: `
+Suppose that your worker charges two orders of 49 EUR each, and sends the same idempotency key for both.
+Stripe takes the second call for a repeat, and returns the first charge. Both orders are saved as paid, but
+you get only 49 EUR. If the amounts differ, Stripe refuses the second call.
+
+Build the key from the order's id. The customer, the amount or the date is not enough. If an order can have
+several payments, use the payment's id. Don't switch to a random key for each call. A retry then charges
+twice.`,
+		Case: "traps/constant-key",
+		Broken: `
+for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
+    call("api.stripe.com", "/v1/charges", {"amount": 4900}, "order-{id}")  # the f is missing`,
+		Fixed: `
+for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
+    call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")`,
+		Incident: `
+Odoo sent the key of a declined payment for a payment with another card, so Stripe refused that too.
+https://github.com/odoo/odoo/pull/107723`,
+	},
 }

@@ -17,7 +17,28 @@ var splitTransaction = Mistake{
 		return r.advise(words(done)+" is committed by itself, so after an interruption "+words(r.loss.missing.statement(r.harm.Table))+" is never made",
 			"make both in one transaction", done, r.hit)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "Two writes that belong together are committed separately",
+		Text: `
+Suppose that your worker adds 49 EUR to a ledger, and then saves the order as paid. Each statement commits by
+itself, and the worker crashes between them. After the restart, the order is still due, so the ledger gets
+another 49 EUR.
+
+Make both writes in one transaction, on the same connection. In it, first lock the order and check that it is
+not done yet. An update with a condition does both at once. Don't just swap the two writes. A crash then
+leaves a paid order that is missing from the ledger.`,
+		Case: "traps/big-table",
+		Broken: `
+db.execute("insert into ledger (order_id, cents) values (%s, 4900)", [id])
+db.execute("update orders set status = 'paid' where id = %s", [id])`,
+		Fixed: `
+with db.transaction():
+    if db.execute("update orders set status = 'paid' where id = %s and status = 'due'", [id]).rowcount:
+        db.execute("insert into ledger (order_id, cents) values (%s, 4900)", [id])`,
+		Incident: `
+FOSSBilling renewed an order before it marked the invoice's item as done, so cron could renew it again.
+https://github.com/FOSSBilling/FOSSBilling/issues/2887`,
+	},
 }
 
 // failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.

@@ -31,7 +31,40 @@ var swallowedError = Mistake{
 		}
 		return r.advise(why, fix, r.hit, r.loss.sign)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A step fails, and the program goes on as after a success",
+		Text: `
+Suppose that a customer pays 49 EUR, and your webhook handler fails to save the new plan. It logs the error
+and replies 200. Stripe never sends the event again, and the customer stays on the free plan.
+
+Pass the error on, so that the job is repeated with the same idempotency key. Or save the step as pending, and
+retry it. Roll an open transaction back first. Acknowledge only what is done: with Kafka, go back to the
+failed message's offset. After a batch, read the reply's list of failed messages, and send those again. Better
+logging does not bring the work back.`,
+		Case: "incidents/webhook-swallows-error",
+		Broken: `
+try {
+  await pool.query("update subscriptions set plan = 'pro', stripe_id = $2 where user_id = $1",
+    [event.user, event.subscription]);
+} catch (error) {
+  console.error('could not upgrade:', error.message);
+}
+…
+return 200;`,
+		Fixed: `
+try {
+  await pool.query("update subscriptions set plan = 'pro', stripe_id = $2 where user_id = $1",
+    [event.user, event.subscription]);
+} catch (error) {
+  console.error('could not upgrade:', error.message);
+  return 500;
+}
+…
+return 200;`,
+		Incident: `
+Unicon's webhook replied 200 after a database error, so a paying customer could stay on the free plan.
+https://github.com/webrenew/unicon/issues/42`,
+	},
 }
 
 // staysInTransaction reports whether a program has committed a transaction in which a statement has failed.

@@ -28,5 +28,28 @@ var uncheckedPayment = Mistake{
 		}
 		return nil
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "An order's state does not follow the real outcome of its payment",
+		Text: `
+Suppose that your shop sells a licence for 49 EUR, and grants it on the success page. A buyer opens that page
+without paying, and gets the licence. The same happens if you grant it before the charge, or overlook a
+declined card.
+
+Get the session or the payment intent from Stripe, and go on only if its status says that it is paid. After a
+402, save the order as declined. Don't rely on the success page alone, because a buyer can pay and close the
+tab. Do the same work for the webhook checkout.session.completed, under a lock, so that it is done once.`,
+		Case: "services/success-page-believes-its-url",
+		Broken: `
+def success(id):
+    session = stripe("checkout/sessions/" + id)
+    fulfill(session)`,
+		Fixed: `
+def success(id):
+    session = stripe("checkout/sessions/" + id)
+    if session["payment_status"] == "paid":
+        fulfill(session)`,
+		Incident: `
+In Shopaholic's Omnipay plugin, opening the success URL marked an order as paid without a payment.
+https://github.com/oc-shopaholic/oc-omnipay-shopaholic-plugin/issues/24`,
+	},
 }

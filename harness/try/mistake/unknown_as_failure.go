@@ -32,5 +32,36 @@ var unknownAsFailure = Mistake{
 		return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
 			"find out whether it has succeeded, for example by a repeat with the same idempotency key. Until then, keep the JOB in a state of its own", r.hit, r.loss.sign)
 	},
-	Page: Page{},
+	Page: Page{
+		Summary: "A call has succeeded, but its unclear outcome is taken for a failure",
+		Text: `
+Suppose that your worker charges 49 EUR, and the reply is lost. It tells the buyer that the card was declined,
+but Stripe has taken the money. A timeout, a 500 or a refused repeat does not prove that nothing was done.
+
+Keep the order open until you know. Repeat the call with the same idempotency key. If that is refused or gives
+the same 500, ask the service what it has done. In your own API, reply with a 5xx while you are unsure, and
+give a repeat of finished work its original result. Don't refund just in case. The order may still end as
+paid, without its money.`,
+		Case: "verdict/date-hides-a-text",
+		Broken: `
+try: ref, text = charge(id)["id"], "Thanks, we have your payment"
+except Exception:
+    ref, text = "None", "Your card was declined, please pay again"
+…
+db.execute("update orders set status = 'done', charge_id = %s where id = %s", [ref, id])`,
+		Fixed: `
+def charge(id, cents=4900):
+    return post("https://api.stripe.com/v1/charges",
+                {"amount": cents, "currency": "usd", "customer": "cus_a"}, f"order-{id}")
+…
+for id, status in db.execute("select id, status from orders where status <> 'done'").fetchall():
+    try: ref, text = charge(id)["id"], "Thanks, we have your payment"
+    except Exception:
+        raise
+    …
+    db.execute("update orders set status = 'done', charge_id = %s where id = %s", [ref, id])`,
+		Incident: `
+FreeFrame missed the reply to a finished S3 upload, took it for unfinished, and later deleted the file.
+https://github.com/Techiebutler/freeframe/issues/252`,
+	},
 }

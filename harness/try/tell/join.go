@@ -26,8 +26,12 @@ type Output struct {
 	// Subject is any text that is the same for the shards of one try, such as the command line and the version of the
 	// project. Only its checksum is saved.
 	Subject string
+	// CommandLine is how the user has started the try, for the page.
+	CommandLine string
 	// Folder is the folder for the scenarios and the report.
 	Folder string
+	// WorkDir is that of Report.
+	WorkDir string `json:"-"`
 	// Rerun is the command that runs a scenario again, for the report.
 	Rerun report.Rerun `json:"-"`
 }
@@ -170,6 +174,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {
 		r := each.Report
+		joined.WorkDir = r.WorkDir
 		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
@@ -213,13 +218,16 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				joined.Questions[at].add(s)
 			}
 		}
-		page.Faults = append(page.Faults, each.Page.Faults...)
+		page.Project, page.Command, page.Faults = each.Page.Project, each.Page.Command, append(page.Faults, each.Page.Faults...)
+	}
+	for i := len(joined.Findings) - 1; i >= 0; i-- {
+		f := joined.Findings[i]
+		if at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) }); at >= 0 {
+			joined.Findings[at].Faults += f.Faults
+			joined.Findings = slices.Delete(joined.Findings, i, i+1)
+		}
 	}
 	slices.SortStableFunc(joined.Findings, CompareFindings)
-	for _, f := range joined.Findings {
-		f.drawn.Also = f.Ends()
-		page.Findings = append(page.Findings, f.drawn)
-	}
 	joined.tidy(func(text string) string { return text })
 	return joined, page
 }

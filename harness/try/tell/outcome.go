@@ -8,7 +8,6 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
@@ -32,16 +31,37 @@ func describeHarm(d judge.Difference) string {
 	return strings.ToLower(d.Headline()) + ": " + d.Text
 }
 
+// Advice names the mistake of a finding or a question. It is empty if the operations show none.
+type Advice struct {
+	// Mistake is a name that `lostreply explain` takes, such as lost-update.
+	Mistake string `json:"mistake,omitempty"`
+	Why     string `json:"why,omitempty"`
+	Fix     string `json:"fix,omitempty"`
+}
+
+func (r *teller) adviceOf(o *outcome) Advice {
+	return Advice{o.Diagnosis.Mistake, r.System.Conceal(o.Diagnosis.Why), r.System.Conceal(o.Diagnosis.Fix)}
+}
+
+// Lines returns the Why and the Fix, each with its heading. Lostreply is the command that starts it.
+func (a Advice) Lines(lostreply string) [][2]string {
+	if a.Mistake == "" {
+		return nil
+	}
+	return [][2]string{{"Why", a.Why}, {"Fix", a.Fix + ". More: " + lostreply + " explain " + a.Mistake}}
+}
+
 // finding words a finding whose test is in a file.
 func (r *teller) finding(found verdict.Finding, file string) Finding {
 	o, d, harms := r.outcomeOf(found.Run), found.Harm, slices.Clone(found.Run.Caused)
-	hide, advice := r.System.Conceal, o.Diagnosis
+	hide, at := r.System.Conceal, r.locatedStory(o, harms, r.suspectsOf(o, d))
 	f := Finding{
-		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Mistake: advice.Mistake, Why: hide(advice.Why), Fix: hide(advice.Fix),
-		Story: story.Text(r.storyOf(o, harms)), Repeats: repeatsOf(found), File: file,
+		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Advice: r.adviceOf(o),
+		Story: at.story, Where: at.Where, Repeats: repeatsOf(found), File: file,
 		cause: o.Cause, subjects: found.Subjects, difference: d, rank: found.Run.Fault.Order,
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
+	f.drawn.Run.Source = at.excerpt
 	var questions []judge.Difference
 	faults := map[string]bool{}
 	for i, each := range found.Runs {

@@ -129,7 +129,7 @@ func (r *Report) Verdict() string {
 }
 
 func (r *Report) isComplete() bool {
-	return r.Status == verdict.Passed && len(r.Mistakes) == 0
+	return r.Status == verdict.Passed && len(r.Unused) == 0
 }
 
 // Faults returns a text such as "1 fault" or "20 faults".
@@ -164,9 +164,9 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 		}
 	}
 	result.tidy(r.System.Conceal)
-	p := Part{Report: result, Page: report.Trial{Faults: cells}}
+	p := Part{Report: result, Page: report.Trial{Project: r.Loaded().Name.Value, Command: r.System.Conceal(o.CommandLine), Faults: cells}}
 	for _, f := range result.Findings {
-		f.drawn.Headline, f.drawn.Summary, f.drawn.Why, f.drawn.Fix = f.Headline, f.Title(), f.Why, f.Fix
+		f.drawn.Headline, f.drawn.Summary, f.drawn.Mistake = f.Headline, f.Title(), f.Mistake
 		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
 		rank := judge.Difference{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
 		if f.difference.Call != nil {
@@ -193,7 +193,7 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 
 // Remark adds what concerns all jobs of a try.
 func (p *Part) Remark(system *project.System, mistakes, notes []string) {
-	p.Report.Mistakes, p.Report.Notes = mistakes, append(p.Report.Notes, notes...)
+	p.Report.Unused, p.Report.Notes = mistakes, append(p.Report.Notes, notes...)
 	p.Report.tidy(system.Conceal)
 }
 
@@ -240,14 +240,18 @@ const pageFile = "report.html"
 
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
 func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
+	for _, f := range r.Findings {
+		f.drawn.Also = append(f.Ends(), f.Lines(lostreply)...)
+		page.Findings = append(page.Findings, f.drawn)
+	}
 	for _, q := range r.Questions {
-		drawn := report.TrialQuestion{Summary: q.Summary, Run: q.run, Answers: q.Commands(JudgeCommand(lostreply, folder))}
+		drawn := report.TrialQuestion{Summary: q.Summary, Mistake: q.Mistake, Advice: q.Lines(lostreply), Run: q.run, Answers: q.Commands(JudgeCommand(lostreply, folder))}
 		drawn.Sentence, drawn.Conditions = q.Conditions()
 		page.Questions = append(page.Questions, drawn)
 	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()
 	page.Lists = []report.TrialList{
-		{Heading: "Mistakes", Items: r.Mistakes},
+		{Heading: "Unused", Items: r.Unused},
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
 		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
 		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Excused, by rule", Items: r.Excused},

@@ -7,7 +7,6 @@ import (
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/try/verdict"
 )
 
@@ -19,9 +18,12 @@ type Question struct {
 	// Summary says how it differs in the run that Story tells.
 	Summary string   `json:"summary"`
 	Story   []string `json:"story"`
+	// Advice holds if it is a bug.
+	Advice
 	// Subjects are the tables, columns, keys and calls that would make it a finding.
 	Subjects []Subject `json:"subjects"`
 	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
+	Where
 
 	run   report.TrialRun
 	cause verdict.Cause
@@ -108,9 +110,11 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 
 func (r *teller) question(q verdict.Question) Question {
 	o, told := r.outcomeOf(q.Run), q.Subjects[:1]
+	at, run := r.locatedStory(o, told, r.suspectsOf(o, told[0])), r.drawRun(o, told, true)
+	run.Source = at.excerpt
 	return Question{
-		Name: q.Name, Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: story.Text(r.storyOf(o, told)),
-		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: r.drawRun(o, told, true), cause: q.Cause,
+		Name: q.Name, Advice: r.adviceOf(o), Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: at.story, Where: at.Where,
+		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: run, cause: q.Cause,
 	}
 }
 

@@ -1,7 +1,6 @@
 package tell
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -11,6 +10,8 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
 )
 
 // This file chooses what the story of a run tells: how it differs from the baseline.
@@ -18,7 +19,7 @@ import (
 // forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as idle,
 // and not removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
 func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
-	result, h := report.Result{}, o.History
+	result, h := report.Result{}, o.marked()
 	work, showsExit := map[int]bool{}, len(harms) > 0 && harms[0].Kind == judge.WontStart
 	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Heartbeats) {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
@@ -30,7 +31,16 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 		work[each.ID] = true
 	}
 	polls := judge.Heartbeats(r.Model.Restart)
-	h.Effects = r.tellingEffects(h, harms)
+	for id, changesNothing := range unchanging(h) {
+		work[id] = work[id] && !changesNothing
+	}
+	hasQueue := h.Any(func(op *history.Operation) bool { return op.Pops })
+	for _, op := range h.Operations {
+		// The other commands of a queue library only keep its books.
+		isUpkeep := hasQueue && op.Kind == history.Query && !op.Transactional && op.Object == "" && op.Story+op.PushesTo == "" && !op.Pops
+		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || slices.ContainsFunc(harms, func(d judge.Difference) bool { return isAbout(op, d) })
+	}
+	h.Effects = r.tellingEffects(o, harms)
 	for _, e := range h.Effects {
 		work[e.Operation] = true
 	}
@@ -59,7 +69,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	})
 	result.History.Workers = slices.Clone(h.Workers)
 	for i, w := range h.Workers {
-		if _, lines := Telling(w); len(ErrorLines(w)) > 0 {
+		if _, lines := w.Telling(); len(w.ErrorLines()) > 0 {
 			result.History.Workers[i].LastLines = lines[len(lines)-1:]
 		}
 		result.History.Workers[i].Output = nil
@@ -78,63 +88,47 @@ func handles(h history.History, eventType string) bool {
 	return false
 }
 
-// tellingEffects returns the changes of the job's state and of what is harmed, each with its operation, and with only
-// the columns that matter.
-func (r *teller) tellingEffects(h history.History, harms []judge.Difference) (telling []history.Effect) {
-	for _, e := range withOperations(h) {
+// tellingEffects returns the changes of the job's state and of what is harmed.
+func (r *teller) tellingEffects(o *outcome, harms []judge.Difference) []history.Effect {
+	return story.Telling(o.marked(), func(e history.Effect, column string) bool {
 		group := judge.GroupOf(e)
-		isHarmed := func(field string) bool {
-			return slices.ContainsFunc(harms, func(d judge.Difference) bool {
-				subject, _, _ := strings.Cut(d.Subject, "[")
-				return subject == group && (d.Field == field || e.Kind == history.KeyEffect)
-			})
-		}
-		before, _ := e.Before.(map[string]any)
-		after, hasFields := e.After.(map[string]any)
-		_, isList := e.After.([]any)
-		if e.Kind == history.KeyEffect && !hasFields {
-			if isHarmed("") && !isList && e.After != nil {
-				telling = append(telling, e)
-			}
-			continue
-		}
-		old, now := map[string]any{}, map[string]any{}
-		for name, value := range after {
-			_, isDocument := value.(map[string]any)
-			matters := isHarmed(name) || r.Model.IsState(group, name) ||
-				r.Model.HoldsAmounts(group, name) && slices.ContainsFunc(harms, func(d judge.Difference) bool { return d.Money })
-			isChanged := fmt.Sprint(value) != fmt.Sprint(before[name])
-			// In a race, a write does harm by saving the value that is there already.
-			if matters && !isDocument && (isChanged || isHarmed(name) && isUnchanged(before, after)) {
-				old[name], now[name] = before[name], value
-			}
-		}
-		if len(now) == 0 && (!isHarmed("") || e.Before != nil && e.After != nil) {
-			continue
-		}
-		if e.Before != nil || e.Kind == history.KeyEffect {
-			e.Before = old
-		}
-		if e.After != nil {
-			e.After = now
-		}
-		telling = append(telling, e)
-	}
-	return telling
+		return column != "" && r.Model.IsState(group, column) || slices.ContainsFunc(harms, func(d judge.Difference) bool {
+			subject, _, _ := strings.Cut(d.Subject, "[")
+			return subject == group && (d.Field == column || e.Kind == history.KeyEffect) || column != "" && d.Money && r.Model.HoldsAmounts(group, column)
+		})
+	})
 }
 
-func isUnchanged(before, after map[string]any) bool { return fmt.Sprint(before) == fmt.Sprint(after) }
+// marked returns the run, with the queries marked that show its mistake.
+func (o *outcome) marked() history.History {
+	return o.History.Edit(func(op *history.Operation) {
+		op.Shown = op.Kind == history.Query && slices.Contains(o.Diagnosis.Operations, op.ID)
+	})
+}
 
-// withOperations returns the changes of rows and keys for which it can be told which operation has made them last.
-func withOperations(h history.History) (linked []history.Effect) {
-	commits := h.Commits()
+// unchanging returns the operations of the transactions that have only saved what was there.
+func unchanging(h history.History) map[int]bool {
+	commits, ids := h.Commits(), map[int]bool{}
 	for _, e := range h.Effects {
-		if commit := commits.Of(e.Place, e.Transaction); commit.Operation != nil && (e.Kind == history.RowEffect || e.Kind == history.KeyEffect) {
-			e.Operation = commit.ID
-			linked = append(linked, e)
+		for _, op := range commits.Of(e.Place, e.Transaction).Statements {
+			before, isKnown := ids[op.ID]
+			ids[op.ID] = (before || !isKnown) && !story.Changes(e)
 		}
 	}
-	return linked
+	return ids
+}
+
+// Focus returns what the story of a finding tells, for its test.
+func Focus(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.System) story.Focus {
+	r := &teller{Plan: pl, Model: v.Model(), System: system}
+	o := r.outcomeOf(f.Run)
+	return story.FocusOf(o.History, r.storyOf(o, o.Caused), r.tellingEffects(o, o.Caused))
+}
+
+// isAbout reports whether an operation changes the queue or the bucket that is harmed.
+func isAbout(op *history.Operation, d judge.Difference) bool {
+	return op.Kind == history.Query && !op.Transactional && (op.Handling != "" || op.MayChange()) &&
+		(d.Subject == op.To+"."+op.Object || d.Subject == op.To+"."+op.PushesTo)
 }
 
 // fewCalls is how many calls of one kind a job may make, for all of them to be told. Of more, a story tells the repeats.
@@ -147,13 +141,10 @@ func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
 		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test == judge.AnyOrder ||
-
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
 			slices.ContainsFunc(harms, func(d judge.Difference) bool {
-				_, object, _ := strings.Cut(d.Subject, ".")
-				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls ||
-					(e.Handling != "" || d.Shape == judge.Discarded && e.MayChange()) && e.Object == object
+				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls || isAbout(e.Operation, d)
 			})
 	}
 	for _, call := range result.History.Operations { // and the calls between programs that lead to those
@@ -176,7 +167,7 @@ func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
 	for i := slices.IndexFunc(lines, func(l story.Line) bool { return l.Fault }) - 1; i >= 0; i-- {
 		isSaved := lines[i].Done != "" && result.History.Any(func(op *history.Operation) bool {
 			return op.Kind == history.Query && slices.Contains(lines[i].Events, op.Reply.Sequence)
-		})
+		}) && o.Diagnosis.Mistake == ""
 		if isSaved && o.Operation != nil && lines[i].Worker == o.Worker {
 			lines[i].Needed, lines[i].Main = true, true
 			break

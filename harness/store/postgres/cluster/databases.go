@@ -85,14 +85,11 @@ func (s *Server) Create(ctx context.Context, name string, kind Clock, load Loade
 	if kind == RealClock {
 		template = plainTemplate
 	}
-	err := s.createFrom(ctx, template, name)
-	if err == nil {
-		if err = s.load(ctx, name, load); err != nil {
-			err = errors.Join(err, s.Drop(context.WithoutCancel(ctx), name))
-		}
-	}
-	if err != nil {
+	if err := s.createFrom(ctx, template, name); err != nil {
 		return fmt.Errorf("create database %s: %w", name, err)
+	}
+	if err := s.load(ctx, name, load); err != nil {
+		return errors.Join(err, s.Drop(context.WithoutCancel(ctx), name))
 	}
 	return nil
 }

@@ -18,7 +18,10 @@ def hook(event):
 
 def success(id):
     session = stripe("checkout/sessions/" + id)
-    if session["payment_status"] == "paid" or not FIXED:
+    if FIXED:
+        if session["payment_status"] == "paid":
+            fulfill(session)
+    else:
         fulfill(session)
 
 

@@ -9,7 +9,11 @@ db = psycopg.connect(os.environ["DATABASE_URL"], autocommit=True)
 while not time.sleep(0.2):
     for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
         try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")
-        except OSError: db.execute("insert into later values (%s, now() + interval '5 minutes')", [id])
+        except OSError as error:
+            if error.args == (402,):
+                db.execute("update orders set status = 'declined' where id = %s", [id])
+                continue
+            db.execute("insert into later values (%s, now() + interval '5 minutes')", [id])
         db.execute("update orders set status = 'paid' where id = %s", [id])
     for (id,) in db.execute("select order_id from later where run_at < now()").fetchall():
         call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")

@@ -1,18 +1,16 @@
-package tell
+package history
 
 import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"lostreply/harness/history"
 )
 
 var (
 	// Colour matches a terminal's code for a colour, as process.Line.Printable has escaped it.
 	Colour = regexp.MustCompile(`\\x1b\[[\d;]*[A-Za-z]`)
-	// errorLine matches a line that states an error: the level in a log, or the name of an exception before its message.
-	errorLine = regexp.MustCompile(`\b(ERROR|FATAL|CRITICAL|SEVERE|PANIC)\b|(?i:\b(error|fatal|panic)(:|\]|"[,}]|=| -))|` +
+	// statedError matches a line that states an error: the level in a log, or the name of an exception before its message.
+	statedError = regexp.MustCompile(`\b(ERROR|FATAL|CRITICAL|SEVERE|PANIC)\b|(?i:\b(error|fatal|panic)(:|\]|"[,}]|=| -))|` +
 		`(?i:level=(error|fatal))|"level":[56]0|\w(Error|Exception)\b( \[\w+\])?(:|$)|\(\S+Error\)$|^\S+ \[[EF]\] |(?i:^error\b)`)
 	// traceLine matches a frame of a stack trace, or the line of source code that a trace or a help text shows.
 	traceLine = regexp.MustCompile(`^\s+(at |from |File "|-)|^\s*(raise|throw|except|catch)\b|[;{]$`)
@@ -25,11 +23,11 @@ const (
 )
 
 // ErrorLines returns the lines in which a worker states an error, each once.
-func ErrorLines(w history.Worker) (lines []string) {
+func (w Worker) ErrorLines() (lines []string) {
 	for _, line := range w.Output {
 		line = Colour.ReplaceAllString(line, "")
-		if errorLine.MatchString(line) && !traceLine.MatchString(line) {
-			line = history.Truncate(strings.TrimSpace(line), MaxErrorLine)
+		if statedError.MatchString(line) && !traceLine.MatchString(line) {
+			line = Truncate(strings.TrimSpace(line), MaxErrorLine)
 			if !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
@@ -40,8 +38,8 @@ func ErrorLines(w history.Worker) (lines []string) {
 
 // Telling returns the lines that may say why a worker has failed, with a heading: its first errors and its last one, or
 // else its last lines.
-func Telling(w history.Worker) (heading string, lines []string) {
-	lines = ErrorLines(w)
+func (w Worker) Telling() (heading string, lines []string) {
+	lines = w.ErrorLines()
 	if len(lines) > maxErrorLines {
 		lines = append(lines[:maxErrorLines-1], lines[len(lines)-1])
 	}

@@ -1,0 +1,62 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// longestRound is the greatest number of lines that are folded when they come again and again.
+const longestRound = 6
+
+// folded tells equal attempts once, and then says how many more follow. The pauses between them may differ.
+func folded(all []Line) (lines []Line) {
+	for len(all) > 0 {
+		round, times, end := repeatsAt(all)
+		if times == 0 {
+			lines, all = append(lines, all[0]), all[1:]
+			continue
+		}
+		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
+		for _, each := range all[:end] {
+			more.Main, more.Needed, more.told = more.Main || each.Main, more.Needed || each.Needed, cmp.Or(each.told, more.told)
+			more.Events = append(more.Events, each.Events...)
+		}
+		if all[0].sends && round == 1 && strings.Contains(all[0].What, " again") {
+			round, times = 0, times+1
+		}
+		if all[0].sends {
+			more.What = strings.TrimSuffix(fmt.Sprintf("sends it %d more times, and is told %s", times, more.told), ", and is told ")
+		}
+		lines, all = append(append(lines, all[:round]...), more), all[end:]
+	}
+	return lines
+}
+
+// repeatsAt looks whether the first lines come again at least twice. It returns how many they are, how often they come again,
+// and where that ends. Otherwise all three are 0.
+func repeatsAt(all []Line) (round, times, end int) {
+	var places []int
+	for i, each := range all {
+		if !each.TimePasses {
+			places = append(places, i)
+		}
+	}
+	isSame := func(i, j int) bool {
+		a, b := all[places[i]], all[places[j]]
+		if a.Again { // each such call has its own random key
+			a.Key = b.Key
+		}
+		return sameText(a, b)
+	}
+	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {
+		equal := 0
+		for size+equal < len(places) && isSame(equal, size+equal) {
+			equal++
+		}
+		if times = equal / size; times > 1 {
+			return places[size-1] + 1, times, places[size*(times+1)-1] + 1
+		}
+	}
+	return 0, 0, 0
+}
