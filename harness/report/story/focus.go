@@ -75,7 +75,8 @@ func valueName(e history.Effect, column string) string {
 }
 
 func (l Line) tells(op *history.Operation) bool {
-	return slices.Contains(l.Events, op.Request.Sequence) || slices.Contains(l.Events, op.Reply.Sequence)
+	events := slices.Concat(l.Events, l.implied)
+	return slices.Contains(events, op.Request.Sequence) || slices.Contains(events, op.Reply.Sequence)
 }
 
 // Tell tells a run with the focus. If the run lacks one of its operations, the program has changed, and all of the run is told.

@@ -3,6 +3,7 @@ package story
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -20,7 +21,7 @@ func folded(all []Line) (lines []Line) {
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
 		for _, each := range all[:end] {
 			more.Main, more.Needed, more.told = more.Main || each.Main, more.Needed || each.Needed, cmp.Or(each.told, more.told)
-			more.Events = append(more.Events, each.Events...)
+			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}
 		if all[0].sends && round == 1 && strings.Contains(all[0].What, " again") {
 			round, times = 0, times+1
@@ -50,6 +51,9 @@ func repeatsAt(all []Line) (round, times, end int) {
 		return sameText(a, b)
 	}
 	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {
+		if size > len(places) || size > 1 && all[places[size-1]].sends { // a request begins a round
+			break
+		}
 		equal := 0
 		for size+equal < len(places) && isSame(equal, size+equal) {
 			equal++

@@ -49,6 +49,8 @@ type Line struct {
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
 	Events []int
+	// implied are further events that its text rests on.
+	implied []int
 	// Location is the line of the program that did it; zero if that is not known.
 	Location history.Location
 }
@@ -203,7 +205,7 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		}
 	}
 	for len(lines) > maxLines {
-		at := slices.IndexFunc(lines, func(l Line) bool { return l.saved() && !l.Main })
+		at := slices.IndexFunc(lines, func(l Line) bool { return (l.saved() || l.told != "") && !l.Main })
 		if at < 0 {
 			at = farthest(lines)
 			if at < 0 {

@@ -205,7 +205,10 @@ func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, h
 	case e.Kind == history.ServiceCall:
 		return t.callLine(e), e.MayChange()
 	case canLoseChanges:
-		return arrowLine(e, "wants to save "+t.unsaved[sessionOf(e)].with(e).String()), isReply
+		unsaved := t.unsaved[sessionOf(e)].with(e)
+		line = arrowLine(e, "wants to save "+unsaved.String())
+		line.implied = unsaved.events
+		return line, isReply
 	}
 	return arrowLine(e, t.queryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
 }

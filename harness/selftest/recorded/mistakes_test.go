@@ -1,10 +1,13 @@
 package recorded
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/verdict"
 )
 
@@ -33,4 +36,37 @@ func TestMistakes(t *testing.T) {
 			t.Errorf("the mistake %q is named: %t, want %t\n%s", want, isNamed, isShown, describe(v))
 		}
 	})
+}
+
+// The code on a mistake's page is that of a case whose correct program passes.
+func TestPages(t *testing.T) {
+	t.Parallel()
+	cases, err := Cases("../testdata/bench")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range mistake.All {
+		at := slices.IndexFunc(cases, func(c Case) bool { return c.Name() == m.Case && c.Keys["mistake"] == m.Name })
+		if at < 0 || !strings.Contains(m.Incident, "https://") || m.Broken == m.Fixed {
+			t.Errorf("%s needs a case with this mistake, its two versions, and an incident", m.Name)
+			continue
+		}
+		fixed := cases[at].Folder + "-fixed"
+		if cases[at].Keys["fixed"] != "" {
+			fixed = cases[at].Folder
+		}
+		for code, folder := range map[string]string{m.Broken: cases[at].Folder, m.Fixed: fixed} {
+			files, _ := filepath.Glob(filepath.Join(folder, "*.*")) // the pattern is valid
+			source := "…"
+			for _, file := range files {
+				text, _ := os.ReadFile(file) // its lines are then missed
+				source += string(text)
+			}
+			for line := range strings.Lines(code) {
+				if !strings.Contains(source, strings.TrimSpace(line)) {
+					t.Errorf("%s: %s has no line %q", m.Name, folder, line)
+				}
+			}
+		}
+	}
 }

@@ -22,6 +22,11 @@ var checkThenAct = Mistake{
 		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
 		if stale := shown[0]; stale != nil {
 			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return judge.ShapeOf(op) == judge.ShapeOf(stale) }))
+			for _, c := range filter(r.changes, func(c *change) bool {
+				return !r.precedesFault(c) && slices.Contains(c.statement(stale.Object).Writes, stale.Object)
+			}) {
+				shown = append(shown, c.statement(stale.Object))
+			}
 		}
 		switch {
 		case r.ofTwoJobs() && r.hit.Blocking, r.ofTwoJobs() && r.wasDone(): // the first job had not looked at anything yet

@@ -47,6 +47,11 @@ func (r *run) findRepeat() *repeat {
 	p.resent = last(r.History.Operations, func(op *history.Operation) bool {
 		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
 	})
+	if p.resent == nil && r.Test == judge.OneJob && r.hit != nil { // a read of a stream does not say whether it has found anything
+		p.resent = last(r.History.Operations, func(op *history.Operation) bool {
+			return op.Pops && op.TakesJob() && op.ID > r.hit.ID && op.ID < p.again.ID && op.WorkerID == p.again.WorkerID
+		})
+	}
 	return p
 }
 

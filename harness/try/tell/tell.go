@@ -38,7 +38,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	for _, op := range h.Operations {
 		// The other commands of a queue library only keep its books.
 		isUpkeep := hasQueue && op.Kind == history.Query && !op.Transactional && op.Object == "" && op.Story+op.PushesTo == "" && !op.Pops
-		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || slices.ContainsFunc(harms, func(d judge.Difference) bool { return isAbout(op, d) })
+		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || op.Pops && op.Blocking && op.TakesJob() || slices.ContainsFunc(harms, func(d judge.Difference) bool { return isAbout(op, d) })
 	}
 	h.Effects = r.tellingEffects(o, harms)
 	for _, e := range h.Effects {
