@@ -45,8 +45,8 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
 		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
 	}
-	if s.Story != nil {
-		r.Focus = story.Focus(*s.Story)
+	if s.Finding != nil {
+		r.Focus = story.Focus{Operations: s.Finding.Operations, Values: s.Finding.Values}
 	}
 	secrets := secret.Of(nil)
 	if !hooks.KeepSecrets {
@@ -82,6 +82,7 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	r.Conceal(secrets.Conceal)
 	r.Duration = realtime.Since(started)
 	invertExpectedFailures(&r, s)
+	excuseKnown(&r, s)
 	r.Judge()
 	return r
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -14,10 +15,38 @@ func annotate(result tell.Report) {
 	if os.Getenv("GITHUB_ACTIONS") == "" {
 		return
 	}
+	if err := summarize(result, os.Getenv("GITHUB_STEP_SUMMARY")); err != nil {
+		fmt.Fprintln(os.Stderr, "warning: write the step's summary:", err)
+	}
 	for _, f := range result.Findings {
 		fmt.Fprintln(os.Stderr, report.Annotation("error", f.Location, result.WorkDir, f.Headline, strings.TrimSpace(findingText(f))))
 	}
 	for _, q := range result.Questions {
 		fmt.Fprintln(os.Stderr, report.Annotation("warning", q.Location, result.WorkDir, "UNSURE", strings.TrimSpace(questionText(q))))
 	}
+}
+
+// summarize adds the verdict to the Markdown file that GitHub shows below the step, if there is one.
+func summarize(result tell.Report, path string) error {
+	if path == "" {
+		return nil
+	}
+	var blocks []string
+	for _, f := range result.Findings {
+		blocks = append(blocks, findingText(f))
+	}
+	for _, q := range result.Questions {
+		blocks = append(blocks, questionText(q))
+	}
+	for i, list := range [][]string{result.Inconclusive, result.Unused, result.Known, result.NotTested} {
+		if len(list) > 0 {
+			blocks = append(blocks, storyText([]string{"Inconclusive", "Unused", "Known", "Not tested"}[i], "", list, nil))
+		}
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(file, "### lostreply try\n\n%s\n%s\n", result.Verdict(), strings.ReplaceAll(strings.Join(blocks, "\n"), "\n", "\n    "))
+	return errors.Join(err, file.Close())
 }

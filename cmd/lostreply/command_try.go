@@ -44,6 +44,7 @@ type tryCommand struct {
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
+	DryRun      bool              `help:"Run the job once without a fault. Print its requests, calls and tables, and how long the faults will take."`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: all." placeholder:"N"`
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
 	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
@@ -109,6 +110,9 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	}
 	if shards > 0 {
 		options.Subject = fmt.Sprint(c.sameForAllShards(ctx), recalled.selected)
+	}
+	if c.DryRun {
+		return c.dryRun(ctx, options)
 	}
 	result, err := withNarrator(ctx, &options, c.JSON, c.Fresh, func(shared *prepare.Shared) (tell.Report, error) {
 		return try.Run(ctx, shared, options)
@@ -192,9 +196,9 @@ func (c *tryCommand) recall() (r recalled, err error) {
 
 // withNarrator opens what the runs of a try share, lets the options report to the user, and calls do. With fresh, the
 // setup runs even if the cache has its result.
-func withNarrator(
-	ctx context.Context, options *try.Options, asJSON, fresh bool, do func(*prepare.Shared) (tell.Report, error),
-) (_ tell.Report, err error) {
+func withNarrator[T any](
+	ctx context.Context, options *try.Options, asJSON, fresh bool, do func(*prepare.Shared) (T, error),
+) (none T, err error) {
 	narrator := newNarrator(asJSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
@@ -204,11 +208,11 @@ func withNarrator(
 	}
 	shared, err := prepare.Open(settings)
 	if err != nil {
-		return tell.Report{}, err
+		return none, err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if err := shared.RequireSandbox(ctx); err != nil {
-		return tell.Report{}, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
+		return none, fmt.Errorf("try needs a sandbox, to keep your worker away from real services and files: %w\n%s",
 			err, seeDoctor())
 	}
 	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
@@ -389,6 +393,10 @@ func (c *tryCommand) readCompose(o *try.Options) (err error) {
 // next.
 func printSummary(r tell.Report, variant string, verbose bool) {
 	fmt.Println()
+	passed := "NOTHING FOUND"
+	if len(r.Known) > 0 {
+		passed = "NOTHING NEW"
+	}
 	switch {
 	case r.Status == verdict.Failed:
 	case r.Status == verdict.Unfinished:
@@ -401,9 +409,9 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 	case r.Status != verdict.Passed || len(r.Unused) > 0:
 		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
 	case r.BeyondLimit > 0:
-		fmt.Printf("NOTHING FOUND with %d of %d faults\n", r.Judged, r.Tried+r.BeyondLimit)
+		fmt.Printf("%s with %d of %d faults\n", passed, r.Judged, r.Tried+r.BeyondLimit)
 	default:
-		fmt.Println("NOTHING FOUND with " + tell.Faults(r.Judged))
+		fmt.Println(passed + " with " + tell.Faults(r.Judged))
 	}
 	printList := func(heading string, items ...string) {
 		for _, each := range items {
@@ -427,6 +435,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 	}
 	printList("Note", r.Notes...)
 	printList("Not tested", r.NotTested...)
+	printList("Known", r.Known...)
 	printInconclusive(r.Inconclusive)
 	printList("Unused", r.Unused...)
 	if len(r.Findings) == 0 {

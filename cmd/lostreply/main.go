@@ -26,22 +26,32 @@ import (
 
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
-	Try        tryCommand        `cmd:"" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
-	Judge      judgeCommand      `cmd:"" help:"Answer the questions of the last try, and judge it again from its saved histories."`
-	Explain    explainCommand    `cmd:"" help:"Explain a mistake that try has named, with broken and fixed code."`
-	Join       joinCommand       `cmd:"" help:"Make one verdict and one page from the results of try --shard."`
-	Run        runCommand        `cmd:"" default:"withargs" help:"Run scenarios. This is the default command."`
-	Show       showCommand       `cmd:"" help:"Run one scenario, and draw what happened."`
-	List       listCommand       `cmd:"" help:"List scenarios without running them."`
-	Lint       lintCommand       `cmd:"" help:"Look for mistakes in the YAML files, without running anything."`
-	Schema     schemaCommand     `cmd:"" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
-	Evidence   evidenceCommand   `cmd:"" help:"Run scenarios, and compare the results with saved ones (golden files)."`
-	Diff       diffCommand       `cmd:"" help:"Show what changed between two saved results."`
-	Variants   variantsCommand   `cmd:"" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
-	Doctor     doctorCommand     `cmd:"" help:"Say what this machine allows, and how to close each gap."`
-	Completion completionCommand `cmd:"" help:"Print the lines that make your shell complete commands and flags."`
+	Try        tryCommand        `cmd:"" group:"try" help:"Find out what a crash or a lost reply does to your worker. You write no tests."`
+	Explain    explainCommand    `cmd:"" group:"try" help:"Explain a mistake that try has named, with broken and fixed code."`
+	Judge      judgeCommand      `cmd:"" group:"try" help:"Answer the questions of the last try, and judge it again from its saved histories."`
+	Accept     acceptCommand     `cmd:"" group:"try" help:"Record findings of the last try as known. Then only new ones fail."`
+	Join       joinCommand       `cmd:"" group:"try" help:"Make one verdict and one page from the results of try --shard."`
+	Run        runCommand        `cmd:"" group:"run" default:"withargs" help:"Run scenarios. This is the default command."`
+	List       listCommand       `cmd:"" group:"run" help:"List scenarios without running them."`
+	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario, and draw what happened."`
+	Lint       lintCommand       `cmd:"" group:"add" help:"Look for mistakes in the YAML files, without running anything."`
+	Schema     schemaCommand     `cmd:"" group:"add" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
+	Variants   variantsCommand   `cmd:"" group:"add" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`
+	Evidence   evidenceCommand   `cmd:"" group:"compare" help:"Run scenarios, and compare the results with saved ones (golden files)."`
+	Diff       diffCommand       `cmd:"" group:"compare" help:"Show what changed between two saved results."`
+	Doctor     doctorCommand     `cmd:"" group:"machine" help:"Say what this machine allows, and how to close each gap."`
+	Completion completionCommand `cmd:"" group:"machine" help:"Print the lines that make your shell complete commands and flags."`
 
 	Version kong.VersionFlag `help:"Print the version."`
+}
+
+// groups are the headings in --help. They follow README.md.
+var groups = kong.Groups{
+	"try":     "Find bugs in your application:",
+	"run":     "Run the scenarios:",
+	"add":     "Add a scenario:",
+	"compare": "Compare the evidence before and after a fix:",
+	"machine": "Set up this machine:",
 }
 
 // description is the top of --help. Kong wraps it, except for indented lines.
@@ -97,6 +107,7 @@ func execute(ctx context.Context, arguments []string) int {
 		kong.Name(commandName()),
 		kong.Vars{"version": "lostreply " + version},
 		kong.Description(description),
+		groups,
 		kong.BindTo(ctx, (*context.Context)(nil)),
 		kong.KindMapper(reflect.Int, kong.MapperFunc(decodeInt)),
 	)

@@ -40,7 +40,7 @@ type Scenario struct {
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
-	Story      *Story                  `key:"story" doc:"What to tell if the scenario fails. try writes it, so that a saved test tells the story of its finding."`
+	Finding    *Finding                `key:"finding" doc:"The finding of try that this scenario shows. try writes it."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
@@ -65,9 +65,11 @@ type Scenario struct {
 	warnings yaml.Problems // for lint
 }
 
-// Story selects what the story of a failed scenario tells.
-type Story struct {
-	Operations []string `key:"operations" doc:"Each with its worker and its occurrences, such as 'worker.1 update orders #2'. If the run lacks one, all of it is told."`
+// Finding ties a saved test to the finding of try that it shows.
+type Finding struct {
+	Name       string   `key:"name,required" doc:"If the system accepts this name, the checks of its harms may fail."`
+	Harms      []string `key:"harms" doc:"The calls and tables that it harms, such as stripe.pay."`
+	Operations []string `key:"operations" doc:"What its story tells, each with its worker and its occurrences, such as 'worker.1 update orders #2'. If the run lacks one, all of it is told."`
 	Values     []string `key:"values" doc:"The columns, tables and keys whose values are told, such as orders.status."`
 }
 

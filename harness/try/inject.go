@@ -21,10 +21,7 @@ import (
 // factsOf returns what a verdict on some faults needs, without their runs.
 func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) verdict.Facts {
 	facts := verdict.Facts{
-		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: doubts, Accept: map[string]string{}, Conceal: t.system.Conceal,
-	}
-	for _, each := range t.system.Loaded().Accept.Entries {
-		facts.Accept[each.Name] = each.Value
+		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: doubts, Accept: acceptedIn(t.system), Conceal: t.system.Conceal,
 	}
 	if t.options.Shard <= 1 {
 		faults = append(pl.WithoutFault(), faults...)
@@ -40,6 +37,14 @@ func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) 
 		}
 	}
 	return facts
+}
+
+func acceptedIn(system *project.System) map[string]string {
+	reasons := map[string]string{}
+	for _, each := range system.Loaded().Accept.Entries {
+		reasons[each.Name] = each.Value
+	}
+	return reasons
 }
 
 // inject makes the runs that the verdict wishes for, until it has no wish left or the context ends. Once the time is up, it
@@ -61,11 +66,13 @@ func (t *runner) inject(
 		return verdict.Verdict{}, facts, err
 	}
 	facts.Runs = before.Runs
+	doubts := facts.Doubts
 	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
 	progress, batches := progress{runner: t, plan: pl, lines: t.locate(ctx, pl), told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
 	for {
 		if isTimeUp() {
 			facts.Faults = t.onlyBegun(facts.Faults, verdict.Decide(facts, cache).Wishes(), begun)
+			facts.Doubts = slices.Concat(doubts, t.changesOutOfTime(pl, facts.Faults))
 		}
 		v := verdict.Decide(facts, cache)
 		progress.tell(v, facts.Faults)
@@ -227,6 +234,9 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 	}
 	if count := plan.FailedFirst(all, t.saved.index.FailedBefore); count > 0 {
 		say("beginning with the %s that did harm last time", tell.Faults(count))
+	}
+	if count := plan.ChangedFirst(all, t.saved.index.Changed); count > 0 {
+		say("beginning with the %s at points that are new or have changed", tell.Faults(count))
 	}
 	if limit := t.options.MaxFaults; limit > 0 && limit < len(all) {
 		say("trying %d of %d faults, the most harmful ones", limit, len(all))

@@ -120,34 +120,11 @@ func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) 
 	}
 	t.startCost = without.startCost
 	withoutJob := without // findJob may change that
-	t.job.Requests = t.job.Command != "" && len(without.listening) > 0
-	if t.job.Requests {
-		err = t.system.AddServers(without.listening, t.job.Name)
-	} else if len(without.listening) > 0 && t.options.Scenario == nil && len(t.options.Programs) == 1 {
-		t.remarks.NotTested = append(t.remarks.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
-			strings.Join(without.ports, " and "), without.ports[0]))
-	}
+	baseline, err := t.learnBaseline(ctx, &without)
 	if err != nil {
 		return lessons{}, err
 	}
-	t.arrange(without.listening)
-	baseline, err := t.findJob(ctx, &without)
-	if err != nil {
-		return lessons{}, err
-	}
-	if err := t.checkRequests(baseline, without); err != nil {
-		return lessons{}, err
-	}
-	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.options.Programs) > 1 && t.options.Jobs.Len() < 2 {
-		t.remarks.NotTested = append(t.remarks.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
-	}
-	e := judge.Experiments{
-		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
-		Job: t.job.TextIn(baseline.History), Noun: t.job.Noun, Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
-	}
-	if t.job.IsMarked() {
-		e.Marks = t.job.Marks()
-	}
+	e := t.experimentsOf(without, baseline)
 	pl := plan.New(t.job, t.system.Loaded, e)
 	if err := t.checkPayments(baseline.History, pl.Heartbeats); err != nil {
 		return lessons{}, err
@@ -164,6 +141,60 @@ func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) 
 	return lessons{e, t.remarks, t.doubts, t.meter.needs, withoutJob}, err
 }
 
+// learnBaseline settles how the job reaches the programs, and runs it.
+func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observation, err error) {
+	t.job.Requests = t.job.Command != "" && len(without.listening) > 0
+	if t.job.Requests {
+		err = t.system.AddServers(without.listening, t.job.Name)
+	} else if len(without.listening) > 0 && t.options.Scenario == nil && len(t.options.Programs) == 1 {
+		t.remarks.NotTested = append(t.remarks.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
+			strings.Join(without.ports, " and "), without.ports[0]))
+	}
+	if err != nil {
+		return nil, err
+	}
+	t.arrange(without.listening)
+	baseline, err := t.findJob(ctx, without)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.checkRequests(baseline, *without); err != nil {
+		return nil, err
+	}
+	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.options.Programs) > 1 && t.options.Jobs.Len() < 2 {
+		t.remarks.NotTested = append(t.remarks.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
+	}
+	return baseline, nil
+}
+
+func (t *learner) experimentsOf(without idle, baseline *observation) judge.Experiments {
+	e := judge.Experiments{
+		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
+		Job: t.job.TextIn(baseline.History), Noun: t.job.Noun, Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
+	}
+	if t.job.IsMarked() {
+		e.Marks = t.job.Marks()
+	}
+	return e
+}
+
+// noteStart notes what the start of the programs has cost, and where they listen.
+func (t *learner) noteStart(fx *fixture.Fixture, without *idle) {
+	without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
+	without.hasJava, without.startCost = len(fx.JavaProcesses()) > 0, fx.Usage().CPU
+	for _, worker := range fx.Workers() {
+		if len(worker.Ports()) > 0 {
+			without.listening = append(without.listening, worker.Program)
+		}
+		if len(worker.Ports()) > 0 && len(t.options.Programs) > 1 {
+			without.addresses[worker.Program] = worker.Ports()
+		}
+		for _, port := range worker.Ports() {
+			without.ports = append(without.ports, fmt.Sprint(port))
+		}
+	}
+}
+
 const (
 	maxGuesses = 3 // how many of the polled tables are tried
 	// maxCronReads is about how often a cron job is started in a day.
@@ -175,19 +206,7 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 	t.options.Stage("running without a job")
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *fixture.Fixture) error {
-		without.listening, without.ports, without.addresses = nil, nil, map[string][]uint16{}
-		without.hasJava, without.startCost = len(fx.JavaProcesses()) > 0, fx.Usage().CPU
-		for _, worker := range fx.Workers() {
-			if len(worker.Ports()) > 0 {
-				without.listening = append(without.listening, worker.Program)
-			}
-			if len(worker.Ports()) > 0 && len(t.options.Programs) > 1 {
-				without.addresses[worker.Program] = worker.Ports()
-			}
-			for _, port := range worker.Ports() {
-				without.ports = append(without.ports, fmt.Sprint(port))
-			}
-		}
+		t.noteStart(fx, &without)
 		if len(without.addresses) > 0 && t.job.Servers == nil { // a program may only lack these, so they must be known well
 			return nil
 		}
@@ -424,26 +443,34 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*observation, 
 		return t.runBaseline(ctx, without)
 	}
 	r.added = added.transactions
+	if err := t.checkBaseline(r, without); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// checkBaseline rejects a run in which the workers have not done the job.
+func (t *learner) checkBaseline(r *observation, without idle) error {
 	if why := r.Problem; t.job.Guessed != "" && len(r.History.Workers) == 0 {
-		return nil, ignoredJob{project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
+		return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
 			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
 			why, t.job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")))}}
 	}
 	if err := t.checkRun(r); err != nil {
-		return nil, err
+		return err
 	}
 	everyone := func(history.Worker) bool { return true }
 	if ignored := t.system.Loaded().Ignore; len(ignored) > without.ignored {
 		if place := ignored[without.ignored]; place.IsLocal() && t.job.Command != "" && len(without.ports) == 0 {
-			return nil, project.NeedsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
+			return project.NeedsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
 				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
 				place, t.printed(r.History, everyone))
 		}
 		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
-			return nil, project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
+			return project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
 				place, strings.Join(without.ports, " and "))
 		}
-		return nil, project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
+		return project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], t.printed(r.History, everyone))
 	}
 	mailOps := func(h history.History) int {
@@ -452,18 +479,18 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*observation, 
 	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(func(op *history.Operation) bool {
 		return op.To == scenario.MailName && plan.IsServiceChange(op)
 	}) {
-		return nil, project.NeedsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
+		return project.NeedsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
 			"takes any password. If the job lacks an address, give one with --job",
 			t.printed(r.History, everyone))
 	}
 	if !t.tookJob(r.History, without) {
 		if err := t.checkRequests(r, without); err != nil {
-			return nil, err
+			return err
 		}
-		return nil, ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
+		return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
 			"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))}}
 	}
-	return r, nil
+	return nil
 }
 
 // tookJob reports whether the workers have changed something more often than they do without the job.
@@ -563,11 +590,8 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	return t.chooseLater(ctx, e, later, pauses)
 }
 
-// distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
-func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
-	model := judge.Learn(e)
-	baseline, compared := e.Baseline, model.Compared()
-	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
+// checkOutcome rejects a baseline whose job is saved as failed.
+func (t *learner) checkOutcome(baseline history.History, without idle) error {
 	anyway := without.start
 	if !t.job.IsAdded() {
 		anyway = without.restart
@@ -576,6 +600,17 @@ func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idl
 		return project.NeedsInputf("your worker %s, although there was no fault.%s%s", how,
 			t.printed(baseline, func(w history.Worker) bool { return !slices.Contains(t.job.Senders, w.Program) }),
 			cmp.Or(t.jobAdvice(baseline), "\nGive a job that succeeds with --job"))
+	}
+	return nil
+}
+
+// distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
+func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
+	model := judge.Learn(e)
+	baseline, compared := e.Baseline, model.Compared()
+	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
+	if err := t.checkOutcome(baseline, without); err != nil {
+		return err
 	}
 	if len(compared) == 0 && len(e.Known.Declared) > 0 {
 		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lostreply/harness/prepare"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario/yaml"
 
 	"lostreply/harness"
@@ -49,9 +50,11 @@ type observation struct {
 	refused      []route.RefusedConnection
 	storeFailure error // see harness.Hooks.StoreFailed
 	// These are known only for runs without a fault.
-	added     map[string]int      // see judge.Experiments.Added
-	hasTables bool                // see hasTables
-	files     []fixture.StoreFile // the embedded databases that the system lacks
+	added       map[string]int      // see judge.Experiments.Added
+	took        time.Duration       // in real time, without the setup
+	neverCalled []string            // see Preview
+	hasTables   bool                // see hasTables
+	files       []fixture.StoreFile // the embedded databases that the system lacks
 }
 
 // observed returns the observation of a run that has ended well.
@@ -153,9 +156,11 @@ func (t *runner) observe(
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	var running *fixture.Fixture
+	var began time.Time
 	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
 		running, r.hasTables = fx, t.options.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
 		if !t.system.HasLearnt {
+			began = realtime.Now()
 			t.watchLanguages(fx)
 		}
 		unknown, release := fx.UntilUnknownCall(ctx)
@@ -181,6 +186,7 @@ func (t *runner) observe(
 			}
 			r.TimedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
 			if !t.system.HasLearnt {
+				r.took, r.neverCalled = realtime.Since(began), fx.NeverCalled()
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -49,6 +50,8 @@ type savedIndex struct {
 	// Failed has the keys of the faults that have done harm, and FailedBefore those of the try before.
 	Failed, FailedBefore []string
 	OutOfTime            []string // the keys of the faults that --time has left
+	Untried              int      // how many faults were not tried, for any reason
+	Changed              []int    // see plan.Plan.ChangedSince
 	Remarks              tell.Remarks
 	Facts                verdict.Facts            // without their runs
 	Runs                 []string                 // the keys of those
@@ -56,7 +59,7 @@ type savedIndex struct {
 	// Locatable are the programs in a language that package source supports.
 	Locatable []string
 	// These are about all jobs, and only the first has them.
-	Mistakes  []string
+	Unused    []string
 	Questions []tell.Question
 }
 
@@ -248,7 +251,7 @@ func (l *Last) Answer(name string, isBug bool) (judge.Roles, error) {
 		}
 	}
 	if len(names) == 0 {
-		return nil, project.NeedsInputf("%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. To accept a finding, add it to `accept` there", name,
+		return nil, project.NeedsInputf("%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. For a finding, use the command `accept`", name,
 			filepath.Join(l.Options.Folder, scenario.SystemFile))
 	}
 	return nil, project.NeedsInputf("%s", yaml.Unknown("question", name, names))
@@ -293,19 +296,61 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 	return roles.Unused(runs...), nil
 }
 
-// Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
-// as the one that confirms a new finding.
-func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, error) {
+// open returns the try's options, and its system as it is now.
+func (l *Last) open() (Options, *project.System, error) {
 	options := l.Options
 	options.Time, options.began, options.locating = 0, realtime.Now, new(time.Duration)
 	if file := l.saved[0].index.ScenarioFile; file != "" {
 		suite, err := scenario.Load(step.All(), file)
 		if err != nil {
-			return tell.Report{}, err
+			return options, nil, err
 		}
 		options.Scenario = suite.Scenarios[0]
 	}
 	system, _, err := open(options, true)
+	return options, system, err
+}
+
+// Accept saves some of the try's findings and questions under `accept`, or all if no name is given. It returns their names, and
+// how many faults the try has left out. Its error is NeedsInput for a name that the try does not have, and it then saves none.
+func (l *Last) Accept(names []string, reason string) (accepted []string, untried int, _ error) {
+	_, system, err := l.open()
+	if err != nil {
+		return nil, 0, err
+	}
+	var existing []string
+	reasons := map[string]string{}
+	for _, s := range l.saved {
+		facts, err := s.facts()
+		if err != nil {
+			return nil, 0, err
+		}
+		system.Publish(facts.Experiments.Baseline)
+		facts.Accept, facts.Conceal, untried = acceptedIn(system), system.Conceal, untried+s.index.Untried
+		for name, whole := range verdict.Parts(facts, func(name string) bool {
+			existing = append(existing, name)
+			return len(names) == 0 || slices.Contains(names, name)
+		}) {
+			if reasons[name] = project.PartOf + whole; name == whole {
+				reasons[name], accepted = reason, append(accepted, name)
+			}
+		}
+	}
+	for _, name := range names {
+		if _, isKnown := system.Loaded().Accept.Get(name); !isKnown && reasons[name] == "" {
+			return nil, 0, project.NeedsInputf("%s", yaml.Unknown("finding", name, slices.Compact(slices.Sorted(slices.Values(existing)))))
+		}
+	}
+	if slices.Sort(accepted); len(reasons) == 0 {
+		return nil, untried, nil
+	}
+	return accepted, untried, project.SaveAccepted(system.Folder.SystemFile(), reasons)
+}
+
+// Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
+// as the one that confirms a new finding.
+func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, error) {
+	options, system, err := l.open()
 	if err != nil {
 		return tell.Report{}, err
 	}

@@ -80,31 +80,44 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 	return s
 }
 
-// saveTests writes the test of each finding, and returns their files. It removes the tests of what is accepted.
+// saveTests writes the test of each finding, and returns their files.
 func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, err error) {
-	save := func(test verdict.Test, comment string, story *scenario.Story) (string, error) {
+	save := func(test verdict.Test, comment string, finding *scenario.Finding) (string, error) {
 		return t.system.Folder.Save(test.Name, comment, func(name string) string {
 			test.Name = name
 			s := t.test(pl, test, true)
-			s.Story = story
+			s.Finding = finding
 			return t.system.Print(s)
 		})
 	}
 	for _, each := range v.Findings() {
-		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)), new(scenario.Story(tell.Focus(each, v, pl, t.system))))
+		focus, harmed := tell.Focus(each, v, pl, t.system), harmedAt(v, each.Run.Fault)
+		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)), &scenario.Finding{
+			Name: each.Name, Harms: harmed, Operations: focus.Operations, Values: focus.Values,
+		})
 		if err != nil {
 			return nil, err
 		}
 		files = append(files, file)
-	}
-	for _, name := range v.Accepted() {
-		t.system.Folder.Remove(name)
 	}
 	if test, exists := v.PassingTest(); exists && t.system.Folder.HasNone(t.job.Prefix("-")) {
 		test.Name = plan.NameFrom(t.job.Prefix("-")+t.job.Noun, "-")
 		_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n", nil)
 	}
 	return files, err
+}
+
+// harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.
+func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
+	for _, o := range v.Outcomes() {
+		isLike := o.Fault.Key == fault.Key || fault.Kind == plan.Killed && o.Fault.Kind == plan.Killed && o.Fault.Operation <= fault.Operation
+		for _, d := range o.Differences {
+			if isLike && (d.Rule == "" || d.Rule == judge.Consequence || d.Rule == judge.Accepted) {
+				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(subjects)))
 }
 
 // checksOf returns a check for each expectation.

@@ -11,6 +11,7 @@
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
 //   - saved.go keeps the runs, to judge them again
+//   - points.go keeps the points of each job, and dry_run.go looks at a job before any fault
 //   - locate.go makes the runs that show the lines of the programs
 package try
 
@@ -30,6 +31,7 @@ import (
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
 )
 
 // Options say what to try, and how.
@@ -131,14 +133,11 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 		return nil, fmt.Errorf("make room for the histories: %w", err)
 	}
 	var earlier *lessons
-	today := realtime.Now().UTC().Truncate(24 * time.Hour)
+	today := realtime.Now()
 	for i, name := range options.JobNames() {
-		t := &runner{options: options, shared: shared, system: system}
-		if t.job, err = options.JobNamed(name); err != nil {
-			return nil, project.NeedsInput{Reason: err}
-		}
-		if t.setLimits(firstDeadline); shared.WhyRealClock(ctx) == "" {
-			t.date = today.Add(startOfRuns)
+		t, err := newRunner(ctx, shared, system, options, name, today)
+		if err != nil {
+			return nil, err
 		}
 		if t.saved, err = savedAt(options.Folder, i); err == nil {
 			err = os.MkdirAll(t.saved.path, 0o700)
@@ -156,6 +155,17 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 		jobs, earlier = append(jobs, job), &job.lessons
 	}
 	return jobs, nil
+}
+
+func newRunner(ctx context.Context, shared *prepare.Shared, system *project.System, o Options, job string, today time.Time) (t *runner, err error) {
+	t = &runner{options: o, shared: shared, system: system, saved: &saved{}}
+	if t.job, err = o.JobNamed(job); err != nil {
+		return nil, project.NeedsInput{Reason: err}
+	}
+	if t.setLimits(firstDeadline); shared.WhyRealClock(ctx) == "" {
+		t.date = today.UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+	}
+	return t, nil
 }
 
 // open returns the system that all jobs share. It returns the folder even with an error, if it has opened that.
@@ -178,21 +188,29 @@ func open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
 	var parts []tell.Part
 	var accepted []string
+	outlines := jobs[0].readPoints()
 	for i, t := range jobs {
 		e := t.lessons.Experiments
 		e.Known = t.system.Knowledge(e.Baseline)
 		pl := plan.New(t.job, t.system.Loaded, e)
 		t.job = pl.Job
+		if !t.isRepeat && outlines != nil { // in a project's first try, nothing has changed
+			t.saved.index.Changed = pl.ChangedSince(outlines[t.job.Name], t.system.Conceal)
+		}
 		faults, remarks := t.chooseFaults(pl, t.lessons.Remarks)
 		v, facts, err := t.inject(ctx, pl, t.factsOf(pl, faults, t.lessons.Doubts), t.options.shareOfTime(len(jobs)-i))
 		if err != nil {
 			return tell.Report{}, t.ofJob(err)
 		}
 		files, err := t.saveTests(pl, v)
+		if err == nil {
+			err = t.savePoints(pl, v)
+		}
 		if err != nil {
 			return tell.Report{}, t.ofJob(err)
 		}
 		t.saved.noteVerdict(facts, v)
+		t.saved.index.Untried = len(pl.Applicable()) - len(slices.DeleteFunc(v.Outcomes(), func(o verdict.Outcome) bool { return !o.Counts() }))
 		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, t.withTimeLimit(pl, remarks), files, t.locate(ctx, pl))), append(accepted, v.Accepted()...)
 	}
 	mistakes, notes, err := checkUse(jobs, parts, accepted)
@@ -222,11 +240,11 @@ func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, no
 	}
 	for _, name := range sortedKeys(options.Answers) {
 		if !jobs[0].isRepeat && isDone && !system.HasUsed(name) {
-			index.Mistakes = append(index.Mistakes, "--answer '"+name+"': no run has made this call. Write its method and its path "+
+			index.Unused = append(index.Unused, "--answer '"+name+"': no run has made this call. Write its method and its path "+
 				"without the host; * stands for any text")
 		}
 	}
-	mistakes = slices.Clone(index.Mistakes)
+	mistakes = slices.Clone(index.Unused)
 	unused, err := last.unused(index.Facts.Experiments.Known.Declared)
 	for _, name := range unused {
 		if isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
@@ -235,10 +253,9 @@ func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, no
 			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
 		}
 	}
-	for _, name := range system.Loaded().Accept.Names() {
-		if isDone && !isLimited && !slices.Contains(accepted, name) {
-			notes = append(notes, "you accept "+name+", but nothing of that name was found: it is fixed, or misspelt")
-		}
+	gone := slices.DeleteFunc(system.Loaded().Accept.Names(), func(name string) bool { return slices.Contains(accepted, name) })
+	if len(gone) > 0 && isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
+		notes = append(notes, "gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "))
 	}
 	return mistakes, notes, err
 }

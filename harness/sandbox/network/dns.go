@@ -2,8 +2,10 @@ package network
 
 import (
 	"encoding/binary"
+	"maps"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 
@@ -19,10 +21,11 @@ type nameServer struct {
 	mutex     sync.Mutex
 	byName    map[string]netip.Addr
 	byAddress map[netip.Addr]string
+	isCalled  map[string]bool
 }
 
 func newNameServer() *nameServer {
-	return &nameServer{byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}}
+	return &nameServer{byName: map[string]netip.Addr{}, byAddress: map[netip.Addr]string{}, isCalled: map[string]bool{}}
 }
 
 // hostAddress is the made-up address of the machine that a program sees in its private network. Its range is for tests
@@ -54,14 +57,25 @@ func (n *nameServer) addressOf(name string) netip.Addr {
 	return address
 }
 
-// nameOf is the name that has an address, or the address itself.
+// nameOf is the name that has the address of a connection, or the address itself.
 func (n *nameServer) nameOf(address netip.Addr) string {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if name, known := n.byAddress[address]; known {
+		n.isCalled[name] = true
 		return name
 	}
 	return address.String()
+}
+
+// NeverCalled returns the names that were looked up, but have had no connection. It leaves out bare names, as programs look up
+// their own.
+func (m *Maker) NeverCalled() []string {
+	m.names.mutex.Lock()
+	defer m.names.mutex.Unlock()
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.names.byName)), func(name string) bool {
+		return m.names.isCalled[name] || !strings.Contains(name, ".")
+	})
 }
 
 // serve replies to the DNS queries that arrive at a socket, until the socket is closed. The function returns the work of

@@ -82,6 +82,9 @@ func relativeTo(folder, file string) (string, error) {
 // SystemFile returns the path of system.yaml.
 func (f *Folder) SystemFile() string { return filepath.Join(f.path, scenario.SystemFile) }
 
+// PointsFile returns the path of the text with the jobs' points.
+func (f *Folder) PointsFile() string { return filepath.Join(f.path, "points.txt") }
+
 // FileOf returns the path of the test with a name.
 func (f *Folder) FileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
 
@@ -126,13 +129,6 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 			return file, fmt.Errorf("write the findings: %w", err)
 		}
 		return file, nil
-	}
-}
-
-// Remove removes a scenario, unless the user has changed it.
-func (f *Folder) Remove(name string) {
-	if text, _ := os.ReadFile(f.FileOf(name)); isOurs(text) {
-		_ = os.Remove(f.FileOf(name)) // if it stays, it goes on failing, which tells the user
 	}
 }
 

@@ -106,23 +106,33 @@ func ParseRoles(arguments []string) (judge.Roles, error) {
 }
 
 // SaveRoles adds roles to a system.yaml.
-func SaveRoles(file string, roles judge.Roles) error {
+func SaveRoles(file string, roles judge.Roles) error { return saveEntries(file, "roles", roles) }
+
+// PartOf begins the reason of a name under `accept` that only follows from another one.
+const PartOf = "part of "
+
+// SaveAccepted adds findings to a system.yaml, each with its reason.
+func SaveAccepted(file string, reasons map[string]string) error {
+	return saveEntries(file, "accept", reasons)
+}
+
+func saveEntries[V ~string](file, key string, entries map[string]V) error {
 	text, err := os.ReadFile(file)
 	if err == nil {
-		text, err = withRoles(text, roles)
+		text, err = withEntries(text, key, entries)
 	}
 	if err == nil {
 		err = os.WriteFile(file, text, 0o644)
 	}
 	if err != nil {
-		return fmt.Errorf("save the roles in %s: %w", file, err)
+		return fmt.Errorf("save `%s` in %s: %w", key, file, err)
 	}
 	return nil
 }
 
-// withRoles returns the text of a system.yaml with more roles. The file may be the user's, so all its other lines stay
+// withEntries returns the text of a system.yaml with more entries under a key. The file may be the user's, so all its other lines stay
 // as they are.
-func withRoles(text []byte, roles judge.Roles) ([]byte, error) {
+func withEntries[V ~string](text []byte, key string, entries map[string]V) ([]byte, error) {
 	var document plainyaml.Node
 	if err := plainyaml.Unmarshal(text, &document); err != nil || len(document.Content) == 0 {
 		return nil, fmt.Errorf("it is no YAML: %w", err)
@@ -134,7 +144,7 @@ func withRoles(text []byte, roles judge.Roles) ([]byte, error) {
 	lines = lines[:len(lines)-1]
 	from, to, mapping := len(lines), len(lines), &plainyaml.Node{}
 	for top, i := document.Content[0].Content, 0; i < len(top); i += 2 {
-		if top[i].Value != "roles" {
+		if top[i].Value != key {
 			continue
 		}
 		from, mapping = top[i].Line-1, top[i+1]
@@ -146,7 +156,7 @@ func withRoles(text []byte, roles judge.Roles) ([]byte, error) {
 		}
 	}
 	mapping = &plainyaml.Node{Kind: plainyaml.MappingNode, Content: mapping.Content}
-	for _, name := range sortedKeys(roles) {
+	for _, name := range sortedKeys(entries) {
 		at := 0
 		for at < len(mapping.Content) && mapping.Content[at].Value != name {
 			at += 2
@@ -154,11 +164,11 @@ func withRoles(text []byte, roles judge.Roles) ([]byte, error) {
 		if at == len(mapping.Content) {
 			mapping.Content = append(mapping.Content, scalar(name), scalar(""))
 		}
-		mapping.Content[at+1].Value = string(roles[name])
+		mapping.Content[at+1].Value = string(entries[name])
 	}
 	var block bytes.Buffer
 	encoder := plainyaml.NewEncoder(&block)
 	encoder.SetIndent(2)
-	err := encoder.Encode(&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar("roles"), mapping}})
+	err := encoder.Encode(&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}})
 	return []byte(strings.Join(lines[:from], "") + block.String() + strings.Join(lines[to:], "")), err
 }

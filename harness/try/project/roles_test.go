@@ -17,7 +17,7 @@ func TestWithRoles(t *testing.T) {
 			"# above\nroles:\n  a.n: ignore # why\n  bull:#[x]: result\n\n# below\nsystem: shop\n",
 		},
 	} {
-		if got, err := withRoles([]byte(c.before), roles); err != nil || string(got) != c.after {
+		if got, err := withEntries([]byte(c.before), "roles", roles); err != nil || string(got) != c.after {
 			t.Errorf("%s: got %q, %v\nwant %q", name, got, err, c.after)
 		}
 	}

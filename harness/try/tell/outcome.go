@@ -98,6 +98,6 @@ func repeatsOf(f verdict.Finding) string {
 
 // Comment returns the first lines of a finding's test. They may have secrets.
 func Comment(f verdict.Finding) string {
-	return fmt.Sprintf("# %s: %s. %s.\n# To accept it instead, add to system.yaml:  accept: {%s: YOUR REASON}\n",
+	return fmt.Sprintf("# %s: %s. %s.\n# To accept it instead:  lostreply accept %s\n",
 		f.Harm.Headline(), f.Harm.Text, cmp.Or(repeatsOf(f), "This test fails whenever the worker has this bug"), f.Name)
 }

@@ -71,7 +71,7 @@ func (r *teller) triedCell(o *outcome) report.TrialFault {
 	case len(o.Questions()) > 0:
 		cell.Outcome = report.Unsure
 	case o.NotTested != "":
-	case slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Note != "" }):
+	case len(o.Accepted) > 0 || slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Note != "" }):
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
@@ -122,6 +122,8 @@ func (r *Report) Verdict() string {
 		return "There is no verdict, as no fault was judged."
 	case !r.isComplete():
 		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
+	case len(r.Known) > 0:
+		return fmt.Sprintf("Nothing new was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
 	case r.BeyondLimit > 0:
 		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
 	}
@@ -251,7 +253,7 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()
 	page.Lists = []report.TrialList{
-		{Heading: "Unused", Items: r.Unused},
+		{Heading: "Known", Items: r.Known}, {Heading: "Unused", Items: r.Unused},
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
 		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
 		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Excused, by rule", Items: r.Excused},

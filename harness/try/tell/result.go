@@ -7,6 +7,7 @@ package tell
 
 import (
 	"cmp"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -63,6 +64,8 @@ type Report struct {
 	Findings []Finding `json:"findings"`
 	// Questions are the differences of which only the user can say whether they do harm.
 	Questions []Question `json:"questions,omitempty"`
+	// Known are the findings that the user has accepted, each as "NAME: HARM (REASON)".
+	Known []string `json:"known,omitempty"`
 	// Unused are flags and roles that had no effect.
 	Unused []string `json:"unused,omitempty"`
 	// Picture is the file of the page that shows the verdict, the findings and all faults.
@@ -76,7 +79,7 @@ type Report struct {
 	Excused []string `json:"excused,omitempty"`
 	// MadeUp are the calls whose replies lostreply has made up.
 	MadeUp []string `json:"made_up,omitempty"`
-	// Notes are differences that do no harm, and findings that the user has accepted.
+	// Notes are differences that do no harm.
 	Notes []string `json:"notes,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
@@ -109,7 +112,7 @@ func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, r
 	r := Report{
 		Status: v.Status(), Planned: remarks.Planned, BeyondLimit: remarks.BeyondLimit, Findings: []Finding{},
 		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), Inconclusive: v.Doubts(),
-		Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested), WorkDir: o.WorkDir,
+		Known: knownIn(v, system), Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested), WorkDir: o.WorkDir,
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
@@ -161,6 +164,24 @@ func (r *Report) count(o verdict.Outcome) {
 	}
 }
 
+// knownIn returns Report.Known. The parts of a finding are left out as long as that shows itself.
+func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
+	shown, told := v.Accepted(), map[string]bool{}
+	for _, o := range v.Outcomes() {
+		for _, each := range o.Accepted {
+			reason, _ := system.Loaded().Accept.Get(each.Name)
+			whole, isPart := strings.CutPrefix(reason, project.PartOf)
+			if !isPart {
+				whole = each.Name
+			}
+			if !told[whole] && !(isPart && slices.Contains(shown, whole)) {
+				lines, told[whole] = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, reason)), true
+			}
+		}
+	}
+	return lines
+}
+
 // excusedIn returns a line for each rule that has excused something, with the names of all that.
 func excusedIn(outcomes []verdict.Outcome) (lines []string) {
 	names := map[judge.Rule][]string{}
@@ -187,7 +208,7 @@ func CompareFindings(a, b Finding) int {
 
 // Lists returns the lists of texts.
 func (r *Report) Lists() []*[]string {
-	return []*[]string{&r.Compared, &r.SetAside, &r.Excused, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused}
+	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused}
 }
 
 // tidy removes secrets and repeats from the lists.

@@ -88,6 +88,9 @@ func (d *decider) nameOf(c Cause, harm judge.Difference) string {
 	if subject = c.Route + subject; d.Conceal != nil {
 		subject = d.Conceal(subject)
 	}
+	if harm.Kind == judge.Twice && c.Kind != judge.Twice { // to accept a lost mail is not to accept a second one
+		c.Mistake = ""
+	}
 	return plan.NameFrom(subject+"-"+cmp.Or(c.Mistake, harm.Kind.String()), "-")
 }
 

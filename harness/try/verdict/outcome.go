@@ -22,8 +22,8 @@ type Outcome struct {
 	// Blames are the causes of its findings. In a finding or a question, Blame is the one that this is about.
 	Blames []Blame
 	Blame
-	// Accepted has the names under `accept` that it has shown.
-	Accepted []string
+	// Accepted is what it has shown of the names under `accept`.
+	Accepted []Accepted
 	// Prompt is true for a second run of the fault, without its downtime: see judge.ExpiredRequest.
 	Prompt bool
 	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
@@ -113,39 +113,6 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 		o.Blames = d.blamesOf(o, harms)
 	}
 	return o
-}
-
-// withoutAccepted excuses each difference whose own name the user has accepted. What is left may then show another
-// mistake, and so gets other names.
-func (d *decider) withoutAccepted(o Outcome) Outcome {
-	open := o.Findings()
-	if len(open) == 0 {
-		open = o.Questions()
-	}
-	if len(open) == 0 || len(d.Accept) == 0 {
-		return o
-	}
-	accepted := len(o.Accepted)
-	for _, b := range d.blamesOf(o, open) {
-		for _, each := range b.Caused {
-			name := d.nameOf(b.Cause, each)
-			reason, isAccepted := d.Accept[name]
-			if !isAccepted {
-				continue
-			}
-			o.Judgement = o.Excusing(judge.Accepted, func(other judge.Difference) bool { return other.Kind == each.Kind && d.nameOf(b.Cause, other) == name })
-			for i, other := range o.Differences {
-				if other.Rule == judge.Accepted && other.Note == "" {
-					o.Differences[i].Note = fmt.Sprintf("you accept %s (%s): %s", name, each.Text, reason)
-				}
-			}
-			o.Accepted = append(o.Accepted, name)
-		}
-	}
-	if len(o.Accepted) == accepted {
-		return o
-	}
-	return d.withoutAccepted(o)
 }
 
 // id tells a run of one finding from the same run of another.

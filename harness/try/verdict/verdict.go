@@ -2,7 +2,7 @@
 // recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package tell
 // prints it.
 //
-//   - facts.go has its input, and outcome.go judges one run and applies `accept`
+//   - facts.go has its input, outcome.go judges one run, and accept.go applies `accept`
 //   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
 //   - confirm.go looks at the repeats of a finding, and warm.go says when a warm run counts
 package verdict
@@ -78,7 +78,9 @@ func (v Verdict) Questions() []Question { return slices.Clone(v.questions) }
 // Accepted returns the names under `accept` that a run has shown.
 func (v Verdict) Accepted() (names []string) {
 	for _, o := range v.outcomes {
-		names = append(names, o.Accepted...)
+		for _, each := range o.Accepted {
+			names = append(names, each.Name)
+		}
 	}
 	return names
 }

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"lostreply/harness/realtime"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try"
+	"lostreply/harness/try/tell"
+)
+
+// acceptCommand records findings as known, so that only new ones fail.
+type acceptCommand struct {
+	Names  []string `arg:"" optional:"" name:"finding" help:"The name of a finding or a question, such as stripe-pay-new-key-per-attempt. A finding's test has the same name."`
+	All    bool     `help:"Accept each finding and each open question of the last try."`
+	Reason string   `help:"Why you accept them, such as a link to an issue. Default: today's date." placeholder:"TEXT"`
+	Out    string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+}
+
+func (c *acceptCommand) Run() error {
+	if c.All == (len(c.Names) > 0) {
+		return usageError{errors.New("give either the names of findings, or --all")}
+	}
+	last, err := try.LastIn(c.Out)
+	if err != nil {
+		return err
+	}
+	accepted, untried, err := last.Accept(c.Names, cmp.Or(strings.TrimSpace(c.Reason), "known since "+realtime.Now().Format(time.DateOnly)))
+	if err != nil {
+		return err
+	}
+	if len(accepted) == 0 {
+		fmt.Println("The last try has nothing more to accept.")
+		return nil
+	}
+	fmt.Printf("Saved in %s as known:\n   %s\n", filepath.Join(c.Out, scenario.SystemFile), strings.Join(accepted, "\n   "))
+	if untried > 0 {
+		fmt.Printf("The last try has left out %s. An old bug that only those show will count as new.\n", tell.Faults(untried))
+	}
+	return nil
+}
