@@ -58,9 +58,9 @@ function stack() {
 const origins = new WeakMap(), owners = new Map(), places = new Map();
 let waiter; // the origin for which a pool runs a callback now
 
-function origin(inherited = origins.get(hooks.executionAsyncResource())) {
+function origin(isForPromise) {
   const frames = stack();
-  let inPackage;
+  let inherited = origins.get(hooks.executionAsyncResource()), inPackage, isMaker = isForPromise;
   if (frames.length === MAX_FRAMES) inherited = undefined;
   for (const frame of frames) {
     const name = frame.getFileName();
@@ -69,9 +69,12 @@ function origin(inherited = origins.get(hooks.executionAsyncResource())) {
       inherited = waiter;
       break;
     }
-    if (name === __filename || !cached(owners, name, () => ownerOf(pathOf(name)))) continue;
-    const line = frame.getLineNumber(), column = frame.getColumnNumber();
-    const place = cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column));
+    if (name === __filename || name?.startsWith('node:')) continue;
+    const at = (line, column) => cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column));
+    let place = cached(owners, name, () => ownerOf(pathOf(name))) && at(frame.getLineNumber(), frame.getColumnNumber());
+    // A query builder that an async function returns runs in that function's promise. That only knows where the function begins.
+    if (place && isMaker && place.line === at(frame.getEnclosingLineNumber(), frame.getEnclosingColumnNumber())?.line) place = { owner: place.owner };
+    isMaker = false;
     if (place?.owner === 'project') return { place, sent: {} };
     if (place?.owner) inPackage ??= { place, sent: {} };
   }
@@ -97,14 +100,17 @@ function before(object, method, look) {
   });
 }
 
-function keepWaiter(args) {
-  const callback = args[0], from = origin();
-  if (typeof callback !== 'function') return;
-  args[0] = function forWaiter(...results) {
+// Returns a function that runs a callback for an origin, whoever calls it.
+function bound(callback, from) {
+  return function forWaiter(...results) {
     const outer = waiter;
     waiter = from;
     try { return callback.apply(this, results); } finally { waiter = outer; }
   };
+}
+
+function keepWaiter(args) {
+  if (typeof args[0] === 'function') args[0] = bound(args[0], origin());
 }
 
 const seen = new WeakSet();
@@ -114,6 +120,15 @@ const isNew = (object) => !seen.has(object) && seen.add(object);
 const drivers = [
   [/\/pg\/lib\/(native\/)?client\.js$/, (c) => before(c.prototype, 'query', ([query]) => note(query.text ?? query))],
   [/\/pg-pool\/index\.js$/, (c) => before(c.prototype, 'connect', keepWaiter)],
+  [/\/knex\/lib\/query\/querybuilder\.js$/, (c) => {
+    const { then } = c.prototype;
+    for (const verb of ['insert', 'update', 'del', 'delete', 'increment', 'decrement']) {
+      before(c.prototype, verb, (_, builder) => origins.set(builder, origin()));
+    }
+    c.prototype.then = function (...args) {
+      return (origins.has(this) ? bound(then, origins.get(this)) : then).apply(this, args);
+    };
+  }],
   [/\/mysql2?\/lib\/(base\/)?pool\.js$/i, (c) => before(c.prototype, 'getConnection', keepWaiter)],
   [/\/mysql2?\/lib\/(base\/)?connection\.js$/i, (c) => {
     if (!Object.hasOwn(c.prototype, 'query')) return;
@@ -141,14 +156,8 @@ const drivers = [
 // Postgres.js may be an ES module, which can't be changed as it loads. But each of its queries is a promise.
 function watchPostgresJS(prototype) {
   if (prototype.constructor.name !== 'Query' || !prototype.cursor) return;
-  const statements = new WeakMap();
-  Object.defineProperty(prototype, 'statement', {
-    get() { return statements.get(this); },
-    set(statement) {
-      statements.set(this, statement);
-      if (statement) quietly(() => note(statement.string, origins.get(this) ?? null));
-    },
-  });
+  before(prototype, 'handle', (_, query) =>
+    isNew(query) && note(query.strings.reduce((sql, part, n) => `${sql}$${n}${part}`), origins.get(query) ?? null));
 }
 
 // So may Nodemailer. But its transport is an emitter.
@@ -162,16 +171,11 @@ quietly(() => {
   hooks.createHook({
     init: (_id, type, _trigger, resource) => quietly(() => {
       if (type !== 'PROMISE' && type !== 'Timeout') return;
-      const from = origin(), prototype = Object.getPrototypeOf(resource);
+      const from = origin(type === 'PROMISE'), prototype = Object.getPrototypeOf(resource);
       if (from) origins.set(resource, type === 'PROMISE' ? from : { ...from, isDeferred: true });
       if (isNew(prototype)) watchPostgresJS(prototype);
     }),
   }).enable();
-  // A query builder that an async function returns runs in that function's promise, which is from its first line.
-  require('v8').promiseHooks?.onSettled((promise) => quietly(() => {
-    const made = origins.get(promise), now = made && origin(null);
-    if (now && now.place.file === made.place.file) origins.set(promise, now);
-  }));
 
   const { load } = Module.prototype;
   Module.prototype.load = function (file) {

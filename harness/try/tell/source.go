@@ -108,8 +108,9 @@ func sendersOf(line story.Line, h history.History, effects []history.Effect) (se
 	for _, op := range own.Operations {
 		senders = append(senders, statementsOf(op, h)...)
 	}
-	// The line names only tables, so the first write to any of them is right.
+	// The line names only tables, in the order of the alphabet. It gets the first write to the first one.
 	senders = narrowed(senders, func(op *history.Operation) bool { return len(op.Writes) > 0 })
+	slices.SortStableFunc(senders, func(a, b *history.Operation) int { return slices.Compare(a.Writes, b.Writes) })
 	return senders[:min(1, len(senders))]
 }
 
