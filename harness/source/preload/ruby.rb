@@ -19,10 +19,12 @@ module LostreplySource
 
   def self.place
     found = nil
-    caller_locations.each do |frame|
+    caller_locations.each_cons(2) do |callee, frame|
       file = frame.absolute_path or next
       owner = owner_of(file)
-      return [owner, frame.lineno, file] if owner == 'project'
+      # All writes of a model pass through its override of the ORM's method. Its caller says more.
+      is_override = frame.base_label == callee.base_label && %w[create_or_update destroy save save!].include?(frame.base_label)
+      return [owner, frame.lineno, file] if owner == 'project' && !is_override
 
       found ||= [owner, frame.lineno, file] if owner
       break if ['<top (required)>', '<main>'].include?(frame.label) # the rest has only loaded this file

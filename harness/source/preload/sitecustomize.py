@@ -56,17 +56,19 @@ def owner_of(file):
 
 
 def place():
-    frame, found = sys._getframe(), ("", 0, "")
+    frame, callee, found = sys._getframe(), "", ("", 0, "")
     while frame:
         file = os.path.join(START, frame.f_code.co_filename)
         if file.endswith(("/asyncio/events.py", "/asyncio/runners.py")):  # the rest has only started the loop
             break
         owner = owner_of(file)
-        if owner == "project":
+        # All writes of a model pass through its override of the ORM's method. Its caller says more.
+        is_override = frame.f_code.co_name == callee and callee in ("save", "delete")
+        if owner == "project" and not is_override:
             return owner, frame.f_lineno, file
         if owner and not found[0]:
             found = owner, frame.f_lineno, file
-        frame = frame.f_back
+        frame, callee = frame.f_back, frame.f_code.co_name
     return found
 
 
