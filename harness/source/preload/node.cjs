@@ -27,6 +27,7 @@ function ownerOf(file) {
   if (!path.isAbsolute(file)) return undefined;
   const name = packageOf(file);
   if (!name) return 'project';
+  if (/\/node_modules\/@[^/]+\/utils\//.test(file)) return undefined; // such a sister wraps the ORM for all others
   return started && !LAUNCHERS.test(started) && (name + '-').startsWith(started + '-') ? 'package' : undefined;
 }
 
