@@ -3,6 +3,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -34,6 +35,14 @@ type Part struct {
 
 // Examine calls found for each part, as soon as it is known. Slow steps, such as a download, go to log.
 func Examine(ctx context.Context, log func(string), found func(Part)) (err error) {
+	clock := Part{Name: "clock", Use: "lets hours pass at once", Optional: true}
+	if gap := listenGap(); gap != "" { // all other parts would fail for this reason
+		found(Part{Name: "listen", Gap: gap})
+		if clock.Gap = ptraceGap(); clock.Gap != "" {
+			found(clock)
+		}
+		return nil
+	}
 	var mutex sync.Mutex
 	var layerGaps []string
 	shared, err := prepare.Open(prepare.Options{Effects: true, Log: func(line string) {
@@ -65,9 +74,8 @@ func Examine(ctx context.Context, log func(string), found func(Part)) (err error
 		layers.Gap = "they need namespaces"
 	}
 	found(layers)
-	clock := Part{Name: "clock", Use: "lets hours pass at once", Optional: true}
 	if why := shared.WhyRealClock(ctx); why != "" {
-		clock.Gap = "programs run in real time: " + why
+		clock.Gap = cmp.Or(ptraceGap(), "programs run in real time: "+why)
 	}
 	found(clock)
 	for _, kind := range all.Kinds {
