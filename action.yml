@@ -1,9 +1,17 @@
 name: lostreply
 description: Tests whether your worker loses or repeats work when it crashes, or when a reply is lost.
 inputs:
+  time:
+    description: How long try looks for new bugs. It begins with what has changed.
+    default: 5m
   arguments:
-    description: The arguments of lostreply, as in a shell. By default it runs your scenarios.
-    default: --no-skips --format github,html --out lostreply-out
+    description: Run lostreply only once, with these arguments, as in a shell. By default, it runs try and then your scenarios.
+    default: ""
+  setup-cache-key:
+    description: >-
+      A hash of all files that --setup reads. If it is given, the setup's rows and files go into GitHub's cache, with any
+      secrets in them.
+    default: ""
   artifact:
     description: The name under which the report is kept. Each job of a matrix needs its own.
     default: lostreply
@@ -12,27 +20,60 @@ runs:
   steps:
     - uses: actions/setup-go@v5
       with: {go-version-file: "${{ github.action_path }}/go.mod", cache: false}
-    - name: Name the cache
+    - name: Name the caches
       id: cache
       shell: bash
-      run: echo "key=$(sha256sum <"$GITHUB_ACTION_PATH/go.sum" | cut -c-16)" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v4 # without what --setup has made, which may hold secrets
+      run: |
+        echo "key=$(sha256sum <"$GITHUB_ACTION_PATH/go.sum" | cut -c-16)" >>"$GITHUB_OUTPUT"
+        echo "day=$(date -u +%F)" >>"$GITHUB_OUTPUT"
+    - uses: actions/cache@v4 # without the setup's result, recorded runs and images, which may hold secrets
       with:
         key: lostreply-${{ runner.arch }}-${{ steps.cache.outputs.key }}
         path: |
           ~/.cache/lostreply/*
           !~/.cache/lostreply/setup
+          !~/.cache/lostreply/tries
+          !~/.cache/lostreply/images
           ~/.cache/go-build
           ~/go/pkg/mod
+    - uses: actions/cache@v4 # it never updates an entry, so the key has all that makes a setup run again
+      if: inputs.setup-cache-key != ''
+      with:
+        key: lostreply-setup-${{ runner.arch }}-${{ steps.cache.outputs.key }}-${{ steps.cache.outputs.day }}-${{ hashFiles('lostreply-tests/system.yaml') }}-${{ inputs.setup-cache-key }}
+        path: ~/.cache/lostreply/setup
     - name: Allow namespaces
       shell: bash
       run: |
         setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
         [ ! -e $setting ] || echo 0 | sudo tee $setting
+    - name: Take the base branch's points # those of the pull request may have its change already
+      shell: bash
+      env: {BASE: "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}"}
+      run: |
+        points=lostreply-tests/points.txt
+        [ -n "$BASE" ] && [ -d lostreply-tests ] || exit 0
+        git cat-file -e "$BASE" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
+          echo "::error::The base branch can't be fetched. Give actions/checkout the input fetch-depth: 0."
+          exit 3
+        }
+        rm -f $points
+        [ -z "$(git ls-tree "$BASE" $points)" ] || git show "$BASE:./$points" >$points
     - name: Run lostreply
       shell: bash
-      env: {ARGUMENTS: "${{ inputs.arguments }}"}
-      run: eval "\"\$GITHUB_ACTION_PATH/run.sh\" $ARGUMENTS"
+      env:
+        ARGUMENTS: ${{ inputs.arguments }}
+        LOSTREPLY_TIME: ${{ inputs.time }}
+        LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
+      run: |
+        lostreply=$GITHUB_ACTION_PATH/run.sh status=0
+        [ -z "$ARGUMENTS" ] || eval "exec \"\$lostreply\" $ARGUMENTS"
+        if grep -qs '^try:' lostreply-tests/system.yaml; then
+          "$lostreply" try --time "$LOSTREPLY_TIME" || status=$?
+        else
+          echo "::notice::lostreply-tests/system.yaml has no saved try, so only the scenarios run."
+        fi
+        "$lostreply" run --no-skips --format github,html --out lostreply-out
+        exit $status
     - uses: actions/upload-artifact@v4
       if: always()
       with:
