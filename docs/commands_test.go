@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/testinput"
+	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/plan"
 )
 
@@ -76,7 +77,7 @@ func commandsOf(t *testing.T) []string {
 	if err != nil {
 		t.Fatalf("lostreply --help: %v", err)
 	}
-	_, list, found := strings.Cut(string(out), "Commands:\n")
+	_, list, found := strings.Cut(string(out), "Flags:\n")
 	if !found {
 		t.Fatalf("the help lists no commands:\n%s", out)
 	}
@@ -91,9 +92,9 @@ var commandRow = regexp.MustCompile("(?m)^\\| `([a-z]+)(?: [^`]*)?` \\|")
 
 func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
-	before, rest, _ := strings.Cut(read(t, "docs", "TRY.md"), begin)
+	before, rest, _ := strings.Cut(read(t, "docs", "FAULTS.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	generated(t, "docs/TRY.md", []byte(before+begin+"\n"+plan.Table()+"\n"+end+after))
+	generated(t, "docs/FAULTS.md", []byte(before+begin+"\n"+plan.Table()+"\n"+end+after))
 }
 
 func TestRules(t *testing.T) {
@@ -102,7 +103,36 @@ func TestRules(t *testing.T) {
 	generated(t, "docs/RULES.md", []byte(before+begin+judge.RulesInMarkdown()))
 }
 
-// Every subcommand needs a row. Flags are documented in --help.
+func TestMistakes(t *testing.T) {
+	const begin = "<!-- mistakes -->\n"
+	before, _, _ := strings.Cut(read(t, "docs", "MISTAKES.md"), begin)
+	table, sections := "\n| mistake | what goes wrong |\n|---|---|\n", ""
+	for _, m := range mistake.All {
+		table += fmt.Sprintf("| [%s](#%[1]s) | %s |\n", m.Name, m.Summary)
+		sections += "\n" + m.Markdown()
+	}
+	generated(t, "docs/MISTAKES.md", []byte(before+begin+table+sections))
+}
+
+var commonFlag = regexp.MustCompile(`(?m)^ +(-h, --help|--version) .*\n+`)
+
+func TestFlags(t *testing.T) {
+	page := "# Flags\n\nThis page is generated from `lostreply COMMAND --help`. [COMMANDS.md](COMMANDS.md) has the overview.\n"
+	for _, word := range commandsOf(t) {
+		help := exec.Command(command(t), word, "--help")
+		help.Env = []string{"LOSTREPLY_COMMAND=lostreply", "COLUMNS=120"}
+		out, err := help.Output()
+		if err != nil {
+			t.Fatalf("lostreply %s --help: %v", word, err)
+		}
+		if text := commonFlag.ReplaceAllString(string(out), ""); longFlag.MatchString(text) {
+			page += fmt.Sprintf("\n## %s\n\n```\n%s```\n", word, text)
+		}
+	}
+	generated(t, "docs/FLAGS.md", []byte(page))
+}
+
+// Every subcommand needs a row.
 func TestCommandsTable(t *testing.T) {
 	table, _, _ := strings.Cut(read(t, "docs", "COMMANDS.md"), "\n## ")
 	var listed []string
@@ -136,8 +166,9 @@ func TestCommandLines(t *testing.T) {
 
 // wrongLine reports an unknown subcommand, flag or file in a command line.
 func wrongLine(root string, flags map[string][]string, line string) string {
+	line, _, _ = strings.Cut(line, " # ")
 	fields := strings.Fields(line)
-	if len(fields) == 0 || fields[0] != "./run.sh" {
+	if len(fields) == 0 || fields[0] != "./run.sh" && fields[0] != "lostreply" {
 		return ""
 	}
 	word, rest := "run", fields[1:]
@@ -151,7 +182,7 @@ func wrongLine(root string, flags map[string][]string, line string) string {
 			return fmt.Sprintf("`%s` has no flag --%s (%s)", word, name,
 				strings.Join(flags[word], ", "))
 		}
-		if strings.Contains(field, "/") {
+		if fields[0] == "./run.sh" && strings.Contains(field, "/") { // only that runs in the clone
 			if _, err := os.Stat(filepath.Join(root, field)); err != nil {
 				return err.Error()
 			}

@@ -21,8 +21,16 @@ func TestReadmeExample(t *testing.T) {
 	if status != 1 { // 1 means a finding
 		t.Fatalf("README.md's first command ends with exit status %d:\n%s", status, out)
 	}
-	if want, got := sameEachTime(blocksOf(t, "README.md", readme, "")[0].text), sameEachTime(out); want != got {
+	// The stand-in is written in Go, so its story has no lines of code.
+	shown := regexp.MustCompile(`(?m) +\S+\.ts:\d+$`).ReplaceAllString(blocksOf(t, "README.md", readme, "")[0].text, "")
+	if sameEachTime(shown) != sameEachTime(out) {
 		t.Errorf("README.md: the first command prints something else than the first screen shows\n%s", out)
+	}
+}
+
+func TestReadmeIsShort(t *testing.T) {
+	if lines := strings.Count(read(t, "README.md"), "\n"); lines > 130 {
+		t.Errorf("README.md has %d lines instead of at most 130: move something to docs", lines)
 	}
 }
 

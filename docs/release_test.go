@@ -51,10 +51,10 @@ func TestRecipes(t *testing.T) {
 	t.Setenv("PATH", filepath.Dir(command(t))+":"+os.Getenv("PATH"))
 	alone := sh(t, t.TempDir(), `lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0 | grep ' of the '`)
 	verdict, _, _ := strings.Cut(alone, "   ")
-	page := read(t, "docs/TRY.md")
+	page := read(t, "docs/MACHINES.md")
 	files := map[string]string{}
 	for name, info := range map[string]string{"workflow.yml": "workflow", "gitlab.yml": "gitlab", "job.yml": "kubernetes"} {
-		files[name] = blocksOf(t, "docs/TRY.md", page, "yaml "+info)[0].text
+		files[name] = blocksOf(t, "docs/MACHINES.md", page, "yaml "+info)[0].text
 	}
 	scripts(t, "recipes", files, "VERDICT="+verdict)
 }

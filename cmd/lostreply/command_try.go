@@ -49,7 +49,7 @@ type tryCommand struct {
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
 	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
 	Warm        bool              `help:"Let the programs live on even if they start quickly." xor:"starts"`
-	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/TRY.md lists them." placeholder:"KIND"`
+	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/FAULTS.md lists them." placeholder:"KIND"`
 	Skip        []string          `help:"Leave these kinds of faults out." placeholder:"KIND"`
 	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out, and then use join." placeholder:"I/N"`
