@@ -33,6 +33,10 @@ const (
 	RefreshSetupCache            // run the setup programs, and save their result
 )
 
+// setupKeyVariable lets the user say what a setup depends on, such as a hash of the migrations. Its value then stands for the
+// project's files, the other variables and lostreply's version. In CI, all three look new in each run.
+const setupKeyVariable = "LOSTREPLY_SETUP_KEY"
+
 // worthSaving is how long a setup must take, in real time, to be saved. A quicker one is not worth the disk.
 const worthSaving = 3 * time.Second
 
@@ -71,7 +75,7 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	entry := &savedSetup{folder: folder}
 	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
 	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
-		projectChanged(s.System, entry) {
+		os.Getenv(setupKeyVariable) == "" && projectChanged(s.System, entry) {
 		entry.Began, entry.Listings = realtime.Now(), listingsAbove(s.System)
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
@@ -87,7 +91,11 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	shared.savedSetups.Store(folder, entry)
 	shared.clocks.NoteSetupEnd(s.ClockOf().Start, entry.Ended)
 	shared.addSetupTime(s.ClockOf().Start, entry.Took)
-	shared.options.Log("the setup's result comes from the cache, as your files have not changed (--fresh runs it again)")
+	why := "your files have"
+	if os.Getenv(setupKeyVariable) != "" {
+		why = setupKeyVariable + " has"
+	}
+	shared.options.Log("the setup's result comes from the cache, as " + why + " not changed (--fresh runs it again)")
 	return entry, nil
 }
 
@@ -112,9 +120,6 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 	hash := sha256.New()
 	file, _ := filepath.Abs(s.System.File)
 	fmt.Fprintln(hash, file, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.System.Postgres)
-	if info, err := os.Stat("/proc/self/exe"); err == nil {
-		fmt.Fprintln(hash, info.Size(), info.ModTime().UTC())
-	}
 	for _, each := range storesWithSetup(s) {
 		fmt.Fprintln(hash, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
 		for _, name := range each.Setup {
@@ -124,6 +129,13 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 				fmt.Fprintln(hash, c.root.Image, c.root.Mounts, c.user, c.command, c.env)
 			}
 		}
+	}
+	if key := os.Getenv(setupKeyVariable); key != "" {
+		fmt.Fprintln(hash, key)
+		return fmt.Sprintf("%x", hash.Sum(nil)[:12])
+	}
+	if info, err := os.Stat("/proc/self/exe"); err == nil {
+		fmt.Fprintln(hash, info.Size(), info.ModTime().UTC())
 	}
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		if name, _, _ := strings.Cut(variable, "="); name != "_" && name != "OLDPWD" && name != "SHLVL" { // a shell's own

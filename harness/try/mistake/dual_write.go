@@ -1,8 +1,9 @@
 package mistake
 
 var dualWrite = Mistake{
-	Name:  "dual-write",
-	mends: []string{"check-then-act", "expired-lease"},
+	Name:           "dual-write",
+	mends:          []string{"check-then-act", "expired-lease"},
+	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To != r.repeat.first.To {
 			return r.advise(words(r.pair()[1])+" and "+words(mark.statement(""))+" go to two stores, so after an interruption the first is made again",
@@ -19,7 +20,7 @@ var dualWrite = Mistake{
 		if !done.Transactional && (done.Call != nil || r.loss.missing.Transactional) {
 			return r.advise(why, "before "+words(done)+", save that the work has begun. Look for such work from time to time, and finish it. Make each step safe to repeat", done, r.hit)
 		}
-		return r.advise(why, "save in the same transaction that "+missing+" is pending (an outbox). Retry it from there, and mark it as done only afterwards", done, r.hit)
+		return r.advise(why, "save in the same transaction that "+missing+" is pending (an outbox). Retry it from there until it succeeds. Make it safe to repeat, as with an idempotency key", done, r.hit)
 	},
 	Page: Page{
 		Summary: "Two systems must both change, and an interruption leaves only one changed",

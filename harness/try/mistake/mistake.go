@@ -22,6 +22,10 @@ type Mistake struct {
 	check func(r *run) *Diagnosis
 	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
 	mends []string
+	// LosesOrRepeats is true if it can do both. These are then two findings, with two names.
+	LosesOrRepeats bool
+	// IsPerSubject is true if each table that it harms needs its own fix. That also holds for all repeats.
+	IsPerSubject bool
 	Page
 }
 

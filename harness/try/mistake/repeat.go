@@ -172,7 +172,18 @@ func (r *run) mark() *change {
 	if !r.isSequel() || r.repeat.again.Call != nil || r.repeat.resent != nil || r.hit == nil || r.hit.WorkerID != r.repeat.first.WorkerID || r.retriesCommit() {
 		return nil
 	}
-	return last(r.remaining(), func(c *change) bool { return c.Call == nil && c.Shape != r.repeat.first.Shape })
+	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
+	later := filter(r.remaining(), func(c *change) bool { return c.Call == nil && c.Shape != r.repeat.first.Shape })
+	isLookedAt := func(c *change) bool {
+		return r.History.Any(func(op *history.Operation) bool {
+			return op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID && op.Verb != "insert" &&
+				slices.ContainsFunc(c.statement("").Writes, func(table string) bool { return table != r.harm.Table && names(op, table) })
+		})
+	}
+	if len(later) == 1 {
+		return later[0]
+	}
+	return cmp.Or(last(later, isLookedAt), last(later, func(c *change) bool { return c.statement("").Verb != "insert" }))
 }
 
 // retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading anything.
@@ -190,13 +201,18 @@ func (r *run) pair() []*history.Operation {
 	return []*history.Operation{r.repeat.again.statement(r.harm.Table), r.repeat.first.statement(r.harm.Table)}
 }
 
-// identity says from what a program can tell that two attempts are one piece of work.
-func (r *run) identity() string {
+// identity says from what a program can tell that two attempts are one call.
+func (r *run) identity() (text string) {
 	switch resent := r.repeat.resent; {
 	case resent == nil || resent.TakesJob() || r.programOf(r.repeat.again.Operation) != resent.To:
-		return "the JOB's id"
+		text = "the JOB's id"
 	case resent.Webhook != nil:
-		return "the id of the event's object"
+		text = "the id of the event's object"
+	default:
+		text = "an id that each copy of the request has"
 	}
-	return "an id that each copy of the request has"
+	if len(filter(r.usual, func(c *change) bool { return c.To == r.repeat.again.To })) > 1 {
+		text += ", and from what tells its calls apart"
+	}
+	return text
 }

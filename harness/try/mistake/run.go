@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"unicode"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -217,8 +218,16 @@ func succeeded(request *history.Operation) bool {
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
 	return last(r.History.Operations, func(read *history.Operation) bool {
 		return read.WorkerID == op.WorkerID && read.ID < op.ID && read.Access == history.Reads && read.Kind == history.Query &&
-			(slices.Contains(tables, read.Object) || read.Item != "" && read.Item == op.Item)
+			(slices.ContainsFunc(tables, func(table string) bool { return names(read, table) }) || read.Item != "" && read.Item == op.Item)
 	})
+}
+
+// names reports whether a query names a table, perhaps in a join.
+func names(query *history.Operation, table string) bool {
+	text, _ := query.Request.Content()
+	return query.Object == table || query.Transactional && slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
+		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	}), table)
 }
 
 func filter[T any](all []T, match func(T) bool) []T {

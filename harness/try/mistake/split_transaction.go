@@ -3,8 +3,9 @@ package mistake
 import "slices"
 
 var splitTransaction = Mistake{
-	Name:  "split-transaction",
-	mends: []string{"check-then-act", "expired-lease", "blind-retry"},
+	Name:           "split-transaction",
+	mends:          []string{"check-then-act", "expired-lease", "blind-retry"},
+	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
 			return r.advise(words(r.pair()[1])+" and "+words(mark.statement(""))+" are committed separately, so after an interruption the first is made again",

@@ -7,7 +7,8 @@ import (
 )
 
 var swallowedError = Mistake{
-	Name: "swallowed-error",
+	Name:           "swallowed-error",
+	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if r.staysInTransaction() {
 			return r.advise("this error undoes only its statement, and the worker goes on in the same transaction", "roll back before you try again", r.hit)

@@ -5,7 +5,8 @@ import (
 )
 
 var unknownAsFailure = Mistake{
-	Name: "unknown-as-failure",
+	Name:           "unknown-as-failure",
+	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		switch {
 		case r.reacts(isRefused):

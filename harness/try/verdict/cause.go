@@ -24,7 +24,8 @@ type Cause struct {
 // IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a charge,
 // and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
-	return a == b && (a.Kind != judge.Twice || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
+	m, _ := mistake.Named(a.Mistake)
+	return a == b && (a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
 }
 
 // Blame is one cause of a run's harms. Most runs have only one.
@@ -90,6 +91,8 @@ func (d *decider) nameOf(c Cause, harm judge.Difference) string {
 	}
 	if harm.Kind == judge.Twice && c.Kind != judge.Twice { // to accept a lost mail is not to accept a second one
 		c.Mistake = ""
+	} else if m, _ := mistake.Named(c.Mistake); m.LosesOrRepeats && c.Kind == judge.Twice {
+		subject += "-twice"
 	}
 	return plan.NameFrom(subject+"-"+cmp.Or(c.Mistake, harm.Kind.String()), "-")
 }

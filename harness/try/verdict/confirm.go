@@ -48,9 +48,8 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 					all, isSettled = slices.DeleteFunc(all, func(o Outcome) bool { return o.Key == warm.Key }), false
 				}
 			case c.instead != nil:
-				if at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == f.Run.Key && o.Doubt == "" }); at >= 0 {
-					all[at], isSettled = *c.instead, false
-				}
+				d.replace(all, f.Run, *c.instead)
+				isSettled = false
 			default:
 				found[i].Confirmation = c
 			}
@@ -58,6 +57,18 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 		if isSettled {
 			return d.withColdProof(found), all
 		}
+	}
+}
+
+// replace puts another outcome in place of a finding's run. A doubt about one of a run's mistakes leaves its other ones standing.
+func (d *decider) replace(all []Outcome, run, instead Outcome) {
+	switch at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == run.Key && o.Doubt == "" }); {
+	case at < 0: // another finding has replaced it
+	case instead.Doubt != "" && len(all[at].Blames) > 1:
+		all[at].Blames = slices.DeleteFunc(slices.Clone(all[at].Blames), func(b Blame) bool { return b.Cause == run.Cause })
+		d.unconfirmed = append(d.unconfirmed, run.Fault.Title+": "+instead.Doubt)
+	default:
+		all[at] = instead
 	}
 }
 

@@ -161,7 +161,7 @@ type decider struct {
 	wishes []Wish
 	lacks  *Wish // the first run that the current step has missed. What else it needs may depend on that one
 
-	unconfirmed []string // what only warm runs have shown so far
+	unconfirmed []string // what no repeat has confirmed
 }
 
 // run returns a run, or notes that it is lacking.

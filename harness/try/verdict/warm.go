@@ -124,7 +124,7 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		return c
 	}
 	for _, f := range found {
-		at := slices.IndexFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || confirmationOf(o).Tries > 0 })
+		at := slices.IndexFunc(f.Runs, func(o Outcome) bool { return o.Cause == f.Run.Cause && (!o.IsWarm() || confirmationOf(o).Tries > 0) })
 		if at > 0 {
 			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
 			f.Test, f.Confirmation = d.testOf(f.Runs[0], f.Runs[0].Caused[0]), confirmationOf(f.Runs[0])
