@@ -228,7 +228,7 @@ func TestVerdicts(t *testing.T) {
 		"at least once, never":        {baseline: charge, run: "", roles: Roles{"stripe.*": AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
 		"a declared result": {
 			baseline: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
-			roles: Roles{"main.users.n": Result}, want: "DONE TWICE: users.n is 8, and not 9",
+			roles: Roles{"main.users.n": Result}, want: "DONE TWICE: users.n is 8 instead of 9",
 		},
 		"a state that somebody looks after": {
 			baseline: due + charge + paid, run: due + failure, refused: due + failure, roles: Roles{"orders.status:failed": Ignore}, want: "note",
@@ -239,7 +239,7 @@ func TestVerdicts(t *testing.T) {
 		"a PUT with a time, twice": {baseline: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "later"}`},
 		"an old PUT after a new one": {
 			baseline: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
-			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls, and not 2",
+			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls instead of 2",
 		},
 		"a part is refunded": {
 			baseline: charge, run: charge + charge + `POST stripe.refund {"charge": "ch_1", "amount": 49}`,
@@ -249,7 +249,7 @@ func TestVerdicts(t *testing.T) {
 			baseline: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "LOST: plans.until stays as it was",
 		},
 		"a date moves twice": {
-			baseline: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "DONE TWICE: plans.until is 2035-01-15, and not 2031-01-08",
+			baseline: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"};` + paid, want: "DONE TWICE: plans.until is 2035-01-15 instead of 2031-01-08",
 			run: due + `plans 7* {"until": "203DAY-01-08"}|{"until": "203DAY-01-01"}; plans 7 {"until": "203DAY-01-15"};` + paid,
 		},
 		"a time is set twice": {
@@ -262,7 +262,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a debit among interest": {
 			idle: `ledger 1 {"cents": 1DAY}`, job: "4900", baseline: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}`,
-			run: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}; ledger 3 {"cents": -4900}`, want: "DONE TWICE: 2 rows in ledger, and not 1",
+			run: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}; ledger 3 {"cents": -4900}`, want: "DONE TWICE: 2 rows in ledger instead of 1",
 		},
 		"a recurring job beside the job": {
 			idle:     `jobs a1* {"s": "busy"}|{"s": "idle", "kind": "cleanup"}; jobs a1 {"s": "idle"}`,
@@ -287,7 +287,7 @@ func TestVerdicts(t *testing.T) {
 		"the same key": {baseline: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
 		"the same PUT": {baseline: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
 		"a read twice": {baseline: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
-		"another body": {baseline: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0, and not 4900"},
+		"another body": {baseline: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0 instead of 4900"},
 		"a later id":   {baseline: `POST crm.note {"invoice_id": SEQ, "text": "for ch_SEQ"}`, run: `POST crm.note {"invoice_id": 2, "text": "for ch_2"}`},
 		"a reference to a later id": {
 			baseline: `events SEQ {"kind": "invite"}; revisions 1 {"event": SEQ}`, run: `events 3 {"kind": "invite"}; revisions 1 {"event": 3}`,
@@ -298,7 +298,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a dated text": {
 			baseline: charge + `POST crm.note {"text": "DATE: 49.00 paid"}`, run: charge + `POST crm.note {"text": "DATE: 0.00 paid"}`,
-			want: "WRONG: the call to crm has text 2026-05-05: 0.00 paid, and not 2026-01-01: 49.00 paid",
+			want: "WRONG: the call to crm has text 2026-05-05: 0.00 paid instead of 2026-01-01: 49.00 paid",
 		},
 		"one of two jobs twice": {
 			baseline: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
@@ -336,11 +336,11 @@ func TestVerdicts(t *testing.T) {
 
 		"a row with the job's amount twice": {
 			job: "4900", baseline: due + payment + paid, run: due + payment + strings.Replace(payment, " 1 ", " 2 ", 1) + paid,
-			want: "DONE TWICE: 2 rows in lease_payments, and not 1",
+			want: "DONE TWICE: 2 rows in lease_payments instead of 1",
 		},
 		"a log with the amount": {
 			baseline: `payment_log 1 {"cents": 4900}`, run: `payment_log 1 {"cents": 4900}; payment_log 2 {"cents": 4900}`,
-			want: "DONE TWICE: 2 rows in payment_log, and not 1",
+			want: "DONE TWICE: 2 rows in payment_log instead of 1",
 		},
 		"a log": {baseline: charge + `job_log 1 {"line": "a"}`, run: charge + `job_log 1 {"line": "a"}; job_log 2 {"line": "a"}`, want: "job_log?"},
 		"a log by another name": {
@@ -353,12 +353,12 @@ func TestVerdicts(t *testing.T) {
 		"a balance twice": {
 			baseline: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
 			run:      `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,
-			want:     "DONE TWICE: wallets.data.balance is 198, and not 149",
+			want:     "DONE TWICE: wallets.data.balance is 198 instead of 149",
 		},
 		"a balance that depends on the date, twice": {
 			baseline: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
 			run:      `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
-			want:     "DONE TWICE: wallets.balance is 200, and not 110",
+			want:     "DONE TWICE: wallets.balance is 200 instead of 110",
 		},
 		"a refund less its fee, only after a fault": {
 			baseline: charge, run: charge + `fault; wallets 7* {"balance": 4970}|{"balance": 100}`, want: "wallets.balance?",
@@ -370,7 +370,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a balance never": {
 			job: "49", baseline: due + paid + `wallets 7* {"balance": 149}|{"balance": 100}`, run: due + paid,
-			want: "LOST: wallets.balance is 100, and not 149",
+			want: "LOST: wallets.balance is 100 instead of 149",
 		},
 		"an upsert of one twice": {
 			baseline: `wallets 1 {"credits": 1}`, run: `wallets 1 {"credits": 1}; wallets 1 {"credits": 2}`,
@@ -380,7 +380,7 @@ func TestVerdicts(t *testing.T) {
 			baseline: `redis stock {"a": "1", "b": "x"}`, run: `redis stock {"a": "1", "b": "x"}; redis stock {"a": "2", "b": "x"}`,
 			want: "stock[a]?",
 		},
-		"an item twice": {baseline: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs, and not 1"},
+		"an item twice": {baseline: `redis jobs ["a"]`, run: `redis jobs ["a"]; redis jobs ["a", "a"]`, want: "DONE TWICE: 2 items in jobs instead of 1"},
 		"a counter of claims, whatever its name": {
 			baseline: `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"s": "paid"}`,
 			run:      `orders 1 {"s": "due", "n": 0}; orders 1 {"s": "taken", "n": 1}; orders 1 {"n": 2}; orders 1 {"s": "paid"}`,
@@ -408,11 +408,11 @@ func TestVerdicts(t *testing.T) {
 		"a balance with a fee, twice": {
 			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`,
 			run:  fee + `wallets 7 {"balance": 5888}; wallets 7 {"balance": 5876}; wallets 7 {"balance": 10776}`,
-			want: "DONE TWICE: the order moves wallets.balance by 9800, and not by 4900",
+			want: "DONE TWICE: the order moves wallets.balance by 9800 instead of 4900",
 		},
 		"a balance with a fee, never": {
 			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`, run: fee,
-			want: "LOST: the order moves wallets.balance by 0, and not by 4900",
+			want: "LOST: the order moves wallets.balance by 0 instead of 4900",
 		},
 		"a balance with more fees": {
 			idle: fee, baseline: fee + `wallets 7 {"balance": 5888}`,
@@ -428,7 +428,7 @@ func TestVerdicts(t *testing.T) {
 			idle:     `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "DATE"}`,
 			baseline: `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "paid"}`,
 			run:      `events 1 {"kind": "alive", "at": "DATE"}; events 2 {"kind": "alive", "at": "x"}; events 3 {"kind": "paid"}; events 4 {"kind": "paid"}`,
-			want:     "DONE TWICE: 2 rows in events, and not 1",
+			want:     "DONE TWICE: 2 rows in events instead of 1",
 		},
 
 		"stuck":             {baseline: due + claim + charge + paid, run: due + claim + "fault", want: "STUCK: orders.status stays taken"},
@@ -483,7 +483,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a message again, with another id": {
 			baseline: `queue news {"body": "id-DAY-1"}`, run: `queue news {"body": "id-DAY-1"}; fault; queue news {"body": "id-DAY-2"}`,
-			want: "DONE TWICE: 2 messages in news, and not 1",
+			want: "DONE TWICE: 2 messages in news instead of 1",
 		},
 		"the same message again, with a later time": {
 			baseline: `queue news {"body": "1", "at": 100000000DAY000}`, want: "note",
@@ -492,7 +492,7 @@ func TestVerdicts(t *testing.T) {
 		"a message again, with an id that is as long as a time": {
 			baseline: `queue news {"body": "1", "n": 200000000000000000DAY}`,
 			run:      `queue news {"body": "1", "n": 2000000000000000007}; fault; queue news {"body": "1", "n": 2000000000000000008}`,
-			want:     "DONE TWICE: 2 messages in news, and not 1",
+			want:     "DONE TWICE: 2 messages in news instead of 1",
 		},
 		"a dead letter, but charged": {
 			baseline: due + charge + "orders 1 gone", run: due + charge + `fault; orders 1 gone; dead_letters 1 {"job": 1}`,
@@ -510,7 +510,7 @@ func TestVerdicts(t *testing.T) {
 		"a result that expires is doubled": {
 			baseline: `posts 1 {"text": "hi"}; later; posts 1 gone`,
 			run:      `posts 1 {"text": "hi"}; fault; posts 2 {"text": "hi"}; later; posts 1 gone; posts 2 gone`,
-			want:     "DONE TWICE: 2 rows in posts, and not 1",
+			want:     "DONE TWICE: 2 rows in posts instead of 1",
 		},
 		"a result that expires is undone at once, and made again": {
 			baseline: `posts 1 {"text": "hi"}; later; posts 1 gone`,
@@ -539,9 +539,9 @@ func TestVerdicts(t *testing.T) {
 			baseline: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
 		},
 		"a copy is refused as a repeat": {baseline: "request 200;" + charge, run: "request 0;" + charge + "again 409"},
-		"accepted, and not saved": {
+		"accepted instead of saved": {
 			baseline: `request 200; plans 1* {"plan": "pro"}|{"plan": "free"}`, run: "request 200",
-			want: "LOST: plans.plan is free, and not pro",
+			want: "LOST: plans.plan is free instead of pro",
 		},
 
 		"gives up at a rate limit": {
@@ -613,14 +613,14 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 	}
 	then := func(amount int) string { return fmt.Sprintf(`%s POST stripe.charge {"amount": %d}`, charge, amount) }
 	reverse := map[string]string{"the last one stays": balance(0, 5300, 4900)}
-	const lost = "WRONG: with 2 orders, wallets.balance is %d, and not 10300"
+	const lost = "WRONG: with 2 orders, wallets.balance is %d instead of 10300"
 	for name, c := range map[string]struct{ baseline, together, inTurn, want string }{
 		"both at once":       {balance(100, 5000), balance(100, 10300), balance(100, 5000, 10300), ""},
 		"only the first":     {balance(100, 5000), balance(100, 5000), balance(100, 5000, 10300), fmt.Sprintf(lost, 5000)},
 		"one over the other": {balance(100, 5000), balance(100, 5000, 5400), balance(100, 5000, 10300), fmt.Sprintf(lost, 5400)},
 		"the last one stays": {balance(0, 4900), balance(0, 5300, 4900), balance(0, 4900, 5300), ""},
 		"a bonus a day":      {balance(0, 50), balance(0, 50), balance(0, 50, 100), ""},
-		"a total in memory":  {charge, then(10200), then(5300), "WRONG: with 2 orders, the call to stripe has amount 10200, and not 5300"},
+		"a total in memory":  {charge, then(10200), then(5300), "WRONG: with 2 orders, the call to stripe has amount 10200 instead of 5300"},
 		"a stale amount":     {charge, then(4900), then(5300), "WRONG: with 2 orders, one call is made twice, and another never"},
 		"a total in a table": {charge, then(10200), then(10200), ""},
 		"one price":          {charge, then(4900), then(4900), ""},
@@ -646,17 +646,17 @@ func TestOrders(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ baseline, other, run, want string }{
 		"both sums":                  {first + both, second + both, second + both, ""},
-		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000, and not 10300"},
+		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000 instead of 10300"},
 		"either may win":             {ann, bob, bob, ""},
-		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob, and not ann"},
+		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob instead of ann"},
 		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
 		"each pays for the other": {
 			pays("ann", 4900) + pays("bob", 5300), "", pays("bob", 4900) + pays("ann", 5300),
-			"WRONG: the call to bank has customer bob, and not ann; WRONG: the call to bank has customer ann, and not bob",
+			"WRONG: the call to bank has customer bob instead of ann; WRONG: the call to bank has customer ann instead of bob",
 		},
 		"a row that two jobs add once": {
 			`deposits 1 {}; accounts 1 {"name": "shop"}`, `deposits 1 {}; accounts 1 {"name": "shop"}`,
-			`deposits 1 {}; accounts 1 {"name": "shop"}; accounts 2 {"name": "shop"}`, "DONE TWICE: 2 rows in accounts, and not 1",
+			`deposits 1 {}; accounts 1 {"name": "shop"}; accounts 2 {"name": "shop"}`, "DONE TWICE: 2 rows in accounts instead of 1",
 		},
 		"a 5xx that only the rival causes": {
 			"request 200;" + invoice, "request 200;" + invoice, "request 500; again 200;" + invoice,

@@ -77,7 +77,7 @@ var Rules = []struct {
 		"With `orders.status:review: ignore`, an order may end as `review`, without its charge and its mail."},
 	{Accepted, byUser,
 		"A finding under `accept` in system.yaml is only a note. That covers nothing else that the same run does wrong.",
-		"With `accept: {smtp-send-twice: REASON}`, 2 mails pass. If the same crash also takes 10 credits instead of 5, that is reported."},
+		"With `accept: {smtp-send-blind-retry: REASON}`, 2 mails pass. If the same crash also takes 10 credits instead of 5, that is reported."},
 	{SameKey, byProtocol,
 		"A service that is known to honour idempotency keys ignores a repeat with the same key.",
 		"Stripe gets the charge with the key `order-1` twice, and charges once. At an unknown service, this is a question."},

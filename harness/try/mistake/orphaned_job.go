@@ -14,6 +14,10 @@ var orphanedJob = Mistake{
 		if claim == nil {
 			return nil
 		}
+		if claim.TakesJob() {
+			return r.advise("the queue keeps the job as taken, and nothing gives it to another worker",
+				"take jobs back that a worker has had for too long, as XAUTOCLAIM does in a Redis stream. First make each step safe to repeat", claim.Operation, r.hit)
+		}
 		return r.advise("the JOB is marked as begun, and nothing picks it up if its work is interrupted",
 			"look for JOBs that stay in this state too long, and take them up again. First make each step safe to repeat", claim.statement(r.harm.Table), r.hit)
 	},

@@ -1,6 +1,10 @@
 package mistake
 
-import "slices"
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
 
 var splitTransaction = Mistake{
 	Name:           "split-transaction",
@@ -8,15 +12,15 @@ var splitTransaction = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
-			return r.advise(words(r.pair()[1])+" and "+words(mark.statement(""))+" are committed separately, so after an interruption the first is made again",
-				"make both in one transaction. In that, first lock the JOB and check that it is not done yet", r.pair()...)
+			return r.advise(words(r.pair()[1])+" and "+laterWords(mark.statement(""), r.pair()[1])+" are committed separately, so after an interruption the first is made again",
+				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet", r.pair()...)
 		}
 		if !r.isHalfDone() && !r.failsHalfDone() || r.claim() != nil || !r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
 		done := r.loss.done.statement("")
-		return r.advise(words(done)+" is committed by itself, so after an interruption "+words(r.loss.missing.statement(r.harm.Table))+" is never made",
-			"make both in one transaction", done, r.hit)
+		return r.advise(words(done)+" is committed by itself, so after an interruption "+laterWords(r.loss.missing.statement(r.harm.Table), done)+" is never made",
+			"make both in one transaction, on one connection", done, r.hit)
 	},
 	Page: Page{
 		Summary: "Two writes that belong together are committed separately",
@@ -49,4 +53,12 @@ func (r *run) failsHalfDone() bool {
 		slices.ContainsFunc(r.hit.Writes, func(table string) bool {
 			return table != r.harm.Table && slices.Contains(l.done.statement(table).Writes, table)
 		})
+}
+
+// laterWords tells a write from an earlier one to the same table.
+func laterWords(op, earlier *history.Operation) string {
+	if words(op) == words(earlier) {
+		return "a later one"
+	}
+	return words(op)
 }
