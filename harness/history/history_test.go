@@ -60,7 +60,7 @@ func filled(text string) history.History {
 	}
 	var h history.History
 	fill(reflect.ValueOf(&h).Elem())
-	h.Operations[0].Rewinds, h.Operations[0].Source = 0, nil // they are never saved
+	h.Operations[0].Rewinds, h.Operations[0].Source, h.Operations[0].Shown = 0, nil, false // they are never saved
 	return h
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // Operation is one thing that a worker did: a request joined with its reply, or the worker's exit.
@@ -165,6 +166,14 @@ func (op *Operation) Has(name string) bool { return slices.Contains(op.Names, na
 // IsRouted reports whether it is a call to another program that has a method and a path: by HTTP or gRPC.
 func (op *Operation) IsRouted() bool {
 	return op.Kind == PeerCall && op.Object != "" && (!op.Opaque || op.Verb == http.MethodPost)
+}
+
+// Mentions reports whether a query has the name of a table or a column anywhere, such as in a join.
+func (op *Operation) Mentions(name string) bool {
+	text, _ := op.Request.Content()
+	return op.Object == name || op.Transactional && slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
+		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
+	}), name)
 }
 
 // TakesJob reports whether a program gets a job or a message from a queue with it.

@@ -54,8 +54,15 @@ func FocusOf(h history.History, all []Line, effects []history.Effect) (f Focus) 
 		}
 	}
 	for _, name := range names {
-		first, last := slices.Min(numbers[name]), slices.Max(numbers[name])
-		f.Operations = append(f.Operations, strings.TrimSuffix(fmt.Sprintf("%s #%d-%d", name, first, last), fmt.Sprint("-", first)))
+		for _, first := range numbers[name] {
+			last := first
+			for slices.Contains(numbers[name], last+1) {
+				last++
+			}
+			if !slices.Contains(numbers[name], first-1) {
+				f.Operations = append(f.Operations, strings.TrimSuffix(fmt.Sprintf("%s #%d-%d", name, first, last), fmt.Sprint("-", first)))
+			}
+		}
 	}
 	for _, e := range effects {
 		columns, _ := e.After.(map[string]any)

@@ -48,7 +48,8 @@ func repeatsAt(all []Line) (round, times, end int) {
 		if a.Again { // each such call has its own random key
 			a.Key = b.Key
 		}
-		return sameText(a, b)
+		mayDiffer := a.Done != "" && a.Done != ignoredRepeat && !a.Database && !a.Again // in what the line does not show
+		return sameText(a, b) && !mayDiffer
 	}
 	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {
 		if size > len(places) || size > 1 && all[places[size-1]].sends { // a request begins a round

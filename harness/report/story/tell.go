@@ -96,6 +96,12 @@ func (t *teller) queryText(op *history.Operation) string {
 // addShown adds the line of a query that has changed nothing.
 func (t *teller) addShown(e history.Event) {
 	line := arrowLine(e, "reads "+cmp.Or(e.Object, e.Item))
+	if at := slices.IndexFunc(t.events, func(write history.Event) bool {
+		return write.Shown && len(write.Writes) > 0 && e.Mentions(write.Writes[0])
+	}); at >= 0 &&
+		t.events[at].Writes[0] != e.Object {
+		line.What += " with " + t.events[at].Writes[0]
+	}
 	if e.ErrorCode != "" {
 		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode
 	} else if e.Idle {
@@ -323,6 +329,8 @@ func (t *teller) callLine(e history.Event) Line {
 	return arrowLine(e, cmp.Or(e.Story, t.known[e.Names[0]].Does, "calls "+e.Label()))
 }
 
+const ignoredRepeat = "a repeat: nothing new is done"
+
 // addOutcome adds the line of a call that has arrived, and a line for a reply that the service's script withheld.
 func (t *teller) addOutcome(e history.Event) {
 	call, line := e.Call, t.callLine(e)
@@ -341,7 +349,7 @@ func (t *teller) addOutcome(e history.Event) {
 	}
 	switch done := cmp.Or(call.Done, "accepted"); {
 	case call.Replayed:
-		line.Done = "a repeat: nothing new is done"
+		line.Done = ignoredRepeat
 	case call.Accepted && t.accepted[fingerprint]:
 		line.Done, line.Again = done+" again", true
 	case call.Accepted:

@@ -109,11 +109,19 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 			continue
 		}
 		// In a lost update, a write may do harm by saving the value that is there already.
-		isShown := slices.ContainsFunc(commit.Statements, func(op *history.Operation) bool { return op.Shown && slices.Contains(op.Writes, e.Object) })
+		overwrites := func(column string) bool {
+			return slices.ContainsFunc(telling, func(earlier history.Effect) bool {
+				values, _ := earlier.After.(map[string]any)
+				return earlier.Object == e.Object && earlier.ID == e.ID && earlier.Before != nil && values[column] != nil &&
+					commits.Of(earlier.Place, earlier.Transaction).Session != commit.Session
+			}) && slices.ContainsFunc(commit.Statements, func(op *history.Operation) bool {
+				return op.Shown && slices.Contains(op.Writes, e.Object) && op.Mentions(column)
+			})
+		}
 		old, now := map[string]any{}, map[string]any{}
 		for name, value := range after {
 			_, isDocument := value.(map[string]any)
-			if matters(e, name) && !isDocument && (fmt.Sprint(value) != fmt.Sprint(before[name]) || isShown && !Changes(e)) {
+			if matters(e, name) && !isDocument && (fmt.Sprint(value) != fmt.Sprint(before[name]) || overwrites(name)) {
 				old[name], now[name] = before[name], value
 			}
 		}

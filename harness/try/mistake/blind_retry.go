@@ -21,7 +21,7 @@ var blindRetry = Mistake{
 		switch p := r.repeat; {
 		case p.again.Call == nil:
 			return r.advise("the worker does not hear that "+words(r.pair()[1])+" has succeeded, and makes it again",
-				"save a unique id of the JOB together with the change, and make the change only if that id is new", r.pair()...)
+				"save a unique id of the JOB together with the change, and make the change only if that id is new. If it is a library that repeats it, turn that off", r.pair()...)
 		case p.again.Call.Key != "":
 			return r.advise("the call is repeated with the same key, but "+p.again.Server+" does not know that any more",
 				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded", r.pair()...)

@@ -148,7 +148,7 @@ func (r *run) addsDouble(c *change) bool {
 
 // takesKeys reports whether the harmed call's service is known to honour idempotency keys.
 func (r *run) takesKeys() bool {
-	return !slices.Contains(r.Keyless, r.harm.Subject) && !slices.Contains(r.Known.UnknownKeys, r.harm.Subject)
+	return !slices.Contains(slices.Concat(r.Keyless, r.WithoutKey, r.Known.UnknownKeys), r.harm.Subject)
 }
 
 // wasInFlight reports whether the fault came after the first call, and before the program could note that anywhere.
@@ -177,7 +177,7 @@ func (r *run) mark() *change {
 	isLookedAt := func(c *change) bool {
 		return r.History.Any(func(op *history.Operation) bool {
 			return op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID && op.Verb != "insert" &&
-				slices.ContainsFunc(c.statement("").Writes, func(table string) bool { return table != r.harm.Table && names(op, table) })
+				slices.ContainsFunc(c.statement("").Writes, func(table string) bool { return table != r.harm.Table && op.Mentions(table) })
 		})
 	}
 	if len(later) == 1 {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"unicode"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -23,7 +22,8 @@ type Run struct {
 	Point      int
 	Heartbeats map[string]bool
 	// Keyless are the calls whose service is known to have no idempotency keys.
-	Keyless []string
+	// Those in WithoutKey have no key in system.yaml, although their service may take one.
+	Keyless, WithoutKey []string
 	// TimedOut is true if a program has stopped waiting for a reply that never came.
 	TimedOut bool
 }
@@ -216,18 +216,12 @@ func succeeded(request *history.Operation) bool {
 
 // readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
-	return last(r.History.Operations, func(read *history.Operation) bool {
+	reads := filter(r.History.Operations, func(read *history.Operation) bool {
 		return read.WorkerID == op.WorkerID && read.ID < op.ID && read.Access == history.Reads && read.Kind == history.Query &&
-			(slices.ContainsFunc(tables, func(table string) bool { return names(read, table) }) || read.Item != "" && read.Item == op.Item)
+			(slices.ContainsFunc(tables, func(table string) bool { return read.Mentions(table) }) || read.Item != "" && read.Item == op.Item)
 	})
-}
-
-// names reports whether a query names a table, perhaps in a join.
-func names(query *history.Operation, table string) bool {
-	text, _ := query.Request.Content()
-	return query.Object == table || query.Transactional && slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
-		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
-	}), table)
+	// With a pool, the read may have had another connection.
+	return cmp.Or(last(reads, func(read *history.Operation) bool { return read.Session == op.Session && op.Reply.InTransaction }), last(reads, func(*history.Operation) bool { return true }))
 }
 
 func filter[T any](all []T, match func(T) bool) []T {

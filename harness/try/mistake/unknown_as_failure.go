@@ -1,6 +1,7 @@
 package mistake
 
 import (
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
 )
 
@@ -12,7 +13,10 @@ var unknownAsFailure = Mistake{
 		case r.reacts(isRefused):
 			refused := r.loss.sign
 			fix := "after this refusal, ask " + refused.Server + " whether the result is there, and go on if it is"
-			return r.advise(refused.Server+" has done it, so it refuses the repeat, and the worker takes that for a failure", fix, refused, r.originalOf(refused))
+			return r.advise(refused.Server+" has done it, so it refuses the repeat, and the worker takes that for a failure", fix,
+				append(filter(r.History.Operations, func(op *history.Operation) bool {
+					return op == refused || op.Command == refused.Command && op.Reply.ErrorCode != ""
+				}), r.originalOf(refused))...)
 		case r.reacts(stops) && r.harm.Shape == judge.Refused && r.loss.missing == nil && r.loss.done != nil:
 			return r.advise("the work is done, but the repeat of the request is refused, so the client takes it for failed",
 				"recognise the repeat, and give it the reply of the first request", r.loss.done.statement(r.harm.Table), r.hit)

@@ -46,7 +46,7 @@ func Leading(harms []judge.Difference) judge.Difference {
 func (d *decider) blamesOf(o Outcome, harms []judge.Difference) (blames []Blame) {
 	run := mistake.Run{
 		TestRun: o.TestRun(), Experiments: &d.Experiments, Point: o.Fault.Operation, Heartbeats: d.Job.Heartbeats, TimedOut: o.TimedOut,
-		Keyless: slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless),
+		Keyless: slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless), WithoutKey: d.Job.WithoutKey,
 		// Neither `accept` nor an answer may change the name of what is left.
 		Harms: slices.DeleteFunc(slices.Clone(o.Differences), func(each judge.Difference) bool {
 			return each.Rule != "" && each.Rule != judge.Accepted && each.Rule != judge.Consequence

@@ -1,8 +1,6 @@
 package verdict
 
 import (
-	"slices"
-
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/try/plan"
@@ -28,17 +26,22 @@ type Facts struct {
 
 // Job is what the plan knows about the job.
 type Job struct {
-	Requests   int // how many the baseline has
-	Heartbeats map[string]bool
-	Keyless    []string `json:",omitempty"` // see mistake.Run
+	Requests            int // how many the baseline has
+	Heartbeats          map[string]bool
+	Keyless, WithoutKey []string `json:",omitempty"` // see mistake.Run
 }
 
 // JobOf returns the facts about a plan's job.
 func JobOf(pl *plan.Plan) Job {
-	return Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats, Keyless: slices.DeleteFunc(pl.Loaded().CallNames(), func(name string) bool {
-		call, _ := pl.Loaded().Call(name)
-		return call.Key != nil || !plan.IsReadyMade(plan.ServiceOf(name))
-	})}
+	job := Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats}
+	for _, name := range pl.Loaded().CallNames() {
+		if call, _ := pl.Loaded().Call(name); call.Key == nil && plan.IsReadyMade(plan.ServiceOf(name)) {
+			job.Keyless = append(job.Keyless, name)
+		} else if call.Key == nil {
+			job.WithoutKey = append(job.WithoutKey, name)
+		}
+	}
+	return job
 }
 
 // Fault is what the plan knows about a fault: see plan.Planned.
