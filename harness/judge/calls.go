@@ -43,6 +43,10 @@ func (c *comparison) compareCalls() {
 	})
 	for _, want := range wanted {
 		d := c.aboutCalls(Lost, want)
+		if c.isOvertaken(want) {
+			c.excuse(entry{Difference: d}, SamePut, "")
+			continue
+		}
 		if undo := undone[want.Group]; undo != nil {
 			d.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
 			d.Shape, d.Expectation = Undone, Expectation{Group: undo.Group}
@@ -199,6 +203,16 @@ func (c *comparison) endsTheSame(got *Record) bool {
 	isRepeat := slices.ContainsFunc(c.got[got.Group], func(r *Record) bool { return r != got && r.Final()[pathField] == got.Final()[pathField] })
 	return want != nil && isRepeat && (got.call.Verb == http.MethodPut || got.call.Verb == http.MethodDelete) &&
 		c.equal(lastAt(c.want, want), lastAt(c.got, got))
+}
+
+// isOvertaken reports whether a PUT is missing only because two jobs in a race have both sent the last value of its URL.
+func (c *comparison) isOvertaken(want *Record) bool {
+	if c.Test != Race || want.call.Verb != http.MethodPut || c.declared(want, "") != "" {
+		return false
+	}
+	isAtURL := func(r *Record) bool { return r.Final()[pathField] == want.Final()[pathField] }
+	wanted, got := filter(c.want[want.Group], isAtURL), filter(c.got[want.Group], isAtURL)
+	return len(got) == 1 && got[0].repeats+1 == len(wanted) && c.equal(wanted[len(wanted)-1], got[0])
 }
 
 // amountsIn returns the numbers of a record that may be amounts, of this job or of another.

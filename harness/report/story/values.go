@@ -110,6 +110,11 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 		}
 		// In a lost update, a write may do harm by saving the value that is there already.
 		overwrites := func(column string) bool {
+			for name := range after {
+				if matters(e, name) && fmt.Sprint(after[name]) != fmt.Sprint(before[name]) {
+					return false
+				}
+			}
 			return slices.ContainsFunc(telling, func(earlier history.Effect) bool {
 				values, _ := earlier.After.(map[string]any)
 				return earlier.Object == e.Object && earlier.ID == e.ID && earlier.Before != nil && values[column] != nil &&

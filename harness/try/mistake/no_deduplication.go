@@ -16,7 +16,7 @@ var noDeduplication = Mistake{
 		}
 		resent, fix := r.repeat.resent, "under a unique index, in one transaction with the work. If it is there already, skip the work"
 		if r.repeat.again.Call != nil {
-			fix = "under a unique index, and mark it as done after the call. Let a repeat lock that row, and skip the call only if it is done"
+			fix = "under a unique index, in one transaction with the writes, and mark it as done after the call. Let a repeat lock that row and skip what is done"
 		}
 		shown := append(r.pair(), resent)
 		switch {

@@ -13,6 +13,9 @@ var uncheckedPayment = Mistake{
 			return nil
 		}
 		result := last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)
+		if earlier := first(r.makers(r.changes), func(c *change) bool { return c.ID < payment.ID }); earlier != nil && len(r.makers(r.usual)) == 1 {
+			result = earlier.statement(r.harm.Table)
+		}
 		switch isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid; {
 		case isUnpaid && result != nil && result.ID < payment.ID:
 			return r.advise("this is saved before the payment, and stays when that fails", "save it only after the payment has succeeded", result, payment)

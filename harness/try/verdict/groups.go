@@ -132,7 +132,8 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 
 // isToldBy reports whether a yes would only lead to a finding that is there already.
 func (q Question) isToldBy(f Finding) bool {
-	return q.Name == f.Name && !slices.ContainsFunc(q.Subjects, func(asked judge.Difference) bool {
+	isUnnamed := f.Run.Cause == Cause{Route: q.Cause.Route, Kind: q.Subjects[0].Kind}
+	return (q.Name == f.Name || isUnnamed) && !slices.ContainsFunc(q.Subjects, func(asked judge.Difference) bool {
 		return !slices.ContainsFunc(f.Run.Findings(), func(found judge.Difference) bool { return found.Name == asked.Name })
 	})
 }
