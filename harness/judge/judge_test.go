@@ -639,6 +639,7 @@ func TestOrders(t *testing.T) {
 		first, second = `wallets 7* {"balance": 5000}|{"balance": 100};`, `wallets 7* {"balance": 5400}|{"balance": 100};`
 		both          = `wallets 7 {"balance": 10300};`
 		ann, bob      = `seats 1* {"holder": "ann"}|{"holder": "nobody"};`, `seats 1* {"holder": "bob"}|{"holder": "nobody"};`
+		low, high     = `PUT crm.limit {"is": "low"};`, `PUT crm.limit {"is": "high"};`
 		invoice       = `invoices 1 {"number": 1};`
 	)
 	pays := func(customer string, amount int) string {
@@ -647,6 +648,8 @@ func TestOrders(t *testing.T) {
 	for name, c := range map[string]struct{ baseline, other, run, want string }{
 		"both sums":                  {first + both, second + both, second + both, ""},
 		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000 instead of 10300"},
+		"both send the last PUT":     {low + high, low + high, high + high, ""},
+		"both send the first PUT":    {low + high, low + high, low + low, "LOST: 1 call instead of 2"},
 		"either may win":             {ann, bob, bob, ""},
 		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob instead of ann"},
 		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},

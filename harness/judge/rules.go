@@ -82,7 +82,7 @@ var Rules = []struct {
 		"A service that is known to honour idempotency keys ignores a repeat with the same key.",
 		"Stripe gets the charge with the key `order-1` twice, and charges once. At an unknown service, this is a question."},
 	{SamePut, byProtocol,
-		"A PUT or DELETE may be repeated, if the last one for its URL is the right one (RFC 9110, 9.2.2).",
+		"A PUT or DELETE may be repeated, if the last one for its URL is the right one (RFC 9110, 9.2.2). In a race, both jobs may send that last one.",
 		"`PUT /users/7` with `plan=pro` arrives twice."},
 	{InFlight, byProtocol,
 		"At a service that is known to have no idempotency keys, a call may be repeated once if it was in flight at the fault.",

@@ -1,6 +1,7 @@
 package recorded
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -69,4 +70,28 @@ func TestPages(t *testing.T) {
 			}
 		}
 	}
+}
+
+// After `accept --all`, nothing is left. After accepting one finding, each other one stays.
+func TestAccept(t *testing.T) {
+	t.Parallel()
+	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts) {
+		if finds == "NOTHING" {
+			return
+		}
+		accepting := func(matches func(string) bool) verdict.Verdict {
+			facts := all
+			facts.Accept = verdict.Parts(all, matches)
+			maps.Copy(facts.Accept, all.Accept)
+			return verdict.Decide(facts, nil)
+		}
+		if v := accepting(func(string) bool { return true }); len(v.Findings())+len(v.Questions()) > 0 {
+			t.Errorf("after accept --all:\n%s", describe(v))
+		}
+		if before := verdict.Decide(all, nil).Findings(); len(before) > 1 {
+			if v := accepting(func(name string) bool { return name == before[0].Name }); len(v.Findings()) != len(before)-1 {
+				t.Errorf("of %d findings, %s is accepted:\n%s", len(before), before[0].Name, describe(v))
+			}
+		}
+	})
 }

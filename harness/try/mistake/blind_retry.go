@@ -8,7 +8,7 @@ import (
 
 var blindRetry = Mistake{
 	Name:  "blind-retry",
-	mends: []string{"expired-lease"},
+	mends: []string{"expired-lease", "check-then-act"},
 	check: func(r *run) *Diagnosis {
 		if r.harm.Shape == judge.Elsewhere && r.gotError() && r.wasDone() {
 			other := first(r.changes, func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) })
@@ -27,7 +27,7 @@ var blindRetry = Mistake{
 				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded", r.pair()...)
 		case slices.Contains(r.Keyless, r.harm.Subject):
 			return r.advise(p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
-				"if twice is worse than never, mark it as done before the call. If not, accept this finding", r.pair()...)
+				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding", r.pair()...)
 		}
 		return r.advise("the worker can't know whether "+words(r.pair()[1])+" has succeeded, and makes it again",
 			"send the JOB's id with the call, and look for that id at "+r.repeat.again.Server+" before each attempt", r.pair()...)

@@ -36,7 +36,7 @@ var checkThenAct = Mistake{
 				"lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed", shown...)
 		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }):
 			return r.advise("both workers find the JOB not done, and both take it",
-				"take it with select … for update skip locked, and keep that transaction open until it is saved as done", shown...)
+				"take it under a lock, such as select … for update skip locked, and keep that until it is saved as done", shown...)
 		}
 		return r.advise("both look whether the work is done before either has saved that, so both do it",
 			"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index", shown...)
