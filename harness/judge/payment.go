@@ -103,7 +103,10 @@ func (c *comparison) isResult(e entry) bool {
 
 // keptWithout returns the job's last states and some of its other records, as far as the run has them too.
 func (c *comparison) keptWithout(payment *Record, matters func(*Record) bool) (kept []entry) {
-	for _, want := range filter(c.ofJob(c.want), func(r *Record) bool { return r.Group != payment.Group && r.Final() != nil && c.leavesTrace(r) }) {
+	for _, want := range filter(c.ofJob(c.want), func(r *Record) bool {
+		cameWithJob := r.call == nil && c.Added != nil && r.transactions[len(r.transactions)-1] <= c.Added[r.place] // such as its customer
+		return r.Group != payment.Group && r.Final() != nil && c.leavesTrace(r) && !cameWithJob
+	}) {
 		for _, got := range filter(c.got[want.Group], func(r *Record) bool { return r.Final() != nil && r.added == want.added }) {
 			others := filter(c.differing(want, got), func(name string) bool { return !c.onlyLacksReply(want, got, name, payment) })
 			// A row with several states may have reached one of them without the money, such as "checked".

@@ -53,8 +53,8 @@ func (pl *Plan) paymentPoints() (points []Point) {
 // takesMoney selects the first of the calls that charge or reserve. At an unknown service, any call with an amount may.
 func takesMoney(pl *Plan, p Point) bool {
 	call, _ := pl.Loaded().Call(p.Event)
-	// A PUT that the second job sends to the same URL only sets a value, such as a limit.
-	setsValue := p.Verb == http.MethodPut && len(pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command }).Operations) > 1
+	// A PUT or PATCH that the second job sends to the same URL only sets a value, such as a limit.
+	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) && len(pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command }).Operations) > 1
 	return p.nth <= 1 && !p.Routine && (call.TakesMoney() || !IsReadyMade(p.To) && !setsValue && pl.model().HasAmounts(p.Event))
 }
 
