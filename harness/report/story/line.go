@@ -41,6 +41,7 @@ type Line struct {
 	// sends marks a client's request, and told is the status that the client gets on this line.
 	sends bool
 	told  string
+	takes bool // it takes a job from a queue
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
 	// Needed marks a line that Text never leaves out, however long the story gets.

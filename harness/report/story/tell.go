@@ -491,5 +491,12 @@ func (t *teller) addChange(e history.Event) {
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
 		return
 	}
+	// A worker may have a job before its sender has the reply.
+	taken := slices.IndexFunc(t.lines, func(l Line) bool { return l.takes && l.Events[0] > e.Request.Sequence })
+	if _, isHeld := t.stepAt[e.Sequence]; taken >= 0 && !isHeld && t.stepAt[e.Request.Sequence].Kind == "" && (e.PushesTo != "" || e.Handling == history.Publishes) {
+		t.lines = slices.Insert(t.lines, taken, line)
+		return
+	}
+	line.takes = e.TakesJob()
 	t.add(line)
 }

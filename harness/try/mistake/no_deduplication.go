@@ -21,7 +21,7 @@ var noDeduplication = Mistake{
 		shown := append(r.pair(), resent)
 		switch {
 		case resent.TakesJob():
-			return r.advise("a queue can deliver a message again, and the worker takes that for a new one", "save the message's id "+fix, shown...)
+			return r.advise("the same job can come from a queue twice, and the worker takes it for a new one", "take an id from the job's content, such as that of its order. Save it "+fix, shown...)
 		case resent.Webhook != nil:
 			return r.advise(resent.Worker+" can send an event again, and the worker takes that for a new one", "save the id of the event's object "+fix, shown...)
 		case resent.Sending == 0:

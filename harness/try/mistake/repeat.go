@@ -44,9 +44,11 @@ func (r *run) findRepeat() *repeat {
 	if p.again == nil {
 		return nil
 	}
-	p.resent = last(r.History.Operations, func(op *history.Operation) bool {
+	copies := filter(r.History.Operations, func(op *history.Operation) bool {
 		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
 	})
+	// A second message may only follow from a second request.
+	p.resent = cmp.Or(last(copies, func(op *history.Operation) bool { return op.Kind == history.PeerCall }), last(copies, (*history.Operation).TakesJob))
 	if p.resent == nil && r.Test == judge.OneJob && r.hit != nil { // a read of a stream does not say whether it has found anything
 		p.resent = last(r.History.Operations, func(op *history.Operation) bool {
 			return op.Pops && op.TakesJob() && op.ID > r.hit.ID && op.ID < p.again.ID && op.WorkerID == p.again.WorkerID

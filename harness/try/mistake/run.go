@@ -217,7 +217,7 @@ func succeeded(request *history.Operation) bool {
 // readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
 	reads := filter(r.History.Operations, func(read *history.Operation) bool {
-		return read.WorkerID == op.WorkerID && read.ID < op.ID && read.Access == history.Reads && read.Kind == history.Query &&
+		return read.WorkerID == op.WorkerID && read.ID < op.ID && (read.Access == history.Reads || read.Access == history.Locks) && read.Kind == history.Query &&
 			(slices.ContainsFunc(tables, func(table string) bool { return read.Mentions(table) }) || read.Item != "" && read.Item == op.Item)
 	})
 	// With a pool, the read may have had another connection.

@@ -1,6 +1,8 @@
 package mistake
 
 import (
+	"slices"
+
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 )
@@ -9,7 +11,8 @@ var uncheckedPayment = Mistake{
 	Name: "unchecked-payment",
 	check: func(r *run) *Diagnosis {
 		payment := first(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer) })
-		if payment == nil {
+		// A program that repeats a call to an unknown service after a 402 does not take it for a success, nor for a payment.
+		if payment == nil || !slices.ContainsFunc(r.Known.Charging, payment.Has) && len(r.History.Calls(payment.Names[0])) > len(r.Baseline.Calls(payment.Names[0])) {
 			return nil
 		}
 		result := last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)

@@ -222,7 +222,9 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	}
 	for i := len(joined.Findings) - 1; i >= 0; i-- {
 		f := joined.Findings[i]
-		if at := slices.IndexFunc(joined.Findings, func(other Finding) bool { return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) }); at >= 0 {
+		if at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
+			return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) && judge.Compare(other.difference, f.difference) <= 0
+		}); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
 			joined.Findings = slices.Delete(joined.Findings, i, i+1)
 		}

@@ -70,7 +70,7 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	for i := len(found) - 1; i >= 0; i-- {
 		f := found[i]
 		if at := slices.IndexFunc(found, func(other Finding) bool {
-			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects)
+			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects) && judge.Compare(other.Runs[0].Caused[0], f.Runs[0].Caused[0]) <= 0
 		}); at >= 0 {
 			found[at].Runs = append(found[at].Runs, f.Runs...)
 			found = slices.Delete(found, i, i+1)
@@ -83,7 +83,8 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 }
 
 // Includes reports whether a second finding would only repeat a first one. It harms nothing else, and it either shows no
-// mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it.
+// mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
+// whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
 	isMended := first.Mistake != "" && second.Mistake == "" || mistake.Mends(first.Mistake, second.Mistake)
 	return isMended && first.Route == second.Route && (second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
