@@ -1,5 +1,12 @@
 package mistake
 
+import (
+	"cmp"
+
+	"lostreply/harness/history"
+	"lostreply/harness/try/plan"
+)
+
 var dualWrite = Mistake{
 	Name:           "dual-write",
 	mends:          []string{"check-then-act", "expired-lease"},
@@ -12,7 +19,7 @@ var dualWrite = Mistake{
 		if !r.isHalfDone() || r.claim() != nil || r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
-		done, missing := r.loss.done.statement(""), words(r.loss.missing.statement(r.harm.Table))
+		done, missing := r.promise().statement(""), words(r.loss.missing.statement(r.harm.Table))
 		why := words(done) + " is made, but " + missing + " is not, and nothing makes up for it"
 		if r.step.Kind == "delay" {
 			return r.advise("the program exits without waiting for its call", "wait for the reply before the JOB is saved as done", r.hit, done)
@@ -52,4 +59,16 @@ with db.transaction():
 Archimedes took a payment and then queued the job, so a failure in between left the payer with nothing.
 https://github.com/aprin-labs/archimedes/issues/1441`,
 	},
+}
+
+// promise returns the change from which the missing work should have followed. If a client has its success, that is the last
+// transaction of its request. What the program has saved since is only on the way.
+func (r *run) promise() *change {
+	request := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID })
+	if request == nil || !succeeded(request) || request.Reply.Sequence > r.loss.done.Reply.Sequence || !r.loss.done.Transactional {
+		return r.loss.done
+	}
+	return cmp.Or(last(r.changes, func(c *change) bool {
+		return c.WorkerID == r.hit.WorkerID && c.Transactional && plan.IsServing(c.Operation, request)
+	}), r.loss.done)
 }

@@ -18,7 +18,11 @@ var noDeduplication = Mistake{
 		if r.repeat.again.Call != nil {
 			fix = "under a unique index, in one transaction with the writes, and mark it as done after the call. Let a repeat lock that row and skip what is done"
 		}
+		// The check belongs before the first thing that is doubled, which may be far from the worst.
 		shown := append(r.pair(), resent)
+		if c := first(r.changes, func(c *change) bool { return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c) }); c != nil {
+			shown = slices.Insert(shown, 0, c.statement(""))
+		}
 		switch {
 		case resent.TakesJob():
 			return r.advise("the same job can come from a queue twice, and the worker takes it for a new one", "take an id from the job's content, such as that of its order. Save it "+fix, shown...)
