@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lostreply/harness/realtime"
@@ -68,7 +69,8 @@ func (t *runner) inject(
 	facts.Runs = before.Runs
 	doubts := facts.Doubts
 	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
-	progress, batches := progress{runner: t, plan: pl, lines: t.locate(ctx, pl), told: map[any]bool{}}, t.batchesFor(pl, facts.Faults)
+	progress, batches := progress{runner: t, plan: pl, lines: t.locate(ctx, pl), told: map[any]bool{}, telling: &sync.WaitGroup{}}, t.batchesFor(pl, facts.Faults)
+	defer progress.telling.Wait()
 	for {
 		if isTimeUp() {
 			facts.Faults = t.onlyBegun(facts.Faults, verdict.Decide(facts, cache).Wishes(), begun)
@@ -114,9 +116,8 @@ func (t *runner) inject(
 
 // shareOfTime returns the function that says when the first of some jobs has had its part of the time that is left.
 func (o Options) shareOfTime(jobs int) (isUp func() bool) {
-	now := func() time.Time { return realtime.Now().Add(-*o.locating) }
-	end := now().Add((o.Time - now().Sub(o.began())) / time.Duration(jobs))
-	return func() bool { return o.Time > 0 && now().After(end) }
+	end := realtime.Now().Add((o.Time - realtime.Since(o.began())) / time.Duration(jobs))
+	return func() bool { return o.Time > 0 && realtime.Now().After(end) }
 }
 
 // onlyBegun returns the faults whose run has begun, and notes the others. A warm run that has failed a guard is no run.
@@ -180,7 +181,9 @@ type progress struct {
 	*runner
 	plan  *plan.Plan
 	lines tell.Locate
-	told  map[any]bool // doubts and causes
+	told  map[any]bool // doubts and findings
+	// telling has the goroutines that word findings. They need a run for the lines, and the faults go on meanwhile.
+	telling *sync.WaitGroup
 }
 
 func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
@@ -209,9 +212,15 @@ func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
 	}
 	p.options.Progress(done, planned, further)
 	for _, f := range v.Findings() {
-		if f.Tries > 0 && !p.told[f.Run.Cause] && !p.isRepeat && len(v.Wishes()) > 0 {
-			p.told[f.Run.Cause] = true
-			p.options.Found(tell.Early(f, v, p.plan, p.system, p.lines))
+		if key := [2]string{"found", f.Name}; f.Tries > 0 && !p.told[key] && !p.isRepeat && len(v.Wishes()) > 0 {
+			p.told[key] = true
+			p.telling.Go(func() { p.options.Found(tell.Early(f, v, p.plan, p.system, p.lines)) })
+		}
+	}
+	for _, w := range v.Wishes() { // the lines are looked for while a finding is confirmed
+		if w.Repeat != nil && !p.told[w.Key] && !p.isRepeat && !w.TakesWeeks() {
+			p.told[w.Key] = true
+			p.telling.Go(func() { tell.Early(verdict.Finding{Test: *w.Repeat}, v, p.plan, p.system, p.lines) })
 		}
 	}
 }

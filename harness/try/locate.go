@@ -10,7 +10,6 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/realtime"
 	"lostreply/harness/source"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
@@ -81,11 +80,13 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 // virtual time. If it fails, it only has fewer lines. It has none if it misses a breakpoint that it must reach.
 func (t *runner) locatedRun(ctx context.Context, key string, until time.Duration, mustHold bool, write func(*plan.Script)) (run source.Run) {
 	name := project.Checksum(fmt.Sprint("lines until ", until, " of ", key))
+	mutex, _ := t.locating.LoadOrStore(name, &sync.Mutex{})
+	mutex.(*sync.Mutex).Lock()
+	defer mutex.(*sync.Mutex).Unlock()
 	if t.saved.read(name, &run) == nil || ctx.Err() != nil {
 		return run
 	}
 	t.options.Stage("finding the lines of your code")
-	defer func(began time.Time) { *t.options.locating += realtime.Since(began) }(realtime.Now())
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	locator, s := &source.Locator{}, t.scenarioOf(write)

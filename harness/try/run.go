@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lostreply/harness/prepare"
@@ -38,6 +39,7 @@ type runner struct {
 	isRepeat bool // it judges a saved try again
 
 	waits     waits
+	locating  sync.Map // a mutex for each located run, by its name
 	meter     meter
 	startCost time.Duration // the CPU time in which the programs start
 	// limits are generous until the experiments have measured the programs.

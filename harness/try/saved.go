@@ -299,7 +299,7 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 // open returns the try's options, and its system as it is now.
 func (l *Last) open() (Options, *project.System, error) {
 	options := l.Options
-	options.Time, options.began, options.locating = 0, realtime.Now, new(time.Duration)
+	options.Time, options.began = 0, realtime.Now
 	if file := l.saved[0].index.ScenarioFile; file != "" {
 		suite, err := scenario.Load(step.All(), file)
 		if err != nil {

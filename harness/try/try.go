@@ -43,8 +43,6 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
-	// locating is how long the located runs have taken. Time does not count it, or they would displace faults.
-	locating *time.Duration
 	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
 	Cold, Warm bool
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
@@ -55,7 +53,7 @@ type Options struct {
 	ListFaults bool
 	// Say is called with each thing that Run has found out about the worker, from any goroutine.
 	Say func(text string) `json:"-"`
-	// Found is called with each finding as soon as it is confirmed. Later faults may add to it.
+	// Found is called with each finding as soon as it is confirmed, from any goroutine. Later faults may add to it.
 	Found func(tell.Finding) `json:"-"`
 	// Stage is called when an experiment begins, and Progress before the first fault and after each run, with the number of
 	// further runs that are due, such as the repeats of findings. WaitsFor is called
@@ -74,7 +72,7 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 	if err := options.checkKinds(); err != nil {
 		return tell.Report{}, err
 	}
-	options.began, options.locating = sync.OnceValue(realtime.Now), new(time.Duration)
+	options.began = sync.OnceValue(realtime.Now)
 	failedBefore := failedIn(options.Folder)
 	system, folder, err := open(options, false)
 	defer func() {

@@ -25,6 +25,9 @@ var blindRetry = Mistake{
 		case p.again.Call.Key != "":
 			return r.advise("the call is repeated with the same key, but "+p.again.Server+" does not know that any more",
 				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded", r.pair()...)
+		case r.step.Kind == "terminate":
+			return r.advise("after SIGTERM, the program ends between the call and saving it, so the next one calls again",
+				"finish the current JOB before exiting. Start the program without npm or a shell in between, so that the signal reaches it", r.pair()...)
 		case slices.Contains(r.Keyless, r.harm.Subject):
 			return r.advise(p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
 				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding", r.pair()...)

@@ -93,5 +93,8 @@ func ChangedFirst(all []Planned, ids []int) int {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Planned) int { return cmp.Or(turns[a.Key()], len(all)+1) - cmp.Or(turns[b.Key()], len(all)+1) })
+	for i := 0; i < len(all) && len(turns) > 0; i++ {
+		all[i].Rank = i // so that a finding there need not wait for a simpler story
+	}
 	return len(turns)
 }
