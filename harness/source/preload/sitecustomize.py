@@ -55,6 +55,19 @@ def owner_of(file):
     return "" if is_launcher or folder == FOLDER or file.startswith(RUNTIME) or not os.path.isfile(file) else "project"
 
 
+def is_patch(frame):
+    """Reports whether a function of the project has replaced a method in a library's class."""
+    code = frame.f_code
+    classes = type(frame.f_locals.get(code.co_varnames[0])).__mro__ if code.co_argcount else ()
+    return any(value.__code__ is code for each in classes if is_foreign(each)
+               for value in vars(each).values() if type(value) is type(is_patch))
+
+
+def is_foreign(kind):
+    file = getattr(sys.modules.get(kind.__module__), "__file__", None)
+    return bool(file) and not owner_of(os.path.join(START, file))
+
+
 def place():
     frame, callee, found = sys._getframe(), "", ("", 0, "")
     while frame:
@@ -64,7 +77,7 @@ def place():
         owner = owner_of(file)
         # All writes of a model pass through its override of the ORM's method. Its caller says more.
         is_override = frame.f_code.co_name == callee and callee in ("save", "delete")
-        if owner == "project" and not is_override:
+        if owner == "project" and not is_override and not is_patch(frame):
             return owner, frame.f_lineno, file
         if owner and not found[0]:
             found = owner, frame.f_lineno, file

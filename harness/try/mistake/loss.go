@@ -35,7 +35,7 @@ const (
 
 func (r *run) findLoss() *loss {
 	if r.hit == nil || r.wasHeld() || r.hit.Fault == history.PostponedFault || r.hit.Sending > 0 || r.harm.Kind == judge.WontStart ||
-		r.harm.Shape == judge.Elsewhere || r.Test == judge.BuyerLeaves || r.overtaking() != nil ||
+		r.harm.Shape == judge.Elsewhere || r.Test == judge.BuyerLeaves || r.overtaking() != nil || r.refusesInOutage() ||
 		r.harm.Kind == judge.Twice && r.harm.Expectation.Count > 0 {
 		return nil
 	}

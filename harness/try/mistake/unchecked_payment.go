@@ -25,7 +25,7 @@ var uncheckedPayment = Mistake{
 		case isUnpaid && payment.Call.ByBuyer:
 			return r.advise("the worker takes the buyer's return, or any event, as proof of a payment",
 				"get the session or the intent from "+payment.Server+", and go on only if its status says that it is paid", result, payment)
-		case isUnpaid:
+		case isUnpaid && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
 		case r.hit == payment && payment.Call.Accepted && r.harm.Kind != judge.Twice:

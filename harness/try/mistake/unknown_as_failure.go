@@ -1,8 +1,11 @@
 package mistake
 
 import (
+	"slices"
+
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
 )
 
 var unknownAsFailure = Mistake{
@@ -10,6 +13,9 @@ var unknownAsFailure = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		switch {
+		case r.refusesInOutage():
+			return r.advise("while "+r.hit.Server+" is down, the worker answers the repeat with a 4xx, and so the client won't ask again",
+				"reply with a 5xx whenever "+r.hit.Server+" fails, also in a check such as the login", r.hit)
 		case r.reacts(isRefused):
 			refused := r.loss.sign
 			fix := "after this refusal, ask " + refused.Server + " whether the result is there, and go on if it is"
@@ -33,6 +39,9 @@ var unknownAsFailure = Mistake{
 				"after a 500, ask "+r.hit.Server+" what it has done, or park the JOB in a state of its own", r.hit, r.loss.sign)
 		case r.harm.Topic == judge.AboutParking: // the new state may well mean "unknown"
 			return nil
+		case slices.ContainsFunc(r.Keyless, r.hit.Has):
+			return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
+				"save an unknown outcome as a state of its own. If twice is better than never, go on trying", r.hit, r.loss.sign)
 		}
 		return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
 			"find out whether it has succeeded, for example by a repeat with the same idempotency key. Until then, keep the JOB in a state of its own", r.hit, r.loss.sign)
@@ -69,4 +78,14 @@ for id, status in db.execute("select id, status from orders where status <> 'don
 FreeFrame missed the reply to a finished S3 upload, took it for unfinished, and later deleted the file.
 https://github.com/Techiebutler/freeframe/issues/252`,
 	},
+}
+
+// refusesInOutage reports whether a request that is done in part gets a 4xx before the store that has failed has replied to anything.
+func (r *run) refusesInOutage() bool {
+	refusal := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && !succeeded(op) })
+	return r.harm.Shape == judge.Refused && r.gotError() && r.hit.Kind == history.Query && refusal != nil && refusal.ID > r.hit.ID &&
+		slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "outage" }) &&
+		!r.History.Any(func(op *history.Operation) bool {
+			return op.To == r.hit.To && op.Replied() && plan.IsServing(op, refusal)
+		})
 }
