@@ -9,6 +9,9 @@ RUNTIME = os.path.dirname(os.__file__) + "/"
 START = os.getcwd()
 MAX_BYTES = 8192
 LAUNCHERS = {"celery", "daphne", "django", "dramatiq", "flask", "gunicorn", "huey", "hypercorn", "pytest", "rq", "uvicorn"}
+# What has called these has only started a loop, a command or a view, as manage.py does.
+DISPATCHERS = ("/asyncio/events.py", "/asyncio/runners.py", "/click/core.py", "/django/core/handlers/base.py",
+               "/django/core/management/base.py")
 cached = functools.lru_cache(maxsize=None)
 
 
@@ -50,7 +53,9 @@ def owner_of(file):
         named = [name for name in named if name.split(":")[0] in sys.modules]
         if is_among(package, named + [os.environ.get("DJANGO_SETTINGS_MODULE", "")]):
             return "project"
-        return "package" if is_among(package, [package_of(sys.argv[0]) or os.path.basename(sys.argv[0])]) else ""
+        registry = getattr(sys.modules.get("django.apps"), "apps", None)
+        apps = [each.name for each in registry.app_configs.values() if each.models] if registry else []
+        return "package" if is_among(package, apps + [package_of(sys.argv[0]) or os.path.basename(sys.argv[0])]) else ""
     is_launcher = folder == os.path.dirname(sys.executable) or folder.endswith("/bin") and not file.startswith(START + "/")
     return "" if is_launcher or folder == FOLDER or file.startswith(RUNTIME) or not os.path.isfile(file) else "project"
 
@@ -72,7 +77,7 @@ def place():
     frame, callee, found = sys._getframe(), "", ("", 0, "")
     while frame:
         file = os.path.join(START, frame.f_code.co_filename)
-        if file.endswith(("/asyncio/events.py", "/asyncio/runners.py")):  # the rest has only started the loop
+        if file.endswith(DISPATCHERS):
             break
         owner = owner_of(file)
         # All writes of a model pass through its override of the ORM's method. Its caller says more.
