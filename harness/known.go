@@ -29,7 +29,7 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 			mayFail[fileAndLine(each.At)] = subject == "" || slices.Contains(s.Finding.Harms, subject)
 		}
 	}
-	note := fmt.Sprintf("%s is known: %s", s.Finding.Name, reason)
+	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, reason)
 	isGuard := s.Case == "phase="+string(history.Request) // it only catches a wrong fix, so it passes with the bug too
 	if !slices.ContainsFunc(r.Entries, didNotPass) && !isGuard {
 		note = fmt.Sprintf("%s is gone: remove it from `accept` in %s, so that it can't come back unseen", s.Finding.Name, s.System.File)

@@ -49,7 +49,7 @@ func (c *tryCommand) dryRun(ctx context.Context, options try.Options) error {
 		return lines
 	}
 	for _, p := range previews {
-		fmt.Fprintf(table, "\nDRY RUN of %s: about %s, which take about %d min here\n", strings.Replace("job "+p.Job, "job job", "the job", 1), tell.Faults(p.Faults), p.Minutes)
+		fmt.Fprintf(table, "\nDRY RUN of %s: about %s, which take about %d min here, and longer with findings\n", strings.Replace("job "+p.Job, "job job", "the job", 1), tell.Faults(p.Faults), p.Minutes)
 		printList("Requests", p.Requests)
 		printList("Calls", withRoles(p.Calls))
 		printList("Tables and keys", withRoles(p.Tables))

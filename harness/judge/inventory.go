@@ -2,7 +2,9 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -27,6 +29,9 @@ func (b *Model) Inventory() (items []Item) {
 			switch {
 			case r.call != nil:
 				key := map[bool]string{true: ", with an idempotency key"}[r.call.Call.Key != ""]
+				if more := len(b.baseline[group]) - 1; more > 0 {
+					key += fmt.Sprintf(", and %d more", more)
+				}
 				add(about(Lost, r, "", "%s at %s%s", r.call.Label(), r.call.Server, key), AboutCall, b.roleOfCall(r))
 			case r.Final() == nil:
 			case r.added && !b.own[group]:
@@ -34,7 +39,11 @@ func (b *Model) Inventory() (items []Item) {
 			default:
 				for _, name := range r.Changed() {
 					role := cmp.Or(b.given(r, name), b.roleOfField(r, r, name), map[bool]Role{true: Result}[b.states[field{group, name}]])
-					add(about(Lost, r, name, "%s → %s", shown(r.states[0][name]), shown(r.Final()[name])), AboutValue, role)
+					var values []string
+					for _, state := range r.states {
+						values = append(values, shown(state[name]))
+					}
+					add(about(Lost, r, name, "%s", strings.Join(slices.Compact(values), " → ")), AboutValue, role)
 				}
 			}
 		}
