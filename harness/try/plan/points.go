@@ -179,6 +179,14 @@ func readsOf(baseline history.History, without judge.Experiments) []*history.Ope
 	}).Operations
 }
 
+// isUpkeep reports whether a late read comes on the first day without a job too, as a check for updates does.
+func (pl *Plan) isUpkeep(read *history.Operation, without judge.Experiments) bool {
+	isLateRead := func(op *history.Operation) bool {
+		return op.Request.Time > 2*step.FirstStretch && op.To == read.To && judge.ShapeOf(op) == judge.ShapeOf(read)
+	}
+	return pl.Job.IsAdded() && isLateRead(read) && without.Start.Any(isLateRead)
+}
+
 // pollsOf returns the shapes of the writes that find nothing to change in a run without a job. With a job, such a write
 // is what takes it.
 func pollsOf(idle history.History) map[string]bool {
@@ -201,7 +209,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		return comesAnyway && excess >= 0
 	}))...)
 	for _, op := range reads {
-		if op.Kind == history.ServiceCall && len(op.Names) > 0 {
+		if op.Kind == history.ServiceCall && len(op.Names) > 0 && !pl.isUpkeep(op, without) {
 			changes = append(changes, Change{Operation: op})
 		}
 	}

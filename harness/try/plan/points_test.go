@@ -3,6 +3,7 @@ package plan
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -83,6 +84,21 @@ func TestHowAJobIsAdded(t *testing.T) {
 		}
 		if got := strings.Join(kinds, " "); got != row.want {
 			t.Errorf("%q: the steps are %q, want %q", row.parts, got, row.want)
+		}
+	}
+}
+
+func TestUpkeep(t *testing.T) {
+	read := func(path string, at time.Duration) *history.Operation {
+		return &history.Operation{Kind: history.ServiceCall, Command: history.Command{Verb: "GET", Object: path}, Request: history.Message{Time: at}}
+	}
+	pl := Plan{Job: NewJob(Unnamed, []string{"./enqueue"}, []string{"worker"})}
+	without := judge.Experiments{Start: history.History{Operations: []*history.Operation{read("/rates", 0), read("/updates", 3*time.Hour)}}}
+	for op, want := range map[*history.Operation]bool{
+		read("/updates", 9*time.Hour): true, read("/updates", time.Second): false, read("/rates", 9*time.Hour): false,
+	} {
+		if got := pl.isUpkeep(op, without); got != want {
+			t.Errorf("%s after %s: upkeep is %v", op.Label(), op.Request.Time, got)
 		}
 	}
 }
