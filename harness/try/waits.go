@@ -49,6 +49,8 @@ func awaited(s scenario.Step) string {
 		return action.Program.Value + " to end"
 	case *step.Breakpoint:
 		return "the event " + action.Event.Value
+	case *step.Takeover:
+		return "a second worker to take the job"
 	case *step.Wait:
 		return "the workers to finish"
 	case *step.Settle:
