@@ -21,9 +21,9 @@ func (b *Model) callsOf(end groups) (calls []*Record) {
 	return calls
 }
 
-// roleOfCall is Result, unless the call has another role or may only read.
+// roleOfCall is Result, unless the call has another role, may only read, or only adds to a catalogue.
 func (b *Model) roleOfCall(r *Record) Role {
-	if role := b.given(r, ""); role != "" || slices.Contains(b.Known.MayRead, r.Group) {
+	if role := b.given(r, ""); role != "" || slices.Contains(b.Known.MayRead, r.Group) || slices.Contains(b.Known.Listing, r.Group) {
 		return role
 	}
 	return Result

@@ -152,7 +152,7 @@ func (c trial) learn(t *testing.T) *Model {
 		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.baseline, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
 		Job: c.job, Noun: "order", Senders: []string{"job"}, Marks: []string{"4900", "A7"},
 		Known: Knowledge{
-			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"},
+			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"}, Listing: []string{"stripe.price"},
 			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"}, MayBeKeyless: []string{"mailer.send"},
 		},
 	}
@@ -195,6 +195,7 @@ const (
 	claim    = `orders 1 {"status": "taken"};`
 	paid     = `orders 1 {"status": "paid"};`
 	charge   = `POST stripe.charge {"amount": 4900};`
+	price    = `POST stripe.price {"unit_amount": 500};`
 	mail     = `POST smtp.send {"to": "ann@example.com", "from": "shop@example.com", "subject": "receipt", "text": "thanks"};`
 	payment  = `lease_payments 1 {"order_id": 1, "cents": 4900};`
 	keyed    = `POST stripe.charge {"amount": 4900, "key": "order-1"};`
@@ -214,6 +215,13 @@ func TestVerdicts(t *testing.T) {
 		told                                           bool
 	}{
 		"nothing differs but the date": {baseline: due + charge + paid, run: due + charge + paid},
+
+		"a spare price":            {baseline: price + charge, run: price + price + charge, want: "stripe.price?"},
+		"a price is the whole job": {baseline: price, run: price + price, want: "stripe.price?"},
+		"a price is saved twice": {
+			baseline: price + `prices 1 {"cents": 500};` + charge, run: price + `prices 1 {"cents": 500}; prices 2 {"cents": 500};` + charge, want: "prices?",
+		},
+		"a spare price hides no charge": {baseline: price + charge, run: price + charge + price + charge, want: "DONE TWICE: 1 order, 2 calls"},
 
 		"the same key, at an unknown service": {
 			baseline: `POST partner.pay {"key": "a"}`, run: `POST partner.pay {"key": "a"}; fault; REPLAY partner.pay {}`, want: "partner.pay:key?",

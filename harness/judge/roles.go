@@ -37,6 +37,8 @@ type Knowledge struct {
 	Undoing []string
 	// Charging are the calls that are known to take money or to reserve it, and Reserving those that only reserve it.
 	Charging, Reserving []string `json:",omitempty"`
+	// Listing are the calls that add to a catalogue, such as stripe.price. Their amounts are no payments.
+	Listing []string `json:",omitempty"`
 	// MayRead are the calls that may only read, although their method is POST.
 	MayRead []string
 	// UnknownKeys are the calls whose fake honours idempotency keys, although nobody knows whether the service does.
@@ -198,7 +200,7 @@ func (b *Model) amountIn(r *Record, name string) float64 {
 func (b *Model) learnAmounts(baseline groups) {
 	places, records, words := map[float64]map[string]bool{}, b.ofJob(baseline), WordsOf(b.Job)
 	b.amounts = map[float64]bool{}
-	for _, r := range records {
+	for _, r := range filter(records, func(r *Record) bool { return !slices.Contains(b.Known.Listing, r.Group) }) {
 		for _, name := range fieldsOf(r) {
 			value := b.amountIn(r, name)
 			places[value] = with(places[value], r.table())

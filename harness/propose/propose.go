@@ -62,7 +62,7 @@ func Answers(d judge.Difference) [2]Answer {
 		bug.If, fine.If = "it changes something that matters", "it only reads or reports"
 		fine.Likely = d.Call != nil && MayRead(d.Call.Object)
 	case judge.AboutRepeat:
-		bug.If, fine.If, fine.Role = "a repeat does harm", "it only reads, or sets the same again", judge.AtLeastOnce
+		bug.If, fine.If, fine.Role = "a repeat does harm", "it only reads, sets the same again, or leaves a spare that nobody uses", judge.AtLeastOnce
 		fine.Likely = true
 	case judge.AboutKey:
 		bug.If, fine.If, fine.Likely = "the service does not know such keys", "it ignores the repeat", true

@@ -1,4 +1,4 @@
-# What is known about ready-made services and queue libraries, by exact name. docs/TRY.md explains the roles. A role in
+# What is known about ready-made services and queue libraries, by exact name. docs/JUDGING.md explains the roles. A role in
 # system.yaml wins over one here.
 
 # Calls that undo an earlier call.
@@ -6,6 +6,9 @@ undoing: [stripe.refund, stripe.cancel]
 
 # Calls that only reserve money.
 reserving: [stripe.reserve, stripe.reserve_intent, stripe.reserve_charge]
+
+# Calls that add to a catalogue. No money moves, so only the user knows whether a spare entry matters.
+listing: [stripe.product, stripe.price]
 
 # Services without a ready-made fake that ignore a repeat with the same key, and the header or field in which they want it.
 keys:

@@ -22,9 +22,9 @@ import (
 var knownFile []byte
 
 var known = sync.OnceValue(func() (data struct {
-	Undoing, Reserving []string
-	Keys               map[string]string
-	Roles              judge.Roles
+	Undoing, Reserving, Listing []string
+	Keys                        map[string]string
+	Roles                       judge.Roles
 },
 ) {
 	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
@@ -39,7 +39,7 @@ func KnownRoles() judge.Roles { return known().Roles }
 // Knowledge returns what is known about the system's calls and stores without an experiment.
 func (s *System) Knowledge(baseline history.History) judge.Knowledge {
 	system := s.Loaded()
-	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving}
+	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving, Listing: known().Listing}
 	for _, each := range system.Roles.Entries {
 		k.Declared[each.Name] = judge.Role(each.Value.Value)
 	}
