@@ -1,4 +1,4 @@
-# What is known about ready-made services and queue libraries, by exact name. docs/JUDGING.md explains the roles. A role in
+# What is known about ready-made services and queue libraries, by exact name. docs/RULES.md explains the roles. A role in
 # system.yaml wins over one here.
 
 # Calls that undo an earlier call.
