@@ -23,13 +23,23 @@ func (pl *Plan) Outline() (lines []string) {
 
 // outlined returns the job's points program by program, as the order between programs may vary.
 func (pl *Plan) outlined() []Point {
-	points := slices.DeleteFunc(slices.Clone(pl.Points), func(p Point) bool { return p.Routine })
+	points := slices.DeleteFunc(slices.Concat(pl.Points, pl.senderPoints()), func(p Point) bool { return p.Routine })
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.Worker, b.Worker) })
 	return points
 }
 
-// sqlValue matches a parameter's line, a text or a number in the text of a query.
-var sqlValue = regexp.MustCompile(`(?s)\n\$1 = .*|'[^']*('|$)|\w*\d[\w.]*`)
+// sqlValue matches a text or a number in the text of a query.
+var sqlValue = regexp.MustCompile(`'[^']*('|$)|\w*\d[\w.]*`)
+
+// checksumOf is the same for queries that differ only in their values.
+func checksumOf(query string) uint32 {
+	query, _, _ = strings.Cut(query, "\n$1 = ") // the parameters follow
+	bare := sqlValue.ReplaceAllString(query, "")
+	if strings.HasSuffix(query, "…") { // where a long text is cut depends on its values
+		bare = history.Truncate(bare, history.MaxShownBytes/8)
+	}
+	return crc32.ChecksumIEEE([]byte(strings.Join(strings.Fields(bare), ""))) >> 16
+}
 
 func (pl *Plan) describe(p Point) (text string) {
 	switch {
@@ -41,9 +51,7 @@ func (pl *Plan) describe(p Point) (text string) {
 		text = p.Event + ", with another key in each run"
 	case p.store != nil && p.store.SQL && len(p.Writes) > 0:
 		statement, _ := p.Request.Content()
-		// Where a long text is cut depends on its values.
-		statement = history.Truncate(sqlValue.ReplaceAllString(statement, ""), history.MaxShownBytes/8)
-		text = fmt.Sprintf("%s (%04x)", p.Label(), crc32.ChecksumIEEE([]byte(strings.Join(strings.Fields(statement), "")))>>16)
+		text = fmt.Sprintf("%s (%04x)", p.Label(), checksumOf(statement))
 	default:
 		text = p.Event
 	}

@@ -1,0 +1,23 @@
+package plan
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestChecksumOf(t *testing.T) {
+	long := "insert into orders (" + strings.Repeat("column, ", 100) + "id) values "
+	for _, c := range []struct {
+		one, other string
+		isSame     bool
+	}{
+		{"(1, 'ann')", "(22, 'bob')", true},
+		{"($1)\n$1 = ann", "($1)\n$1 = bo…", true},
+		{"(1, nu…", "(22, n…", true},
+		{"(1)", "(1) on conflict do nothing", false},
+	} {
+		if isSame := checksumOf(long+c.one) == checksumOf(long+c.other); isSame != c.isSame {
+			t.Errorf("%q and %q: the same checksum is %v", c.one, c.other, isSame)
+		}
+	}
+}
