@@ -35,6 +35,9 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 		note = fmt.Sprintf("%s is gone: remove it from `accept` in %s, so that it can't come back unseen", s.Finding.Name, s.System.File)
 	}
 	for i, entry := range r.Entries {
+		if entry.Kind == report.Inconclusive {
+			note = fmt.Sprintf("%s can't be tested. If your fix has removed its call or write, delete this test and its lines under `accept`", s.Finding.Name)
+		}
 		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail && mayFail[entry.At] {
 			r.Entries[i].Line.Verdict, r.Entries[i].Line.Title = check.Pass, "known to fail: "+entry.Line.Title
 		}
