@@ -31,6 +31,13 @@ func (t *runner) readPoints() map[string][]string {
 	return outlines
 }
 
+// wasPoint reports whether a saved outline has a call, such as stripe.pay.
+func (t *runner) wasPoint(call string) bool {
+	return slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(t.readPoints()))...), func(line string) bool {
+		return strings.Contains(line+",", ": "+call+",")
+	})
+}
+
 // untestedChanges returns the faults at the changed points that none of some faults has hit.
 func (t *runner) untestedChanges(pl *plan.Plan, tried []verdict.Fault) []plan.Planned {
 	return slices.DeleteFunc(pl.Applicable(), func(p plan.Planned) bool {

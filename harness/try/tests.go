@@ -100,9 +100,16 @@ func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, er
 		}
 		files = append(files, file)
 	}
-	if test, exists := v.PassingTest(); exists && t.system.Folder.HasNone(t.job.Prefix("-")) {
+	if test, exists := v.PassingTest(); exists {
 		test.Name = plan.NameFrom(t.job.Prefix("-")+t.job.Noun, "-")
-		_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n", nil)
+		// The old test counts the calls and rows of the job as it was.
+		wasStale := len(t.saved.index.Changed) > 0 && t.system.Folder.Remove(test.Name)
+		if wasStale {
+			t.say("the job has changed, so %s is written again", t.system.Folder.FileOf(test.Name))
+		}
+		if wasStale || t.system.Folder.HasNone(t.job.Prefix("-")) {
+			_, err = save(test, "# `try` found no problem here. Keep this test to catch one later.\n", nil)
+		}
 	}
 	return files, err
 }

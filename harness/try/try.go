@@ -87,6 +87,9 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 		return tell.Report{}, err
 	}
 	jobs, err := learnWithIDs(ctx, shared, system, options)
+	if err == nil {
+		err = system.KeepCallsOfFaults(jobs[0].wasPoint)
+	}
 	if err != nil {
 		return tell.Report{}, err
 	}

@@ -132,6 +132,12 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 	}
 }
 
+// Remove removes the test with a name, unless the user has changed it. It reports whether it has.
+func (f *Folder) Remove(name string) bool {
+	text, err := os.ReadFile(f.FileOf(name))
+	return err == nil && isOurs(text) && os.Remove(f.FileOf(name)) == nil
+}
+
 // RemoveStale removes old scenarios that name something that the system no longer has, such as a program. They would
 // keep all scenarios in the folder from running.
 func (f *Folder) RemoveStale(system *scenario.System) (removed []string, err error) {

@@ -136,6 +136,9 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	for _, name := range sortedKeys(old.Roles) {
 		s.described.Roles.Set(name, text(old.Roles[name]))
 	}
+	// These names are committed. They must stay as they are if a variable happens to have one, such as a branch's name.
+	points, _ := os.ReadFile(f.PointsFile()) // a first try has none
+	public += fmt.Sprintln(sortedKeys(old.Accept), sortedKeys(old.Roles), string(points))
 	s.described.Try, s.described.Ignore, s.secrets = o.Given, slices.Clone(o.Ignore), variables.Secrets().Except(public)
 	if isRepeat {
 		s.current, err = scenario.LoadSystem(f.path)
@@ -176,6 +179,44 @@ func (s *System) keep(earlier *scenario.System) {
 		}
 	}
 	s.described, s.isMainUsed = kept, true
+}
+
+// KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a pager's.
+// This try may end before that fault, and the saved tests need them. A call that was a point, and is unknown now, is gone.
+func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
+	if s.Earlier == nil || s.Earlier.Try == nil || s.Given == nil || yaml.Print(yaml.Encode(s.Earlier.Try)) != yaml.Print(yaml.Encode(s.Given)) {
+		return nil
+	}
+	return s.change(func() error {
+		for _, old := range s.Earlier.Services.Entries {
+			for _, call := range old.Value.Calls.Entries {
+				service, isKnown := s.described.Services.Get(old.Name)
+				if !isKnown {
+					service.Host = old.Value.Host
+				}
+				method, paths := call.Value.Method()
+				if len(paths) == 0 || wasPoint(old.Name+"."+call.Name) || slices.Contains(service.Calls.Names(), call.Name) ||
+					findCall(service, history.Command{Verb: method, Object: paths[0]}) >= 0 || !isKnown && slices.ContainsFunc(service.Host, s.isTaken) {
+					continue
+				}
+				service.Calls.Set(call.Name, call.Value)
+				s.described.Services.Set(old.Name, service)
+			}
+		}
+		return nil
+	})
+}
+
+// isTaken reports whether an address belongs to a service or a program, or is ignored.
+func (s *System) isTaken(place scenario.Place) bool {
+	taken := slices.Clone(s.described.Ignore)
+	for _, each := range s.described.Services.Entries {
+		taken = append(taken, each.Value.Host...)
+	}
+	for _, each := range s.described.Programs.Entries {
+		taken = append(taken, each.Value.Host...)
+	}
+	return taken.Match(place.Host, place.Port)
 }
 
 type serviceEntry = yaml.Entry[scenario.Service]
@@ -302,6 +343,11 @@ func (s *System) Print(value *scenario.Scenario) string {
 func withPlaceholders(value any, secrets *secret.Set) string {
 	node := yaml.Encode(value)
 	refer(node, secrets)
+	for i := 1; i < len(node.Content); i += 2 {
+		if node.Content[i-1].Value == "accept" {
+			node.Content[i].Style = 0 // each has its own line, which the user deletes after a fix
+		}
+	}
 	return yaml.Print(node)
 }
 
