@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 
 	"lostreply/harness/history"
@@ -34,11 +35,19 @@ func (p Planned) MayRunWarm() bool {
 
 // WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
 func WayTo(point *history.Operation, h history.History, heartbeats map[string]bool) map[string]int {
-	way := map[string]int{"at " + point.To + " " + LabelOf(point): 1}
+	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
 		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) && !heartbeats[judge.ShapeOf(op)] {
-			way[op.To+" "+LabelOf(op)]++
+			way[stepOf(op)]++
 		}
 	}
 	return way
+}
+
+// stepOf tells two statements on one table apart. In a warm run, an hourly "update wallets" may come before the job's own.
+func stepOf(op *history.Operation) string {
+	if statement, _ := op.Request.Content(); op.Transactional && len(op.Writes) > 0 {
+		return fmt.Sprint(op.To, " ", LabelOf(op), " ", checksumOf(statement))
+	}
+	return op.To + " " + LabelOf(op)
 }
