@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"sync"
 
 	"lostreply/fakes"
 	"lostreply/harness/fixture"
@@ -88,14 +89,21 @@ func refuseForGood(call string) func(*scenario.Scenario) {
 }
 
 // inTurns makes the clients withhold some requests, and send each of the others when the one before it has its reply.
+//
+// A worker may still be busy after the reply to another client. This run would then have the very race for which it is to show
+// the right end. So such a request waits at least once: the clock moves on only when all programs are idle.
 func inTurns(e judge.Experiment) probe {
 	return func(_ context.Context, fx *fixture.Fixture) error {
+		var asked sync.Map
 		fx.Turn = func(worker string, nth int) fakes.Turn {
 			request := judge.Request{Worker: worker, Nth: nth}
 			at := slices.Index(e.Order, request)
+			_, hasWaited := asked.LoadOrStore(request, true)
 			switch {
 			case slices.Contains(e.Withheld, request):
 				return fakes.Withhold
+			case at > 0 && e.Order[at-1].Worker != worker && !hasWaited:
+				return fakes.Wait
 			case at > 0 && !fx.History().Any(func(op *history.Operation) bool {
 				return op.Worker == e.Order[at-1].Worker && op.Sending == e.Order[at-1].Nth && op.Replied()
 			}):
