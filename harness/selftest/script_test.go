@@ -3,10 +3,13 @@ package selftest
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -23,6 +26,7 @@ import (
 //	exits N lostreply ARGUMENTS  must exit with status N
 //	says TEXT                    the last command must have printed TEXT
 //	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
+//	writes PATHS                 from now on, lostreply may change these. Otherwise it may change only the folder of --out
 //	registry, hostile            see images_test.go
 //	needs PACKAGES               skips the script unless they are installed. Until then they are hidden: see testinput.Machine
 //
@@ -71,6 +75,12 @@ func TestScripts(t *testing.T) {
 			"hostile":  addHostileLayer,
 			"ignores":  ignores,
 			"needs":    needs,
+			"writes": func(ts *testscript.TestScript, _ bool, paths []string) {
+				for _, each := range paths {
+					test := ts.Value(testKey{}).(*scriptTest)
+					test.writes = append(test.writes, ts.MkAbs(each))
+				}
+			},
 		},
 	})
 }
@@ -78,10 +88,10 @@ func TestScripts(t *testing.T) {
 // testKey is the key of a script's test among its values.
 type testKey struct{}
 
-// scriptTest is a script's test, with the needs that it has declared so far.
+// scriptTest is a script's test, with what it has declared so far.
 type scriptTest struct {
 	testscript.T
-	needs []string
+	needs, writes []string
 }
 
 func needs(ts *testscript.TestScript, _ bool, packages []string) {
@@ -96,7 +106,7 @@ func needs(ts *testscript.TestScript, _ bool, packages []string) {
 
 // runCommand runs lostreply and records its normalized output.
 func runCommand(ts *testscript.TestScript, want int, arguments []string) {
-	status := 0
+	status, before := 0, usersFiles(ts, arguments)
 	var exit *exec.ExitError
 	if err := ts.Exec(binary, arguments...); errors.As(err, &exit) {
 		status = exit.ExitCode()
@@ -109,6 +119,33 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	if status != want {
 		ts.Fatalf("exit status %d, want %d", status, want)
 	}
+	after := usersFiles(ts, arguments)
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after))) {
+		if before[name] != after[name] {
+			ts.Fatalf("lostreply has changed %s, which is not in --out. If that is meant, declare it with `writes`", name)
+		}
+	}
+}
+
+// usersFiles returns the size and the time of each file of a script that a command must leave alone.
+func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string {
+	own := slices.Clone(ts.Value(testKey{}).(*scriptTest).writes)
+	if at := slices.Index(arguments, "--out"); at >= 0 && at+1 < len(arguments) {
+		own = append(own, arguments[at+1])
+	} else if len(arguments) > 0 && slices.Contains([]string{"try", "judge", "accept", "join"}, arguments[0]) {
+		own = append(own, savedTests)
+	}
+	files := map[string]string{}
+	ts.Check(filepath.WalkDir(ts.Getenv("WORK"), func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || slices.ContainsFunc(own, func(each string) bool { return strings.HasPrefix(path+"/", ts.MkAbs(each)+"/") }) {
+			return nil // a script may have made a folder unreadable
+		}
+		if info, err := entry.Info(); err == nil && !entry.IsDir() {
+			files[path] = fmt.Sprint(info.Size(), info.ModTime())
+		}
+		return nil
+	}))
+	return files
 }
 
 func says(ts *testscript.TestScript, not bool, texts []string) {

@@ -176,7 +176,7 @@ func (t *learner) printed(h history.History, wanted func(history.Worker) bool) s
 	if whole.Len() == 0 {
 		return ""
 	}
-	err := os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600)
+	err := cmp.Or(os.MkdirAll(t.saved.path, 0o700), os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600))
 	return shown.String() + "\nThe whole output: " + cmp.Or(errorText(err), file)
 }
 

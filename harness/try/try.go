@@ -135,16 +135,13 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 	}
 	var earlier *lessons
 	today := realtime.Now()
-	for i, name := range options.JobNames() {
+	for _, name := range options.JobNames() {
 		t, err := newRunner(ctx, shared, system, options, name, today)
 		if err != nil {
 			return nil, err
 		}
-		if t.saved, err = savedAt(options.Folder, i); err == nil {
-			err = os.MkdirAll(t.saved.path, 0o700)
-		}
 		job := learnt{runner: t}
-		if err == nil {
+		if err = os.MkdirAll(t.saved.path, 0o700); err == nil {
 			job.lessons, err = (&learner{runner: t}).learn(ctx, earlier)
 		}
 		if err == nil {
@@ -159,7 +156,10 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 }
 
 func newRunner(ctx context.Context, shared *prepare.Shared, system *project.System, o Options, job string, today time.Time) (t *runner, err error) {
-	t = &runner{options: o, shared: shared, system: system, saved: &saved{}}
+	t = &runner{options: o, shared: shared, system: system}
+	if t.saved, err = savedAt(o.Folder, slices.Index(o.JobNames(), job)); err != nil {
+		return nil, err
+	}
 	if t.job, err = o.JobNamed(job); err != nil {
 		return nil, project.NeedsInput{Reason: err}
 	}
