@@ -33,6 +33,9 @@ linters:
           list-mode: lax
           allow: [lostreply/harness/sandbox/secret] # it imports nothing
           deny: [pkg: lostreply/harness/sandbox, pkg: lostreply/harness/cache]
+        the-core: # a reader must be able to check it alone
+          files: ["${config-path}/harness/judge/core/**"]
+          allow: [$gostd, lostreply/harness/history]
         the-record:
           files: ["${config-path}/harness/{history,fault}/**"]
           deny: [pkg: lostreply/harness/report, pkg: lostreply/harness/check, pkg: lostreply/harness/scenario]

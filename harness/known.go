@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
 )
 
@@ -18,18 +21,21 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 	if s.Finding == nil {
 		return
 	}
-	reason, isKnown := s.System.Accept.Get(s.Finding.Name)
+	known, isKnown := s.System.Accept.Get(s.Finding.Name)
 	if !isKnown {
 		return
 	}
-	mayFail := map[string]bool{} // by file and line
+	if known.After.Len() == 0 {
+		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: s.System.HowToRenew(s.Finding.Name), At: fileAndLine(s.At)})
+		return
+	}
+	checks := map[string]*step.Check{} // by file and line
 	for _, each := range slices.Concat(s.Steps, s.Expect) {
 		if c, isCheck := each.Action.(*step.Check); isCheck {
-			subject := cmp.Or(c.Effects.Value, c.Journal.Value)
-			mayFail[fileAndLine(each.At)] = subject == "" || slices.Contains(s.Finding.Harms, subject)
+			checks[fileAndLine(each.At)] = c
 		}
 	}
-	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, reason)
+	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, known.Reason)
 	isGuard := s.Case == "phase="+string(history.Request) // it only catches a wrong fix, so it passes with the bug too
 	if !slices.ContainsFunc(r.Entries, didNotPass) && !isGuard {
 		note = fmt.Sprintf("%s is gone: remove it from `accept` in %s, so that it can't come back unseen", s.Finding.Name, s.System.File)
@@ -38,9 +44,34 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 		if entry.Kind == report.Inconclusive {
 			note = fmt.Sprintf("%s can't be tested. If your fix has removed its call or write, delete this test and its lines under `accept`", s.Finding.Name)
 		}
-		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail && mayFail[entry.At] {
+		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail && mayFail(s, checks[entry.At], entry.Line) {
 			r.Entries[i].Line.Verdict, r.Entries[i].Line.Title = check.Pass, "known to fail: "+entry.Line.Title
 		}
 	}
 	r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
+}
+
+// mayFail reports whether a check is about what the finding harms. A plain count must also be off in a direction that is accepted.
+func mayFail(s *scenario.Scenario, c *step.Check, line check.Line) bool {
+	if c == nil {
+		return false
+	}
+	subject := cmp.Or(c.Effects.Value, c.Journal.Value)
+	got, err := strconv.ParseInt(line.Actual, 10, 64)
+	if subject != "" && !slices.Contains(s.Finding.Harms, subject) {
+		return false
+	} else if err != nil || c.Effects.Value == "" || c.Count == nil || c.With.Len() > 0 {
+		return true
+	}
+	_, table, _ := strings.Cut(subject, ".")
+	direction := map[bool]string{true: ": fewer", false: ": more"}[got < c.Count.Min]
+	return slices.ContainsFunc(s.System.Accept.Entries, func(known yaml.Entry[scenario.Acceptance]) bool {
+		return slices.ContainsFunc(known.Value.After.Entries, func(fault yaml.Entry[[]string]) bool {
+			return slices.ContainsFunc(fault.Value, func(summary string) bool {
+				isAbout := strings.HasPrefix(summary, subject+":") || strings.HasPrefix(summary, table+":")
+				return isAbout && (strings.HasSuffix(summary, direction) || strings.Contains(summary, ":unpaid:") || strings.Contains(summary, ":twice:")) ||
+					strings.HasPrefix(summary, subject+".(undone)")
+			})
+		})
+	})
 }

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
-	"time"
 
-	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
 	"lostreply/harness/try/tell"
@@ -30,7 +28,13 @@ func (c *acceptCommand) Run() error {
 	if err != nil {
 		return err
 	}
-	accepted, untried, err := last.Accept(c.Names, cmp.Or(strings.TrimSpace(c.Reason), "known since "+realtime.Now().Format(time.DateOnly)))
+	result, err := last.Accept(c.Names, strings.TrimSpace(c.Reason), func(questions []tell.Question) {
+		fmt.Println("An answer is better than an accepted question: it holds after each fault, and hides no new bug. If these are harmless, say so instead:")
+		for _, q := range questions {
+			fmt.Printf("   %s --no %s   # %s\n", tell.JudgeCommand(commandName(), c.Out), q.Name, q.Subjects[0].Answers[1].If)
+		}
+	})
+	accepted, untried := slices.Concat(result.Findings, result.Questions), result.Untried
 	if err != nil {
 		return err
 	}

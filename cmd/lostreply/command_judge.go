@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/term"
 
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/prepare"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
@@ -73,7 +73,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 }
 
 // takeAnswers adds the roles for --yes and --no, once. A --role wins over them.
-func (c *judgeCommand) takeAnswers(last *try.Last, roles judge.Roles) error {
+func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
 	for _, name := range slices.Concat(c.Yes, c.No) {
 		if slices.Contains(c.Yes, name) && slices.Contains(c.No, name) {
 			return usageError{fmt.Errorf("%s has both --yes and --no: give one of them", name)}
@@ -91,8 +91,8 @@ func (c *judgeCommand) takeAnswers(last *try.Last, roles judge.Roles) error {
 }
 
 // ask asks about each subject of each question, until the input ends. It returns the answers.
-func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) judge.Roles {
-	roles := judge.Roles{}
+func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) core.Roles {
+	roles := core.Roles{}
 	for _, q := range questions {
 		fmt.Fprintln(out, questionText(q))
 		for _, s := range q.Subjects {

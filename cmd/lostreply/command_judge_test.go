@@ -8,20 +8,21 @@ import (
 	"testing"
 
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/try/tell"
 )
 
 func TestAsk(t *testing.T) {
-	answers := propose.Answers(judge.Difference{})
+	answers := propose.Answers(judge.Harm{})
 	questions := []tell.Question{
 		{Subjects: []tell.Subject{{Name: "a.x", Answers: answers}, {Name: "a.y", Answers: answers}}},
 		{Subjects: []tell.Subject{{Name: "b", Answers: answers}}},
 	}
-	for typed, want := range map[string]judge.Roles{
-		"1\n2\n1\n":      {"a.x": judge.Result, "a.y": judge.Ignore, "b": judge.Result},
-		"\nyes\n 2 \n\n": {"a.y": judge.Ignore},
-		"2\n":            {"a.x": judge.Ignore}, // the input ends, and the answer is kept
+	for typed, want := range map[string]core.Roles{
+		"1\n2\n1\n":      {"a.x": core.Result, "a.y": core.Ignore, "b": core.Result},
+		"\nyes\n 2 \n\n": {"a.y": core.Ignore},
+		"2\n":            {"a.x": core.Ignore}, // the input ends, and the answer is kept
 	} {
 		if got := ask(t.Context(), questions, bufio.NewScanner(strings.NewReader(typed)), io.Discard); !maps.Equal(got, want) {
 			t.Errorf("%q: got %v, want %v", typed, got, want)

@@ -429,6 +429,9 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 		for _, each := range r.Excused {
 			fmt.Println("   Excused by the rule " + each)
 		}
+		for _, each := range r.LeftOut {
+			fmt.Println("   No fault, because " + each)
+		}
 	}
 	if r.Warm > 0 {
 		printList("Runs", fmt.Sprintf("%d warm, %d cold, without the cold repeats of findings (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))

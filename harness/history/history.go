@@ -255,3 +255,19 @@ func (h *History) UnmarshalJSON(data []byte) error {
 	type withoutMethods History
 	return decode(data, (*withoutMethods)(h))
 }
+
+// Faults returns the operations that a fault has hit. That includes one at which a worker was stopped, or kept so long
+// that a lease may have expired, or that it has stopped waiting and has made the call again.
+func (h History) Faults() []*Operation {
+	const long = 30 * time.Second
+	return h.Where(func(op *Operation) bool {
+		return op.Fault != "" || slices.ContainsFunc(h.Steps, func(s Step) bool {
+			if op.Call != nil && s.Event != 0 && s.Event == op.Request.Sequence && s.Time-op.Request.Time > long {
+				return h.Of(op.WorkerID).Any(func(again *Operation) bool {
+					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command && again.Call.Body == op.Call.Body
+				})
+			}
+			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)
+		})
+	}).Operations
+}

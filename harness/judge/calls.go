@@ -1,345 +1,212 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
 )
 
-// callsOf returns the records of all calls that can be compared.
-func (b *Model) callsOf(end groups) (calls []*Record) {
-	for _, group := range keysOf(end) {
-		if !b.uneven[group] {
-			calls = append(calls, filter(end[group], (*Record).IsCall)...)
-		}
-	}
-	return calls
-}
-
-// roleOfCall is Result, unless the call has another role, may only read, or only adds to a catalogue.
-func (b *Model) roleOfCall(r *Record) Role {
-	if role := b.given(r, ""); role != "" || slices.Contains(b.Known.MayRead, r.Group) || slices.Contains(b.Known.Listing, r.Group) {
-		return role
-	}
-	return Result
-}
-
-// compareCalls gives each call of the allowed end a partner in the run. What is left over is missing, or is too much.
-func (c *comparison) compareCalls() {
-	undone := c.removeUndone()
-	wanted, extra := c.withoutEqual(c.callsOf(c.want), c.callsOf(c.got))
-	wanted, extra = unmatched(wanted, extra, func(want, got *Record) bool {
-		return want.Group == got.Group && c.copied(got) == nil
-	}, c.compareBodies)
-	wanted, extra = unmatched(wanted, extra, c.replaces, func(want, got *Record) {
-		d := about(Lost, got, "", "%s gets the %s instead of %s", got.call.Server, nounOf(want), want.call.Server)
-		d.Name, d.Expectation = d.Name+":instead", c.expect(want, nil, "")
-		c.add(entry{Difference: d, want: want, got: got}, c.Known.of("", d.Name), AboutInstead)
-	})
-	for _, want := range wanted {
-		d := c.aboutCalls(Lost, want)
-		if c.isOvertaken(want) {
-			c.excuse(entry{Difference: d}, SamePut, "")
-			continue
-		}
-		if undo := undone[want.Group]; undo != nil {
-			d.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
-			d.Shape, d.Expectation = Undone, Expectation{Group: undo.Group}
-		}
-		c.add(entry{Difference: d, want: want, lacks: true}, c.roleOfCall(want), AboutCall)
-	}
-	excused := map[*Record]int{}
-	for _, got := range extra {
-		c.judgeExtraCall(got, excused)
-	}
-}
-
-// removeUndone removes each call that undoes another, such as a refund, together with that one. A call that the
-// baseline makes too undoes nothing. It returns the undoing calls, by the group of what they undo.
-func (c *comparison) removeUndone() map[string]*Record {
-	undone := map[string]*Record{}
-	for _, undo := range c.callsOf(c.got) {
-		if !slices.Contains(c.Known.Undoing, undo.Group) || len(c.baseline[undo.Group]) > 0 || c.declared(undo, "") == Result {
-			continue
-		}
-		earlier := filter(c.callsOf(c.got), func(r *Record) bool {
-			isPart := slices.ContainsFunc(c.amountFields(r), func(name string) bool {
-				return undo.Final()[name] != "" && undo.Final()[name] != r.Final()[name]
-			})
-			return r.place == undo.place && len(c.baseline[r.Group]) > 0 && !isPart
-		})
-		target := firstOf(earlier, func(r *Record) bool { return mentionsAny(undo, r.call.Call.ID) })
-		if target == nil { // a refund names the intent, and not the session that the buyer has paid
-			target = firstOf(earlier, func(r *Record) bool { return r.call.Call.ByBuyer })
-		}
-		if target == nil {
-			target = firstOf(earlier, func(r *Record) bool { return c.hasAmount(r) && c.hasAmount(undo) })
-		}
-		if target == nil {
-			continue
-		}
-		for _, r := range []*Record{undo, target} {
-			c.got[r.Group] = filter(c.got[r.Group], func(other *Record) bool { return other != r })
-			c.excuse(entry{Difference: about(Twice, r, "", "a further %s", nounOf(r))}, Compensated,
-				fmt.Sprintf("after a fault, it undoes a %s with a %s", nounOf(target), nounOf(undo)))
-		}
-		undone[target.Group] = undo
-	}
-	return undone
-}
-
-// mentionsAny reports whether a field of a record has one of the words.
-func mentionsAny(r *Record, words ...string) bool {
-	return slices.ContainsFunc(keysOf(r.Final()), func(name string) bool {
-		return slices.ContainsFunc(WordsOf(r.Final()[name]), func(each string) bool { return slices.Contains(words, each) })
+// callsOf returns the calls of an end that can be compared.
+func (b *Model) callsOf(e *core.End) []*core.Fact {
+	return filter(e.Facts(), func(f *core.Fact) bool {
+		return f.Call != nil && !b.IsUneven(f.Group) && f.Final()[core.ReplayField] == ""
 	})
 }
 
-// copied returns the record of the allowed end that another is equal to, or nil.
-func (c *comparison) copied(got *Record) *Record {
-	return firstOf(c.want[got.Group], func(want *Record) bool { return c.equal(want, got) })
+// wordCall describes a call that is missing, is too much, or has other values.
+func (c *comparison) wordCall(e *entry) core.Role {
+	want, got, name := e.d.Want, e.d.Got, e.d.Field
+	switch f := e.d.Fact(); {
+	case f.Final()[core.ReplayField] != "":
+		e.Kind, e.Topic, e.Subject, e.Text = Twice, AboutKey, strings.TrimSuffix(f.Group, ":key"), fmt.Sprintf("%s gets %s again, with the same key", f.Call.Server, f.Call.Label())
+		e.Money, e.Expectation = c.HasAmounts(e.Subject), Expectation{Group: e.Subject, Count: len(c.Allowed.Groups[e.Subject]) + len(c.Allowed.Groups[f.Group]), Replays: true}
+		return c.Known.Of("", e.Name)
+	case want == nil:
+		return c.wordExtraCall(e)
+	case got == nil:
+		c.wordCalls(e, Lost, want)
+		if other := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return c.replaces(want, f) }); other != nil {
+			e.Topic, e.Name, e.Text = AboutInstead, other.Group+":instead-of-"+want.Group, fmt.Sprintf("%s gets the %s instead of %s", other.Call.Server, nounOf(want), want.Call.Server)
+			return c.Known.Of("", e.Name)
+		}
+		e.Topic, e.Follows = AboutCall, countNew(c.End, want.Group) == countNew(c.Allowed, want.Group) // the one that is too much tells it
+		return c.roleOfFact(want)
+	case name == core.UndoneField:
+		c.wordCalls(e, Lost, want)
+		undo := cmp.Or(firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) }), got)
+		e.Shape, e.Field, e.Name, e.Expectation = Undone, "", want.Group, Expectation{Group: undo.Group}
+		e.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
+		return core.Result
+	case name == core.LastField:
+		e.Field, e.Text = "", fmt.Sprintf("%s gets another %s last", want.Call.Server, want.Call.Label())
+		e.Follows = len(c.Groups[want.Group]) > len(c.Allowed.Groups[want.Group])
+		return c.roleOfFact(want)
+	}
+	wanted, value := want.Final()[name], got.Final()[name]
+	e.Text = fmt.Sprintf("the %s to %s has %s %s instead of %s", nounOf(want), want.Call.Server, name, shownApart(value, wanted), shownApart(wanted, value))
+	e.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(history.WordsOf(wanted), func(word string) bool { return (c.isAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) })
+	e.Expectation = c.expect(want, got, name)
+	// A number that is no amount may only say which attempt it is.
+	if e.Money || name == core.PathField || history.WithoutIDs(c.last(want, name)) != history.WithoutIDs(c.last(got, name)) {
+		return cmp.Or(c.Role(want, name), c.roleOfFact(want))
+	}
+	return c.Role(want, name)
+}
+
+// decimal matches 53.90 in a text.
+var decimal = regexp.MustCompile(`^\d+\.\d\d$`)
+
+// shownApart is shown for a long text that begins like another one. It leaves most of that beginning out.
+func shownApart(text, other string) string {
+	words, others, same := strings.Fields(text), strings.Fields(other), 0
+	for same < min(len(words), len(others)) && words[same] == others[same] {
+		same++
+	}
+	const kept = 3
+	if same > kept && strings.HasSuffix(shown(text), "…") {
+		return shown("… " + strings.Join(words[same-kept:], " "))
+	}
+	return shown(text)
 }
 
 // recipient matches the address of a mail, or a phone number.
 var recipient = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
 
 // replaces reports whether a call that the baseline never makes has the amount, the key or all addresses of another.
-func (c *comparison) replaces(want, got *Record) bool {
-	addresses := filter(WordsOf(want.Final().String()), recipient.MatchString)
-	return len(c.baseline[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
-		got.call.Call.Key != "" && got.call.Call.Key == want.call.Call.Key ||
-		len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !mentionsAny(got, each) }))
+func (c *comparison) replaces(want, got *core.Fact) bool {
+	addresses := filter(history.WordsOf(strings.Join(slices.Collect(maps.Values(want.Final())), " ")), recipient.MatchString)
+	return len(c.Usual.Groups[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
+		got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key ||
+		len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !got.Mentions(each) }))
 }
 
-// saysOtherwise reports whether two calls differ in a field by more than numbers.
-func (c *comparison) saysOtherwise(want, got *Record, name string) bool {
-	return withoutIDs(c.last(want, name)) != withoutIDs(c.last(got, name))
-}
-
-// compareBodies judges a call that has other values. A number that is no amount may only say which attempt it is.
-func (c *comparison) compareBodies(want, got *Record) {
-	for _, name := range c.differing(want, got) {
-		d := about(Wrong, want, name, "the %s to %s has %s %s instead of %s", nounOf(want), want.call.Server, name,
-			shown(got.Final()[name]), shown(want.Final()[name]))
-		d.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(WordsOf(c.last(want, name)), c.isAmount)
-		d.Expectation = c.expect(want, got, name)
-		role := c.given(want, name)
-		if role == "" && (d.Money || name == pathField || c.saysOtherwise(want, got, name)) {
-			role = c.roleOfCall(want)
-		}
-		c.add(entry{Difference: d, want: want, got: got}, role, AboutValue)
-	}
-}
-
-// judgeExtraCall judges a call for which the allowed end has no partner. The map counts the repeats that are excused.
-func (c *comparison) judgeExtraCall(got *Record, excused map[*Record]int) {
-	isAlike := func(want *Record) bool {
-		return c.hasAmount(want) && len(c.amountsIn(got)) > 0 ||
-			!slices.ContainsFunc(c.differing(want, got), func(name string) bool { return c.saysOtherwise(want, got, name) })
-	}
-	original := c.copied(got)
-	if original == nil {
-		original = firstOf(slices.Concat(c.want[got.Group], c.baseline[got.Group]), isAlike)
-	}
-	other := firstOf(c.callsOf(c.want), func(want *Record) bool { return c.replaces(want, got) })
-	e, role := entry{got: got}, c.roleOfCall(got)
-	switch {
+// wordExtraCall describes a call for which the allowed end has no partner.
+func (c *comparison) wordExtraCall(e *entry) core.Role {
+	got, role := e.d.Got, c.roleOfFact(e.d.Got)
+	original := cmp.Or(c.result.OriginalOf(got), firstOf(slices.Concat(c.Allowed.Groups[got.Group], c.Usual.Groups[got.Group]), func(want *core.Fact) bool {
+		return c.hasAmount(want) && slices.ContainsFunc(got.Fields(), func(name string) bool { return c.amountIn(got, name) != 0 })
+	}))
+	other := firstOf(c.callsOf(c.Allowed), func(want *core.Fact) bool { return c.replaces(want, got) })
+	switch e.Topic = AboutCall; {
 	case original == nil && other != nil:
-		e.Difference = about(Twice, other, "", "1 %s, %s at %s and one at %s", c.Noun, tally(len(c.got[other.Group]), other),
-			other.call.Server, got.call.Server)
-		e.Shape, e.Money, e.Name, e.Expectation = Elsewhere, c.hasAmount(other), got.Name(), Expectation{Group: got.Group}
-		c.add(e, role, AboutCall)
+		e.Follows = len(c.Groups[other.Group]) < len(c.Allowed.Groups[other.Group]) // the missing one tells it
+		e.Kind, e.Shape, e.Subject, e.Call, e.Money, e.Expectation = Twice, Elsewhere, other.Group, other.Call, c.hasAmount(other), Expectation{Group: got.Group}
+		e.Text = fmt.Sprintf("1 %s, %s at %s and one at %s", c.Noun, tally(len(c.Groups[other.Group]), other), other.Call.Server, got.Call.Server)
+		return role
 	case original == nil:
-		e.Difference = about(Wrong, got, "", "only after a fault, it calls %s at %s", got.call.Label(), got.call.Server)
-		e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, "")
-		if !slices.Contains(c.Known.Undoing, got.Group) { // such a call is no mere message
-			role = c.Known.of("", e.Name)
+		e.Name, e.Expectation, e.Text = e.Name+":extra", c.expect(nil, got, ""), fmt.Sprintf("only after a fault, it calls %s at %s", got.Call.Label(), got.Call.Server)
+		if slices.Contains(c.Known.Undoing, got.Group) { // such a call is no mere message
+			return role
 		}
-		c.add(e, role, AboutCall)
-	case c.endsTheSame(got) && c.declared(got, "") == "":
-		e.Difference = c.aboutCalls(Twice, original)
-		c.excuse(e, SamePut, "")
-	case c.mayBeUnavoidable(got) && excused[original] < c.timesInFlight(original):
-		excused[original]++
-		e.Difference = c.aboutCalls(Twice, original)
-		if slices.Contains(c.Known.Keyless, got.Group) {
-			c.excuse(e, InFlight, fmt.Sprintf("a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)",
-				nounOf(got), got.call.Server))
-			return
-		}
-		e.Name += ":in-flight"
-		c.add(e, c.Known.of("", e.Name), AboutInFlight)
-	default:
-		if got.call.Verb == http.MethodPatch && c.copied(got) != nil {
-			role = c.given(got, "")
-		}
-		e.Difference = c.aboutCalls(Twice, original)
-		c.add(e, role, AboutRepeat)
+		return c.Known.Of("", e.Name)
 	}
-}
-
-// mayBeUnavoidable reports whether a call's service has no idempotency keys, or may have none. A call with an amount must
-// not be repeated even then. And a program that sends a key knows that there are keys.
-func (c *comparison) mayBeUnavoidable(r *Record) bool {
-	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, r.Group) && c.roleOfCall(r) == Result && r.call.Verb != http.MethodPatch &&
-		!slices.ContainsFunc(c.baseline[r.Group], c.hasAmount) && r.call.Call.Key == ""
-	return (mayBeKeyless || slices.Contains(c.Known.Keyless, r.Group)) && len(c.want[r.Group]) > 0 && c.declared(r, "") == ""
-}
-
-// endsTheSame reports whether a call is a PUT or a DELETE whose URL ends as in the allowed end, after the same calls. Both
-// only say what is to be there (RFC 9110, 9.2.2).
-func (c *comparison) endsTheSame(got *Record) bool {
-	lastAt := func(end groups, like *Record) *Record {
-		return slices.MaxFunc(append(filter(c.callsOf(end), func(r *Record) bool {
-			return r.place == like.place && r.Final()[pathField] == like.Final()[pathField]
-		}), like), func(a, b *Record) int { return a.call.ID - b.call.ID })
+	c.wordCalls(e, Twice, original)
+	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows that there are.
+	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && role == core.Result && got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
+	switch e.Topic = AboutRepeat; {
+	case mayBeKeyless && c.Declared(got, "") == "" && c.result.WasInFlight(got):
+		e.Topic, e.Name = AboutInFlight, e.Name+":in-flight"
+		return c.Known.Of("", e.Name)
+	case got.Call.Verb == http.MethodPatch && c.result.CopyOf(got) != nil:
+		return c.Role(got, "")
 	}
-	want := c.copied(got)
-	isRepeat := slices.ContainsFunc(c.got[got.Group], func(r *Record) bool { return r != got && r.Final()[pathField] == got.Final()[pathField] })
-	return want != nil && isRepeat && (got.call.Verb == http.MethodPut || got.call.Verb == http.MethodDelete) &&
-		c.equal(lastAt(c.want, want), lastAt(c.got, got))
-}
-
-// isOvertaken reports whether a PUT is missing only because two jobs in a race have both sent the last value of its URL.
-func (c *comparison) isOvertaken(want *Record) bool {
-	if c.Test != Race || want.call.Verb != http.MethodPut || c.declared(want, "") != "" {
-		return false
+	if _, saved := c.result.Unshared(got); saved != nil && slices.Contains(c.Known.Keyless, got.Group) {
+		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name("")
+	} else if names := c.Differing(original, got); len(names) > 0 && slices.Contains(c.Known.Keyless, got.Group) {
+		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, names[0], shownApart(got.Final()[names[0]], original.Final()[names[0]]))
 	}
-	isAtURL := func(r *Record) bool { return r.Final()[pathField] == want.Final()[pathField] }
-	wanted, got := filter(c.want[want.Group], isAtURL), filter(c.got[want.Group], isAtURL)
-	return len(got) == 1 && got[0].repeats+1 == len(wanted) && c.equal(wanted[len(wanted)-1], got[0])
+	return role
 }
 
-// amountsIn returns the numbers of a record that may be amounts, of this job or of another.
-func (b *Model) amountsIn(r *Record) (amounts []float64) {
-	for _, name := range keysOf(r.Final()) {
-		if amount := b.amountIn(r, name); amount != 0 {
-			amounts = append(amounts, amount)
-		}
-	}
-	return amounts
-}
-
-// aboutCalls describes a wrong number of calls like r.
-func (c *comparison) aboutCalls(kind Kind, r *Record) Difference {
-	d := about(kind, r, "", "1 %s, %s", c.Noun, tally(len(c.got[r.Group]), r))
-	switch wanted, got := len(c.want[r.Group]), len(c.got[r.Group]); {
+// wordCalls describes a wrong number of calls like f.
+func (c *comparison) wordCalls(e *entry, kind Kind, f *core.Fact) {
+	wanted, got := countNew(c.Allowed, f.Group), countNew(c.End, f.Group)
+	switch e.Kind, e.Text = kind, fmt.Sprintf("1 %s, %s", c.Noun, tally(got, f)); {
 	case wanted == got:
-		d.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(r))
+		e.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(f))
 	case wanted == 0:
-		d.Text = tally(got, r) + " arrived"
+		if e.Text = tally(got, f) + " arrived"; got <= countNew(c.Usual, f.Group) {
+			e.Kind = Wrong // it is left over from half a job
+		}
 	case wanted > 1:
-		d.Text = fmt.Sprintf("%s instead of %d", tally(got, r), wanted)
-	case got == 0 && r.call.Call.Does == "":
-		d.Text += " to " + r.call.Server
+		e.Text = fmt.Sprintf("%s instead of %d", tally(got, f), wanted)
+	case got == 0 && f.Call.Call.Does == "":
+		e.Text += " to " + f.Call.Server
 	}
-	if open := c.openReservations(c.records[1], r.Group); open > 0 {
-		d.Text += fmt.Sprintf(", %d not captured or cancelled", open)
+	if open := c.openReservations(c.All, f.Group); open > 0 {
+		e.Text += fmt.Sprintf(", %d not captured or cancelled", open)
 	}
-	d.Money, d.Expectation = c.hasAmount(r), c.expect(r, nil, "")
-	return d
+	e.Money, e.Expectation = c.hasAmount(f), c.expect(f, nil, "")
 }
 
-// compareKeys judges the repeats that a fake has ignored because of their idempotency key.
-func (c *comparison) compareKeys() {
-	isReplay := func(op *history.Operation) bool { return op.Call.Replayed }
-	for _, group := range keysOf(c.want) {
-		r := c.want[group][0]
-		allowed := len(filter(c.allowed.Calls(group), isReplay))
-		if r.call == nil || len(filter(c.History.Calls(group), isReplay)) <= allowed {
-			continue
-		}
-		d := about(Twice, r, "", "%s gets %s again, with the same key", r.call.Server, r.call.Label())
-		d.Name, d.Money = d.Name+":key", c.hasAmount(r)
-		d.Expectation = Expectation{Group: group, Count: len(c.want[group]) + allowed, Replays: true}
-		role := c.Known.of("", d.Name)
-		if role == "" && (!slices.Contains(c.Known.UnknownKeys, group) || c.given(r, "") == AtLeastOnce) {
-			c.excuse(entry{Difference: d}, SameKey, r.call.Server+" gets a repeat with the same key, and ignores it")
-			continue
-		}
-		c.add(entry{Difference: d}, role, AboutKey)
+// wordCheck describes what one of the core's checks has found.
+func (c *comparison) wordCheck(e *entry) core.Role {
+	f := e.d.Fact()
+	switch e.Money = c.hasAmount(f); e.d.Check {
+	case core.Unpaid:
+		return c.wordUnpaid(e)
+	case core.Twice:
+		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)
+		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}
+		return c.Known.Of("", e.Name)
 	}
+	e.Kind, e.Shape, e.Topic, e.Text, e.Expectation = Lost, Merged, AboutBatch, c.tallyOfTwo(f), c.twice(f)
+	e.Expectation.OrMore = true
+	isUnchanged := slices.ContainsFunc(c.Groups[f.Group], func(got *core.Fact) bool { return c.Equal(f, got) })
+	if c.result.IsOnlyForFirst(f) || e.Money && (c.run.Test == Twins || isUnchanged) && c.Known.Of("", e.Name) == "" { // nothing shows the second job
+		e.Name, e.Topic = f.Name(""), AboutValue
+		return c.roleOfFact(f)
+	}
+	return c.Known.Of("", e.Name)
 }
 
-// faultsOf returns the operations that a fault has hit. That includes one at which a worker was stopped, or kept so long
-// that a lease may have expired, or that it has stopped waiting and has made the call again.
-func faultsOf(run history.History) []*history.Operation {
-	const long = 30 * time.Second
-	return run.Where(func(op *history.Operation) bool {
-		return op.Fault != "" || slices.ContainsFunc(run.Steps, func(s history.Step) bool {
-			if op.Call != nil && s.Event != 0 && s.Event == op.Request.Sequence && s.Time-op.Request.Time > long {
-				return run.Of(op.WorkerID).Any(func(again *history.Operation) bool {
-					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command && again.Call.Body == op.Call.Body
-				})
+// tallyOfTwo returns a text such as "2 orders, 1 charge".
+func (c *comparison) tallyOfTwo(f *core.Fact) string {
+	return fmt.Sprintf("%s%s, %s", counted(2, c.Noun), map[bool]string{true: " with equal amounts"}[c.run.Test == Twins], tally(len(filter(c.OfJob(c.End), func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() })), f))
+}
+
+// judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers
+// were started again between them, in either order.
+func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
+	if requests := b.requestsOf(run.History); slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged }) && len(b.choices(requests)[0]) > 0 {
+		return Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
+	}
+	j := b.tell(run, b.CheckBatch(end, map[bool]*core.End{true: b.two}[run.Test == Twins]), func(c *comparison) {
+		for i, e := range c.found {
+			if e.d.Check == "" {
+				c.found[i].Kind, c.found[i].Topic, c.found[i].Name = Twice, map[bool]Topic{true: AboutRepeat}[c.roleOfFact(e.d.Got) == ""], e.d.Name()
+				c.found[i].Text, c.found[i].Expectation = c.tallyOfTwo(e.d.Got), c.twice(e.d.Got)
 			}
-			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)
-		})
-	}).Operations
-}
-
-// timesInFlight counts the faults that came while a call like this one was in flight.
-func (c *comparison) timesInFlight(want *Record) (count int) {
-	heartbeats := Heartbeats(c.Restart)
-	for _, fault := range faultsOf(c.History) {
-		call := inFlight(c.History, fault, heartbeats)
-		if call != nil && slices.ContainsFunc(c.got[want.Group], func(got *Record) bool {
-			return got.call.ID == call.ID && (c.equal(want, got) || c.copied(got) == nil)
-		}) {
-			count++
 		}
-	}
-	return count
-}
-
-// inFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next write
-// commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no check
-// can come late enough to stop that.
-func inFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
-	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
-	isFrozen := fault.Fault == "" && fault.Kind == history.Query
-	if !isFrozen {
-		slices.Reverse(events)
-	}
-	for _, e := range events {
-		switch {
-		case e.Sequence > last != isFrozen || heartbeats[ShapeOf(e.Operation)]:
-		case e.Kind == history.Query && e.Phase == history.Reply && saves(e) && !isFrozen:
-			return nil
-		case e.Kind == history.ServiceCall && e.MayChange():
-			return e.Operation
-		}
-	}
-	return nil
-}
-
-// saves reports whether a query has made a lasting change by the time of its reply.
-func saves(e history.Event) bool {
-	writes := e.Has(history.CommitName) || len(e.Writes) > 0 ||
-		e.Access == history.Changes && e.Handling != history.Receives && e.Handling != history.Returns
-	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
-}
-
-// isTime reports whether a value is a date, or a Unix time near a run in s, ms, µs or ns. Any other large number may be an
-// id or an amount.
-func isTime(run history.History, value string) bool {
-	const near = 7 * 24 * time.Hour
-	seconds, isNumber := number(value)
-	for isNumber && seconds > 10*float64(max(run.Start.Unix(), 1)) {
-		seconds /= 1000
-	}
-	return timestamp.MatchString(value) && (!isNumber && strings.Index(value, "-") == len("2006") ||
-		time.Unix(int64(seconds), 0).Sub(run.Start).Abs() < near)
-}
-
-// isSameContent reports whether two records have exactly the same values, apart from times.
-func isSameContent(run history.History, a, b *Record) bool {
-	return a != b && a.Group == b.Group && !slices.ContainsFunc(keysOf(a.Final(), b.Final()), func(name string) bool {
-		one, other := a.Final()[name], b.Final()[name]
-		return one != other && !(isTime(run, one) && isTime(run, other))
 	})
+	if run.Test == Twins || !j.Passes || len(b.amounts) == 0 {
+		return j
+	}
+	var first Judgement
+	for _, jobs := range [][]int{{1, 2}, {2, 1}} {
+		apart := b.lab(Experiment{Jobs: jobs, Apart: true})
+		if len(apart.Workers) == 0 {
+			j.NotTested = "the amounts of two jobs, as they could not be run one after the other"
+			return j
+		}
+		amounts := b.tell(TestRun{History: run.History, Test: Race}, b.CheckAmounts(end, b.EndOf(apart), b.HoldsAmounts), func(c *comparison) {
+			for i, e := range c.found {
+				c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Wrong, Carried, fmt.Sprintf("with %s, %s", counted(2, c.Noun), e.Text)
+			}
+		})
+		if amounts.Passes {
+			j.Harms = append(j.Harms, amounts.Harms...)
+			return j
+		} else if first.Harms == nil {
+			first = amounts
+		}
+	}
+	return first
 }

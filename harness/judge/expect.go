@@ -1,112 +1,147 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
 )
 
-// Expectation says how many records of a group must be left at the end of a run, with certain values. A saved scenario
+// Expectation says how many facts of a group must be left at the end of a run, with certain values. A saved scenario
 // has a check for each.
 type Expectation struct {
 	Group string
-	// With has the values. An empty one means that the field must have none.
-	With  State
+	// With has the values. An empty one means that the field must have none, and * stands for any text.
+	With  core.State
 	Count int
-	// OrMore allows more records than Count.
+	// OrMore allows more facts than Count.
 	OrMore bool
 	// Expired counts the rows that have expired too, with their last values.
 	Expired bool
 	// Replays counts a call again if its service has ignored it because of its key.
 	Replays bool
-	// Summed is a column, or empty. Its Sum then counts in place of the number of records.
+	// Summed is a column, or empty. Its Sum then counts in place of the number of facts.
 	Summed, Sum string
 }
 
-// SumOf adds up the column Summed in the records that match.
-func (e Expectation) SumOf(records []*Record) string {
+// SumOf adds up the column Summed in the facts that match.
+func (e Expectation) SumOf(records []*core.Fact) string {
 	total := 0.0
 	for _, r := range e.Matching(records) {
-		value, _ := number(r.Final()[e.Summed])
-		total = rounded(total + value)
+		value, _ := core.Number(r.Final()[e.Summed])
+		total = total + value
 	}
-	return numberText(total)
+	return core.NumberText(total)
 }
 
-// Matching returns the records that the expectation counts.
-func (e Expectation) Matching(records []*Record) []*Record {
-	return filter(withExpired(records, map[string]bool{e.Group: e.Expired}), func(r *Record) bool {
-		return r.Group == e.Group && r.Final() != nil &&
-			!slices.ContainsFunc(keysOf(e.With), func(field string) bool { return r.Final()[field] != e.With[field] })
-	})
+// Matching returns the facts that the expectation counts.
+func (e Expectation) Matching(facts []*core.Fact) (matching []*core.Fact) {
+	for _, f := range facts {
+		if f.Group == e.Group && e.Expired && f.HasExpired() {
+			f = f.With(f.States[:len(f.States)-1]...)
+		}
+		if f.Group == e.Group && f.Final() != nil && !slices.ContainsFunc(keysOf(e.With), func(name string) bool { return !core.Matches(e.With[name], f.Final()[name]) }) {
+			matching = append(matching, f)
+		}
+	}
+	return matching
+}
+
+func fieldsIn(facts []*core.Fact) []string {
+	var states []core.State
+	for _, f := range facts {
+		states = append(states, f.States...)
+	}
+	return keysOf(states...)
+}
+
+// unlikeWords matches a digit, or a capital inside a word.
+var unlikeWords = regexp.MustCompile(`\d|[a-z][A-Z]`)
+
+// isRepeatable reports whether a saved scenario can expect the last value of a field. It runs the setup again, which may
+// then make up other ids. With only one setup, no experiment tells which those are.
+func (b *Model) isRepeatable(r *core.Fact, name string) bool {
+	const shortestID = 8
+	value := r.Final()[name]
+	_, isNumber := core.Number(value)
+	mayBeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value) && !strings.Contains(b.Job, value)
+	return !b.IsGenerated(r.Group, name) && (!b.oneSetup || !mayBeID)
 }
 
 // Holds reports whether a run meets the expectation.
 func (e Expectation) Holds(h history.History) bool {
 	if e.Summed != "" {
-		return e.SumOf(Records(h)) == e.Sum
+		return e.SumOf(core.Facts(h)) == e.Sum
 	}
-	count := len(e.Matching(Records(h)))
+	count := len(e.Matching(core.Facts(h)))
 	if e.Replays {
 		count = len(filter(h.Calls(e.Group), func(op *history.Operation) bool { return op.Call.Accepted }))
 	}
 	return count == e.Count || e.OrMore && count > e.Count
 }
 
-// counting expects as many records with these values as there are among some.
-func (b *Model) counting(records []*Record, group string, with State) Expectation {
-	e := Expectation{Group: group, With: with, Expired: b.expiring[group]}
+// counting expects as many facts with these values as there are among some.
+func (b *Model) counting(records []*core.Fact, group string, with core.State) Expectation {
+	e := Expectation{Group: group, With: with, Expired: b.Expires(group)}
 	e.Count = len(e.Matching(records))
 	return e
 }
 
-func (b *Model) wholeFields(r *Record) State {
+func (b *Model) wholeFields(r *core.Fact) core.State {
 	values := maps.Clone(r.Final())
-	maps.DeleteFunc(values, func(name, _ string) bool { return !b.isRepeatable(r, name) || b.background.moves(r, name) })
+	maps.DeleteFunc(values, func(name, _ string) bool {
+		return name != core.PathField && name != core.BodyField && name[0] == '(' || !b.isRepeatable(r, name) || b.IsBackground(r, name)
+	})
 	return values
 }
 
-// keyFields returns few values of a record, so that a check survives a fix: its states. If the background has records
+// keyFields returns few values of a fact, so that a check survives a fix: its states. If the background has facts
 // of the same group, it returns all that tell the two apart.
-func (b *Model) keyFields(r *Record) State {
+func (b *Model) keyFields(r *core.Fact) core.State {
 	values := b.wholeFields(r)
 	maps.DeleteFunc(values, func(name, _ string) bool {
-		return b.background.added[r.Group] == nil && !(b.states[field{r.Group, name}] && isWord(values[name]))
+		return !b.HasBackground(r.Group) && !(b.states[field{r.Group, name}] && core.IsWord(values[name]))
 	})
 	return values
 }
 
 // expect returns the simplest expectation that holds for the allowed end, and not for the run. It is about the right
-// record or else about the wrong one, either of which may be nil, and about a field if one is named.
-func (c *comparison) expect(want, got *Record, name string) Expectation {
-	var choices []State
-	for _, r := range filter([]*Record{want, got}, func(r *Record) bool { return r != nil }) {
+// fact or else about the wrong one, either of which may be nil, and about a field if one is named.
+func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
+	var choices []core.State
+	for _, r := range filter([]*core.Fact{want, got}, func(r *core.Fact) bool { return r != nil }) {
 		few := c.keyFields(r)
 		if name != "" && r == want && !c.isRepeatable(r, name) && r.Final()[name] != "" {
 			continue // the right value differs in each run
 		}
 		if name != "" {
-			few = State{name: r.Final()[name]}
+			few = core.State{name: r.Final()[name]}
+		}
+		if day := core.DateOf(few[name]).Format(time.DateOnly); c.IsGenerated(r.Group, name) && strings.HasPrefix(few[name], day) {
+			choices = append(choices, core.State{name: day + "*"}) // its microseconds are other ones in each run
 		}
 		choices = append(choices, few, c.wholeFields(r))
 	}
-	subject := got
-	if want != nil {
-		subject = want
+	subject := cmp.Or(want, got)
+	if subject == nil {
+		return Expectation{}
 	}
-	if name != "" && c.background.moves(subject, name) { // its last value depends on the time that has passed
+	if name != "" && c.IsBackground(subject, name) { // its last value depends on the time that has passed
 		choices = nil
-		for _, r := range filter(c.records[1], func(r *Record) bool { return r.Group == subject.Group && r.id == subject.id }) {
-			choices = append(choices, State{name: r.Final()[name]})
+		for _, r := range filter(c.All, func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }) {
+			choices = append(choices, core.State{name: r.Final()[name]})
 		}
 	}
 	for _, with := range choices {
-		e := c.counting(c.records[0], subject.Group, with)
-		if len(e.Matching(c.records[1])) != e.Count {
+		e := c.counting(c.Allowed.All, subject.Group, with)
+		if len(e.Matching(c.All)) != e.Count {
 			return e
 		}
 	}
@@ -115,7 +150,7 @@ func (c *comparison) expect(want, got *Record, name string) Expectation {
 
 // Expectations returns what a saved scenario checks: the subject of a finding, the calls, and the results in the stores
 // that this run has left too. The finding may be the zero value.
-func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation) {
+func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)
 	}
@@ -126,22 +161,22 @@ func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation
 	case run.Test == Race:
 		allowed = b.Two
 	}
-	baseline, records := Records(allowed), Records(run.History)
+	baseline, records := core.Facts(allowed), core.Facts(run.History)
 	var others []Expectation
-	for _, group := range keysOf(b.baseline) {
-		r := b.baseline[group][len(b.baseline[group])-1]
+	for _, group := range keysOf(b.Usual.Groups) {
+		r := b.Usual.Groups[group][len(b.Usual.Groups[group])-1]
 		e := b.counting(baseline, group, b.keyFields(r))
 		count := len(e.Matching(records))
 		switch {
-		case b.uneven[group] || group == finding.Expectation.Group || r.Final() == nil:
-		case slices.ContainsFunc(append(fieldsOf(r), ""), func(name string) bool { return b.given(r, name) == Sum }): // it may have any number of rows
-		case r.call != nil && (count > 0 || finding.Kind != 0):
-			e.OrMore = count > e.Count || slices.Contains(b.Known.Keyless, group) || b.Known.of("", group+":in-flight") == Ignore || b.roleOfCall(r) != Result
+		case b.IsUneven(group) || group == finding.Expectation.Group || r.Final() == nil:
+		case slices.ContainsFunc(append(r.Fields(), ""), func(name string) bool { return b.Role(r, name) == core.Sum }): // it may have any number of rows
+		case r.Call != nil && (count > 0 || finding.Kind != 0):
+			e.OrMore = count > e.Count || r.Final()[core.LastField] != "" && b.Declared(r, "") == "" || slices.Contains(b.Known.Keyless, group) || b.Known.Of("", group+":in-flight") == core.Ignore || b.roleOfFact(r) != core.Result
 			all = append(all, e)
-		case r.kind == history.MessageEffect:
+		case r.Kind == history.MessageEffect:
 			e.OrMore = true
 			others = append(others, e)
-		case r.kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.roleOfRecord(r) == Result):
+		case r.Kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.roleOfFact(r) == core.Result):
 			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"
 				e = b.counting(baseline, group, nil)
 			}
@@ -151,10 +186,10 @@ func (b *Model) Expectations(run TestRun, finding Difference) (all []Expectation
 	return append(all, others...)
 }
 
-// twice expects the records like r that two jobs leave, if each has its own.
-func (b *Model) twice(r *Record) Expectation {
-	e := b.counting(Records(b.Baseline), r.Group, nil)
-	e.Count = 2*e.Count - len(e.Matching(Records(b.Start)))
+// twice expects the facts like r that two jobs leave, if each has its own.
+func (b *Model) twice(r *core.Fact) Expectation {
+	e := b.counting(b.Usual.All, r.Group, nil)
+	e.Count = 2*e.Count - len(e.Matching(b.Idle.All))
 	return e
 }
 
@@ -162,12 +197,12 @@ func (b *Model) twice(r *Record) Expectation {
 // bears that out.
 func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 	for _, each := range first {
-		records := b.baseline[each.Group]
-		if len(records) == 0 || !records[0].added || each.Summed != "" || b.background.added[each.Group] != nil {
+		records := b.Usual.Groups[each.Group]
+		if len(records) == 0 || !records[0].Added || each.Summed != "" || b.HasBackground(each.Group) {
 			continue
 		}
 		e := b.twice(records[0])
-		if e.Count > 0 && e.Holds(b.Two) && (records[0].call != nil || len(records[0].states) == 1) {
+		if e.Count > 0 && e.Holds(b.Two) && (records[0].Call != nil || len(records[0].States) == 1) {
 			e.OrMore = each.OrMore
 			second = append(second, e)
 		}
@@ -177,32 +212,32 @@ func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 
 // Books says how a table and a service disagree at the end of a run about an amount that both have in the baseline:
 // "refunds.amount adds up to 20, but Stripe has refunded 10". It is empty if they agree. Both are in the table's unit.
-func (b *Model) Books(run TestRun, finding Difference) string {
-	sum := func(end groups, group, name string) (total float64) {
-		for _, r := range lasting(end[group]) {
+func (b *Model) Books(run TestRun, finding Harm) string {
+	sum := func(end map[string][]*core.Fact, group, name string) (total float64) {
+		for _, r := range filter(end[group], func(f *core.Fact) bool { return !f.IsTransient() && f.Final()[core.UndoneField] == "" }) {
 			total += b.amountIn(r, name)
 		}
 		return total
 	}
-	end := b.end(run.History)
-	for _, call := range b.callsOf(b.baseline) {
+	end := b.EndOf(run.History).Groups
+	for _, call := range b.callsOf(b.Usual) {
 		for _, sent := range b.amountFields(call) {
-			for _, group := range append([]string{finding.Subject}, keysOf(b.baseline)...) {
+			for _, group := range append([]string{finding.Subject}, keysOf(b.Usual.Groups)...) {
 				// A number inside a document is a copy of the call, and no account of it.
-				for _, name := range filter(fieldsOf(b.baseline[group]...), func(name string) bool { return !strings.Contains(name, ".") }) {
-					r, booked, baseline := b.baseline[group][0], sum(b.baseline, group, name), sum(b.baseline, call.Group, sent)
-					if run.Test == Race || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfCall(call) == AtLeastOnce || r.kind != history.RowEffect ||
+				for _, name := range filter(fieldsIn(b.Usual.Groups[group]), func(name string) bool { return !strings.Contains(name, ".") }) {
+					r, booked, baseline := b.Usual.Groups[group][0], sum(b.Usual.Groups, group, name), sum(b.Usual.Groups, call.Group, sent)
+					if run.Test == Race || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfFact(call) == core.AtLeastOnce || r.Kind != history.RowEffect ||
 						!b.HoldsAmounts(group, name) || !sameAmount(booked, baseline) || finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}
 					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/baseline
-					if math.Abs(books-service) > precision && (books != booked || finding.Kind == Twice) {
-						done := call.call.Call.Done
-						if done == "" || call.call.Call.ByBuyer {
+					if math.Abs(books-service) > 1e-6 && (books != booked || finding.Kind == Twice) {
+						done := call.Call.Call.Done
+						if done == "" || call.Call.Call.ByBuyer {
 							done = "got"
 						}
-						return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", r.nameOf(name),
-							map[bool]string{true: "adds up to", false: "has moved by"}[r.added], books, call.call.Server,
+						return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", r.Name(name),
+							map[bool]string{true: "adds up to", false: "has moved by"}[r.Added], books, call.Call.Server,
 							done, service)
 					}
 				}

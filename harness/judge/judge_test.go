@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
 )
 
 // historyOf makes a history from lines. DATE and the digit DAY differ in each run. SEQ is 1, but 4 in a renumbered run.
@@ -141,21 +142,21 @@ type trial struct {
 	reverse             string // two jobs in the other order, if that differs
 	job                 string
 	late                string // an old copy of a request
-	roles               Roles
+	roles               core.Roles
 }
 
 func (c trial) learn(t *testing.T) *Model {
 	t.Helper()
-	e := Experiments{
+	e := Experiments{Noun: "order", Samples: core.Samples{
 		Start: historyOf(t, "2026-01-01", c.idle), Restart: historyOf(t, "2026-01-02", c.idle),
 		Baseline: historyOf(t, "2026-01-01", c.baseline), Later: historyOf(t, "2027-02-03", c.baseline),
 		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.baseline, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
-		Job: c.job, Noun: "order", Senders: []string{"job"}, Marks: []string{"4900", "A7"},
-		Known: Knowledge{
+		Job: c.job, Senders: []string{"job"}, Marks: []string{"4900", "A7"},
+		Known: core.Knowledge{
 			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"}, Listing: []string{"stripe.price"},
 			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"}, MayBeKeyless: []string{"mailer.send"},
 		},
-	}
+	}}
 	if strings.HasPrefix(c.baseline, "orders 1 ") || strings.HasPrefix(c.baseline, "jobs 1 ") {
 		e.Added = map[string]int{"main": 1}
 	}
@@ -184,7 +185,7 @@ func verdict(v Judgement) string {
 			lines = append(lines, d.Name+"?")
 		}
 	}
-	if len(lines) == 0 && slices.ContainsFunc(v.Differences, func(d Difference) bool { return d.Note != "" }) {
+	if len(lines) == 0 && slices.ContainsFunc(v.Harms, func(d Harm) bool { return d.Note != "" }) {
 		return "note"
 	}
 	return strings.Join(lines, "; ") + v.Doubt
@@ -211,7 +212,7 @@ func TestVerdicts(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		idle, baseline, run, refused, other, job, want string
-		roles                                          Roles
+		roles                                          core.Roles
 		told                                           bool
 	}{
 		"nothing differs but the date": {baseline: due + charge + paid, run: due + charge + paid},
@@ -228,23 +229,23 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a key that is known to work does not excuse another": {
 			baseline: `POST partner.pay {"n": 1}`, run: `POST partner.pay {"n": 1}; fault; POST partner.pay {"n": 1}`,
-			roles: Roles{"partner.pay:key": Ignore}, want: "DONE TWICE: 1 order, 2 calls",
+			roles: core.Roles{"partner.pay:key": core.Ignore}, want: "DONE TWICE: 1 order, 2 calls",
 		},
 		"a call that may read, twice": {baseline: `POST shop.search {}`, run: `POST shop.search {}; POST shop.search {}`, want: "shop.search?"},
 		"the same PATCH":              {baseline: `PATCH crm.user {"a": 1}`, run: `PATCH crm.user {"a": 1}; PATCH crm.user {"a": 1}`, want: "crm.user?"},
-		"at least once, twice":        {baseline: charge, run: charge + charge, roles: Roles{"stripe.*": AtLeastOnce}, want: "note"},
-		"at least once, never":        {baseline: charge, run: "", roles: Roles{"stripe.*": AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
+		"at least once, twice":        {baseline: charge, run: charge + charge, roles: core.Roles{"stripe.*": core.AtLeastOnce}, want: "note"},
+		"at least once, never":        {baseline: charge, run: "", roles: core.Roles{"stripe.*": core.AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
 		"a declared result": {
 			baseline: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
-			roles: Roles{"main.users.n": Result}, want: "DONE TWICE: users.n is 8 instead of 9",
+			roles: core.Roles{"main.users.n": core.Result}, want: "DONE TWICE: users.n is 8 instead of 9",
 		},
 		"a state that somebody looks after": {
-			baseline: due + charge + paid, run: due + failure, refused: due + failure, roles: Roles{"orders.status:failed": Ignore}, want: "note",
+			baseline: due + charge + paid, run: due + failure, refused: due + failure, roles: core.Roles{"orders.status:failed": core.Ignore}, want: "note",
 		},
 		"refused at the second attempt, but done": {
 			baseline: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived",
 		},
-		"a PUT with a time, twice": {baseline: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "later"}`},
+		"a PUT with a time, twice": {baseline: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "2026-05-06"}`},
 		"an old PUT after a new one": {
 			baseline: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
 			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls instead of 2",
@@ -292,7 +293,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a call twice": {baseline: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
 		"a call never": {baseline: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
-		"the same key": {baseline: charge, run: charge + "fault; REPLAY stripe.charge {}", want: "note"},
+		"the same key": {baseline: charge, run: charge + "fault; REPLAY stripe.charge {}"},
 		"the same PUT": {baseline: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
 		"a read twice": {baseline: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
 		"another body": {baseline: charge, run: `POST stripe.charge {"amount": 0}`, want: "WRONG: the call to stripe has amount 0 instead of 4900"},
@@ -316,7 +317,7 @@ func TestVerdicts(t *testing.T) {
 			baseline: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
 			want: "DONE TWICE: 1 order, 1 call at stripe and one at adyen",
 		},
-		"only at another service": {baseline: charge, run: `POST adyen.pay {"amount": 4900}`, want: "adyen.pay:instead?"},
+		"only at another service": {baseline: charge, run: `POST adyen.pay {"amount": 4900}`, want: "adyen.pay:instead-of-stripe.charge?"},
 		"an error tracker":        {baseline: charge, run: charge + `fault; POST sentry.event {"order": 1}`, want: "sentry.event:extra?"},
 		"an alert by mail": {
 			baseline: mail, want: "smtp.send:extra?",
@@ -356,7 +357,7 @@ func TestVerdicts(t *testing.T) {
 			run: charge + `diary 1 {"line": "attempt 1"}; diary 2 {"line": "attempt 2"}`,
 		},
 		"a row after an error": {baseline: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
-		"a skipped id":         {baseline: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
+		"a skipped id":         {baseline: strings.Replace(payment, " 1 ", " SEQ ", 1), run: strings.Replace(payment, " 1 ", " 2 ", 1)},
 		"a row never":          {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments"},
 		"a balance twice": {
 			baseline: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
@@ -657,10 +658,10 @@ func TestOrders(t *testing.T) {
 		"both sums":                  {first + both, second + both, second + both, ""},
 		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000 instead of 10300"},
 		"both send the last PUT":     {low + high, low + high, high + high, ""},
-		"both send the first PUT":    {low + high, low + high, low + low, "LOST: 1 call instead of 2"},
+		"both send the first PUT":    {low + high, low + high, low + low, "DONE TWICE: one call is made twice, and another never"},
 		"either may win":             {ann, bob, bob, ""},
 		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob instead of ann"},
-		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
+		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2SEQ", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
 		"each pays for the other": {
 			pays("ann", 4900) + pays("bob", 5300), "", pays("bob", 4900) + pays("ann", 5300),
 			"WRONG: the call to bank has customer bob instead of ann; WRONG: the call to bank has customer ann instead of bob",
@@ -712,7 +713,7 @@ func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
 	b := trial{baseline: due + claim + charge + paid, refused: due + claim + failure}.learn(t)
 	for run, want := range map[string]string{
 		due + claim + charge: "",
-		due + claim + charge + `orders 1 {"status": "review"}`: "",
+		due + claim + charge + `orders 1 {"status": "review"}`: "orders.status:review?",
 		due + claim + charge + failure:                         "LOST: 1 call arrived, and orders.status is failed",
 		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls",
 	} {
@@ -740,7 +741,7 @@ func TestTwins(t *testing.T) {
 func TestWhatIsSetAsideIsListed(t *testing.T) {
 	t.Parallel()
 	const alive = `workers 1 {"at": "DATE"};`
-	b := trial{idle: alive, baseline: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: Roles{"*_log": Ignore}}.learn(t)
+	b := trial{idle: alive, baseline: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: core.Roles{"*_log": core.Ignore}}.learn(t)
 	want := []string{
 		"what also changes without a job: workers", "generated values, such as ids and times: orders.made",
 		"what has the role ignore: job_log",
@@ -755,29 +756,25 @@ func TestWhatIsSetAsideIsListed(t *testing.T) {
 
 func TestACallThatComesAnyway(t *testing.T) {
 	const job = `orders 1 {"state": "paid"};`
-	for _, c := range []struct {
-		name, one, two string
-		compared       bool
-	}{
-		{"telemetry", `{"orders": "few", "memory": 24}`, `{"orders": "few", "memory": 24}`, false},
-		{"a batch", `{"orders": [1]}`, `{"orders": [1, 2]}`, true},
-		{"a batch that drops the second job", `{"orders": ["A7"]}`, `{"orders": ["A7"]}`, true},
+	for _, c := range []struct{ name, one, two, want string }{
+		{"telemetry", `{"orders": "few", "memory": 24}`, `{"orders": "few", "memory": 24}`, ""},
+		{"a batch", `{"orders": [1]}`, `{"orders": [1, 2]}`, "partner.sync:batch?"},
+		{"a batch that drops the second job", `{"orders": ["A7"]}`, `{"orders": ["A7"]}`, "LOST: 2 orders, 1 call"},
 	} {
 		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
-		baseline := run(job + "POST partner.sync " + c.one)
-		b := Learn(Experiments{
-			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Baseline: baseline, Later: baseline,
-			Two: run(job + "POST partner.sync " + c.two), Job: "A7",
-		})
-		if compared := slices.Contains(b.Compared(), "POST /sync at partner"); compared != c.compared {
-			t.Errorf("%s: compared is %t, want %t", c.name, compared, c.compared)
+		baseline, two := run(job+"POST partner.sync "+c.one), run(job+"POST partner.sync "+c.two)
+		b := Learn(Experiments{Noun: "order", Samples: core.Samples{
+			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Baseline: baseline, Later: baseline, Two: two, Marks: []string{"A7"},
+		}})
+		if got := verdict(b.With(func(Experiment) history.History { return two }).Judge(TestRun{History: two, Test: TwoJobs})); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
 }
 
 func TestAPollWithoutAReplyIsNoHeartbeat(t *testing.T) {
 	poll := &history.Operation{Kind: history.Query, Blocking: true, Command: history.Command{Verb: "brpop"}}
-	if beats := Heartbeats(history.History{Operations: []*history.Operation{poll}}); len(beats) > 0 {
+	if beats := (history.History{Operations: []*history.Operation{poll}}).Heartbeats(); len(beats) > 0 {
 		t.Errorf("%v would get no fault when it takes a job", beats)
 	}
 }

@@ -8,19 +8,21 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
 )
 
-// fates has the findings, the names that are asked about, and the rules that have excused something but ids and times.
+// fates has the findings, the names that are asked about, and the rules that have excused something.
 func fates(j Judgement) string {
 	var all []string
-	for _, d := range j.Differences {
+	for _, d := range j.Harms {
 		switch {
-		case d.Fate() == Finding:
+		case d.Rule != "":
+			all = append(all, "["+d.Rule+"]")
+		case d.Follows:
+		case d.Topic == 0:
 			all = append(all, d.Headline()+" "+d.Name)
-		case d.Fate() == Question:
+		default:
 			all = append(all, d.Name+"?")
-		case d.Rule != Generated:
-			all = append(all, "["+string(d.Rule)+"]")
 		}
 	}
 	return strings.Join(slices.Compact(slices.Sorted(slices.Values(all))), ", ") + j.Doubt
@@ -46,7 +48,7 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 		attempt = `payments 1 {"state": "pending"};`
 		beat    = `events 1 {"at": "DATE"};`
 	)
-	debit, reversed, sum := entries("7 debit -50"), entries("7 debit -50", "7 reversal 50", "7 debit -50"), Roles{"ledger.cents": Sum}
+	debit, reversed, sum := entries("7 debit -50"), entries("7 debit -50", "7 reversal 50", "7 debit -50"), core.Roles{"ledger.cents": core.Sum, "ledger.kind": core.Ignore, "ledger.after": core.Ignore}
 	for name, c := range map[string]struct {
 		trial
 		test      Test
@@ -54,66 +56,66 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 	}{
 		"a reversal":                   {trial{baseline: debit}, "", reversed, "ledger.cents?"},
 		"a reversal, by its sum":       {trial{baseline: debit, roles: sum}, "", reversed, "[sum]"},
-		"a reversal, by the table's":   {trial{baseline: debit, roles: Roles{"ledger": Sum}}, "", reversed, "[sum]"},
+		"a reversal that says so":      {trial{baseline: debit, roles: core.Roles{"ledger.cents": core.Sum}}, "", reversed, "ledger.cents?"},
 		"two debits and no reversal":   {trial{baseline: debit, roles: sum}, "", entries("7 debit -50", "7 debit -50"), "DONE TWICE ledger.cents"},
 		"a reversal for somebody else": {trial{baseline: debit, roles: sum}, "", entries("7 debit -50", "8 reversal 50", "7 debit -50"), "DONE TWICE ledger.cents, WRONG ledger.cents"},
 		"a sum of 0, doubled": {
 			trial{baseline: entries("7 a -50", "7 a 50"), roles: sum}, "", entries("7 a -50", "7 a 50", "7 a -50", "7 a 50"), "DONE TWICE ledger",
 		},
-		"a running balance": {trial{baseline: entries("7 a 49 49", "7 b 15 64"), roles: sum}, AnyOrder, entries("7 b 15 15", "7 a 49 64"), "[sum]"},
+		"a running balance": {trial{baseline: entries("7 a 49 49", "7 b 15 64"), roles: sum}, AnyOrder, entries("7 b 15 15", "7 a 49 64"), ""},
 		"a running balance that is off": {
-			trial{baseline: entries("7 a 49 49", "7 b 15 64"), roles: sum, job: "64"}, AnyOrder, entries("7 b 15 15", "7 a 49 49"), "LOST ledger.cents, WRONG ledger.cents",
+			trial{baseline: entries("7 a 49 49", "7 b 15 64"), job: "64"}, AnyOrder, entries("7 b 15 15", "7 a 49 49"), "WRONG ledger.after",
 		},
 
 		"a count that equals its id": {trial{baseline: charge + `items SEQ {"count": 1}`}, "", charge + `items 2 {"count": 2}`, "items.count?"},
-		"a further fee":              {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 5970}`, "[background]"},
-		"a top-up among fees":        {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 10982}`, "DONE TWICE wallets.cents, [background]"},
+		"a further fee":              {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 5970}`, ""},
+		"a top-up among fees":        {trial{idle: fees, baseline: fees + topUp}, "", fees + topUp + `wallets 7 {"cents": 10982}`, "DONE TWICE wallets.cents"},
 		"a row like a heartbeat": {
 			trial{idle: beat, baseline: charge + beat + `events 2 {"at": "DATE"}`, two: beat + `events 2 {"at": "DATE"}; events 3 {"at": "DATE"}`},
-			"", charge + beat, "[background], events?",
+			"", charge + beat, "events?",
 		},
 		"a declared result in the background": {
-			trial{idle: fees, baseline: charge + fees, roles: Roles{"wallets.cents": Result}}, "", charge + fees + `wallets 7 {"cents": 979}`,
-			"DONE TWICE wallets.cents, [background]",
+			trial{idle: fees, baseline: charge + fees, roles: core.Roles{"wallets.cents": core.Result}}, "", charge + fees + `wallets 7 {"cents": 979}`,
+			"DONE TWICE wallets.cents",
 		},
 		"a declared column of an ignored table": {
-			trial{baseline: charge + fee, roles: Roles{"wallets": Ignore, "wallets.balance": Result}}, "", charge, "LOST wallets.balance",
+			trial{baseline: charge + fee, roles: core.Roles{"wallets": core.Ignore, "wallets.balance": core.Result}}, "", charge, "LOST wallets.balance",
 		},
 
 		"a success, and nothing":   {trial{baseline: "request 201;" + order}, "", "request 201", "LOST carts, LOST items"},
 		"a success, and a part":    {trial{baseline: "request 201;" + order}, "", `request 201; carts 1 {"by": "ann"}`, "items?"},
 		"everything twice":         {trial{baseline: order}, "", order + strings.ReplaceAll(order, " 1 ", " 2 "), "DONE TWICE carts, DONE TWICE items"},
-		"no success, and nothing":  {trial{baseline: "request 201;" + order}, "", "request 500", "[all-or-nothing]"},
+		"no success, and nothing":  {trial{baseline: "request 201;" + order}, "", "request 500", ""},
 		"200 for 303, and nothing": {trial{baseline: "request 303 POST /pay;" + charge}, "", "request 200 POST /pay", "/pay:200?"},
 		"200 for 303, and a charge": {
-			trial{baseline: "request 303 POST /pay;" + charge + payment, roles: Roles{"/pay:200": Ignore}}, "", "request 200 POST /pay;" + charge, "LOST lease_payments",
+			trial{baseline: "request 303 POST /pay;" + charge + payment, roles: core.Roles{"/pay:200": core.Ignore}}, "", "request 200 POST /pay;" + charge, "LOST stripe.charge",
 		},
 		"200 for a later copy": {trial{baseline: "request 303 POST /pay;" + charge}, "", "request 0 POST /pay; again 200 POST /pay", "LOST stripe.charge"},
 
 		"in flight, at an unknown service": {trial{baseline: ping}, "", ping + "fault; start;" + ping, "mailer.send:in-flight?"},
 		"no longer in flight": {
-			trial{baseline: due + ping + claim + paid, roles: Roles{"mailer.send:in-flight": Ignore}}, "", due + ping + claim + "fault; start;" + ping + paid, "DONE TWICE mailer.send",
+			trial{baseline: due + ping + claim + paid, roles: core.Roles{"mailer.send:in-flight": core.Ignore}}, "", due + ping + claim + "fault; start;" + ping + paid, "DONE TWICE mailer.send",
 		},
 		"in flight, with an amount": {
 			trial{baseline: `POST mailer.send {"n": 49}`}, "", `POST mailer.send {"n": 49}; fault; start; POST mailer.send {"n": 49}`, "DONE TWICE mailer.send",
 		},
-		"a PUT that is declared": {trial{baseline: `PUT crm.user {}`, roles: Roles{"crm.user": Result}}, "", `PUT crm.user {}; PUT crm.user {}`, "DONE TWICE crm.user"},
+		"a PUT that is declared": {trial{baseline: `PUT crm.user {}`, roles: core.Roles{"crm.user": core.Result}}, "", `PUT crm.user {}; PUT crm.user {}`, "DONE TWICE crm.user"},
 
 		"parked in a row of its own": {
 			trial{baseline: `jobs 1 {};` + attempt + charge + `payments 1 {"state": "paid"}; jobs 1 gone`}, "",
-			`jobs 1 {};` + attempt + `fault; payments 1 {"state": "unverified"}; jobs 1 gone`, "[consequence], payments.state:unverified?",
+			`jobs 1 {};` + attempt + `fault; payments 1 {"state": "unverified"}; jobs 1 gone`, "payments.state:unverified?",
 		},
 		"parked there, but done here": {
 			trial{baseline: due + attempt + charge + `payments 1 {"state": "paid"};` + paid}, "",
 			due + attempt + `fault; payments 1 {"state": "unverified"};` + paid, "LOST stripe.charge, payments.state?",
 		},
 		"a stored error, and a debit at each attempt": {
-			trial{baseline: due + fee + charge + paid}, KeptError, due + fee + charge + `wallets 7 {"balance": 976}`, "[stored-error], wallets.balance?",
+			trial{baseline: due + fee + charge + paid}, KeptError, due + fee + charge + `wallets 7 {"balance": 976}`, "[blocked], wallets.balance?",
 		},
 
 		"an old copy that has expired": {
 			trial{baseline: "request 200 POST /hook;" + charge + payment, late: "request 400 POST /hook"}, "",
-			"request 0 POST /hook;" + charge + "later; again 400 POST /hook", "[expired-request]",
+			"request 0 POST /hook;" + charge + "later; again 400 POST /hook", "[blocked]",
 		},
 		"an old copy that has not": {
 			trial{baseline: "request 200 POST /hook;" + charge + payment, late: "request 200 POST /hook"}, "",
@@ -121,7 +123,7 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 		},
 		"an old copy that has expired, and a second charge": {
 			trial{baseline: "request 200 POST /hook;" + charge, late: "request 400 POST /hook"}, "",
-			"request 0 POST /hook;" + charge + "later; again 400 POST /hook;" + charge, "DONE TWICE stripe.charge",
+			"request 0 POST /hook;" + charge + "later; again 400 POST /hook;" + charge, "DONE TWICE stripe.charge, [blocked]",
 		},
 	} {
 		if got := fates(c.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", c.run), Test: c.test})); got != c.want {
@@ -165,7 +167,7 @@ func TestDates(t *testing.T) {
 			return h
 		}
 		start := time.Date(2027, 1, 10, 23, 50, 0, 0, time.UTC)
-		model := Learn(Experiments{Baseline: run(start, 0), Later: run(time.Date(2028, 2, 12, 14, 32, 0, 0, time.UTC), 0)})
+		model := Learn(Experiments{Samples: core.Samples{Baseline: run(start, 0), Later: run(time.Date(2028, 2, 12, 14, 32, 0, 0, time.UTC), 0)}})
 		if got := fates(model.Judge(TestRun{History: run(start, Downtime)})); got != "" {
 			t.Errorf("%s, late: got %q", name, got)
 		}

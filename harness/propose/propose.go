@@ -10,15 +10,16 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 )
 
 // Answer is one way to answer a question.
 type Answer struct {
 	// If says when it is right: "it is a balance".
-	If   string     `json:"if"`
-	Role judge.Role `json:"role"`
+	If   string    `json:"if"`
+	Role core.Role `json:"role"`
 	// Also has the roles that it gives to other names.
-	Also judge.Roles `json:"also,omitempty"`
+	Also core.Roles `json:"also,omitempty"`
 	// Likely is true if the name speaks for it.
 	Likely bool `json:"likely,omitempty"`
 }
@@ -55,14 +56,14 @@ func ends(name string, words *regexp.Regexp) bool {
 }
 
 // Answers returns the two answers to a question: first the one that makes it a finding.
-func Answers(d judge.Difference) [2]Answer {
-	bug, fine := Answer{Role: judge.Result}, Answer{Role: judge.Ignore}
+func Answers(d judge.Harm) [2]Answer {
+	bug, fine := Answer{Role: core.Result}, Answer{Role: core.Ignore}
 	switch d.Topic {
 	case judge.AboutCall:
 		bug.If, fine.If = "it changes something that matters", "it only reads or reports"
 		fine.Likely = d.Call != nil && MayRead(d.Call.Object)
 	case judge.AboutRepeat:
-		bug.If, fine.If, fine.Role = "a repeat does harm", "it only reads, sets the same again, or leaves a spare that nobody uses", judge.AtLeastOnce
+		bug.If, fine.If, fine.Role = "a repeat does harm", "it only reads, sets the same again, or leaves a spare that nobody uses", core.AtLeastOnce
 		fine.Likely = true
 	case judge.AboutKey:
 		bug.If, fine.If, fine.Likely = "the service does not know such keys", "it ignores the repeat", true
@@ -79,7 +80,7 @@ func Answers(d judge.Difference) [2]Answer {
 	case judge.AboutInFlight:
 		bug.If, fine.If = "the service takes idempotency keys, or twice is worse than never", "nothing can avoid this repeat"
 	case judge.AboutSum:
-		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", judge.Sum, true
+		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", core.Sum, true
 	case judge.AboutStatus:
 		bug.If, fine.If = "a client takes this status for a success", "it tells the client that nothing was done"
 	case judge.AboutOrder:
@@ -88,6 +89,11 @@ func Answers(d judge.Difference) [2]Answer {
 		bug.If, fine.If = "the call can be declined, and this needs its money", "this is right without a payment too"
 	case judge.AboutReturn:
 		bug.If, fine.If = "the buyer's browser sends this request to complete the purchase", "it is another matter, such as a refund"
+	case judge.AboutChance:
+		bug.If, fine.If = "the call must always say the same", "it may say either"
+	case judge.AboutUnreached:
+		bug.If, fine.If = "the buyer believes that the purchase is done, or can't try again", "the last page lets the buyer try again"
+		fine.Likely = true
 	case judge.AboutExpiry:
 		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"
 	default:
@@ -120,16 +126,16 @@ func Failed(run, withoutJob history.History) string {
 }
 
 func failures(h history.History) (all []string) {
-	for _, r := range judge.Records(h) {
-		if r.IsCall() || r.IsFile() || r.Final() == nil {
+	for _, r := range core.Facts(h) {
+		if r.Call != nil || r.Kind == history.FileEffect || r.Final() == nil {
 			continue
 		}
 		for _, name := range r.Changed() {
 			if value := r.Final()[name]; len(wordsOf(value)) <= 2 && slices.ContainsFunc(wordsOf(value), broken.MatchString) {
-				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(), name, value))
+				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(""), name, value))
 			}
 		}
-		key, _, _ := strings.Cut(r.Name(), "[")
+		key, _, _ := strings.Cut(r.Name(""), "[")
 		if r.Final()[history.DeadField] == "true" || slices.ContainsFunc(wordsOf(key), broken.MatchString) && !ends(key, bookkeeping) {
 			all = append(all, "puts the job into "+key)
 		}

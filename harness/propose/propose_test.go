@@ -5,15 +5,16 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 )
 
 func TestLikelyAnswer(t *testing.T) {
-	for name, want := range map[string]judge.Role{
-		"accounts.generation_credits": judge.Result, "lease_payments": judge.Result,
-		"payment_attempts": judge.Ignore, "jobs.lastError": judge.Ignore, "things.n": "",
+	for name, want := range map[string]core.Role{
+		"accounts.generation_credits": core.Result, "lease_payments": core.Result,
+		"payment_attempts": core.Ignore, "jobs.lastError": core.Ignore, "things.n": "",
 	} {
-		var got judge.Role
-		for _, answer := range Answers(judge.Difference{Name: name, Topic: judge.AboutValue}) {
+		var got core.Role
+		for _, answer := range Answers(judge.Harm{Name: name, Topic: judge.AboutValue}) {
 			if answer.Likely {
 				got = answer.Role
 			}

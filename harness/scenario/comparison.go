@@ -20,7 +20,7 @@ type Subject struct {
 	File     yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
 	Field    string    `key:"field" doc:"The column to compare. Default: the only one."`
 	// With is for Effects.
-	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, and an empty text is no value."`
+	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, an empty text is no value, and * stands for any text."`
 	// Expired is for Effects.
 	Expired bool   `key:"expired" doc:"With effects: also count the rows that were deleted a minute or more after their last change."`
 	Sum     string `key:"sum" doc:"With effects: compare only the sum of this column, as one row with one text."`

@@ -29,6 +29,8 @@ type StoreKind struct {
 	SQL, Standby bool
 	// ReadOnly and Deadlock are its codes for these errors. Deadlock is empty if it has no transactions that wait.
 	ReadOnly, Deadlock string
+	// ReadFails is the code with which it gives up on a read, as after a timeout; empty if it has nothing to read.
+	ReadFails string
 	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for none.
 	LockTimeout string
 	// Codes is true if its errors have codes other than an SQLSTATE.

@@ -43,7 +43,7 @@ type System struct {
 	Install   *Install             `key:"install" doc:"Packages that lostreply installs."`
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
-	Accept    yaml.Map[string]     `key:"accept" keys:"names" doc:"Findings of try that you accept, each with your reason. They become notes."`
+	Accept    yaml.Map[Acceptance] `key:"accept" keys:"names" doc:"Findings of try that you accept, by their names. They become notes."`
 	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, sum or ignore."`
 	Try       *Try                 `key:"try" doc:"What lostreply try repeats if it gets no command."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
@@ -220,7 +220,7 @@ func (s *System) validate(problems *problemList) {
 		validateFact(s, problems, entry)
 	}
 	for _, entry := range s.Accept.Entries {
-		if strings.TrimSpace(entry.Value) == "" {
+		if strings.TrimSpace(entry.Value.Reason) == "" {
 			problems.addf(entry.At, "say why you accept %s", entry.Name)
 		}
 	}

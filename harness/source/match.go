@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
 )
 
 // Lines has the sources of a run's operations, by their IDs. It lacks those that are in doubt.
@@ -97,7 +96,7 @@ func shapeOf(op *history.Operation) string {
 	if op.Transactional && !op.Observed {
 		bare.Request.Text = literal.ReplaceAllString(statementOf(op.Request.Text), "?")
 	}
-	return fmt.Sprint(op.WorkerID, op.Reply.Idle, history.Truncate(judge.ShapeOf(&bare), compared))
+	return fmt.Sprint(op.WorkerID, op.Reply.Idle, history.Truncate(bare.Shape(), compared))
 }
 
 // isSerial reports whether each operation began after the reply to the one before. Otherwise their order is chance.

@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/report"
 	"lostreply/harness/sandbox/process"
 	"lostreply/harness/scenario"
@@ -200,7 +201,7 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 }
 
 func wantedEffects(subject *scenario.Subject) judge.Expectation {
-	wanted := judge.Expectation{Group: subject.Effects.Value, With: judge.State{}, Expired: subject.Expired, Summed: subject.Sum}
+	wanted := judge.Expectation{Group: subject.Effects.Value, With: core.State{}, Expired: subject.Expired, Summed: subject.Sum}
 	for _, entry := range subject.With.Entries {
 		wanted.With[entry.Name] = entry.Value
 	}
@@ -214,11 +215,11 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted judge.Expectat
 	h := fx.History()
 	inStore, err := fx.Stores.Effects(ctx, place)
 	h.Effects = slices.Concat(h.Effects, inStore)
-	records := judge.Records(h)
-	if err != nil && !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
+	records := core.Facts(h)
+	if err != nil && !slices.ContainsFunc(records, func(r *core.Fact) bool { return r.Group == wanted.Group }) {
 		return check.Table{}, fixture.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
 	}
-	if !slices.ContainsFunc(records, func(r *judge.Record) bool { return r.Group == wanted.Group }) {
+	if !slices.ContainsFunc(records, func(r *core.Fact) bool { return r.Group == wanted.Group }) {
 		if err := requireTable(ctx, fx, wanted.Group); err != nil {
 			return check.Table{}, err
 		}

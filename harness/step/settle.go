@@ -8,7 +8,7 @@ import (
 
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -294,7 +294,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 	}
 	if known != nil && len(s.fx.Workers()) > starts {
 		since, _ := s.effects(ctx, known)
-		news = news || slices.ContainsFunc(judge.Records(since), (*judge.Record).Lasts)
+		news = news || slices.ContainsFunc(core.Facts(since), (*core.Fact).Lasts)
 	}
 	return news, err
 }

@@ -92,7 +92,7 @@ type Sampler interface {
 
 // Sequences is a Store that numbers rows.
 type Sequences interface {
-	// SkipIDs moves each sequence on by count. It is called as Sessions.Exec is.
+	// SkipIDs moves the first sequence on by count, the second by twice that, and so on. So no two have the same ids by chance. It is called as Sessions.Exec is.
 	SkipIDs(ctx context.Context, count int) error
 }
 

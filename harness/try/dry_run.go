@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/fixture"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/prepare"
 	"lostreply/harness/propose"
 	"lostreply/harness/realtime"
@@ -40,8 +41,8 @@ type Item struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
 	// Role is empty if try would have to ask. Likely is then a guess from the name, or empty.
-	Role   judge.Role `json:"role,omitempty"`
-	Likely judge.Role `json:"likely,omitempty"`
+	Role   core.Role `json:"role,omitempty"`
+	Likely core.Role `json:"likely,omitempty"`
 }
 
 // DryRun runs each job once without a fault. It writes system.yaml only if no saved test depends on the old one. Its error is
@@ -156,7 +157,7 @@ func (t *learner) preview(ctx context.Context) (Preview, error) {
 	}
 	for _, each := range model.Inventory() {
 		item := Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role}
-		for _, answer := range propose.Answers(each.Difference) {
+		for _, answer := range propose.Answers(each.Harm) {
 			if answer.Likely && item.Role == "" {
 				item.Likely = answer.Role
 			}

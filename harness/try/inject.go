@@ -22,7 +22,7 @@ import (
 // factsOf returns what a verdict on some faults needs, without their runs.
 func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) verdict.Facts {
 	facts := verdict.Facts{
-		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: doubts, Accept: acceptedIn(t.system), Conceal: t.system.Conceal,
+		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: doubts, Known: knownIn(t.system, t.job), Conceal: t.system.Conceal,
 	}
 	if t.options.Shard <= 1 {
 		faults = append(pl.WithoutFault(), faults...)
@@ -40,12 +40,18 @@ func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) 
 	return facts
 }
 
-func acceptedIn(system *project.System) map[string]string {
-	reasons := map[string]string{}
+// knownIn returns what the user accepts of a job.
+func knownIn(system *project.System, job plan.Job) map[string]verdict.Known {
+	all := map[string]verdict.Known{}
 	for _, each := range system.Loaded().Accept.Entries {
-		reasons[each.Name] = each.Value
+		if each.Value.Job == job.Prefix("") {
+			all[each.Name] = verdict.Known{After: map[string][]string{}}
+			for _, fault := range each.Value.After.Entries {
+				all[each.Name].After[fault.Name] = fault.Value
+			}
+		}
 	}
-	return reasons
+	return all
 }
 
 // inject makes the runs that the verdict wishes for, until it has no wish left or the context ends. Once the time is up, it

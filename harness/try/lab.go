@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
+	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 )
 
@@ -44,7 +45,7 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
 // weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
-	return pl.Job.Requests && e.Refuse == "" && !e.Apart && e.Lasts == 0 && knownResult(pl, e) == nil
+	return pl.Job.Requests && e.Refuse == "" && !e.Apart && e.Lasts+e.Delay == 0 && knownResult(pl, e) == nil
 }
 
 func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
@@ -52,6 +53,9 @@ func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())
 		s.Thorough, s.Until = e.Lasts > 0, e.Lasts
 		switch {
+		case e.Delay > 0:
+			s.Add("advance", &step.Advance{By: e.Delay, Pause: true})
+			s.Open(1)
 		case e.Late > 0:
 			plan.SendLate(s, pl.RequestPoint(pl.Requests[e.Late-1]))
 		case e.Swap > 0:

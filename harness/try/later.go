@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// otherDate is added to the date of the second baseline. Each part of the two dates differs.
-	otherDate = 398*24*time.Hour - 9*time.Hour - 17*time.Minute - 23*time.Second
+	// otherDate is added to the date of the second baseline. Each part of the two dates differs, and this one is in the morning.
+	otherDate = 398*24*time.Hour - 14*time.Hour - 17*time.Minute - 23*time.Second
 	// nearDate replaces it if the setup's data does not last that long. The year may then be the same. But the longest
 	// runs have 32 days, so they don't reach another year either.
 	nearDate = otherDate - 365*24*time.Hour

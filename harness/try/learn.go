@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/report/story"
 	"lostreply/harness/route"
@@ -168,10 +169,10 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observat
 }
 
 func (t *learner) experimentsOf(without idle, baseline *observation) judge.Experiments {
-	e := judge.Experiments{
+	e := judge.Experiments{Noun: t.job.Noun, Samples: core.Samples{
 		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
-		Job: t.job.TextIn(baseline.History), Noun: t.job.Noun, Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
-	}
+		Job: t.job.TextIn(baseline.History), Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
+	}}
 	if t.job.IsMarked() {
 		e.Marks = t.job.Marks()
 	}
@@ -318,7 +319,7 @@ func (t *learner) findJob(ctx context.Context, without *idle) (*observation, err
 		return t.runBaseline(ctx, *without)
 	}
 	exits := without.exits()
-	hasWork := len(plan.ChangesOf(without.start, judge.Heartbeats(without.restart))) > 0
+	hasWork := len(plan.ChangesOf(without.start, without.restart.Heartbeats())) > 0
 	var problem, noRow error
 	if len(without.unseen) > 0 {
 		polled, err := t.findPolled(ctx, without.unseen)
@@ -353,7 +354,7 @@ func (t *learner) findJob(ctx context.Context, without *idle) (*observation, err
 			return nil, err
 		}
 		t.job.Noun = map[bool]string{true: "run", false: "job"}[t.options.Scenario == nil]
-		calls := slices.ContainsFunc(judge.Records(without.restart), (*judge.Record).IsCall)
+		calls := slices.ContainsFunc(core.Facts(without.restart), func(f *core.Fact) bool { return f.Call != nil })
 		t.job.Once = calls || !hasWork
 		if t.job.Once { // what it does at each start is the job, and no background
 			*without = idle{ignored: without.ignored}
@@ -495,7 +496,7 @@ func (t *learner) checkBaseline(r *observation, without idle) error {
 
 // tookJob reports whether the workers have changed something more often than they do without the job.
 func (t *learner) tookJob(h history.History, without idle) bool {
-	heartbeats, anyway := judge.Heartbeats(without.restart), map[string]int{}
+	heartbeats, anyway := without.restart.Heartbeats(), map[string]int{}
 	for _, each := range plan.ChangesOf(without.start, heartbeats) {
 		anyway[each.Shape]++
 	}

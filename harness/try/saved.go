@@ -18,12 +18,14 @@ import (
 	"lostreply/harness/cache"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
 	"lostreply/harness/timeline"
+	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
@@ -168,7 +170,7 @@ func (s *saved) noteLessons(t learnt) (err error) {
 func (s *saved) noteVerdict(facts verdict.Facts, v verdict.Verdict) {
 	s.index.Facts, s.index.Failed = facts, nil
 	for _, o := range v.Outcomes() {
-		if len(o.Harms()) > 0 {
+		if len(o.Proven()) > 0 {
 			s.index.Failed = append(s.index.Failed, o.Fault.Key)
 		}
 	}
@@ -243,7 +245,7 @@ func (s *saved) facts() (_ verdict.Facts, err error) {
 }
 
 // Answer returns the roles that answer the question with a name. Its error is NeedsInput if the try has no such question.
-func (l *Last) Answer(name string, isBug bool) (judge.Roles, error) {
+func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	var names []string
 	for _, q := range l.saved[0].index.Questions {
 		if names = append(names, q.Name); q.Name == name {
@@ -258,7 +260,7 @@ func (l *Last) Answer(name string, isBug bool) (judge.Roles, error) {
 }
 
 // Declare saves roles in system.yaml. Its error is NeedsInput if one matches nothing, and it then saves none.
-func (l *Last) Declare(roles judge.Roles) error {
+func (l *Last) Declare(roles core.Roles) error {
 	if len(roles) == 0 {
 		return nil
 	}
@@ -276,12 +278,12 @@ const matchesNothing = "no run has a call, a table, a key or a column of this na
 	"orders, orders.status or stripe.pay"
 
 // unused returns the names of the roles that match nothing in any run.
-func (l *Last) unused(roles judge.Roles) ([]string, error) {
+func (l *Last) unused(roles core.Roles) ([]string, error) {
 	var runs []history.History
 	for _, s := range l.saved {
 		runs = append(runs, s.index.Facts.Experiments.Baseline, s.index.Facts.Experiments.Restart)
 	}
-	if unused := roles.Unused(runs...); len(unused) == 0 {
+	if unused := judge.UnusedRoles(roles, runs...); len(unused) == 0 {
 		return nil, nil
 	}
 	for _, s := range l.saved {
@@ -293,7 +295,7 @@ func (l *Last) unused(roles judge.Roles) ([]string, error) {
 			runs = append(runs, each.History)
 		}
 	}
-	return roles.Unused(runs...), nil
+	return judge.UnusedRoles(roles, runs...), nil
 }
 
 // open returns the try's options, and its system as it is now.
@@ -311,40 +313,66 @@ func (l *Last) open() (Options, *project.System, error) {
 	return options, system, err
 }
 
-// Accept saves some of the try's findings and questions under `accept`, or all if no name is given. It returns their names, and
-// how many faults the try has left out. Its error is NeedsInput for a name that the try does not have, and it then saves none.
-func (l *Last) Accept(names []string, reason string) (accepted []string, untried int, _ error) {
+// Acceptance is the result of Last.Accept.
+type Acceptance struct {
+	// Findings and Questions are the names that were saved.
+	Findings, Questions []string
+	// Untried is how many faults the try has left out.
+	Untried int
+}
+
+// Accept saves some of the try's findings and questions under `accept`, or all if no name is given. Its error is NeedsInput for a
+// name that the try does not have, and it then saves none. Before it saves questions with all, it calls warn.
+func (l *Last) Accept(names []string, reason string, warn func([]tell.Question)) (result Acceptance, _ error) {
 	_, system, err := l.open()
 	if err != nil {
-		return nil, 0, err
+		return result, err
 	}
 	var existing []string
-	reasons := map[string]string{}
+	entries := map[string]scenario.Acceptance{}
 	for _, s := range l.saved {
 		facts, err := s.facts()
 		if err != nil {
-			return nil, 0, err
+			return result, err
 		}
+		job := plan.Job{Name: s.index.Job.Name}
 		system.Publish(facts.Experiments.Baseline)
-		facts.Accept, facts.Conceal, untried = acceptedIn(system), system.Conceal, untried+s.index.Untried
-		for name, whole := range verdict.Parts(facts, func(name string) bool {
+		facts.Known, facts.Conceal, result.Untried = knownIn(system, job), system.Conceal, result.Untried+s.index.Untried
+		v := verdict.Decide(facts, nil)
+		for name, known := range v.Accepting(func(name string) bool {
 			existing = append(existing, name)
 			return len(names) == 0 || slices.Contains(names, name)
-		}) {
-			if reasons[name] = project.PartOf + whole; name == whole {
-				reasons[name], accepted = reason, append(accepted, name)
+		}, len(names) == 0) {
+			entry, isOld := system.Loaded().Accept.Get(name) // other faults may have shown it before
+			if entry.Job = job.Prefix(""); !isOld || reason != "" {
+				entry.Reason = cmp.Or(reason, "known since "+realtime.Now().Format(time.DateOnly))
+			}
+			for _, trigger := range sortedKeys(known.After) {
+				summaries, _ := entry.After.Get(trigger)
+				for _, each := range known.After[trigger] {
+					summaries = append(summaries, system.Conceal(each))
+				}
+				entry.After.Set(trigger, slices.Compact(slices.Sorted(slices.Values(summaries))))
+			}
+			if entries[name] = entry; slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return f.Name == name }) {
+				result.Findings = append(result.Findings, name)
+			} else {
+				result.Questions = append(result.Questions, name)
 			}
 		}
 	}
 	for _, name := range names {
-		if _, isKnown := system.Loaded().Accept.Get(name); !isKnown && reasons[name] == "" {
-			return nil, 0, project.NeedsInputf("%s", yaml.Unknown("finding", name, slices.Compact(slices.Sorted(slices.Values(existing)))))
+		if _, isKnown := system.Loaded().Accept.Get(name); !isKnown && entries[name].Reason == "" {
+			return Acceptance{}, project.NeedsInputf("%s", yaml.Unknown("finding", name, slices.Compact(slices.Sorted(slices.Values(existing)))))
 		}
 	}
-	if slices.Sort(accepted); len(reasons) == 0 {
-		return nil, untried, nil
+	slices.Sort(result.Findings)
+	if slices.Sort(result.Questions); len(entries) == 0 {
+		return result, nil
+	} else if len(names) == 0 && len(result.Questions) > 0 {
+		warn(l.saved[0].index.Questions)
 	}
-	return accepted, untried, project.SaveAccepted(system.Folder.SystemFile(), reasons)
+	return result, project.SaveAccepted(system.Folder.SystemFile(), entries)
 }
 
 // Judge judges the try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
@@ -98,7 +97,7 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 		}
 	}
 	if purchase != nil && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
-		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[judge.ShapeOf(op)]
+		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[op.Shape()]
 	}) {
 		return project.NeedsInputf("the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
 			"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does", printed())

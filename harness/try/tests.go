@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -118,8 +119,8 @@ func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, er
 func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
 	for _, o := range v.Outcomes() {
 		isLike := o.Fault.Key == fault.Key || fault.Kind == plan.Killed && o.Fault.Kind == plan.Killed && o.Fault.Operation <= fault.Operation
-		for _, d := range o.Differences {
-			if isLike && (d.Rule == "" || d.Rule == judge.Consequence || d.Rule == judge.Accepted) {
+		for _, d := range o.Harms {
+			if isLike && (d.Rule == "" || d.Rule == core.Accepted) {
 				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))
 			}
 		}

@@ -254,7 +254,14 @@ func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, no
 			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
 		}
 	}
-	gone := slices.DeleteFunc(system.Loaded().Accept.Names(), func(name string) bool { return slices.Contains(accepted, name) })
+	var gone []string
+	for _, each := range system.Loaded().Accept.Entries {
+		if each.Value.After.Len() == 0 {
+			notes = append(notes, system.Loaded().HowToRenew(each.Name))
+		} else if !slices.Contains(accepted, each.Name) {
+			gone = append(gone, each.Name)
+		}
+	}
 	if len(gone) > 0 && isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
 		notes = append(notes, "gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "))
 	}

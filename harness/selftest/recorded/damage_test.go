@@ -2,6 +2,7 @@ package recorded
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -9,58 +10,69 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/try/verdict"
 )
 
 // damage is the baseline of a correct program with one effect doubled or dropped. This file knows nothing of how the judge
 // tells the job from the background, so it can find a gap there.
 type damage struct {
-	what string
-	run  history.History
+	what   string
+	run    history.History
+	effect history.Effect
 }
 
-// mayCover are the rules that stand for a known or declared role, or for an allowed end.
-var mayCover = []judge.Rule{judge.Ignored, judge.MayRepeat, judge.SamePut, judge.SameMessage, judge.Accepted, judge.AllOrNothing}
+// mayCover are the rules that stand for a known or declared role, or for a count that runs without a fault have too.
+var mayCover = []string{"at-least-once", "idempotent-method", "same-message", "varying-count", core.Accepted}
 
 func TestNoDamagePasses(t *testing.T) {
 	t.Parallel()
 	var mutex sync.Mutex
 	counts := map[string]int{}
 	t.Cleanup(func() {
+		for _, where := range []string{"a reply", "a call", "a row"} {
+			if counts[swapped+where] == 0 && flag.Lookup("test.run").Value.String() == "" {
+				t.Errorf("no correct program has a generated id in %s", where)
+			}
+		}
 		for _, fate := range slices.Sorted(maps.Keys(counts)) {
 			t.Logf("%5d %s", counts[fate], fate)
 		}
 	})
-	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts) {
+	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts, _ verdict.Verdict) {
 		if finds != "NOTHING" {
 			return
 		}
-		damages := damagesOf(all.Experiments)
+		damages := append(damagesOf(all.Experiments), swapsOf(all.Experiments)...)
 		if len(damages) == 0 {
 			t.Error("the job has no effect that could be damaged")
 		}
+		cache := &verdict.Cache{}
 		all.Faults = []verdict.Fault{{Key: "damage", Kind: "damage"}}
-		for _, each := range append(damages, damage{"", all.Experiments.Baseline}) {
+		for _, each := range append(damages, damage{run: all.Experiments.Baseline}) {
 			all.Runs["damage"] = verdict.Observation{History: each.run, Complete: true}
-			v := verdict.Decide(all, nil)
+			v := verdict.Decide(all, cache.WithoutRuns())
 			fate := fmt.Sprint("exit with ", v.Status().Exit())
 			switch {
 			case each.what == "":
-				if len(v.Outcomes()[0].Differences) > 0 {
-					t.Errorf("the baseline differs from itself: %s", v.Outcomes()[0].Differences[0].Text)
+				if len(v.Outcomes()[0].Harms) > 0 {
+					t.Errorf("the baseline differs from itself: %s", v.Outcomes()[0].Harms[0].Text)
 				}
 				continue
 			case len(v.Outcomes()) == 0:
 				fate = "need a run that is not recorded"
-			case len(v.Findings())+len(v.Questions()) == 0:
-				excused := v.Outcomes()[0].Differences
-				at := slices.IndexFunc(excused, func(d judge.Difference) bool { return slices.Contains(mayCover, d.Rule) })
+			case v.Outcomes()[0].Passes && isIgnored(v.Model(), each.effect):
+				fate = "have the role ignore"
+			case v.Outcomes()[0].Passes:
+				excused := v.Outcomes()[0].Harms
+				at := slices.IndexFunc(excused, func(d judge.Harm) bool { return slices.Contains(mayCover, d.Rule) })
 				if at < 0 {
 					t.Errorf("it passes with %s", each.what)
 					continue
@@ -69,6 +81,9 @@ func TestNoDamagePasses(t *testing.T) {
 			}
 			mutex.Lock()
 			counts[fate]++
+			if where, isSwap := strings.CutPrefix(each.what, swapped); isSwap {
+				counts[swapped+strings.Split(where, ":")[0]]++
+			}
 			mutex.Unlock()
 		}
 	})
@@ -92,7 +107,7 @@ func damagesOf(e judge.Experiments) (all []damage) {
 	add := func(what string, effect history.Effect, effects []history.Effect) {
 		run := h
 		run.Effects = effects
-		all = append(all, damage{fmt.Sprintf("%s: %s %v", what, targetOf(effect), effect.After), run})
+		all = append(all, damage{fmt.Sprintf("%s: %s %v", what, targetOf(effect), effect.After), run, effect})
 	}
 	count := func(h history.History, match func(history.Effect) bool) int {
 		return len(h.Effects) - len(slices.DeleteFunc(slices.Clone(h.Effects), match))
@@ -208,8 +223,8 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 // An end is a set: in which order its rows, keys and calls came must not matter.
 func TestShufflingChangesNoVerdict(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts) {
-		before, random := verdict.Decide(all, nil), rand.New(rand.NewPCG(1, 0))
+	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
+		random := rand.New(rand.NewPCG(1, 0))
 		for _, key := range slices.Sorted(maps.Keys(all.Runs)) {
 			run, places := all.Runs[key], map[string]int{}
 			target := func(e history.Effect) string {
@@ -231,7 +246,7 @@ func TestShufflingChangesNoVerdict(t *testing.T) {
 		after := verdict.Decide(all, nil)
 		fates := func(v verdict.Verdict) (each []string) {
 			for _, o := range v.Outcomes() {
-				each = append(each, fmt.Sprint(o.Fault.Title, ": harm ", len(o.Harms()) > 0, ", open ", len(o.Open()) > 0))
+				each = append(each, fmt.Sprint(o.Fault.Title, ": harm ", len(o.Proven()) > 0, ", open ", len(o.Open()) > 0))
 			}
 			return each
 		}
@@ -240,4 +255,73 @@ func TestShufflingChangesNoVerdict(t *testing.T) {
 				slices.DeleteFunc(fates(after), func(each string) bool { return slices.Contains(fates(before), each) }))
 		}
 	})
+}
+
+func isIgnored(model *judge.Model, e history.Effect) bool {
+	return slices.ContainsFunc(model.Usual.All, func(f *core.Fact) bool {
+		return strings.HasPrefix(f.Group, judge.GroupOf(e)) && slices.ContainsFunc(append(f.Changed(), ""), func(name string) bool { return model.Ignores(f, name) })
+	})
+}
+
+const swapped = "another id in "
+
+// swapsOf returns the baseline with an id replaced in one of its places: a reply, a call such as a mail, or a foreign key. The ids are the keys
+// of new rows that are other ones in the renumbered run. A place counts if it has that row's key in both runs.
+func swapsOf(e judge.Experiments) (all []damage) {
+	h, again := e.Baseline, e.Renumbered
+	if len(h.Effects) != len(again.Effects) {
+		return nil
+	}
+	comesAnyway := func(effect history.Effect) bool {
+		return slices.ContainsFunc(e.Restart.Effects, func(other history.Effect) bool { return other.Object == effect.Object })
+	}
+	for i, row := range h.Effects {
+		id, other := row.ID, again.Effects[i].ID
+		if row.Kind != history.RowEffect || row.Before != nil || id == other || id == "" || row.Object != again.Effects[i].Object ||
+			slices.ContainsFunc(h.Effects, func(e history.Effect) bool { return targetOf(e) == targetOf(row) && e.After == nil }) ||
+			comesAnyway(row) {
+			continue
+		}
+		has := func(id string) *regexp.Regexp {
+			return regexp.MustCompile(`(^|[\s"/=:])` + regexp.QuoteMeta(id) + `($|[\s",}])`)
+		}
+		swap := func(text, there string) (string, bool) {
+			return has(id).ReplaceAllString(text, "${1}9"+id+"${2}"), has(id).MatchString(text) && has(other).MatchString(there) && !has(id).MatchString(there)
+		}
+		for at, effect := range h.Effects {
+			isLast := !slices.ContainsFunc(h.Effects[at+1:], func(later history.Effect) bool {
+				return effect.Kind == history.RowEffect && targetOf(later) == targetOf(effect)
+			})
+			fields, theirs, where := fieldsIn(effect.After), fieldsIn(again.Effects[at].After), "a row"
+			if effect.Kind == history.CallEffect {
+				fields, theirs, where = fieldsIn(fields["fields"]), fieldsIn(theirs["fields"]), "a call"
+			}
+			for _, name := range slices.Sorted(maps.Keys(fields)) {
+				value, refers := swap(fmt.Sprint(fields[name]), fmt.Sprint(theirs[name]))
+				if _, isNested := fields[name].(map[string]any); !refers || isNested || !isLast || comesAnyway(effect) || targetOf(effect) == targetOf(row) || effect.Kind != history.RowEffect && where == "a row" {
+					continue
+				}
+				run := h
+				run.Effects = slices.Clone(h.Effects)
+				if run.Effects[at].After = withField(fields, name, value); where == "a call" {
+					run.Effects[at].After = withField(effect.After, "fields", withField(fields, name, value))
+				}
+				all = append(all, damage{fmt.Sprint(swapped, where, ": ", effect.Object, ".", name), run, effect})
+			}
+		}
+		for _, reply := range h.Where(func(op *history.Operation) bool { return op.Sending > 0 }).Operations {
+			head, body, _ := strings.Cut(reply.Reply.Text, "\n\n")
+			for _, there := range again.Where(func(op *history.Operation) bool { return op.Sending == reply.Sending }).Operations {
+				_, theirs, _ := strings.Cut(there.Reply.Text, "\n\n")
+				if value, refers := swap(body, theirs); refers {
+					all = append(all, damage{swapped + "a reply: " + reply.Label(), h.Edit(func(op *history.Operation) {
+						if op.ID == reply.ID {
+							op.Reply.Text = head + "\n\n" + value
+						}
+					}), row})
+				}
+			}
+		}
+	}
+	return all
 }

@@ -15,11 +15,11 @@ import (
 // Each broken case gets the mistake of its label, and no finding or question names one that the program does not have.
 func TestMistakes(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, finds string, all verdict.Facts) {
+	forEach(t, func(t *testing.T, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
 		if finds == "NOTHING" {
 			return
 		}
-		v, want := verdict.Decide(all, nil), c.Keys["mistake"]
+		want := c.Keys["mistake"]
 		var told []verdict.Outcome
 		for _, f := range v.Findings() {
 			told = append(told, f.Run)
@@ -72,25 +72,32 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// After `accept --all`, nothing is left. After accepting one finding, each other one stays.
+// After `accept --all`, nothing is left. After accepting one finding, that is gone. Each other one stays, unless it has the same
+// differences after the same faults.
 func TestAccept(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts) {
+	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts, before verdict.Verdict) {
 		if finds == "NOTHING" {
 			return
 		}
-		accepting := func(matches func(string) bool) verdict.Verdict {
+		accepting := func(only string) verdict.Verdict {
 			facts := all
-			facts.Accept = verdict.Parts(all, matches)
-			maps.Copy(facts.Accept, all.Accept)
+			facts.Known = before.Accepting(func(name string) bool { return only == "" || name == only }, only == "")
+			for name, old := range all.Known {
+				merged := verdict.Known{After: maps.Clone(old.After)}
+				for trigger, summaries := range facts.Known[name].After {
+					merged.After[trigger] = slices.Concat(merged.After[trigger], summaries)
+				}
+				facts.Known[name] = merged
+			}
 			return verdict.Decide(facts, nil)
 		}
-		if v := accepting(func(string) bool { return true }); len(v.Findings())+len(v.Questions()) > 0 {
+		if v := accepting(""); len(v.Findings())+len(v.Questions()) > 0 {
 			t.Errorf("after accept --all:\n%s", describe(v))
 		}
-		if before := verdict.Decide(all, nil).Findings(); len(before) > 1 {
-			if v := accepting(func(name string) bool { return name == before[0].Name }); len(v.Findings()) != len(before)-1 {
-				t.Errorf("of %d findings, %s is accepted:\n%s", len(before), before[0].Name, describe(v))
+		if found := before.Findings(); len(found) > 1 {
+			if v := accepting(found[0].Name); len(v.Findings()) != len(found)-1 {
+				t.Errorf("of %d findings, %s is accepted:\n%s", len(found), found[0].Name, describe(v))
 			}
 		}
 	})

@@ -116,7 +116,7 @@ func Edit(all *verdict.Facts, change func(history.History) history.History) {
 	}
 }
 
-// trimmed leaves out polls, replies, files and what the workers print. The last two also name the recording machine.
+// trimmed leaves out polls, replies to all but clients, files and what the workers print. The last two also name the recording machine.
 // With reads, it keeps all of them but a poll that finds nothing again.
 func trimmed(h history.History, withReads bool) history.History {
 	h.Workers = slices.Clone(h.Workers)
@@ -137,7 +137,9 @@ func trimmed(h history.History, withReads bool) history.History {
 		return op.Kind != history.Query || op.Fault != "" || isHeld || isNew || op.MayChange() && !op.Reply.Idle ||
 			requests.Any(func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) })
 	}).Edit(func(op *history.Operation) {
-		op.Reply.Text, op.Reply.Detail, op.Request.Detail = "", "", ""
+		if op.Reply.Detail, op.Request.Detail = "", ""; op.Sending == 0 {
+			op.Reply.Text = ""
+		}
 		if op.Kind != history.Query {
 			op.Request.Text = ""
 		}

@@ -8,16 +8,26 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
 )
 
+// recording is what a file has, and its verdict.
+type recording struct {
+	all     verdict.Facts
+	verdict verdict.Verdict
+}
+
+// recordings has a function for each file that reads it only once.
+var recordings sync.Map
+
 // forEach runs a test for the broken and the fixed program of each case. Finds is as in the file `case`.
-func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all verdict.Facts)) {
+func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all verdict.Facts, v verdict.Verdict)) {
 	cases, err := Cases("../testdata/bench")
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("no case: %v", err)
@@ -32,11 +42,19 @@ func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all ver
 					t.Skip("a known miss: " + c.Keys["missed"])
 				}
 				t.Parallel()
-				all, err := Read(filepath.Join("testdata", c.File(fixed)))
+				read, _ := recordings.LoadOrStore(c.File(fixed), sync.OnceValues(func() (recording, error) {
+					all, err := Read(filepath.Join("testdata", c.File(fixed)))
+					if err != nil {
+						return recording{}, err
+					}
+					return recording{all, verdict.Decide(all, nil)}, nil
+				}))
+				r, err := read.(func() (recording, error))()
 				if err != nil {
 					t.Fatalf("%v\nRecord it: see the top of recorded.go", err)
 				}
-				test(t, c, map[bool]string{false: c.Keys["finds"], true: "NOTHING"}[fixed], all)
+				r.all.Runs = maps.Clone(r.all.Runs)
+				test(t, c, map[bool]string{false: c.Keys["finds"], true: "NOTHING"}[fixed], r.all, r.verdict)
 			})
 		}
 	}
@@ -61,8 +79,7 @@ func describe(v verdict.Verdict) string {
 
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, finds string, all verdict.Facts) {
-		v := verdict.Decide(all, nil)
+	forEach(t, func(t *testing.T, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
 		t.Log(describe(v))
 		isFound := slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool {
 			return regexp.MustCompile(finds).MatchString(f.Harm.Headline())
@@ -77,8 +94,8 @@ func TestVerdicts(t *testing.T) {
 			t.Errorf("exit status %d, want 1 and %s", status, finds)
 		}
 		for _, o := range v.Outcomes() {
-			if len(o.Open()) == 0 && slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Rule == judge.Consequence }) {
-				t.Errorf("%s: a difference follows from another one, but there is none", o.Fault.Title)
+			if o.Doubt+o.NotTested == "" && o.Passes != (len(o.Open()) == 0) {
+				t.Errorf("%s: the core says %t, but %d harms are told", o.Fault.Title, o.Passes, len(o.Open()))
 			}
 		}
 	})
@@ -87,21 +104,34 @@ func TestVerdicts(t *testing.T) {
 // Yes must lead to a finding, and no must end all questions.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, _ string, all verdict.Facts) {
+	forEach(t, func(t *testing.T, c Case, _ string, all verdict.Facts, asked verdict.Verdict) {
 		if c.Keys["unsure"] == "" {
 			return // there is nothing to answer, which TestVerdicts has checked
 		}
-		asked := verdict.Decide(all, nil)
 		for isBug, want := range map[bool]verdict.Status{true: verdict.Failed, false: verdict.Passed} {
-			all.Experiments.Known.Declared = judge.Roles{}
-			for _, q := range asked.Questions() {
-				question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
-				maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
+			all.Experiments.Known.Declared = core.Roles{}
+			v := asked
+			for range 2 { // after a yes, another allowed end may be the nearest, with a question of its own
+				for _, q := range v.Questions() {
+					question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
+					maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
+				}
+				for _, w := range verdict.Decide(all, nil).Wishes() {
+					if w.Experiment != nil && w.Experiment.Delay > 0 { // no case with a question depends on the hour
+						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
+					}
+				}
+				if v = verdict.Decide(all, nil); !isBug || v.Status() != verdict.Unsure {
+					break
+				}
 			}
 			if !isBug && len(asked.Doubts()) > 0 {
 				want = verdict.Inconclusive // no answer mends a run that has failed
 			}
-			if v := verdict.Decide(all, nil); asked.Status() == verdict.Unsure && v.Status() != want {
+			if !isBug && !slices.ContainsFunc(v.Outcomes(), verdict.Outcome.IsJudged) {
+				want = verdict.Empty // the answer says that its only fault can't happen
+			}
+			if asked.Status() == verdict.Unsure && v.Status() != want {
 				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
 			}
 		}
@@ -171,8 +201,7 @@ func (r renamer) history(h history.History) history.History {
 // A name never makes a difference disappear.
 func TestNamesHideNothing(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts) {
-		before := verdict.Decide(all, nil)
+	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
 		if before.Status() == verdict.Passed {
 			return // there is nothing to hide
 		}
@@ -185,9 +214,21 @@ func TestNamesHideNothing(t *testing.T) {
 				known.MayRead = known.UnknownKeys
 			}
 			after := verdict.Decide(all, nil)
-			if len(after.Findings())+len(after.Questions()) == 0 || seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
+			if len(after.Findings())+len(after.Questions())+len(after.Wishes()) == 0 || seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
 				t.Errorf("before:\n%s\nwith the names %v:\n%s", describe(before), r.names, describe(after))
 			}
 		}
 	})
+}
+
+// Each rule names a broken program that comes near to what it excuses. That must not pass.
+func TestRules(t *testing.T) {
+	t.Parallel()
+	cases, err := Cases("../testdata/bench")
+	for _, rule := range core.Rules {
+		at := slices.IndexFunc(cases, func(c Case) bool { return c.Name() == rule.Broken })
+		if err != nil || at < 0 || cases[at].Keys["finds"] == "NOTHING" || cases[at].Keys["missed"] != "" {
+			t.Errorf("the rule %s needs a broken program in the benchmark, which TestVerdicts then judges (%v)", rule.Name, err)
+		}
+	}
 }

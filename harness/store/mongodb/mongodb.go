@@ -28,7 +28,7 @@ import (
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
 		Name: "MongoDB", Server: "mongodb", Schemes: []string{"mongodb"}, Noun: "the database", Codes: true,
-		ReadOnly: "NotWritablePrimary", Deadlock: "WriteConflict", Fields: []string{"host", "port", "url"},
+		ReadOnly: "NotWritablePrimary", ReadFails: "MaxTimeMSExpired", Deadlock: "WriteConflict", Fields: []string{"host", "port", "url"},
 	},
 	Images:    []string{"mongo", "mongodb", "mongodb-atlas-local", "mongodb-community-server"},
 	Ports:     []uint16{27017, 27018, 27019},

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -123,9 +125,10 @@ func columnOf(row []string) sample.Column {
 // SkipIDs moves each counter of rows on: see store.Sequences.
 func (d *Database) SkipIDs(ctx context.Context, count int) error {
 	rows, err := d.texts(ctx, tablesSQL)
-	for table, counter := range countersOf(rows) {
-		if next, notNumber := strconv.Atoi(counter); notNumber == nil && err == nil {
-			_, err = d.Exec(ctx, "", fmt.Sprintf("alter table %s auto_increment = %d", table, next+count))
+	counters := countersOf(rows)
+	for i, table := range slices.Sorted(maps.Keys(counters)) {
+		if next, notNumber := strconv.Atoi(counters[table]); notNumber == nil && err == nil {
+			_, err = d.Exec(ctx, "", fmt.Sprintf("alter table %s auto_increment = %d", table, next+count*(i+1)))
 		}
 	}
 	return err

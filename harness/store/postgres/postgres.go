@@ -33,7 +33,7 @@ import (
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
 		Name: "PostgreSQL", Server: "postgres", Noun: "the database", SQL: true, Standby: true, Superuser: true,
-		ReadOnly: "25006", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
+		ReadOnly: "25006", ReadFails: "57014", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
 	},
 	Ports:         []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	Images:        slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),

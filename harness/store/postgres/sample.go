@@ -78,7 +78,8 @@ func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "'
 // SkipIDs moves each sequence on: see store.Sequences.
 func (d *Database) SkipIDs(ctx context.Context, count int) error {
 	_, err := d.Exec(ctx, "", fmt.Sprintf(`select setval(format('%%I.%%I', schemaname, sequencename)::regclass, next)
-		from pg_sequences, lateral (select coalesce(last_value, start_value)::numeric + %d * increment_by) n(wanted),
+		from (select *, row_number() over (order by schemaname, sequencename) as nth from pg_sequences) s,
+		lateral (select coalesce(last_value, start_value)::numeric + %d * nth * increment_by) n(wanted),
 		lateral (select least(greatest(wanted, min_value), max_value)::bigint) m(next)`, count))
 	return err
 }

@@ -212,6 +212,6 @@ func (d *Database) SkipIDs(ctx context.Context, count int) error {
 		return nil // the programs may not have made the file yet
 	}
 	_, err := d.Exec(ctx, "", "insert into sqlite_sequence select name, 0 "+counted+
-		" and name not in (select name from sqlite_sequence); update sqlite_sequence set seq = seq + "+strconv.Itoa(count))
+		" and name not in (select name from sqlite_sequence); update sqlite_sequence set seq = seq + rowid * "+strconv.Itoa(count))
 	return err
 }

@@ -28,6 +28,9 @@ var blindRetry = Mistake{
 		case r.step.Kind == "terminate":
 			return r.advise("after SIGTERM, the program ends between the call and saving it, so the next one calls again",
 				"finish the current JOB before exiting. Start the program without npm or a shell in between, so that the signal reaches it", r.pair()...)
+		case r.harm.Shape == judge.Varies:
+			return r.advise("the call can't be kept from being repeated after a crash, and each attempt says something else",
+				"commit all that the call says before you make it, and let each attempt send just that", r.pair()...)
 		case slices.Contains(r.Keyless, r.harm.Subject):
 			return r.advise(p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
 				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding", r.pair()...)

@@ -21,7 +21,7 @@ var checkThenAct = Mistake{
 		}
 		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
 		if stale := shown[0]; stale != nil {
-			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return judge.ShapeOf(op) == judge.ShapeOf(stale) }))
+			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return op.Shape() == stale.Shape() }))
 			for _, c := range filter(r.changes, func(c *change) bool {
 				return !r.precedesFault(c) && slices.Contains(c.statement(stale.Object).Writes, stale.Object)
 			}) {
@@ -33,13 +33,13 @@ var checkThenAct = Mistake{
 			return nil
 		case r.ofTwoJobs():
 			return r.advise("both JOBs check before either has saved its change, so both go on",
-				"lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed", shown...)
+				lockFix(shown[0], "lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed"), shown...)
 		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }):
 			return r.advise("both workers find the JOB not done, and both take it",
-				"take it under a lock, such as select … for update skip locked, and keep that until it is saved as done", shown...)
+				lockFix(shown[0], "take it under a lock, such as select … for update skip locked, and keep that until it is saved as done"), shown...)
 		}
 		return r.advise("both look whether the work is done before either has saved that, so both do it",
-			"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index", shown...)
+			lockFix(shown[0], "lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index"), shown...)
 	},
 	Page: Page{
 		Summary: "Two workers pass the same check before either has saved its change",

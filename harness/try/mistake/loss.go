@@ -79,7 +79,7 @@ func (c *change) hasShapeOf(other *change) bool { return c.Shape == other.Shape 
 // sharesWrite reports whether two changes have a statement or a call in common, apart from a COMMIT.
 func (c *change) sharesWrite(other *change) bool {
 	return c.hasShapeOf(other) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, func(like *history.Operation) bool { return judge.ShapeOf(op) == judge.ShapeOf(like) })
+		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, func(like *history.Operation) bool { return op.Shape() == like.Shape() })
 	})
 }
 

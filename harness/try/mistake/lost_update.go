@@ -17,7 +17,7 @@ var lostUpdate = Mistake{
 			return nil
 		}
 		return r.advise("both read the same value of "+r.harm.Name+", and the second write overwrites the first",
-			"change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write", shown...)
+			lockFix(shown[1], "change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write"), shown...)
 	},
 	Page: Page{
 		Summary: "Two workers read the same value, and one overwrites the other's change",

@@ -63,7 +63,10 @@ type Diagnosis struct {
 
 // Diagnose returns the mistake behind one harm of a run. If several checks claim that harm, the operations are not clear.
 // It then returns none, because a wrong Fix is worse than none.
-func Diagnose(facts Run, harm judge.Difference) (found Diagnosis) {
+func Diagnose(facts Run, harm judge.Harm) (found Diagnosis) {
+	if harm.Shape == judge.Mismatched || harm.Topic == judge.AboutInstead { // no work is missing or doubled
+		return Diagnosis{}
+	}
 	r := newRun(facts, harm)
 	for _, m := range All {
 		if d := m.check(r); d != nil && found.Mistake != "" {

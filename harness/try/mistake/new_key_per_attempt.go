@@ -19,7 +19,10 @@ contains a fresh UUID, the time or the number of the attempt.
 
 Build the key from something that all attempts share, such as the order's id. That id must survive a rollback
 and a repeated request. It is not enough to create a random key above the retry loop, or to let the SDK create
-one. Such a key is gone after a restart.`,
+one. Such a key is gone after a restart.
+
+Each charge needs a key of its own. A wallet is topped up again and again, so its id alone would give the second
+top-up away. Add the number of the top-up.`,
 		Case: "traps/retry-table",
 		Broken: `
 try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")

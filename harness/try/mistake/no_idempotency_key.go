@@ -22,7 +22,10 @@ order is still due, so the worker charges again. Stripe can't tell that this is 
 
 Send an idempotency key that is built from the order's id. If the service takes none, save each attempt before
 you make it, and find out how it has ended before you repeat it. Don't just save the order as paid first. A
-crash then leaves a paid order without a charge.`,
+crash then leaves a paid order without a charge.
+
+Each charge needs a key of its own. A wallet is topped up again and again, so its id alone would give the second
+top-up away. Add the number of the top-up.`,
 		Case: "traps/state-file",
 		Broken: `
 call("api.stripe.com", "/v1/charges", {"amount": 4900})

@@ -56,7 +56,7 @@ func (r *run) claim() *change {
 		return nil
 	}
 	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) })
-	for _, harm := range filter(r.Harms, func(harm judge.Difference) bool { return harm.Kind == judge.Stuck }) {
+	for _, harm := range filter(r.Harms, func(harm judge.Harm) bool { return harm.Kind == judge.Stuck }) {
 		movesOn := slices.ContainsFunc(r.remaining(), func(c *change) bool {
 			return c.makes(harm) || slices.Contains(c.statement(harm.Table).Writes, harm.Table)
 		})

@@ -23,7 +23,7 @@ type repeat struct {
 
 func (r *run) findRepeat() *repeat {
 	makers, usual := r.makers(r.changes), len(r.makers(r.usual))
-	if r.hit == nil && !r.History.Any(r.isCopy) || r.harm.Shape != judge.General || r.harm.Expectation.Replays || len(makers) < 2 ||
+	if r.hit == nil && !r.History.Any(r.isCopy) || r.harm.Shape != judge.General && (r.harm.Shape != judge.Varies || r.gotError()) || r.harm.Expectation.Replays || len(makers) < 2 ||
 		r.harm.Kind != judge.Twice && (r.harm.Kind != judge.Wrong || len(makers) <= usual || r.Test != judge.OneJob || !r.addsUp(makers)) {
 		return nil
 	}
@@ -143,7 +143,7 @@ func (r *run) needsKey() bool {
 
 // addsDouble reports whether a change adds a row or an amount that the run has too often.
 func (r *run) addsDouble(c *change) bool {
-	return c.Call == nil && slices.ContainsFunc(r.Harms, func(harm judge.Difference) bool {
+	return c.Call == nil && slices.ContainsFunc(r.Harms, func(harm judge.Harm) bool {
 		return harm.Kind == judge.Twice && (harm.Field == "" || harm.Money) && c.makes(harm)
 	})
 }
@@ -215,6 +215,9 @@ func (r *run) identity() (text string) {
 	}
 	if len(filter(r.usual, func(c *change) bool { return c.To == r.repeat.again.To })) > 1 {
 		text += ", and from what tells its calls apart"
+	}
+	if r.harm.Money {
+		text += ". Each " + map[bool]string{true: "charge", false: "call"}[slices.ContainsFunc(r.Known.Charging, r.repeat.again.Has)] + " needs a key of its own: if one id can have several, add their number"
 	}
 	return text
 }

@@ -16,7 +16,7 @@ import (
 type Run struct {
 	judge.TestRun
 	// Harms are all that it has done.
-	Harms []judge.Difference
+	Harms []judge.Harm
 	*judge.Experiments
 	// Point is the ID in the baseline of the operation at which the run was disturbed; 0 if there is none.
 	Point      int
@@ -31,7 +31,7 @@ type Run struct {
 // run is a Run with the harm that is to be explained.
 type run struct {
 	Run
-	harm judge.Difference
+	harm judge.Harm
 	// hit is the operation that got the fault or was held, and step is what has ended the hold. Without one, hit is nil.
 	hit  *history.Operation
 	step history.Step
@@ -43,7 +43,7 @@ type run struct {
 	loss           *loss   // nil unless work has stopped after a crash or an error
 }
 
-func newRun(facts Run, harm judge.Difference) *run {
+func newRun(facts Run, harm judge.Harm) *run {
 	r := &run{Run: facts, harm: harm}
 	for _, s := range r.History.Steps {
 		if s.Event != 0 && s.Kind != "breakpoint" && r.hit == nil {
@@ -93,7 +93,7 @@ func (r *run) changesOf(h history.History) (all []*change) {
 		shapes[each.ID] = each.Shape
 	}
 	for _, op := range h.Calls(r.harm.Subject) { // also if the program makes such calls without a job
-		shapes[op.ID] = judge.ShapeOf(op)
+		shapes[op.ID] = op.Shape()
 	}
 	for _, e := range h.Effects {
 		if commit := commits.Of(e.Place, e.Transaction); commit.Operation != nil {
@@ -145,7 +145,7 @@ func words(op *history.Operation) string {
 }
 
 // makes reports whether a change makes the call, or changes the rows or the column, that a harm is about.
-func (c *change) makes(harm judge.Difference) bool {
+func (c *change) makes(harm judge.Harm) bool {
 	if c.Call != nil {
 		return c.Has(harm.Subject) && !c.Call.Replayed
 	}
@@ -233,4 +233,19 @@ func first[T any](all []*T, match func(*T) bool) *T { return append(filter(all, 
 func last[T any](all []*T, match func(*T) bool) *T {
 	matches := append([]*T{nil}, filter(all, match)...)
 	return matches[len(matches)-1]
+}
+
+// hasStableKey reports whether a call has the same idempotency key at both dates.
+func (r *run) hasStableKey(call *history.Operation) bool {
+	return len(call.Names) > 0 && slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
+		return op.Call.Key != "" && slices.ContainsFunc(r.Later.Calls(call.Names[0]), func(later *history.Operation) bool { return later.Call.Key == op.Call.Key })
+	})
+}
+
+// lockFix returns a Fix that asks for a lock. If the read has one already, that is released too early.
+func lockFix(read *history.Operation, fix string) string {
+	if read != nil && read.Access == history.Locks {
+		return "the read takes a lock, but that does not cover the write. Make both in one transaction, on one connection, and lock a row that exists and that both sides share"
+	}
+	return fix
 }

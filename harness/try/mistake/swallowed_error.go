@@ -27,7 +27,7 @@ var swallowedError = Mistake{
 		case done != nil && !done.TakesJob(): // a repeat of the whole job could skip the step, or double the earlier ones
 			fix = "keep this step as pending in a store, and retry it until it succeeds"
 		}
-		if r.hit.Kind == history.ServiceCall && r.hit.MayChange() && !slices.ContainsFunc(r.Keyless, r.hit.Has) {
+		if r.hit.Kind == history.ServiceCall && r.hit.MayChange() && !slices.ContainsFunc(r.Keyless, r.hit.Has) && !r.hasStableKey(r.hit) {
 			fix += ". Send the same idempotency key each time"
 		}
 		return r.advise(why, fix, r.hit, r.loss.sign)

@@ -19,13 +19,20 @@ var uncheckedPayment = Mistake{
 		if earlier := first(r.makers(r.changes), func(c *change) bool { return c.ID < payment.ID }); earlier != nil && len(r.makers(r.usual)) == 1 {
 			result = earlier.statement(r.harm.Table)
 		}
+		// A program that does something new after the decline has noticed it.
+		hasNoticed := slices.ContainsFunc(r.changes, func(c *change) bool {
+			return c.ID > payment.ID && !c.makes(r.harm) && !slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
+		})
 		switch isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid; {
+		case isUnpaid && hasNoticed && !payment.Call.ByBuyer && (result == nil || result.ID < payment.ID):
+			return r.advise("the worker notices the decline, but does not undo what it has saved before the payment",
+				"give it back in the transaction that saves the decline, or save it only after the payment has succeeded", result, payment)
 		case isUnpaid && result != nil && result.ID < payment.ID:
 			return r.advise("this is saved before the payment, and stays when that fails", "save it only after the payment has succeeded", result, payment)
 		case isUnpaid && payment.Call.ByBuyer:
 			return r.advise("the worker takes the buyer's return, or any event, as proof of a payment",
 				"get the session or the intent from "+payment.Server+", and go on only if its status says that it is paid", result, payment)
-		case isUnpaid && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
+		case isUnpaid && !hasNoticed && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
 		case r.hit == payment && payment.Call.Accepted && r.harm.Kind != judge.Twice:

@@ -53,7 +53,7 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 			// The write of a transaction only lasts with its commit.
 			goesOn := p.IsCall() || p.Place == inTransaction && direction > 0
 			for at := i + direction; goesOn && at >= 0 && at < len(points); at += direction {
-				if other := &points[at]; other.WorkerID == p.WorkerID && other.JobRequest == p.JobRequest {
+				if other := &points[at]; other.Place != atStoreRead && other.WorkerID == p.WorkerID && other.JobRequest == p.JobRequest {
 					other.stake, goesOn = max(other.stake, own), other.Place != AtWrite
 				}
 			}
@@ -61,7 +61,7 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 	}
 	for i, p := range points {
 		for _, other := range points {
-			if p.Place >= atRequest && (p.JobRequest == nil || p.JobRequest == other.JobRequest) {
+			if p.Place >= atRequest && !p.isRead() && (p.JobRequest == nil || p.JobRequest == other.JobRequest) {
 				points[i].stake = max(points[i].stake, other.stake)
 			}
 		}

@@ -90,6 +90,8 @@ func failQuery(s *Script, p Point, code string) {
 
 func failWithDeadlock(s *Script, p Point) { failQuery(s, p, p.store.Deadlock) }
 
+func failRead(s *Script, p Point) { failQuery(s, p, p.store.ReadFails) }
+
 func failWithLockTimeout(s *Script, p Point) {
 	s.Add("fail", &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: p.store.LockTimeout})
 }

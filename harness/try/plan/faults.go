@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/store"
@@ -61,6 +62,7 @@ const (
 	Deployment   = "deployment"
 	Deadlock     = "deadlock"
 	LockTimeout  = "lock-timeout"
+	ReadFails    = "read-fails"
 	readOnly     = "read-only"
 	storeDown    = "store-down"
 	Frozen       = "frozen"
@@ -115,7 +117,7 @@ var Faults = []Fault{
 	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
 		Words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
 	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
-		Words: "gets an error near the end of a batch", shows: "the batch starts over"},
+		Words: "gets an error in the course of a batch", shows: "the batch starts over"},
 	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
 		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
 	{FaultName: Reordered, at: atRequest, only: hasLaterRequest, Phase: history.Request, steps: postpone,
@@ -183,6 +185,8 @@ var Faults = []Fault{
 		Words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
 	{FaultName: Deadlock, at: AtWrite | inTransaction, only: mayDeadlock, Phase: history.Request, steps: failWithDeadlock,
 		told: true, Words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{FaultName: ReadFails, at: atStoreRead, Phase: history.Request, steps: failRead,
+		told: true, Words: "gets an error instead of the result", shows: `takes the error for "not found"`},
 	{FaultName: ErrorAfter, at: atCall | atPeer, only: speaksHTTP, Phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
 		Words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
 	{FaultName: slowCallee, at: atCall | AtWrite, only: isCalled, Phase: history.Request, steps: outliveCaller, NeedsClock: true,
@@ -375,7 +379,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
 	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	return p, inTransactions && pl.RanTwoJobs() && len(judge.Records(pl.Experiments.Two)) > len(judge.Records(pl.Baseline()))
+	return p, inTransactions && pl.RanTwoJobs() && len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
 }
 
 // Planned is a fault at one point.
@@ -386,7 +390,7 @@ type Planned struct {
 	Rank int // how many faults of any kind do, also in other shards
 	// HasTwin is true for a call whose method and path another service gets too.
 	hasTwin bool
-	// Prompt starts a killed program again at once: see judge.ExpiredRequest.
+	// Prompt starts a killed program again at once: see core.OldCopy.
 	Prompt bool
 }
 
@@ -454,7 +458,7 @@ func (pl *Plan) WithKey(key string) Planned {
 // placeFaults returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
 // points, so the first faults differ as much as they can.
 func (pl *Plan) placeFaults() (all []Planned) {
-	points := slices.Concat(pl.Points, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
+	points := slices.Concat(pl.Points, pl.reads, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
 	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender }) {
 		points = append(points, p)

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -133,7 +132,7 @@ func (j Job) IsMarked() bool {
 // Marks returns the words that only the first job has.
 func (j Job) Marks() []string {
 	wordsOf := func(n int) []string {
-		return judge.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
+		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
 	}
 	return slices.DeleteFunc(wordsOf(1), func(word string) bool {
 		return len(word) < 2 || slices.Contains(wordsOf(2), word) // a single character may be anywhere by chance

@@ -23,8 +23,8 @@ func (pl *Plan) Outline() (lines []string) {
 
 // outlined returns the job's points program by program, as the order between programs may vary.
 func (pl *Plan) outlined() []Point {
-	points := slices.DeleteFunc(slices.Concat(pl.Points, pl.senderPoints()), func(p Point) bool { return p.Routine })
-	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.Worker, b.Worker) })
+	points := slices.DeleteFunc(slices.Concat(pl.Points, pl.reads, pl.senderPoints()), func(p Point) bool { return p.Routine })
+	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
 }
 

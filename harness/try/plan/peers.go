@@ -18,10 +18,10 @@ import (
 func peerCallsOf(workers history.History, without judge.Experiments, work []Change) (calls []Change) {
 	polls := map[string]bool{}
 	for _, op := range slices.Concat(without.Start.Operations, without.Restart.Operations) {
-		polls[judge.ShapeOf(op)] = true
+		polls[op.Shape()] = true
 	}
 	for _, op := range workers.Operations {
-		if op.IsRouted() && op.Replied() && len(op.Names) > 0 && (!polls[judge.ShapeOf(op)] ||
+		if op.IsRouted() && op.Replied() && len(op.Names) > 0 && (!polls[op.Shape()] ||
 			slices.ContainsFunc(work, func(each Change) bool { return IsServing(each.Operation, op) })) {
 			calls = append(calls, Change{Operation: op})
 		}

@@ -3,6 +3,7 @@
 //
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
 //   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
+//   - left_out.go says why each other operation gets no fault
 //   - faults.go lists the faults, fault_steps.go has their steps, and budget.go says which come first
 package plan
 
@@ -21,11 +22,13 @@ type Plan struct {
 	// Loaded returns the system as it is known now.
 	Loaded        func() *scenario.System
 	Experiments   judge.Experiments
-	Heartbeats    map[string]bool // the shapes of the requests that get no fault: see judge.Heartbeats
+	Heartbeats    map[string]bool // the shapes of the requests that get no fault: see history.History.Heartbeats
 	baselineSteps []history.Step
 	Requests      []*JobRequest
 	Points        []Point
-	Unreached     []string // where no scenario can put a fault
+	Unreached     []string       // where no scenario can put a fault
+	reads         []Point        // of stores
+	reasons       map[int]string // why an operation is no point, by its ID
 	applicable    func() []Planned
 	model         func() *judge.Model
 }
@@ -33,7 +36,7 @@ type Plan struct {
 // New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more
 // than the points is wanted.
 func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
-	pl := &Plan{Job: job, Loaded: loaded, Experiments: e, Heartbeats: job.HeartbeatsIn(e.Start, e.Restart)}
+	pl := &Plan{Job: job, Loaded: loaded, Experiments: e, reasons: map[int]string{}, Heartbeats: job.HeartbeatsIn(e.Start, e.Restart)}
 	pl.findPoints(e.Baseline, e)
 	pl.Job.TakesOneAtATime = pl.TakesOneAtATime()
 	pl.applicable = sync.OnceValue(pl.placeFaults)
@@ -49,7 +52,7 @@ func (j Job) HeartbeatsIn(start, restart history.History) map[string]bool {
 	if !j.IsAdded() && AllExit(start) { // a start is the job, with all that it does
 		return nil
 	}
-	return judge.Heartbeats(restart)
+	return restart.Heartbeats()
 }
 
 // AllExit reports whether all workers of a run end by themselves, as cron jobs do.
@@ -81,7 +84,7 @@ func (pl *Plan) TakesOneAtATime() bool {
 	}
 	count := func(h history.History) int {
 		return len(h.Where(func(op *history.Operation) bool {
-			return !op.Reply.Idle && judge.ShapeOf(op) == judge.ShapeOf(pl.Points[at].Operation)
+			return !op.Reply.Idle && op.Shape() == pl.Points[at].Operation.Shape()
 		}).Operations)
 	}
 	return count(pl.Experiments.Two) > count(pl.Baseline())

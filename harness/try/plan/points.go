@@ -19,7 +19,7 @@ type place int
 // The kinds of points.
 const (
 	atCall        place = 1 << iota // a call that changes something at a service
-	AtBatch                         // one of the last two of several such calls that are alike
+	AtBatch                         // a later one of several such calls that are alike
 	atPeer                          // a call to another of the user's programs that may change something
 	AtRead                          // a call that only reads, and that the job causes
 	AtWrite                         // a write or a COMMIT that lasts
@@ -31,6 +31,7 @@ const (
 	atJob                           // no event, but the way in which jobs arrive
 	atQueue                         // no event, but the messages that the job has left in a broker
 	atBuyer                         // the payment on a service's own page
+	atStoreRead                     // the read of a table or a key that the job causes
 	atWebhooks                      // no event, but all that the services send
 )
 
@@ -39,7 +40,7 @@ func (p place) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job", "the buyer", "webhooks",
+		"the job", "the job", "the buyer", "read of a store", "webhooks",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -99,6 +100,8 @@ func (p Point) isCalled() bool { return p.Origin != p.Worker }
 // IsCall reports whether it may change something at a service, or at another program.
 func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
 
+func (p Point) isRead() bool { return p.Place&(AtRead|atStoreRead) != 0 }
+
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
 const dull = 100
 
@@ -126,7 +129,7 @@ func ChangesOf(h history.History, heartbeats map[string]bool) (changes []Change)
 	}
 	open := map[uint32]transaction{} // by session
 	for _, e := range h.Replies() {
-		earlier, shape := open[e.Session], judge.ShapeOf(e.Operation)
+		earlier, shape := open[e.Session], e.Operation.Shape()
 		if !e.InTransaction {
 			delete(open, e.Session)
 		}
@@ -151,6 +154,9 @@ func ChangesOf(h history.History, heartbeats map[string]bool) (changes []Change)
 // maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
 const maxPointsPerShape = 2
 
+// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two places, so each gets some faults.
+const maxCallsInLoop = 8
+
 // routineOf returns, by shape, how much more often a change comes without the job than with it.
 func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[string]int {
 	anyway, routine := without.Restart, map[string]int{}
@@ -172,17 +178,17 @@ func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[strin
 func readsOf(baseline history.History, without judge.Experiments) []*history.Operation {
 	polls := map[string]bool{}
 	for _, op := range without.Restart.Operations {
-		polls[judge.ShapeOf(op)] = true
+		polls[op.Shape()] = true
 	}
 	return baseline.Where(func(op *history.Operation) bool {
-		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[judge.ShapeOf(op)]
+		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[op.Shape()]
 	}).Operations
 }
 
 // isUpkeep reports whether a late read comes on the first day without a job too, as a check for updates does.
 func (pl *Plan) isUpkeep(read *history.Operation, without judge.Experiments) bool {
 	isLateRead := func(op *history.Operation) bool {
-		return op.Request.Time > 2*step.FirstStretch && op.To == read.To && judge.ShapeOf(op) == judge.ShapeOf(read)
+		return op.Request.Time > 2*step.FirstStretch && op.To == read.To && op.Shape() == read.Shape()
 	}
 	return pl.Job.IsAdded() && isLateRead(read) && without.Start.Any(isLateRead)
 }
@@ -193,7 +199,7 @@ func pollsOf(idle history.History) map[string]bool {
 	polls := map[string]bool{}
 	for _, op := range idle.Operations {
 		if op.Kind == history.Query && op.Reply.Idle && op.MayChange() {
-			polls[judge.ShapeOf(op)] = true
+			polls[op.Shape()] = true
 		}
 	}
 	return polls
@@ -213,10 +219,12 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 			changes = append(changes, Change{Operation: op})
 		}
 	}
+	changes = append(changes, pl.storeReads(baseline, reads, without)...)
 	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
 	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
 	var all []Point
 	var shapes []string
+	wordings := map[string][]string{} // by event. Four different mails are no loop
 	var pauses []time.Duration
 	last, begins, polls := time.Duration(0), pl.clientBegins(baseline), pollsOf(without.Restart)
 	for _, each := range changes {
@@ -224,6 +232,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
 		isRoutine := comesAnyway && excess >= 0 || beforeJob
 		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+			pl.reasons[each.ID] = comesWithoutJob
 			continue
 		}
 		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
@@ -233,7 +242,10 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		p := pl.pointAt(baseline, each.Operation)
 		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, polls[each.Shape]
 		if p.Kind != history.Query {
-			each.Shape = p.Event
+			if !slices.Contains(wordings[p.Event], p.Shape()) && len(wordings[p.Event]) < maxCallsInLoop {
+				wordings[p.Event] = append(wordings[p.Event], p.Shape())
+			}
+			each.Shape = fmt.Sprint(p.Event, slices.Index(wordings[p.Event], p.Shape()))
 		} else if isRoutine && p.Place == AtWrite {
 			p.Place = atRoutine
 		}
@@ -243,7 +255,13 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	for i := range all { // the reads of a store whose writes are only observed may be anywhere
 		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
 	}
-	pl.Points = pl.choose(all, shapes)
+	for _, p := range pl.choose(all, shapes) {
+		if p.Place == atStoreRead {
+			pl.reads = append(pl.reads, p)
+		} else {
+			pl.Points = append(pl.Points, p)
+		}
+	}
 }
 
 // clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none.
@@ -272,6 +290,10 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 		p.Place = atCall
 	case op.Kind == history.ServiceCall:
 		p.Place = AtRead
+	case op.Access == history.Reads || op.Access == history.Locks:
+		if p.Place = atStoreRead; op.Reply.Idle { // its request has had the next number
+			p.nth++
+		}
 	case op.Reply.InTransaction:
 		p.Place = inTransaction
 	}
@@ -290,7 +312,7 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 		}
 		own := func(others []Point) []Point {
 			return slices.DeleteFunc(slices.Clone(others), func(o Point) bool {
-				return o.WorkerID != p.WorkerID || o.Routine || o.Place == AtRead
+				return o.WorkerID != p.WorkerID || o.Routine || o.isRead()
 			})
 		}
 		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
@@ -329,7 +351,7 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 				p.JobRequest = nil
 			}
 		}
-		if p.JobRequest != nil && p.Place != AtRead {
+		if p.JobRequest != nil && !p.isRead() {
 			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true
 			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
 		}
@@ -360,8 +382,8 @@ func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 	return hasQueued
 }
 
-// choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first and
-// the last two.
+// choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first
+// ones and the last two.
 func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	total, seen := map[string]int{}, map[string]int{}
 	for i, p := range all {
@@ -372,6 +394,7 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		if why == beforeReady(p.Worker) && pl.Job.Requests && p.Routine && p.Kind == history.Query {
 			why = ""
 			if p.Place != atRoutine {
+				pl.reasons[p.ID] = comesWithoutJob
 				continue
 			}
 			p.Place = atStartUp
@@ -383,17 +406,25 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		wanted := seen[shape] <= maxPointsPerShape
 		p.dullness = seen[shape] - 1
 		if p.Place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
-			p.Place, p.dullness, wanted = AtBatch, 1, seen[shape] >= total[shape]-1
+			p.Place, p.dullness, wanted = AtBatch, 1, seen[shape] <= maxCallsInLoop || seen[shape] >= total[shape]-1
+			if seen[shape] < total[shape]-1 {
+				p.dullness++
+			}
 		}
 		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
 			!p.Has(history.CommitName) // or make tables
 		switch {
 		case mayOnlyRead || p.Routine || p.JobRequest != nil && !p.JobRequest.repeatable && !p.JobRequest.calls:
 			p.dullness += dull
-		case p.Place == AtRead:
+		case p.isRead():
 			p.dullness += maxPointsPerShape
 		}
-		if wanted && why == "" {
+		switch {
+		case why != "":
+			pl.reasons[p.ID] = "no fault can come " + why
+		case !wanted:
+			pl.reasons[p.ID] = isInLoop
+		default:
 			points = append(points, p)
 		}
 	}

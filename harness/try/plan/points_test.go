@@ -29,7 +29,7 @@ func queries(statements string) (h history.History) {
 }
 
 func TestChangesOf(t *testing.T) {
-	heartbeats := judge.Heartbeats(queries("update workers"))
+	heartbeats := history.History.Heartbeats(queries("update workers"))
 	for run, want := range map[string]string{
 		"select orders; update orders":            "update orders",
 		"update orders?":                          "",
@@ -93,7 +93,8 @@ func TestUpkeep(t *testing.T) {
 		return &history.Operation{Kind: history.ServiceCall, Command: history.Command{Verb: "GET", Object: path}, Request: history.Message{Time: at}}
 	}
 	pl := Plan{Job: NewJob(Unnamed, []string{"./enqueue"}, []string{"worker"})}
-	without := judge.Experiments{Start: history.History{Operations: []*history.Operation{read("/rates", 0), read("/updates", 3*time.Hour)}}}
+	without := judge.Experiments{}
+	without.Start.Operations = []*history.Operation{read("/rates", 0), read("/updates", 3*time.Hour)}
 	for op, want := range map[*history.Operation]bool{
 		read("/updates", 9*time.Hour): true, read("/updates", time.Second): false, read("/rates", 9*time.Hour): false,
 	} {

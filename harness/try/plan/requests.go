@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
 )
 
 // MaxResends is how often the job's request is sent again after no reply or a 5xx.
@@ -145,17 +144,17 @@ func hasLaterRequest(pl *Plan, p Point) bool {
 // as its Location.
 func usesReply(next *history.Sent, first *history.Operation) bool {
 	wordsOf := func(s *history.Sent) []string {
-		return judge.WordsOf(fmt.Sprintln(s.URL, s.Body, s.Header["Cookie"], s.Header["Authorization"]))
+		return history.WordsOf(fmt.Sprintln(s.URL, s.Body, s.Header["Cookie"], s.Header["Authorization"]))
 	}
 	reply, _ := first.Reply.Content()
 	head, body, _ := strings.Cut(strings.ReplaceAll(reply, "\r", ""), "\n\n")
-	brought := judge.WordsOf(body)
+	brought := history.WordsOf(body)
 	if fields, err := history.Plain(json.RawMessage(body)); err == nil {
 		brought = valuesIn(fields)
 	}
 	for line := range strings.Lines(head) {
 		if name, value, _ := strings.Cut(line, ":"); name == "Set-Cookie" || name == "Location" {
-			brought = append(brought, judge.WordsOf(value)...)
+			brought = append(brought, history.WordsOf(value)...)
 		}
 	}
 	known, used := wordsOf(first.Sent), wordsOf(next)
@@ -172,7 +171,7 @@ func valuesIn(value any) (values []string) {
 			values = append(values, valuesIn(each)...)
 		}
 	case string, json.Number:
-		return judge.WordsOf(fmt.Sprint(value))
+		return history.WordsOf(fmt.Sprint(value))
 	}
 	return values
 }

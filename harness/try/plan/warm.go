@@ -37,7 +37,7 @@ func (p Planned) MayRunWarm() bool {
 func WayTo(point *history.Operation, h history.History, heartbeats map[string]bool) map[string]int {
 	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
-		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) && !heartbeats[judge.ShapeOf(op)] {
+		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) && !heartbeats[op.Shape()] {
 			way[stepOf(op)]++
 		}
 	}

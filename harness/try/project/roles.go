@@ -12,9 +12,10 @@ import (
 	plainyaml "go.yaml.in/yaml/v3"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/try/plan"
 )
 
@@ -24,7 +25,7 @@ var knownFile []byte
 var known = sync.OnceValue(func() (data struct {
 	Undoing, Reserving, Listing []string
 	Keys                        map[string]string
-	Roles                       judge.Roles
+	Roles                       core.Roles
 },
 ) {
 	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
@@ -34,14 +35,14 @@ var known = sync.OnceValue(func() (data struct {
 })
 
 // KnownRoles returns the roles that come with ready-made services and libraries.
-func KnownRoles() judge.Roles { return known().Roles }
+func KnownRoles() core.Roles { return known().Roles }
 
 // Knowledge returns what is known about the system's calls and stores without an experiment.
-func (s *System) Knowledge(baseline history.History) judge.Knowledge {
+func (s *System) Knowledge(baseline history.History) core.Knowledge {
 	system := s.Loaded()
-	k := judge.Knowledge{Declared: judge.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving, Listing: known().Listing}
+	k := core.Knowledge{Declared: core.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving, Listing: known().Listing}
 	for _, each := range system.Roles.Entries {
-		k.Declared[each.Name] = judge.Role(each.Value.Value)
+		k.Declared[each.Name] = core.Role(each.Value.Value)
 	}
 	for _, name := range system.CallNames() {
 		call, _ := system.Call(name)
@@ -84,7 +85,7 @@ func hasKnownKey(op *history.Operation) bool {
 // knownKeyAt returns the header or field in which a host takes idempotency keys; empty if that is not known.
 func knownKeyAt(server string) string {
 	for host, name := range known().Keys {
-		if judge.Matches(host, server) {
+		if core.Matches(host, server) {
 			return name
 		}
 	}
@@ -92,31 +93,44 @@ func knownKeyAt(server string) string {
 }
 
 // ParseRoles reads arguments such as accounts.credits=result.
-func ParseRoles(arguments []string) (judge.Roles, error) {
-	roles := judge.Roles{}
+func ParseRoles(arguments []string) (core.Roles, error) {
+	roles := core.Roles{}
 	for _, each := range arguments {
 		at := strings.LastIndex(each, "=")
 		if at < 1 || !slices.Contains(scenario.RoleNames(), each[at+1:]) {
 			return nil, NeedsInputf("--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s", each,
 				strings.Join(scenario.RoleNames(), ", "))
 		}
-		roles[each[:at]] = judge.Role(each[at+1:])
+		roles[each[:at]] = core.Role(each[at+1:])
 	}
 	return roles, nil
 }
 
 // SaveRoles adds roles to a system.yaml.
-func SaveRoles(file string, roles judge.Roles) error { return saveEntries(file, "roles", roles) }
+func SaveRoles(file string, roles core.Roles) error { return saveEntries(file, "roles", roles) }
 
-// PartOf begins the reason of a name under `accept` that only follows from another one.
-const PartOf = "part of "
-
-// SaveAccepted adds findings to a system.yaml, each with its reason.
-func SaveAccepted(file string, reasons map[string]string) error {
-	return saveEntries(file, "accept", reasons)
+// SaveAccepted adds findings to a system.yaml, or replaces them.
+func SaveAccepted(file string, all map[string]scenario.Acceptance) error {
+	return saveEntries(file, "accept", all)
 }
 
-func saveEntries[V ~string](file, key string, entries map[string]V) error {
+// acceptanceIn reads an entry under `accept` of a system.yaml that can't be loaded yet.
+func acceptanceIn(node plainyaml.Node) (known scenario.Acceptance, err error) {
+	plain := struct {
+		Reason, Job string
+		After       map[string][]string
+	}{Reason: node.Value}
+	if node.Kind == plainyaml.MappingNode {
+		err = node.Decode(&plain)
+	}
+	known.Reason, known.Job = plain.Reason, plain.Job
+	for _, fault := range sortedKeys(plain.After) {
+		known.After.Set(fault, plain.After[fault])
+	}
+	return known, err
+}
+
+func saveEntries[V any](file, key string, entries map[string]V) error {
 	text, err := os.ReadFile(file)
 	if err == nil {
 		text, err = withEntries(text, key, entries)
@@ -132,7 +146,7 @@ func saveEntries[V ~string](file, key string, entries map[string]V) error {
 
 // withEntries returns the text of a system.yaml with more entries under a key. The file may be the user's, so all its other lines stay
 // as they are.
-func withEntries[V ~string](text []byte, key string, entries map[string]V) ([]byte, error) {
+func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, error) {
 	var document plainyaml.Node
 	if err := plainyaml.Unmarshal(text, &document); err != nil || len(document.Content) == 0 {
 		return nil, fmt.Errorf("it is no YAML: %w", err)
@@ -164,7 +178,8 @@ func withEntries[V ~string](text []byte, key string, entries map[string]V) ([]by
 		if at == len(mapping.Content) {
 			mapping.Content = append(mapping.Content, scalar(name), scalar(""))
 		}
-		mapping.Content[at+1].Value = string(entries[name])
+		value, old := yaml.Encode(entries[name]), mapping.Content[at+1]
+		value.LineComment, mapping.Content[at+1] = old.LineComment, value
 	}
 	var block bytes.Buffer
 	encoder := plainyaml.NewEncoder(&block)

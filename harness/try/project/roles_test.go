@@ -3,11 +3,11 @@ package project
 import (
 	"testing"
 
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 )
 
 func TestWithRoles(t *testing.T) {
-	roles := judge.Roles{"a.n": judge.Ignore, "bull:#[x]": judge.Result}
+	roles := core.Roles{"a.n": core.Ignore, "bull:#[x]": core.Result}
 	const added = "  a.n: ignore\n  bull:#[x]: result\n"
 	for name, c := range map[string]struct{ before, after string }{
 		"the first roles": {"system:   shop # mine", "system:   shop # mine\nroles:\n" + added},

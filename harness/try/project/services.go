@@ -13,7 +13,7 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/route"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -139,7 +139,7 @@ func (s *System) addDescribed(argument string) error {
 // answerFor returns the key of the --answer that fits a request; empty if none does. The longest wins.
 func (s *System) answerFor(request history.Command) (best string) {
 	for _, key := range sortedKeys(s.Answers) {
-		fits := judge.Matches(key, request.Label()) || judge.Matches(key, request.Verb+" "+plan.PathPattern(request.Object))
+		fits := core.Matches(key, request.Label()) || core.Matches(key, request.Verb+" "+plan.PathPattern(request.Object))
 		if fits && (key == request.Label() || best != request.Label() && len(key) > len(best)) {
 			best = key
 		}

@@ -118,8 +118,9 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 		s.described.Services.Set(name, scenario.Service{})
 	}
 	var old struct {
-		System        string
-		Accept, Roles map[string]string
+		System string
+		Roles  map[string]string
+		Accept map[string]plainyaml.Node
 	}
 	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
 		return nil, fmt.Errorf("%s: %w", f.SystemFile(), err)
@@ -131,7 +132,12 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 		s.described.Name = text(old.System)
 	}
 	for _, name := range sortedKeys(old.Accept) {
-		s.described.Accept.Set(name, old.Accept[name])
+		known, err := acceptanceIn(old.Accept[name])
+		if err != nil {
+			return nil, fmt.Errorf("%s: accept: %s: %w", f.SystemFile(), name, err)
+		}
+		s.described.Accept.Set(name, known)
+		public += fmt.Sprintln(known.After.Entries)
 	}
 	for _, name := range sortedKeys(old.Roles) {
 		s.described.Roles.Set(name, text(old.Roles[name]))

@@ -70,8 +70,8 @@ type Part struct {
 
 // findingDetail is what it takes to sort, join and draw a finding.
 type findingDetail struct {
-	Rank     judge.Difference // with only what judge.Compare needs
-	First    int              // the rank of its first fault
+	Rank     judge.Harm // with only what judge.Compare needs
+	First    int        // the rank of its first fault
 	Cause    verdict.Cause
 	Subjects []string
 	Drawn    report.TrialFinding

@@ -21,7 +21,7 @@ type outcome struct {
 func (r *teller) outcomeOf(o verdict.Outcome) *outcome { return &outcome{r.WithKey(o.Fault.Key), o} }
 
 // describeHarm says what else a cause leads to.
-func describeHarm(d judge.Difference) string {
+func describeHarm(d judge.Harm) string {
 	switch {
 	case d.Topic != 0:
 		return d.Text + " (which may not matter)"
@@ -62,7 +62,7 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
 	f.drawn.Run.Source = at.excerpt
-	var questions []judge.Difference
+	var questions []judge.Harm
 	faults := map[string]bool{}
 	for i, each := range found.Runs {
 		harms, questions = append(harms, each.Caused...), append(questions, each.Questions()...)

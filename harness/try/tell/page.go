@@ -19,9 +19,9 @@ import (
 )
 
 // drawRun draws a run for the page. A finding gets its messages too.
-func (r *teller) drawRun(o *outcome, harms []judge.Difference, isFinding bool) report.TrialRun {
+func (r *teller) drawRun(o *outcome, harms []judge.Harm, isFinding bool) report.TrialRun {
 	var differences []string
-	for _, text := range append(listed(o.Open()), listed(o.With(judge.Excused))...) {
+	for _, text := range append(listed(o.Open()), listed(o.Excused())...) {
 		differences = append(differences, r.System.Conceal(text))
 	}
 	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
@@ -31,28 +31,23 @@ func (r *teller) drawRun(o *outcome, harms []judge.Difference, isFinding bool) r
 }
 
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
-func listed(all []judge.Difference) (texts []string) {
-	document := func(d judge.Difference) string {
-		if d.Rule == judge.InFile {
-			return string(d.Rule)
-		} else if column, _, isPart := strings.Cut(d.Field, "."); isPart {
-			return d.Subject + " " + column + string(d.Rule)
+func listed(all []judge.Harm) (texts []string) {
+	document := func(d judge.Harm) string {
+		if column, _, isPart := strings.Cut(d.Field, "."); isPart {
+			return d.Subject + " " + column + d.Rule
 		}
 		return ""
 	}
 	for i, d := range all {
-		isSame := func(other judge.Difference) bool { return document(d) != "" && document(other) == document(d) }
+		isSame := func(other judge.Harm) bool { return document(d) != "" && document(other) == document(d) }
 		if slices.ContainsFunc(all[:i], isSame) || slices.Contains(texts, d.Text) {
 			continue
 		}
 		if more := len(all[i+1:]) - len(slices.DeleteFunc(slices.Clone(all[i+1:]), isSame)); more > 0 {
 			d.Text += fmt.Sprintf(" (and %d more in that document)", more)
 		}
-		if d.Rule == judge.InFile {
-			d.Text = "files differ"
-		}
 		if d.Rule != "" {
-			d.Text = "excused by the rule " + string(d.Rule) + ": " + cmp.Or(d.Note, d.Text)
+			d.Text = "excused by the rule " + d.Rule + ": " + cmp.Or(d.Note, d.Text)
 		}
 		texts = append(texts, d.Text)
 	}
@@ -66,12 +61,12 @@ func (r *teller) triedCell(o *outcome) report.TrialFault {
 	switch {
 	case o.Doubt != "":
 		cell.Outcome = report.Unproved
-	case len(o.Harms()) > 0:
+	case len(o.Proven()) > 0:
 		cell.Outcome = report.Failed
 	case len(o.Questions()) > 0:
 		cell.Outcome = report.Unsure
 	case o.NotTested != "":
-	case len(o.Accepted) > 0 || slices.ContainsFunc(o.Differences, func(d judge.Difference) bool { return d.Note != "" }):
+	case len(o.Accepted) > 0 || o.Note != "" || slices.ContainsFunc(o.Harms, func(d judge.Harm) bool { return d.Note != "" }):
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
@@ -158,7 +153,7 @@ const DefaultFolder = "lostreply-tests"
 
 // part adds what it takes to join and draw a report.
 func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
-	for _, list := range []*[]string{&result.SetAside, &result.NotTested} {
+	for _, list := range []*[]string{&result.SetAside, &result.LeftOut, &result.NotTested} {
 		for i, each := range *list {
 			if each != "" {
 				(*list)[i] = r.Job.Prefix(": ") + each
@@ -170,7 +165,7 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 	for _, f := range result.Findings {
 		f.drawn.Headline, f.drawn.Summary, f.drawn.Mistake = f.Headline, f.Title(), f.Mistake
 		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
-		rank := judge.Difference{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
+		rank := judge.Harm{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
 		if f.difference.Call != nil {
 			rank.Call = &history.Operation{}
 		}
@@ -257,7 +252,7 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
 		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
 		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Excused, by rule", Items: r.Excused},
-		{Heading: "Replies made up", Items: r.MadeUp},
+		{Heading: "No fault, because", Items: r.LeftOut}, {Heading: "Replies made up", Items: r.MadeUp},
 	}
 	if len(r.Findings) > 0 {
 		page.Class = check.Fail.String()

@@ -8,7 +8,7 @@ import (
 )
 
 func TestADocumentGetsOneLine(t *testing.T) {
-	got := listed([]judge.Difference{
+	got := listed([]judge.Harm{
 		{Subject: "tasks", Field: "state", Text: "state"}, {Subject: "tasks", Field: "body.a", Text: "body.a"},
 		{Subject: "tasks", Field: "body.b.c", Text: "body.b.c"}, {Subject: "hooks", Field: "body.a", Text: "another"},
 		{Subject: "tasks", Text: "state"},

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/try/verdict"
@@ -39,7 +39,7 @@ type Subject struct {
 
 // Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
 // a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for the first.
-func (q Question) Roles(isBug bool) judge.Roles {
+func (q Question) Roles(isBug bool) core.Roles {
 	choice, subjects := 1, q.Subjects
 	if isBug {
 		choice = 0
@@ -49,7 +49,7 @@ func (q Question) Roles(isBug bool) judge.Roles {
 			subjects = subjects[:1]
 		}
 	}
-	roles := judge.Roles{}
+	roles := core.Roles{}
 	for _, s := range subjects {
 		maps.Copy(roles, s.Roles(choice))
 	}
@@ -57,8 +57,8 @@ func (q Question) Roles(isBug bool) judge.Roles {
 }
 
 // Roles returns what the first or the second answer declares, for the choice 0 or 1.
-func (s Subject) Roles(choice int) judge.Roles {
-	roles := judge.Roles{s.Name: s.Answers[choice].Role}
+func (s Subject) Roles(choice int) core.Roles {
+	roles := core.Roles{s.Name: s.Answers[choice].Role}
 	maps.Copy(roles, s.Answers[choice].Also)
 	return roles
 }
@@ -98,7 +98,7 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 	for _, d := range q.Subjects {
 		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)}
 		for i, implied := range d.Implies {
-			s.Answers[i].Also = judge.Roles{}
+			s.Answers[i].Also = core.Roles{}
 			for name, role := range implied {
 				s.Answers[i].Also[hide(name)] = role
 			}

@@ -8,11 +8,11 @@ package tell
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
@@ -40,7 +40,7 @@ type Finding struct {
 
 	cause      verdict.Cause
 	subjects   []string // all that it harms
-	difference judge.Difference
+	difference judge.Harm
 	rank       int // of the run that tells it: see verdict.Fault.Order
 	drawn      report.TrialFinding
 }
@@ -75,8 +75,10 @@ type Report struct {
 	// Compared are the calls, tables and keys by which runs were compared. SetAside is what else differs between runs.
 	Compared []string `json:"compared"`
 	SetAside []string `json:"set_aside,omitempty"`
-	// Excused says for each rule of docs/RULES.md what it has excused: "generated: orders.paid_at".
+	// Excused says for each rule of docs/RULES.md what it has excused: "in-flight: smtp.send".
 	Excused []string `json:"excused,omitempty"`
+	// LeftOut has the calls, writes and reads that get no fault, with a line for each reason.
+	LeftOut []string `json:"left_out,omitempty"`
 	// MadeUp are the calls whose replies lostreply has made up.
 	MadeUp []string `json:"made_up,omitempty"`
 	// Notes are differences that do no harm.
@@ -111,7 +113,7 @@ func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, r
 	t.baselineStory = t.forStory(baseline, nil).Story()
 	r := Report{
 		Status: v.Status(), Planned: remarks.Planned, BeyondLimit: remarks.BeyondLimit, Findings: []Finding{},
-		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), Inconclusive: v.Doubts(),
+		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), LeftOut: pl.LeftOut(), Inconclusive: v.Doubts(),
 		Known: knownIn(v, system), Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested), WorkDir: o.WorkDir,
 	}
 	for i, each := range v.Findings() {
@@ -158,24 +160,19 @@ func (r *Report) count(o verdict.Outcome) {
 	} else if o.Counts() {
 		r.Impossible++
 	}
-	r.NotTested = append(r.NotTested, o.NotTested)
-	for _, d := range o.Differences {
+	r.NotTested, r.Notes = append(r.NotTested, o.NotTested), append(r.Notes, o.Note)
+	for _, d := range o.Harms {
 		r.Notes = append(r.Notes, d.Note)
 	}
 }
 
-// knownIn returns Report.Known. The parts of a finding are left out as long as that shows itself.
+// knownIn returns Report.Known.
 func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
-	shown, told := v.Accepted(), map[string]bool{}
+	told := map[string]bool{}
 	for _, o := range v.Outcomes() {
 		for _, each := range o.Accepted {
-			reason, _ := system.Loaded().Accept.Get(each.Name)
-			whole, isPart := strings.CutPrefix(reason, project.PartOf)
-			if !isPart {
-				whole = each.Name
-			}
-			if !told[whole] && !(isPart && slices.Contains(shown, whole)) {
-				lines, told[whole] = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, reason)), true
+			if known, _ := system.Loaded().Accept.Get(each.Name); !told[each.Name] {
+				lines, told[each.Name] = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason)), true
 			}
 		}
 	}
@@ -184,18 +181,15 @@ func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
 
 // excusedIn returns a line for each rule that has excused something, with the names of all that.
 func excusedIn(outcomes []verdict.Outcome) (lines []string) {
-	names := map[judge.Rule][]string{}
+	names := map[string][]string{}
 	for _, o := range outcomes {
-		for _, d := range o.With(judge.Excused) {
-			if d.Rule == judge.InFile {
-				d.Name = path.Base(d.Table)
-			}
-			names[d.Rule] = append(names[d.Rule], cmp.Or(d.Name, d.Subject))
+		for _, d := range o.Excused() {
+			names[d.Rule] = append(names[d.Rule], d.Name)
 		}
 	}
-	for _, rule := range judge.Rules {
+	for _, rule := range core.Rules {
 		if all := slices.Compact(slices.Sorted(slices.Values(names[rule.Name]))); len(all) > 0 {
-			lines = append(lines, string(rule.Name)+": "+strings.Join(all, ", "))
+			lines = append(lines, rule.Name+": "+strings.Join(all, ", "))
 		}
 	}
 	return lines
@@ -208,7 +202,7 @@ func CompareFindings(a, b Finding) int {
 
 // Lists returns the lists of texts.
 func (r *Report) Lists() []*[]string {
-	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused}
+	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.LeftOut, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused}
 }
 
 // tidy removes secrets and repeats from the lists.

@@ -32,7 +32,7 @@ type located struct {
 }
 
 // locatedStory tells a run. The suspects are the IDs of the operations at which the user should begin, the best first.
-func (r *teller) locatedStory(o *outcome, harms []judge.Difference, suspects []int) (result located) {
+func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (result located) {
 	lines, effects := r.storyOf(o, harms), r.tellingEffects(o, harms)
 	senders := make([][]*history.Operation, len(lines))
 	for i, line := range lines {
@@ -68,7 +68,7 @@ func mainSource(known source.Lines, suspects []int) *history.Source {
 }
 
 // suspectsOf returns the IDs of the operations that show the mistake. Without one, they are those of the calls or writes that do a harm, the last first, and then of what the fault has hit.
-func (r *teller) suspectsOf(o *outcome, harm judge.Difference) (ids []int) {
+func (r *teller) suspectsOf(o *outcome, harm judge.Harm) (ids []int) {
 	if len(o.Diagnosis.Operations) > 0 {
 		for _, id := range o.Diagnosis.Operations {
 			for _, op := range statementsOf(o.History.Where(func(op *history.Operation) bool { return op.ID == id }).Operations[0], o.History) {
@@ -80,7 +80,7 @@ func (r *teller) suspectsOf(o *outcome, harm judge.Difference) (ids []int) {
 	h := o.History
 	harmful := slices.DeleteFunc(h.Calls(harm.Subject), func(op *history.Operation) bool { return !op.Call.Accepted })
 	subject, _, _ := strings.Cut(harm.Subject, "[")
-	for _, e := range r.tellingEffects(o, []judge.Difference{harm}) {
+	for _, e := range r.tellingEffects(o, []judge.Harm{harm}) {
 		if judge.GroupOf(e) == subject {
 			harmful = append(harmful, writersOf(e, h)...)
 		}

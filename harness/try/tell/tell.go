@@ -18,7 +18,7 @@ import (
 
 // forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as idle,
 // and not removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
-func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
+func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 	result, h := report.Result{}, o.marked()
 	work, showsExit := map[int]bool{}, len(harms) > 0 && harms[0].Kind == judge.WontStart
 	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Heartbeats) {
@@ -27,10 +27,10 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	for _, op := range h.Operations {
 		work[op.ID] = work[op.ID] || op.Call != nil && op.Call.ByBuyer || op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
-	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), judge.Heartbeats(r.Model.Restart)) {
+	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Model.Restart.Heartbeats()) {
 		work[each.ID] = true
 	}
-	polls := judge.Heartbeats(r.Model.Restart)
+	polls := r.Model.Restart.Heartbeats()
 	for id, changesNothing := range unchanging(h) {
 		work[id] = work[id] && !changesNothing
 	}
@@ -38,7 +38,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 	for _, op := range h.Operations {
 		// The other commands of a queue library only keep its books.
 		isUpkeep := hasQueue && op.Kind == history.Query && !op.Transactional && op.Object == "" && op.Story+op.PushesTo == "" && !op.Pops
-		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || op.Pops && op.Blocking && op.TakesJob() || slices.ContainsFunc(harms, func(d judge.Difference) bool { return isAbout(op, d) })
+		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || op.Pops && op.Blocking && op.TakesJob() || slices.ContainsFunc(harms, func(d judge.Harm) bool { return isAbout(op, d) })
 	}
 	h.Effects = r.tellingEffects(o, harms)
 	for _, e := range h.Effects {
@@ -60,7 +60,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Difference) report.Result {
 		if op.Webhook != nil { // most programs ignore most types
 			isEmpty = !slices.ContainsFunc([]history.History{h, r.Baseline()}, func(run history.History) bool { return handles(run, op.Webhook.Type) })
 		} else if op.Kind == history.PeerCall {
-			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[judge.ShapeOf(op)] &&
+			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[op.Shape()] &&
 				!h.Any(func(other *history.Operation) bool { return work[other.ID] && plan.IsServing(other, op) })
 		}
 		if isEmpty && op.Fault == "" {
@@ -89,10 +89,10 @@ func handles(h history.History, eventType string) bool {
 }
 
 // tellingEffects returns the changes of the job's state and of what is harmed.
-func (r *teller) tellingEffects(o *outcome, harms []judge.Difference) []history.Effect {
+func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect {
 	return story.Telling(o.marked(), func(e history.Effect, column string) bool {
 		group := judge.GroupOf(e)
-		return column != "" && r.Model.IsState(group, column) || slices.ContainsFunc(harms, func(d judge.Difference) bool {
+		return column != "" && r.Model.IsState(group, column) || slices.ContainsFunc(harms, func(d judge.Harm) bool {
 			subject, _, _ := strings.Cut(d.Subject, "[")
 			return subject == group && (d.Field == column || e.Kind == history.KeyEffect) || column != "" && d.Money && r.Model.HoldsAmounts(group, column)
 		})
@@ -126,7 +126,7 @@ func Focus(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.
 }
 
 // isAbout reports whether an operation changes the queue or the bucket that is harmed.
-func isAbout(op *history.Operation, d judge.Difference) bool {
+func isAbout(op *history.Operation, d judge.Harm) bool {
 	return op.Kind == history.Query && !op.Transactional && (op.Handling != "" || op.MayChange()) &&
 		(d.Subject == op.To+"."+op.Object || d.Subject == op.To+"."+op.PushesTo)
 }
@@ -136,14 +136,14 @@ const fewCalls = 3
 
 // storyOf tells a run from the first line that is needed. These are the fault, the request that it hits, each change of
 // the job's state, and each operation that does harm.
-func (r *teller) storyOf(o *outcome, harms []judge.Difference) []story.Line {
+func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
 		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test == judge.AnyOrder ||
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
-			slices.ContainsFunc(harms, func(d judge.Difference) bool {
+			slices.ContainsFunc(harms, func(d judge.Harm) bool {
 				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls || isAbout(e.Operation, d)
 			})
 	}

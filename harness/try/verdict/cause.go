@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/plan"
 )
@@ -33,23 +34,23 @@ type Blame struct {
 	Cause     Cause
 	Diagnosis mistake.Diagnosis
 	// Caused are the harms that it has done. The first gives the headline.
-	Caused []judge.Difference
+	Caused []judge.Harm
 }
 
 // Leading returns the harm that shows best what has gone wrong. A wrong value beside a repeat or a loss follows from that.
-func Leading(harms []judge.Difference) judge.Difference {
-	return harms[max(0, slices.IndexFunc(harms, func(harm judge.Difference) bool { return harm.Kind != judge.Wrong }))]
+func Leading(harms []judge.Harm) judge.Harm {
+	return harms[max(0, slices.IndexFunc(harms, func(harm judge.Harm) bool { return harm.Kind != judge.Wrong }))]
 }
 
 // blamesOf returns the causes of some differences of a run. Each repeat has operations of its own, which may show another
 // mistake. All else that differs is put down to the leading harm's cause.
-func (d *decider) blamesOf(o Outcome, harms []judge.Difference) (blames []Blame) {
+func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 	run := mistake.Run{
 		TestRun: o.TestRun(), Experiments: &d.Experiments, Point: o.Fault.Operation, Heartbeats: d.Job.Heartbeats, TimedOut: o.TimedOut,
 		Keyless: slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless), WithoutKey: d.Job.WithoutKey,
 		// Neither `accept` nor an answer may change the name of what is left.
-		Harms: slices.DeleteFunc(slices.Clone(o.Differences), func(each judge.Difference) bool {
-			return each.Rule != "" && each.Rule != judge.Accepted && each.Rule != judge.Consequence
+		Harms: slices.DeleteFunc(slices.Clone(o.Harms), func(each judge.Harm) bool {
+			return each.Rule != "" && each.Rule != core.Accepted
 		}),
 	}
 	leading := Leading(harms)
@@ -80,7 +81,7 @@ func (o Outcome) has(c Cause) bool {
 
 // nameOf is the name of a finding, and of its scenario: stripe-pay-new-key-per-attempt. Without a mistake, it ends with the
 // kind of harm: stripe-pay-twice. It is the same in the next try.
-func (d *decider) nameOf(c Cause, harm judge.Difference) string {
+func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
 	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
 		column, _, _ := strings.Cut(harm.Field, ".")

@@ -72,13 +72,13 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	}
 }
 
-// maxTries is how often a run is made in all, if its first repeat ends otherwise.
+// maxTries is how often a run is made in all, if its first repeat ends otherwise. Other words in a call must show that often.
 const maxTries = 5
 
 // confirm looks at the runs of a test as it will be saved.
 func (d *decider) confirm(test Test) Confirmation {
 	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
-	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries); c.Tries++ {
+	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries != harm.IsWording()); c.Tries++ {
 		again := o
 		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), strings.TrimPrefix(o.Key, coldPrefix))
 		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
@@ -91,12 +91,11 @@ func (d *decider) confirm(test Test) Confirmation {
 		knowsBetter := o.Fault.Kind == plan.Slow && !second.shows(harm) ||
 			IsUnfinished(harm) && (!second.shows(harm) || !second.has(o.Cause)) && d.differsByTime(second, o)
 		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
-			second.Judgement, second.HadMoreTime = second.Replacing(o.Judgement, judge.MoreTime), true
+			second.HadMoreTime = true
 			changes := plan.ChangesOf(second.History, d.Job.Heartbeats)
 			second.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle
-			if at := slices.IndexFunc(second.Differences, func(each judge.Difference) bool { return each.Rule == judge.MoreTime }); at >= 0 &&
-				IsUnfinished(harm) && len(second.Findings()) == 0 {
-				second.Differences[at].Note = d.noteOnDelay(second)
+			if IsUnfinished(harm) && len(second.Findings()) == 0 {
+				second.Note = d.noteOnDelay(second)
 			}
 			return Confirmation{instead: &second}
 		}
@@ -107,7 +106,18 @@ func (d *decider) confirm(test Test) Confirmation {
 			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck
 		}
 	}
-	if c.Shown == 1 {
+	if harm.IsWording() && c.Shown < c.Tries { // it may be chosen by chance, with or without a fault
+		o.Harms = slices.Clone(o.Harms)
+		for i, each := range o.Harms {
+			if each.IsWording() && each.Subject == harm.Subject && d.Experiments.Known.Of("", each.Name) == "" {
+				o.Harms[i].Topic, c.instead = judge.AboutChance, &o
+			}
+		}
+		if o.Blames = nil; len(o.Findings()) > 0 {
+			o.Blames = d.blamesOf(o, o.Findings())
+		}
+	}
+	if c.Shown == 1 && c.instead == nil {
 		o.Doubt = fmt.Sprintf("1 of %d runs ended with %s (%s). It may depend on timing", c.Tries, harm.Headline(), harm.Text)
 		c.instead = &o
 	}
@@ -115,25 +125,25 @@ func (d *decider) confirm(test Test) Confirmation {
 }
 
 // shows reports whether a run has a finding like d.
-func (o Outcome) shows(d judge.Difference) bool {
-	return slices.ContainsFunc(o.Findings(), func(other judge.Difference) bool {
+func (o Outcome) shows(d judge.Harm) bool {
+	return slices.ContainsFunc(o.Findings(), func(other judge.Harm) bool {
 		return other.Kind == d.Kind && other.Subject == d.Subject
 	})
 }
 
 // IsUnfinished reports whether more time could still make a difference go away.
-func IsUnfinished(d judge.Difference) bool {
+func IsUnfinished(d judge.Harm) bool {
 	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.General || d.Shape == judge.Failed)
 }
 
 // judgeRepeat judges the repeat of a run with a harm. If that has had more time than the baseline, what differs may
 // only come with the time, such as a weekly report. So it is then compared with a baseline that had the same time.
-func (d *decider) judgeRepeat(first, again Outcome, harm judge.Difference) Outcome {
+func (d *decider) judgeRepeat(first, again Outcome, harm judge.Harm) Outcome {
 	kept := again
 	kept.History = withoutCleanup(again.History, harm)
 	kept = d.judged(kept, 0)
 	isAbout := func(o Outcome) bool {
-		return slices.ContainsFunc(o.Open(), func(other judge.Difference) bool { return other.Subject == harm.Subject })
+		return slices.ContainsFunc(o.Open(), func(other judge.Harm) bool { return other.Subject == harm.Subject })
 	}
 	if !IsUnfinished(harm) && !first.HadMoreTime || kept.shows(harm) || len(kept.Open()) == 0 {
 		return kept
@@ -149,7 +159,7 @@ func (d *decider) judgeRepeat(first, again Outcome, harm judge.Difference) Outco
 
 // withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is written
 // late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
-func withoutCleanup(h history.History, d judge.Difference) history.History {
+func withoutCleanup(h history.History, d judge.Harm) history.History {
 	if d.Kind == judge.Lost && d.Field == "" {
 		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
 			return e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject &&

@@ -10,9 +10,9 @@ import (
 
 func TestOnlyALateCleanupOfAMissingRowIsLeftOut(t *testing.T) {
 	t.Parallel()
-	missing := judge.Difference{Kind: judge.Lost, Subject: "main.calls", Expectation: judge.Expectation{Count: 1}}
+	missing := judge.Harm{Kind: judge.Lost, Subject: "main.calls", Expectation: judge.Expectation{Count: 1}}
 	for name, c := range map[string]struct {
-		harm      judge.Difference
+		harm      judge.Harm
 		table     string
 		age       time.Duration
 		isLeftOut bool
@@ -20,7 +20,7 @@ func TestOnlyALateCleanupOfAMissingRowIsLeftOut(t *testing.T) {
 		"after 30 days":        {missing, "calls", 720 * time.Hour, true},
 		"on the first day":     {missing, "calls", time.Hour, false},
 		"another table":        {missing, "jobs", 720 * time.Hour, false},
-		"a job that was stuck": {judge.Difference{Kind: judge.Stuck, Subject: "main.jobs"}, "jobs", 720 * time.Hour, false},
+		"a job that was stuck": {judge.Harm{Kind: judge.Stuck, Subject: "main.jobs"}, "jobs", 720 * time.Hour, false},
 	} {
 		h := history.History{Start: time.Unix(1e9, 0)}
 		h.Effects = []history.Effect{{Place: "main", Kind: history.RowEffect, Object: c.table, Before: "row", Committed: h.Start.Add(c.age)}}

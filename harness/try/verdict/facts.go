@@ -10,9 +10,9 @@ import (
 type Facts struct {
 	// Experiments has the first runs without a fault, and the roles.
 	Experiments judge.Experiments
-	// Accept has the user's reason for each finding that is accepted, by its name.
-	Accept map[string]string
-	Job    Job
+	// Known has the findings of this job that the user accepts, by their names.
+	Known map[string]Known
+	Job   Job
 	// Faults are those that are to be judged, and Untried counts those that an interruption has left out.
 	Faults  []Fault
 	Untried int

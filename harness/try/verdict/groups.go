@@ -25,12 +25,12 @@ type Test struct {
 	Name string
 	Run  Outcome
 	// Harm is the zero value if the run has shown nothing.
-	Harm judge.Difference
+	Harm judge.Harm
 	// AfterSecondJob are the Checks if a second job follows.
 	Checks, AfterSecondJob []judge.Expectation
 }
 
-func (d *decider) testOf(o Outcome, harm judge.Difference) Test {
+func (d *decider) testOf(o Outcome, harm judge.Harm) Test {
 	test, _ := cached(d, "test of "+o.id(), func() Test {
 		checks := d.model.Expectations(o.TestRun(), harm)
 		for _, other := range o.Caused { // a fix may protect only one of the things that are done twice
@@ -97,15 +97,15 @@ type Question struct {
 	Name  string
 	Cause Cause
 	// Subjects has a difference for each name that needs a role. The first is the one that Run tells.
-	Subjects []judge.Difference
+	Subjects []judge.Harm
 	Run      Outcome
 	// Faults counts those that raise it.
 	Faults int
 }
 
 // Asks reports whether one of the question's subjects has the name of a difference.
-func (q Question) Asks(d judge.Difference) bool {
-	return slices.ContainsFunc(q.Subjects, func(subject judge.Difference) bool { return subject.Name == d.Name })
+func (q Question) Asks(d judge.Harm) bool {
+	return slices.ContainsFunc(q.Subjects, func(subject judge.Harm) bool { return subject.Name == d.Name })
 }
 
 // questionsOf groups the questions by their cause, and asks about each name once. The questions of a run with a finding
@@ -116,7 +116,7 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 	// What is likely harmless comes last, so that it does not give its headline to a question about a balance.
 	for _, isHarmless := range []bool{false, true} {
 		for _, o := range all {
-			asked = d.ask(asked, o, slices.DeleteFunc(o.Questions(), func(each judge.Difference) bool {
+			asked = d.ask(asked, o, slices.DeleteFunc(o.Questions(), func(each judge.Harm) bool {
 				return propose.Answers(each)[1].Likely != isHarmless
 			}))
 		}
@@ -134,22 +134,22 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 // isToldBy reports whether a yes would only lead to a finding that is there already.
 func (q Question) isToldBy(f Finding) bool {
 	isUnnamed := f.Run.Cause == Cause{Route: q.Cause.Route, Kind: q.Subjects[0].Kind}
-	return (q.Name == f.Name || isUnnamed) && !slices.ContainsFunc(q.Subjects, func(asked judge.Difference) bool {
-		return !slices.ContainsFunc(f.Run.Findings(), func(found judge.Difference) bool { return found.Name == asked.Name })
+	return (q.Name == f.Name || isUnnamed) && !slices.ContainsFunc(q.Subjects, func(asked judge.Harm) bool {
+		return !slices.ContainsFunc(f.Run.Findings(), func(found judge.Harm) bool { return found.Name == asked.Name })
 	})
 }
 
 // ask adds some questions of a run to those that are asked.
-func (d *decider) ask(asked []Question, o Outcome, open []judge.Difference) []Question {
-	open = slices.DeleteFunc(open, func(each judge.Difference) bool {
+func (d *decider) ask(asked []Question, o Outcome, open []judge.Harm) []Question {
+	open = slices.DeleteFunc(open, func(each judge.Harm) bool {
 		return slices.ContainsFunc(asked, func(q Question) bool { return q.Asks(each) })
 	})
 	if len(open) == 0 {
 		return asked
 	}
 	first := Leading(open)
-	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Blame { return d.blamesOf(o, []judge.Difference{first})[0] })
-	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Difference{first}, Run: o}
+	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] })
+	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Harm{first}, Run: o}
 	at := slices.IndexFunc(asked, func(other Question) bool {
 		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key
 	})

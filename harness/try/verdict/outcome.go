@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 )
@@ -24,14 +25,16 @@ type Outcome struct {
 	Blame
 	// Accepted is what it has shown of the names under `accept`.
 	Accepted []Accepted
-	// Prompt is true for a second run of the fault, without its downtime: see judge.ExpiredRequest.
+	// Prompt is true for a second run of the fault, without its downtime: see core.OldCopy.
 	Prompt bool
 	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
 	HadMoreTime, WorksLate bool
+	// Note says why it counts in place of a run that has looked unfinished.
+	Note string
 }
 
-// Harms returns the findings of a run that has a verdict.
-func (o Outcome) Harms() []judge.Difference {
+// Proven returns the findings of a run that has a verdict.
+func (o Outcome) Proven() []judge.Harm {
 	if o.Doubt != "" {
 		return nil
 	}
@@ -101,15 +104,19 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 		return o
 	}
 	run := o.TestRun()
-	run.Lasted = lasted
+	run.Lasted, run.Accepted = lasted, d.acceptedAfter(o)
 	o.Judgement = d.model.Judge(run)
-	o = d.withoutAccepted(o)
-	if open := o.Open(); len(open) > 0 && (open[0].Fate() == judge.Finding || open[0].Topic == judge.AboutInFlight) {
+	for _, h := range o.Excused() {
+		if h.Rule == core.Accepted {
+			o.Accepted = append(o.Accepted, Accepted{run.Accepted[h.Summary], h})
+		}
+	}
+	if open := o.Open(); len(open) > 0 && (open[0].Topic == 0 || open[0].Topic == judge.AboutInFlight) {
 		o.Doubt = guessedReply(o.Guesses, open[0])
 	} else if d.secondFailed(o) {
 		o.NotTested = cannotStartSecond
 	}
-	if harms := o.Harms(); len(harms) > 0 {
+	if harms := o.Proven(); len(harms) > 0 {
 		o.Blames = d.blamesOf(o, harms)
 	}
 	return o
@@ -159,13 +166,13 @@ func (d *decider) secondFailed(o Outcome) bool {
 	second := history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
 	return slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }) &&
 		!o.History.Of(second).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !d.Job.Heartbeats[judge.ShapeOf(op)]
+			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !d.Job.Heartbeats[op.Shape()]
 		})
 }
 
 // guessedReply looks for a read with which the worker may ask a service whether the work is already done. The worker
 // may have acted on the fake's guess. The result is advice for the user; empty if there is no such read.
-func guessedReply(guesses []Guess, harm judge.Difference) string {
+func guessedReply(guesses []Guess, harm judge.Harm) string {
 	for _, read := range guesses {
 		if read.IsNew || slices.Contains(read.About, harm.Subject) {
 			return fmt.Sprintf("your worker asks %s (%s) whether the work is already done. To let the fake "+

@@ -56,6 +56,7 @@ type Verdict struct {
 	outcomes  []Outcome
 	findings  []Finding
 	questions []Question
+	told      []Question // with those that a finding tells already
 	doubts    []string
 	passing   *Test
 }
@@ -110,16 +111,19 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
-	v.questions = slices.DeleteFunc(d.questionsOf(v.outcomes), func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) })
+	v.told = d.questionsOf(v.outcomes)
+	v.questions = slices.DeleteFunc(slices.Clone(v.told), func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) })
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
 	}
+	isRefuted := false // by the core, whatever has become of that run since
 	for _, o := range v.outcomes {
 		if o.Doubt != "" {
 			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
 		}
-		if o.IsJudged() && len(o.Open()) == 0 && len(o.Accepted) == 0 && o.Fault.Judged.Test != judge.Decline && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
-			v.passing = new(d.testOf(o, judge.Difference{}))
+		isRefuted = isRefuted || !o.Passes && len(o.Harms) > 0
+		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 && o.Fault.Judged.Test != judge.Decline && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
+			v.passing = new(d.testOf(o, judge.Harm{}))
 		}
 	}
 	v.wishes = d.wishes
@@ -132,7 +136,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 		v.status = Unfinished
 	case len(v.questions) > 0:
 		v.status = Unsure
-	case len(v.doubts) > 0:
+	case len(v.doubts) > 0 || isRefuted:
 		v.status = Inconclusive
 	case slices.ContainsFunc(v.outcomes, Outcome.IsJudged):
 		v.status = Passed
@@ -209,4 +213,10 @@ func cached[T any](d *decider, key string, step func() T) (_ T, isFinal bool) {
 		d.wish(*known.lacks)
 	}
 	return known.value.(T), known.lacks == nil
+}
+
+// WithoutRuns makes the cache forget all but the experiments, so that it can serve other runs. It returns the cache.
+func (c *Cache) WithoutRuns() *Cache {
+	clear(c.results)
+	return c
 }

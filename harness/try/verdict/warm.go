@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
-	"lostreply/harness/judge"
 	"lostreply/harness/try/plan"
 )
 
@@ -66,7 +65,7 @@ func (d *decider) remembersKey(batch string) bool {
 		keys := map[string]string{}
 		for _, op := range slices.Backward(h.Operations) {
 			if op.Call != nil && op.Call.Key != "" {
-				keys[judge.ShapeOf(op)] = op.Call.Key
+				keys[op.Shape()] = op.Call.Key
 			}
 		}
 		return keys

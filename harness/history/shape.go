@@ -1,0 +1,74 @@
+package history
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// This file says when two operations are the same apart from ids, numbers and times.
+
+// WordsOf returns the words and numbers of a text. An address such as ann@example.com is one word, and so is 49.00.
+func WordsOf(text string) (words []string) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("_@+.-", r)
+	}) {
+		if word = strings.Trim(word, ".-"); word != "" {
+			words = append(words, word)
+		}
+	}
+	return words
+}
+
+// HasDigit reports whether a text has a digit. A word with one is a number, an id or a time.
+func HasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
+
+// idInName matches a UUID, or words with a digit in them.
+var idInName = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z]*\d[a-z\d]*([-.][a-z]*\d[a-z\d]*)*`)
+
+// WithoutIDs turns job:17 into job:#.
+func WithoutIDs(text string) string {
+	if !HasDigit(text) {
+		return text
+	}
+	var bare strings.Builder
+	for part := range strings.SplitAfterSeq(text, " ") { // the pattern is slow, and most parts have no digit
+		if HasDigit(part) {
+			part = idInName.ReplaceAllString(part, "#")
+		}
+		bare.WriteString(part)
+	}
+	return bare.String()
+}
+
+// Shape is the same for requests that differ only in ids, numbers, times and addresses. So a receipt and a daily report have two
+// shapes, even if both go to one URL.
+func (op *Operation) Shape() string {
+	text, _ := op.Request.Content()
+	if op.Kind != Query {
+		text = ""
+	}
+	if op.Call != nil && op.MayChange() {
+		words := slices.DeleteFunc(WordsOf(fmt.Sprint(op.Call.Fields)), func(word string) bool { return HasDigit(word) || strings.Contains(word, "@") })
+		text = strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " ")
+	}
+	for _, command := range op.Commands() {
+		text = command.Verb + " " + command.Object + " " + text
+	}
+	return op.To + " " + WithoutIDs(text)
+}
+
+// Heartbeats returns the shapes of the requests that may have changed something in a run without a job.
+func (h History) Heartbeats() map[string]bool {
+	shapes := map[string]bool{}
+	for _, op := range h.Operations {
+		onlyCommits := op.Has(CommitName) && len(op.Then) == 0 // all COMMITs look alike
+		gotNothing := op.Reply.Idle || (op.Blocking || op.Handling == Receives) && !op.Replied()
+		if op.MayChange() && !gotNothing && !onlyCommits {
+			shapes[op.Shape()] = true
+		}
+	}
+	return shapes
+}

@@ -1,0 +1,125 @@
+// Package core says whether a run passes. Nothing else does: package judge only words the differences that are left here.
+//
+// Suppose that a worker is killed after it has charged 49 EUR, and charges again. The run's [End] has two charges. An allowed
+// end, which is always that of a real run without a fault, has one. So [Model.Compare] returns one [Difference]. No rule
+// excuses it, and the run does not pass. Read the files in this order:
+//
+//  1. fact.go joins a run's effects to facts. end.go makes an end of them, without what background.go sets aside.
+//  2. values.go learns which values differ between runs without a fault, and says when two of those are alike.
+//  3. compare.go pairs the facts of two ends. symbols.go checks that each id refers to the same thing in both, and
+//     replies.go what the clients were told.
+//  4. Each rule_*.go excuses one kind of difference. checks.go judges the runs for which no allowed end can exist.
+package core
+
+import (
+	"slices"
+	"sync"
+
+	"lostreply/harness/history"
+)
+
+// Samples are the runs without a fault from which the core learns what differs anyway.
+type Samples struct {
+	// Start and Restart are the halves of a run without a job. In the first, the programs do all that they do only once.
+	// In the second, they start again. So what happens there happens anyway: it is the background.
+	Start, Restart history.History
+	// Baseline is a run with the job. Later is the same at another date. In Renumbered, each sequence of ids starts
+	// elsewhere. Two has twice the work. The last two may be empty.
+	Baseline, Later, Renumbered, Two history.History
+	// Job is the text of the job: its SQL, its command and its requests. Marks are the words of it that another job lacks.
+	Job   string
+	Marks []string
+	// Added has, by store, the last transaction of Baseline with which the job was added. It is nil for a request.
+	Added map[string]int
+	// Senders are the programs that add the job. They are not under test.
+	Senders []string
+	// Seeded is true if the programs have their job anyway, so that Start has it too.
+	Seeded bool
+	Known  Knowledge
+}
+
+// Model is what the samples have taught. It is safe for concurrent use.
+type Model struct {
+	Samples
+	// Usual is the end of Baseline, Again that of Later, and Idle that of Start.
+	Usual, Again, Idle *End
+
+	background background
+	expiring   map[string]bool // groups whose rows are deleted when they are old
+	generated  map[field]*variety
+	notID      map[field]bool // fields that differ from the key of their row in some sample
+	links      map[place][]place
+	repeated   map[place]bool // two facts of one job have the same word there. If two jobs do, it may only name their worker
+	heartbeats func() map[string]bool
+	roles      sync.Map // by field
+}
+
+// field is a field of the facts of a group.
+type field struct{ group, name string }
+
+// Learn finds out from the samples what belongs to an end.
+func Learn(s Samples) *Model {
+	m := &Model{Samples: s, generated: map[field]*variety{}, notID: map[field]bool{}, links: map[place][]place{}, repeated: map[place]bool{}}
+	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
+	m.learnBackground()
+	m.learnExpiring()
+	m.Usual, m.Again, m.Idle = m.EndOf(s.Baseline), m.EndOf(s.Later), m.EndOf(s.Start)
+	renumbered := m.EndOf(s.Renumbered)
+	for _, f := range slices.Concat(m.Usual.All, renumbered.All, Facts(s.Two)) {
+		for name, value := range f.Final() {
+			m.notID[field{f.Group, name}] = m.notID[field{f.Group, name}] || value != f.ID
+		}
+	}
+	m.learnValues(m.Usual, m.Again, renumbered)
+	m.learnLinks(m.Usual, m.Again, renumbered)
+	return m
+}
+
+// Run is a run that is to be judged.
+type Run struct {
+	*End
+	// Obstacle is set if the fault keeps any program from finishing the job.
+	Obstacle Obstacle
+	// IsRace is true if the fault only lets two requests overlap. Neither must then get a 5xx.
+	IsRace bool
+	// Accepted has the names under `accept` that cover a difference after this run's fault, by Difference.Summary.
+	Accepted map[string]string
+}
+
+// Comparison is a run beside one allowed end.
+type Comparison struct {
+	*Model
+	Run
+	Allowed     *End
+	Differences []Difference
+}
+
+// Passes reports whether a rule excuses each difference.
+func (c *Comparison) Passes() bool {
+	return !slices.ContainsFunc(c.Differences, func(d Difference) bool { return d.Rule == "" })
+}
+
+// Rule excuses one kind of difference.
+type Rule struct {
+	Name string
+	// Text and Example are its page in docs/RULES.md. Broken is the case of the benchmark that it must not let through.
+	Text, Example, Broken string
+	excuses               func(c *Comparison, d Difference) bool
+}
+
+// Rules are all that can excuse a difference.
+var Rules = []Rule{answered, atLeastOnce, sameSum, parked, samePut, inFlight, sameMessage, compensated, blocked, varyingCount, accepted}
+
+// judged returns the comparison with these differences, each with the first rule that excuses it. Each rule sees all of them
+// as they were found.
+func (c Comparison) judged(differences []Difference) *Comparison {
+	c.Differences = differences
+	result := c
+	result.Differences = slices.Clone(differences)
+	for i, d := range differences {
+		if at := slices.IndexFunc(Rules, func(r Rule) bool { return r.excuses(&c, d) }); at >= 0 {
+			result.Differences[i].Rule = Rules[at].Name
+		}
+	}
+	return &result
+}

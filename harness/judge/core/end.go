@@ -1,0 +1,132 @@
+package core
+
+import (
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// End is what a run has left: a multiset of facts. It has no files, no background, and nothing with the role Ignore.
+type End struct {
+	History history.History
+	// All has each fact as it is. Groups has those of the end by their Group, with the transient ones.
+	All    []*Fact
+	Groups map[string][]*Fact
+	// Replies has what each request of a client has got: see replies.go.
+	Replies []*Fact
+}
+
+// The fields that a fact has only in an end.
+const (
+	IDField     = "(id)"      // of what a call has made
+	LastField   = "(last)"    // it is the last PUT or DELETE for its URL
+	UndoneField = "(undone)"  // a later call undoes it, or it is that call
+	ReplayField = "(replay)"  // it repeats a key, and nobody knows whether the real service would notice
+	CountField  = "(changes)" // see background.counted
+)
+
+// EndOf returns the end of a run.
+func (m *Model) EndOf(h history.History) *End {
+	e, commits := &End{History: h, All: Facts(h), Groups: map[string][]*Fact{}}, sync.OnceValue(h.Commits)
+	lastAt := map[string]*Fact{}
+	for _, f := range e.All {
+		if f.Kind == history.FileEffect && m.Declared(f, "") != Result || m.IsBackground(f, "") || m.Ignores(f, "") {
+			continue
+		}
+		if m.expiring[f.Group] && f.HasExpired() { // a day later, a run that has lost such a row would look like one that has not
+			f = f.With(f.States[:len(f.States)-1]...)
+		}
+		if f = m.withoutNoise(f, commits); f.Added || f.Final() == nil || slices.ContainsFunc(f.States, func(s State) bool { return !maps.Equal(s, f.States[0]) }) {
+			e.Groups[f.Group] = append(e.Groups[f.Group], f)
+		}
+		if f.Call != nil {
+			f.States = []State{maps.Clone(f.Final())}
+			f.Final().add(IDField, f.ID)
+			if url := f.Place + f.Call.Object; lastAt[url] == nil || lastAt[url].Call.ID < f.Call.ID {
+				lastAt[url] = f
+			}
+		}
+	}
+	for _, f := range lastAt {
+		if isPut(f) {
+			f.Final()[LastField] = "true"
+		}
+	}
+	for _, op := range h.Operations {
+		if op.Call == nil || !op.Call.Replayed || len(op.Names) == 0 || len(e.Groups[op.Names[0]]) == 0 {
+			continue
+		}
+		if first := e.Groups[op.Names[0]][0]; slices.Contains(m.Known.UnknownKeys, first.Group) || m.Known.Of("", first.Group+":key") == Result {
+			replay := first.With(State{ReplayField: "true"})
+			replay.Group += ":key"
+			e.Groups[replay.Group] = append(e.Groups[replay.Group], replay)
+		}
+	}
+	m.markUndone(e)
+	m.addCounts(e)
+	e.Replies = m.repliesOf(h)
+	return e
+}
+
+// Lasting returns the facts of a group of which something is left at the end.
+func (e *End) Lasting(group string) []*Fact {
+	return filter(e.Groups[group], func(f *Fact) bool { return !f.IsTransient() })
+}
+
+// Facts returns the facts of all groups, in the order of the groups' names.
+func (e *End) Facts() (all []*Fact) {
+	for _, group := range keysOf(e.Groups) {
+		all = append(all, e.Groups[group]...)
+	}
+	return all
+}
+
+// OfJob returns the facts of an end that a run without a job lacks.
+func (m *Model) OfJob(e *End) []*Fact {
+	own, _ := Unmatched(e.Facts(), m.Idle.Facts(), func(a, b *Fact) bool { return !m.Seeded && m.Equal(a, b) })
+	return own
+}
+
+// shortestLife is how long a row must have rested before its removal is an expiry. It is longer than a program works on
+// a job after its last new effect, and shorter than any time for which results are kept.
+const shortestLife = time.Minute
+
+// HasExpired reports whether a row was added, and was removed long after its last write.
+func (f *Fact) HasExpired() bool {
+	last := len(f.Dates) - 1
+	return f.Kind == history.RowEffect && f.IsTransient() && last > 0 && !f.Dates[last-1].IsZero() && f.Dates[last].Sub(f.Dates[last-1]) >= shortestLife
+}
+
+// Expires reports whether the rows of a group count with their last values after they have expired.
+func (m *Model) Expires(group string) bool { return m.expiring[group] }
+
+// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also removed late,
+// but something else comes of that.
+func (m *Model) learnExpiring() {
+	facts, lastEffect := m.EndOf(m.Baseline).Facts(), time.Time{}
+	for _, f := range filter(facts, (*Fact).Lasts) {
+		for i, date := range f.Dates {
+			if date.After(lastEffect) && (i == 0 || !maps.Equal(f.States[i], f.States[i-1])) {
+				lastEffect = date
+			}
+		}
+	}
+	m.expiring = map[string]bool{}
+	for _, f := range filter(facts, (*Fact).HasExpired) {
+		m.expiring[f.Group] = m.expiring[f.Group] || f.Dates[len(f.Dates)-1].Sub(lastEffect) >= shortestLife
+	}
+}
+
+// Lasts reports whether the fact ends otherwise than it began, apart from times.
+func (f *Fact) Lasts() bool {
+	first, last := f.States[0], f.Final()
+	if f.Added || last == nil {
+		return !f.IsTransient()
+	}
+	return slices.ContainsFunc(keysOf(first, last), func(name string) bool {
+		return first[name] != last[name] && (DateOf(first[name]).IsZero() || DateOf(last[name]).IsZero())
+	})
+}

@@ -1,0 +1,119 @@
+package core
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its ID the
+// client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
+const ReplyKind history.EffectKind = "reply"
+
+// The fields in which two replies can differ, beside those with symbols.
+const (
+	StatusField = "(status)"
+	ErrorField  = "(error)" // a copy has got a 5xx, in a race
+)
+
+// repliesOf returns a fact for each request of the programs that add the job. Of a poll, only the last counts.
+func (m *Model) repliesOf(h history.History) (all []*Fact) {
+	isSender := func(id history.WorkerID) bool {
+		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(m.Senders, w.Program) })
+	}
+	for _, copies := range h.Sendings(isSender) {
+		last, route := copies[0], history.WithoutIDs(copies[0].Object)
+		state := contentOf(append(filter(copies, isSuccess), last)[0])
+		f := &Fact{Kind: ReplyKind, Group: last.Verb + " " + route, Object: route, ID: last.Worker, Added: true, States: []State{state}, Dates: make([]time.Time, 1), Copies: copies}
+		all = append(filter(all, func(other *Fact) bool { return !f.IsRead() || other.Group != f.Group || other.ID != f.ID }), f)
+	}
+	return all
+}
+
+func isSuccess(op *history.Operation) bool {
+	return op.Status > 0 && op.Meaning() < http.StatusBadRequest
+}
+
+func contentOf(op *history.Operation) State {
+	text, _ := op.Reply.Content()
+	head, body, _ := strings.Cut(strings.ReplaceAll(text, "\r", ""), "\n\n")
+	_, location, _ := strings.Cut(head, "\nLocation: ")
+	location, _, _ = strings.Cut(location, "\n")
+	state := stateOf(body)
+	state.add("Location", location)
+	return state
+}
+
+// IsRead reports whether a reply is that to a GET.
+func (f *Fact) IsRead() bool { return f.Copies[0].Verb == http.MethodGet }
+
+// Last returns the last copy of a request.
+func (f *Fact) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
+
+// Told returns what a client knows in the end: history.Acknowledged, Refused or Unanswered. A 409 or a 429 for a later copy says
+// nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the copy.
+func (m *Model) Told(reply *Fact) string {
+	status, outcome := reply.Last().Meaning(), reply.Copies.Outcome()
+	isRefusal := outcome == history.Unanswered && status/100 == 4 && status != http.StatusConflict && status != http.StatusTooManyRequests
+	if isRefusal || len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore {
+		return history.Refused
+	}
+	return outcome
+}
+
+func hasRoute(e *End, f *Fact) bool {
+	return slices.ContainsFunc(e.Replies, func(other *Fact) bool { return other.Group == f.Group })
+}
+
+// pairReplies pairs the replies of each client by their routes.
+func (p *pairing) pairReplies(allowed, run *End) {
+	for _, got := range run.Replies {
+		isFree := func(f *Fact) bool { return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb }
+		if want := cmp.Or(first(allowed.Replies, func(f *Fact) bool { return isFree(f) && f.Group == got.Group }),
+			first(allowed.Replies, func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) })); want != nil { // its path may have a token
+			p.partners[want] = got
+		}
+	}
+}
+
+// compareReplies returns the replies that the allowed end contradicts. A client without an answer knows nothing.
+func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
+	for _, got := range c.Replies {
+		want, told := first(c.Allowed.Replies, func(f *Fact) bool { return p.partners[f] == got }), c.Told(got)
+		if want == nil {
+			if told == history.Acknowledged && !got.IsRead() && !hasRoute(c.Allowed, got) {
+				all = append(all, Difference{Got: got})
+			}
+			continue
+		}
+		for i, op := range filter(got.Copies, isSuccess) { // a further success must name something that exists, too
+			if name, other := c.Unshared(got.With(contentOf(op))); i > 0 && other != nil {
+				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
+			}
+		}
+		isOtherSuccess := len(got.Copies)+len(want.Copies) == 2 && got.Last().Meaning()/100 != want.Last().Meaning()/100 &&
+			c.Known.Of("", fmt.Sprint(got.Object, ":", got.Last().Meaning())) != Result
+		switch wanted := c.Told(want); {
+		case got.IsRead() && wanted != history.Unanswered && told == history.Acknowledged: // it may come at any time
+		case told == history.Acknowledged && (wanted != told || isOtherSuccess), told == history.Refused && wanted == history.Acknowledged:
+			all = append(all, Difference{Want: want, Got: got, Field: StatusField})
+		case c.IsRace && want.Copies.ServerErrors() == 0 && slices.ContainsFunc(got.Copies, c.failsAtOnce):
+			all = append(all, Difference{Want: want, Got: got, Field: ErrorField})
+		}
+	}
+	return all
+}
+
+// failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and before the held
+// request goes on: its cause is lostreply.
+func (c *Comparison) failsAtOnce(op *history.Operation) bool {
+	const shortestTimeout = 100 * time.Millisecond // on the virtual clock, a call takes a millisecond
+	isHeld := func(s history.Step) bool { return s.Kind == "release" }
+	return op.Status >= http.StatusInternalServerError && (op.Reply.Time-op.Request.Time < shortestTimeout ||
+		!slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return isHeld(s) && s.After >= op.Reply.Sequence }))
+}

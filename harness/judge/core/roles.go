@@ -1,0 +1,115 @@
+package core
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// Role says what a difference in a call, a table, a key or a column means. The empty role is none.
+type Role string
+
+// The roles.
+const (
+	Result      Role = "result"        // any difference is a finding
+	AtLeastOnce Role = "at-least-once" // it may be repeated, but must not be lost
+	Sum         Role = "sum"           // it is a ledger's column of amounts: each account's sum is a result
+	Ignore      Role = "ignore"        // it does not matter
+)
+
+// Roles has roles by name. A name is that of a call, a table, a key or a column: stripe.pay, orders, balances[ann],
+// orders.status. It may begin with the name of its store, and * in it stands for any text. A question may add a part
+// after a colon, such as the state in orders.status:review.
+type Roles map[string]Role
+
+// Knowledge is what is known about services and libraries, and what the user has declared.
+type Knowledge struct {
+	// Declared roles win over the Given ones, which come with ready-made services and libraries.
+	Declared, Given Roles
+	// Keyless are the calls whose service offers no way to avoid a repeat, such as smtp.send, and the brokers.
+	Keyless []string
+	// Undoing are the calls that undo an earlier one, such as stripe.refund.
+	Undoing []string
+	// Charging are the calls that are known to take money or to reserve it, and Reserving those that only reserve it.
+	Charging, Reserving []string `json:",omitempty"`
+	// Listing are the calls that add to a catalogue, such as stripe.price. Their amounts are no payments.
+	Listing []string `json:",omitempty"`
+	// MayRead are the calls that may only read, although their method is POST.
+	MayRead []string
+	// UnknownKeys are the calls whose fake honours idempotency keys, although nobody knows whether the service does.
+	UnknownKeys []string
+	// MayBeKeyless are the calls of which nobody knows whether their service offers a way to avoid a repeat.
+	MayBeKeyless []string
+}
+
+// Of returns the role of the first name that has one. For each name, the longest pattern wins.
+func (all Roles) Of(place string, names ...string) Role {
+	for _, name := range names {
+		best := ""
+		for pattern := range all {
+			isBetter := len(pattern) > len(best) || len(pattern) == len(best) && pattern < best
+			if isBetter && (Matches(pattern, name) || Matches(pattern, place+"."+name)) {
+				best = pattern
+			}
+		}
+		if best != "" {
+			return all[best]
+		}
+	}
+	return ""
+}
+
+// Matches reports whether a text fits a pattern in which * stands for any text.
+func Matches(pattern, text string) bool {
+	before, after, hasStar := strings.Cut(pattern, "*")
+	rest, begins := strings.CutPrefix(text, before)
+	for i := 0; begins && hasStar && i <= len(rest); i++ {
+		if Matches(after, rest[i:]) {
+			return true
+		}
+	}
+	return pattern == text
+}
+
+// Of returns the declared role of some names, or else the given one.
+func (k Knowledge) Of(place string, names ...string) Role {
+	return cmp.Or(k.Declared.Of(place, names...), k.Given.Of(place, names...))
+}
+
+// Names returns the names that give a fact or one of its fields a role, the most exact first.
+func (f *Fact) Names(field string) []string {
+	names := []string{f.Name(field)}
+	if table, _, _ := strings.Cut(names[0], "["); names[0] == f.Name("") {
+		return append(names, table)
+	}
+	for at := strings.LastIndex(field, "."); at > 0; at = strings.LastIndex(field[:at], ".") {
+		names = append(names, f.Name(field[:at]))
+	}
+	return names
+}
+
+// Role returns the role that is declared or known for a field, or for the fact itself if the name is empty.
+func (m *Model) Role(f *Fact, name string) Role {
+	role, isKnown := m.roles.Load(field{f.Group, name}) // a document has hundreds of fields
+	if !isKnown {
+		role = m.Known.Of(f.Place, f.Names(name)...)
+		m.roles.Store(field{f.Group, name}, role)
+	}
+	return role.(Role)
+}
+
+// Declared is Role for the user's own roles.
+func (m *Model) Declared(f *Fact, name string) Role {
+	return m.Known.Declared.Of(f.Place, f.Names(name)...)
+}
+
+// HasResultField reports whether the user has said that a field of a fact matters.
+func (m *Model) HasResultField(f *Fact) bool {
+	return len(m.Known.Declared) > 0 && slices.ContainsFunc(f.Fields(), func(name string) bool { return m.Role(f, name) == Result || m.Role(f, name) == Sum })
+}
+
+// Ignores reports whether a field has the role Ignore, or a whole fact if the name is empty. The role of a column wins
+// over that of its table.
+func (m *Model) Ignores(f *Fact, name string) bool {
+	return cmp.Or(m.Role(f, name), m.Role(f, "")) == Ignore && (name != "" || !m.HasResultField(f))
+}

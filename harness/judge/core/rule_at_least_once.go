@@ -1,0 +1,24 @@
+package core
+
+import "strings"
+
+var atLeastOnce = Rule{
+	Name:    "at-least-once",
+	Text:    "What has the role `at-least-once` may be repeated, but must not be lost.",
+	Example: "With `crm.contacts: at-least-once`, 2 calls are as good as 1. No call is LOST.",
+	Broken:  "rules/repeat-allowed-and-lost",
+	excuses: func(c *Comparison, d Difference) bool {
+		f := d.Fact()
+		if d.Field != "" {
+			return c.Role(f, d.Field) == AtLeastOnce && d.IsBeyond()
+		}
+		isSpare := len(c.Allowed.Groups[f.Group]) == 0 && len(c.Usual.Groups[f.Group]) > 0 // of a request that has failed
+		return d.Want == nil && !d.Lacks && c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key")) == AtLeastOnce && (isSpare || len(c.Allowed.Groups[f.Group]) > 0 || f.Final()[ReplayField] != "")
+	},
+}
+
+// IsBeyond reports whether a number or a date has moved more often than in the allowed end, and further the same way.
+func (d Difference) IsBeyond() bool {
+	step := d.Want.Distance(d.Field)
+	return d.Link == nil && d.Got.Moves(d.Field) > d.Want.Moves(d.Field) && (step*(d.Got.Distance(d.Field)-step) > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher())
+}

@@ -1,0 +1,62 @@
+package core
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// Blocked is the name of the rule for a job that can't be finished.
+const Blocked = "blocked"
+
+var blocked = Rule{
+	Name: Blocked,
+	Text: "Where the fault keeps any program from finishing the job, work may be missing. Nothing may be done twice. That is so while a service " +
+		"repeats a stored error for the job's key, when the old copy of a request has expired, when your program refuses a request that a later " +
+		"one has overtaken, and on the real clock.",
+	Example: "Stripe charges the card, but replies with 500, and again for each retry. The order may stay `paying`. It must count neither as failed " +
+		"nor as done.",
+	Broken: "verdict/done-despite-stored-error",
+	excuses: func(c *Comparison, d Difference) bool {
+		isRefusal := d.Field == StatusField && c.Told(d.Got) == history.Refused
+		switch c.Obstacle {
+		case "":
+			return c.History.RealTime && d.Lacks && c.isWaiting()
+		case StoredError: // a program may note its next attempt somewhere, or end with that error each time
+			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind && c.Role(d.Got, d.Field) != Result && (d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
+				d.Field != "" && d.Want.Moves(d.Field) == 0 && !plainNumber.MatchString(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
+			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) && (c.isWaiting() || c.keepsTrying())
+		case Overtaken:
+			return d.Want != nil && (d.Field == "" || !d.IsBeyond())
+		}
+		return d.Lacks || isRefusal
+	},
+}
+
+// Obstacle is a reason for which no program can finish a job.
+type Obstacle string
+
+// The obstacles.
+const (
+	StoredError Obstacle = "stored error" // a service keeps an error under the job's key
+	OldCopy     Obstacle = "old copy"     // the copy of a request is refused for its age, even without a fault
+	Overtaken   Obstacle = "overtaken"    // a request is refused because a later one came first
+)
+
+// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it does not.
+func (c *Comparison) isWaiting() bool {
+	shows := func(f *Fact, name string) bool { return IsWord(f.Final()[name]) || f.States[0][name] == "" }
+	showsProgress := func(f *Fact) bool {
+		return f.IsTransient() || slices.ContainsFunc(f.Changed(), func(name string) bool { return shows(f, name) })
+	}
+	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) || slices.ContainsFunc(c.Differences, func(d Difference) bool {
+		return d.Lacks && d.Fact().Call == nil && (d.Field != "" && shows(d.Want, d.Field) || d.Want == nil || d.Got == nil && showsProgress(d.Want))
+	})
+}
+
+// keepsTrying reports whether a call still fails in the second half of the run's day.
+func (c *Comparison) keepsTrying() bool {
+	return c.History.Any(func(op *history.Operation) bool {
+		return op.Call != nil && op.Call.Refusal != "" && op.Request.Time > day/2
+	})
+}

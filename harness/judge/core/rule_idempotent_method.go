@@ -1,0 +1,31 @@
+package core
+
+import (
+	"net/http"
+	"slices"
+)
+
+var samePut = Rule{
+	Name: "idempotent-method",
+	Text: "A PUT or DELETE may be repeated, if the last one for its URL is the right one (RFC 9110, 9.2.2). In a race, both jobs may send that " +
+		"last one.",
+	Example: "`PUT /users/7` with `plan=pro` arrives twice.",
+	Broken:  "rules/old-put-comes-last",
+	excuses: func(c *Comparison, d Difference) bool {
+		isEarlier := func(f *Fact) bool {
+			return f != nil && isPut(f) && f.Final()[LastField] == "" && c.Declared(f, "") == ""
+		}
+		isSpare := func(d Difference) bool {
+			return d.Want == nil && isEarlier(d.Got) && c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Groups[d.Got.Group], func(f *Fact) bool {
+				return f != d.Got && f.Call.Object == d.Got.Call.Object
+			})
+		}
+		return isSpare(d) || d.Got == nil && isEarlier(d.Want) && slices.ContainsFunc(c.Differences, func(other Difference) bool {
+			return isSpare(other) && other.Got.Call.Object == d.Want.Call.Object && c.CopyOf(other.Got).Final()[LastField] != ""
+		})
+	},
+}
+
+func isPut(f *Fact) bool {
+	return f.Call != nil && (f.Call.Verb == http.MethodPut || f.Call.Verb == http.MethodDelete)
+}

@@ -1,0 +1,60 @@
+package core
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+var inFlight = Rule{
+	Name: "in-flight",
+	Text: "At a service that has no idempotency keys, a call may be repeated once if it was in flight at the fault. Both calls must say the same, " +
+		"with the same codes and ids.",
+	Example: "A worker sends a mail, and is killed before its next write or call. No program can know whether that mail has arrived, so 2 mails pass." +
+		" `--exactly-once` turns this rule off. At an unknown service, `try` asks.",
+	Broken: "core/mail-with-dead-code",
+	excuses: func(c *Comparison, d Difference) bool {
+		return d.Want == nil && d.Got.Call != nil && c.Declared(d.Got, "") == "" &&
+			(slices.Contains(c.Known.Keyless, d.Got.Group) || c.Known.Of("", d.Name()+":in-flight") == Ignore) && c.WasInFlight(d.Got)
+	},
+}
+
+// WasInFlight reports whether a further call is a copy of an allowed one, and a fault came while one of them was in flight.
+func (c *Comparison) WasInFlight(got *Fact) bool {
+	copies := filter(c.Groups[got.Group], func(f *Fact) bool { return c.Equal(got, f) })
+	extra := filter(c.Differences, func(d Difference) bool { return d.Want == nil && slices.Contains(copies, d.Got) })
+	faults := filter(c.History.Faults(), func(fault *history.Operation) bool {
+		call := callInFlight(c.History, fault, c.heartbeats())
+		return slices.ContainsFunc(copies, func(f *Fact) bool { return f.Call == call })
+	})
+	_, lacksIt := c.Unshared(got)
+	return len(extra) < len(copies) && len(extra) <= len(faults) && lacksIt == nil
+}
+
+// callInFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next write
+// commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no check
+// can come late enough to stop that.
+func callInFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
+	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
+	isFrozen := fault.Fault == "" && fault.Kind == history.Query
+	if !isFrozen {
+		slices.Reverse(events)
+	}
+	for _, e := range events {
+		switch {
+		case e.Sequence > last != isFrozen || heartbeats[e.Shape()]:
+		case e.Kind == history.Query && e.Phase == history.Reply && saves(e) && !isFrozen:
+			return nil
+		case e.Kind == history.ServiceCall && e.MayChange():
+			return e.Operation
+		}
+	}
+	return nil
+}
+
+// saves reports whether a query has made a lasting change by the time of its reply.
+func saves(e history.Event) bool {
+	writes := e.Has(history.CommitName) || len(e.Writes) > 0 ||
+		e.Access == history.Changes && e.Handling != history.Receives && e.Handling != history.Returns
+	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
+}

@@ -1,0 +1,32 @@
+package core
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+var sameMessage = Rule{
+	Name:    "same-message",
+	Text:    "A queue that none of your programs reads may get the same message twice, since each broker may deliver it twice anyway.",
+	Example: "An outbox publishes `{\"order\": 1}` again after a crash. `--exactly-once` turns this rule off.",
+	Broken:  "rules/message-again-with-a-new-id",
+	excuses: func(c *Comparison, d Difference) bool {
+		return d.Want == nil && d.Got.Kind == history.MessageEffect && slices.Contains(c.Known.Keyless, d.Got.Place) && c.Declared(d.Got, "") == "" &&
+			c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Lasting(d.Got.Group), func(f *Fact) bool { return c.hasSameContent(d.Got, f) })
+	},
+}
+
+// hasSameContent reports whether two facts of the run have exactly the same values, apart from times.
+func (c *Comparison) hasSameContent(a, b *Fact) bool {
+	return a != b && !slices.ContainsFunc(keysOf(a.Final(), b.Final()), func(name string) bool {
+		one, other := a.Final()[name], b.Final()[name]
+		return one != other && name != IDField && !(IsTime(c.History, one) && IsTime(c.History, other))
+	})
+}
+
+// isRepeat reports whether an earlier call or message of the run has the same content.
+func (c *Comparison) isRepeat(f *Fact) bool {
+	earlier := c.Groups[f.Group][:slices.Index(c.Groups[f.Group], f)]
+	return (f.Call != nil || f.Kind == history.MessageEffect) && slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
+}

@@ -1,0 +1,111 @@
+package core
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+)
+
+// span is the way from one date to another.
+type span struct{ from, to time.Time }
+
+func (s span) isKnown() bool { return !s.from.IsZero() && !s.to.IsZero() }
+
+func (s span) length() time.Duration { return s.to.Sub(s.from) }
+
+// months returns how many months of the calendar the span has, or 0 if that is no whole number. A month after January 31
+// is the end of February in SQL, and early March in Go, PHP and JavaScript.
+func (s span) months(slack time.Duration) int {
+	const hoursPerMonth = 730.5
+	count := int(math.Round(s.length().Hours() / hoursPerMonth))
+	overflown := s.from.AddDate(0, count, 0)
+	clamped := overflown
+	if overflown.Day() != s.from.Day() {
+		clamped = overflown.AddDate(0, 0, -overflown.Day())
+	}
+	if min(s.to.Sub(overflown).Abs(), s.to.Sub(clamped).Abs()) > slack {
+		return 0
+	}
+	return count
+}
+
+// isLike reports whether two spans are equally long, in time or in months.
+func (s span) isLike(other span, slack time.Duration) bool {
+	return s.isKnown() && other.isKnown() &&
+		((s.length()-other.length()).Abs() <= slack || s.months(slack) != 0 && s.months(slack) == other.months(slack))
+}
+
+const day = 24 * time.Hour
+
+// commitSlack is how long before its commit a program may have read the clock. Some stores know that time only roughly.
+const commitSlack = time.Minute
+
+// DateOf reads a date, or a Unix time in s, ms, µs or ns. It returns zero for any other text.
+func DateOf(text string) time.Time {
+	if len(text) < len(time.DateOnly) || text[0] != '1' && text[0] != '2' {
+		return time.Time{}
+	}
+	if seconds, isNumber := Number(text); isNumber {
+		for seconds >= 1e10 {
+			seconds /= 1000
+		}
+		return map[bool]time.Time{true: time.UnixMilli(int64(math.Round(seconds * 1000))).UTC()}[seconds >= 1e9]
+	}
+	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02T15:04:05", time.DateOnly} {
+		if date, err := time.Parse(layout, text); err == nil {
+			return date
+		}
+	}
+	return time.Time{}
+}
+
+// IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an amount.
+func IsTime(run history.History, value string) bool {
+	_, isNumber := Number(value)
+	return !DateOf(value).IsZero() && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)
+}
+
+// IsStamp reports whether a field ends with the time of one of the fact's own changes, as updated_at does.
+func (f *Fact) IsStamp(name string) bool {
+	value := DateOf(f.Final()[name])
+	return !value.IsZero() && slices.ContainsFunc(f.Dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
+}
+
+// course is how a field has come to its last date.
+type course struct {
+	whole, lastStep span // from its first value, and from the one before the last
+	lead            span // from the time of its last change
+}
+
+func (f *Fact) courseOf(name string) course {
+	at, last := len(f.States)-1, DateOf(f.Final()[name])
+	for at > 0 && f.States[at-1][name] == f.Final()[name] {
+		at--
+	}
+	c := course{whole: span{DateOf(f.States[0][name]), last}, lead: span{f.Dates[at], last}}
+	if at > 0 {
+		c.lastStep = span{DateOf(f.States[at-1][name]), last}
+	}
+	return c
+}
+
+// hasAlikeDates compares two generated dates, of which the second has moved some more times.
+func (v *variety) hasAlikeDates(want, got course, more int) bool {
+	later, delay := got.lead.to.Sub(want.lead.to), got.lead.from.Sub(want.lead.from)
+	followsClock := want.lead.isKnown() && got.lead.isKnown() && (got.lead.isLike(want.lead, commitSlack) ||
+		later == got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))) // as current_date + 30 does
+	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
+	isRenewed := func(c, once course) bool {
+		return c.lastStep.isLike(once.lastStep, 0) || once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
+	}
+	switch {
+	case got.whole.isLike(want.whole, 0) || followsClock && (v.isNearClock || !v.byStep):
+		return true
+	case v.byStep && (!v.isNearClock || got.lead.isKnown()), more > 0 && isRenewed(got, want), more < 0 && isRenewed(want, got):
+		return false
+	}
+	// A date that is set from the clock can only be as much later as its write is.
+	return !v.isNearClock || !got.lead.isKnown() || later.Abs() <= delay.Abs()+day
+}

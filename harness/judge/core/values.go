@@ -1,0 +1,230 @@
+package core
+
+import (
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+// A value that all samples agree on is a literal, and must be the same in each run. Any other is generated. It is a time, a
+// number that the job moves by a step, or a text whose generated words are symbols: see symbols.go.
+
+// variety is how a field differs between the samples.
+type variety struct {
+	fixed      map[string]bool // the words that all of them have
+	items      int             // the most parts that it has, between spaces and commas
+	isOptional bool            // some have no value
+	isDated    bool            // it depends on the date, and on nothing else
+	isNumbered bool            // it derives from a sequence
+	// byStep is true if the job moves it equally far from its old value at both dates. isNearClock is true for a date that is equally
+	// far from the time of its write, give or take a day. If the setup has saved now(), it is both.
+	byStep, isNearClock bool
+	// anyWord is true if a generated word may lack a digit, as the name of a month does.
+	anyWord bool
+}
+
+// IsGenerated reports whether a field of a group differs between the samples.
+func (m *Model) IsGenerated(group, name string) bool { return m.generated[field{group, name}] != nil }
+
+// MovesByStep reports whether the job always moves a generated number or date equally far, such as by a month.
+func (m *Model) MovesByStep(group, name string) bool {
+	return m.IsGenerated(group, name) && m.generated[field{group, name}].byStep
+}
+
+// IsDated reports whether a field depends on the date, and on nothing else.
+func (m *Model) IsDated(group, name string) bool {
+	return m.IsGenerated(group, name) && m.generated[field{group, name}].isDated
+}
+
+// IsUneven reports whether two samples have a different number of facts in a group.
+func (m *Model) IsUneven(group string) bool {
+	return len(m.Usual.Lasting(group)) != len(m.Again.Lasting(group))
+}
+
+// statesIn is the same for two ends whose facts have as many fields after as many changes.
+func (m *Model) statesIn(e *End) (count int) {
+	for _, f := range filter(e.Facts(), func(f *Fact) bool { return !m.IsUneven(f.Group) }) {
+		count += len(f.States) + len(f.Final())
+	}
+	return count
+}
+
+func beginnings(facts []*Fact) (first []*Fact) {
+	for _, f := range filter(facts, func(f *Fact) bool { return f.Added }) {
+		first = append(first, f.With(f.States[0]))
+	}
+	return first
+}
+
+func (m *Model) learnValues(usual, again, renumbered *End) {
+	isIntact := m.statesIn(renumbered) == m.statesIn(usual)
+	for _, group := range keysOf(groupsOf(slices.Concat(usual.Facts(), usual.Replies))) {
+		in := func(e *End) []*Fact { return append(slices.Clone(e.Groups[group]), groupsOf(e.Replies)[group]...) }
+		facts, laters, same, other := in(usual), in(again), in(usual), in(renumbered)
+		if !isIntact { // the job names an id, and has failed halfway. Its new facts still began as they should
+			same, other = beginnings(same), beginnings(other)
+		}
+		if len(same) != len(other) {
+			same, other = nil, nil
+		}
+		for _, name := range fieldsOf(slices.Concat(facts, laters)) {
+			byDate, byID := differ(name, facts, laters), differ(name, same, other)
+			if !byDate && !byID {
+				continue
+			}
+			v := &variety{isDated: !byID, isNumbered: !byDate}
+			v.learnWords(name, facts, laters, other)
+			for _, f := range facts {
+				for _, later := range laters {
+					one, two := f.courseOf(name), later.courseOf(name)
+					v.isNearClock = v.isNearClock || one.lead.isLike(two.lead, day)
+					hasStep := one.whole.length() != 0 && one.whole.isLike(two.whole, 0) || f.shift(name) != 0 && f.shift(name) == later.shift(name) && !one.whole.isKnown()
+					v.byStep = v.byStep || hasStep && byDate && f.States[0][name] != "" && !f.IsStamp(name)
+				}
+			}
+			m.generated[field{group, name}] = v
+		}
+	}
+}
+
+// differ reports whether a field has had other values in two runs. One may have skipped a value that did not last.
+func differ(name string, first, second []*Fact) bool {
+	last := func(facts []*Fact) map[string]bool {
+		values := map[string]bool{}
+		for _, f := range facts {
+			values[f.Final()[name]] = true
+		}
+		return values
+	}
+	one, other := valuesOf(name, first...), valuesOf(name, second...)
+	return len(keysOf(one, other)) > max(len(one), len(other)) || !maps.Equal(last(first), last(second))
+}
+
+func (v *variety) learnWords(name string, samples ...[]*Fact) {
+	counts := map[string]int{}
+	samples = filter(samples, func(facts []*Fact) bool { return slices.Contains(fieldsOf(facts), name) })
+	for _, facts := range samples {
+		values := keysOf(valuesOf(name, facts...))
+		for _, word := range slices.Compact(slices.Sorted(slices.Values(wordsOf(strings.Join(values, " "))))) {
+			counts[word]++
+		}
+		for _, value := range values {
+			v.items = max(v.items, itemsIn(value))
+		}
+	}
+	v.fixed, v.isOptional = map[string]bool{}, len(samples) < 2
+	for word, count := range counts {
+		v.fixed[word] = count == len(samples) && !v.isOptional
+		v.anyWord = v.anyWord || !v.fixed[word] && !history.HasDigit(word)
+	}
+}
+
+// clockTime matches a date or a time of day in a text. Its numbers would otherwise pass for ids and amounts.
+var clockTime = regexp.MustCompile(`\d{4}-\d\d-\d\d(T|\b)|\d?\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d(:?\d\d)?)?`)
+
+func wordsOf(text string) []string { return history.WordsOf(clockTime.ReplaceAllString(text, " ")) }
+
+func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(text, ",", " "))) }
+
+// Alike reports whether a field ends in two facts as it might in two runs without a fault.
+func (m *Model) Alike(want, got *Fact, name string) bool {
+	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
+	_, isNumber := Number(a)
+	switch wanted, moves := want.Moves(name), got.Moves(name); {
+	case m.isID(want, name) && got.ID != "":
+		return m.isID(got, name)
+	case a == b || canonical(a) == canonical(b) || !want.Added && wanted+moves == 0:
+		return true
+	case v == nil || a == "" || b == "":
+		return v != nil && v.isOptional
+	case want.IsStamp(name) && m.Declared(want, name) != Result && !DateOf(b).IsZero():
+		return true
+	case !want.Added && moves == 0:
+		return want.States[0][name] == a
+	case !DateOf(a).IsZero() && !DateOf(b).IsZero():
+		return v.hasAlikeDates(want.courseOf(name), got.courseOf(name), moves-wanted)
+	case isNumber && v.byStep:
+		return want.shift(name) == got.shift(name)
+	case isNumber && !v.isNumbered:
+		// A prorated amount is another one on another day. But on the same day, two runs without a fault agree.
+		written := want.courseOf(name).lead.from.Truncate(day)
+		isSameDay := !written.IsZero() && written.Equal(got.courseOf(name).lead.from.Truncate(day))
+		hasOtherMoves := float64(moves-wanted)*(math.Abs(got.Distance(name))-math.Abs(want.Distance(name))) > 0
+		return history.HasDigit(b) && !hasOtherMoves && !(v.isDated && (isSameDay || m.Declared(want, name) == Result))
+	}
+	words := wordsOf(b) // a random id may have no digit by chance, but then it has the usual length
+	return !slices.ContainsFunc(wordsOf(a), func(word string) bool { return v.fixed[word] && !slices.Contains(words, word) }) &&
+		itemsIn(b) <= max(v.items, itemsIn(a)) && (v.anyWord || history.HasDigit(b) || !history.HasDigit(a) || len(a) == len(b))
+}
+
+// isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A quantity of 1 in
+// row 1 is no key.
+func (m *Model) isID(f *Fact, name string) bool {
+	return f.Added && f.Final()[name] == f.ID && !m.notID[field{f.Group, name}]
+}
+
+// Differing returns the fields that are not alike in two facts.
+func (m *Model) Differing(want, got *Fact) []string {
+	return filter(keysOf(want.Final(), got.Final()), func(name string) bool { return !m.Alike(want, got, name) })
+}
+
+// Equal reports whether two facts end alike.
+func (m *Model) Equal(want, got *Fact) bool {
+	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) && len(m.Differing(want, got)) == 0
+}
+
+var plainNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+
+// Number returns the value of a number. It returns false for any other text.
+func Number(text string) (float64, bool) {
+	value, err := strconv.ParseFloat(text, 64)
+	if err != nil || !plainNumber.MatchString(text) {
+		return 0, false
+	}
+	return value, true
+}
+
+// NumberText writes a number without the errors of floating-point sums.
+func NumberText(value float64) string { return strconv.FormatFloat(rounded(value), 'f', -1, 64) }
+
+func rounded(value float64) float64 { return math.Round(value*1e6) / 1e6 }
+
+// canonical is the same for 49.00 and 49.
+func canonical(text string) string {
+	if strings.Contains(text, ".") && plainNumber.MatchString(text) {
+		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
+	}
+	return text
+}
+
+// IsWord reports whether a value may name a state.
+func IsWord(value string) bool {
+	return value != "" && !history.HasDigit(value) && !strings.Contains(value, "\n")
+}
+
+// stepTo returns how far a number has moved to its ith value. It is 0 for any other value.
+func (f *Fact) stepTo(i int, name string) float64 {
+	from, was := Number(f.States[max(0, i-1)][name])
+	if to, is := Number(f.States[i][name]); was && is {
+		return rounded(to - from)
+	}
+	return 0
+}
+
+// shift returns how far a number has moved from its first value.
+func (f *Fact) shift(name string) float64 { return f.With(f.States[0], f.Final()).stepTo(1, name) }
+
+// Distance returns how far a number has moved in all; for a fact that was added, from 0.
+func (f *Fact) Distance(name string) float64 {
+	first, _ := Number(f.States[0][name])
+	last, _ := Number(f.Final()[name])
+	if f.Added {
+		return last
+	}
+	return rounded(last - first)
+}

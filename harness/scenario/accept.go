@@ -1,0 +1,39 @@
+package scenario
+
+import (
+	"fmt"
+
+	"lostreply/harness/scenario/yaml"
+)
+
+// Acceptance is a finding of `try` that the user accepts. `lostreply accept` writes it.
+type Acceptance struct {
+	Reason string `key:"reason,required" doc:"Why you accept it, such as a link to an issue."`
+	Job    string `key:"job" doc:"The job that has it, if that has a name."`
+	// After is empty in an entry that has only a reason. Such a one excuses nothing.
+	After yaml.Map[[]string] `key:"after" doc:"For each sort of fault and the store or service that gets it, what then differs and in which direction: {error at smtp: ['smtp.send: fewer']}."`
+}
+
+type plainAcceptance Acceptance
+
+// DecodeStrict also reads a bare reason, so that `try` can say how to renew such an entry.
+func (a *Acceptance) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if node.Kind == yaml.MappingNode {
+		dec.Decode(node, (*plainAcceptance)(a))
+	} else {
+		dec.Decode(node, &a.Reason)
+	}
+}
+
+// StrictSchema describes a mapping, or a text.
+func (Acceptance) StrictSchema(g *yaml.Generator) map[string]any {
+	return map[string]any{"anyOf": []any{map[string]any{"type": "string"}, g.SchemaOf(plainAcceptance{})}}
+}
+
+// Encoded returns the mapping.
+func (a Acceptance) Encoded() any { return plainAcceptance(a) }
+
+// HowToRenew is the advice for an entry under `accept` that has only a reason.
+func (s *System) HowToRenew(name string) string {
+	return fmt.Sprintf("%s under `accept` in %s does not say what it covers, so it excuses nothing. To renew it, run `try`, and then `lostreply accept %[1]s`", name, s.File)
+}
