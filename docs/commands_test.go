@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/testinput"
 	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/plan"
@@ -100,7 +100,7 @@ func TestTableOfFaults(t *testing.T) {
 func TestRules(t *testing.T) {
 	const begin = "<!-- rules -->\n"
 	before, _, _ := strings.Cut(read(t, "docs", "RULES.md"), begin)
-	generated(t, "docs/RULES.md", []byte(before+begin+judge.RulesInMarkdown()))
+	generated(t, "docs/RULES.md", []byte(before+begin+rulesInMarkdown()))
 }
 
 func TestMistakes(t *testing.T) {
@@ -242,4 +242,11 @@ func TestWorkflows(t *testing.T) {
 			t.Errorf("ci.yml with %s is taken for sound: %s", change[1], said)
 		}
 	}
+}
+
+func rulesInMarkdown() (text string) {
+	for _, each := range core.Rules {
+		text += fmt.Sprintf("\n### %s\n\n%s\n\n*Example:* %s\n\n*It must not let through:* [%[4]s](../harness/selftest/testdata/bench/%[4]s)\n", each.Name, each.Text, each.Example, each.Broken)
+	}
+	return text
 }
