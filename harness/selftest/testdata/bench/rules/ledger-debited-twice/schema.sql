@@ -1,0 +1,2 @@
+create table orders (id int primary key, status text not null default 'due');
+create table ledger (id serial primary key, order_id int, cents int);

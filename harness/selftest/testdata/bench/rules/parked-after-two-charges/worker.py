@@ -1,0 +1,35 @@
+import json, os, time, urllib.request, psycopg
+FIXED = os.environ.get("FIXED") == "1"
+
+
+def call(method, url, body, key=None):
+    headers = {"Content-Type": "application/json", **({"Idempotency-Key": key} if key else {})}
+    urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode(), headers, method=method), timeout=30).read()
+
+
+def work(db, id):
+    status = "done"
+    for attempt in range(1 if FIXED else 2):
+        try:
+            call("POST", "https://api.mollie.com/v2/payments", {"order": id, "amount": 4900})
+            break
+        except OSError:
+            status = "review"
+    while True:
+        try:
+            with psycopg.connect(os.environ["DATABASE_URL"]) as own:
+                return own.execute("update orders set status = %s where id = %s", [status, id])
+        except psycopg.Error:
+            time.sleep(5)
+
+
+while True:
+    try:
+        with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as db:
+            while True:
+                for (id,) in db.execute("select id from orders where status = 'due'").fetchall():
+                    work(db, id)
+                time.sleep(60)
+    except Exception as error:
+        print("trying again after:", error, flush=True)
+        time.sleep(60)
