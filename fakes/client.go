@@ -57,7 +57,13 @@ const (
 )
 
 // awaitTurn reports whether a request may go out. The caller is a task of Work.
+//
+// The clock moves on only when all programs are idle. So after a short sleep, the background work of the earlier requests is
+// done. Otherwise chance would decide which comes first.
 func (c *Client) awaitTurn(ctx context.Context, nth int) bool {
+	if nth > 1 {
+		c.Time.Sleep(time.Millisecond, ctx.Done())
+	}
 	for c.Turn != nil && ctx.Err() == nil {
 		if turn := c.Turn(nth); turn != Wait {
 			return turn == Send

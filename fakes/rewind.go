@@ -34,6 +34,7 @@ func (m memory) clone() memory {
 	m.objects, m.collections, m.taken = maps.Clone(m.objects), cloneLists(m.collections), maps.Clone(m.taken)
 	m.documents, m.visited, m.unanswered = maps.Clone(m.documents), maps.Clone(m.visited), maps.Clone(m.unanswered)
 	m.declines, m.declinedAs, m.sent, m.withheld = maps.Clone(m.declines), maps.Clone(m.declinedAs), slices.Clone(m.sent), slices.Clone(m.withheld)
+	m.rejections = slices.Clone(m.rejections)
 	return m
 }
 

@@ -89,6 +89,7 @@ type memory struct {
 	visited      map[history.WorkerID]string // by buyer, the id of the offer
 	isBuyerHasty bool                        // see HurryBuyers
 	declines     map[string]int              // how many more calls are declined, by their name
+	rejections   [][2]string                 // the name of a call, and a word for which it is refused
 	declinedAs   map[string]string           // the id of a declined object, by idempotency key
 
 	sent, withheld []webhook
@@ -205,6 +206,7 @@ type acceptance struct {
 	hasFailed   bool           // a fault has made its reply a 500, which its key keeps
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 	conflict    bool           // it was refused, as another request has used its key
+	rejected    bool           // see Reject
 	declined    bool           // it was refused for its card
 }
 

@@ -3,6 +3,7 @@ package fakes
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"lostreply/harness/history"
@@ -58,6 +59,7 @@ func (c *serviceCall) carryOut() (reply reply) {
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.Page != nil
+		call.Rejected = accepted.rejected
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
@@ -137,6 +139,13 @@ func (c *serviceCall) process() (reply, acceptance) {
 	if c.call.Violation != "" {
 		return refusal(c.call.rejection, c.call.Violation), accepted
 	}
+	if service.rejects(c.op) {
+		status := http.StatusBadRequest
+		if c.call.mail {
+			status = 554 // RFC 5321, section 4.2.3
+		}
+		return refusal(status, "refused for good"), acceptance{rejected: true}
+	}
 	if c.call.Kind == history.RequestCall && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
 		if isDeclined := service.isDeclined(c.call); c.call.definition.Page != nil {
 			return service.visit(c.op, c.call, isDeclined)
@@ -157,4 +166,19 @@ func (c *serviceCall) process() (reply, acceptance) {
 		return refusal(http.StatusInternalServerError, err.Error()), accepted
 	}
 	return reply, accepted
+}
+
+// Reject refuses each further call with a name, such as send, that has a word.
+func (s *Service) Reject(call, word string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.rejections = append(s.rejections, [2]string{call, word})
+}
+
+func (s *Service) rejects(op history.Operation) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return slices.ContainsFunc(s.rejections, func(each [2]string) bool {
+		return op.Call.Kind == history.RequestCall && op.Call.Name == each[0] && slices.Contains(op.CallWords(), each[1])
+	})
 }

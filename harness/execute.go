@@ -188,7 +188,7 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 // with a name (`as`) is never a final check: it must read its value at once, for later checks to compare with.
 func finalChecksStart(steps []scenario.Step) int {
 	for i, s := range slices.Backward(steps) {
-		if check, ok := s.Action.(*step.Check); !ok || check.As != "" {
+		if check, ok := s.Action.(*step.Check); !ok && s.Kind != "any" || ok && check.As != "" {
 			return i + 1
 		}
 	}

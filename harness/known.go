@@ -33,6 +33,10 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 	for _, each := range slices.Concat(s.Steps, s.Expect) {
 		if c, isCheck := each.Action.(*step.Check); isCheck {
 			checks[fileAndLine(each.At)] = c
+		} else if group, isGroup := each.Action.(*step.Any); isGroup { // it fails only for the very end that was found
+			for _, c := range group.Of {
+				checks[fileAndLine(c.At)] = &step.Check{}
+			}
 		}
 	}
 	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, known.Reason)

@@ -19,7 +19,7 @@ type Address struct {
 	Phase history.Phase
 	// Empty selects an empty write (see history.Message). These have no numbers, so Nth is 0, and the first one is held.
 	Empty bool
-	// Since is another worker, or empty. Nth then counts only from that worker's first event on.
+	// Since is another worker or a mark, or empty. Nth then counts only from that worker's first event on, or from Gate.Mark.
 	Since string
 }
 
@@ -191,7 +191,16 @@ func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
 // number gives the breakpoints their true numbers that count since the worker of an event. A server that has had 12 commits
 // by then is held at commit#13 for "the first since".
 func (b *BreakpointSet) number(e history.Event) {
-	for _, relative := range b.unnumbered[e.Worker] {
+	b.beginCounting(e.Worker)
+	for _, name := range e.Names {
+		if e.Phase == history.Reply && !e.Idle {
+			b.replies[Address{WorkerID: e.WorkerID, Event: name}]++
+		}
+	}
+}
+
+func (b *BreakpointSet) beginCounting(since string) {
+	for _, relative := range b.unnumbered[since] {
 		absolute := relative
 		absolute.Since, absolute.Nth = "", relative.Nth+b.replies[Address{WorkerID: relative.WorkerID, Event: relative.Event}]
 		if b.byAddress[absolute] == nil {
@@ -201,11 +210,19 @@ func (b *BreakpointSet) number(e history.Event) {
 		}
 		delete(b.byAddress, relative)
 	}
-	delete(b.unnumbered, e.Worker)
-	for _, name := range e.Names {
-		if e.Phase == history.Reply && !e.Idle {
-			b.replies[Address{WorkerID: e.WorkerID, Event: name}]++
-		}
+	delete(b.unnumbered, since)
+}
+
+// Mark lets the breakpoints count from now on that have this name as their Address.Since.
+func (g *Gate) Mark(name string) {
+	g.mutex.Lock()
+	defer g.mutex.Unlock()
+	policy := g.policy
+	if scheduler, isScheduler := policy.(*Scheduler); isScheduler {
+		policy = scheduler.fallback
+	}
+	if set, hasBreakpoints := policy.(*BreakpointSet); hasBreakpoints {
+		set.beginCounting(name)
 	}
 }
 

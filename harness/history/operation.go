@@ -411,6 +411,8 @@ type Call struct {
 	// ByBuyer is true for a payment on the service's own page. Declined is true if the card was refused.
 	ByBuyer  bool `json:"by_buyer,omitempty"`
 	Declined bool `json:"declined,omitempty"`
+	// Rejected is true if a step has made the service refuse it for good.
+	Rejected bool `json:"rejected,omitempty"`
 	// Recalled is true for a read whose reply shows what earlier calls have made: an object, or a list, even an empty
 	// one. The reply to any other read comes from system.yaml, or is a guess.
 	Recalled bool `json:"recalled,omitempty"`

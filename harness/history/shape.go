@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -71,4 +72,39 @@ func (h History) Heartbeats() map[string]bool {
 		}
 	}
 	return shapes
+}
+
+// MarkStep is the kind of the step that names a moment.
+const MarkStep = "mark"
+
+// NextMark is the mark at which a second job comes, after a fault.
+const NextMark = "next"
+
+// Marked returns the last mark with a name. It is the zero value if the run has none.
+func (h History) Marked(name string) (mark Step) {
+	for _, each := range h.Steps {
+		if each.Kind == MarkStep && each.Text == name {
+			mark = each
+		}
+	}
+	return mark
+}
+
+// CallWords returns the words in the path and the fields of a call.
+func (op *Operation) CallWords() (words []string) {
+	var add func(value any)
+	add = func(value any) {
+		switch value := value.(type) {
+		case map[string]any:
+			add(slices.Collect(maps.Values(value)))
+		case []any:
+			for _, each := range value {
+				add(each)
+			}
+		default:
+			words = append(words, WordsOf(fmt.Sprint(value))...)
+		}
+	}
+	add([]any{op.Object, op.Call.Fields})
+	return words
 }

@@ -88,7 +88,7 @@ func (p *Plan) planSteps() {
 		p.planStep(step)
 	}
 	for _, step := range p.Scenario.Expect {
-		if step.Kind != "check" && step.Kind != "note" && step.Kind != "" {
+		if step.Kind != "check" && step.Kind != "any" && step.Kind != "note" && step.Kind != "" {
 			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
 			continue
 		}
@@ -97,7 +97,7 @@ func (p *Plan) planSteps() {
 }
 
 // passiveSteps are the steps that only wait or check.
-var passiveSteps = map[string]bool{"wait": true, "check": true, "await": true, "note": true}
+var passiveSteps = map[string]bool{"wait": true, "check": true, "any": true, "mark": true, "await": true, "note": true}
 
 func (p *Plan) planStep(step Step) {
 	if step.Action == nil { // the decoder has reported it

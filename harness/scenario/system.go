@@ -67,6 +67,7 @@ type Try struct {
 	Images      Strings           `key:"images" doc:"As --images."`
 	Setup       string            `key:"setup" doc:"As --setup."`
 	Jobs        yaml.Map[Strings] `key:"jobs" keys:"names" doc:"The SQL and the commands of each job, by its name."`
+	After       yaml.Map[string]  `key:"after" keys:"names" doc:"The job that each one follows, by its name."`
 	Answers     yaml.Map[string]  `key:"answers" doc:"As --answer, by method and path."`
 	OpenAPI     Strings           `key:"openapi" doc:"As --openapi."`
 	Ignore      Places            `key:"ignore" doc:"As --ignore."`

@@ -20,7 +20,7 @@ type Breakpoint struct {
 	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
 	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
 	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Since  yaml.Text      `key:"since" doc:"Count only from the first event of this other worker on, such as a client. That leaves out what a server does while it starts."`
+	Since  yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
 	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
 	Empty  bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
 	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
@@ -89,7 +89,7 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 // planSince reports wrong uses of `since`.
 func (s *Breakpoint) planSince(p *scenario.Plan) {
 	switch {
-	case p.Worker(s.Since.Value) == nil:
+	case p.Worker(s.Since.Value) == nil && !(*scenario.State[marks](p))[s.Since.Value]:
 		p.LiveWorker(s.Since) // which reports it
 	case len(s.Worker) > 1 || s.Empty || s.Since.Value == s.Worker[0].Value:
 		p.Problemf(s.Since.At, "since is for the numbered events of one other worker: leave it out")

@@ -23,9 +23,12 @@ import (
 // timer. Thorough is for that.
 type Settle struct {
 	Supervised
-	Once     bool          `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
-	Thorough bool          `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a pause, and after the day up to 32 days."`
-	Until    time.Duration `key:"until" doc:"With thorough: go on until the run has lasted this long, whatever the checks say."`
+	Once     bool           `key:"once" doc:"Start a worker again only after an error: each of its runs is a job."`
+	Jobs     scenario.Names `key:"jobs" doc:"Further workers, each of which is started again only after an error."`
+	Often    bool           `key:"often" doc:"Start a worker that has exited again after each pause, as cron would. That is at most 12 times."`
+	Briefly  bool           `key:"briefly" doc:"Let only some minutes pass, after any outage, and kill no worker."`
+	Thorough bool           `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a pause, and after the day up to 32 days."`
+	Until    time.Duration  `key:"until" doc:"With thorough: go on until the run has lasted this long, whatever the checks say."`
 }
 
 // Supervised are the workers that a step starts again.
@@ -67,6 +70,14 @@ func (s *Supervised) plan(p *scenario.Plan, step scenario.Action) {
 // Plan marks all workers as ended.
 func (s *Settle) Plan(p *scenario.Plan) {
 	s.plan(p, s)
+	for _, name := range s.Jobs {
+		if p.Worker(name.Value) == nil {
+			p.LiveWorker(name) // which reports it
+		}
+	}
+	if s.Briefly && s.Thorough {
+		p.Problemf(s.At, "briefly and thorough can't be combined: keep one")
+	}
 	if s.Until > 0 && !s.Thorough {
 		p.Problemf(s.At, "until is for a thorough step: add thorough: true")
 	}
@@ -74,7 +85,9 @@ func (s *Settle) Plan(p *scenario.Plan) {
 		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {
 			p.Problemf(s.At, "worker %s can't go on: release, continue or kill it first", name)
 		}
-		p.MarkKilled(name)
+		if !s.Briefly {
+			p.MarkKilled(name)
+		}
 	}
 }
 
@@ -121,6 +134,7 @@ const (
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6
+	maxStarts      = 12 // of a worker that exits, with Settle.Often
 	// In trueMinutes, time passes without a pause. That outlasts the timeouts of libraries that count ticks,
 	// such as the 300 s of Node.js's fetch, and a reconciler that runs each quarter of an hour.
 	trueMinutes = 16
@@ -131,11 +145,12 @@ const (
 // settling is one use of the step.
 type settling struct {
 	*Supervised
-	once      bool // see Settle
-	unhurried bool // each pause is followed by a laterStretch
-	fx        *fixture.Fixture
-	seen      map[string]bool // the labels of the changes that came after a pause
-	read      map[string]bool // what the workers have read after the last pause: see readsAnew
+	once, often bool // see Settle
+	jobs        scenario.Names
+	unhurried   bool // each pause is followed by a laterStretch
+	fx          *fixture.Fixture
+	seen        map[string]bool // the labels of the changes that came after a pause
+	read        map[string]bool // what the workers have read after the last pause: see readsAnew
 }
 
 // begin begins a use of the step. A glance is not enough in real time, where a pause makes no timer of a worker overdue.
@@ -151,12 +166,15 @@ func (s *Supervised) begin(fx *fixture.Fixture) settling {
 // Do lets the time pass.
 func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	state := s.begin(fx)
-	state.once, state.unhurried = s.Once, state.unhurried || s.Thorough
+	state.once, state.often, state.jobs, state.unhurried = s.Once, s.Often, s.Jobs, state.unhurried || s.Thorough
 	if err := state.stretch(ctx, FirstStretch); err != nil {
 		return nil, err
 	}
 	if err := state.outlastOutages(ctx); err != nil {
 		return nil, err
+	}
+	if s.Briefly {
+		return nil, state.passMinutes(ctx)
 	}
 	spent := fx.Age()
 	for i := 0; i < trueMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
@@ -210,6 +228,18 @@ func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	})
 }
 
+// passMinutes lets the first pauses pass, up to the first after which workers are started again.
+func (s settling) passMinutes(ctx context.Context) error {
+	for _, pause := range pauses {
+		if _, err := s.pause(ctx, pause.length, pause.restarts); err != nil {
+			return err
+		} else if pause.restarts {
+			break
+		}
+	}
+	return s.stretch(ctx, laterStretch)
+}
+
 // passDay lets the pauses pass. The hours that the run has already spent count, so that no key expires. After a whole
 // day, this is the next job.
 func (s settling) passDay(ctx context.Context, spent time.Duration) error {
@@ -220,12 +250,12 @@ func (s settling) passDay(ctx context.Context, spent time.Duration) error {
 		if pause.length > maxTakeover && spent < maxTakeover {
 			pending -= spent
 		}
-		if len(s.fx.Running()) == 0 && !pause.restarts {
+		if len(s.fx.Running()) == 0 && !pause.restarts && !s.often {
 			continue
 		}
-		news, err := s.pause(ctx, pending, pause.restarts)
+		news, err := s.pause(ctx, pending, pause.restarts || s.often)
 		for pending = 0; err == nil && news && extras < maxExtraPauses; extras++ {
-			news, err = s.pause(ctx, extraPause, pause.restarts)
+			news, err = s.pause(ctx, extraPause, pause.restarts || s.often && len(pauses)+extras < maxStarts)
 		}
 		if err != nil {
 			return err
@@ -348,12 +378,12 @@ func (s settling) stretch(ctx context.Context, quiet time.Duration) error {
 
 // restart starts those workers again that have ended, and for which wanted is true.
 func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool) (restarted bool, err error) {
-	for _, name := range s.Worker {
+	for i, name := range slices.Concat(s.Worker, s.jobs) {
 		last, err := s.fx.Worker(name.Value)
 		if err != nil {
 			return false, err
 		}
-		if !last.HasEnded() || !wanted(last.Describe(false)) {
+		if !last.HasEnded() || !wanted(last.Describe(false)) || i >= len(s.Worker) && last.Describe(false).Succeeded() {
 			continue
 		}
 		restarted = true

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/fixture"
+	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -44,6 +45,7 @@ type (
 func All() []yaml.Kind {
 	return []yaml.Kind{
 		kind[Advance]("advance"),
+		kind[Any]("any"),
 		kind[Await]("await"),
 		kind[Blackhole]("blackhole"),
 		kind[Breakpoint]("breakpoint"),
@@ -55,10 +57,12 @@ func All() []yaml.Kind {
 		kind[Delay]("delay"),
 		kind[Fail]("fail"),
 		kind[Kill]("kill"),
+		kind[Mark](history.MarkStep),
 		kind[Note]("note"),
 		kind[Outage]("outage"),
 		kind[Postpone]("postpone"),
 		kind[Refuse]("refuse"),
+		kind[Reject]("reject"),
 		kind[Release]("release"),
 		kind[Resend]("resend"),
 		kind[Run]("run"),

@@ -123,7 +123,7 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	err = fx.AwaitRest(ctx, workers, s.Quiet)
 	var entries []report.Entry
 	for _, worker := range workers {
-		if worker.HasEnded() && !worker.MayFail() {
+		if worker.HasEnded() && !worker.MayFail() && !worker.IsClient() { // a client may be refused
 			if line := compareEnding(worker, check.Ending{}); line.Verdict != check.Pass {
 				entries = append(entries, checkEntry(line, s.At, worker.LastLines()))
 				worker.ExitReported = true

@@ -26,6 +26,10 @@ func (t *teller) addSteps(sequence int) {
 			line.What = step.Text
 		case "release":
 			line = t.late[step.Event]
+		case history.MarkStep:
+			if step.Text == history.NextMark {
+				line.What = "the next job comes"
+			}
 		case "sql":
 			line.What = "the test: " + step.Text
 		case "send":
