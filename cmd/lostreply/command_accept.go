@@ -42,6 +42,9 @@ func (c *acceptCommand) Run() error {
 		fmt.Println("The last try has nothing more to accept.")
 		return nil
 	}
+	for i, name := range accepted {
+		accepted[i] = strings.Join(append([]string{name}, result.Covers[name]...), "\n      ")
+	}
 	fmt.Printf("Saved in %s as known, each with all that it harms:\n   %s\n", filepath.Join(c.Out, scenario.SystemFile), strings.Join(accepted, "\n   "))
 	if untried > 0 {
 		fmt.Printf("The last try has left out %s. An old bug that only those show will count as new.\n", tell.Faults(untried))

@@ -37,7 +37,7 @@ type tryCommand struct {
 	Profile     []string          `help:"Turn these profiles of the Compose file on." placeholder:"NAME"`
 	Images      []string          `help:"Take the images from this file, which 'docker save' has written." placeholder:"FILE"`
 	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
-	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …'. Default: add a row to the table that the worker polls." placeholder:"[NAME: ]SQL|COMMAND" sep:"none"`
+	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …', or 'refund after pay: curl …' for one that follows another. Default: add a row to the table that the worker polls." placeholder:"[NAME[ after NAME]: ]SQL|COMMAND" sep:"none"`
 	Webhook     []string          `help:"Where your program gets webhooks, such as localhost:3000/webhooks/stripe. Stripe then sends its events there." placeholder:"URL" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
 	OpenAPI     []string          `name:"openapi" help:"Make a fake from this OpenAPI description of a service." placeholder:"[HOST=]FILE" sep:"none"`
@@ -145,7 +145,7 @@ func (c *tryCommand) recall() (r recalled, err error) {
 		return recalled{}, err
 	}
 	last := r.system.Try
-	given, err := project.ParseJobs(c.Job)
+	given, after, err := project.ParseJobs(c.Job)
 	if slices.Equal(c.Commands, last.Commands) && project.AreNamed(given) && project.AreNamed(last.Jobs) {
 		c.Commands = nil
 	}
@@ -172,8 +172,12 @@ func (c *tryCommand) recall() (r recalled, err error) {
 	}
 	c.Commands, c.Setup, c.Job = last.Commands, cmp.Or(c.Setup, last.Setup), nil
 	for _, each := range jobs.Entries {
+		before, _ := last.After.Get(each.Name)
+		if _, isNew := given.Get(each.Name); isNew {
+			before = after[each.Name]
+		}
 		for _, part := range each.Value {
-			c.Job = append(c.Job, each.Name+": "+part)
+			c.Job = append(c.Job, strings.TrimSuffix(each.Name+" after "+before, " after ")+": "+part)
 		}
 	}
 	answers := map[string]string{}
@@ -319,12 +323,18 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 				return o, fmt.Errorf("--webhook %w", err)
 			}
 		}
-		if o.Jobs, err = project.ParseJobs(c.Job); err != nil {
+		if o.Jobs, o.After, err = project.ParseJobs(c.Job); err == nil {
+			err = o.CheckChains()
+		}
+		if err != nil {
 			return o, err
 		}
 		o.Given = &scenario.Try{
 			Commands: c.Commands, Without: c.Without, Profiles: c.Profile, Images: c.Images, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
 			Webhooks: c.Webhook, ExactlyOnce: c.ExactlyOnce,
+		}
+		for _, name := range slices.Sorted(maps.Keys(o.After)) {
+			o.Given.After.Set(name, o.After[name])
 		}
 		for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
 			o.Given.Answers.Set(call, c.Answer[call])

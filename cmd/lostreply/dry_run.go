@@ -55,7 +55,11 @@ func (c *tryCommand) dryRun(ctx context.Context, options try.Options) error {
 		printList("Tables and keys", withRoles(p.Tables))
 		printList("Refused, as there is no fake (if the job calls one and does not need it, give --ignore)", p.Refused)
 		printList("Looked up, but never called", p.NeverCalled)
+		printList("Races", p.Meets)
 		printList("Not tested", p.NotTested)
+		if len(p.Unwritten) > 0 {
+			fmt.Fprintf(table, "\nNo job writes these tables. If one matters, add a job for it:\n   %s\n", strings.Join(p.Unwritten, ", "))
+		}
 	}
 	if len(proposals) > 0 {
 		fmt.Fprintf(table, "\nIf a fault changes something that has no role, try asks you whether that matters. To answer now, check these\n"+

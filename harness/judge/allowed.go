@@ -30,6 +30,17 @@ type Experiment struct {
 	Late int
 	// Delay is how much later than the baseline it begins.
 	Delay time.Duration
+	// With is another job, which comes when this one is done. With RivalFirst, this one comes when that is done.
+	With       string `json:",omitempty"`
+	RivalFirst bool   `json:",omitempty"`
+	// At is the ID of a point in the baseline of the job that comes first. What comes next waits until the time of that point. With
+	// Deferred, it comes just before the background task that has the point. With Alone, no second worker starts for it.
+	At              int  `json:",omitempty"`
+	Deferred, Alone bool `json:",omitempty"`
+	// Waits is the number of a request that comes only after the background task that has the point At.
+	Waits int `json:",omitempty"`
+	// Later and Renumbered make a run with another job like the samples of these names: see core.Samples.
+	Later, Renumbered bool `json:",omitempty"`
 	// Lasts is how long the run lasts, if that is not the usual day: see TestRun.Lasted.
 	Lasts time.Duration
 }
@@ -48,6 +59,9 @@ func (e Experiment) String() string {
 	}
 	if e.Delay > 0 {
 		text += fmt.Sprint(" after ", e.Delay)
+	}
+	if e.With != "" || e.At != 0 {
+		text += fmt.Sprint(" with ", e.With, " ", e.RivalFirst, " at ", e.At, e.Deferred, e.Alone, e.Waits, " sample ", e.Later, e.Renumbered)
 	}
 	if e.Lasts > 0 {
 		text += fmt.Sprint(" lasts ", e.Lasts)
@@ -68,7 +82,11 @@ func (b *Model) Judge(run TestRun) Judgement {
 	case TwoJobs, Twins:
 		return b.judgeTwoJobs(run, checked)
 	case NoJob:
-		return b.compare(run, end, b.Idle, "")
+		return b.compare(run, end, b.Empty, "")
+	case NextJob:
+		return b.tell(run, b.CheckNext(checked, b.two), (*comparison).judgeNext)
+	case Meeting:
+		return b.judgeOrders(run)
 	case Decline:
 		return b.judgeDecline(run, checked)
 	case BuyerLeaves:
@@ -176,6 +194,9 @@ func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []func() *core.End
 	isUndoing := func(op *history.Operation) bool { return slices.ContainsFunc(b.Known.Undoing, op.Has) }
 	if payment := b.purchase(); payment != nil && run.Test != Race && run.History.Any(isUndoing) {
 		add(Experiment{Refuse: payment.Group})
+	}
+	for _, e := range run.Orders {
+		add(e)
 	}
 	switch run.Test {
 	case Overlap:

@@ -152,6 +152,8 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 	switch e.Money = c.hasAmount(f); e.d.Check {
 	case core.Unpaid:
 		return c.wordUnpaid(e)
+	case core.Next, core.Rejected:
+		return c.wordNext(e)
 	case core.Twice:
 		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)
 		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}

@@ -75,6 +75,7 @@ const (
 	Discarded        // a request has worked, its repeats fail for that reason, and its result is removed
 	Varies           // a call is repeated with other content
 	Unreached        // a buyer never gets to the payment page
+	Blocks           // a later job is never done
 	Mismatched       // an id or a code refers to the wrong thing
 	Unpaid           // it is there without the money
 )

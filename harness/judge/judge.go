@@ -1,7 +1,7 @@
 // Package judge words the differences that package core has found in a run, and makes each a finding or a question. It may
 // guess, but it can't excuse: whether a run passes is for the core alone to say. It needs no server.
 //
-//  1. allowed.go and requests.go choose the runs without a fault with which the core compares a run.
+//  1. allowed.go, requests.go and meeting.go choose the runs without a fault with which the core compares a run.
 //  2. words.go and calls.go word each difference. roles.go guesses which are about results, and so are findings.
 //  3. outcome.go and payment.go look at all of them together, and put the one first that explains the others.
 //
@@ -13,6 +13,7 @@ package judge
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"lostreply/harness/history"
@@ -26,6 +27,14 @@ type Experiments struct {
 	OneSetup bool `json:",omitempty"`
 	// Noun is what messages call the job, such as "order".
 	Noun string
+	// Rivals are the other jobs that it meets, by their names.
+	Rivals map[string]OtherJob `json:",omitempty"`
+}
+
+// OtherJob is what the samples of another job say about it: see core.Samples.
+type OtherJob struct {
+	Job     string
+	Senders []string
 }
 
 // Model is what the experiments have taught: how a run ends if nothing goes wrong.
@@ -35,6 +44,8 @@ type Model struct {
 	oneSetup bool
 	lab      Lab
 	two      *core.End
+	rivals   map[string]OtherJob
+	pairs    *sync.Map // the model of each two orders of a pair: see ofPair
 	measures
 }
 
@@ -43,7 +54,7 @@ type field struct{ group, name string }
 
 // Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
 func Learn(e Experiments) *Model {
-	b := &Model{Model: core.Learn(e.Samples), Noun: e.Noun, oneSetup: e.OneSetup, lab: func(Experiment) history.History { return history.History{} }}
+	b := &Model{Model: core.Learn(e.Samples), Noun: e.Noun, oneSetup: e.OneSetup, rivals: e.Rivals, pairs: &sync.Map{}, lab: func(Experiment) history.History { return history.History{} }}
 	b.two = b.EndOf(e.Two)
 	b.learnAmounts()
 	b.learnJob()
@@ -66,6 +77,9 @@ type TestRun struct {
 	Told bool `json:",omitempty"`
 	// Request is the number of the request that the next one overlaps, if Test is Overlap.
 	Request int `json:",omitempty"`
+	// Orders are further runs without a fault whose ends are allowed. For a Meeting of two jobs they are all, and the first two have
+	// the whole jobs in either order.
+	Orders []Experiment `json:",omitempty"`
 	// Lasted is how long the run has lasted, if it got more time than the baseline. Its allowed ends then get that too.
 	Lasted time.Duration `json:",omitempty"`
 	// Accepted is as in core.Run.
@@ -86,6 +100,8 @@ const (
 	Swapped      Test = "swapped"       // two other requests come in another order, which may matter
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
+	Meeting      Test = "meeting"       // two different jobs overlap, or a request and a background task: either may count first
+	NextJob      Test = "next job"      // a second job comes after a fault: it must be done
 	Decline      Test = "decline"       // a card is declined: the job must not end as with the money
 	BuyerLeaves  Test = "buyer leaves"  // the buyer pays, and never comes back
 	Alone        Test = "alone"         // the baseline itself
@@ -95,7 +111,7 @@ const (
 
 // isAboutOrder reports whether no work was interrupted.
 func (r TestRun) isAboutOrder() bool {
-	return r.Test == AnyOrder || r.Test == Overlap || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+	return r.Test == AnyOrder || r.Test == Overlap || r.Test == Meeting || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
 }
 
 // Judgement is what one run has shown.
@@ -110,6 +126,10 @@ type Judgement struct {
 	NotTested string
 	// HasExpiredCopy is true if the fault must also be tried without its downtime: see core.OldCopy.
 	HasExpiredCopy bool
+	// Serial has the ends of two jobs one after the other, if a Meeting does not pass.
+	Serial []Serial
+	// HasRefusal is true if a Meeting passes only as the end without a request that was refused.
+	HasRefusal bool
 }
 
 // Findings returns what does harm.
@@ -151,6 +171,10 @@ type entry struct {
 // compare judges a run as if only one end were allowed.
 func (b *Model) compare(run TestRun, end, allowed *core.End, obstacle core.Obstacle) Judgement {
 	return b.tell(run, b.Compare(core.Run{End: end, Obstacle: obstacle, IsRace: run.isAboutOrder() && run.Test != AnyOrder, Accepted: run.Accepted}, allowed), func(c *comparison) {
+		if run.Test == Meeting {
+			c.judgeMeeting()
+			return
+		}
 		c.judgeLedgers()
 		c.judgeWholeJob()
 		c.judgeOutcome()

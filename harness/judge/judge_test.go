@@ -28,7 +28,7 @@ import (
 //	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
-	h := history.History{Start: time.Unix(1e9, 0)}
+	h := history.History{Start: core.DateOf(date).Add(time.Hour)}
 	var sendings int
 	var passed time.Duration
 	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
@@ -495,8 +495,8 @@ func TestVerdicts(t *testing.T) {
 			want: "DONE TWICE: 2 messages in news instead of 1",
 		},
 		"the same message again, with a later time": {
-			baseline: `queue news {"body": "1", "at": 100000000DAY000}`, want: "note",
-			run: `queue news {"body": "1", "at": 1000000001000}; fault; queue news {"body": "1", "at": 1000000900000}`,
+			baseline: `queue news {"body": "1", "at": 176722920DAY000}`, want: "note",
+			run: `queue news {"body": "1", "at": 1777942801000}; fault; queue news {"body": "1", "at": 1777943700000}`,
 		},
 		"a message again, with an id that is as long as a time": {
 			baseline: `queue news {"body": "1", "n": 200000000000000000DAY}`,

@@ -207,6 +207,9 @@ func (c *comparison) wordReply(e *entry) core.Role {
 	case c.Told(got) == history.Refused:
 		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf("the client is told %s, but %s is done", got.Last().StatusText(), label)
 		return core.Result
+	case c.Told(want) == history.Refused && c.run.Test == Meeting:
+		e.Text = fmt.Sprintf("both succeed; one after the other, %s is told %s", label, want.Last().StatusText())
+		return core.Result
 	case c.Told(want) == history.Refused && c.run.Test == Race:
 		e.Kind, e.Text = Twice, fmt.Sprintf("both clients succeed with %s; one after the other, one is told %s", label, want.Last().StatusText())
 		return core.Result

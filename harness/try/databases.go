@@ -19,14 +19,17 @@ import (
 
 // This file finds out which databases the programs use, and into which of them a job goes.
 
-// hasTables reports whether the setup has made tables in the main database. If that is not known, it may have.
-func hasTables(ctx context.Context, fx *fixture.Fixture) bool {
+// tablesOf returns the tables that the setup has made in the main database, and whether there are any. If that is not known, there may be.
+func tablesOf(ctx context.Context, fx *fixture.Fixture) (tables []string, hasAny bool) {
 	database, canTell := fx.Stores.Get(text(plan.MainDatabase)).(store.Sampler)
 	if !canTell {
-		return true
+		return nil, true
 	}
 	tables, err := database.Tables(ctx)
-	return err != nil || len(tables) > 0
+	for i, each := range tables {
+		tables[i] = strings.TrimPrefix(each, "public.")
+	}
+	return tables, err != nil || len(tables) > 0
 }
 
 // findDatabase returns the first database that takes the SQL of a job, or else the first of all. It changes none.

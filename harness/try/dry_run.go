@@ -3,6 +3,7 @@ package try
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"runtime"
@@ -30,6 +31,10 @@ type Preview struct {
 	Refused     []string `json:"refused,omitempty"`
 	NeverCalled []string `json:"never_called,omitempty"`
 	NotTested   []string `json:"not_tested,omitempty"`
+	// Meets has the races that are tried with it, such as "pay beside cancel, at orders".
+	Meets []string `json:"meets,omitempty"`
+	// Unwritten are the tables that no job writes. Only the last job has them.
+	Unwritten []string `json:"unwritten,omitempty"`
 	// Faults and Minutes are estimates for a try on this machine. Each finding adds to the time.
 	Faults  int `json:"faults"`
 	Minutes int `json:"minutes"`
@@ -64,24 +69,36 @@ func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previ
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range options.JobNames() {
+	var jobs []learnt
+	var baselines []*observation
+	all, written := map[string]learnt{}, []string{}
+	for _, name := range options.InOrder() {
 		t, err := newRunner(ctx, shared, system, options, name, realtime.Now())
 		if err != nil {
 			return nil, err
 		}
-		preview, err := (&learner{runner: t}).preview(ctx)
+		preview, e, baseline, err := t.following(all[options.After[name]]).preview(ctx)
 		if err != nil {
 			return nil, t.ofJob(err)
 		}
-		previews = append(previews, preview)
+		if all[name] = (learnt{t, lessons{Experiments: e}}); slices.Contains(options.JobNames(), name) {
+			previews, jobs, baselines = append(previews, preview), append(jobs, all[name]), append(baselines, baseline)
+		}
+	}
+	for i, pl := range plansOf(jobs) {
+		previews[i].Meets, written = pl.Pairs(), append(written, pl.Writes()...)
+		jobs[i].estimate(&previews[i], pl, baselines[i].took, jobs[i].startCost)
+	}
+	if options.HasAllJobs() {
+		previews[len(previews)-1].Unwritten = slices.DeleteFunc(baselines[len(jobs)-1].tables, func(table string) bool { return slices.Contains(written, table) })
 	}
 	return previews, nil
 }
 
 // runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not work for
-// them, as for a cron job, or for programs that don't start.
+// them, as for a cron job, or for programs that don't start. Nor does it for a chain of jobs, in which it matters what comes late.
 func (t *learner) runInOne(ctx context.Context) (without idle, _ *observation, err error) {
-	if !t.job.IsAdded() || t.options.Scenario != nil {
+	if !t.job.IsAdded() || t.options.Scenario != nil || t.job.IsInChain {
 		return idle{}, nil, nil
 	}
 	if t.job.Command != "" { // a client's requests are told only if it may resend them
@@ -123,13 +140,15 @@ func (t *learner) runInOne(ctx context.Context) (without idle, _ *observation, e
 	if t.job.Requests = t.job.Command != "" && len(without.listening) > 0; !t.job.Requests {
 		r.added = added.transactions
 	}
-	if err := t.checkBaseline(r, without); err != nil {
+	if err := t.checkBaseline(r, without); errors.As(err, new(ignoredJob)) || err == nil && t.options.Jobs.Len() > 1 && t.worksItself(r.History) {
+		return idle{}, nil, nil
+	} else if err != nil {
 		return idle{}, nil, err
 	}
 	return without, r, t.checkRequests(r, without)
 }
 
-func (t *learner) preview(ctx context.Context) (Preview, error) {
+func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, _ *observation, _ error) {
 	without, baseline, err := t.runInOne(ctx)
 	if err == nil && baseline == nil {
 		if without, err = t.learnIdle(ctx, nil); err == nil {
@@ -137,17 +156,16 @@ func (t *learner) preview(ctx context.Context) (Preview, error) {
 		}
 	}
 	if err != nil {
-		return Preview{}, err
+		return Preview{}, e, nil, err
 	}
 	h, e, hide := baseline.History, t.experimentsOf(without, baseline), t.system.Conceal
 	e.Later, e.Known = h, t.system.Knowledge(h)
 	model := judge.Learn(e)
 	e.Two = h // a try will make that run, and then plan races
-	pl := plan.New(t.job, t.system.Loaded, e)
-	if err := cmp.Or(t.checkPayments(h, pl.Heartbeats), t.checkOutcome(h, without)); err != nil {
-		return Preview{}, err
+	if err := cmp.Or(t.checkPayments(h, t.job.HeartbeatsIn(e.Start, e.Restart)), t.checkOutcome(h, without)); err != nil {
+		return Preview{}, e, nil, err
 	}
-	p := Preview{Job: t.job.Name, NeverCalled: baseline.neverCalled, NotTested: slices.Concat(t.remarks.NotTested, t.unseen(baseline))}
+	p = Preview{Job: t.job.Name, NeverCalled: baseline.neverCalled, NotTested: slices.Concat(t.remarks.NotTested, t.unseen(baseline))}
 	for _, op := range h.Operations {
 		if op.Sending > 0 {
 			p.Requests = append(p.Requests, op.Label()+": "+op.StatusText())
@@ -179,12 +197,12 @@ func (t *learner) preview(ctx context.Context) (Preview, error) {
 			list[i] = hide(list[i])
 		}
 	}
-	t.estimate(&p, pl, baseline.took, without.startCost)
-	return p, nil
+	t.startCost = without.startCost
+	return p, e, baseline, nil
 }
 
 // estimate counts the faults, and their time from that of one run and of its start.
-func (t *learner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
+func (t *runner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
 	const experiments = 8 // those without a fault, and the control runs
 	total, isWarm := experiments*run, !t.options.Cold && start >= slowStart && pl.WhyCold() == ""
 	for _, each := range pl.Applicable() {

@@ -130,7 +130,7 @@ func (o Options) shareOfTime(jobs int) (isUp func() bool) {
 func (t *runner) onlyBegun(faults []verdict.Fault, wishes []verdict.Wish, begun map[string]bool) (kept []verdict.Fault) {
 	for _, f := range faults {
 		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool { return w.Fault == f.Key && !begun[w.Key] && (w.IsFirstRun() || w.IsRedone) })
-		if !isLeft || f.Kind == "" {
+		if !isLeft && (f.Follows == "" || begun[f.Key]) || f.Kind == "" {
 			kept = append(kept, f)
 		} else {
 			t.saved.index.OutOfTime = append(t.saved.index.OutOfTime, f.Key)
@@ -233,7 +233,7 @@ func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
 
 // chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks.
 func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Planned, tell.Remarks) {
-	remarks.NotTested = slices.Clone(remarks.NotTested)
+	remarks.NotTested = slices.Concat(remarks.NotTested, pl.Unmet)
 	all := t.options.InShard(pl.Applicable())
 	leaveOut := func(why string, unwanted func(plan.Planned) bool) {
 		if left := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return !unwanted(p) }); len(left) > 0 {

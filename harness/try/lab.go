@@ -23,7 +23,13 @@ func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experime
 	if known := knownResult(pl, e); known != nil {
 		return known, nil
 	}
-	return t.runValue(ctx, stepsOf(pl, e), nil)
+	return t.runValue(ctx, stepsOf(pl, e), func(s *scenario.Scenario) {
+		if e.Later && pl.Experiments.OneSetup {
+			s.Clock.Pause = pl.Baseline().Start.Sub(pl.Experiments.Later.Start).Abs()
+		} else if e.Later && !t.date.IsZero() {
+			s.Clock.Start = s.Clock.Start.Add(otherDate)
+		}
+	})
 }
 
 // knownResult returns the result of an experiment that needs no run, or nil.
@@ -32,9 +38,10 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
 	})
 	switch {
+	case e.With != "" || e.At != 0:
 	case len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests): // only a client's requests can be withheld
 		return &observation{}
-	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0:
+	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0 && len(pl.Job.After) == 0:
 		return observed(pl.Experiments.Start)
 	case e.Jobs != nil && !pl.Job.IsAdded(): // each run is a job, and all are alike
 		return observed(pl.Experiments.Two)
@@ -45,14 +52,19 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
 // weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
-	return pl.Job.Requests && e.Refuse == "" && !e.Apart && e.Lasts+e.Delay == 0 && knownResult(pl, e) == nil
+	return pl.Job.Requests && e.Refuse+e.With == "" && e.At == 0 && !e.Apart && e.Lasts+e.Delay == 0 && knownResult(pl, e) == nil
 }
 
 func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 	return func(s *plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())
-		s.Thorough, s.Until = e.Lasts > 0, e.Lasts
+		s.Thorough, s.Until, s.ForTwo = e.Lasts > 0, e.Lasts, e.Jobs != nil && !e.Apart
+		if e.Renumbered {
+			s.BeforeJob = []scenario.Step{probe(skipIDs).step()}
+		}
 		switch {
+		case e.With != "" || e.At != 0:
+			pl.WriteOrder(s, e)
 		case e.Delay > 0:
 			s.Add("advance", &step.Advance{By: e.Delay, Pause: true})
 			s.Open(1)

@@ -42,6 +42,7 @@ type learner struct {
 	*runner
 	remarks tell.Remarks
 	doubts  []string
+	before  history.History // see core.Samples.Before
 }
 
 // idle is what the workers do without a job: at their first start, and after a restart.
@@ -170,7 +171,7 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observat
 
 func (t *learner) experimentsOf(without idle, baseline *observation) judge.Experiments {
 	e := judge.Experiments{Noun: t.job.Noun, Samples: core.Samples{
-		Start: without.start, Restart: without.restart, Baseline: baseline.History, Added: baseline.added,
+		Start: without.start, Restart: without.restart, Before: t.before, Baseline: baseline.History, Added: baseline.added,
 		Job: t.job.TextIn(baseline.History), Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
 	}}
 	if t.job.IsMarked() {
@@ -444,10 +445,43 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*observation, 
 		return t.runBaseline(ctx, without)
 	}
 	r.added = added.transactions
-	if err := t.checkBaseline(r, without); err != nil {
+	err = t.checkBaseline(r, without)
+	isIgnored := errors.As(err, new(ignoredJob))
+	switch {
+	case (isIgnored || err == nil && t.options.Jobs.Len() > 1) && t.worksItself(r.History):
+		t.job.Works, t.job.Requests, t.job.Senders = true, true, nil
+		t.say("its command does the work itself, so that gets the faults")
+		t.arrange(t.job.Servers)
+		if err := t.system.AddServers(nil, t.job.Name); err != nil {
+			return nil, err
+		}
+		return t.runBaseline(ctx, without)
+	case isIgnored && !t.job.IsSlow && t.job.IsAdded() && t.job.Guessed == "" && !t.date.IsZero() && !without.exits():
+		t.job.IsSlow = true // a timer may need many ticks, or a cron line its very minute
+		if r, slowErr := t.runBaseline(ctx, without); slowErr == nil {
+			t.say("your programs take the job only if the first minutes pass without a jump, so each run takes longer")
+			return r, nil
+		}
+		t.job.IsSlow = false
+	}
+	if err != nil {
 		return nil, err
 	}
 	return r, nil
+}
+
+// worksItself reports whether the command of the job does more than to add one. It sends no request then, and calls a service. Beside other
+// jobs, it is enough that it changes a row after a read.
+func (t *learner) worksItself(h history.History) bool {
+	own := h.Of(history.WorkerID{Worker: plan.JobProgram, Incarnation: 1})
+	if t.job.Works || t.options.Scenario != nil || own.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall }) {
+		return false
+	}
+	return own.Any(plan.IsServiceChange) || t.options.Jobs.Len() > 1 && own.Any(func(write *history.Operation) bool {
+		return plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete") && own.Any(func(read *history.Operation) bool {
+			return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
+		})
+	})
 }
 
 // checkBaseline rejects a run in which the workers have not done the job.
@@ -497,10 +531,10 @@ func (t *learner) checkBaseline(r *observation, without idle) error {
 // tookJob reports whether the workers have changed something more often than they do without the job.
 func (t *learner) tookJob(h history.History, without idle) bool {
 	heartbeats, anyway := without.restart.Heartbeats(), map[string]int{}
-	for _, each := range plan.ChangesOf(without.start, heartbeats) {
+	for _, each := range plan.ChangesOf(map[bool]history.History{false: without.start, true: without.restart}[len(t.job.After) > 0], heartbeats) {
 		anyway[each.Shape]++
 	}
-	return slices.ContainsFunc(plan.ChangesOf(t.job.UnderTest(h), heartbeats), func(each plan.Change) bool {
+	return slices.ContainsFunc(plan.ChangesOf(plan.AfterPreparation(t.job.UnderTest(h)), heartbeats), func(each plan.Change) bool {
 		anyway[each.Shape]--
 		return anyway[each.Shape] < 0 || !t.job.IsAdded()
 	})
@@ -544,6 +578,10 @@ func (t *learner) jobAdvice(h history.History) (advice string) {
 // skippedIDs is how far each sequence is moved for the renumbered run. It is odd, and fits into the smallest columns.
 const skippedIDs = 37
 
+func skipIDs(ctx context.Context, fx *fixture.Fixture) error {
+	return fixture.SkipIDs(ctx, fx, skippedIDs)
+}
+
 // runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
 func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	t.options.Stage("running the job again, and two jobs")
@@ -555,9 +593,8 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 		return err
 	})
 	group.Go(func() error {
-		skip := probe(func(ctx context.Context, fx *fixture.Fixture) error { return fixture.SkipIDs(ctx, fx, skippedIDs) })
 		renumbered, err := t.runValue(during, func(s *plan.Script) {
-			s.BeforeJob = []scenario.Step{skip.step()}
+			s.BeforeJob = []scenario.Step{probe(skipIDs).step()}
 			s.Open(1)
 		}, nil)
 		if err == nil { // it may have failed, if the job names an id

@@ -55,7 +55,8 @@ type observation struct {
 	added       map[string]int      // see judge.Experiments.Added
 	took        time.Duration       // in real time, without the setup
 	neverCalled []string            // see Preview
-	hasTables   bool                // see hasTables
+	hasTables   bool                // see tablesOf
+	tables      []string            // of the main database, as far as it can tell
 	files       []fixture.StoreFile // the embedded databases that the system lacks
 }
 
@@ -160,7 +161,9 @@ func (t *runner) observe(
 	var running *fixture.Fixture
 	var began time.Time
 	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
-		running, r.hasTables = fx, t.options.Scenario == nil && !t.system.HasLearnt && hasTables(during, fx)
+		if running = fx; t.options.Scenario == nil && !t.system.HasLearnt {
+			r.tables, r.hasTables = tablesOf(during, fx)
+		}
 		if !t.system.HasLearnt {
 			began = realtime.Now()
 			t.watchLanguages(fx)
@@ -196,7 +199,11 @@ func (t *runner) observe(
 	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Text == errDecided.Error() }); at >= 0 {
 		result.Entries, r.Complete = slices.Delete(result.Entries, at, at+1), true
 	}
-	r.History = result.History.WithKnownReads()
+	r.History = result.History.WithKnownReads().Edit(func(op *history.Operation) {
+		if t.job.Prepares(op.Worker) { // its requests are none of this job's
+			op.Sending = 0
+		}
+	})
 	r.History.Steps = slices.DeleteFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == probeKind })
 	if running != nil {
 		r.refused = running.RefusedConnections()
@@ -204,8 +211,10 @@ func (t *runner) observe(
 		r.refused = append(r.refused, call)
 	}
 	r.Problem = r.problem(result)
-	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Kind == report.Held }); at >= 0 {
-		r.WasHeld, r.Held = true, result.History.Events()[result.Entries[at].Event-1].ID
+	for _, entry := range result.Entries { // if a meeting holds two, the last is its point
+		if entry.Kind == report.Held {
+			r.WasHeld, r.Held = true, result.History.Events()[entry.Event-1].ID
+		}
 	}
 	r.FailsACheck = slices.ContainsFunc(result.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
 	return r
@@ -303,6 +312,9 @@ func (t *runner) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
 	s.Settle()
 	result := &scenario.Scenario{
 		ID: text("tried"), Title: "what is left", Deadline: t.limits.Deadline, Patience: patience, Steps: s.Steps,
+	}
+	if t.job.IsSlow {
+		result.Patience = plan.TrueMinutes
 	}
 	if t.options.Scenario != nil {
 		result.Clock, result.Services = t.options.Scenario.ClockOf(), t.options.Scenario.Services

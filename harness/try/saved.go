@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -69,7 +70,31 @@ type savedJob struct {
 	Name, Noun, Database, Guessed string
 	SQL                           []string
 	Senders, Servers              []string
-	Requests, Once                bool
+	Requests, Once, Works, IsSlow bool
+	After                         []savedJob
+}
+
+func savedJobOf(j plan.Job) savedJob {
+	s := savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once, j.Works, j.IsSlow, nil}
+	for _, before := range j.After {
+		s.After = append(s.After, savedJobOf(before))
+	}
+	return s
+}
+
+// restore returns the job as the experiments have left it.
+func (s savedJob) restore(options Options) (plan.Job, error) {
+	j, err := options.JobNamed(s.Name)
+	if j.Senders = s.Senders; options.Scenario != nil {
+		j = j.WithoutSenders(s.Senders)
+	}
+	j.Noun, j.Database, j.Guessed, j.Requests, j.Once, j.Works, j.IsSlow = s.Noun, s.Database, s.Guessed, s.Requests, s.Once, s.Works, s.IsSlow
+	copy(j.SQL[:], s.SQL)
+	for _, each := range s.After {
+		before, _ := each.restore(options) // only a scenario can be invalid, and that follows no job
+		j.After = append(j.After, before.Named())
+	}
+	return j, err
 }
 
 const indexFile = "try"
@@ -155,7 +180,7 @@ func (s *saved) noteLessons(t learnt) (err error) {
 	j, e := t.job, t.lessons.Experiments
 	s.index.Options, s.index.Date, s.index.Remarks = t.options, t.date, t.lessons.Remarks
 	s.index.Deadline, s.index.Needs = t.limits.Deadline, t.lessons.Needs
-	s.index.Job = savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once}
+	s.index.Job = savedJobOf(j)
 	for _, each := range t.options.Jobs.Entries {
 		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
 	}
@@ -317,6 +342,8 @@ func (l *Last) open() (Options, *project.System, error) {
 type Acceptance struct {
 	// Findings and Questions are the names that were saved.
 	Findings, Questions []string
+	// Covers has, by name, what passes from now on: "after error at smtp: smtp.send: fewer".
+	Covers map[string][]string
 	// Untried is how many faults the try has left out.
 	Untried int
 }
@@ -329,6 +356,7 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 		return result, err
 	}
 	var existing []string
+	result.Covers = map[string][]string{}
 	entries := map[string]scenario.Acceptance{}
 	for _, s := range l.saved {
 		facts, err := s.facts()
@@ -352,7 +380,9 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 				for _, each := range known.After[trigger] {
 					summaries = append(summaries, system.Conceal(each))
 				}
-				entry.After.Set(trigger, slices.Compact(slices.Sorted(slices.Values(summaries))))
+				summaries = slices.Compact(slices.Sorted(slices.Values(summaries)))
+				entry.After.Set(trigger, summaries)
+				result.Covers[name] = append(result.Covers[name], "after "+trigger+": "+strings.Join(summaries, "; "))
 			}
 			if entries[name] = entry; slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return f.Name == name }) {
 				result.Findings = append(result.Findings, name)
@@ -384,21 +414,15 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 	}
 	system.HasLearnt = true
 	var jobs []learnt
-	for i, name := range options.JobNames() {
+	for i := range options.JobNames() {
 		index := l.saved[i].index
 		t := &runner{options: options, shared: shared, system: system, date: index.Date, saved: l.saved[i], isRepeat: true}
-		if t.job, err = options.JobNamed(name); err != nil {
+		if t.job, err = index.Job.restore(options); err != nil {
 			return tell.Report{}, project.NeedsInput{Reason: err}
 		}
 		t.meter.needs = index.Needs
 		t.setLimits(index.Deadline)
-		j := index.Job
-		if t.options.Scenario != nil {
-			t.job = t.job.WithoutSenders(j.Senders)
-		}
-		t.job.Noun, t.job.Database, t.job.Guessed, t.job.Requests, t.job.Once = j.Noun, j.Database, j.Guessed, j.Requests, j.Once
-		copy(t.job.SQL[:], j.SQL)
-		t.arrange(j.Servers)
+		t.arrange(index.Job.Servers)
 		system.Publish(index.Facts.Experiments.Baseline)
 		jobs = append(jobs, learnt{t, lessons{Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts}})
 	}

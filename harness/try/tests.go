@@ -2,6 +2,7 @@ package try
 
 import (
 	"cmp"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -47,6 +48,9 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 	if d.Shape == judge.Rival {
 		checks = errorChecks(run.History)
 	}
+	if len(run.Serial) > 0 {
+		checks = []scenario.Step{anyOrder(run.Serial, checks)}
+	}
 	var second []judge.Expectation
 	if guards && pl.RanTwoJobs() && t.job.IsMarked() {
 		second = test.AfterSecondJob
@@ -77,8 +81,39 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
 	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", t.job.Noun, 1) +
 		", although the " + map[bool]string{true: "sender", false: "worker"}[o.Place == plan.AtSender] + " " + o.Words
+	if o.Test == judge.Meeting {
+		s.Title = "it ends as one after the other, although the worker " + o.Words
+	}
 	s.ID, s.SystemName, s.Expect = text(test.Name), text(t.system.Loaded().Name.Value), checks
 	return s
+}
+
+// anyOrder returns the check that a meeting ends like one of the runs in which nothing overlaps. A fix may lead to any of them.
+func anyOrder(all []judge.Serial, otherwise []scenario.Step) scenario.Step {
+	group := &step.Any{}
+	for _, each := range all {
+		check := &step.Check{}
+		if each.Expectation.Group != "" {
+			check = checksOf([]judge.Expectation{each.Expectation})[0].Action.(*step.Check)
+		} else if each.Client != "" {
+			check.Requests, check.Field, check.Column = text(each.Client), "outcome", &[]yaml.Value{}
+			for _, outcome := range each.Outcomes {
+				*check.Column = append(*check.Column, yaml.Value{Data: outcome})
+			}
+		} else {
+			continue
+		}
+		if !slices.ContainsFunc(group.Of, func(other step.Check) bool { return reflect.DeepEqual(other, *check) }) {
+			group.Of = append(group.Of, *check)
+		}
+	}
+	switch len(group.Of) {
+	case 0:
+		return otherwise[0]
+	case 1:
+		return scenario.Step{Kind: "check", Action: &group.Of[0]}
+	}
+	return scenario.Step{Kind: "any", Action: group}
 }
 
 // saveTests writes the test of each finding, and returns their files.

@@ -135,14 +135,15 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 	}
 	var earlier *lessons
 	today := realtime.Now()
-	for _, name := range options.JobNames() {
+	all := map[string]learnt{}
+	for _, name := range options.InOrder() {
 		t, err := newRunner(ctx, shared, system, options, name, today)
 		if err != nil {
 			return nil, err
 		}
 		job := learnt{runner: t}
 		if err = os.MkdirAll(t.saved.path, 0o700); err == nil {
-			job.lessons, err = (&learner{runner: t}).learn(ctx, earlier)
+			job.lessons, err = t.following(all[options.After[name]]).learn(ctx, earlier)
 		}
 		if err == nil {
 			err = t.saved.noteLessons(job)
@@ -150,9 +151,35 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 		if err != nil {
 			return nil, t.ofJob(err)
 		}
-		jobs, earlier = append(jobs, job), &job.lessons
+		all[name], earlier = job, &job.lessons
+	}
+	for _, name := range options.JobNames() {
+		jobs = append(jobs, all[name])
 	}
 	return jobs, nil
+}
+
+// following returns the learner of a job that follows another one. That is the zero value if it follows none.
+func (t *runner) following(before learnt) *learner {
+	if before.runner != nil {
+		t.job.After = append(slices.Clone(before.job.After), before.job.Named())
+	}
+	return &learner{runner: t, before: before.lessons.Experiments.Baseline}
+}
+
+// plansOf returns the plan of each job, with its meetings.
+func plansOf(jobs []learnt) (plans []*plan.Plan) {
+	for _, t := range jobs {
+		e := t.lessons.Experiments
+		e.Known, e.Rivals = t.system.Knowledge(e.Baseline), nil
+		plans = append(plans, plan.New(t.job, t.system.Loaded, e))
+	}
+	for i, pl := range plans {
+		pl.Meet(slices.DeleteFunc(slices.Clone(plans), func(other *plan.Plan) bool {
+			return slices.Index(plans, other) <= i && other.Job.Predecessor() != pl.Job.Name
+		}))
+	}
+	return plans
 }
 
 func newRunner(ctx context.Context, shared *prepare.Shared, system *project.System, o Options, job string, today time.Time) (t *runner, err error) {
@@ -189,11 +216,12 @@ func open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
 	var parts []tell.Part
 	var accepted []string
-	outlines := jobs[0].readPoints()
+	outlines, plans := jobs[0].readPoints(), plansOf(jobs)
 	for i, t := range jobs {
-		e := t.lessons.Experiments
-		e.Known = t.system.Knowledge(e.Baseline)
-		pl := plan.New(t.job, t.system.Loaded, e)
+		pl := plans[i]
+		for _, other := range jobs { // a meeting has the programs of two jobs
+			t.saved.index.Locatable = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.saved.index.Locatable, other.saved.index.Locatable))))
+		}
 		t.job = pl.Job
 		if !t.isRepeat && outlines != nil { // in a project's first try, nothing has changed
 			t.saved.index.Changed = pl.ChangedSince(outlines[t.job.Name], t.system.Conceal)

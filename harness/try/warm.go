@@ -155,7 +155,7 @@ func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict
 		r.Control = new(b.control(ctx, in))
 	default:
 		p, jobs := b.faults[w.Key], 1
-		if p.Test == judge.Race {
+		if p.Test == judge.Race || p.Test == judge.NextJob {
 			jobs = 2
 		}
 		r = b.runSteps(ctx, in, jobs, func(s *plan.Script) { p.Write(s, string(p.Phase)) })
@@ -192,7 +192,7 @@ func (b *batches) start(ctx context.Context, in *batch) {
 		s.StartWorkers()
 		s.Add("wait", &step.Wait{Rest: true, Quiet: plan.Moment})
 		steps += len(s.Steps)
-		s.AddJob(1) // for the plan, which then has its program
+		b.plan.AddAllJobs(s)
 	})
 	start.Steps = start.Steps[:steps]
 	in.programs, in.failure = harness.StartWarm(ctx, b.shared, start)

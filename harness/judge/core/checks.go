@@ -10,9 +10,11 @@ import (
 
 // The names of the checks. A question about what one has found ends with its name, as in tickets.status:unpaid.
 const (
-	Unpaid = "unpaid"
-	Twice  = "twice"
-	Batch  = "batch"
+	Unpaid   = "unpaid"
+	Twice    = "twice"
+	Batch    = "batch"
+	Next     = "next"
+	Rejected = "rejected"
 )
 
 // CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end
@@ -54,7 +56,7 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
-	own := groupsOf(filter(m.OfJob(m.Usual), func(f *Fact) bool { return f.Added && !f.IsTransient() && !m.IsUneven(f.Group) }))
+	own := groupsOf(filter(m.beyond(m.Usual, m.Empty), func(f *Fact) bool { return f.Added && !f.IsTransient() && !m.IsUneven(f.Group) }))
 	for _, group := range keysOf(own) {
 		one, got := own[group], run.Lasting(group)
 		f, count, wanted := one[len(one)-1], len(got), len(m.Usual.Lasting(group))+len(one)
@@ -63,7 +65,7 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 		}
 		missing, _ := Unmatched(one, got, m.Equal)
 		switch isFirstOnly := count <= wanted-len(one) && len(missing) == 0; {
-		case isFirstOnly && len(m.Idle.Lasting(group)) >= count && !m.Seeded && !slices.ContainsFunc(one, m.IsMarked): // it comes anyway, as telemetry does
+		case isFirstOnly && len(m.Empty.Lasting(group)) >= count && !m.Seeded && !slices.ContainsFunc(one, m.IsMarked): // it comes anyway, as telemetry does
 		case count > wanted && f.Call != nil:
 			all = append(all, Difference{Got: got[count-1]})
 		case count < wanted && (f.Call != nil || like != nil || isFirstOnly && slices.ContainsFunc(one, m.IsMarked)):

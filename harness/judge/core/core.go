@@ -8,10 +8,11 @@
 //  2. values.go learns which values differ between runs without a fault, and says when two of those are alike.
 //  3. compare.go pairs the facts of two ends. symbols.go checks that each id refers to the same thing in both, and
 //     replies.go what the clients were told.
-//  4. Each rule_*.go excuses one kind of difference. checks.go judges the runs for which no allowed end can exist.
+//  4. Each rule_*.go excuses one kind of difference. checks.go and next_job.go judge the runs for which no allowed end can exist.
 package core
 
 import (
+	"maps"
 	"slices"
 	"sync"
 
@@ -26,6 +27,10 @@ type Samples struct {
 	// Baseline is a run with the job. Later is the same at another date. In Renumbered, each sequence of ids starts
 	// elsewhere. Two has twice the work. The last two may be empty.
 	Baseline, Later, Renumbered, Two history.History
+	// Before is the baseline of the job that this one follows; empty if it follows none. The runs with the job have that one too.
+	Before history.History `json:",omitzero"`
+	// Other is set if Baseline has two different jobs. It has the samples with these in the other order.
+	Other *Samples `json:"-"`
 	// Job is the text of the job: its SQL, its command and its requests. Marks are the words of it that another job lacks.
 	Job   string
 	Marks []string
@@ -41,8 +46,10 @@ type Samples struct {
 // Model is what the samples have taught. It is safe for concurrent use.
 type Model struct {
 	Samples
-	// Usual is the end of Baseline, Again that of Later, and Idle that of Start.
-	Usual, Again, Idle *End
+	// Usual is the end of Baseline, Again that of Later, and Empty that of Start. Idle is the end without the job: that of
+	// Before, or else Empty.
+	Usual, Again, Empty, Idle *End
+	renumbered                *End
 
 	background background
 	expiring   map[string]bool // groups whose rows are deleted when they are old
@@ -63,15 +70,22 @@ func Learn(s Samples) *Model {
 	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
 	m.learnBackground()
 	m.learnExpiring()
-	m.Usual, m.Again, m.Idle = m.EndOf(s.Baseline), m.EndOf(s.Later), m.EndOf(s.Start)
-	renumbered := m.EndOf(s.Renumbered)
-	for _, f := range slices.Concat(m.Usual.All, renumbered.All, Facts(s.Two)) {
+	m.Usual, m.Again, m.renumbered, m.Empty = m.EndOf(s.Baseline), m.EndOf(s.Later), m.EndOf(s.Renumbered), m.EndOf(s.Start)
+	if m.Idle = m.Empty; len(s.Before.Workers) > 0 {
+		m.Idle = m.EndOf(s.Before)
+	}
+	if s.Other != nil { // each order may leave facts that the other lacks
+		other := Learn(*s.Other)
+		maps.Copy(m.background.own, other.background.own)
+		m.Usual, m.Again, m.renumbered = m.Usual.with(other.Usual), m.Again.with(other.Again), m.renumbered.with(other.renumbered)
+	}
+	for _, f := range slices.Concat(m.Usual.All, m.renumbered.All, Facts(s.Two)) {
 		for name, value := range f.Final() {
 			m.notID[field{f.Group, name}] = m.notID[field{f.Group, name}] || value != f.ID
 		}
 	}
-	m.learnValues(m.Usual, m.Again, renumbered)
-	m.learnLinks(m.Usual, m.Again, renumbered)
+	m.learnValues(m.Usual, m.Again, m.renumbered)
+	m.learnLinks(m.Usual, m.Again, m.renumbered)
 	return m
 }
 

@@ -84,10 +84,17 @@ func (e *End) Facts() (all []*Fact) {
 	return all
 }
 
-// OfJob returns the facts of an end that a run without a job lacks.
-func (m *Model) OfJob(e *End) []*Fact {
-	own, _ := Unmatched(e.Facts(), m.Idle.Facts(), func(a, b *Fact) bool { return !m.Seeded && m.Equal(a, b) })
+// OfJob returns the facts of an end that a run without the job lacks.
+func (m *Model) OfJob(e *End) []*Fact { return m.beyond(e, m.Idle) }
+
+func (m *Model) beyond(e, without *End) []*Fact {
+	own, _ := Unmatched(e.Facts(), without.Facts(), func(a, b *Fact) bool { return !m.Seeded && m.Equal(a, b) })
 	return own
+}
+
+// with returns an end that has the facts of another one too.
+func (e *End) with(other *End) *End {
+	return &End{e.History, slices.Concat(e.All, other.All), groupsOf(slices.Concat(e.Facts(), other.Facts())), slices.Concat(e.Replies, other.Replies)}
 }
 
 // shortestLife is how long a row must have rested before its removal is an expiry. It is longer than a program works on

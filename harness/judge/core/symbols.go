@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -36,6 +38,8 @@ func (m *Model) symbolsOf(f *Fact) map[place]string {
 		for _, word := range wordsOf(value) {
 			if at.skipped++; v.fixed[word] && !history.HasDigit(word) {
 				at.fixed, at.skipped = at.fixed+1, 0
+			} else if _, err := strconv.ParseFloat(word, 64); err == nil && strings.Contains(word, ".") { // a measurement, such as a duration
+				continue
 			} else if !v.fixed[word] && (f.Kind != ReplyKind || history.HasDigit(word)) { // a repeat may get other words
 				symbols[at] = word
 			}
@@ -138,8 +142,8 @@ func (p *pairing) forLinks(want *Fact, do func(at, there place, other *Fact, isS
 func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 	p.forLinks(want, func(at, there place, other *Fact, isShared bool) {
 		mine, theirs := p.symbols[got][at], p.symbols[p.partners[other]][there]
-		if mine == "" || theirs == "" {
-			return // a missing value is a difference by itself
+		if theirs == "" || mine == "" && (got.Final()[at.name] == "" || got.Kind == ReplyKind) {
+			return // a missing value is a difference by itself, and the reply to a repeat may say less
 		}
 		hasIt := slices.Contains(wordsOf(got.Final()[at.name]), theirs) || slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
 		if isShared && !hasIt && (at != there || p.repeated[at]) || !isShared && at == there && mine == theirs && want.Added {

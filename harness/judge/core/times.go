@@ -101,11 +101,16 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 		return c.lastStep.isLike(once.lastStep, 0) || once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
 	}
 	switch {
-	case got.whole.isLike(want.whole, 0) || followsClock && (v.isNearClock || !v.byStep):
+	case want.whole.length() != 0 && got.whole.isLike(want.whole, 0) || followsClock && (v.isNearClock || !v.byStep):
 		return true
 	case v.byStep && (!v.isNearClock || got.lead.isKnown()), more > 0 && isRenewed(got, want), more < 0 && isRenewed(want, got):
 		return false
 	}
-	// A date that is set from the clock can only be as much later as its write is.
-	return !v.isNearClock || !got.lead.isKnown() || later.Abs() <= delay.Abs()+day
+	if !got.lead.isKnown() || !v.isNearClock && !v.isDated {
+		return true
+	} else if !v.isNearClock { // such as the end of next year. It moves only with the day of its write, and in the same direction
+		days := got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))
+		return later.Abs() <= delay.Abs()+day || days > 0 && later > 0 || days < 0 && later < 0
+	}
+	return later.Abs() <= delay.Abs()+day // a date that is set from the clock can only be as much later as its write is
 }

@@ -26,6 +26,8 @@ type variety struct {
 	byStep, isNearClock bool
 	// anyWord is true if a generated word may lack a digit, as the name of a month does.
 	anyWord bool
+	// mayBeBare is true if some sample has no generated word.
+	mayBeBare bool
 }
 
 // IsGenerated reports whether a field of a group differs between the samples.
@@ -122,6 +124,13 @@ func (v *variety) learnWords(name string, samples ...[]*Fact) {
 		v.fixed[word] = count == len(samples) && !v.isOptional
 		v.anyWord = v.anyWord || !v.fixed[word] && !history.HasDigit(word)
 	}
+	v.mayBeBare = slices.ContainsFunc(samples, func(facts []*Fact) bool {
+		return !slices.ContainsFunc(keysOf(valuesOf(name, facts...)), v.hasGenerated)
+	})
+}
+
+func (v *variety) hasGenerated(text string) bool {
+	return slices.ContainsFunc(wordsOf(text), func(word string) bool { return !v.fixed[word] })
 }
 
 // clockTime matches a date or a time of day in a text. Its numbers would otherwise pass for ids and amounts.
@@ -136,13 +145,13 @@ func (m *Model) Alike(want, got *Fact, name string) bool {
 	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
 	_, isNumber := Number(a)
 	switch wanted, moves := want.Moves(name), got.Moves(name); {
-	case m.isID(want, name) && got.ID != "":
+	case m.isID(want, name) && got.ID != "" && (v != nil || isNumber || want.Kind != history.RowEffect): // a word as a key is a value like any other
 		return m.isID(got, name)
 	case a == b || canonical(a) == canonical(b) || !want.Added && wanted+moves == 0:
 		return true
 	case v == nil || a == "" || b == "":
 		return v != nil && v.isOptional
-	case want.IsStamp(name) && m.Declared(want, name) != Result && !DateOf(b).IsZero():
+	case want.IsStamp(name) && m.Declared(want, name) != Result && !DateOf(b).IsZero() && (got.Added && wanted == 0 || moves > 0 || got.IsStamp(name)):
 		return true
 	case !want.Added && moves == 0:
 		return want.States[0][name] == a
@@ -156,6 +165,9 @@ func (m *Model) Alike(want, got *Fact, name string) bool {
 		isSameDay := !written.IsZero() && written.Equal(got.courseOf(name).lead.from.Truncate(day))
 		hasOtherMoves := float64(moves-wanted)*(math.Abs(got.Distance(name))-math.Abs(want.Distance(name))) > 0
 		return history.HasDigit(b) && !hasOtherMoves && !(v.isDated && (isSameDay || m.Declared(want, name) == Result))
+	}
+	if !v.mayBeBare && v.hasGenerated(a) && !v.hasGenerated(b) { // a link has lost its code
+		return false
 	}
 	words := wordsOf(b) // a random id may have no digit by chance, but then it has the usual length
 	return !slices.ContainsFunc(wordsOf(a), func(word string) bool { return v.fixed[word] && !slices.Contains(words, word) }) &&

@@ -41,6 +41,16 @@ var checkThenAct = Mistake{
 		return r.advise("both look whether the work is done before either has saved that, so both do it",
 			lockFix(shown[0], "lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index"), shown...)
 	},
+	inMeeting: func(r *run, m meeting) *Diagnosis {
+		read, write := r.staleReadIn(m)
+		if undone, _, _ := r.undoneIn(m); undone != nil || read == nil {
+			return nil
+		}
+		own := first(m.after, func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.Kind == history.Query }).statement(read.Object)
+		return r.advise("one side decides by what it has read, and does not see "+words(write)+" that the other makes meanwhile",
+			lockFix(read, "on both sides, lock a row that they share, with select … for update, and check only after that. Keep the lock until the change is committed"),
+			read, m.held, own, write)
+	},
 	Page: Page{
 		Summary: "Two workers pass the same check before either has saved its change",
 		Text: `

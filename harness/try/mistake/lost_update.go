@@ -19,6 +19,15 @@ var lostUpdate = Mistake{
 		return r.advise("both read the same value of "+r.harm.Name+", and the second write overwrites the first",
 			lockFix(shown[1], "change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write"), shown...)
 	},
+	inMeeting: func(r *run, m meeting) *Diagnosis {
+		write, other, column := r.undoneIn(m)
+		if write == nil {
+			return nil
+		}
+		read := r.readBefore(m.held, write.Writes...)
+		return r.advise("one side reads "+column+", the other changes it, and the first then saves a value that rests on the old one",
+			lockFix(read, "save only the columns that you change, and a number as set n = n - 1. Or read the row with select … for update, in one transaction with the write"), write, read, other)
+	},
 	Page: Page{
 		Summary: "Two workers read the same value, and one overwrites the other's change",
 		Text: `

@@ -20,6 +20,8 @@ type Mistake struct {
 	Name string
 	// check returns nil unless the run's operations show that this mistake has done the harm.
 	check func(r *run) *Diagnosis
+	// inMeeting takes the place of check if two different jobs have met. It is nil for most.
+	inMeeting func(r *run, m meeting) *Diagnosis
 	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
 	mends []string
 	// LosesOrRepeats is true if it can do both. These are then two findings, with two names.
@@ -34,7 +36,7 @@ var All = []Mistake{
 	noIdempotencyKey, newKeyPerAttempt, sharedKey, blindRetry, noDeduplication, noCheckpoint,
 	checkThenAct, lostUpdate, expiredLease, assumedOrder, publishBeforeCommit,
 	dualWrite, splitTransaction, earlyAck, orphanedJob,
-	swallowedError, noRetry, noTimeout, unknownAsFailure, uncheckedPayment,
+	swallowedError, noRetry, noTimeout, unknownAsFailure, uncheckedPayment, poisonJob,
 }
 
 // Named returns the mistake with a name.
@@ -69,13 +71,23 @@ func Diagnose(facts Run, harm judge.Harm) (found Diagnosis) {
 	}
 	r := newRun(facts, harm)
 	for _, m := range All {
-		if d := m.check(r); d != nil && found.Mistake != "" {
+		if d := m.diagnose(r); d != nil && found.Mistake != "" {
 			return Diagnosis{}
 		} else if d != nil {
 			found, found.Mistake = *d, m.Name
 		}
 	}
 	return found
+}
+
+func (m Mistake) diagnose(r *run) *Diagnosis {
+	switch {
+	case r.Test == judge.Meeting && m.inMeeting != nil:
+		return m.inMeeting(r, r.meeting())
+	case r.Test == judge.Meeting, r.Test == judge.NextJob != (m.Name == poisonJob.Name): // the operations of two jobs would mislead it
+		return nil
+	}
+	return m.check(r)
 }
 
 // advise words a diagnosis. In its texts, JOB stands for the job's noun. Operations may be nil.

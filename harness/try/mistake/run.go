@@ -140,6 +140,8 @@ func words(op *history.Operation) string {
 		return "the message to " + op.Object
 	case len(op.Writes) > 0:
 		return "the write to " + op.Writes[0]
+	case op.Access == history.Reads || op.Access == history.Locks:
+		return "the read of " + cmp.Or(op.Object, op.Server)
 	}
 	return "the write to " + op.Server
 }

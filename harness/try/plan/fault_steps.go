@@ -179,7 +179,7 @@ func raceSecondJob(s *Script, p Point) {
 	if !s.twoAtOnce {
 		s.AddJob(2)
 	}
-	if !p.isServed() {
+	if !p.isServed() && p.Origin != JobProgram {
 		startSecond(s, p)
 	}
 	if p.Delivery != nil {
@@ -299,6 +299,13 @@ func SendNext(s *Script, p Point) {
 		}
 	}
 	s.Add("send", send)
+	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+	release(s, p)
+}
+
+// hangUp ends the client, which closes its connection, and lets the server notice that.
+func hangUp(s *Script, p Point) {
+	s.Add("kill", &step.Kill{Target: step.Target{Worker: text(JobProgram)}})
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	release(s, p)
 }

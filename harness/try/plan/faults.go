@@ -68,6 +68,9 @@ const (
 	Frozen       = "frozen"
 	Race         = "race"
 	SenderKilled = "sender-killed"
+	NextJob      = "next-job"
+	Refused      = "refused"
+	HangUp       = "hang-up"
 
 	KilledAfterReply = "killed-after-reply"
 	SenderSlow       = "sender-slow"
@@ -162,6 +165,7 @@ var Faults = []Fault{
 		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
 	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
 		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+	meetsJob, taskMeetsRequest, requestMeetsTask, timeMeetsJob, jobMeetsTime,
 	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRace, prefers: isCommit, Phase: history.Request,
 		steps: raceSecondJob,
 		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
@@ -216,6 +220,13 @@ var Faults = []Fault{
 		Words: "loses its connection before this is saved", shows: "takes it for saved"},
 	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRaceAlone, Phase: history.Request, steps: addSecondJob, oneWorker: true,
 		Test: judge.Race, Words: "is slow here, and gets another job meanwhile", shows: "marks all jobs as done, also the new one"},
+	{FaultName: HangUp, at: atCall | atPeer, only: keepsClientWaiting, Phase: history.Reply, steps: hangUp,
+		Words: "is about to get the reply when its client goes away", shows: "a cancelled context leaves half"},
+	{FaultName: HangUp, at: AtWrite, only: followsChangeForClient, Phase: history.Request, steps: hangUp,
+		Words: "is about to save this when its client goes away", shows: "a cancelled context leaves half"},
+	{FaultName: Refused, at: atCall, only: mayBeRejected, steps: reject, Test: judge.NextJob,
+		Words: "is refused for good, with 400 or 554, and then gets another job", shows: "one bad job blocks all others"},
+	nextJob,
 	{FaultName: LateCommit, at: atJob, steps: commitLate,
 		Test: judge.Race, Words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
 }
@@ -348,10 +359,12 @@ func mayRace(pl *Plan, p Point) bool { return p.mayBeStale() && pl.hasRival() }
 
 // mayRaceAlone leaves out a request, whose race has only one server anyway.
 func mayRaceAlone(pl *Plan, p Point) bool {
-	return !p.isServed() && (p.afterRead || p.IsCall()) && pl.hasRival()
+	return !p.isServed() && p.Origin != JobProgram && (p.afterRead || p.IsCall()) && pl.hasRival()
 }
 
-func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && pl.hasRival() }
+func mayRaceAfterTaking(pl *Plan, p Point) bool {
+	return p.takesJob && p.Origin != JobProgram && pl.hasRival()
+}
 
 func commitsAfterPush(_ *Plan, p Point) bool { return p.straddles }
 
@@ -379,7 +392,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
 	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	return p, inTransactions && pl.RanTwoJobs() && len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
+	return p, inTransactions && len(pl.Job.After) == 0 && pl.RanTwoJobs() && len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
 }
 
 // Planned is a fault at one point.
@@ -392,13 +405,20 @@ type Planned struct {
 	hasTwin bool
 	// Prompt starts a killed program again at once: see core.OldCopy.
 	Prompt bool
+	// Pair names the two jobs that meet, as in pay-beside-cancel; empty for any other fault.
+	Pair   string
+	orders []judge.Experiment // see judge.TestRun
+	// Follows is the key of the fault that it repeats before a second job comes; empty for any other fault.
+	Follows string
+	// of is the plan that has its point. That is another one if a meeting holds the rival.
+	of *Plan
 }
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	s.twoAtOnce = p.twoAtOnce || p.FaultName == Race && !p.oneWorker && s.Job.TakesOneAtATime
-	s.prompt = p.Prompt
-	if p.Phase != "" {
+	s.twoAtOnce = p.twoAtOnce || p.Test == judge.Race && p.FaultName == Race && !p.oneWorker && s.Job.TakesOneAtATime
+	s.prompt, s.ForTwo = p.Prompt, p.Test == judge.Race
+	if p.Phase != "" && p.Test != judge.Meeting {
 		s.HoldAt(p.Point, phase)
 	}
 	p.steps(s, p.Point)
@@ -459,6 +479,12 @@ func (pl *Plan) WithKey(key string) Planned {
 // points, so the first faults differ as much as they can.
 func (pl *Plan) placeFaults() (all []Planned) {
 	points := slices.Concat(pl.Points, pl.reads, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
+	points = slices.DeleteFunc(points, func(p Point) bool { return p.Replied() && p.Reply.Sequence <= pl.Baseline().Marked(prepared).After })
+	for i, p := range points {
+		if p.Place == atCall {
+			points[i].word = pl.wordOf(p)
+		}
+	}
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
 	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender }) {
 		points = append(points, p)
@@ -483,12 +509,13 @@ func (pl *Plan) placeFaults() (all []Planned) {
 			if f.isRedundant(p, points) {
 				p.dullness += dull
 			}
-			all = append(all, Planned{Fault: f, Point: p, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
+			all = append(all, Planned{Fault: f, Point: p, of: pl, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
 				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
 			})})
 		}
 	}
-	return inTurn(all)
+	all = inTurn(slices.Concat(all, pl.meetings(), pl.ownMeetings()))
+	return append(all, pl.withNextJob(all)...)
 }
 
 // Twins is the run with two jobs that have equal amounts. Like NoFault, it may have a finding by itself.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -24,6 +25,15 @@ type Job struct {
 	Command  string             // see ProgramOfJob
 	Requests bool               // that program is a client or a test of the workers, so they must start first
 	Guessed  string             // the table for which lostreply has made up the statements
+	Works    bool               // that program does the work itself, as a cron job does. It is under test, and is no sender
+	// After are the jobs that come before it, the first one first.
+	After []Job `json:"-"`
+	// As is the worker that runs its command beside another job, or before one. Alone, that is JobProgram.
+	As string
+	// IsInChain is true if it follows another job, or is followed.
+	IsInChain bool
+	// IsSlow is true if the workers take it only while time passes without a jump.
+	IsSlow bool
 	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
 	steps []scenario.Step
 
@@ -200,4 +210,42 @@ func (j Job) Follower() int {
 		return store.Twin
 	}
 	return 2
+}
+
+// Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
+func (j Job) Named() Job {
+	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) || slices.Contains([]string{prepared, idled, joined, history.NextMark}, j.Name) {
+		j.As = JobProgram + "-" + j.Name
+	}
+	return j
+}
+
+func (j Job) worker() string { return cmp.Or(j.As, JobProgram) }
+
+// Predecessor returns the name of the job that it follows, or "".
+func (j Job) Predecessor() string {
+	if len(j.After) == 0 {
+		return ""
+	}
+	return j.After[len(j.After)-1].Name
+}
+
+// Prepares reports whether a worker runs the command of a job that comes before this one.
+func (j Job) Prepares(worker string) bool {
+	return slices.ContainsFunc(j.After, func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) })
+}
+
+// The marks in a script.
+const (
+	prepared = "prepared" // the jobs before this one are done
+	idled    = "idled"    // time is about to pass
+	joined   = "joined"   // another job comes
+)
+
+// AfterPreparation returns a run without the operations up to the end of the jobs that come before this one.
+func AfterPreparation(h history.History) history.History {
+	begins := h.Marked(prepared).After
+	return h.Where(func(op *history.Operation) bool {
+		return begins == 0 || max(op.Request.Sequence, op.Reply.Sequence) > begins
+	})
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,6 +34,9 @@ func (pl *Plan) storeReads(baseline history.History, reads []*history.Operation,
 	for _, op := range reads {
 		store, _ := pl.Loaded().StoreOf(text(op.To))
 		shape, target := op.Shape(), op.To+" "+cmp.Or(op.Object, history.WithoutIDs(op.Item))
+		if statement, _ := op.Request.Content(); op.Transactional { // it may be the only read of another table
+			target += strings.Join(joinedTable.FindAllString(statement, -1), "")
+		}
 		at := slices.IndexFunc(chosen, func(other Change) bool { return other.Shape == target })
 		switch anyway[shape]--; {
 		case op.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" || op.Object+op.Item == "" || op.Observed || op.Blocking || op.Reply.ErrorCode != "":
@@ -59,7 +63,7 @@ func (pl *Plan) LeftOut() (lines []string) {
 		polls[op.Shape()] = true
 	}
 	labels := map[string]map[string]bool{}
-	for _, op := range pl.Job.UnderTest(pl.Baseline()).Operations {
+	for _, op := range AfterPreparation(pl.Job.UnderTest(pl.Baseline())).Operations {
 		if op.Kind == history.Exit || hasFault[op.ID] {
 			continue
 		}
@@ -71,6 +75,9 @@ func (pl *Plan) LeftOut() (lines []string) {
 	}
 	for _, why := range sortedKeys(labels) {
 		lines = append(lines, why+": "+strings.Join(sortedKeys(labels[why]), ", "))
+	}
+	if len(pl.strangers) > 0 {
+		lines = append(lines, "it shares no table, key or object with this job: a race with "+strings.Join(pl.strangers, ", "))
 	}
 	return lines
 }
@@ -91,3 +98,6 @@ func whyNoPoint(op *history.Operation, isPoll bool) string {
 	}
 	return hasNoFault
 }
+
+// joinedTable matches each table that a query names after its first.
+var joinedTable = regexp.MustCompile(`(?i)\bjoin\s+[\w."` + "`" + `]+`)

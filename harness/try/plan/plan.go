@@ -3,6 +3,7 @@
 //
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
 //   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
+//   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do. next_job.go adds a job after a fault
 //   - left_out.go says why each other operation gets no fault
 //   - faults.go lists the faults, fault_steps.go has their steps, and budget.go says which come first
 package plan
@@ -27,7 +28,11 @@ type Plan struct {
 	Requests      []*JobRequest
 	Points        []Point
 	Unreached     []string       // where no scenario can put a fault
+	Unmet         []string       // the pairs that share something, and do not meet
 	reads         []Point        // of stores
+	later         []Point        // in later runs of a program that exits. Only a meeting gets there
+	rivals        []*Plan        // see Meet
+	strangers     []string       // the names of the jobs that it would meet if they shared anything
 	reasons       map[int]string // why an operation is no point, by its ID
 	applicable    func() []Planned
 	model         func() *judge.Model
@@ -79,7 +84,7 @@ func (j Job) UnderTest(h history.History) history.History {
 // second job to another worker.
 func (pl *Plan) TakesOneAtATime() bool {
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return !p.Routine })
-	if at < 0 || !pl.RanTwoJobs() || pl.Job.Requests {
+	if at < 0 || !pl.RanTwoJobs() || pl.Job.Requests || len(pl.Job.After) > 0 {
 		return false
 	}
 	count := func(h history.History) int {
@@ -92,7 +97,10 @@ func (pl *Plan) TakesOneAtATime() bool {
 
 // RunOf returns what the judge must know about a run with a fault, beside its history.
 func (pl *Plan) RunOf(p Planned) judge.TestRun {
-	run := judge.TestRun{Test: p.Test, Told: p.told}
+	run := judge.TestRun{Test: p.Test, Told: p.told, Orders: p.orders}
+	if p.Test == judge.OneJob && pl.precedesRequest(p.Point) { // while it is held or down, the client goes on
+		run.Orders = pl.deferrals(p.Point, judge.Experiment{}, false)
+	}
 	if p.FaultName == SecondWorker && pl.Job.Once {
 		run.Test = judge.Race
 	}

@@ -32,6 +32,8 @@ const (
 	atQueue                         // no event, but the messages that the job has left in a broker
 	atBuyer                         // the payment on a service's own page
 	atStoreRead                     // the read of a table or a key that the job causes
+	atMeeting                       // a call, or a write that matters to another job
+	atOther                         // the point of another fault
 	atWebhooks                      // no event, but all that the services send
 )
 
@@ -40,7 +42,7 @@ func (p place) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job", "the buyer", "read of a store", "webhooks",
+		"the job", "the job", "the buyer", "read of a store", "call, shared write", "each point", "webhooks",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -55,8 +57,8 @@ type Point struct {
 	Place place
 	Event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
 	nth   int    // of the worker's events with this name, from 1
-	// sinceJob is true if nth leaves out those that come before the job's client. How many a start has may vary.
-	sinceJob bool
+	// since is the mark or the client from which nth counts; empty for the worker's start. How many events a start has may vary.
+	since string
 	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come too early.
 	BeforeJob bool
 
@@ -82,6 +84,8 @@ type Point struct {
 	Origin string
 	// Sequel is the event that shows that a worker has done the job from here on. It is empty if nothing is left to do.
 	Sequel string
+	// word is one that the call has only for the first job; empty if there is none.
+	word string
 
 	JobRequest                               *JobRequest // that has led to it; nil if none has
 	InRequest, firstOfRequest, lastOfRequest bool        // InRequest: the client still waits for the reply
@@ -226,8 +230,11 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	var shapes []string
 	wordings := map[string][]string{} // by event. Four different mails are no loop
 	var pauses []time.Duration
-	last, begins, polls := time.Duration(0), pl.clientBegins(baseline), pollsOf(without.Restart)
+	last, begins, polls := baseline.Marked(prepared).Time, pl.clientBegins(baseline), pollsOf(without.Restart)
 	for _, each := range changes {
+		if len(pl.Job.After) > 0 && each.Reply.Sequence < begins {
+			continue
+		}
 		excess, comesAnyway := routine[each.Shape]
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
 		isRoutine := comesAnyway && excess >= 0 || beforeJob
@@ -264,8 +271,12 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	}
 }
 
-// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none.
+// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
+// another, it is that of the first event after that one.
 func (pl *Plan) clientBegins(baseline history.History) int {
+	if len(pl.Job.After) > 0 {
+		return baseline.Marked(prepared).After + 1
+	}
 	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
 	if at < 0 || !pl.Job.Requests {
 		return 0
@@ -279,8 +290,10 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
 	begins := pl.clientBegins(baseline)
 	for _, other := range earlier {
-		if op.Request.Sequence > begins && other.Replied() && other.Reply.Sequence < begins {
-			p.nth, p.sinceJob = p.nth-1, true
+		if max(op.Request.Sequence, op.Reply.Sequence-1) >= begins && other.Replied() && other.Reply.Sequence < begins {
+			if p.nth, p.since = p.nth-1, JobProgram; len(pl.Job.After) > 0 {
+				p.since = prepared
+			}
 		}
 	}
 	switch {
@@ -419,6 +432,9 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		case p.isRead():
 			p.dullness += maxPointsPerShape
 		}
+		if why == inLaterRun(p.Worker) && !p.Routine && wanted && p.Place != atStoreRead {
+			pl.later = append(pl.later, p)
+		}
 		switch {
 		case why != "":
 			pl.reasons[p.ID] = "no fault can come " + why
@@ -434,7 +450,7 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 // senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
 // job at all.
 func (pl *Plan) senderPoints() (points []Point) {
-	if pl.Job.Command == "" || pl.Job.Requests {
+	if pl.Job.Command == "" || pl.Job.Requests || len(pl.Job.After) > 0 {
 		return nil
 	}
 	var lasting int           // the reply to the last change that lasts
@@ -464,7 +480,7 @@ func (pl *Plan) senderPoints() (points []Point) {
 func (pl *Plan) queuePoints() (points []Point) {
 	first, workers := map[string]string{}, pl.Job.UnderTest(pl.Baseline())
 	for _, e := range pl.Baseline().Effects {
-		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests {
+		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests || len(pl.Job.After) > 0 {
 			continue
 		}
 		queue, content := e.Place+" "+e.Object, fmt.Sprint(e.Before)
@@ -533,7 +549,8 @@ func (p *Point) reach(pl *Plan) (why string) {
 	opening.dropLastRest()
 	steps, system := opening.Steps, pl.Loaded()
 	if p.Incarnation > 1 {
-		return "in later runs of " + p.Worker
+		p.before = len(steps)
+		return inLaterRun(p.Worker)
 	}
 	comes := p.Request.Sequence
 	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
@@ -559,3 +576,5 @@ func (p *Point) reach(pl *Plan) (why string) {
 }
 
 func beforeReady(worker string) string { return "before " + worker + " is ready" }
+
+func inLaterRun(worker string) string { return "in later runs of " + worker }

@@ -211,3 +211,12 @@ func (pl *Plan) RouteOf(p Point) string {
 	}
 	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"
 }
+
+func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.JobRequest.Sent.IsEvent }
+
+// followsChangeForClient selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
+func followsChangeForClient(pl *Plan, p Point) bool {
+	return keepsClientWaiting(pl, p) && slices.ContainsFunc(pl.Points, func(earlier Point) bool {
+		return earlier.JobRequest == p.JobRequest && earlier.Place == AtWrite && earlier.ID < p.ID
+	})
+}

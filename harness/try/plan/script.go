@@ -26,6 +26,11 @@ type Script struct {
 	// has started by then.
 	BeforeJob, AfterJob []scenario.Step
 
+	// ForTwo is true if a second job will come. The jobs before that one then run at the beginning too.
+	ForTwo   bool
+	prepared []int          // the numbers of the jobs whose predecessors have run
+	commands scenario.Names // the workers of jobs that do the work themselves
+
 	twoAtOnce bool          // the workers find two jobs when they start
 	prompt    bool          // see Planned.Prompt
 	SlowFor   time.Duration // see outliveLease
@@ -67,10 +72,10 @@ func (s *Script) StartWorkers() {
 func (s *Script) sender(n int) *step.Start {
 	start := &step.Start{Program: text(ProgramOfJob(s.Job.Name))}
 	if start.Program.Value != JobProgram {
-		start.As = scenario.Names{text(JobProgram)}
+		start.As = scenario.Names{text(s.Job.worker())}
 	}
 	if n > 1 {
-		start.As = scenario.Names{text(fmt.Sprint(JobProgram, "-", n))}
+		start.As = scenario.Names{text(fmt.Sprint(s.Job.worker(), "-", n))}
 	}
 	if n > 1 && (Job{Command: s.Job.Command}).IsMarked() {
 		start.Args.Set("n", yaml.Value{Data: int64(n)})
@@ -80,6 +85,79 @@ func (s *Script) sender(n int) *step.Start {
 
 // Open adds the jobs with these numbers, and starts the workers.
 func (s *Script) Open(jobs ...int) {
+	if len(s.Job.After) > 0 && len(jobs) > 0 {
+		s.openChain(jobs)
+	} else {
+		s.open(jobs)
+	}
+	if s.Job.IsSlow && len(jobs) > 0 {
+		s.Add("advance", &step.Advance{By: TrueMinutes})
+	}
+}
+
+// TrueMinutes is how long time passes without a jump for a job that the workers are slow to take.
+const TrueMinutes = 16 * time.Minute
+
+// openChain first lets the workers do the jobs that come before.
+func (s *Script) openChain(jobs []int) {
+	numbers, chain := jobs, s.Job.After
+	if s.ForTwo {
+		numbers = []int{1, 2}
+	}
+	if chain[0].Requests {
+		s.StartWorkers()
+		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+		s.Steps = append(s.Steps, s.BeforeJob...)
+	} else { // a worker that seldom looks for work finds it at its start
+		s.Steps = append(s.Steps, s.BeforeJob...)
+		for _, n := range numbers {
+			s.with(chain[0], func() { s.addSQL(n); s.addSender(n, "run") })
+		}
+		s.StartWorkers()
+		s.letFinish(chain[0])
+		chain = chain[1:]
+	}
+	for _, n := range numbers {
+		s.prepare(chain, n)
+	}
+	s.mark(prepared)
+	for i, n := range jobs {
+		if i > 0 {
+			s.Rest()
+		}
+		s.AddJob(n)
+	}
+}
+
+// prepare runs some jobs with the number n, each to its end.
+func (s *Script) prepare(chain []Job, n int) {
+	s.prepared = append(s.prepared, n)
+	for _, before := range chain {
+		s.with(before, func() { s.addSQL(n); s.addSender(n, "run") })
+		s.letFinish(before)
+	}
+}
+
+func (s *Script) letFinish(j Job) {
+	if j.IsSlow {
+		s.Add("advance", &step.Advance{By: TrueMinutes})
+	}
+	s.Rest()
+}
+
+// with adds steps for another job.
+func (s *Script) with(other Job, add func()) {
+	own := s.Job
+	if s.Job = other; own.Database == "" { // there is only one
+		s.Job.Database = ""
+	}
+	add()
+	s.Job = own
+}
+
+func (s *Script) mark(name string) { s.Add(history.MarkStep, &step.Mark{As: text(name)}) }
+
+func (s *Script) open(jobs []int) {
 	if !s.Job.Requests {
 		s.Steps = append(s.Steps, s.BeforeJob...)
 	}
@@ -128,12 +206,17 @@ func (s *Script) addSender(n int, kind string) {
 	case kind == "run":
 		s.Add(kind, &step.Run{Program: start.Program, As: start.As, Args: start.Args})
 	default:
-		s.Add(kind, start)
+		if s.Add(kind, start); s.Job.Works {
+			s.commands = append(s.commands, start.As.Or(start.Program)...)
+		}
 	}
 }
 
 // AddJob adds the nth job, and does not wait for its sender.
 func (s *Script) AddJob(n int) {
+	if !slices.Contains(s.prepared, n) {
+		s.prepare(s.Job.After, n)
+	}
 	s.addSQL(n)
 	s.addSender(n, "start")
 }
@@ -162,21 +245,35 @@ func (s *Script) OpenTwo() {
 
 // HoldAt adds the steps of the job up to a point, and holds the worker there.
 func (s *Script) HoldAt(p Point, phase string) {
-	whole := &Script{Job: s.Job}
+	plain, whole := &Script{Job: s.Job}, &Script{Job: s.Job, ForTwo: s.ForTwo}
+	plain.Open(1)
 	whole.Open(1)
 	if s.twoAtOnce {
 		s.Open(1, 2)
 	} else {
-		s.Steps, s.later = slices.Clone(whole.Steps[:p.before]), whole.Steps[p.before:]
+		before := p.before + len(whole.Steps) - len(plain.Steps)
+		s.Steps, s.later = append(s.Steps, whole.Steps[:before]...), whole.Steps[before:]
+		s.prepared, s.commands = whole.prepared, whole.commands
 	}
 	if p.BeforeJob {
-		s.later = nil
+		s.later, s.commands = nil, nil
 	}
-	for _, length := range p.pauses {
-		s.Rest()
+	s.awaitTimeOf(p)
+	s.breakAt(p, phase)
+}
+
+// awaitTimeOf lets the time pass after which a point comes. A program that exits is then started again.
+func (s *Script) awaitTimeOf(p Point) {
+	for i, length := range p.pauses {
+		if s.Rest(); i == len(p.pauses)-1 && p.since == idled {
+			s.mark(idled)
+		}
 		s.pause(length)
 	}
-	s.breakAt(p, phase)
+	if p.Incarnation > 1 {
+		s.Add("wait", &step.Wait{Worker: scenario.Names{text(p.Worker)}})
+		s.Add("start", new(s.startOf(p.Worker)))
+	}
 }
 
 func (s *Script) breakAt(p Point, phase string) {
@@ -184,8 +281,8 @@ func (s *Script) breakAt(p Point, phase string) {
 	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
 	}
-	if p.sinceJob {
-		breakpoint.Since = text(JobProgram)
+	if breakpoint.Since = text(p.since); p.since == JobProgram {
+		breakpoint.Since = text(s.Job.worker())
 	}
 	s.Add("breakpoint", breakpoint)
 }
@@ -207,14 +304,18 @@ func (s *Script) dropLastRest() {
 
 // Settle adds what is left of the job, and lets a day pass.
 func (s *Script) Settle() {
+	s.settle(&step.Settle{Thorough: s.Thorough, Until: s.Until, Often: s.Job.IsInChain})
+	s.extra, s.commands = nil, nil
+}
+
+func (s *Script) settle(settle *step.Settle) {
 	s.AddAll(s.later)
 	s.later = nil
 	s.dropLastRest()
-	settle := &step.Settle{Once: s.Job.Once, Thorough: s.Thorough, Until: s.Until}
 	for _, worker := range s.Job.Workers {
 		settle.Worker = append(settle.Worker, text(NameOf(worker)))
 	}
-	settle.Worker, s.extra = append(settle.Worker, s.extra...), nil
+	settle.Once, settle.Worker, settle.Jobs = s.Job.Once, append(settle.Worker, s.extra...), s.commands
 	s.Add("settle", settle)
 }
 

@@ -27,6 +27,8 @@ func (p Planned) MayRunWarm() bool {
 	switch {
 	case p.Phase == "" || p.twoAtOnce: // it prepares something before they start
 		return false
+	case p.Test == judge.Meeting && len(p.pauses) > 0: // timers that run already come at other times
+		return false
 	case p.Routine, p.FaultName == Deployment, p.FaultName == BrokerRestart:
 		return false
 	}
@@ -50,4 +52,18 @@ func stepOf(op *history.Operation) string {
 		return fmt.Sprint(op.To, " ", LabelOf(op), " ", checksumOf(statement))
 	}
 	return op.To + " " + LabelOf(op)
+}
+
+// Way is WayTo for the point of a meeting, which may be in the baseline of the other job.
+func (p Planned) Way() map[string]int {
+	at := slices.IndexFunc(p.of.Baseline().Operations, func(op *history.Operation) bool { return op.ID == max(p.ID, -p.ID) })
+	return WayTo(p.of.Baseline().Operations[at], p.of.Baseline(), p.of.Heartbeats)
+}
+
+// AddAllJobs adds each job that a fault may need, so that a scenario's plan knows their programs.
+func (pl *Plan) AddAllJobs(s *Script) {
+	s.AddJob(1)
+	for _, rival := range pl.rivals {
+		s.join(rival.Job.Named())
+	}
 }

@@ -4,7 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"regexp"
+	"slices"
+	"strings"
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -31,6 +34,8 @@ type Spec struct {
 	// the number of the job. Without any, Run finds out by itself. Selected names those that are tried; empty for all.
 	Jobs     yaml.Map[scenario.Strings] `json:"-"`
 	Selected []string
+	// After has the job that each one follows, by its name.
+	After map[string]string
 	// Given is saved in system.yaml, for a try without arguments. Earlier is that file, if this is such a try.
 	Given   *scenario.Try    `json:"-"`
 	Earlier *scenario.System `json:"-"`
@@ -77,26 +82,65 @@ func (o Spec) JobNamed(name string) (plan.Job, error) {
 		programs = append(programs, each.Name)
 	}
 	parts, _ := o.Jobs.Get(name)
-	return plan.NewJob(name, parts, programs), nil
+	job := plan.NewJob(name, parts, programs)
+	job.IsInChain = o.After[name] != "" || slices.Contains(slices.Collect(maps.Values(o.After)), name)
+	return job, nil
 }
 
 // namedJob matches a --job with a name, as in a Procfile. No command and no SQL begins like that.
-var namedJob = regexp.MustCompile(`(?s)^([a-z][a-z0-9_-]*):\s+(.*)`)
+var namedJob = regexp.MustCompile(`(?s)^([a-z][a-z0-9_-]*)(?: +after +([a-z][a-z0-9_-]*))?:\s+(.*)`)
 
-// ParseJobs reads the values of --job, such as 'refund: curl …'. Those with the same name, or with none, are one job.
-func ParseJobs(arguments []string) (jobs yaml.Map[scenario.Strings], _ error) {
+// ParseJobs reads the values of --job, such as 'refund after pay: curl …'. Those with the same name, or with none, are one job. It also
+// returns Spec.After.
+func ParseJobs(arguments []string) (jobs yaml.Map[scenario.Strings], after map[string]string, _ error) {
+	after = map[string]string{}
 	for _, each := range arguments {
 		name, part := plan.Unnamed, each
 		if match := namedJob.FindStringSubmatch(each); match != nil {
-			name, part = match[1], match[2]
+			if name, part = match[1], match[3]; match[2] != "" && after[name] != "" && after[name] != match[2] {
+				return jobs, nil, NeedsInputf("job %s can follow only one job: keep %s or %s, and let that follow the other", name, after[name], match[2])
+			} else if match[2] != "" {
+				after[name] = match[2]
+			}
 		}
 		parts, _ := jobs.Get(name)
 		jobs.Set(name, append(parts, part))
 	}
 	if parts, found := jobs.Get(plan.Unnamed); found && jobs.Len() > 1 {
-		return jobs, NeedsInputf("with several jobs, each needs a name: --job 'NAME: %s'", parts[0])
+		return jobs, nil, NeedsInputf("with several jobs, each needs a name: --job 'NAME: %s'", parts[0])
 	}
-	return jobs, nil
+	return jobs, after, nil
+}
+
+// CheckChains returns an error if a job follows one that does not exist, or itself in the end.
+func (o Spec) CheckChains() error {
+	for _, name := range o.Jobs.Names() {
+		for chain := []string{name}; o.After[chain[len(chain)-1]] != ""; {
+			before := o.After[chain[len(chain)-1]]
+			if _, exists := o.Jobs.Get(before); !exists {
+				return NeedsInputf("--job '%s after %s: …': %s", chain[len(chain)-1], before, yaml.Unknown("job", before, o.Jobs.Names()))
+			} else if slices.Contains(chain, before) {
+				return NeedsInputf("the jobs follow each other in a circle: %s after %s. Remove one `after`", strings.Join(chain, " after "), before)
+			}
+			chain = append(chain, before)
+		}
+	}
+	return nil
+}
+
+// InOrder returns the jobs that are tried with those that they follow, each after its predecessor.
+func (o Spec) InOrder() (names []string) {
+	var add func(name string)
+	add = func(name string) {
+		if name != "" && !slices.Contains(names, name) {
+			add(o.After[name])
+			names = append(names, name)
+		}
+	}
+	for _, name := range o.JobNames() {
+		add(name)
+	}
+	return names
 }
 
 // AreNamed reports whether there are jobs, and they have names.

@@ -62,6 +62,14 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
 	f.drawn.Run.Source = at.excerpt
+	if o.Pair != "" {
+		f.Job = strings.Replace(o.Pair, plan.Beside, " beside ", 1)
+	}
+	for _, each := range o.Serial {
+		if order := r.Describe(each.Order) + ": "; each.Text != "" && order != ": " && !slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order) }) {
+			f.Serial = append(f.Serial, order+hide(each.Text))
+		}
+	}
 	var questions []judge.Harm
 	faults := map[string]bool{}
 	for i, each := range found.Runs {

@@ -80,6 +80,9 @@ func (r *teller) cellOf(p plan.Planned) report.TrialFault {
 
 // Ends returns what else a reader should know about how the finding's runs end, each with its heading.
 func (f Finding) Ends() (lines [][2]string) {
+	for _, each := range f.Serial {
+		lines = append(lines, [2]string{"Apart", each})
+	}
 	if f.Books != "" {
 		lines = append(lines, [2]string{"End", f.Books})
 	}

@@ -29,6 +29,8 @@ type Finding struct {
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
 	// Books says how a table and a service disagree about an amount; empty if they don't.
 	Books string `json:"books,omitempty"`
+	// Serial says how two jobs that have met end one after the other, in a line for each order.
+	Serial []string `json:"serial,omitempty"`
 	// Also has the further harm that the mistake does, in this run or in others, the worst first.
 	Also []string `json:"also,omitempty"`
 	// Repeats says why its test may not fail each time; empty if it has repeated.

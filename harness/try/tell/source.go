@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/source"
+	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
 
@@ -46,6 +47,9 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 	for i := range lines {
 		if found := known.Of(senders[i]...); found != nil {
 			lines[i].Location = hidden(found)
+		}
+		if lines[i].Worker == plan.JobProgram && o.Pair != "" { // the other job has its name too
+			lines[i].Worker = r.Job.Named().As
 		}
 	}
 	result.story = story.Text(lines)

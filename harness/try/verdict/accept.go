@@ -19,7 +19,7 @@ type Known struct {
 func (o Outcome) Trigger() string {
 	sort := "timing"
 	for _, s := range slices.Backward(o.History.Steps) {
-		sort = cmp.Or(map[string]string{"kill": "crash", "terminate": "crash", "fail": "error", "sever": "error", "blackhole": "error", "decline": "decline"}[s.Kind], sort)
+		sort = cmp.Or(map[string]string{"kill": "crash", "terminate": "crash", "fail": "error", "sever": "error", "blackhole": "error", "decline": "decline", "reject": "refusal"}[s.Kind], sort)
 	}
 	if o.Fault.Kind == "" {
 		return "no fault"

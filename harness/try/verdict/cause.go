@@ -26,7 +26,7 @@ type Cause struct {
 // and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
 	m, _ := mistake.Named(a.Mistake)
-	return a == b && (a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
+	return a == b && (strings.Contains(a.Route, plan.Beside) || a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
 }
 
 // Blame is one cause of a run's harms. Most runs have only one.
@@ -62,8 +62,10 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		if i == 0 || harm.Kind == judge.Twice {
 			b.Diagnosis = mistake.Diagnose(run, harm)
 		}
-		if b.Cause.Mistake = b.Diagnosis.Mistake; b.Cause.Mistake == "" || harm.Kind == judge.Twice {
-			b.Cause.Kind = harm.Kind
+		if b.Cause.Mistake = b.Diagnosis.Mistake; o.Fault.Pair != "" {
+			b.Cause.Route = o.Fault.Pair + "-"
+		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || harm.Kind == judge.Wrong && o.Fault.Kind == plan.ReadFails {
+			b.Cause.Kind = harm.Kind // a default in place of a failed read has a catch of its own
 		}
 		at := slices.IndexFunc(blames, func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" })
 		if at < 0 {
@@ -83,6 +85,9 @@ func (o Outcome) has(c Cause) bool {
 // kind of harm: stripe-pay-twice. It is the same in the next try.
 func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
+	if strings.Contains(c.Route, plan.Beside) { // either job may be the one that is held, with another harm
+		return plan.NameFrom(c.Route+cmp.Or(c.Mistake, plan.Race), "-")
+	}
 	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
 		column, _, _ := strings.Cut(harm.Field, ".")
 		subject = object + "-" + strings.TrimPrefix(column, "value")

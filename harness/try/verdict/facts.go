@@ -61,6 +61,10 @@ type Fault struct {
 	Event, To, Origin string
 	Routine           bool
 	NextRequest       string // as a label
+
+	// Pair and Follows are as in plan.Planned. Way is set for a meeting: see plan.Planned.Way.
+	Pair, Follows string         `json:",omitempty"`
+	Way           map[string]int `json:",omitempty"`
 }
 
 // FaultOf returns the facts about a planned fault.
@@ -68,6 +72,9 @@ func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
 		Key: p.Key(), Kind: p.FaultName, Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point), Order: p.Rank,
 		Title: pl.Job.Prefix(", ") + p.Where() + ", " + p.Words, Judged: pl.RunOf(p), Event: p.Event, Origin: p.Origin, Routine: p.Routine,
+	}
+	if f.Pair, f.Follows = p.Pair, p.Follows; p.Test == judge.Meeting {
+		f.Way = p.Way()
 	}
 	const last = 1 << 20
 	if p.IsRival() {

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/propose"
 	"lostreply/harness/try/mistake"
+	"lostreply/harness/try/plan"
 )
 
 // Finding is a mistake, with the runs that have shown it.
@@ -70,7 +72,8 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	for i := len(found) - 1; i >= 0; i-- {
 		f := found[i]
 		if at := slices.IndexFunc(found, func(other Finding) bool {
-			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects) && judge.Compare(other.Runs[0].Caused[0], f.Runs[0].Caused[0]) <= 0
+			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects) &&
+				(f.Runs[0].Fault.Pair != "" || judge.Compare(other.Runs[0].Caused[0], f.Runs[0].Caused[0]) <= 0)
 		}); at >= 0 {
 			found[at].Runs = append(found[at].Runs, f.Runs...)
 			found = slices.Delete(found, i, i+1)
@@ -86,6 +89,9 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 // mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
 // whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
+	if first.Route == second.Route && strings.Contains(first.Route, plan.Beside) { // whichever is held, they need one lock
+		return first.Mistake != "" && second.Mistake == ""
+	}
 	isMended := first.Mistake != "" && second.Mistake == "" || mistake.Mends(first.Mistake, second.Mistake)
 	return isMended && first.Route == second.Route && (second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
 		!slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })

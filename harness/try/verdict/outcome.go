@@ -58,7 +58,13 @@ func (o Outcome) TestRun() judge.TestRun {
 
 // judgeAll returns the outcome of each fault that has all its runs.
 func (d *decider) judgeAll() (outcomes []Outcome) {
-	for _, f := range d.Faults {
+	for _, f := range slices.SortedStableFunc(slices.Values(d.Faults), func(a, b Fault) int { return plan.CompareBools(a.Follows != "", b.Follows != "") }) {
+		if at := slices.IndexFunc(outcomes, func(o Outcome) bool { return o.Fault.Key == f.Follows }); at >= 0 && (!outcomes[at].Passes || len(outcomes[at].Accepted) > 0) {
+			outcomes = append(outcomes, Outcome{Fault: f, Key: f.Key, Judgement: judge.Judgement{NotTested: "a new job after a fault that does not pass by itself"}})
+			continue
+		} else if at < 0 && slices.ContainsFunc(d.Faults, func(other Fault) bool { return other.Key == f.Follows }) {
+			continue // it waits for that fault
+		}
 		first := Wish{Key: f.Key, Fault: f.Key}
 		if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
 			first = coldRun(f)
@@ -76,7 +82,7 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 				}
 				return d.judged(o, 0)
 			})
-			if isFinal && o.IsWarm() && o.Doubt+o.NotTested != "" {
+			if isFinal && o.IsWarm() && (o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
 				d.wish(coldRun(f))
 				break
 			}
@@ -132,6 +138,12 @@ func (d *decider) whyImpossible(o Outcome) string {
 		stoppedAt = steps[len(steps)-1].Kind
 	}
 	switch {
+	case f.Pair != "" && o.Problem == "" && !o.hasMet():
+		return strings.ReplaceAll(f.Pair, plan.Beside, " beside ") + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
+	case f.Pair != "" && o.WasHeld && stoppedAt == "breakpoint":
+		return strings.ReplaceAll(f.Pair, plan.Beside, " beside ") + " at " + f.Event + ", which it no longer reaches by then"
+	case f.Judged.Test == judge.Meeting && stoppedAt == "breakpoint" && f.Pair == "":
+		return "a race of a request with the task at " + f.Event + ", which needs that request"
 	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):
 		if o.History.Any(func(op *history.Operation) bool { return op.Sending > d.Job.Requests }) { // the job has made another one
 			return f.NextRequest + " before its turn, as it depends on what came before"
@@ -157,6 +169,23 @@ func (d *decider) whyImpossible(o Outcome) string {
 		return cannotStartSecond
 	}
 	return ""
+}
+
+// hasMet reports whether any program has used a store or a service while one was held.
+func (o Outcome) hasMet() bool {
+	var release history.Step // the last one
+	for _, s := range o.History.Steps {
+		if s.Kind == "release" {
+			release = s
+		}
+	}
+	held := o.History.Where(func(op *history.Operation) bool { return op.Request.Sequence == release.Event }).Operations[0]
+	return o.History.Any(func(op *history.Operation) bool {
+		return op != held && max(op.Request.Sequence, op.Reply.Sequence) > release.Event && op.Request.Sequence <= release.After && (op.Kind == history.Query || op.Kind == history.ServiceCall) &&
+			(op.Worker == held.Worker || !o.History.Any(func(call *history.Operation) bool {
+				return call.Sending > 0 && call.To == held.Worker && call.ID > held.ID && call.Request.Sequence <= release.After && (!call.Replied() || call.Reply.Sequence > release.After)
+			}))
+	})
 }
 
 const cannotStartSecond = "a second worker, which can't start beside the first"

@@ -32,11 +32,15 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 			return append(h.Where(func(op *history.Operation) bool { return op.ID == id }).Operations, nil)[0]
 		}
 		wanted, held := operation(d.Experiments.Baseline, f.Operation), operation(warm.History, warm.Held)
-		if warm.Problem != "" || wanted == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
+		if warm.Problem != "" || wanted == nil && f.Way == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
-		for step, times := range plan.WayTo(wanted, d.Experiments.Baseline, d.Job.Heartbeats) {
+		usual := f.Way
+		if usual == nil {
+			usual = plan.WayTo(wanted, d.Experiments.Baseline, d.Job.Heartbeats)
+		}
+		for step, times := range usual {
 			if way[step] < times {
 				return false
 			}

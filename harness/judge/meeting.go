@@ -1,0 +1,198 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
+)
+
+// This file judges a run in which two jobs meet, such as a payment and a cancellation. Its end must be that of some order of their
+// single requests and background tasks. A request that is refused may count as never sent.
+
+// Serial is the end of a run in which nothing overlaps, as far as it differs from that of a Meeting.
+type Serial struct {
+	Order Experiment
+	// Text says it in a few words: "POST /orders/1/cancel is told 409, concerts.free_seats is 0". It is empty if no run has shown it.
+	Text string
+	// Expectation holds for it, and not for the meeting. If only a reply differs, its Group is empty, and Client has got Outcomes.
+	Expectation Expectation
+	Client      string
+	Outcomes    []string
+}
+
+// ofPair returns the model of two jobs, from their runs in both orders. It is nil if one of those has no result.
+func (b *Model) ofPair(one, other Experiment) *Model {
+	key := one.String() + other.String()
+	if known, isKnown := b.pairs.Load(key); isKnown {
+		return known.(*Model).With(b.lab)
+	}
+	rival, isComplete := b.rivals[one.With], true
+	samplesOf := func(e Experiment) core.Samples {
+		s, later, renumbered := b.Samples, e, e
+		later.Later, renumbered.Renumbered = true, true
+		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
+		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
+		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 && len(s.Renumbered.Workers) > 0
+		return s
+	}
+	samples := samplesOf(one)
+	if samples.Other = new(samplesOf(other)); !isComplete {
+		return nil
+	}
+	pair := Learn(Experiments{Samples: samples, OneSetup: b.oneSetup, Noun: b.Noun})
+	b.pairs.Store(key, pair)
+	return pair.With(b.lab)
+}
+
+// judgeOrders compares a meeting with one order after the other, until it passes without an accepted bug.
+func (b *Model) judgeOrders(run TestRun) Judgement {
+	if run.Orders[0].With != "" {
+		if b = b.ofPair(run.Orders[0], run.Orders[1]); b == nil {
+			return Judgement{Doubt: noExperiment}
+		}
+	}
+	end, doubt := b.EndOf(run.History), ""
+	var nearest *Judgement
+	var serial []Serial
+	for _, e := range b.ordersOf(run) {
+		allowed := b.Usual
+		if e == nil {
+			doubt = "its requests have too many orders to run them all"
+			continue
+		} else if e.String() != (Experiment{}).String() {
+			allowed = b.EndOf(b.lab(*e))
+		}
+		if len(allowed.History.Workers) == 0 {
+			doubt = noExperiment
+			continue
+		}
+		j := b.compare(run, end, allowed, "")
+		if j.HasRefusal = len(e.Withheld) > 0; j.Passes && !slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted }) {
+			return j
+		}
+		if !j.Passes && !j.HasRefusal {
+			serial = append(serial, b.serialOf(*e, run, end, allowed))
+		}
+		if nearest == nil || !nearest.Passes && len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
+			nearest = &j
+		}
+	}
+	if doubt != "" && (nearest == nil || !nearest.Passes) {
+		return Judgement{Doubt: doubt}
+	}
+	// A fix may also refuse one of the requests. No run has shown that end, so only the reply can be expected.
+	requests := b.requestsOf(run.History)
+	for _, refused := range filter(requests, func(s sending) bool { return len(serial) > 0 && !s.isRead() && s.told == history.Acknowledged }) {
+		own := filter(requests, func(s sending) bool { return s.Worker == refused.Worker })
+		if refused.Request == own[len(own)-1].Request && !slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
+			s := Serial{Order: run.Orders[0], Client: refused.Worker}
+			for _, each := range own[:len(own)-1] {
+				s.Outcomes = append(s.Outcomes, each.copies.Outcome())
+			}
+			s.Outcomes = append(s.Outcomes, history.Refused)
+			serial = append(serial, s)
+		}
+	}
+	nearest.Serial = serial
+	return *nearest
+}
+
+// ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those that are left out.
+func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
+	requests := b.requestsOf(run.History)
+	var refused, failed []Request
+	for _, s := range filter(requests, func(s sending) bool { return !s.isRead() && s.told != history.Acknowledged }) {
+		if failed = append(failed, s.Request); s.told == history.Refused {
+			refused = append(refused, s.Request)
+		}
+	}
+	for _, withheld := range slices.CompactFunc([][]Request{nil, refused, failed}, slices.Equal) {
+		for _, e := range run.Orders {
+			e.Withheld = withheld
+			all = append(all, &e)
+		}
+		sent := filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) })
+		if first := run.Orders[0]; first.With != "" && first.At == 0 && len(workersOf(sent)) > 1 && len(sent) > 2 {
+			between := orders(sent, nil)
+			for _, order := range between[:min(len(between), maxOrders)] {
+				all = append(all, &Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order})
+			}
+			if len(between) > maxOrders {
+				all = append(all, nil)
+			}
+		}
+	}
+	return all
+}
+
+// serialOf says how an allowed end differs from that of a meeting.
+func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) Serial {
+	const most = 3
+	s, result := Serial{Order: order}, b.Compare(core.Run{End: end}, allowed)
+	c := &comparison{Model: b, End: end, result: result, Allowed: allowed, run: run}
+	var entries []entry
+	for _, d := range result.Differences {
+		if d.Rule == "" {
+			entries = append(entries, c.word(d))
+		}
+	}
+	slices.SortStableFunc(entries, func(x, y entry) int {
+		rank := func(e entry) int {
+			return slices.Index([]bool{e.d.Field == core.StatusField, e.Topic == 0, e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field), true}, true)
+		}
+		return cmp.Or(rank(x)-rank(y), Compare(x.Harm, y.Harm))
+	})
+	var parts []string
+	for _, e := range entries {
+		f, text := e.d.Fact(), ""
+		switch {
+		case f.Kind == core.ReplyKind && e.d.Field == core.StatusField:
+			text, s.Client, s.Outcomes = fmt.Sprintf("%s is told %s", f.Last().Label(), f.Last().StatusText()), f.ID, nil
+			for _, each := range allowed.History.Sendings(func(id history.WorkerID) bool { return id.Worker == f.ID }) {
+				s.Outcomes = append(s.Outcomes, each.Outcome())
+			}
+		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
+			continue
+		case e.d.Field != "":
+			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.last(f, e.d.Field)))
+		default:
+			text = tally(countNew(allowed, f.Group), f)
+		}
+		if s.Expectation.Group == "" {
+			s.Expectation = e.Expectation
+		}
+		if !slices.Contains(parts, text) && len(parts) < most {
+			parts = append(parts, text)
+		}
+	}
+	s.Text = strings.Join(parts, ", ")
+	return s
+}
+
+// judgeMeeting relates the harms of a meeting. Nothing was interrupted, so no work is merely unfinished.
+func (c *comparison) judgeMeeting() {
+	said := history.WordsOf(c.Job)
+	for i, e := range c.found {
+		if e.Kind == Stuck || e.Kind == Lost && e.Shape == General {
+			c.found[i].Kind = Wrong
+		}
+		// A client has sent this text, and was told that it is saved.
+		if want := e.d.Want; e.Topic == AboutValue && e.d.Field != "" && e.d.Link == nil && want.Moves(e.d.Field) > 0 && !c.IsGenerated(want.Group, e.d.Field) {
+			if words := history.WordsOf(want.Final()[e.d.Field]); slices.ContainsFunc(words, core.IsWord) && !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(said, word) }) {
+				c.found[i].Topic = 0
+			}
+		}
+	}
+	at := slices.IndexFunc(c.found, func(e entry) bool { return e.d.Field == core.StatusField && e.Topic == 0 })
+	if at < 0 {
+		at = slices.IndexFunc(c.found, func(e entry) bool { return c.states[field{e.Subject, e.Field}] && e.Topic == 0 })
+	}
+	if at >= 0 {
+		c.found[at].Money = c.has(func(e entry) bool { return e.Money }) // it explains that harm, and so leads
+		c.found[0], c.found[at] = c.found[at], c.found[0]
+	}
+}

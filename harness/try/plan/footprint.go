@@ -1,0 +1,129 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
+)
+
+// footprint is what some work reads and writes. Two jobs are a pair if one writes what the other reads or writes.
+type footprint struct {
+	writes     map[thing]bool
+	operations []*history.Operation
+}
+
+// thing is a table or a key of a store, or the id of an object at a service.
+type thing struct{ place, name string }
+
+// thingsOf returns what an operation names. A queue only carries the work, and so is none.
+func thingsOf(op *history.Operation) (things []thing) {
+	switch {
+	case op.Call != nil:
+		for _, word := range append(history.WordsOf(op.Object), op.Call.Ref) {
+			if op.Story == "" && PathPattern(word) != word {
+				things = append(things, thing{op.To, word})
+			}
+		}
+	case op.Kind != history.Query || op.Pops || op.Blocking || op.PushesTo != "" || op.Handling != "":
+	case len(op.Writes) > 0:
+		for _, table := range op.Writes {
+			things = append(things, thing{op.To, strings.TrimPrefix(table, "public.")})
+		}
+	case op.Item != "":
+		things = append(things, thing{op.To, history.WithoutIDs(op.Item)})
+	case op.Object != "":
+		things = append(things, thing{op.To, op.Object})
+	}
+	return things
+}
+
+// footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of it.
+func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
+	f, anyway, commits := footprint{writes: map[thing]bool{}}, map[string]bool{}, pl.Baseline().Commits()
+	for _, op := range pl.Experiments.Restart.Operations {
+		anyway[op.Shape()] = true
+	}
+	for _, op := range pl.Job.UnderTest(pl.Baseline()).Operations {
+		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.ID == op.ID && !p.Routine })
+		if op.Reply.Sequence < pl.clientBegins(pl.Baseline()) || !isPoint && anyway[op.Shape()] && (op.Reply.Idle || op.MayChange()) || !match(op) {
+			continue
+		}
+		f.operations = append(f.operations, op)
+		for _, each := range thingsOf(op) {
+			f.writes[each] = f.writes[each] || op.MayChange() && (op.Call != nil || op.Access == history.Changes || len(op.Writes) > 0)
+		}
+	}
+	for _, e := range pl.Baseline().Effects { // a function or a trigger may write tables that no statement names
+		if e.Kind == history.RowEffect && slices.Contains(f.operations, commits.Of(e.Place, e.Transaction).Operation) {
+			f.writes[thing{e.Place, e.Object}] = true
+		}
+	}
+	maps.DeleteFunc(f.writes, func(t thing, isWritten bool) bool {
+		return !isWritten || pl.Experiments.Known.Of(t.place, t.name) == core.Ignore
+	})
+	return f
+}
+
+func (f footprint) touches(t thing) bool {
+	return f.writes[t] || slices.ContainsFunc(f.operations, func(op *history.Operation) bool { return names(op, t) })
+}
+
+func names(op *history.Operation, t thing) bool {
+	return op.To == t.place && (op.Kind == history.Query && op.Mentions(t.name) || slices.Contains(thingsOf(op), t))
+}
+
+// sharedWith returns what one of two footprints writes, and the other reads or writes.
+func (f footprint) sharedWith(other footprint) (shared []thing) {
+	for _, sides := range [][2]footprint{{f, other}, {other, f}} {
+		for t := range sides[0].writes {
+			if sides[1].touches(t) && !slices.Contains(shared, t) {
+				shared = append(shared, t)
+			}
+		}
+	}
+	return shared
+}
+
+func everything(*history.Operation) bool { return true }
+
+// Writes returns the tables and keys that the job writes.
+func (pl *Plan) Writes() (names []string) {
+	for _, f := range core.Facts(pl.Baseline()) {
+		names = append(names, f.Object)
+	}
+	return names
+}
+
+// holdsFor returns the points at which the job is held for a rival: each call, and each transaction's first write of something shared.
+// If the transaction then reads such a thing, its next such write or its commit is one too: the rival may make that read untrue.
+func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
+	isShared := func(op *history.Operation) bool {
+		return slices.ContainsFunc(shared, func(t thing) bool { return names(op, t) })
+	}
+	open := map[string]Point{} // by session, the last hold in its transaction
+	for _, p := range slices.Concat(pl.Points, pl.later) {
+		session := fmt.Sprint(p.WorkerID, p.To, p.Session)
+		last, isOpen := open[session]
+		hasRead := isOpen && pl.Baseline().Of(p.WorkerID).Any(func(op *history.Operation) bool {
+			return op.Session == p.Session && op.ID > last.ID && op.ID < p.ID && op.Access == history.Reads && isShared(op)
+		})
+		mayWrite := isShared(p.Operation) || p.Transactional && len(p.Writes) == 0 && (p.Verb == "select" || p.Verb == "call") // of a function
+		switch {
+		case len(shared) == 0 || p.Routine || p.Observed || p.isRead() || p.TakesJob():
+			continue
+		case p.IsCall():
+			holds = append(holds, p)
+			continue
+		case hasRead && isCommit(p), (hasRead || !isOpen) && mayWrite && !isCommit(p):
+			holds, open[session] = append(holds, p), p
+		}
+		if !p.Reply.InTransaction {
+			delete(open, session)
+		}
+	}
+	return holds
+}

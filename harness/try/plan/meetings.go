@@ -1,0 +1,336 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/step"
+)
+
+// Suppose that the jobs pay and cancel both follow the job order. They then meet: one is held at a point, the other runs until it ends or
+// waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first job, so they share their serial runs.
+
+var (
+	meetsJob = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting,
+		Words: "is slow here with JOB, and OTHER is done meanwhile", shows: "pays for an order that was just cancelled"}
+	timeMeetsJob = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting, NeedsClock: true,
+		Words: "is slow here, long after JOB, and OTHER is done meanwhile", shows: "a sweep expires an order that was just paid"}
+	jobMeetsTime = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting, NeedsClock: true,
+		Words: "is slow here with OTHER, and what comes long after JOB is done meanwhile", shows: "pays for an order that has just expired"}
+)
+
+// Beside is between the names of two jobs in Planned.Pair.
+const Beside = "-beside-"
+
+// Meet tells the plan about other jobs. It meets those with the same predecessor, and what it leaves for later
+// meets those that follow it. Call it before any method that returns faults.
+func (pl *Plan) Meet(others []*Plan) {
+	for _, other := range others {
+		isSibling := other.Job.Predecessor() == pl.Job.Predecessor()
+		switch {
+		case !isSibling && !pl.isFollowedBy(other):
+			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) && len(pl.sharedWith(other)) > 0 {
+				pl.Unmet = append(pl.Unmet, pl.pairWith(other)+", as they do not follow the same job")
+			}
+		case len(pl.sharedWith(other)) > 0:
+			if pl.rivals = append(pl.rivals, other); pl.Experiments.Rivals == nil {
+				pl.Experiments.Rivals = map[string]judge.OtherJob{}
+			}
+			pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{Job: other.Experiments.Job, Senders: other.Job.Senders}
+		case isSibling:
+			pl.strangers = append(pl.strangers, other.Job.Name)
+		}
+	}
+}
+
+func (pl *Plan) isFollowedBy(other *Plan) bool { return other.Job.Predecessor() == pl.Job.Name }
+
+func (pl *Plan) sharedWith(other *Plan) []thing {
+	match := everything
+	if pl.isFollowedBy(other) {
+		match = func(op *history.Operation) bool {
+			return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
+				return len(p.pauses) > 0 && !p.Routine && p.WorkerID == op.WorkerID && (p.Request.Time-op.Request.Time).Abs() < step.FirstStretch
+			})
+		}
+	}
+	return pl.footprintOf(match).sharedWith(other.footprintOf(everything))
+}
+
+// Pairs returns a line for each job that it meets, such as "pay beside cancel, at orders".
+func (pl *Plan) Pairs() (lines []string) {
+	for _, rival := range pl.rivals {
+		var shared []string
+		for _, each := range pl.sharedWith(rival) {
+			shared = append(shared, each.name)
+		}
+		lines = append(lines, pl.pairWith(rival)+", at "+strings.Join(slices.Sorted(slices.Values(shared)), ", "))
+	}
+	return lines
+}
+
+func (pl *Plan) pairWith(rival *Plan) string {
+	if pl.isFollowedBy(rival) {
+		return rival.Job.Name + " beside time"
+	}
+	return pl.Job.Name + " beside " + rival.Job.Name
+}
+
+// meetings returns the faults in which two jobs meet.
+func (pl *Plan) meetings() (all []Planned) {
+	add := func(f Fault, of *Plan, p Point, names [2]string, pair string, orders []judge.Experiment, steps func(*Script)) {
+		f.Words, f.steps = strings.NewReplacer("JOB", names[0], "OTHER", names[1]).Replace(f.Words), func(s *Script, _ Point) { steps(s) }
+		p.stake, p.dullness = aResult, 0
+		if of != pl { // its ID must not be taken for one of this baseline
+			p = of.asRival(p)
+			p.ID = -p.ID
+		}
+		all = append(all, Planned{Fault: f, Point: p, of: of, Pair: NameFrom(pair, "-"), orders: orders, turn: len(all) / 2})
+	}
+	for _, rival := range pl.rivals {
+		shared, pair := pl.sharedWith(rival), pl.pairWith(rival)
+		for _, rivalFirst := range []bool{false, true} {
+			order := judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}
+			held, comes := pl.sides(order)
+			names := [2]string{held.Job.Name, comes.Job.Name}
+			for _, p := range held.holdsFor(shared) {
+				isLate, f := len(p.pauses) > 0, meetsJob
+				if isLate {
+					f = timeMeetsJob
+				}
+				if isLate && held.startOfTask(p).ID == p.ID || pl.isFollowedBy(rival) && (rivalFirst || !isLate) {
+					continue
+				}
+				add(f, held, p, names, pair, pl.ordersFor(order, p), func(s *Script) { pl.writeMeeting(s, order, p, false) })
+			}
+		}
+		late := slices.IndexFunc(pl.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 })
+		if late < 0 || !pl.isFollowedBy(rival) {
+			continue
+		}
+		order, sweep := judge.Experiment{With: rival.Job.Name}, pl.holdsFor(shared)[late]
+		for _, p := range slices.DeleteFunc(rival.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 }) {
+			add(jobMeetsTime, rival, p, [2]string{pl.Job.Name, rival.Job.Name}, pair, pl.ordersFor(order, sweep), func(s *Script) {
+				holdBoth(s, pl.startOfTask(sweep), rival.Job.Named(), rival.asRival(p))
+			})
+			all[len(all)-1].pauses = sweep.pauses
+		}
+	}
+	return all
+}
+
+// sides returns the job that comes first in an order, and the other one.
+func (pl *Plan) sides(order judge.Experiment) (first, second *Plan) {
+	rival := pl.rivals[slices.IndexFunc(pl.rivals, func(each *Plan) bool { return each.Job.Name == order.With })]
+	if order.RivalFirst {
+		return rival, pl
+	}
+	return pl, rival
+}
+
+// asRival returns a point as it is when the job runs beside another one. Its command then has another worker.
+func (pl *Plan) asRival(p Point) Point {
+	if p.Operation = new(*p.Operation); p.Worker == JobProgram {
+		p.Worker, p.Origin = pl.Job.Named().As, pl.Job.Named().As
+	}
+	return p
+}
+
+// ordersFor returns judge.TestRun.Orders for a meeting at a point of the job that comes first in an order.
+func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
+	held, comes := pl.sides(order)
+	other, waited := order, order
+	other.RivalFirst, waited.At = !order.RivalFirst, held.firstLike(p, func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) })
+	orders := []judge.Experiment{order, other}
+	if pl.isFollowedBy(comes) {
+		orders[1] = waited
+	} else if len(p.pauses) > 0 {
+		orders = append(orders, waited)
+	}
+	return append(orders, held.deferrals(p, order, held.needsSecond(p, comes))...)
+}
+
+// firstLike returns the ID of the first point that is like p. So such points share their runs without a fault.
+func (pl *Plan) firstLike(p Point, isLike func(a, b Point) bool) int {
+	all := append(slices.Concat(pl.Points, pl.later), p)
+	return all[slices.IndexFunc(all, func(other Point) bool { return !other.Routine && !other.Observed && isLike(other, p) })].ID
+}
+
+// deferrals returns the orders in which the background task of a point waits for the other work. For the point of a request, that is
+// the next task, which the other work meets when the request has let go of its locks.
+func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []judge.Experiment {
+	all := slices.Concat(pl.Points, pl.later)
+	at := slices.IndexFunc(all, func(task Point) bool {
+		return task.ID >= p.ID && pl.isInBackground(task) && !task.TakesJob() && slices.Equal(task.pauses, p.pauses)
+	})
+	if at < 0 {
+		return nil
+	}
+	order.Deferred, order.Alone = true, true
+	order.At = pl.firstLike(all[at], func(a, b Point) bool { return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID })
+	if beside := order; hasSecond {
+		beside.Alone = false
+		return []judge.Experiment{order, beside}
+	}
+	return []judge.Experiment{order}
+}
+
+func (pl *Plan) isInBackground(p Point) bool {
+	return !p.Routine && !p.Observed && !p.isServed() && !p.isCalled() && p.Worker != JobProgram && p.Place&(atCall|AtBatch|atPeer|AtRead|AtWrite|inTransaction|atStoreRead) != 0
+}
+
+// precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.
+func (pl *Plan) precedesRequest(p Point) bool {
+	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.changes })
+}
+
+// startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has seen nothing yet.
+func (pl *Plan) startOfTask(p Point) Point {
+	baseline, first, polls := pl.Baseline(), p.Operation, map[string]bool{}
+	for _, op := range pl.Experiments.Restart.Operations {
+		polls[op.Shape()] = true
+	}
+	hasQueue := func(place string) bool {
+		return baseline.Of(p.WorkerID).Any(func(op *history.Operation) bool { return op.To == place && op.TakesJob() })
+	}
+	for _, op := range slices.Backward(baseline.Of(p.WorkerID).Operations) {
+		if op.ID >= p.ID {
+			continue
+		}
+		if _, isServed := CauseOf(op, pl.Requests); isServed || op.TakesJob() || op.Reply.Sequence < pl.clientBegins(baseline) || first.Request.Time-op.Request.Time > 2*step.FirstStretch {
+			break
+		}
+		isWork := op.Call != nil && len(op.Names) > 0 || op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
+		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed && !(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats[op.Shape()] && op.MayChange())) {
+			first = op
+		}
+	}
+	start := pl.pointAt(baseline, first)
+	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
+	if len(p.pauses) > 0 && p.Incarnation == 1 { // a poll before that time has the same number, as long as it finds nothing
+		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
+		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second })))
+	}
+	return start
+}
+
+// needsSecond reports whether another job has background work for the worker that is held at a point. It may have only one thread.
+func (pl *Plan) needsSecond(p Point, other *Plan) bool {
+	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, func(theirs Point) bool {
+		return other.isInBackground(theirs) && theirs.Origin == p.Origin && len(theirs.pauses) == 0
+	})
+}
+
+// openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's point.
+func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) {
+	first, second := pl.sides(order)
+	if !order.RivalFirst {
+		return second.Job.Named(), p
+	}
+	own := s.Job
+	if s.Job = first.Job.Named(); own.Database == "" {
+		s.Job.Database = ""
+	}
+	if p.Operation != nil {
+		p = first.asRival(p)
+	}
+	return own, p
+}
+
+// join adds another job, whose predecessors have run.
+func (s *Script) join(other Job) {
+	s.with(other, func() { s.addSQL(1); s.addSender(1, "start") })
+}
+
+// writeMeeting holds the first job of an order at a point, while the other one does all that it can.
+func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone bool) {
+	held, comes := pl.sides(order)
+	needsSecond := !isAlone && held.needsSecond(p, comes)
+	if order.Deferred {
+		p = held.startOfTask(p)
+	}
+	other, p := pl.openAs(s, order, p)
+	s.HoldAt(p, string(history.Request))
+	s.AddAll(s.later)
+	s.later = nil
+	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+	if s.join(other); needsSecond {
+		startSecond(s, p)
+	}
+	if len(Deliveries(AfterPreparation(comes.Baseline()))) > 0 {
+		s.Add("advance", &step.Advance{By: webhookTime})
+	}
+	s.Add("wait", &step.Wait{Rest: true})
+	release(s, p)
+}
+
+// holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a point.
+func holdBoth(s *Script, task Point, other Job, p Point) {
+	s.HoldAt(task, string(history.Request))
+	s.mark(joined)
+	s.join(other)
+	if p.since = joined; p.Worker == other.As {
+		p.since = ""
+	}
+	s.breakAt(p, string(history.Request))
+	releaseInTurn(s, task, p)
+}
+
+// WriteOrder adds the steps of an experiment in which another job comes, or in which a background task waits.
+func (pl *Plan) WriteOrder(s *Script, order judge.Experiment) {
+	first := pl
+	if order.With != "" {
+		first, _ = pl.sides(order)
+	}
+	var p Point
+	if all := slices.Concat(first.Points, first.later); order.At != 0 {
+		p = all[slices.IndexFunc(all, func(p Point) bool { return p.ID == order.At })]
+	}
+	switch {
+	case order.Waits > 0:
+		request := pl.RequestPoint(pl.Requests[order.Waits-1])
+		s.HoldAt(request, string(history.Request))
+		s.awaitTimeOf(p)
+		s.Rest()
+		release(s, request)
+	case order.With == "":
+		s.HoldAt(pl.startOfTask(p), string(history.Request))
+		s.Rest()
+		release(s, pl.startOfTask(p))
+	case order.Deferred:
+		pl.writeMeeting(s, order, p, order.Alone)
+	default:
+		other, p := pl.openAs(s, order, p)
+		if s.Open(1); order.At != 0 {
+			s.awaitTimeOf(p)
+		}
+		if order.Order == nil {
+			s.Rest()
+		}
+		s.join(other)
+		s.letFinish(other)
+	}
+}
+
+// Describe words an order, as in "pay, then cancel".
+func (pl *Plan) Describe(order judge.Experiment) string {
+	switch {
+	case order.Waits > 0:
+		return "the task, then the request"
+	case order.With == "" && order.Deferred:
+		return "the request, then the task"
+	case order.With == "":
+		return ""
+	}
+	first, second := pl.sides(order)
+	if order.At != 0 && pl.isFollowedBy(second) {
+		return fmt.Sprintf("time, then %s", second.Job.Name)
+	} else if pl.isFollowedBy(second) {
+		return fmt.Sprintf("%s, then time", second.Job.Name)
+	}
+	return first.Job.Name + ", then " + second.Job.Name
+}
