@@ -88,6 +88,9 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 		return string(text), command.ProcessState.ExitCode()
 	}
 	before, arguments := filesIn(t, project), "try "+c.Keys["try"]
+	if !strings.HasPrefix(c.Name(), "together/") && !strings.Contains(arguments, "--skip") {
+		arguments += " --skip refused" // see the benchmark's README
+	}
 	if !testinput.Long() {
 		arguments += " " + c.Keys["quick"]
 	}

@@ -130,7 +130,7 @@ func trimmed(h history.History, withReads bool) history.History {
 		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool {
 			return s.Event != 0 && (s.Event == op.Reply.Sequence || s.Event == op.Request.Sequence)
 		})
-		isNew := withReads && op.Object != "" && (last[op.WorkerID] != op.Command || !op.Reply.Idle)
+		isNew := withReads && (op.Object != "" && last[op.WorkerID] != op.Command || (op.Object != "" || op.Verb == "select") && !op.Reply.Idle)
 		if op.Object != "" {
 			last[op.WorkerID] = op.Command
 		}

@@ -119,6 +119,8 @@ func TestAnswers(t *testing.T) {
 				for _, w := range verdict.Decide(all, nil).Wishes() {
 					if w.Experiment != nil && w.Experiment.Delay > 0 { // no case with a question depends on the hour
 						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
+					} else if w.Experiment != nil && len(w.Experiment.Withheld) == all.Job.Requests { // nothing arrives
+						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Start, Complete: true}
 					}
 				}
 				if v = verdict.Decide(all, nil); !isBug || v.Status() != verdict.Unsure {
