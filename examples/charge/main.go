@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -46,11 +47,15 @@ func work(tx pgx.Tx) error {
 	if err == nil {
 		err = charge(ctx, amount)
 	}
-	if err == nil {
+	if err == errRefused {
+		_, err = tx.Exec(ctx, "update orders set status = 'failed' where id = $1", order)
+	} else if err == nil {
 		_, err = tx.Exec(ctx, "update orders set status = 'paid' where id = $1", order)
 	}
 	return err
 }
+
+var errRefused = errors.New("the charge is refused for good")
 
 func charge(ctx context.Context, amount int) error {
 	form := url.Values{"amount": {strconv.Itoa(amount)}, "currency": {"eur"}, "confirm": {"true"}}
@@ -66,7 +71,9 @@ func charge(ctx context.Context, amount int) error {
 		return err
 	}
 	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode == http.StatusBadRequest {
+		return errRefused
+	} else if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("the charge has failed: %s", response.Status)
 	}
 	return nil

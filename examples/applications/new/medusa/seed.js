@@ -21,5 +21,6 @@ exports.default = async ({ container }) => {
     const payment = await payments.authorizePaymentSession(session.id, {});
     if (name === 'paid') await capturePaymentWorkflow(container).run({ input: { payment_id: payment.id } });
     fs.writeFileSync(`seeded/${name}`, payment.id);
+    fs.writeFileSync(`seeded/order-${name}`, order.id);
   }
 };

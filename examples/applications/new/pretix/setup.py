@@ -1,5 +1,6 @@
 """Migrates, then adds an event, an API token, a webhook for refunds, and two orders paid by gift card."""
 import gc
+import os
 from datetime import timedelta
 
 import django
@@ -23,7 +24,7 @@ with scopes_disabled(), transaction.atomic():
     hook = acme.webhooks.create(target_url="https://books.example.com/refunds", all_events=True)
     hook.listeners.create(action_type="pretix.event.order.refund.done")
     event = acme.events.create(name="Fair", slug="fair", currency="EUR", date_from=later, live=True)
-    event.settings.payment_term_expire_automatically = False
+    event.settings.payment_term_expire_automatically = "EXPIRE" in os.environ
     event.settings.mail_days_order_expire_warning = 0
     ticket = event.items.create(id=1, name="Ticket", default_price=49)
     event.quotas.create(name="Seats", size=100).items.add(ticket)
