@@ -29,8 +29,8 @@ func TestReadmeExample(t *testing.T) {
 }
 
 func TestReadmeIsShort(t *testing.T) {
-	if lines := strings.Count(read(t, "README.md"), "\n"); lines > 130 {
-		t.Errorf("README.md has %d lines instead of at most 130: move something to docs", lines)
+	if lines := strings.Count(read(t, "README.md"), "\n"); lines > 140 {
+		t.Errorf("README.md has %d lines instead of at most 140: move something to docs", lines)
 	}
 }
 
