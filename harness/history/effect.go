@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -67,6 +68,16 @@ func Plain(v any) (plain any, err error) {
 		return nil, fmt.Errorf("make a plain JSON value: %w", err)
 	}
 	return plain, nil
+}
+
+// Parse returns the plain value of a JSON text.
+func Parse(text string) (plain any, err error) {
+	data := []byte(text)
+	if !json.Valid(data) { // a decoder would stop after the first value
+		return nil, errors.New("the text is no JSON")
+	}
+	err = decode(data, &plain)
+	return plain, err
 }
 
 // decode reads JSON with exact numbers. It refuses unknown keys: they mean that another version wrote the text.

@@ -2,7 +2,6 @@ package core
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -173,7 +172,7 @@ func stateOf(value any) (state State) {
 func (s State) add(name string, value any) {
 	inner := func(part string) string { return strings.TrimPrefix(name+"."+part, ".") }
 	if text, _ := value.(string); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
-		if parsed, err := history.Plain(json.RawMessage(text)); err == nil {
+		if parsed, err := history.Parse(text); err == nil {
 			value = parsed
 		}
 	}

@@ -45,10 +45,10 @@ type Knowledge struct {
 // Of returns the role of the first name that has one. For each name, the longest pattern wins.
 func (all Roles) Of(place string, names ...string) Role {
 	for _, name := range names {
-		best := ""
+		best, full := "", place+"."+name
 		for pattern := range all {
 			isBetter := len(pattern) > len(best) || len(pattern) == len(best) && pattern < best
-			if isBetter && (Matches(pattern, name) || Matches(pattern, place+"."+name)) {
+			if isBetter && (Matches(pattern, name) || Matches(pattern, full)) {
 				best = pattern
 			}
 		}

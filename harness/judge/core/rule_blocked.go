@@ -24,7 +24,7 @@ var blocked = Rule{
 			return c.History.RealTime && d.Lacks && c.isWaiting()
 		case StoredError: // a program may note its next attempt somewhere, or end with that error each time
 			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind && c.Role(d.Got, d.Field) != Result && (d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
-				d.Field != "" && d.Want.Moves(d.Field) == 0 && !plainNumber.MatchString(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
+				d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
 			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) && (c.isWaiting() || c.keepsTrying())
 		case Overtaken:
 			return d.Want != nil && (d.Field == "" || !d.IsBeyond())

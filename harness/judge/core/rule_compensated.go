@@ -24,7 +24,7 @@ func (m *Model) markUndone(e *End) {
 		}
 		earlier := filter(calls, func(f *Fact) bool {
 			isPart := slices.ContainsFunc(keysOf(undo.Final()), func(name string) bool {
-				return plainNumber.MatchString(f.Final()[name]) && f.Final()[name] != undo.Final()[name]
+				return isNumber(f.Final()[name]) && f.Final()[name] != undo.Final()[name]
 			})
 			return f.Place == undo.Place && f.Group != undo.Group && f.Final()[UndoneField] == "" && !isPart
 		})

@@ -136,14 +136,19 @@ func (v *variety) hasGenerated(text string) bool {
 // clockTime matches a date or a time of day in a text. Its numbers would otherwise pass for ids and amounts.
 var clockTime = regexp.MustCompile(`\d{4}-\d\d-\d\d(T|\b)|\d?\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d(:?\d\d)?)?`)
 
-func wordsOf(text string) []string { return history.WordsOf(clockTime.ReplaceAllString(text, " ")) }
+func wordsOf(text string) []string {
+	if strings.ContainsAny(text, "-:") { // the pattern is slow
+		text = clockTime.ReplaceAllString(text, " ")
+	}
+	return history.WordsOf(text)
+}
 
 func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(text, ",", " "))) }
 
 // Alike reports whether a field ends in two facts as it might in two runs without a fault.
 func (m *Model) Alike(want, got *Fact, name string) bool {
 	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
-	_, isNumber := Number(a)
+	isNumber := isNumber(a)
 	switch wanted, moves := want.Moves(name), got.Moves(name); {
 	case m.isID(want, name) && got.ID != "" && (v != nil || isNumber || want.Kind != history.RowEffect): // a word as a key is a value like any other
 		return m.isID(got, name)
@@ -187,18 +192,33 @@ func (m *Model) Differing(want, got *Fact) []string {
 
 // Equal reports whether two facts end alike.
 func (m *Model) Equal(want, got *Fact) bool {
-	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) && len(m.Differing(want, got)) == 0
+	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) && m.hasAlike(want, got, want.Final()) && m.hasAlike(want, got, got.Final())
 }
 
-var plainNumber = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+// hasAlike reports whether each field of a state is alike in two facts.
+func (m *Model) hasAlike(want, got *Fact, fields State) bool {
+	for name := range fields {
+		if !m.Alike(want, got, name) {
+			return false
+		}
+	}
+	return true
+}
+
+// isNumber reports whether a text is a decimal number such as -49.00.
+func isNumber(text string) bool {
+	isDigits := func(part string) bool { return part != "" && strings.TrimLeft(part, "0123456789") == "" }
+	whole, fraction, hasPoint := strings.Cut(strings.TrimPrefix(text, "-"), ".")
+	return isDigits(whole) && (!hasPoint || isDigits(fraction))
+}
 
 // Number returns the value of a number. It returns false for any other text.
 func Number(text string) (float64, bool) {
-	value, err := strconv.ParseFloat(text, 64)
-	if err != nil || !plainNumber.MatchString(text) {
+	if !isNumber(text) {
 		return 0, false
 	}
-	return value, true
+	value, err := strconv.ParseFloat(text, 64)
+	return value, err == nil
 }
 
 // NumberText writes a number without the errors of floating-point sums.
@@ -208,7 +228,7 @@ func rounded(value float64) float64 { return math.Round(value*1e6) / 1e6 }
 
 // canonical is the same for 49.00 and 49.
 func canonical(text string) string {
-	if strings.Contains(text, ".") && plainNumber.MatchString(text) {
+	if strings.Contains(text, ".") && isNumber(text) {
 		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 	}
 	return text

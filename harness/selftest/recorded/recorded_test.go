@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,11 @@ import (
 	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // all recordings stay in memory, so each collection is slow and finds little
+	m.Run()
+}
 
 // recording is what a file has, and its verdict.
 type recording struct {
@@ -104,10 +110,15 @@ func TestVerdicts(t *testing.T) {
 // Yes must lead to a finding, and no must end all questions.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, _ string, all verdict.Facts, asked verdict.Verdict) {
-		if c.Keys["unsure"] == "" {
-			return // there is nothing to answer, which TestVerdicts has checked
+	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, asked verdict.Verdict) {
+		if asked.Status() != verdict.Unsure {
+			return // there is nothing to answer
 		}
+		// A new job follows only a fault that has passed. One that passes only with the answer has no such run in the recording.
+		all.Faults = slices.DeleteFunc(slices.Clone(all.Faults), func(f verdict.Fault) bool {
+			_, isRecorded := all.Runs[f.Key]
+			return f.Follows != "" && !isRecorded
+		})
 		for isBug, want := range map[bool]verdict.Status{true: verdict.Failed, false: verdict.Passed} {
 			all.Experiments.Known.Declared = core.Roles{}
 			v := asked
@@ -116,14 +127,15 @@ func TestAnswers(t *testing.T) {
 					question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
 					maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
 				}
-				for _, w := range verdict.Decide(all, nil).Wishes() {
+				cache := &verdict.Cache{}
+				for _, w := range verdict.Decide(all, cache).Wishes() {
 					if w.Experiment != nil && w.Experiment.Delay > 0 { // no case with a question depends on the hour
 						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
 					} else if w.Experiment != nil && len(w.Experiment.Withheld) == all.Job.Requests { // nothing arrives
 						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Start, Complete: true}
 					}
 				}
-				if v = verdict.Decide(all, nil); !isBug || v.Status() != verdict.Unsure {
+				if v = verdict.Decide(all, cache); !isBug || v.Status() != verdict.Unsure {
 					break
 				}
 			}
@@ -133,7 +145,7 @@ func TestAnswers(t *testing.T) {
 			if !isBug && !slices.ContainsFunc(v.Outcomes(), verdict.Outcome.IsJudged) {
 				want = verdict.Empty // the answer says that its only fault can't happen
 			}
-			if asked.Status() == verdict.Unsure && v.Status() != want {
+			if v.Status() != want {
 				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
 			}
 		}
