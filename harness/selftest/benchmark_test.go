@@ -67,6 +67,9 @@ type benchCase struct{ recorded.Case }
 // headline matches the first line of a finding.
 var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
 
+// otherOutcomes matches what --repeat prints if some runs fail otherwise than the first, or pass.
+var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=([2-9]|10) `)
+
 // expect runs try in a copy of the case, and compares its verdict.
 func (c benchCase) expect(t *testing.T, finds, variable string) {
 	t.Helper()
@@ -143,8 +146,14 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	if status != 1 || !testinput.Long() || *warm { // saved tests are cold anyway
 		return
 	}
-	if _, status := lostreply(savedTests); status != 1 {
+	again := savedTests
+	if strings.Contains(output, "others go on") { // a race must not show by chance
+		again = "run --repeat 10 " + savedTests
+	}
+	if output, status := lostreply(again); status != 1 {
 		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
+	} else if otherOutcomes.MatchString(output) {
+		t.Error("a saved race does not end alike in ten runs")
 	}
 	if _, err := os.Stat(c.Folder + "-fixed"); err != nil || c.Keys["rewritten"] != "" {
 		return

@@ -128,8 +128,9 @@ const (
 	// FirstStretch is how long the workers must be quiet before the first pause. A worker may still be at its job then, so
 	// that pause is shorter than leases are.
 	FirstStretch = 6 * time.Second
-	// After a pause, a glance lets each overdue timer fire. Only if that leads to something new, a laterStretch follows.
-	glance       = 20 * time.Millisecond
+	// A Glance lets each overdue timer fire, and ends before a worker polls again. One follows each pause.
+	// Only if that leads to something new, a laterStretch follows.
+	Glance       = 20 * time.Millisecond
 	laterStretch = 2 * time.Second
 	// New work may lead to more, so it is followed by an extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
@@ -181,7 +182,7 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		running := len(fx.Running())
 		err := fx.Hurry(ctx, time.Minute)
 		if err == nil && (len(fx.Running()) < running || i == trueMinutes-1) {
-			err = state.stretch(ctx, glance)
+			err = state.stretch(ctx, Glance)
 		}
 		if err != nil {
 			return nil, err
@@ -311,7 +312,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.once || !w.Succeeded() })
 	}
 	if err == nil {
-		err = s.stretch(ctx, glance)
+		err = s.stretch(ctx, Glance)
 	}
 	if err == nil && (s.readsAnew(before) || s.unhurried || len(s.fx.Workers()) > starts || s.fx.LatestNews() > began) {
 		err = s.stretch(ctx, laterStretch)

@@ -174,12 +174,19 @@ func outliveDelivery(s *Script, p Point) {
 	release(s, p)
 }
 
-// raceSecondJob lets a second job be done while the first one is held.
+// glance lets the programs finish what is under way. Without it, the next step would race with that.
+func glance(s *Script) { s.Add("wait", &step.Wait{Rest: true, Quiet: step.Glance}) }
+
+// raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is there, and so takes
+// it with its first poll. If another thread of the first worker took it, a mutex in that process would hide the race.
 func raceSecondJob(s *Script, p Point) {
-	if !s.twoAtOnce {
+	if glance(s); !s.twoAtOnce {
 		s.AddJob(2)
 	}
 	if !p.isServed() && p.Origin != JobProgram {
+		if !s.twoAtOnce {
+			glance(s)
+		}
 		startSecond(s, p)
 	}
 	if p.Delivery != nil {
@@ -191,6 +198,7 @@ func raceSecondJob(s *Script, p Point) {
 
 // addSecondJob gives the same worker a second job while it is held.
 func addSecondJob(s *Script, p Point) {
+	glance(s)
 	s.AddJob(2)
 	s.Add("wait", &step.Wait{Rest: true})
 	release(s, p)

@@ -259,6 +259,7 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	s.later = nil
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	if s.join(other); needsSecond {
+		glance(s)
 		startSecond(s, p)
 	}
 	if len(Deliveries(AfterPreparation(comes.Baseline()))) > 0 {

@@ -70,21 +70,13 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 			first = coldRun(f)
 		}
 		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Prompt: true}} {
-			o, isFinal := cached(d, w.Key, func() Outcome {
-				o := Outcome{Fault: f, Key: w.Key, Prompt: w.Prompt}
-				switch f.Judged.Test {
-				case judge.Alone:
-					o.History = d.Experiments.Baseline
-				case judge.TwoJobs:
-					o.History = d.Experiments.Two
-				default:
-					o.Observation, _ = d.run(w)
-				}
-				return d.judged(o, 0)
-			})
+			o, isFinal := d.outcomeOf(f, w)
 			if isFinal && o.IsWarm() && (o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
 				d.wish(coldRun(f))
 				break
+			}
+			if isFinal && o.Passes && o.hasTwin(d.Job.Heartbeats) {
+				o, isFinal = d.firstThatFails(o)
 			}
 			if isFinal {
 				outcomes = append(outcomes, o)
@@ -95,6 +87,22 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 		}
 	}
 	return outcomes
+}
+
+// outcomeOf judges one run of a fault.
+func (d *decider) outcomeOf(f Fault, w Wish) (_ Outcome, isFinal bool) {
+	return cached(d, w.Key, func() Outcome {
+		o := Outcome{Fault: f, Key: w.Key, Prompt: w.Prompt}
+		switch f.Judged.Test {
+		case judge.Alone:
+			o.History = d.Experiments.Baseline
+		case judge.TwoJobs:
+			o.History = d.Experiments.Two
+		default:
+			o.Observation, _ = d.run(w)
+		}
+		return d.judged(o, 0)
+	})
 }
 
 // judged returns an outcome with the judgement of its run. For lasted, see judge.TestRun.
