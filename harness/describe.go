@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"slices"
 
 	"lostreply/harness/fixture"
@@ -11,7 +12,7 @@ import (
 )
 
 // describeStep describes a step for the history.
-func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) history.Step {
+func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *report.Result) history.Step {
 	described := history.Step{Kind: s.Kind, After: fx.Recorded(), Time: fx.Time.Elapsed()}
 	if action, ok := s.Action.(step.WithStoryText); ok {
 		described.Text = action.StoryText()
@@ -22,6 +23,8 @@ func describeStep(fx *fixture.Fixture, s scenario.Step, r *report.Result) histor
 	switch action := s.Action.(type) {
 	case *step.Advance:
 		described.By = action.By
+	case *step.Mark:
+		described.Transactions = fx.Stores.LastTransactions(ctx)
 	case *step.Send:
 		if action.For.Value != "" {
 			described.Kind = "resend" // its request is an operation, and needs no line of its own

@@ -204,7 +204,7 @@ func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r
 		if hooks.Step != nil {
 			hooks.Step(s)
 		}
-		r.History.Steps = append(r.History.Steps, describeStep(fx, s, r))
+		r.History.Steps = append(r.History.Steps, describeStep(ctx, fx, s, r))
 		entries, err := step.Do(ctx, fx, s)
 		for i := range entries {
 			entries[i].After = fx.Recorded()

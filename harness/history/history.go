@@ -120,6 +120,8 @@ type Step struct {
 	By time.Duration `json:"by_ns,omitempty"`
 	// Text is a statement that it ran, a request that it sent, or what it did to a database.
 	Text string `json:"text,omitempty"`
+	// Transactions has, by store, the last Effect.Transaction before a mark. It is nil for any other step.
+	Transactions map[string]int `json:"transactions,omitempty"`
 }
 
 // Events returns the requests, replies and exits, in the order in which they happened.

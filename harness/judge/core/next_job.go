@@ -10,12 +10,18 @@ import (
 // the end. But whatever a second job adds or changes without a fault must be added or changed after that moment.
 func (m *Model) CheckNext(run Run, two *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: two}
-	one, both, late := m.changesIn(m.Usual, 0), m.changesIn(two, 0), m.changesIn(run.End, run.History.Marked(history.NextMark).After)
+	mark := run.History.Marked(history.NextMark)
+	one, both, late := changesIn(m.Usual, history.Step{}), changesIn(two, history.Step{}), changesIn(run.End, mark)
+	for at, facts := range late { // if each job does this to a row of its own, a late retry of the first one does not count
+		if len(one[at]) > 0 && len(slices.Compact(slices.Clone(both[at]))) > len(slices.Compact(slices.Clone(one[at]))) {
+			late[at] = slices.DeleteFunc(facts, func(f *Fact) bool { return f.Added && f.isBefore(0, mark) })
+		}
+	}
 	var all []Difference
 	for _, f := range slices.Backward(two.Facts()) {
 		for _, name := range append(f.Changed(), "") {
-			if at := changeTo(f, name, f.Final()); both[at] > one[at] && late[at] == 0 && !m.IsUneven(f.Group) && !m.IsGenerated(f.Group, name) && m.LeavesTrace(f) {
-				all, late[at] = append(all, Difference{Want: f, Got: f, Field: name, Lacks: true, Check: Next}), 1
+			if at := changeTo(f, name, f.Final()); len(both[at]) > len(one[at]) && len(late[at]) == 0 && !m.IsUneven(f.Group) && !m.IsGenerated(f.Group, name) && m.LeavesTrace(f) {
+				all, late[at] = append(all, Difference{Want: f, Got: f, Field: name, Lacks: true, Check: Next}), []*Fact{f}
 			}
 		}
 	}
@@ -30,30 +36,36 @@ func changeTo(f *Fact, name string, state State) field {
 	return field{f.Group, name}
 }
 
-// changesIn counts the changes of each field that the programs make after an event. The empty name counts additions and removals.
-func (m *Model) changesIn(e *End, since int) map[field]int {
-	counts, commits := map[field]int{}, e.History.Commits()
+// changesIn lists a fact for each change that the programs make to it after a mark. The empty name has additions and removals.
+func changesIn(e *End, since history.Step) map[field][]*Fact {
+	changes, commits := map[field][]*Fact{}, e.History.Commits()
 	for _, f := range e.Facts() {
+		add := func(at field) { changes[at] = append(changes[at], f) }
 		for i, state := range f.States {
-			op := f.Call
-			if op == nil {
-				op = commits.Of(f.Place, f.Transactions[i]).Operation
-			}
-			if op == nil || op.Reply.Sequence <= since || i == 0 && !f.Added {
+			isOfSQLStep := i == 0 && f.Kind == history.RowEffect && commits.Of(f.Place, f.Transactions[i]).Operation == nil
+			if isOfSQLStep || f.isBefore(i, since) || i == 0 && !f.Added {
 				continue
 			}
 			if i == 0 || state == nil {
-				counts[field{f.Group, ""}]++
+				add(field{f.Group, ""})
 			}
 			for name := range state {
 				// If the first job has not added a row, the second adds it where it would have changed it.
-				if i == 0 && since > 0 || i > 0 && state[name] != f.States[i-1][name] {
-					counts[changeTo(f, name, state)]++
+				if i == 0 && since.After > 0 || i > 0 && state[name] != f.States[i-1][name] {
+					add(changeTo(f, name, state))
 				}
 			}
 		}
 	}
-	return counts
+	return changes
+}
+
+// isBefore reports whether a fact has got its ith state before a mark.
+func (f *Fact) isBefore(i int, mark history.Step) bool {
+	if f.Call != nil {
+		return f.Call.Reply.Sequence <= mark.After
+	}
+	return f.Transactions[i] <= mark.Transactions[f.Place]
 }
 
 // checkRejected finds a job that counts as done although a service has refused its call for good. Nothing but the call is missing
