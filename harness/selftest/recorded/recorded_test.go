@@ -246,3 +246,22 @@ func TestRules(t *testing.T) {
 		}
 	}
 }
+
+// If the program's threads decide where a race is held, one run that fails is enough.
+func TestRaceOfThreadsRunsAgain(t *testing.T) {
+	t.Parallel()
+	all, err := Read("testdata/threads-book-a-transfer.json.zst")
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys := slices.DeleteFunc(slices.Collect(maps.Keys(all.Runs)), func(key string) bool { return !strings.HasPrefix(key, "run 5 of race") })
+	if len(keys) == 0 {
+		t.Fatalf("no race has run five times: %q", slices.Sorted(maps.Keys(all.Runs)))
+	}
+	last := all.Runs[keys[0]]
+	last.History.Effects = last.History.Effects[:len(last.History.Effects)-1]
+	all.Runs[keys[0]] = last
+	if v := verdict.Decide(all, nil); v.Status() == verdict.Passed {
+		t.Error("the fifth run has lost a write, and the try passes")
+	}
+}
