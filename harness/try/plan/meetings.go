@@ -26,6 +26,11 @@ var (
 // Beside is between the names of two jobs in Planned.Pair.
 const Beside = "-beside-"
 
+// PairText returns Planned.Pair as people read it: "pay beside cancel", or "pay beside time after edit".
+func PairText(pair string) string {
+	return strings.NewReplacer(Beside+"time-after-", " beside time after ", Beside, " beside ").Replace(pair)
+}
+
 // Meet tells the plan about other jobs. It meets those with the same predecessor, and what it leaves for later
 // meets those that follow it. Call it before any method that returns faults.
 func (pl *Plan) Meet(others []*Plan) {
@@ -98,9 +103,12 @@ func (pl *Plan) meetings() (all []Planned) {
 			held, comes := pl.sides(order)
 			names := [2]string{held.Job.Name, comes.Job.Name}
 			for _, p := range held.holdsFor(shared) {
-				isLate, f := len(p.pauses) > 0, meetsJob
+				isLate, f, pair := len(p.pauses) > 0, meetsJob, pair
 				if isLate {
 					f = timeMeetsJob
+				}
+				if isLate && !pl.isFollowedBy(rival) { // the held job is long over
+					pair = comes.Job.Name + " beside time after " + held.Job.Name
 				}
 				if isLate && held.startOfTask(p).ID == p.ID || pl.isFollowedBy(rival) && (rivalFirst || !isLate) {
 					continue
@@ -332,6 +340,8 @@ func (pl *Plan) Describe(order judge.Experiment) string {
 		return fmt.Sprintf("time, then %s", second.Job.Name)
 	} else if pl.isFollowedBy(second) {
 		return fmt.Sprintf("%s, then time", second.Job.Name)
+	} else if order.At != 0 && !order.Deferred {
+		return first.Job.Name + ", time, then " + second.Job.Name
 	}
 	return first.Job.Name + ", then " + second.Job.Name
 }

@@ -63,7 +63,7 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	}
 	f.drawn.Run.Source = at.excerpt
 	if o.Pair != "" {
-		f.Job = strings.Replace(o.Pair, plan.Beside, " beside ", 1)
+		f.Job = plan.PairText(o.Pair)
 	}
 	for _, each := range o.Serial {
 		if order := r.Describe(each.Order) + ": "; each.Text != "" && order != ": " && !slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order) }) {

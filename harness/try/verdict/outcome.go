@@ -147,9 +147,9 @@ func (d *decider) whyImpossible(o Outcome) string {
 	}
 	switch {
 	case f.Pair != "" && o.Problem == "" && !o.hasMet():
-		return strings.ReplaceAll(f.Pair, plan.Beside, " beside ") + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
+		return plan.PairText(f.Pair) + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
 	case f.Pair != "" && o.WasHeld && stoppedAt == "breakpoint":
-		return strings.ReplaceAll(f.Pair, plan.Beside, " beside ") + " at " + f.Event + ", which it no longer reaches by then"
+		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches by then"
 	case f.Judged.Test == judge.Meeting && stoppedAt == "breakpoint" && f.Pair == "":
 		return "a race of a request with the task at " + f.Event + ", which needs that request"
 	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):
