@@ -53,6 +53,8 @@ func filled(text string) history.History {
 				v.Set(reflect.ValueOf(history.RawText(text)))
 			case reflect.TypeFor[map[string]string](): // by a name from system.yaml
 				v.Set(reflect.ValueOf(map[string]string{"main": text}))
+			case reflect.TypeFor[map[string]int]():
+				v.Set(reflect.ValueOf(map[string]int{"main": 1}))
 			default:
 				v.Set(reflect.ValueOf(plain))
 			}
