@@ -159,6 +159,8 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 			continue
 		case e.d.Field != "":
 			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.last(f, e.d.Field)))
+		case f.Call != nil: // a charge and its refund are both told
+			text = tally(len(allowed.Groups[f.Group]), f)
 		default:
 			text = tally(countNew(allowed, f.Group), f)
 		}
