@@ -128,7 +128,7 @@ const (
 	// FirstStretch is how long the workers must be quiet before the first pause. A worker may still be at its job then, so
 	// that pause is shorter than leases are.
 	FirstStretch = 6 * time.Second
-	// A Glance lets each overdue timer fire, and ends before a worker polls again. One follows each pause.
+	// Glance lets each overdue timer fire, and ends before a worker polls again. One follows each pause.
 	// Only if that leads to something new, a laterStretch follows.
 	Glance       = 20 * time.Millisecond
 	laterStretch = 2 * time.Second
