@@ -261,7 +261,12 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 	last := all.Runs[keys[0]]
 	last.History.Effects = last.History.Effects[:len(last.History.Effects)-1]
 	all.Runs[keys[0]] = last
-	if v := verdict.Decide(all, nil); v.Status() == verdict.Passed {
-		t.Error("the fifth run has lost a write, and the try passes")
+	v := verdict.Decide(all, nil)
+	for len(v.Wishes()) > 0 && v.Wishes()[0].Experiment != nil { // the two jobs end alike in each order
+		all.Runs[v.Wishes()[0].Key] = verdict.Observation{History: all.Experiments.Two, Complete: true}
+		v = verdict.Decide(all, nil)
+	}
+	if !slices.ContainsFunc(v.Outcomes(), func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 }) {
+		t.Errorf("the fifth run has lost a write, but does not count:\n%s", describe(v))
 	}
 }
