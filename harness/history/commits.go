@@ -41,12 +41,17 @@ func (h History) Commits() Commits {
 		}
 		delete(open, session)
 	}
-	found := Commits{}
+	found, released := Commits{}, map[int]time.Duration{}
+	for _, s := range h.Steps { // a request that was held has reached its server only then
+		if s.Kind == "release" {
+			released[s.Event] = s.Time
+		}
+	}
 	for _, e := range h.Effects {
 		transaction := fmt.Sprint(e.Place, " ", e.Transaction)
 		at := slices.IndexFunc(commits[e.Place], func(c Commit) bool {
 			if at := e.Committed.Sub(h.Start); !e.Committed.IsZero() && !e.Roughly && !h.RealTime {
-				return at > c.Request.Time-time.Microsecond && at <= c.Reply.Time
+				return at > max(c.Request.Time, released[c.Request.Sequence])-time.Microsecond && at <= c.Reply.Time
 			}
 			return slices.ContainsFunc(c.Statements, func(op *Operation) bool {
 				mayAdd := slices.ContainsFunc(op.Commands(), func(c Command) bool {

@@ -13,6 +13,7 @@ import (
 type Stop struct {
 	Target
 	Early
+	Holds bool `key:"holds" doc:"Its held events stay held."`
 }
 
 // Doc is the step's line in the reference.
@@ -30,7 +31,9 @@ func (s *Stop) Plan(p *scenario.Plan) {
 	if worker.Stopped {
 		p.Problemf(s.Worker.At, "worker %s is already stopped", s.Worker.Value)
 	}
-	worker.Held, worker.Stopped = nil, true
+	if worker.Stopped = true; !s.Holds {
+		worker.Held = nil
+	}
 }
 
 // Do stops the worker.
@@ -39,5 +42,8 @@ func (s *Stop) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	if err != nil {
 		return nil, err
 	}
-	return nil, worker.Stop(ctx)
+	if err := worker.Stop(ctx); err != nil || s.Holds {
+		return nil, err
+	}
+	return nil, worker.ReleaseAll(ctx)
 }

@@ -167,7 +167,7 @@ func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ ve
 		})
 	default:
 		p := pl.WithKey(w.Fault)
-		p.Prompt = w.Prompt
+		p.Variant = w.Variant
 		r, err = t.runValue(ctx, func(s *plan.Script) { p.Write(s, string(p.Phase)) }, nil)
 	}
 	if errors.As(err, new(project.NeedsInput)) { // a worker calls something that can have no fake

@@ -64,7 +64,7 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 		// The limit is round, so that the stories of one run share the located one.
 		until := last.Request.Time.Round(time.Hour) + time.Hour
 		lines, _ := t.locatedRun(ctx, o.Key, until, o.WasHeld, func(s *plan.Script) {
-			if p.Prompt = o.Prompt; o.HadMoreTime && p.FaultName == plan.Slow {
+			if p.Variant = o.Variant; o.HadMoreTime && p.FaultName == plan.Slow {
 				call, release := o.HeldFor()
 				s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
 			} else if o.HadMoreTime {

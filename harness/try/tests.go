@@ -27,7 +27,7 @@ import (
 // A key that contains the hour needs no guard: see startOfRuns.
 func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	o, d, run := pl.WithKey(test.Run.Fault.Key), test.Harm, test.Run
-	o.Prompt = run.Prompt
+	o.Variant = run.Variant
 	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race && !o.BeforeJob
 	phase := string(o.Phase)
 	call, isCall := t.system.Loaded().Call(d.Subject)

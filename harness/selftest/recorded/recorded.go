@@ -68,7 +68,8 @@ func Write(file, folder string) error {
 	whole := all.Runs
 	differs := map[string]bool{}
 	for _, o := range verdict.Decide(all, nil).Outcomes() {
-		differs[o.Fault.Key] = len(o.Open())+len(o.Accepted) > 0
+		differs[o.Key] = len(o.Open())+len(o.Accepted) > 0
+		differs[o.Fault.Key] = differs[o.Key]
 	}
 	Edit(&all, func(h history.History) history.History { return trimmed(h, false) })
 	for key, run := range all.Runs {

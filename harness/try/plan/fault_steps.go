@@ -39,7 +39,7 @@ func kill(down time.Duration) func(*Script, Point) {
 		// finds the same state in each run.
 		s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 		s.Add("kill", &step.Kill{Target: target(p)})
-		if down > 0 && !s.prompt {
+		if down > 0 && !s.variant.Prompt {
 			s.pause(down)
 		}
 		// A start step gives up on a server that fails to start, but settle goes on to a verdict.
@@ -178,9 +178,10 @@ func outliveDelivery(s *Script, p Point) {
 func glance(s *Script) { s.Add("wait", &step.Wait{Rest: true, Quiet: step.Glance}) }
 
 // raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is there, and so takes
-// it with its first poll. If another thread of the first worker took it, a mutex in that process would hide the race.
+// it with its first poll. If another thread of the first worker takes it, a mutex in that process hides the race: see Variant.Paused.
 func raceSecondJob(s *Script, p Point) {
-	if glance(s); !s.twoAtOnce {
+	glance(s)
+	if standAside(s, p); !s.twoAtOnce {
 		s.AddJob(2)
 	}
 	if !p.isServed() && p.Origin != JobProgram {
@@ -193,6 +194,21 @@ func raceSecondJob(s *Script, p Point) {
 		s.Add("advance", &step.Advance{By: webhookTime})
 	}
 	s.Add("wait", &step.Wait{Rest: true})
+	goOn(s, p)
+}
+
+// standAside keeps a held worker from taking the next job, if the variant asks for that.
+func standAside(s *Script, p Point) {
+	if s.variant.Paused {
+		s.Add("stop", &step.Stop{Target: step.Target{Worker: text(p.Origin)}, Holds: true})
+	}
+}
+
+// goOn releases a point after standAside.
+func goOn(s *Script, p Point) {
+	if s.variant.Paused {
+		s.Add("continue", &step.Continue{Target: step.Target{Worker: text(p.Origin)}})
+	}
 	release(s, p)
 }
 

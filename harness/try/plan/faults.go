@@ -403,8 +403,7 @@ type Planned struct {
 	Rank int // how many faults of any kind do, also in other shards
 	// HasTwin is true for a call whose method and path another service gets too.
 	hasTwin bool
-	// Prompt starts a killed program again at once: see core.OldCopy.
-	Prompt bool
+	Variant
 	// Pair names the two jobs that meet, as in pay-beside-cancel; empty for any other fault.
 	Pair   string
 	orders []judge.Experiment // see judge.TestRun
@@ -414,10 +413,18 @@ type Planned struct {
 	of *Plan
 }
 
+// Variant changes the steps of a fault for a further run, if the first could not show enough.
+type Variant struct {
+	// Prompt starts a killed program again at once: see core.OldCopy.
+	Prompt bool
+	// Paused stops the held worker while the other job comes, so that the second worker takes that.
+	Paused bool
+}
+
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	s.twoAtOnce = p.twoAtOnce || p.Test == judge.Race && p.FaultName == Race && !p.oneWorker && s.Job.TakesOneAtATime
-	s.prompt, s.ForTwo = p.Prompt, p.Test == judge.Race
+	s.twoAtOnce = p.twoAtOnce || p.Test == judge.Race && p.FaultName == Race && !p.oneWorker && !p.Paused && s.Job.TakesOneAtATime
+	s.variant, s.ForTwo = p.Variant, p.Test == judge.Race
 	if p.Phase != "" && p.Test != judge.Meeting {
 		s.HoldAt(p.Point, phase)
 	}

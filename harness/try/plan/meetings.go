@@ -266,6 +266,7 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	s.AddAll(s.later)
 	s.later = nil
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
+	standAside(s, p)
 	if s.join(other); needsSecond {
 		glance(s)
 		startSecond(s, p)
@@ -274,7 +275,7 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 		s.Add("advance", &step.Advance{By: webhookTime})
 	}
 	s.Add("wait", &step.Wait{Rest: true})
-	release(s, p)
+	goOn(s, p)
 }
 
 // holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a point.

@@ -31,8 +31,8 @@ type Script struct {
 	prepared []int          // the numbers of the jobs whose predecessors have run
 	commands scenario.Names // the workers of jobs that do the work themselves
 
-	twoAtOnce bool          // the workers find two jobs when they start
-	prompt    bool          // see Planned.Prompt
+	twoAtOnce bool // the workers find two jobs when they start
+	variant   Variant
 	SlowFor   time.Duration // see outliveLease
 }
 

@@ -132,9 +132,9 @@ type Wish struct {
 	Repeat     *Test
 	// Control is the batch whose programs are to get the job without a fault, after their last fault.
 	Control string
-	// Otherwise it is a run with the fault that has this key. With Prompt, a killed program starts again at once.
-	Fault  string
-	Prompt bool
+	// Otherwise it is a run with the fault that has this key.
+	Fault string
+	plan.Variant
 	// IsRedone is true if it replaces a warm run that has failed a guard.
 	IsRedone bool
 }

@@ -25,8 +25,7 @@ type Outcome struct {
 	Blame
 	// Accepted is what it has shown of the names under `accept`.
 	Accepted []Accepted
-	// Prompt is true for a second run of the fault, without its downtime: see core.OldCopy.
-	Prompt bool
+	plan.Variant
 	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
 	HadMoreTime, WorksLate bool
 	// Note says why it counts in place of a run that has looked unfinished.
@@ -69,7 +68,7 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 		if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
 			first = coldRun(f)
 		}
-		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Prompt: true}} {
+		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}}} {
 			o, isFinal := d.outcomeOf(f, w)
 			if isFinal && o.IsWarm() && (o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
 				d.wish(coldRun(f))
@@ -77,6 +76,9 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 			}
 			if isFinal && o.Passes && o.hasTwin(d.Job.Heartbeats) {
 				o, isFinal = d.firstThatFails(o)
+			}
+			if isFinal && o.Passes && d.hasTakenBoth(o) {
+				o, isFinal = d.withPause(o)
 			}
 			if isFinal {
 				outcomes = append(outcomes, o)
@@ -92,7 +94,7 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 // outcomeOf judges one run of a fault.
 func (d *decider) outcomeOf(f Fault, w Wish) (_ Outcome, isFinal bool) {
 	return cached(d, w.Key, func() Outcome {
-		o := Outcome{Fault: f, Key: w.Key, Prompt: w.Prompt}
+		o := Outcome{Fault: f, Key: w.Key, Variant: w.Variant}
 		switch f.Judged.Test {
 		case judge.Alone:
 			o.History = d.Experiments.Baseline

@@ -42,3 +42,35 @@ func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 	}
 	return o, true
 }
+
+// hasTakenBoth reports whether the first worker of a race has taken the other job too, with a free thread or by a prefetch. The second
+// worker then had nothing to do, and a mutex in the first may have kept the two jobs apart. A worker that gets requests can't stand aside.
+func (d *decider) hasTakenBoth(o Outcome) bool {
+	h, first, second := o.History, history.WorkerID{Worker: o.Fault.Origin, Incarnation: 1}, history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
+	if o.Fault.Kind != plan.Race || o.NotTested != "" || !slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second }) ||
+		h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == first.Worker }) {
+		return false
+	}
+	anyway, seen := map[string]bool{}, map[string]bool{}
+	for _, op := range d.Experiments.Restart.Operations {
+		anyway[op.Shape()] = anyway[op.Shape()] || !op.Reply.Idle
+	}
+	held, release := o.HeldFor()
+	work := h.Where(func(op *history.Operation) bool {
+		return op.Request.Sequence <= release.After && plan.IsChange(op) && !op.Has(history.CommitName) && !anyway[op.Shape()]
+	})
+	return len(work.Of(second).Operations) == 0 && work.Of(first).Any(func(op *history.Operation) bool {
+		isAgain := seen[op.Shape()]
+		seen[op.Shape()] = true
+		return op.ID != held.ID && op.Reply.Sequence <= release.After && (isAgain || op.Reply.Sequence > release.Event)
+	})
+}
+
+// withPause runs a race again in which the held worker can't take the other job. If that passes too, it returns the given outcome.
+func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
+	again, isFinal := d.outcomeOf(o.Fault, Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}})
+	if !isFinal || !again.Passes {
+		return again, isFinal
+	}
+	return o, true
+}
