@@ -38,6 +38,8 @@ type call struct {
 	procedure  protoreflect.MethodDescriptor // of a gRPC call; nil if no .proto file has it
 	raw        history.RawText
 	parameters map[string]any // of the URL
+	sent       map[string]any // its fields without the parts of the path
+	version    string         // of Stripe's API
 	structured bool           // the fields have all that the body says
 	rejection  int            // the status of the reply to a violation
 }
@@ -84,6 +86,7 @@ func (s *Service) read(r *http.Request) call {
 	}
 	call.Fields, call.structured = fieldsOf(r, call.Body)
 	call.parameters = formFields(r.URL.RawQuery)
+	call.sent, call.version = maps.Clone(call.Fields), r.Header.Get("Stripe-Version")
 	s.match(&call)
 	switch {
 	case err != nil:
@@ -126,7 +129,11 @@ func (s *Service) hasFields(wanted yaml.Map[yaml.Value], call *call, id string) 
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return !slices.ContainsFunc(wanted.Entries, func(each yaml.Entry[yaml.Value]) bool {
-		return cmp.Or(textOf(field(call.Fields, each.Name)), textOf(field(s.objects[id], each.Name))) != textOf(each.Value.Plain())
+		known := textOf(field(s.objects[id], each.Name))
+		if s.account != nil {
+			known = s.account.Field(id, each.Name)
+		}
+		return cmp.Or(textOf(field(call.Fields, each.Name)), known) != textOf(each.Value.Plain())
 	})
 }
 
@@ -362,4 +369,12 @@ func parseScalar(text string) any {
 	default:
 		return text
 	}
+}
+
+// textOf is empty for nil.
+func textOf(value any) string {
+	if value == nil {
+		return ""
+	}
+	return fmt.Sprint(value)
 }

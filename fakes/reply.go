@@ -78,12 +78,18 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 	if noReply := cmp.Or(scripted.NoReply, base.NoReply); noReply != "" {
 		return reply{noReply: noReply}
 	}
-	values := s.placeholdersFor(call, accepted)
-	fields, recalled := s.recall(call)
-	if fields == nil {
-		fields = s.defaultFields(call, accepted)
+	s.mutex.Lock()
+	values, fields := s.placeholdersFor(call, accepted), s.defaultFields(call, accepted)
+	result := reply{status: http.StatusOK, headers: map[string]string{}, recalled: call.Kind == history.ReadCall && call.Name != "" && s.objects[idOf(call)] != nil}
+	s.mutex.Unlock()
+	if own := accepted.ofStripe; own != nil {
+		if fields, result.recalled = maps.Clone(own.Fields), call.Kind == history.ReadCall && !own.IsGuess; own.Location != "" {
+			result.status, result.headers["Location"] = http.StatusSeeOther, own.Location
+		}
+		if values.fieldsOf(base) != nil { // the object has them already
+			base = &scenario.Answer{Status: base.Status, Headers: base.Headers, Truncate: base.Truncate, Stall: base.Stall}
+		}
 	}
-	result := reply{status: http.StatusOK, headers: map[string]string{}, recalled: recalled}
 	if call.definition.Example != nil {
 		fields = result.useExample(call, fields)
 	}
@@ -109,25 +115,12 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 		default:
 			result.body = mustMarshal(values.fillAll(answer.Body.Plain()))
 		}
-		if answer == base && !accepted.replayed {
-			applyRules(call, fields, values)
-			s.addTotals(call, fields)
-			s.addExpiry(fields)
-		} else if answer == base && len(call.definition.Rules) > 0 {
-			maps.Copy(fields, accepted.replyFields)
-		}
 		if answer.Truncate != nil || answer.Stall != nil {
 			result.truncate, result.stall = answer.Truncate, answer.Stall
 		}
 	}
 	if result.body == nil {
-		s.saveReply(call, accepted, fields, values)
-		if call.definition.Lists == "" && scenario.IsSuccess(result.status) {
-			fields = s.expanded(call, s.completed(call.path, fields))
-		}
-		if part, isShown := fields[call.definition.Shows].(map[string]any); isShown {
-			fields = part
-		}
+		s.saveReply(call, accepted, fields)
 		result.body = mustMarshal(fields)
 	}
 	if entry == nil {
@@ -137,10 +130,8 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 }
 
 // defaultFields returns the fields of the default reply: those of the call, an id, and those of the last reply about
-// that id. A replay gets the fields of the first reply.
+// that id. A replay gets the fields of the first reply. The caller holds the mutex.
 func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
 	if accepted.replayed && accepted.replyFields != nil {
 		return maps.Clone(accepted.replyFields)
 	}
@@ -148,9 +139,6 @@ func (s *Service) defaultFields(call call, accepted acceptance) map[string]any {
 	id := cmp.Or(accepted.id, idOf(call))
 	if id != "" {
 		fields["id"] = id
-	}
-	if accepted.amount > 0 {
-		fields["amount"] = json.Number(fmt.Sprint(accepted.amount))
 	}
 	older, newer := s.objects[id], call.Fields
 	if call.Kind == history.ReadCall { // a read changes nothing, so the stored fields win over the call's
@@ -188,10 +176,8 @@ type placeholders struct {
 	fields map[string]any    // of the call, as ${call.NAME}
 }
 
-// placeholdersFor returns the values for the reply to a call.
+// placeholdersFor returns the values for the reply to a call. The caller holds the mutex.
 func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
 	ids := append([]string{}, s.idsByRef[call.Ref]...)
 	return placeholders{
 		texts: map[string]string{"id": accepted.id, "ref": call.Ref},
@@ -228,6 +214,18 @@ func (p placeholders) fill(template string, insideJSON bool) string {
 			return value
 		}
 	})
+}
+
+// fieldsOf returns the fields of an answer's body, or nil if that is no object. The answer may be nil.
+func (p placeholders) fieldsOf(answer *scenario.Answer) map[string]any {
+	if answer == nil {
+		return nil
+	}
+	if text, isText := answer.Body.Data.(string); isText {
+		return objectIn([]byte(p.fill(text, true)))
+	}
+	fields, _ := p.fillAll(answer.Body.Plain()).(map[string]any)
+	return fields
 }
 
 // fillAll replaces each ${NAME} in all texts of a body.

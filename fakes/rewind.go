@@ -23,6 +23,7 @@ func (s *Service) Checkpoint() (rewind func()) {
 			accepted.date = accepted.date.Add(s.gate.Date().Sub(date))
 			s.acceptances[key] = accepted
 		}
+		s.awaitBilling()
 	}
 }
 
@@ -31,9 +32,11 @@ func (m memory) clone() memory {
 	m.arrivals, m.arrivalsByKind = slices.Clone(m.arrivals), maps.Clone(m.arrivalsByKind)
 	m.countsForScript, m.used = maps.Clone(m.countsForScript), maps.Clone(m.used)
 	m.lastIDs, m.acceptances, m.idsByRef = maps.Clone(m.lastIDs), maps.Clone(m.acceptances), cloneLists(m.idsByRef)
-	m.objects, m.collections, m.taken = maps.Clone(m.objects), cloneLists(m.collections), maps.Clone(m.taken)
+	if m.objects = maps.Clone(m.objects); m.account != nil {
+		m.account = m.account.Clone()
+	}
 	m.documents, m.visited, m.unanswered = maps.Clone(m.documents), maps.Clone(m.visited), maps.Clone(m.unanswered)
-	m.declines, m.declinedAs, m.sent, m.withheld = maps.Clone(m.declines), maps.Clone(m.declinedAs), slices.Clone(m.sent), slices.Clone(m.withheld)
+	m.declines, m.lateBuyers, m.sent, m.withheld = maps.Clone(m.declines), slices.Clone(m.lateBuyers), slices.Clone(m.sent), slices.Clone(m.withheld)
 	m.rejections = slices.Clone(m.rejections)
 	return m
 }

@@ -14,7 +14,8 @@
 // If the worker hangs up, its held request still counts: it is accepted when the breakpoint ends, and the reply goes
 // nowhere. The request is dropped only if a fault stops it, or if the worker is killed.
 //
-// A service may call back: see webhooks.go, and buyer.go for payments on its own page.
+// Stripe has objects with states, which stripe.go gets from package stripe. It also calls back (webhooks.go), and has a page on which
+// a buyer pays (buyer.go).
 //
 // Peer calls over HTTP use the same Server, and also pass the gate twice: see peer_call.go. The other program sends the
 // reply, and no journal has these calls.
@@ -33,10 +34,10 @@ import (
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"lostreply/fakes/stripe"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // ErrClosed means that the service has been closed, so no worker can call it any more.
@@ -50,11 +51,9 @@ type Service struct {
 	name        string
 	displayName string
 	logPath     string
+	isStripe    bool
 	endpoints   []endpoint
 	procedures  []protoreflect.MethodDescriptor
-	usual       yaml.Map[yaml.Value] // see scenario.Service.Objects
-	webhooks    *scenario.Webhooks   // nil if it has none
-	page        *endpoint            // on which a buyer pays; nil if it has none
 	script      Script
 	gate        *fault.Gate
 
@@ -62,12 +61,13 @@ type Service struct {
 
 	mutex sync.Mutex // guards the fields below
 	memory
-	waits     []time.Duration // see Waits
-	forgotten map[int]bool    // the IDs of the operations that a rewind has taken out of the journal
-	servers   map[history.WorkerID]*Server
-	closed    bool
-	rewinds   int
-	alarms    []func() bool // each stops a task: see later
+	waits       []time.Duration // see Waits
+	forgotten   map[int]bool    // the IDs of the operations that a rewind has taken out of the journal
+	servers     map[history.WorkerID]*Server
+	closed      bool
+	rewinds     int
+	alarms      []func() bool // each stops a task: see later
+	stopBilling func() bool   // stops the alarm for what Stripe does next; nil if there is none
 }
 
 // memory is what calls leave in a service. Its method clone must copy each map and list.
@@ -82,18 +82,20 @@ type memory struct {
 	acceptances     map[string]acceptance          // by idempotency key
 	idsByRef        map[string][]string
 	objects         map[string]map[string]any // the fields of the last reply, by id
-	collections     map[string][]listed       // by their path, the oldest first
-	taken           map[string]taken          // by the id of the object
+	account         *stripe.Account           // takes the place of objects at Stripe; nil for any other service
 	documents       map[string]document       // by their path
 
 	visited      map[history.WorkerID]string // by buyer, the id of the offer
 	isBuyerHasty bool                        // see HurryBuyers
 	declines     map[string]int              // how many more calls are declined, by their name
 	rejections   [][2]string                 // the name of a call, and a word for which it is refused
-	declinedAs   map[string]string           // the id of a declined object, by idempotency key
+	firstCard    firstCard                   // see DeclineFirstCard
+	isBuyerLate  bool                        // see DelayBuyers
+	lateBuyers   []func()
 
 	sent, withheld []webhook
 	isWithholding  bool
+	withholdsActs  bool        // only the events that no call has caused
 	lastDue        time.Time   // of the first attempts
 	unanswered     map[int]int // how many first attempts are not over, by their cause
 }
@@ -110,24 +112,24 @@ type endpoint struct {
 // the script must be valid: see scenario.ValidateService and scenario.ValidateScript. The service must be closed.
 func New(name string, definition scenario.Service, script Script, gate *fault.Gate) *Service {
 	s := &Service{
-		name: name, displayName: definition.DisplayName(name), logPath: definition.Log,
-		procedures: definition.Proto.Methods, usual: definition.Objects, webhooks: definition.Webhooks, script: script, gate: gate,
+		name: name, displayName: definition.DisplayName(name), logPath: definition.Log, isStripe: definition.IsStripe,
+		procedures: definition.Proto.Methods, script: script, gate: gate,
 		memory: memory{
 			arrivalsByKind: map[history.CallKind]int{}, countsForScript: map[selection]int{},
 			used:    map[*scenario.ScriptEntry]bool{},
 			lastIDs: map[string]int{}, acceptances: map[string]acceptance{}, idsByRef: map[string][]string{},
-			objects: map[string]map[string]any{}, collections: map[string][]listed{}, taken: map[string]taken{},
+			objects:   map[string]map[string]any{},
 			documents: map[string]document{}, visited: map[history.WorkerID]string{}, unanswered: map[int]int{},
-			declines: map[string]int{}, declinedAs: map[string]string{},
+			declines: map[string]int{},
 		},
 		forgotten: map[int]bool{}, servers: map[history.WorkerID]*Server{},
 	}
 	for _, entry := range definition.Calls.Entries {
 		method, _ := entry.Value.Method()
 		s.endpoints = append(s.endpoints, endpoint{entry.Name, entry.Value, method, entry.Value.Patterns()})
-		if entry.Value.Page != nil {
-			s.page = new(s.endpoints[len(s.endpoints)-1])
-		}
+	}
+	if definition.IsStripe {
+		s.account = stripe.New()
 	}
 	return s
 }
@@ -202,7 +204,8 @@ type acceptance struct {
 	operation   int            // the ID of the first call
 	date        time.Time      // when that was accepted
 	replyFields map[string]any // the fields of the first reply, which a replay gets again
-	amount      int64          // what it has taken from another object; 0 for nothing, or if that is not known
+	ofStripe    *stripe.Reply  // nil for any other service
+	failure     *reply         // the refusal of its card, which its key keeps
 	hasFailed   bool           // a fault has made its reply a 500, which its key keeps
 	replayed    bool           // a call with the same key was accepted before, so this call did nothing new
 	conflict    bool           // it was refused, as another request has used its key
@@ -217,7 +220,7 @@ type acceptance struct {
 // The key's setting `reused` is the status for a different request. If it is 2xx, that is not refused, but counts as a
 // replay. That is how Web Push works: a message with a known Topic replaces the first one, so the user still sees one
 // message.
-func (s *Service) accept(operation int, call call) (accepted acceptance, refused *reply) {
+func (s *Service) accept(operation int, call call, isDeclined bool) (accepted acceptance, refused *reply) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	request, key := call.method+" "+call.path+" "+string(mustMarshal(call.Fields)), ""
@@ -240,27 +243,38 @@ func (s *Service) accept(operation int, call call) (accepted acceptance, refused
 			return acceptance{conflict: true}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
 		case accepted.hasFailed:
 			return acceptance{}, new(refusal(http.StatusInternalServerError, "the first request with the key "+call.Key+" has failed"))
+		case accepted.failure != nil:
+			return acceptance{declined: true}, accepted.failure
 		}
 	}
-	if !accepted.replayed {
-		if refused := s.refuseByState(call); refused != nil {
+	if accepted.replayed {
+		return accepted, nil
+	}
+	accepted = acceptance{id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date()}
+	if s.account != nil {
+		if accepted.ofStripe, refused = s.askStripe(call, isDeclined); refused != nil && refused.status != http.StatusPaymentRequired {
 			return acceptance{}, refused
+		} else if accepted.failure = refused; refused == nil {
+			accepted.id, accepted.replayed = cmp.Or(accepted.ofStripe.ID, accepted.id), accepted.ofStripe.IsRepeat
 		}
-		accepted = acceptance{
-			id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date(), amount: s.take(call),
-		}
-		if accepted.id == "" {
-			accepted.id = s.newID(call)
-		}
-		if key != "" {
-			s.acceptances[key] = accepted
-		}
+	}
+	if accepted.id == "" && refused == nil {
+		accepted.id = s.newID(call)
+	}
+	if key != "" {
+		s.acceptances[key] = accepted
+	}
+	if refused != nil {
+		return acceptance{declined: true}, refused
+	}
+	if !accepted.replayed {
 		if call.Ref != "" {
 			s.idsByRef[call.Ref] = append(s.idsByRef[call.Ref], accepted.id)
 		}
 		s.keepDocument(call)
 		s.addEffect(operation, call)
 	}
+	accepted.declined = isDeclined // a subscription is made all the same, as incomplete
 	return accepted, nil
 }
 
@@ -303,7 +317,9 @@ func (s *Service) Waits() []time.Duration {
 func (s *Service) SkipIDs(count int) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.skippedIDs += count
+	if s.skippedIDs += count; s.account != nil {
+		s.account.SkipIDs(count)
+	}
 }
 
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
@@ -328,13 +344,13 @@ func (s *Service) nextID(prefix string) string {
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.
-func (s *Service) saveReply(call call, accepted acceptance, fields map[string]any, values placeholders) {
-	if accepted.id == "" || accepted.replayed {
+func (s *Service) saveReply(call call, accepted acceptance, fields map[string]any) {
+	if accepted.id == "" || accepted.replayed || accepted.ofStripe != nil {
 		return
 	}
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.remember(call, accepted.id, fields, values)
+	s.objects[accepted.id] = fields
 	if accepted.key != "" {
 		accepted.replyFields = fields
 		s.acceptances[accepted.key] = accepted

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/fakes/stripe"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
@@ -40,7 +41,7 @@ func (c *serviceCall) run() connAction {
 	c.op, c.entry = c.server.service.arrive(c.op, c.call)
 	reply := c.carryOut()
 	c.decision.ReportApplied()
-	if c.call.definition.Page != nil {
+	if c.call.definition.IsPage {
 		c.awaitWebhooks()
 	}
 	if !c.askGate(history.Reply) {
@@ -52,14 +53,14 @@ func (c *serviceCall) run() connAction {
 // carryOut processes a call that has arrived, and records what has come of it.
 func (c *serviceCall) carryOut() (reply reply) {
 	var accepted acceptance
-	c.server.service.change(c.op.ID, func() { reply, accepted = c.process() })
+	started := c.server.service.change(c.op.ID, func() { reply, accepted = c.process() })
 	if accepted.key != "" && c.call.definition.Key.KeepsErrors {
 		c.key = accepted.key
 	}
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
-		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.Page != nil
-		call.Rejected = accepted.rejected
+		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.IsPage
+		call.Rejected, call.Subscription = accepted.rejected, started
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
@@ -79,7 +80,7 @@ func (s *Server) operationOf(call call) history.Operation {
 	switch {
 	case call.mail && call.method == "DATA":
 		op.Story = "sends a mail to " + call.path
-	case call.definition.Page != nil:
+	case call.definition.IsPage:
 	case call.mail:
 		op.Access = history.Configures
 	case call.method == http.MethodGet || call.method == http.MethodHead || call.onlyReads():
@@ -136,6 +137,7 @@ func (s *Server) recordRefusal(line string, incomplete bool) {
 // process does the service's work between the two events: it accepts or refuses the call, and makes the reply.
 func (c *serviceCall) process() (reply, acceptance) {
 	service, accepted := c.server.service, acceptance{}
+	var refused *reply
 	if c.call.Violation != "" {
 		return refusal(c.call.rejection, c.call.Violation), accepted
 	}
@@ -147,15 +149,20 @@ func (c *serviceCall) process() (reply, acceptance) {
 		return refusal(status, "refused for good"), acceptance{rejected: true}
 	}
 	if c.call.Kind == history.RequestCall && (c.entry == nil || c.entry.Accept == nil || *c.entry.Accept) {
-		if isDeclined := service.isDeclined(c.call); c.call.definition.Page != nil {
+		isDeclined := service.isDeclined(c.call)
+		if c.call.definition.IsPage {
 			return service.visit(c.op, c.call, isDeclined)
-		} else if isDeclined {
-			return service.decline(c.call), acceptance{declined: true}
+		} else if isDeclined && !service.isStripe {
+			return reply{status: http.StatusPaymentRequired, body: stripe.Declined().Body()}, acceptance{declined: true}
 		}
-		var refused *reply
-		if accepted, refused = service.accept(c.op.ID, c.call); refused != nil {
-			return *refused, accepted
-		}
+		accepted, refused = service.accept(c.op.ID, c.call, isDeclined)
+	} else if c.call.Kind == history.ReadCall && c.call.Name != "" && service.isStripe {
+		service.mutex.Lock()
+		accepted.ofStripe, refused = service.askStripe(c.call, false)
+		service.mutex.Unlock()
+	}
+	if refused != nil {
+		return *refused, accepted
 	}
 	reply := service.makeReply(c.call, c.entry, accepted)
 	if reply.noReply != "" || !c.call.grpc && !scenario.Status(reply.status).IsGRPC() {

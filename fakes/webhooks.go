@@ -1,16 +1,14 @@
 package fakes
 
 import (
+	"cmp"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"net"
 	"net/http"
 	"net/url"
-	"reflect"
 	"slices"
 	"time"
 
@@ -19,7 +17,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file sends a service's events: see scenario.Webhooks. Each delivery is an operation of the service itself.
+// This file sends Stripe's events: https://docs.stripe.com/webhooks. Each delivery is an operation of the service itself.
 
 // Outside is how a service reaches the programs of its run.
 type Outside struct {
@@ -40,70 +38,31 @@ const (
 	eventGap = 100 * time.Millisecond
 	// After a failure, the pause is firstRetry. It is four times as long after each further one, up to longestRetry.
 	firstRetry, longestRetry = 4 * time.Second, 6 * time.Hour
-	// ownSecret follows WebhookSignature.Secret if the program has none of its own. An endpoint that it registers gets that.
-	ownSecret = "lostreply"
+	// retriesFor is how long an event is sent again until it gets a 2xx.
+	retriesFor = 72 * time.Hour
+	// secretPrefix begins each secret. ownSecret is used if the program has none. An endpoint that it registers gets that.
+	secretPrefix, ownSecret = "whsec_", "whsec_lostreply"
 )
 
 // webhook is one event for one endpoint.
 type webhook struct {
 	history.Webhook
-	body   []byte
-	to     *url.URL
-	secret string // that of a registered endpoint
-	made   time.Time
+	body            []byte
+	to              *url.URL
+	secret, version string // those of a registered endpoint
+	made            time.Time
 }
 
-// change runs a function that may change objects, and makes their events. The cause is the ID of an operation, or 0.
-func (s *Service) change(cause int, do func()) {
-	s.processing.Lock()
-	defer s.processing.Unlock()
-	if s.webhooks == nil {
-		do()
-		return
-	}
-	s.mutex.Lock()
-	before := maps.Clone(s.objects)
-	s.mutex.Unlock()
-	do()
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(s.objects)), func(id string) bool { return reflect.DeepEqual(before[id], s.objects[id]) })
-	for _, kind := range s.webhooks.Types {
-		for _, id := range changed {
-			if isSentFor(kind, before[id], s.objects[id]) {
-				s.addEvent(kind.Type, id, cause)
+// sendEvents sends each new event to each endpoint that wants it. The caller holds the mutex.
+func (s *Service) sendEvents(cause int, withhold bool) {
+	for _, event := range s.account.Events() {
+		for _, each := range s.endpointsFor(event.Type) {
+			each.Webhook, each.body = history.Webhook{ID: event.ID, Type: event.Type, Cause: cause}, event.Body(each.version)
+			if s.isWithholding || withhold {
+				s.withheld = append(s.withheld, each)
+			} else {
+				s.send(each, eventDelay)
 			}
-		}
-	}
-	for _, id := range changed {
-		if before[id] == nil {
-			s.expireLater(id)
-		}
-	}
-}
-
-// isSentFor reports whether the change of an object sends an event. Before is nil for a new object.
-func isSentFor(kind scenario.WebhookType, before, after map[string]any) bool {
-	if len(kind.Changes) == 0 {
-		return holds(kind.If, after) && !holds(kind.If, before)
-	}
-	return before != nil && holds(kind.If, after) &&
-		slices.ContainsFunc(kind.Changes, func(name string) bool { return !reflect.DeepEqual(before[name], after[name]) })
-}
-
-// addEvent makes an event about an object, and sends it to each endpoint that wants it. The caller holds the mutex.
-func (s *Service) addEvent(kind, about string, cause int) {
-	id, now := s.nextID(s.webhooks.ID), s.gate.Date()
-	event, _ := filled(s.webhooks.Body.Plain(), map[string]any{"id": id, "type": kind, "time": now.Unix(), "object": s.whole(about)}).(map[string]any)
-	s.objects[id] = event
-	s.addTo(s.webhooks.List, id)
-	body, _ := json.MarshalIndent(event, "", "  ") // it was read from JSON or YAML
-	for _, each := range s.endpointsFor(kind) {
-		each.Webhook, each.body, each.made = history.Webhook{ID: id, Type: kind, Cause: cause}, body, now
-		if s.isWithholding {
-			s.withheld = append(s.withheld, each)
-		} else {
-			s.send(each, eventDelay)
 		}
 	}
 }
@@ -111,13 +70,12 @@ func (s *Service) addEvent(kind, about string, cause int) {
 // endpointsFor returns a webhook with only its address for each endpoint that wants a type of events, or any type if that is
 // empty. The caller holds the mutex.
 func (s *Service) endpointsFor(kind string) (all []webhook) {
-	if s.Outside == nil || s.webhooks == nil {
+	if s.Outside == nil {
 		return nil
 	}
 	given := slices.Clone(s.Outside.Endpoints)
-	for _, item := range s.collections[s.webhooks.Endpoints] {
-		registered := s.objects[item.id]
-		to, err := scenario.ParseEndpoint(textOf(registered["url"]))
+	for _, registered := range s.account.Endpoints() {
+		to, err := scenario.ParseEndpoint(registered.URL)
 		if err != nil {
 			continue
 		}
@@ -125,10 +83,10 @@ func (s *Service) endpointsFor(kind string) (all []webhook) {
 		if at := slices.IndexFunc(s.Outside.Endpoints, hasSamePath); at >= 0 { // the user knows better where it listens
 			to, given = s.Outside.Endpoints[at], slices.DeleteFunc(given, hasSamePath)
 		}
-		if types, _ := registered["enabled_events"].([]any); kind == "" || slices.Contains(types, "*") || slices.Contains(types, any(kind)) {
+		if kind == "" || slices.Contains(registered.Types, "*") || slices.Contains(registered.Types, kind) {
 			// A program that registers at each start keeps only the last secret, and so refuses what the others get.
 			all = slices.DeleteFunc(all, func(other webhook) bool { return hasSamePath(other.to) })
-			all = append(all, webhook{to: to, secret: textOf(registered["secret"])})
+			all = append(all, webhook{to: to, secret: registered.Secret, version: registered.Version})
 		}
 	}
 	for _, to := range given {
@@ -140,6 +98,7 @@ func (s *Service) endpointsFor(kind string) (all []webhook) {
 // send delivers a webhook after a delay, and after those that were sent before. The caller holds the mutex.
 func (s *Service) send(w webhook, delay time.Duration) {
 	delay = max(delay, s.lastDue.Add(eventGap).Sub(s.gate.Date()))
+	w.made = s.gate.Date()
 	s.lastDue, s.sent = s.gate.Date().Add(delay), append(s.sent, w)
 	s.unanswered[w.Cause]++
 	s.attempt(w, delay, firstRetry)
@@ -158,7 +117,7 @@ func (s *Service) attempt(w webhook, delay, pause time.Duration) {
 		if pause == firstRetry {
 			s.unanswered[w.Cause]--
 		}
-		if !hasSucceeded && s.gate.Date().Sub(w.made) < s.webhooks.Retries {
+		if !hasSucceeded && s.gate.Date().Sub(w.made) < retriesFor {
 			s.attempt(w, pause, min(4*pause, longestRetry))
 		}
 	})
@@ -176,7 +135,9 @@ func (s *Service) cancelLater() {
 	for _, stop := range s.alarms {
 		stop()
 	}
-	s.alarms = nil
+	if s.alarms = nil; s.stopBilling != nil {
+		s.stopBilling()
+	}
 }
 
 // deliver makes one attempt, and reports whether it has got a 2xx. The caller is a task of Work.
@@ -184,15 +145,11 @@ func (s *Service) deliver(w webhook) bool {
 	conn, program := s.Outside.Dial(w.to)
 	header := http.Header{"Content-Type": {"application/json; charset=utf-8"}, "User-Agent": {s.displayName}, "Connection": {"close"}}
 	header.Set("X-Forwarded-Proto", "https") // as the proxy says at which TLS would end
-	if signature := s.webhooks.Signature; signature != nil {
-		secrets := s.Outside.Secrets(program, signature.Secret)
-		if w.secret != "" {
-			secrets = append(secrets, w.secret)
-		} else if len(secrets) == 0 {
-			secrets = []string{signature.Secret + ownSecret}
-		}
-		header.Set(signature.Header, sign(signature, secrets, w.body, s.gate.Date()))
+	secrets := s.Outside.Secrets(program, secretPrefix)
+	if w.secret != "" || len(secrets) == 0 {
+		secrets = append(secrets, cmp.Or(w.secret, ownSecret))
 	}
+	header.Set("Stripe-Signature", sign(secrets, w.body, s.gate.Date()))
 	op := history.Operation{
 		WorkerID: history.WorkerID{Worker: s.displayName, Incarnation: 1}, Kind: history.PeerCall, To: program, Server: program,
 		Command: history.Command{Verb: http.MethodPost, Object: w.to.Path}, Webhook: &w.Webhook,
@@ -207,14 +164,13 @@ func (s *Service) deliver(w webhook) bool {
 	return reply != nil && scenario.IsSuccess(reply.StatusCode)
 }
 
-func sign(signature *scenario.WebhookSignature, secrets []string, body []byte, now time.Time) string {
-	values := placeholders{texts: map[string]string{"time": fmt.Sprint(now.Unix()), "body": string(body)}}
-	header := values.fill(signature.Begins, false)
+// sign returns a signature for each secret: https://docs.stripe.com/webhooks#verify-manually.
+func sign(secrets []string, body []byte, now time.Time) string {
+	header := fmt.Sprint("t=", now.Unix())
 	for _, secret := range secrets {
 		mac := hmac.New(sha256.New, []byte(secret))
-		mac.Write([]byte(values.fill(signature.Signs, false)))
-		values.texts["signature"] = hex.EncodeToString(mac.Sum(nil))
-		header += values.fill(signature.Each, false)
+		mac.Write(fmt.Appendf(nil, "%d.%s", now.Unix(), body))
+		header += ",v1=" + hex.EncodeToString(mac.Sum(nil))
 	}
 	return header
 }
@@ -240,7 +196,7 @@ func (s *Service) SendWebhooks(newestFirst bool) bool {
 	return len(all) > 0
 }
 
-// RepeatWebhooks sends each event once more that was sent so far, and reports whether there are any.
+// RepeatWebhooks sends each event once more that was sent since the last repeat or ForgetWebhooks, and reports whether there are any.
 func (s *Service) RepeatWebhooks() bool {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -248,6 +204,13 @@ func (s *Service) RepeatWebhooks() bool {
 	for _, each := range all {
 		s.send(each, 0)
 	}
-	s.sent = all
+	s.sent = nil
 	return len(all) > 0
+}
+
+// ForgetWebhooks keeps RepeatWebhooks from the events so far.
+func (s *Service) ForgetWebhooks() {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.sent = nil
 }

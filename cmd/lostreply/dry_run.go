@@ -56,6 +56,7 @@ func (c *tryCommand) dryRun(ctx context.Context, options try.Options) error {
 		printList("Refused, as there is no fake (if the job calls one and does not need it, give --ignore)", p.Refused)
 		printList("Looked up, but never called", p.NeverCalled)
 		printList("Races", p.Meets)
+		printList("Stripe's own jobs after it, which the estimate leaves out", p.Followers)
 		printList("Not tested", p.NotTested)
 		if len(p.Unwritten) > 0 {
 			fmt.Fprintf(table, "\nNo job writes these tables. If one matters, add a job for it:\n   %s\n", strings.Join(p.Unwritten, ", "))

@@ -411,6 +411,10 @@ type Call struct {
 	// ByBuyer is true for a payment on the service's own page. Declined is true if the card was refused.
 	ByBuyer  bool `json:"by_buyer,omitempty"`
 	Declined bool `json:"declined,omitempty"`
+	// ByService is true for a charge that the service has made by itself, as for a renewal.
+	ByService bool `json:"by_service,omitempty"`
+	// Subscription is set if the call has started one.
+	Subscription *Subscription `json:"subscription,omitempty"`
 	// Rejected is true if a step has made the service refuse it for good.
 	Rejected bool `json:"rejected,omitempty"`
 	// Recalled is true for a read whose reply shows what earlier calls have made: an object, or a list, even an empty
@@ -432,6 +436,13 @@ type Call struct {
 	Status  int     `json:"status,omitempty"`
 	Refusal string  `json:"refusal,omitempty"`
 	Outcome Outcome `json:"outcome"`
+}
+
+// Subscription is an agreement by which a service bills a customer again and again.
+type Subscription struct {
+	ID       string `json:"subscription_id"` // sub_1
+	Customer string `json:"customer"`        // cus_1
+	HasTrial bool   `json:"has_trial,omitempty"`
 }
 
 // CallKind is the kind of a call.

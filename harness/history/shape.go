@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -79,6 +80,33 @@ const MarkStep = "mark"
 
 // NextMark is the mark at which a second job comes, after a fault.
 const NextMark = "next"
+
+// EndingMark is the mark after which a subscription ends.
+const EndingMark = "ending"
+
+// StripeStep is the kind of the step that lets something happen at Stripe. Its Text says what, such as end-period.
+const StripeStep = "stripe"
+
+// Skipped returns the time of the run just after the last StripeStep before an event. A month may have passed in that step, which is
+// no delay of the programs. It is 0 if there is no such step.
+func (h History) Skipped(sequence int) (until time.Duration) {
+	for i, each := range h.Steps[:max(0, len(h.Steps)-1)] {
+		if each.Kind == StripeStep && each.After < sequence {
+			until = h.Steps[i+1].Time
+		}
+	}
+	return until
+}
+
+// Subscriptions returns those that the calls of a run have started, in order.
+func (h History) Subscriptions() (all []Subscription) {
+	for _, op := range h.Operations {
+		if op.Call != nil && op.Call.Subscription != nil {
+			all = append(all, *op.Call.Subscription)
+		}
+	}
+	return all
+}
 
 // Marked returns the last mark with a name. It is the zero value if the run has none.
 func (h History) Marked(name string) (mark Step) {

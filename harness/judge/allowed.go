@@ -89,6 +89,12 @@ func (b *Model) Judge(run TestRun) Judgement {
 		return b.judgeOrders(run)
 	case Decline:
 		return b.judgeDecline(run, checked)
+	case LatePayment:
+		if run.History.Any(findsPageClosed) {
+			return b.judgeDecline(run, checked) // the program has closed the page
+		}
+	case Billed, Ended, Resubscribed:
+		return b.judgeSubscription(run, checked)
 	case BuyerLeaves:
 		return b.judgeLeaving(run, end)
 	case Swapped:

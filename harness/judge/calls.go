@@ -154,6 +154,10 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 		return c.wordUnpaid(e)
 	case core.Next, core.Rejected:
 		return c.wordNext(e)
+	case core.Deleted, core.Equal:
+		return c.wordBill(e)
+	case core.Ended, core.Resubscribed:
+		return c.wordPlan(e)
 	case core.Twice:
 		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)
 		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}

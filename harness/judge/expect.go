@@ -156,7 +156,7 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	}
 	allowed := b.Baseline
 	switch {
-	case run.Test == Alone || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || run.Test == Decline || finding.Shape == Refused:
+	case run.Test == Alone || run.Test.IsAboutSubscription() || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || run.Test == Decline || finding.Shape == Refused:
 		return all
 	case run.Test == Race:
 		allowed = b.Two
@@ -226,7 +226,7 @@ func (b *Model) Books(run TestRun, finding Harm) string {
 				// A number inside a document is a copy of the call, and no account of it.
 				for _, name := range filter(fieldsIn(b.Usual.Groups[group]), func(name string) bool { return !strings.Contains(name, ".") }) {
 					r, booked, baseline := b.Usual.Groups[group][0], sum(b.Usual.Groups, group, name), sum(b.Usual.Groups, call.Group, sent)
-					if run.Test == Race || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfFact(call) == core.AtLeastOnce || r.Kind != history.RowEffect ||
+					if run.Test == Race || run.Test.IsAboutSubscription() || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfFact(call) == core.AtLeastOnce || r.Kind != history.RowEffect ||
 						!b.HoldsAmounts(group, name) || !sameAmount(booked, baseline) || finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}

@@ -78,6 +78,7 @@ const (
 	Blocks           // a later job is never done
 	Mismatched       // an id or a code refers to the wrong thing
 	Unpaid           // it is there without the money
+	Revoked          // the end of an old subscription has taken it away
 )
 
 // Topic is what a question is about. Each is answered with a [Role].
@@ -102,6 +103,9 @@ const (
 	AboutChance                     // may this call say either?
 	AboutUnreached                  // may a buyer be kept from the payment page?
 	AboutReturn                     // does this request complete the purchase?
+	AboutBill                       // may the service go on billing for this?
+	AboutEnding                     // does the program learn in another way that a subscription has ended?
+	AboutPlan                       // does this value give the customer the plan?
 )
 
 // Headline is the difference in capitals: CHARGED TWICE.

@@ -3,7 +3,7 @@
 //
 //  1. allowed.go, requests.go and meeting.go choose the runs without a fault with which the core compares a run.
 //  2. words.go and calls.go word each difference. roles.go guesses which are about results, and so are findings.
-//  3. outcome.go and payment.go look at all of them together, and put the one first that explains the others.
+//  3. outcome.go, payment.go and subscriptions.go look at all of them together, and put the one first that explains the others.
 //
 // No name of a table or a column means anything here. Package verdict joins the judgements of all runs.
 //
@@ -104,14 +104,25 @@ const (
 	NextJob      Test = "next job"      // a second job comes after a fault: it must be done
 	Decline      Test = "decline"       // a card is declined: the job must not end as with the money
 	BuyerLeaves  Test = "buyer leaves"  // the buyer pays, and never comes back
+	LatePayment  Test = "late payment"  // the buyer pays hours later, if that is still possible
+	SecondCard   Test = "second card"   // the buyer pays after a decline
+	Billed       Test = "billed"        // no fault: a subscription renews after the job
+	Ended        Test = "ended"         // no fault: the job's subscription ends
+	Resubscribed Test = "resubscribed"  // no fault: it ends after the customer has subscribed again
 	Alone        Test = "alone"         // the baseline itself
 	TwoJobs      Test = "two jobs"      // two jobs, and no fault
 	Twins        Test = "twins"         // two jobs with equal amounts, and no fault
 )
 
+// MustNotMatter reports whether a test only changes when or in which order things come, so that the job must end as usual.
+func (t Test) MustNotMatter() bool { return t == AnyOrder || t == LatePayment || t == SecondCard }
+
+// IsAboutSubscription reports whether a test has no fault, and only lets a subscription live on.
+func (t Test) IsAboutSubscription() bool { return t == Billed || t == Ended || t == Resubscribed }
+
 // isAboutOrder reports whether no work was interrupted.
 func (r TestRun) isAboutOrder() bool {
-	return r.Test == AnyOrder || r.Test == Overlap || r.Test == Meeting || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+	return r.Test.MustNotMatter() || r.Test == Overlap || r.Test == Meeting || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
 }
 
 // Judgement is what one run has shown.
@@ -170,7 +181,7 @@ type entry struct {
 
 // compare judges a run as if only one end were allowed.
 func (b *Model) compare(run TestRun, end, allowed *core.End, obstacle core.Obstacle) Judgement {
-	return b.tell(run, b.Compare(core.Run{End: end, Obstacle: obstacle, IsRace: run.isAboutOrder() && run.Test != AnyOrder, Accepted: run.Accepted}, allowed), func(c *comparison) {
+	return b.tell(run, b.Compare(core.Run{End: end, Obstacle: obstacle, IsRace: run.isAboutOrder() && !run.Test.MustNotMatter(), Accepted: run.Accepted}, allowed), func(c *comparison) {
 		if run.Test == Meeting {
 			c.judgeMeeting()
 			return

@@ -3,6 +3,7 @@ package judge
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -27,12 +28,16 @@ func (b *Model) follows(call *core.Fact) func(*core.Fact) bool {
 
 // purchase returns the call of the baseline with which a buyer pays, or nil.
 func (b *Model) purchase() *core.Fact {
-	return firstOf(b.callsOf(b.Usual), func(r *core.Fact) bool { return r.Call.Call.ByBuyer })
+	return firstOf(b.OfJob(b.Usual), func(r *core.Fact) bool { return r.Call != nil && r.Call.Call.ByBuyer && !b.IsUneven(r.Group) })
+}
+
+func findsPageClosed(op *history.Operation) bool {
+	return op.Call != nil && op.Call.ByBuyer && op.Call.Status == http.StatusNotFound
 }
 
 // judgeDecline judges a run in which a card was declined: see core.Model.CheckUnpaid.
 func (b *Model) judgeDecline(run TestRun, end core.Run) Judgement {
-	declined := run.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Declined }).Operations
+	declined := run.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Declined || findsPageClosed(op) }).Operations
 	if len(declined) == 0 {
 		return Judgement{Doubt: "no card was declined"}
 	}

@@ -107,13 +107,31 @@ func (b *Model) followsAmount(r *core.Fact, name string) bool {
 	return true
 }
 
+// followsBill reports whether the job is a renewal that moves a number, which stays as it is if the card is declined.
+func (b *Model) followsBill(group, name string) bool {
+	sum := func(e *core.End) (total float64) {
+		for _, f := range e.Groups[group] {
+			total += f.Distance(name)
+		}
+		return total
+	}
+	bills := filter(b.Usual.All, isBill)
+	if len(bills) <= len(filter(b.Idle.All, isBill)) || sum(b.Usual) == sum(b.Idle) || b.IsGenerated(group, name) {
+		return false
+	}
+	declined := b.lab(Experiment{Refuse: bills[0].Group})
+	return len(declined.Operations) > 0 && sum(b.EndOf(declined)) == sum(b.Idle)
+}
+
+func isBill(f *core.Fact) bool { return f.Call != nil && f.Call.Call.ByService }
+
 // roleOfField returns the role of a field that ends with another value. For the job's state, see wordField.
 func (b *Model) roleOfField(want, got *core.Fact, name string) core.Role {
 	if role := b.Role(want, name); role != "" {
 		return role
 	}
 	if b.only == (field{want.Group, name}) || b.only == (field{want.Group, ""}) && want.Name(name) == want.Name("") ||
-		!got.Added && b.followsAmount(got, name) ||
+		!got.Added && b.followsAmount(got, name) || b.followsBill(want.Group, name) ||
 		slices.ContainsFunc(b.Usual.Groups[want.Group], func(baseline *core.Fact) bool { return b.followsAmount(baseline, name) }) {
 		return core.Result
 	}
@@ -123,7 +141,7 @@ func (b *Model) roleOfField(want, got *core.Fact, name string) core.Role {
 // learnAmounts finds the numbers that the job passes on: those in a call, and those in two of the job's text, tables and keys.
 func (b *Model) learnAmounts() {
 	places, facts, words := map[float64]string{}, b.OfJob(b.Usual), history.WordsOf(b.Job)
-	b.amounts = map[float64]bool{}
+	b.amounts, facts = map[float64]bool{}, append(facts, filter(b.Usual.All, isBill)...)
 	for _, f := range filter(facts, func(f *core.Fact) bool { return !slices.Contains(b.Known.Listing, f.Group) }) {
 		for _, name := range f.Fields() {
 			value := b.amountIn(f, name)

@@ -89,6 +89,12 @@ func Answers(d judge.Harm) [2]Answer {
 		bug.If, fine.If = "the call can be declined, and this needs its money", "this is right without a payment too"
 	case judge.AboutReturn:
 		bug.If, fine.If = "the buyer's browser sends this request to complete the purchase", "it is another matter, such as a refund"
+	case judge.AboutBill:
+		bug.If, fine.If = "the customer gets nothing more for this charge", "the customer still has what this pays for"
+	case judge.AboutEnding:
+		bug.If, fine.If = "your program goes by its own data", "it asks Stripe each time, or goes by a date"
+	case judge.AboutPlan:
+		bug.If, fine.If = "the customer needs it for the plan", "it is only a note"
 	case judge.AboutChance:
 		bug.If, fine.If = "the call must always say the same", "it may say either"
 	case judge.AboutUnreached:

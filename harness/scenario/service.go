@@ -28,66 +28,41 @@ import (
 
 // Service describes everything that the fake of a service does.
 type Service struct {
-	At       yaml.Position        `key:"-"`
-	Host     Places               `key:"host" doc:"Where programs call it."`
-	Key      *Key                 `key:"key" doc:"The idempotency key of all calls except GETs."`
-	Calls    yaml.Map[Call]       `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
-	Objects  yaml.Map[yaml.Value] `key:"objects" doc:"The fields that each of its objects has unless a call sets them, by the path that lists them."`
-	Webhooks *Webhooks            `key:"webhooks" doc:"The events that it sends when its objects change."`
-	Proto    Proto                `key:"proto" doc:"The .proto file of a gRPC service."`
-	OpenAPI  yaml.Text            `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
-	Log      string               `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
+	At      yaml.Position  `key:"-"`
+	Host    Places         `key:"host" doc:"Where programs call it."`
+	Key     *Key           `key:"key" doc:"The idempotency key of all calls except GETs."`
+	Calls   yaml.Map[Call] `key:"calls" keys:"names" doc:"The calls that it accepts. The first match wins."`
+	Proto   Proto          `key:"proto" doc:"The .proto file of a gRPC service."`
+	OpenAPI yaml.Text      `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
+	Log     string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
+
+	// IsStripe is true for the ready-made service whose objects are those of package fakes/stripe.
+	IsStripe bool `key:"-"`
 }
 
 // Call is one endpoint of a service: which requests it is for, and what it answers. A call without a path changes the
 // call of the same name in a ready-made service.
 type Call struct {
-	At       yaml.Position                  `key:"-"`
-	Get      Strings                        `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
-	Post     Strings                        `key:"post" most:"method" doc:"The same, for a POST."`
-	Put      Strings                        `key:"put" most:"method" doc:"The same, for a PUT."`
-	Patch    Strings                        `key:"patch" most:"method" doc:"The same, for a PATCH."`
-	Delete   Strings                        `key:"delete" most:"method" doc:"The same, for a DELETE."`
-	With     yaml.Map[yaml.Value]           `key:"with" doc:"Fields that the request or its object must have, such as {confirm: true}. a.b is a nested field."`
-	Headers  Strings                        `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
-	Key      *Key                           `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
-	Ref      string                         `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
-	ID       string                         `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
-	Answer   *Answer                        `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
-	File     yaml.Text                      `key:"file" doc:"A file that is the body of its usual answer, byte for byte."`
-	Says     Strings                        `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
-	Reads    bool                           `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
-	Lists    string                         `key:"lists" doc:"The field of the reply that lists what was POSTed to this path, such as data."`
-	Makes    yaml.Map[yaml.Map[yaml.Value]] `key:"makes" doc:"Further objects that it makes, by the path that lists them. Each has the reply's fields, and those given here."`
-	Rules    []Rule                         `key:"rules" doc:"What depends on the state of the object whose id it has."`
-	Takes    *Takes                         `key:"takes" doc:"The object from whose amount it takes its own, as a refund does."`
-	Totals   string                         `key:"totals" doc:"The field with its line items, each with a quantity and a price or price_data. Their sum becomes amount_total."`
-	Shows    string                         `key:"shows" doc:"The field of its object that is its whole reply, such as line_items."`
-	Declined yaml.Map[yaml.Value]           `key:"declined" doc:"It takes money. These are the fields of its object if the card is declined."`
-	Page     *Page                          `key:"page" doc:"It is the GET with which a buyer pays."`
+	At      yaml.Position        `key:"-"`
+	Get     Strings              `key:"get" most:"method" doc:"Path of a GET, or several. {NAME} matches one path segment, and * the rest."`
+	Post    Strings              `key:"post" most:"method" doc:"The same, for a POST."`
+	Put     Strings              `key:"put" most:"method" doc:"The same, for a PUT."`
+	Patch   Strings              `key:"patch" most:"method" doc:"The same, for a PATCH."`
+	Delete  Strings              `key:"delete" most:"method" doc:"The same, for a DELETE."`
+	With    yaml.Map[yaml.Value] `key:"with" doc:"Fields that the request or its object must have, such as {confirm: true}. a.b is a nested field."`
+	Headers Strings              `key:"headers" doc:"Required headers. A call without them gets a 400, and the scenario fails."`
+	Key     *Key                 `key:"key" doc:"The header with the idempotency key. A repeated key gets the first reply again."`
+	Ref     string               `key:"ref" doc:"The field or header that says what a call is about, such as order_id. Default: id."`
+	ID      string               `key:"id" doc:"Prefix of the ids in its replies, such as pi_. Default: SERVICE-msg-."`
+	Answer  *Answer              `key:"answer" doc:"Its usual answer. Default: the call's fields and an id, as JSON."`
+	File    yaml.Text            `key:"file" doc:"A file that is the body of its usual answer, byte for byte."`
+	Says    Strings              `key:"says" doc:"Its verb in reports, present and past: [charges, charged]."`
+	Reads   bool                 `key:"reads" doc:"A repeat does no harm, although it is no GET: a search, or a login."`
 
 	// Example comes from File, or from the service's description. It is nil without either.
 	Example *Example `key:"-"`
-}
-
-// Rule makes a call depend on the state of its object. The service knows that only for an object that a call has made or
-// changed.
-type Rule struct {
-	At     yaml.Position        `key:"-"`
-	If     yaml.Map[Strings]    `key:"if,required" doc:"Fields of the object, each with one value or several: {status: [succeeded, canceled]}."`
-	Refuse string               `key:"refuse" one:"then" min:"1" doc:"Refuse the call with 400, this error code, and the object."`
-	Set    yaml.Map[yaml.Value] `key:"set" one:"then" doc:"Give the object these fields after the call. ${amount} stands for its field amount."`
-}
-
-// Takes limits the field amount of a call to what is left of another object's. A call without an amount takes all.
-type Takes struct {
-	At       yaml.Position `key:"-"`
-	From     Strings       `key:"from,required" doc:"The fields of the call that may name the object."`
-	Via      string        `key:"via" doc:"If that object has this field, it names the one that counts instead."`
-	Sum      string        `key:"sum,required" doc:"The object's field for what has been taken."`
-	All      string        `key:"all,required" doc:"The object's field that says whether that is all."`
-	NoneLeft string        `key:"none_left,required" doc:"The error code if nothing is left."`
-	TooMuch  string        `key:"too_much,required" doc:"The error code if less is left than the call asks for."`
+	// IsPage is true for the GET with which a buyer pays.
+	IsPage bool `key:"-"`
 }
 
 // Key says which header carries the idempotency key, and how a repeated key is treated. A file gives the header's
@@ -119,7 +94,7 @@ type Answer struct {
 	NoReply  string           `key:"-"`
 	Status   Status           `key:"status" doc:"HTTP status, or gRPC status such as UNAVAILABLE. Default: 200."`
 	Headers  yaml.Map[string] `key:"headers" doc:"Headers, such as Retry-After."`
-	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default answer."`
+	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default answer. In system.yaml, either adds its fields to an object at Stripe."`
 	Truncate *int             `key:"truncate" most:"cut" min:"0" doc:"Close the connection after this many bytes of the body."`
 	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Hang after this many bytes of the body."`
 }
@@ -200,7 +175,7 @@ func (c *Call) SetMethod(method string, paths Strings) bool {
 }
 
 // IsRead returns true if the call changes nothing, because it is a GET (RFC 9110, section 9.2.1).
-func (c *Call) IsRead() bool { return len(c.Get) > 0 && c.Page == nil }
+func (c *Call) IsRead() bool { return len(c.Get) > 0 && !c.IsPage }
 
 // quotedPathWildcard matches {NAME} and * in a path, after regexp.QuoteMeta.
 var quotedPathWildcard = regexp.MustCompile(`\\\{([A-Za-z][A-Za-z0-9_]*)\\\}|\\\*`)
@@ -502,6 +477,13 @@ func (s *Service) addMethods() {
 //go:embed services/*.yaml
 var readyMade embed.FS
 
+// The ready-made service Stripe, and two of its calls: a buyer's payment on its page, and a charge that it makes by itself.
+const (
+	StripeName = "stripe"
+	BuyCall    = "buy"
+	BillCall   = "bill"
+)
+
 // MailName is the service of the mail server, which speaks SMTP. All others speak HTTP.
 const MailName = "smtp"
 
@@ -528,6 +510,10 @@ func ReadyMade(name string) Service {
 	}
 	if problems := yaml.Load(file, source, &service); len(problems) > 0 {
 		panic(problems)
+	}
+	service.IsStripe = name == StripeName
+	for i, call := range service.Calls.Entries {
+		service.Calls.Entries[i].Value.IsPage = service.IsStripe && call.Name == BuyCall
 	}
 	return service
 }
@@ -572,19 +558,7 @@ func (s *Service) inherit(base Service) {
 	if len(s.Host) == 0 {
 		s.Host = base.Host
 	}
-	for _, own := range s.Objects.Entries {
-		usual, _ := base.Objects.Get(own.Name)
-		fields, _ := usual.Data.(yaml.Map[yaml.Value])
-		if added, isMapping := own.Value.Data.(yaml.Map[yaml.Value]); isMapping {
-			for _, each := range added.Entries {
-				fields.Set(each.Name, each.Value)
-			}
-			own.Value.Data = fields
-		}
-		base.Objects.Set(own.Name, own.Value)
-	}
-	s.Objects = base.Objects
-	s.Webhooks = cmp.Or(s.Webhooks, base.Webhooks)
+	s.IsStripe = base.IsStripe
 	base.shareKey()
 	for _, call := range base.Calls.Entries {
 		s.addCall(call)
@@ -619,18 +593,6 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 	if len(custom.Says) > 0 {
 		merged.Says = custom.Says
 	}
-	merged.Lists = cmp.Or(custom.Lists, merged.Lists)
-	if custom.Makes.Len() > 0 {
-		merged.Makes = custom.Makes
-	}
-	if len(custom.Rules) > 0 {
-		merged.Rules = custom.Rules
-	}
-	merged.Takes, merged.Page = cmp.Or(custom.Takes, merged.Takes), cmp.Or(custom.Page, merged.Page)
-	merged.Totals, merged.Shows = cmp.Or(custom.Totals, merged.Totals), cmp.Or(custom.Shows, merged.Shows)
-	if custom.Declined.Len() > 0 {
-		merged.Declined = custom.Declined
-	}
 	if custom.With.Len() > 0 {
 		merged.With = custom.With
 	}
@@ -656,12 +618,6 @@ func ValidateService(service Service) yaml.Problems {
 	if service.Key != nil {
 		problems.validateHeader(service.Key.At, service.Key.Header)
 	}
-	for _, object := range service.Objects.Entries {
-		problems.validatePath(object.At, object.Name)
-		if _, isMapping := object.Value.Data.(yaml.Map[yaml.Value]); !isMapping {
-			problems.addf(object.At, "objects: give the fields of %s as a mapping, such as {livemode: false}", object.Name)
-		}
-	}
 	taken := map[string]string{} // by method and path: the call that takes all such requests
 	for _, entry := range service.Calls.Entries {
 		call := entry.Value
@@ -685,21 +641,11 @@ func ValidateService(service Service) yaml.Problems {
 }
 
 func (p *problemList) validateCall(call *Call) {
-	if call.Page != nil && (len(call.Get) == 0 || !strings.Contains(call.Get[0], "{id}")) {
-		p.addf(call.At, `a page needs a GET with the id of what is paid, such as get: "/pay/{id}"`)
-	}
 	for _, header := range call.Headers {
 		p.validateHeader(call.At, header)
 	}
 	if call.Key != nil {
 		p.validateHeader(call.Key.At, call.Key.Header)
-	}
-	for _, made := range call.Makes.Entries {
-		p.validatePath(made.At, made.Name)
-		p.validateBodyPlaceholders(yaml.Value{At: made.At, Data: made.Value}, answerPlaceholders())
-		if _, ok := made.Value.Get("id"); !ok {
-			p.addf(made.At, `makes: the object needs an id of its own, such as id: "ch_${id}"`)
-		}
 	}
 	if call.Answer != nil && call.Answer.NoReply == "" {
 		p.validateAnswer(call.Answer, answerPlaceholders())

@@ -100,12 +100,12 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 	output, status := lostreply(arguments + map[bool]string{false: " --cold", true: " --warm"}[*warm])
 	if *update && !*warm && testinput.Long() && c.Keys["asks"] == "" {
 		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
-		if err := recorded.Write(file, filepath.Join(project, savedTests)); err != nil {
+		if err := recorded.Write(file, filepath.Join(project, savedTests), c.Keys["job"]); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if *warm && testinput.Long() && c.Keys["asks"] == "" {
-		compareWithCold(t, filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0")), filepath.Join(project, savedTests))
+		compareWithCold(t, filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0")), filepath.Join(project, savedTests), c.Keys["job"])
 	}
 	headlines := headline.FindAllString(output, -1)
 	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool { return strings.HasPrefix(each, "UNSURE") })
@@ -169,14 +169,14 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 }
 
 // compareWithCold checks that the try in a folder has the status of a recording, and that no warm run has passed whose cold one has not.
-func compareWithCold(t *testing.T, recording, folder string) {
+func compareWithCold(t *testing.T, recording, folder, job string) {
 	t.Helper()
 	recordedFacts, err := recorded.Read(recording)
 	last, lastErr := try.LastIn(folder)
 	if err = errors.Join(err, lastErr); err != nil {
 		t.Fatal(err)
 	}
-	facts, err := last.Facts()
+	facts, err := last.Facts(job)
 	if err != nil {
 		t.Fatal(err)
 	}

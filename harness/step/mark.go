@@ -39,5 +39,8 @@ func (s *Mark) Plan(p *scenario.Plan) {
 // Do numbers the breakpoints that count from here.
 func (s *Mark) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	fx.Faults.Mark(s.As.Value)
+	if service := fx.Service(scenario.StripeName); service != nil {
+		service.ForgetWebhooks()
+	}
 	return nil, nil
 }

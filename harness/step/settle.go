@@ -177,7 +177,8 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	if s.Briefly {
 		return nil, state.passMinutes(ctx)
 	}
-	spent := fx.Age()
+	began := fx.Skipped // the day of a renewal is a day like the first
+	spent := fx.Age() - began
 	for i := 0; i < trueMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
 		running := len(fx.Running())
 		err := fx.Hurry(ctx, time.Minute)
@@ -192,7 +193,10 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		return nil, err
 	}
 	for i, stop := range laterStops {
-		if stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
+		if stop += began; stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
+			if service := fx.Service(scenario.StripeName); service != nil { // or the events of a renewal could make up for one that was lost
+				service.StopBilling()
+			}
 			if err := state.pauseUntil(ctx, stop, i == 0 || i == len(laterStops)-1); err != nil {
 				return nil, err
 			}

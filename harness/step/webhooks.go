@@ -13,7 +13,7 @@ import (
 // Webhooks changes when the services send their events. It does not wait for them.
 type Webhooks struct {
 	At     yaml.Position `key:"-"`
-	Action string        `key:"do,required" enum:"withhold,send,reverse,repeat,overtake" doc:"withhold: keep further events back; send: send those; reverse: send the newest of them first; repeat: send each event so far once more; overtake: buyers return to the shop without waiting for the events."`
+	Action string        `key:"do,required" enum:"withhold,send,reverse,repeat,overtake" doc:"withhold: keep further events back; send: send those; reverse: send the newest of them first; repeat: send each event since the last mark or repeat once more; overtake: buyers return to the shop without waiting for the events."`
 }
 
 // The values of Webhooks.Action.
@@ -39,7 +39,7 @@ func (s *Webhooks) StoryText() string {
 
 // Plan checks that a service has webhooks.
 func (s *Webhooks) Plan(p *scenario.Plan) {
-	if !slices.ContainsFunc(p.System.Services.Entries, func(e yaml.Entry[scenario.Service]) bool { return e.Value.Webhooks != nil }) {
+	if !slices.ContainsFunc(p.System.Services.Entries, func(e yaml.Entry[scenario.Service]) bool { return e.Value.IsStripe }) {
 		p.Problemf(s.At, "no service sends webhooks: add one to system.yaml, such as stripe: {}")
 	}
 }

@@ -33,6 +33,8 @@ type Preview struct {
 	NotTested   []string `json:"not_tested,omitempty"`
 	// Meets has the races that are tried with it, such as "pay beside cancel, at orders".
 	Meets []string `json:"meets,omitempty"`
+	// Followers are the jobs of Stripe's that a try adds after it. The estimates leave them out.
+	Followers []string `json:"followers,omitempty"`
 	// Unwritten are the tables that no job writes. Only the last job has them.
 	Unwritten []string `json:"unwritten,omitempty"`
 	// Faults and Minutes are estimates for a try on this machine. Each finding adds to the time.
@@ -166,6 +168,9 @@ func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, 
 		return Preview{}, e, nil, err
 	}
 	p = Preview{Job: t.job.Name, NeverCalled: baseline.neverCalled, NotTested: slices.Concat(t.remarks.NotTested, t.unseen(baseline))}
+	for _, each := range plan.StripesJobsAfter(t.job, h) {
+		p.Followers = append(p.Followers, each.Name)
+	}
 	for _, op := range h.Operations {
 		if op.Sending > 0 {
 			p.Requests = append(p.Requests, op.Label()+": "+op.StatusText())
@@ -206,7 +211,7 @@ func (t *runner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
 	const experiments = 8 // those without a fault, and the control runs
 	total, isWarm := experiments*run, !t.options.Cold && start >= slowStart && pl.WhyCold() == ""
 	for _, each := range pl.Applicable() {
-		if t.options.leavesOut(each.FaultName) || t.options.MaxFaults > 0 && p.Faults == t.options.MaxFaults {
+		if t.options.leavesOut(each) || t.options.MaxFaults > 0 && p.Faults == t.options.MaxFaults {
 			continue
 		}
 		p.Faults, total = p.Faults+1, total+run

@@ -241,7 +241,7 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 			all = slices.DeleteFunc(all, unwanted)
 		}
 	}
-	leaveOut("that --only or --skip leave out", func(p plan.Planned) bool { return t.options.leavesOut(p.FaultName) })
+	leaveOut("that --only or --skip leave out", func(p plan.Planned) bool { return t.options.leavesOut(p) })
 	leaveOut("that need the virtual clock", func(p plan.Planned) bool { return p.NeedsClock && t.date.IsZero() })
 	say := t.say
 	if t.isRepeat {
@@ -270,7 +270,16 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 	return all, remarks
 }
 
-func (o Options) leavesOut(kind string) bool {
+// leavesOut applies Only and Skip. All that has to do with Stripe's own jobs is of the kind plan.Stripe too, and Only must name that.
+func (o Options) leavesOut(p plan.Planned) bool {
+	kind := p.FaultName
+	if p.IsOfStripe() {
+		kind = plan.Stripe
+	}
+	return slices.Contains(o.Skip, p.FaultName) || o.skips(kind)
+}
+
+func (o Options) skips(kind string) bool {
 	return slices.Contains(o.Skip, kind) || len(o.Only) > 0 && !slices.Contains(o.Only, kind)
 }
 

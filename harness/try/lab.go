@@ -17,7 +17,9 @@ import (
 
 // experiment makes a cold run without a fault that the judge asks for.
 func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experiment) (*observation, error) {
-	if e.Refuse != "" {
+	if e.Refuse == scenario.CallName(scenario.StripeName, scenario.BillCall) {
+		return t.runValue(ctx, (*plan.Script).OpenUnpaid, nil)
+	} else if e.Refuse != "" {
 		return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, refuseForGood(e.Refuse))
 	}
 	if known := knownResult(pl, e); known != nil {

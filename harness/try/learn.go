@@ -174,6 +174,7 @@ func (t *learner) experimentsOf(without idle, baseline *observation) judge.Exper
 		Start: without.start, Restart: without.restart, Before: t.before, Baseline: baseline.History, Added: baseline.added,
 		Job: t.job.TextIn(baseline.History), Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
 	}}
+	e.Known = t.system.Knowledge(e.Baseline)
 	if t.job.IsMarked() {
 		e.Marks = t.job.Marks()
 	}
@@ -606,7 +607,7 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	if !t.job.IsAdded() {
 		why = "there is no --job"
 	}
-	if t.job.IsAdded() || t.job.Once {
+	if t.job.IsAdded() && !t.job.IsStripes() || t.job.Once {
 		group.Go(func() error {
 			two, err := t.runValue(during, (*plan.Script).OpenTwo, nil)
 			if err == nil && !t.job.Requests && t.hasFailedJob(two.History) {
@@ -622,7 +623,7 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if len(e.Two.Workers) == 0 || !t.job.IsMarked() {
+	if (len(e.Two.Workers) == 0 || !t.job.IsMarked()) && !t.job.IsStripes() {
 		t.remarks.NotTested = append(t.remarks.NotTested, "whether two jobs get an effect each ("+why+")")
 	}
 	return t.chooseLater(ctx, e, later, pauses)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
+	"lostreply/fakes/stripe"
 	"lostreply/harness/cache"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -47,6 +48,7 @@ type savedIndex struct {
 	Jobs         [][]string // of the options: the name of each, and its parts
 	ScenarioFile string
 	Job          savedJob
+	Count        int // of all jobs, with Stripe's own
 	Date         time.Time
 	Deadline     time.Duration
 	Needs        timeline.Needs
@@ -72,10 +74,12 @@ type savedJob struct {
 	Senders, Servers              []string
 	Requests, Once, Works, IsSlow bool
 	After                         []savedJob
+	Acts                          []stripe.Act
+	Meets, IsInChain              bool
 }
 
 func savedJobOf(j plan.Job) savedJob {
-	s := savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once, j.Works, j.IsSlow, nil}
+	s := savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once, j.Works, j.IsSlow, nil, j.Acts, j.Meets, j.IsInChain}
 	for _, before := range j.After {
 		s.After = append(s.After, savedJobOf(before))
 	}
@@ -89,6 +93,7 @@ func (s savedJob) restore(options Options) (plan.Job, error) {
 		j = j.WithoutSenders(s.Senders)
 	}
 	j.Noun, j.Database, j.Guessed, j.Requests, j.Once, j.Works, j.IsSlow = s.Noun, s.Database, s.Guessed, s.Requests, s.Once, s.Works, s.IsSlow
+	j.Acts, j.Meets, j.IsInChain = s.Acts, s.Meets, s.IsInChain
 	copy(j.SQL[:], s.SQL)
 	for _, each := range s.After {
 		before, _ := each.restore(options) // only a scenario can be invalid, and that follows no job
@@ -219,7 +224,7 @@ type Last struct {
 // LastIn returns the last try that has written into a folder. Its error is NeedsInput if there is none.
 func LastIn(folder string) (*Last, error) {
 	last := &Last{}
-	for i := 0; i < len(last.Options.JobNames()); i++ {
+	for i := 0; i == 0 || i < last.saved[0].index.Count; i++ {
 		s, err := savedAt(folder, i)
 		if err == nil {
 			err = s.read(indexFile, &s.index)
@@ -255,8 +260,10 @@ func failedIn(folder string) map[string][]string {
 	return failed
 }
 
-// Facts reads all that the verdict on the try's first job rests on. It may have secrets.
-func (l *Last) Facts() (verdict.Facts, error) { return l.saved[0].facts() }
+// Facts reads all that the verdict on a job rests on, or on the try's first job if it has none of this name. It may have secrets.
+func (l *Last) Facts(job string) (verdict.Facts, error) {
+	return l.saved[max(0, slices.IndexFunc(l.saved, func(s *saved) bool { return s.index.Job.Name == job }))].facts()
+}
 
 func (s *saved) facts() (_ verdict.Facts, err error) {
 	facts := s.index.Facts
@@ -414,7 +421,7 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 	}
 	system.HasLearnt = true
 	var jobs []learnt
-	for i := range options.JobNames() {
+	for i := range l.saved {
 		index := l.saved[i].index
 		t := &runner{options: options, shared: shared, system: system, date: index.Date, saved: l.saved[i], isRepeat: true}
 		if t.job, err = index.Job.restore(options); err != nil {

@@ -69,13 +69,8 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 
 // checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about payments.
 func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) error {
-	deliveries, purchase := plan.Deliveries(h), plan.Purchase(h)
+	deliveries, purchase, failed := plan.Deliveries(h), plan.Purchase(h), undelivered(h)
 	printed := func() string { return t.printed(h, func(w history.Worker) bool { return !t.isJob(w) }) }
-	failed := slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
-		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
-			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
-		})
-	})
 	sendsItsOwn := h.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
 	switch {
 	case len(failed) == 0:
@@ -106,10 +101,8 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 		t.remarks.NotTested = append(t.remarks.NotTested, "your success page (let the job open the session's url with curl -L)")
 	}
 	for _, op := range h.Where(plan.IsServiceChange).Operations {
-		service, _ := t.system.Loaded().Services.Get(op.To)
-		call, _ := service.Calls.Get(op.Call.Name)
-		switch isOffer := service.IsOffer(call); {
-		case service.Webhooks == nil || sendsItsOwn || !isOffer && !call.TakesMoney():
+		switch isOffer := project.IsOffer(op); {
+		case sendsItsOwn || !isOffer && !project.TakesMoney(op) && op.Call.Subscription == nil:
 			continue
 		case len(deliveries) == 0 && len(t.system.Loaded().Webhooks) == 0:
 			t.remarks.NotTested = append(t.remarks.NotTested, op.Server+"'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
@@ -121,6 +114,16 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 		break
 	}
 	return nil
+}
+
+// undelivered returns the attempts for the events that never get a 2xx.
+func undelivered(h history.History) []*history.Operation {
+	deliveries := plan.Deliveries(h)
+	return slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
+		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
+			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
+		})
+	})
 }
 
 // isJob reports whether a worker runs the command of the job.

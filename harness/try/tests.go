@@ -81,7 +81,9 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 	promise := map[judge.Kind]string{judge.Twice: "1 JOB is done once", judge.WontStart: "the worker starts again"}[d.Kind]
 	s.Title = strings.Replace(cmp.Or(promise, "1 JOB is done in the end"), "JOB", t.job.Noun, 1) +
 		", although the " + map[bool]string{true: "sender", false: "worker"}[o.Place == plan.AtSender] + " " + o.Words
-	if o.Test == judge.Meeting {
+	if o.Test.IsAboutSubscription() {
+		s.Title = "the data agrees with Stripe when the worker " + o.Words
+	} else if o.Test == judge.Meeting {
 		s.Title = "it ends as one after the other, although the worker " + o.Words
 	}
 	s.ID, s.SystemName, s.Expect = text(test.Name), text(t.system.Loaded().Name.Value), checks

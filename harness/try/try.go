@@ -7,6 +7,7 @@
 //
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
 //     databases.go guess a job. later.go reaches another date. lab.go runs the experiments that the judge asks for
+//   - stripe.go adds the jobs that Stripe does by itself
 //   - inject.go makes the runs that the verdict wishes for, and tests.go writes the test of a finding
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
@@ -101,7 +102,10 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
 	}
 	for _, each := range jobs {
-		each.saved.index.FailedBefore = failedBefore[each.job.Name]
+		each.saved.index.FailedBefore, each.saved.index.Count = failedBefore[each.job.Name], len(jobs)
+		if err := each.saved.noteLessons(each); err != nil {
+			return tell.Report{}, err
+		}
 	}
 	return tryAll(ctx, jobs)
 }
@@ -145,9 +149,6 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 		if err = os.MkdirAll(t.saved.path, 0o700); err == nil {
 			job.lessons, err = t.following(all[options.After[name]]).learn(ctx, earlier)
 		}
-		if err == nil {
-			err = t.saved.noteLessons(job)
-		}
 		if err != nil {
 			return nil, t.ofJob(err)
 		}
@@ -156,7 +157,7 @@ func learnAll(ctx context.Context, shared *prepare.Shared, system *project.Syste
 	for _, name := range options.JobNames() {
 		jobs = append(jobs, all[name])
 	}
-	return jobs, nil
+	return withStripesJobs(ctx, jobs)
 }
 
 // following returns the learner of a job that follows another one. That is the zero value if it follows none.

@@ -15,6 +15,11 @@ const (
 	Batch    = "batch"
 	Next     = "next"
 	Rejected = "rejected"
+
+	Deleted      = "deleted"
+	Equal        = "equal"
+	Ended        = "ended"
+	Resubscribed = "resubscribed"
 )
 
 // CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end

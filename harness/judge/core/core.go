@@ -8,7 +8,7 @@
 //  2. values.go learns which values differ between runs without a fault, and says when two of those are alike.
 //  3. compare.go pairs the facts of two ends. symbols.go checks that each id refers to the same thing in both, and
 //     replies.go what the clients were told.
-//  4. Each rule_*.go excuses one kind of difference. checks.go and next_job.go judge the runs for which no allowed end can exist.
+//  4. Each rule_*.go excuses one kind of difference. checks.go, next_job.go and subscriptions.go judge the runs for which no allowed end can exist.
 package core
 
 import (

@@ -22,6 +22,10 @@ func (t *teller) addSteps(sequence int) {
 			t.advanced += step.By
 		case "database", "outage", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
+		case history.StripeStep:
+			if line.What, line.Fault = atStripe[step.Text], step.Text == "second-card"; len(t.steps) > 0 { // it happens when its time has passed
+				t.setTime(t.steps[0].Time)
+			}
 		case "restart": // of a server
 			line.What = step.Text
 		case "release":
@@ -46,6 +50,13 @@ func (t *teller) addSteps(sequence int) {
 	}
 }
 
+// atStripe words the steps at Stripe.
+var atStripe = map[string]string{
+	"end-period": "the period ends at Stripe", "fail-renewal": "the period ends at Stripe, and the card is declined", "pay-retry": "Stripe tries the card again",
+	"fail-retries": "each retry is declined, so Stripe ends the subscription", "cancel": "the customer cancels in Stripe's portal, for the end of the period",
+	"refund": "the payment is refunded in Stripe's dashboard", "second-card": "the buyer's first card will be declined",
+}
+
 func (t *teller) setTime(now time.Duration) {
 	if !t.realTime {
 		t.now = max(t.now, now)
@@ -65,6 +76,10 @@ func (t *teller) timePassed() time.Duration {
 
 // advanceText says how much time has passed: "… 1 h 30 min later".
 func advanceText(by time.Duration) string {
+	const day = 24 * time.Hour
+	if by >= 3*day {
+		return fmt.Sprintf("… %d days later", by.Round(day)/day)
+	}
 	if by > time.Second {
 		by = by.Truncate(time.Second)
 	}
@@ -185,6 +200,8 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 	switch {
 	case step.Kind == "kill" && e.Call != nil && e.Call.ByBuyer:
 		line.What = "the buyer never comes back"
+	case step.Kind == "release" && e.Call != nil && e.Call.ByBuyer:
+		line.What = "the buyer stays on the page for a long time"
 	case step.Kind == "fail" && step.Text != "":
 		line.What = strings.Replace(line.What, "an error", "error "+step.Text, 1)
 	case step.Kind == "delay" && e.Fault != "":

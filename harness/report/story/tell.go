@@ -310,6 +310,8 @@ func (t *teller) addCall(e history.Event) {
 		line := t.callLine(e)
 		line.RequestLost = e.Call == nil
 		t.add(line)
+	case atRequest && delayed && e.Call.ByBuyer:
+		t.add(noteLine(e, "opens the payment page"))
 	case atRequest && delayed:
 		t.add(noteLine(e, "wants to call "+e.Server)) // no arrow: that comes with the call
 	case atRequest || delayed:

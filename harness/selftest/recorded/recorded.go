@@ -55,13 +55,13 @@ func (c Case) File(fixed bool) string {
 	return filepath.Base(c.Folder) + map[bool]string{true: "+fixed"}[fixed] + ".json.zst"
 }
 
-// Write saves the facts of the last try in a folder, with each run that was made. It leaves out what a verdict does not read.
-func Write(file, folder string) error {
+// Write saves the facts of a job of the last try in a folder, or of its first job, with each run that was made. It leaves out what a verdict does not read.
+func Write(file, folder, job string) error {
 	last, err := try.LastIn(folder)
 	if err != nil {
 		return err
 	}
-	all, err := last.Facts()
+	all, err := last.Facts(job)
 	if err != nil {
 		return err
 	}

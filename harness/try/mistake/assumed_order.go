@@ -21,7 +21,11 @@ var assumedOrder = Mistake{
 			return nil
 		}
 		makers := r.makers(r.changes)
-		if len(makers) >= len(r.makers(r.usual)) && len(makers) > 0 {
+		if service := first(arrivals, func(op *history.Operation) bool { return op.Webhook != nil }); service != nil && len(makers) >= len(r.makers(r.usual)) && len(makers) > 0 {
+			return r.advise("events come in any order, and the last one to arrive wins", // several of Stripe's have the same second
+				"take the event only as a hint: lock the row, get the object from "+service.Worker+", and save that. The events' times are too coarse to order them",
+				makers[len(makers)-1].statement(r.harm.Table))
+		} else if len(makers) >= len(r.makers(r.usual)) && len(makers) > 0 {
 			return r.advise("events come in any order, and the last one to arrive wins",
 				"save each event's time or version, and ignore one that is older. Or ask the sender for the current state", makers[len(makers)-1].statement(r.harm.Table))
 		}

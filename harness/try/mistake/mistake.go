@@ -37,6 +37,7 @@ var All = []Mistake{
 	checkThenAct, lostUpdate, expiredLease, assumedOrder, publishBeforeCommit,
 	dualWrite, splitTransaction, earlyAck, orphanedJob,
 	swallowedError, noRetry, noTimeout, unknownAsFailure, uncheckedPayment, poisonJob,
+	uncheckedSubscription, orphanedSubscription,
 }
 
 // Named returns the mistake with a name.
@@ -85,6 +86,8 @@ func (m Mistake) diagnose(r *run) *Diagnosis {
 	case r.Test == judge.Meeting && m.inMeeting != nil:
 		return m.inMeeting(r, r.meeting())
 	case r.Test == judge.Meeting, r.Test == judge.NextJob != (m.Name == poisonJob.Name): // the operations of two jobs would mislead it
+		return nil
+	case r.Test.IsAboutSubscription() != (m.Name == uncheckedSubscription.Name || m.Name == orphanedSubscription.Name): // nothing has gone wrong on the way
 		return nil
 	}
 	return m.check(r)

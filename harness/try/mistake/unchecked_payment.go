@@ -5,6 +5,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
 )
 
 var uncheckedPayment = Mistake{
@@ -23,7 +24,13 @@ var uncheckedPayment = Mistake{
 		hasNoticed := slices.ContainsFunc(r.changes, func(c *change) bool {
 			return c.ID > payment.ID && !c.makes(r.harm) && !slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
 		})
-		switch isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid; {
+		switch isUnpaid, givenUp := payment.Call.Declined && r.harm.Shape == judge.Unpaid, r.givenUp(payment); {
+		case givenUp != nil && r.Test == judge.SecondCard:
+			return r.advise("the worker takes a declined card for the end of the payment, but the buyer can try another one",
+				"give the JOB up only when its session has expired or its intent is cancelled. Let a payment count after a decline too", givenUp, payment)
+		case givenUp != nil:
+			return r.advise("the worker gives the JOB up by its own clock, while the buyer can still pay, or has paid",
+				"first expire the session or cancel the intent at "+payment.Server+". Give the JOB up only if that succeeds", givenUp, payment)
 		case isUnpaid && hasNoticed && !payment.Call.ByBuyer && (result == nil || result.ID < payment.ID):
 			return r.advise("the worker notices the decline, but does not undo what it has saved before the payment",
 				"give it back in the transaction that saves the decline, or save it only after the payment has succeeded", result, payment)
@@ -35,7 +42,7 @@ var uncheckedPayment = Mistake{
 		case isUnpaid && !hasNoticed && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
-		case r.hit == payment && payment.Call.Accepted && r.harm.Kind != judge.Twice:
+		case r.hit == payment && r.Test != judge.LatePayment && payment.Call.Accepted && r.harm.Kind != judge.Twice:
 			return r.advise("the worker learns of the payment only if the buyer comes back",
 				"do the same work for the webhook checkout.session.completed, under a lock, so that it is done once", result, payment)
 		}
@@ -65,4 +72,17 @@ def success(id):
 In Shopaholic's Omnipay plugin, opening the success URL marked an order as paid without a payment.
 https://github.com/oc-shopaholic/oc-omnipay-shopaholic-plugin/issues/24`,
 	},
+}
+
+// givenUp returns a write that has done the harm although the buyer has paid, and that the baseline lacks; or nil. It comes while
+// the buyer or the webhooks are late, or for a card that was declined first.
+func (r *run) givenUp(payment *history.Operation) *history.Operation {
+	isLate := r.Test == judge.LatePayment || r.Test == judge.AnyOrder && r.hit == nil && !r.hasOtherOrder()
+	if !payment.Call.Accepted || !isLate && r.Test != judge.SecondCard || r.harm.Kind == judge.Twice {
+		return nil
+	}
+	return first(r.makers(r.changes), func(c *change) bool {
+		isForWebhook := slices.ContainsFunc(plan.Deliveries(r.History), func(d *history.Operation) bool { return plan.IsServing(c.Operation, d) })
+		return isForWebhook != isLate && !slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
+	}).statement(r.harm.Table)
 }

@@ -27,6 +27,8 @@ type Fault struct {
 	steps func(s *Script, p Point)
 	// twoAtOnce is true if the workers find two jobs when they start.
 	twoAtOnce bool
+	// forStripe is true if Stripe's own jobs get it too.
+	forStripe bool
 	// oneWorker is true for a race in which no second worker starts.
 	oneWorker bool
 	// NeedsClock is true if minutes must pass for the workers too.
@@ -89,15 +91,19 @@ const (
 	NoReturn     = "no-return"
 	UnpaidReturn = "unpaid-return"
 	LateWebhook  = "late-webhook"
+	LatePayment  = "late-payment"
+	SecondCard   = "second-card"
+	// Stripe is the kind of the runs that look for a disagreement with Stripe. For --only and --skip, it also stands for Stripe's jobs.
+	Stripe = "stripe"
 )
 
 // Faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
 var Faults = []Fault{
-	{FaultName: Killed, at: atCall | AtBatch | atPeer, Phase: history.Reply, steps: kill(downtime), window: isBeforeCommit,
+	{FaultName: Killed, at: atCall | AtBatch | atPeer, Phase: history.Reply, steps: kill(downtime), window: isBeforeCommit, forStripe: true,
 		Words: "is killed before the reply arrives", shows: "calls again without a key"},
 	{FaultName: Repeated, at: atRequest, only: isRepeatable, Phase: history.Reply, steps: resend,
 		Words: "gets the request again", shows: "handles a webhook twice"},
-	{FaultName: Repeated, at: atWebhooks, steps: repeatWebhooks,
+	{FaultName: Repeated, at: atWebhooks, steps: repeatWebhooks, forStripe: true,
 		Words: "gets each event of the service again", shows: "handles a webhook twice"},
 	{FaultName: NoReturn, at: atBuyer, only: opensPage, Phase: history.Reply, steps: leave,
 		Test: judge.BuyerLeaves, Words: "has a buyer who pays, and never comes back", shows: "only the success page makes the order"},
@@ -111,10 +117,19 @@ var Faults = []Fault{
 		Test: judge.AnyOrder, Words: "is slow with a webhook here, and the buyer comes back", shows: "both make the order"},
 	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayMissRival, Phase: history.Request, steps: meanwhile(step.Repeat),
 		Words: "is slow with a webhook here, and gets it again", shows: "checks, then acts, without a lock"},
-	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse),
+	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse), forStripe: true,
 		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
 	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
 		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
+	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew,
+	{FaultName: LatePayment, at: atBuyer, only: opensPage, Phase: history.Request, steps: payLate, NeedsClock: true,
+		Test: judge.LatePayment, Words: "has a buyer who stays on the payment page for hours", shows: "has cancelled the order by then"},
+	{FaultName: LatePayment, at: atBuyer, only: paysInShop, steps: payLate, NeedsClock: true,
+		Test: judge.LatePayment, Words: "has a buyer who pays hours later", shows: "has cancelled the order by then"},
+	{FaultName: SecondCard, at: atBuyer, only: hearsOfDecline, steps: paySecondCard(false),
+		Test: judge.SecondCard, Words: "has a buyer who pays with a second card", shows: "gives the order up at the decline"},
+	{FaultName: SecondCard, at: atBuyer, only: hearsOfDecline, steps: paySecondCard(true),
+		Test: judge.AnyOrder, Words: "has a buyer who pays with a second card, and hears of the first one last", shows: "the decline overwrites the payment"},
 	{FaultName: EarlyWebhook, at: atCall, only: sendsWebhook, Phase: history.Reply, steps: awaitWebhooks, NeedsClock: true,
 		Test: judge.AnyOrder, Words: "gets the events of this call before its reply", shows: "finds no order yet, and drops the webhook"},
 	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
@@ -159,9 +174,9 @@ var Faults = []Fault{
 		Words: "never gets the reply", shows: "retries with a new key"},
 	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
 		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
-	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork,
+	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork, forStripe: true,
 		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
-	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0),
+	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0), forStripe: true,
 		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
 	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
 		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
@@ -181,7 +196,7 @@ var Faults = []Fault{
 		Test: judge.Decline, Words: "gets 402, as the card is declined", shows: "the order counts as paid"},
 	{FaultName: RateLimit, at: atCall, only: speaksHTTP, Phase: history.Request, steps: fail(http.StatusTooManyRequests),
 		told: true, Words: "gets 429 with Retry-After", shows: "gives up at once"},
-	{FaultName: KilledAfterReply, at: AtWrite, only: mayFollowReply, Phase: history.Request, steps: kill(0), window: isAfterSuccess,
+	{FaultName: KilledAfterReply, at: AtWrite, only: mayFollowReply, Phase: history.Request, steps: kill(0), window: isAfterSuccess, forStripe: true,
 		Words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
 	{FaultName: Killed, at: atCall | atPeer, only: differsFromKillBefore, Phase: history.Request, steps: kill(0),
 		Words: "is killed before this arrives", shows: "a queue in memory"},
@@ -409,6 +424,8 @@ type Planned struct {
 	orders []judge.Experiment // see judge.TestRun
 	// Follows is the key of the fault that it repeats before a second job comes; empty for any other fault.
 	Follows string
+	// meetsStripe is true if one of the pair is a job of Stripe's.
+	meetsStripe bool
 	// of is the plan that has its point. That is another one if a meeting holds the rival.
 	of *Plan
 }
@@ -441,7 +458,7 @@ func (p Planned) Key() string { return fmt.Sprintln(p.FaultName, p.Where(), p.Wo
 func (p Planned) Where() string {
 	where := p.Event
 	switch {
-	case p.at&(atJob|atQueue|atBuyer|atWebhooks) != 0:
+	case p.at&(atJob|atQueue|atBuyer|atWebhooks|atSubscription) != 0:
 		return "the worker"
 	case p.Place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
@@ -466,6 +483,9 @@ func (pl *Plan) Applicable() []Planned { return slices.Clone(pl.applicable()) }
 
 // WithoutFault returns the runs that may have a finding without any fault.
 func (pl *Plan) WithoutFault() []Planned {
+	if pl.Job.IsStripes() {
+		return nil
+	}
 	all := []Planned{OneJob}
 	if pl.RanTwoJobs() && pl.Job.IsMarked() {
 		all = append(all, NoFault)
@@ -500,6 +520,9 @@ func (pl *Plan) placeFaults() (all []Planned) {
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.dullness, b.dullness) })
 	turns := map[place]int{}
 	for _, f := range Faults {
+		if pl.Job.IsStripes() && !f.forStripe {
+			continue
+		}
 		own := slices.DeleteFunc(slices.Clone(points), func(p Point) bool {
 			return f.at&p.Place == 0 || p.Observed && p.Place != atBuyer || f.only != nil && !f.only(pl, p) || p.BeforeJob && f.needsJob()
 		})

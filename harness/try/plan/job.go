@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lostreply/fakes/stripe"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -34,6 +35,9 @@ type Job struct {
 	IsInChain bool
 	// IsSlow is true if the workers take it only while time passes without a jump.
 	IsSlow bool
+	// Acts are what Stripe does, if it is one of Stripe's jobs: see stripe.go. With Meets, it meets the user's jobs.
+	Acts  []stripe.Act
+	Meets bool
 	// steps are those of the user's scenario. They replace all of the above, and start the workers too.
 	steps []scenario.Step
 
@@ -42,7 +46,9 @@ type Job struct {
 	Senders []string      // programs that add the job
 	Once    bool          // each run of the workers is a job of its own
 
-	TakesOneAtATime bool // see Plan.TakesOneAtATime
+	TakesOneAtATime bool     // see Plan.TakesOneAtATime
+	exiting         []string // the workers that end by themselves, as cron jobs do
+	events          []int    // how many webhooks each of Acts leads to
 }
 
 // JobProgram is the worker that runs the command of a job, and SetupProgram the program that runs --setup.
@@ -132,7 +138,7 @@ func NameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Val
 func text(value string) yaml.Text { return yaml.Text{Value: value} }
 
 // IsAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
-func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" }
+func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" || j.IsStripes() }
 
 // IsMarked reports whether a second job is another one, and not the same again.
 func (j Job) IsMarked() bool {
@@ -214,7 +220,7 @@ func (j Job) Follower() int {
 
 // Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
 func (j Job) Named() Job {
-	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) || slices.Contains([]string{prepared, idled, joined, history.NextMark}, j.Name) {
+	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) || slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name) {
 		j.As = JobProgram + "-" + j.Name
 	}
 	return j

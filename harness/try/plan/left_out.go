@@ -19,6 +19,7 @@ const (
 	onlyPrepares    = "it only prepares a connection, or begins or ends a transaction without a write"
 	isInTransaction = "it is in a transaction whose last write and commit get the faults"
 	isUnseen        = "it does not pass through lostreply"
+	getsOnlyKills   = "Stripe's own jobs get only a kill after each write or call"
 	hasNoFault      = "lostreply has no fault for it"
 )
 
@@ -68,6 +69,9 @@ func (pl *Plan) LeftOut() (lines []string) {
 			continue
 		}
 		why := cmp.Or(pl.reasons[op.ID], whyNoPoint(op, polls[op.Shape()]))
+		if why == hasNoFault && pl.Job.IsStripes() {
+			why = getsOnlyKills
+		}
 		if labels[why] == nil {
 			labels[why] = map[string]bool{}
 		}

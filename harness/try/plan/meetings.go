@@ -37,6 +37,7 @@ func (pl *Plan) Meet(others []*Plan) {
 	for _, other := range others {
 		isSibling := other.Job.Predecessor() == pl.Job.Predecessor()
 		switch {
+		case pl.Job.IsStripes() || other.Job.IsStripes() && (!isSibling || !other.Job.Meets || other.Job.events[len(other.Job.events)-1] == 0):
 		case !isSibling && !pl.isFollowedBy(other):
 			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) && len(pl.sharedWith(other)) > 0 {
 				pl.Unmet = append(pl.Unmet, pl.pairWith(other)+", as they do not follow the same job")
@@ -94,7 +95,7 @@ func (pl *Plan) meetings() (all []Planned) {
 			p = of.asRival(p)
 			p.ID = -p.ID
 		}
-		all = append(all, Planned{Fault: f, Point: p, of: of, Pair: NameFrom(pair, "-"), orders: orders, turn: len(all) / 2})
+		all = append(all, Planned{Fault: f, Point: p, of: of, meetsStripe: slices.ContainsFunc(pl.rivals, func(r *Plan) bool { return r.Job.IsStripes() && r.Job.Name == orders[0].With }), Pair: NameFrom(pair, "-"), orders: orders, turn: len(all) / 2})
 	}
 	for _, rival := range pl.rivals {
 		shared, pair := pl.sharedWith(rival), pl.pairWith(rival)
@@ -103,6 +104,9 @@ func (pl *Plan) meetings() (all []Planned) {
 			held, comes := pl.sides(order)
 			names := [2]string{held.Job.Name, comes.Job.Name}
 			for _, p := range held.holdsFor(shared) {
+				if rival.Job.IsStripes() && (len(p.pauses) > 0 || held == rival && !rival.followsLastAct(p)) {
+					continue
+				}
 				isLate, f, pair := len(p.pauses) > 0, meetsJob, pair
 				if isLate {
 					f = timeMeetsJob
@@ -237,6 +241,9 @@ func (pl *Plan) needsSecond(p Point, other *Plan) bool {
 func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) {
 	first, second := pl.sides(order)
 	if !order.RivalFirst {
+		if second.Job.IsStripes() {
+			s.lead = &second.Job
+		}
 		return second.Job.Named(), p
 	}
 	own := s.Job
@@ -251,6 +258,9 @@ func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) 
 
 // join adds another job, whose predecessors have run.
 func (s *Script) join(other Job) {
+	if other.IsStripes() {
+		s.webhooks(step.SendAll)
+	}
 	s.with(other, func() { s.addSQL(1); s.addSender(1, "start") })
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
 
@@ -86,14 +85,6 @@ func mayBeRejected(pl *Plan, p Point) bool {
 }
 
 func reject(s *Script, p Point) {
-	rejection := &step.Reject{Call: text(p.Event), With: text(p.word)}
-	if len(s.Job.After) == 0 {
-		s.Add("reject", rejection)
-	}
-	s.Open(1)
-	if len(s.Job.After) > 0 { // the jobs before it may make the same call
-		at := slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
-		s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: "reject", Action: rejection})
-	}
+	s.openAfter("reject", &step.Reject{Call: text(p.Event), With: text(p.word)})
 	addNextJob(s)
 }

@@ -4,6 +4,7 @@
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
 //   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
 //   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do. next_job.go adds a job after a fault
+//   - stripe.go has the jobs that Stripe does by itself, and the runs that show where it and the programs disagree
 //   - left_out.go says why each other operation gets no fault
 //   - faults.go lists the faults, fault_steps.go has their steps, and budget.go says which come first
 package plan
@@ -43,7 +44,12 @@ type Plan struct {
 func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
 	pl := &Plan{Job: job, Loaded: loaded, Experiments: e, reasons: map[int]string{}, Heartbeats: job.HeartbeatsIn(e.Start, e.Restart)}
 	pl.findPoints(e.Baseline, e)
-	pl.Job.TakesOneAtATime = pl.TakesOneAtATime()
+	pl.Job.TakesOneAtATime, pl.Job.exiting, pl.Job.events = pl.TakesOneAtATime(), nil, pl.eventsByAct()
+	for _, worker := range job.Workers {
+		if exitsByItself(pl, Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(worker), Incarnation: 1}}}) && !job.Once {
+			pl.Job.exiting = append(pl.Job.exiting, NameOf(worker))
+		}
+	}
 	pl.applicable = sync.OnceValue(pl.placeFaults)
 	pl.model = sync.OnceValue(func() *judge.Model {
 		e.Known.Declared = nil // an answer must not change which faults come first
@@ -71,10 +77,10 @@ func (pl *Plan) Baseline() history.History { return pl.Experiments.Baseline }
 // RanTwoJobs reports whether there is a run with two jobs and no fault.
 func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 
-// UnderTest returns a run without the programs that add the job, and without the services' webhooks.
+// UnderTest returns a run without the programs that add the job, and without what the services do by themselves.
 func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
-		return op.Webhook == nil && !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+		return op.Webhook == nil && (op.Call == nil || !op.Call.ByService) && !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
 		})
 	})

@@ -18,23 +18,24 @@ type place int
 
 // The kinds of points.
 const (
-	atCall        place = 1 << iota // a call that changes something at a service
-	AtBatch                         // a later one of several such calls that are alike
-	atPeer                          // a call to another of the user's programs that may change something
-	AtRead                          // a call that only reads, and that the job causes
-	AtWrite                         // a write or a COMMIT that lasts
-	atRoutine                       // a write that lasts, and that the workers make without the job too
-	atStartUp                       // such a write before a server is ready
-	inTransaction                   // a write that a crash would roll back
-	atRequest                       // a request of the job to a worker
-	AtSender                        // a lasting change of the program that adds the job, after its first
-	atJob                           // no event, but the way in which jobs arrive
-	atQueue                         // no event, but the messages that the job has left in a broker
-	atBuyer                         // the payment on a service's own page
-	atStoreRead                     // the read of a table or a key that the job causes
-	atMeeting                       // a call, or a write that matters to another job
-	atOther                         // the point of another fault
-	atWebhooks                      // no event, but all that the services send
+	atCall         place = 1 << iota // a call that changes something at a service
+	AtBatch                          // a later one of several such calls that are alike
+	atPeer                           // a call to another of the user's programs that may change something
+	AtRead                           // a call that only reads, and that the job causes
+	AtWrite                          // a write or a COMMIT that lasts
+	atRoutine                        // a write that lasts, and that the workers make without the job too
+	atStartUp                        // such a write before a server is ready
+	inTransaction                    // a write that a crash would roll back
+	atRequest                        // a request of the job to a worker
+	AtSender                         // a lasting change of the program that adds the job, after its first
+	atJob                            // no event, but the way in which jobs arrive
+	atQueue                          // no event, but the messages that the job has left in a broker
+	atBuyer                          // the payment on a service's own page
+	atStoreRead                      // the read of a table or a key that the job causes
+	atMeeting                        // a call, or a write that matters to another job
+	atOther                          // the point of another fault
+	atWebhooks                       // no event, but all that the services send
+	atSubscription                   // no event, but a subscription at Stripe
 )
 
 // String names the places for the docs.
@@ -42,7 +43,7 @@ func (p place) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job", "the buyer", "read of a store", "call, shared write", "each point", "webhooks",
+		"the job", "the job", "the buyer", "read of a store", "call, shared write", "each point", "webhooks", "a subscription",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -93,6 +94,8 @@ type Point struct {
 	// Delivery is the service's webhook that has led to it; nil if none has. With inDelivery, that has no reply yet.
 	Delivery   *history.Operation
 	inDelivery bool
+	// offerLasts is how long a buyer can wait here.
+	offerLasts time.Duration
 }
 
 // isServed reports whether a client or a service waits for it. A second server never gets such work.
@@ -230,6 +233,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	var shapes []string
 	wordings := map[string][]string{} // by event. Four different mails are no loop
 	var pauses []time.Duration
+	deliveries := Deliveries(baseline)
 	last, begins, polls := baseline.Marked(prepared).Time, pl.clientBegins(baseline), pollsOf(without.Restart)
 	for _, each := range changes {
 		if len(pl.Job.After) > 0 && each.Reply.Sequence < begins {
@@ -237,10 +241,15 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		}
 		excess, comesAnyway := routine[each.Shape]
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
-		isRoutine := comesAnyway && excess >= 0 || beforeJob
+		// Each timer is overdue after the month that one of Stripe's jobs takes.
+		isOverdue := pl.Job.IsStripes() && !slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return IsServing(each.Operation, d) })
+		isRoutine := comesAnyway && (excess >= 0 || isOverdue) || beforeJob
 		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
 			pl.reasons[each.ID] = comesWithoutJob
 			continue
+		}
+		if skipped := baseline.Skipped(each.Reply.Sequence); skipped > last {
+			last, pauses = skipped, nil
 		}
 		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
@@ -256,9 +265,12 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		} else if isRoutine && p.Place == AtWrite {
 			p.Place = atRoutine
 		}
+		if d, _ := deliveryOf(p.Operation, nil, deliveries); d != nil && pl.Job.IsStripes() { // the same write for another type of event is no loop
+			each.Shape += d.Webhook.Type
+		}
 		all, shapes = append(all, p), append(shapes, each.Shape)
 	}
-	relate(all, reads, pl.Requests, Deliveries(baseline))
+	relate(all, reads, pl.Requests, deliveries)
 	for i := range all { // the reads of a store whose writes are only observed may be anywhere
 		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
 	}

@@ -103,7 +103,10 @@ func mayBeClickedTwice(_ *Plan, p Point) bool {
 }
 
 // mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
-func mayFollowReply(_ *Plan, p Point) bool {
+func mayFollowReply(pl *Plan, p Point) bool {
+	if pl.Job.IsStripes() {
+		return !p.isServed()
+	}
 	return (p.JobRequest != nil || p.Delivery != nil) && (p.lastOfRequest || !p.isServed())
 }
 

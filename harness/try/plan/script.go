@@ -31,6 +31,9 @@ type Script struct {
 	prepared []int          // the numbers of the jobs whose predecessors have run
 	commands scenario.Names // the workers of jobs that do the work themselves
 
+	lead     *Job   // one of Stripe's jobs that this one meets. Its time passes first, and its last events wait: see join
+	onEvents string // step.Repeat or step.Reverse, for the events of each of Job.Acts; or empty
+
 	twoAtOnce bool // the workers find two jobs when they start
 	variant   Variant
 	SlowFor   time.Duration // see outliveLease
@@ -120,6 +123,10 @@ func (s *Script) openChain(jobs []int) {
 	for _, n := range numbers {
 		s.prepare(chain, n)
 	}
+	if s.lead != nil {
+		s.addActs(*s.lead, true)
+		s.Rest()
+	}
 	s.mark(prepared)
 	for i, n := range jobs {
 		if i > 0 {
@@ -134,6 +141,7 @@ func (s *Script) prepare(chain []Job, n int) {
 	s.prepared = append(s.prepared, n)
 	for _, before := range chain {
 		s.with(before, func() { s.addSQL(n); s.addSender(n, "run") })
+		s.addActs(before, false)
 		s.letFinish(before)
 	}
 }
@@ -219,6 +227,16 @@ func (s *Script) AddJob(n int) {
 	}
 	s.addSQL(n)
 	s.addSender(n, "start")
+	s.addActs(s.Job, false)
+}
+
+// openAfter is Open(1), with a step that comes after the jobs before this one. Those may make the same calls.
+func (s *Script) openAfter(kind string, action scenario.Action) {
+	at := len(s.Steps)
+	if s.Open(1); len(s.Job.After) > 0 {
+		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
+	}
+	s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: kind, Action: action})
 }
 
 // OpenInTurn gives the workers two jobs as a race does, but lets them finish the first before the second.
@@ -245,7 +263,7 @@ func (s *Script) OpenTwo() {
 
 // HoldAt adds the steps of the job up to a point, and holds the worker there.
 func (s *Script) HoldAt(p Point, phase string) {
-	plain, whole := &Script{Job: s.Job}, &Script{Job: s.Job, ForTwo: s.ForTwo}
+	plain, whole := &Script{Job: s.Job}, &Script{Job: s.Job, ForTwo: s.ForTwo, lead: s.lead}
 	plain.Open(1)
 	whole.Open(1)
 	if s.twoAtOnce {

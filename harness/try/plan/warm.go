@@ -29,6 +29,8 @@ func (p Planned) MayRunWarm() bool {
 		return false
 	case p.Test == judge.Meeting && len(p.pauses) > 0: // timers that run already come at other times
 		return false
+	case p.IsOfStripe(): // a month passes in each run
+		return false
 	case p.Routine, p.FaultName == Deployment, p.FaultName == BrokerRestart:
 		return false
 	}

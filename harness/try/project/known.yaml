@@ -4,6 +4,13 @@
 # Calls that undo an earlier call.
 undoing: [stripe.refund, stripe.cancel]
 
+# Calls that take money or reserve it, and so can be declined.
+charging: [stripe.reserve, stripe.pay, stripe.reserve_intent, stripe.confirm, stripe.capture, stripe.reserve_charge, stripe.capture_charge,
+           stripe.charge, stripe.pay_invoice, stripe.buy]
+
+# Calls that make something for a buyer to pay.
+offering: [stripe.checkout, stripe.payment_intent]
+
 # Calls that only reserve money.
 reserving: [stripe.reserve, stripe.reserve_intent, stripe.reserve_charge]
 
@@ -24,6 +31,10 @@ roles:
   # No money moves until a buyer opens the page, or until the intent is confirmed. One that is not used expires.
   stripe.checkout: at-least-once
   stripe.payment_intent: at-least-once
+  stripe.setup_intent: at-least-once
+  stripe.portal: at-least-once
+  # No program makes these charges. They are judged by themselves: see docs/STRIPE.md.
+  stripe.bill: ignore
   # One product and one price may serve all buyers.
   "stripe.product:batch": ignore
   "stripe.price:batch": ignore

@@ -23,9 +23,9 @@ import (
 var knownFile []byte
 
 var known = sync.OnceValue(func() (data struct {
-	Undoing, Reserving, Listing []string
-	Keys                        map[string]string
-	Roles                       core.Roles
+	Undoing, Charging, Offering, Reserving, Listing []string
+	Keys                                            map[string]string
+	Roles                                           core.Roles
 },
 ) {
 	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
@@ -37,10 +37,16 @@ var known = sync.OnceValue(func() (data struct {
 // KnownRoles returns the roles that come with ready-made services and libraries.
 func KnownRoles() core.Roles { return known().Roles }
 
+// IsOffer reports whether a call makes something for a buyer to pay.
+func IsOffer(op *history.Operation) bool { return slices.ContainsFunc(known().Offering, op.Has) }
+
+// TakesMoney reports whether a call is known to charge or to reserve.
+func TakesMoney(op *history.Operation) bool { return slices.ContainsFunc(known().Charging, op.Has) }
+
 // Knowledge returns what is known about the system's calls and stores without an experiment.
 func (s *System) Knowledge(baseline history.History) core.Knowledge {
 	system := s.Loaded()
-	k := core.Knowledge{Declared: core.Roles{}, Given: known().Roles, Undoing: known().Undoing, Reserving: known().Reserving, Listing: known().Listing}
+	k := core.Knowledge{Declared: core.Roles{}, Given: known().Roles, Undoing: known().Undoing, Charging: known().Charging, Reserving: known().Reserving, Listing: known().Listing}
 	for _, each := range system.Roles.Entries {
 		k.Declared[each.Name] = core.Role(each.Value.Value)
 	}
@@ -48,9 +54,6 @@ func (s *System) Knowledge(baseline history.History) core.Knowledge {
 		call, _ := system.Call(name)
 		service, _ := system.Services.Get(plan.ServiceOf(name))
 		_, paths := call.Method()
-		if call.TakesMoney() {
-			k.Charging = append(k.Charging, name)
-		}
 		if plan.IsReadyMade(plan.ServiceOf(name)) {
 			if call.Key == nil && !s.ExactlyOnce {
 				k.Keyless = append(k.Keyless, name)

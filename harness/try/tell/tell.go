@@ -25,7 +25,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
 	}
 	for _, op := range h.Operations {
-		work[op.ID] = work[op.ID] || op.Call != nil && (op.Call.ByBuyer || op.Call.Rejected) || op.Worker == plan.JobProgram && o.Place == plan.AtSender
+		work[op.ID] = work[op.ID] || op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected) || op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
 	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Model.Restart.Heartbeats()) {
 		work[each.ID] = true
@@ -142,7 +142,7 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || e.Call != nil && e.Call.Rejected || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test == judge.AnyOrder ||
+		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || e.Call != nil && e.Call.Rejected || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test.MustNotMatter() ||
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
 			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
 			slices.ContainsFunc(harms, func(d judge.Harm) bool {
@@ -161,7 +161,7 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	for i, each := range lines {
 		followsFault := i+1 < len(lines) && lines[i+1].Fault && !each.TimePasses && each.Step == ""
 		isRepeated := slices.ContainsFunc(lines[i:], func(later story.Line) bool { return later.Again && later.What == each.What })
-		lines[i].Needed = each.Fault || each.Step == history.MarkStep || followsFault || isRepeated || each.Main && each.Receiver.Worker == "" ||
+		lines[i].Needed = each.Fault || each.Step == history.MarkStep || each.Step == history.StripeStep || followsFault || isRepeated || each.Main && each.Receiver.Worker == "" ||
 			slices.ContainsFunc(each.Events, func(sequence int) bool { return needed[sequence] })
 		lines[i].Main = lines[i].Needed
 	}

@@ -3,6 +3,7 @@ package verdict
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -93,7 +94,7 @@ func (d *decider) confirm(test Test) Confirmation {
 		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
 			second.HadMoreTime = true
 			changes := plan.ChangesOf(second.History, d.Job.Heartbeats)
-			second.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > longestSettle
+			second.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > endOfDay(second.History)
 			if IsUnfinished(harm) && len(second.Findings()) == 0 {
 				second.Note = d.noteOnDelay(second)
 			}
@@ -163,7 +164,7 @@ func withoutCleanup(h history.History, d judge.Harm) history.History {
 	if d.Kind == judge.Lost && d.Field == "" {
 		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
 			return e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject &&
-				e.Committed.After(h.Start.Add(longestSettle)) && d.Expectation.Count > 0
+				e.Committed.After(h.Start.Add(endOfDay(h))) && d.Expectation.Count > 0
 		})
 	}
 	return h
@@ -177,8 +178,8 @@ func (d *decider) noteOnDelay(o Outcome) string {
 	return fmt.Sprintf("after some faults, the %s looked unfinished at first, but the worker has taken it up with more time", d.Experiments.Noun)
 }
 
-// longestSettle is more than the step settle takes, unless it is thorough.
-const longestSettle = 24 * time.Hour
+// endOfDay returns a time of a run that is later than the end of its step settle, unless that is thorough.
+func endOfDay(h history.History) time.Duration { return h.Skipped(math.MaxInt) + 24*time.Hour }
 
 // Lasted returns the age of the run at its last event, in whole hours.
 func (o Observation) Lasted() (age time.Duration) {

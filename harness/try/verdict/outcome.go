@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -152,6 +153,10 @@ func (d *decider) whyImpossible(o Outcome) string {
 		return plan.PairText(f.Pair) + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
 	case f.Pair != "" && o.WasHeld && stoppedAt == "breakpoint":
 		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches by then"
+	case f.Pair != "" && stoppedAt == "breakpoint" && o.History.Skipped(math.MaxInt) > 0:
+		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches at the end of the period"
+	case stoppedAt == history.StripeStep && o.Problem != "" && f.Kind == plan.Stripe:
+		return "the life of the subscription (" + strings.Split(o.Problem, "\n")[0] + ")"
 	case f.Judged.Test == judge.Meeting && stoppedAt == "breakpoint" && f.Pair == "":
 		return "a race of a request with the task at " + f.Event + ", which needs that request"
 	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):

@@ -122,7 +122,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
 		}
 		isRefuted = isRefuted || !o.Passes && len(o.Harms) > 0
-		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 && !slices.Contains([]judge.Test{judge.Decline, judge.Meeting, judge.NextJob}, o.Fault.Judged.Test) && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
+		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 && !slices.Contains([]judge.Test{judge.Decline, judge.Meeting, judge.NextJob, judge.LatePayment}, o.Fault.Judged.Test) && !o.Fault.Judged.Test.IsAboutSubscription() && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
 			v.passing = new(d.testOf(o, judge.Harm{}))
 		}
 	}

@@ -1,0 +1,76 @@
+// A monthly plan with 100 credits for each paid invoice. BUG turns one of five usual mistakes on.
+require('dotenv').config({ quiet: true });
+const express = require('express');
+const { Pool } = require('pg');
+const stripe = require('stripe')(process.env.STRIPE_SECRET_KEY);
+
+const { BUG } = process.env;
+const db = new Pool({ connectionString: process.env.DATABASE_URL });
+db.on('error', console.error).on('connect', (client) => client.on('error', console.error));
+const app = express();
+
+const runs = (subscription) => ['trialing', 'active', 'past_due'].includes(subscription.status);
+const subscriptionsOf = async (customer) => (await stripe.subscriptions.list({ customer })).data;
+
+async function inTransaction(work) {
+  const client = await db.connect();
+  try {
+    await client.query('begin');
+    await work(client);
+    await client.query('commit');
+  } finally {
+    client.release(true);
+  }
+}
+
+// An event is only a hint that something has changed. It may be old, or be about a subscription that is no longer the current one.
+const savePlan = (event) => inTransaction(async (client) => {
+  const told = event.data.object;
+  const hasEnded = event.type === 'customer.subscription.deleted';
+  if (hasEnded && BUG === 'ignores-cancellation') return;
+  await client.query('select 1 from accounts where customer = $1 for update', [told.customer]);
+  let plan = (await subscriptionsOf(told.customer)).some(runs) ? 'pro' : 'free';
+  if (BUG === 'old-event-wins' && !hasEnded) plan = runs(told) ? 'pro' : 'free';
+  if (BUG === 'old-ends-new' && hasEnded) plan = 'free';
+  await client.query('update accounts set plan = $2 where customer = $1', [told.customer, plan]);
+});
+
+const credit = (invoice) => inTransaction(async (client) => {
+  const { rowCount } = await client.query('insert into credited values ($1) on conflict do nothing', [invoice.id]);
+  if (rowCount === 1 || (BUG === 'credits-twice' && invoice.billing_reason === 'subscription_cycle')) {
+    await client.query('update accounts set credits = credits + 100 where customer = $1', [invoice.customer]);
+  }
+});
+
+app.post('/webhooks/stripe', express.raw({ type: 'application/json' }), async (req, res) => {
+  const event = stripe.webhooks.constructEvent(req.body, req.get('Stripe-Signature'), process.env.STRIPE_WEBHOOK_SECRET);
+  if (/^customer\.subscription\.(created|updated|deleted)$/.test(event.type)) await savePlan(event);
+  if (event.type === 'invoice.paid') await credit(event.data.object);
+  res.sendStatus(200);
+});
+
+app.post('/accounts/:name/subscribe', async (req, res) => {
+  const { rows: [account] } = await db.query('select customer from accounts where name = $1', [req.params.name]);
+  const session = await stripe.checkout.sessions.create({
+    mode: 'subscription',
+    customer: account.customer,
+    line_items: [{ price: 'price_pro', quantity: 1 }],
+    success_url: 'http://localhost:3000/welcome',
+  });
+  res.redirect(303, session.url);
+});
+
+app.get('/welcome', (req, res) => res.send('Welcome!'));
+
+app.delete('/accounts/:name', async (req, res) => {
+  const { rows: [account] } = await db.query('select customer from accounts where name = $1', [req.params.name]);
+  for (const { id } of account && BUG !== 'bills-deleted' ? await subscriptionsOf(account.customer) : []) {
+    await stripe.subscriptions.cancel(id).catch((error) => {
+      if (error.code !== 'resource_missing') throw error; // it has ended already
+    });
+  }
+  await db.query('delete from accounts where name = $1', [req.params.name]);
+  res.sendStatus(204);
+});
+
+app.listen(3000);

@@ -1,0 +1,175 @@
+package stripe
+
+import (
+	"cmp"
+	"strings"
+)
+
+func (a *Account) createCustomer(c call) (object, *Error) {
+	customer := a.add("customer", c.params.id()).adopt(c.params)
+	a.saveSource(customer, c.params)
+	a.emit("customer.created", customer)
+	if card := a.cardNamed(c.params.text("payment_method")); card != nil {
+		a.attach(card, customer.id())
+	}
+	return customer, nil
+}
+
+func (a *Account) updateCustomer(c call) (object, *Error) {
+	customer, err := a.existing("customer", c.id)
+	if err == nil {
+		a.change(customer, func() { a.saveSource(customer.adopt(c.params), c.params) })
+	}
+	return customer, err
+}
+
+// saveSource saves a card that is given by a token, as the API for charges does.
+func (a *Account) saveSource(customer, params object) {
+	if card := a.cardNamed(cmp.Or(params.text("source"), params.text("card"))); card != nil {
+		card["customer"], customer["default_source"] = customer.id(), card.id()
+	}
+}
+
+// deleteCustomer also ends the customer's subscriptions: https://docs.stripe.com/api/customers/delete.
+func (a *Account) deleteCustomer(c call) (object, *Error) {
+	customer, err := a.existing("customer", c.id)
+	if err != nil {
+		return nil, err
+	}
+	for _, subscription := range a.all("subscription", "customer", c.id) {
+		if !hasEnded(subscription) {
+			a.end(subscription, "cancellation_requested")
+		}
+	}
+	a.emit("customer.deleted", customer)
+	return customer.set(object{"deleted": true}), nil
+}
+
+// customerIn returns the customer whom some parameters name, or nil. Stripe refuses one who is deleted.
+func (a *Account) customerIn(params object) (object, *Error) {
+	customer := a.get("customer", params.text("customer"))
+	if customer.is("deleted") {
+		return nil, invalid("resource_missing", "No such customer: '%s'", customer.id())
+	}
+	return customer, nil
+}
+
+// The hidden fields of the cards that fail: https://docs.stripe.com/testing.
+const (
+	isDeclined      = "_declined"
+	isNeverAttached = "_never_attached"
+	needsAction     = "_needs_action"
+)
+
+// cardNamed returns the payment method with an id; nil for an empty one. A name for tests, such as pm_card_visa, makes a new one each time.
+func (a *Account) cardNamed(id string) object {
+	name, isForTests := strings.CutPrefix(strings.Replace(id, "tok_", "pm_card_", 1), "pm_card_")
+	if !isForTests {
+		return a.get("payment_method", id)
+	}
+	card := a.add("payment_method", "")
+	if last4, isBrand := map[string]string{"amex": "8431", "discover": "1117", "mastercard": "4444"}[name]; isBrand {
+		card.child("card").set(object{"brand": name, "last4": last4})
+	}
+	card[isNeverAttached] = strings.Contains(name, "chargeDeclined")
+	card[isDeclined] = card.is(isNeverAttached) || name == "chargeCustomerFail"
+	card[needsAction] = strings.HasPrefix(name, "authenticationRequired") || strings.HasPrefix(name, "threeDSecure")
+	return card
+}
+
+// detailsOf returns what a charge says about its card.
+func detailsOf(card object) object {
+	details := card.child("card").pick("brand", "checks", "country", "exp_month", "exp_year", "fingerprint", "funding", "last4")
+	return object{"type": "card", "card": details.set(object{"network": details["brand"], "wallet": nil, "installments": nil, "three_d_secure": nil})}
+}
+
+func (a *Account) attachCard(c call) (object, *Error) {
+	if !strings.Contains(c.id, "_") {
+		return nil, missing("PaymentMethod", c.id)
+	}
+	if _, err := a.customerIn(c.params); err != nil {
+		return nil, err
+	}
+	card := a.cardNamed(c.id)
+	if card.is(isNeverAttached) {
+		return nil, Declined()
+	}
+	a.attach(card, c.params.text("customer"))
+	return card, nil
+}
+
+func (a *Account) attach(card object, customer string) {
+	if card.text("customer") != customer {
+		a.emit("payment_method.attached", card.set(object{"customer": customer}))
+	}
+}
+
+func (a *Account) detachCard(c call) (object, *Error) {
+	card := a.get("payment_method", c.id)
+	if card["customer"] == nil && !card.is(isGuess) {
+		return nil, invalid("", "The payment method you provided is not attached to a customer so detachment is impossible.")
+	}
+	before := a.view(card)
+	if customer := a.find(card.text("customer")); customer.text("invoice_settings.default_payment_method") == c.id {
+		a.change(customer, func() { customer.child("invoice_settings")["default_payment_method"] = nil })
+	}
+	a.emitChange("payment_method.detached", before, card.set(object{"customer": nil}))
+	return card, nil
+}
+
+func (a *Account) listCards(c call) (object, *Error) {
+	c.kind, c.id, c.action, c.params["customer"] = "payment_method", "", "", c.id
+	return a.list(c)
+}
+
+// cardOf returns the card with which Stripe pays an invoice or a subscription, or nil. A customer from before the run has one.
+func (a *Account) cardOf(o object) object {
+	customer := a.get("customer", o.text("customer"))
+	id := cmp.Or(o.text("default_payment_method"), a.find(o.text("subscription")).text("default_payment_method"), o.text("default_source"),
+		customer.text("invoice_settings.default_payment_method"), customer.text("default_source"))
+	if id == "" && (customer == nil || customer.is(isOld)) {
+		id = "pm_" + customer.id()
+	}
+	return a.cardNamed(id)
+}
+
+func (a *Account) createSetup(c call) (object, *Error) {
+	setup := a.newSetup(c.params)
+	if c.params.is("confirm") {
+		c.id = setup.id()
+		return a.confirmSetup(c)
+	}
+	return setup, nil
+}
+
+func (a *Account) newSetup(params object) object {
+	setup := a.add("setup_intent", "").adopt(params)
+	if setup["client_secret"] = secretOf(setup); setup["payment_method"] != nil {
+		setup["status"] = "requires_confirmation"
+	}
+	a.emit("setup_intent.created", setup)
+	return setup
+}
+
+func (a *Account) confirmSetup(c call) (object, *Error) {
+	setup := a.get("setup_intent", c.id)
+	if setup.isIn("succeeded", "canceled") {
+		return nil, invalid("setup_intent_unexpected_state", "You cannot confirm this SetupIntent because it has a status of %s.", setup["status"]).about(setup)
+	}
+	a.saveCard(setup, a.cardNamed(cmp.Or(c.params.text("payment_method"), setup.text("payment_method"), anyCard)))
+	return setup, nil
+}
+
+// anyCard is what a buyer enters.
+const anyCard = "pm_card_visa"
+
+// saveCard lets a setup intent succeed.
+func (a *Account) saveCard(setup, card object) {
+	if customer := setup.text("customer"); customer != "" {
+		a.attach(card, customer)
+	}
+	a.emit("setup_intent.succeeded", setup.set(object{"status": "succeeded", "payment_method": card.id()}))
+	for _, subscription := range a.all("subscription", "pending_setup_intent", setup.id()) {
+		a.change(subscription, func() { subscription.set(object{"pending_setup_intent": nil, "default_payment_method": card.id()}) })
+	}
+}

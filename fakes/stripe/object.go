@@ -1,0 +1,296 @@
+package stripe
+
+import (
+	"cmp"
+	_ "embed" // objects.yaml
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// object is one of Stripe's objects, a part of one, or the parameters of a call. Its values are texts, numbers, booleans, nil, []any and
+// objects. A field whose name begins with _ is never shown. A nil object has no fields.
+type object map[string]any
+
+// The hidden fields that any object may have.
+const (
+	isGuess    = "_guess"    // it is from before the run, and no call has changed it yet
+	isOld      = "_old"      // it is from before the run, so its state is not known
+	location   = "_location" // see Reply.Location
+	keptFields = "_kept"     // the names of the fields that a user has added
+)
+
+// at returns a field. The name a.b is nested, and a.0 is the first item of a list.
+func (o object) at(name string) any {
+	var value any = o
+	for part := range strings.SplitSeq(name, ".") {
+		inner, _ := value.(object)
+		list, _ := value.([]any)
+		if i, err := strconv.Atoi(part); err == nil && i >= 0 && i < len(list) {
+			value = list[i]
+		} else {
+			value = inner[part]
+		}
+	}
+	return value
+}
+
+func (o object) text(name string) string {
+	if value := o.at(name); value != nil {
+		return fmt.Sprint(value)
+	}
+	return ""
+}
+
+// number is 0 for anything but a whole number.
+func (o object) number(name string) int64 {
+	value, _ := strconv.ParseInt(o.text(name), 10, 64)
+	return value
+}
+
+func (o object) is(name string) bool { return o.at(name) == true }
+
+func (o object) has(name string) bool {
+	_, found := o[name]
+	return found
+}
+
+func (o object) id() string   { return o.text("id") }
+func (o object) kind() string { return o.text("object") }
+
+// isIn reports whether its status is one of some.
+func (o object) isIn(statuses ...string) bool { return slices.Contains(statuses, o.text("status")) }
+
+func (o object) child(name string) object {
+	inner, _ := o.at(name).(object)
+	return inner
+}
+
+func (o object) children(name string) (all []object) {
+	list, _ := o.at(name).([]any)
+	for _, item := range list {
+		if inner, isObject := item.(object); isObject {
+			all = append(all, inner)
+		}
+	}
+	return all
+}
+
+func (o object) texts(name string) (all []string) {
+	list, _ := o.at(name).([]any)
+	for _, item := range list {
+		all = append(all, fmt.Sprint(item))
+	}
+	return all
+}
+
+func listOf[T any](items []T) []any {
+	list := make([]any, len(items))
+	for i, item := range items {
+		list[i] = item
+	}
+	return list
+}
+
+// set replaces fields, and returns the object.
+func (o object) set(fields object) object {
+	maps.Copy(o, fields)
+	return o
+}
+
+// merge is set, but inner objects keep their other fields.
+func (o object) merge(fields object) {
+	for name, value := range fields {
+		if inner, isObject := value.(object); isObject && o.child(name) != nil {
+			o.child(name).merge(inner)
+		} else {
+			o[name] = value
+		}
+	}
+}
+
+// pick returns copies of those of some fields that have a value.
+func (o object) pick(names ...string) object {
+	picked := object{}
+	for _, name := range names {
+		if o[name] != nil {
+			picked[name] = o[name]
+		}
+	}
+	return picked.clone()
+}
+
+func (o object) clone() object { return cloned(o).(object) }
+
+func cloned(value any) any {
+	switch value := value.(type) {
+	case map[string]any:
+		return cloned(object(value))
+	case object:
+		c := make(object, len(value))
+		for name, inner := range value {
+			c[name] = cloned(inner)
+		}
+		return c
+	case []any:
+		c := make([]any, len(value))
+		for i, item := range value {
+			c[i] = cloned(item)
+		}
+		return c
+	}
+	return value
+}
+
+// numeric matches the names of the parameters that are numbers. A form has only texts, but an SDK with static types needs amount: 4900 and
+// description: "4900" in the reply.
+var numeric = regexp.MustCompile(`^(amount(_\w+)?|\w+_amount|balance|quantity|interval_count|exp_(month|year)|\w+_(at|days|percent|months|date)|` +
+	`trial_end|billing_cycle_anchor|days_until_due|percent_off|max_redemptions|redeem_by|start|end)$`)
+
+var number = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
+
+// typedParams gives each parameter its type. An empty text unsets a field, and so becomes nil.
+func typedParams(fields map[string]any) object { return typed("", cloned(fields), false).(object) }
+
+func typed(name string, value any, isFree bool) any {
+	switch value := value.(type) {
+	case nil:
+		return nil
+	case object:
+		for inner := range value {
+			value[inner] = typed(inner, value[inner], isFree || name == "metadata")
+		}
+		return value
+	case []any:
+		for i := range value {
+			value[i] = typed(name, value[i], isFree)
+		}
+		return value
+	}
+	switch text := fmt.Sprint(value); {
+	case text == "":
+		return nil
+	case !isFree && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")): // Python writes True
+		return strings.EqualFold(text, "true")
+	case !isFree && numeric.MatchString(name) && number.MatchString(text):
+		return json.Number(text)
+	default:
+		return text
+	}
+}
+
+//go:embed objects.yaml
+var objectsFile []byte
+
+var usualFields = sync.OnceValue(func() (all map[string]map[string]any) {
+	if err := yaml.Unmarshal(objectsFile, &all); err != nil {
+		panic(err) // it is a part of the program
+	}
+	return all
+})
+
+// adopt gives an object those parameters that are fields of its kind. Of a kind that objects.yaml lacks, it gets all.
+func (o object) adopt(params object) object {
+	usual := usualFields()[o.kind()]
+	for name, value := range params.clone() {
+		empty, isField := usual[name]
+		if value == nil {
+			value = cloned(empty)
+		}
+		if name == "metadata" && value == nil {
+			o[name] = object{}
+		} else if isField || name == "metadata" || usual == nil && name != "expand" && name != "id" {
+			o.merge(object{name: value})
+		}
+	}
+	maps.DeleteFunc(o.child("metadata"), func(_ string, value any) bool { return value == nil })
+	return o
+}
+
+// prefixes begin the ids of each kind. Any other has obj.
+var prefixes = map[string]string{
+	"account": "acct", "balance_transaction": "txn", "billing_portal.configuration": "bpc", "billing_portal.session": "bps", "charge": "ch",
+	"checkout.session": "cs", "coupon": "coupon", "customer": "cus", "discount": "di", "event": "evt", "invoice": "in", "invoice_payment": "inpay",
+	"invoiceitem": "ii", "item": "li", "line_item": "il", "payment_intent": "pi", "payment_method": "pm", "payout": "po", "price": "price",
+	"product": "prod", "refund": "re", "setup_intent": "seti", "subscription": "sub", "subscription_item": "si", "transfer": "tr",
+	"webhook_endpoint": "we",
+}
+
+// newID returns an id such as pi_1.
+func (a *Account) newID(kind string) (id string) {
+	for prefix := cmp.Or(prefixes[kind], "obj"); id == "" || a.find(id) != nil; {
+		a.counts[prefix]++
+		id = fmt.Sprint(prefix, "_", a.skipped+a.counts[prefix])
+	}
+	return id
+}
+
+// blank returns an object with the usual fields, which the account does not keep.
+func (a *Account) blank(kind, id string) object {
+	return object(usualFields()[kind]).clone().set(object{"id": id, "object": kind, "created": a.now, "livemode": false, "metadata": object{}})
+}
+
+// add makes an object. Without an id, it gets a new one.
+func (a *Account) add(kind, id string) object {
+	if id == "" {
+		id = a.newID(kind)
+	}
+	if a.objects[id] == nil {
+		a.ids = append(a.ids, id)
+	}
+	a.objects[id] = a.blank(kind, id)
+	return a.objects[id]
+}
+
+// find returns the object with an id, or nil.
+func (a *Account) find(id string) object { return a.objects[cmp.Or(a.aliases[id], id)] }
+
+// get returns the object with an id. If there is none, it must be from before the run. It is nil for an empty id.
+func (a *Account) get(kind, id string) object {
+	if o := a.find(id); id == "" || o != nil && o.kind() == kind {
+		return o
+	} else if o != nil { // a test's data may give two things the same id, such as 7
+		id, a.aliases[kind+" "+id] = kind+" "+id, kind+" "+id
+		if a.objects[id] != nil {
+			return a.objects[id]
+		}
+	}
+	o := a.add(kind, id).set(object{"id": strings.TrimPrefix(id, kind+" "), isGuess: true, isOld: true})
+	switch kind {
+	case "price":
+		a.guessPrice(o)
+	case "product":
+		a.guessProduct(o)
+	case "coupon":
+		o["percent_off"] = 10
+	case "payment_intent":
+		o.set(object{"status": "succeeded", "amount_received": o["amount"], "client_secret": secretOf(o)})
+	case "charge":
+		o.set(object{"captured": true, "amount_captured": o["amount"], "payment_method_details": detailsOf(a.blank("payment_method", ""))})
+	case "subscription":
+		a.guessSubscription(o)
+	}
+	return o
+}
+
+// all returns the objects of a kind that are not deleted, the oldest first. Pairs of a field and its value narrow them.
+func (a *Account) all(kind string, pairs ...string) (found []object) {
+	for _, id := range a.ids {
+		o := a.objects[id]
+		matches := o.kind() == kind && !o.is("deleted")
+		for i := 0; i < len(pairs); i += 2 {
+			matches = matches && o.text(pairs[i]) == pairs[i+1]
+		}
+		if matches {
+			found = append(found, o)
+		}
+	}
+	return found
+}

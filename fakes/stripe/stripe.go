@@ -1,0 +1,199 @@
+// Package stripe is what Stripe does with its objects: https://docs.stripe.com/api. It has no server and no clock. Package fakes
+// gives it each call with the time of the run, and delivers its events.
+//
+// Suppose that a buyer pays for a Checkout session with a monthly price. [Account.Pay] makes the customer, the subscription, its
+// invoice and the charge. A month later, [Account.Advance] renews it. [Account.Events] returns the events of both.
+//
+//   - routes.go says which function gets which call
+//   - catalog.go, customers.go, payments.go, checkout.go, subscriptions.go and invoices.go have those functions
+//   - time.go has what Stripe does by itself, and events.go its events
+//   - object.go keeps the objects, view.go shows them as a version of the API does, and lists.go finds them
+//
+// A program's database may name objects from before the run. Such an object exists as soon as it is asked for, with likely values.
+// Parameters are not validated: a program in production sends valid ones. What depends on an object's state is checked.
+package stripe
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Account is the state of one account at Stripe. It is not safe for concurrent use.
+type Account struct {
+	now     int64 // Unix time
+	objects map[string]object
+	ids     []string          // the oldest first
+	aliases map[string]string // see amend
+	counts  map[string]int    // of the ids, by their prefix
+	skipped int
+	updates map[string]bool // the requests so far that only set something
+
+	version    string // of the last call that has named one
+	key        string // of the current call
+	declines   bool   // see Request.IsDeclined
+	cardsFail  bool   // see Begin
+	hasStopped bool   // see StopBilling
+
+	events []Event
+	bills  []Bill
+	begun  []Subscription
+}
+
+// New returns an account without objects.
+func New() *Account {
+	return &Account{objects: map[string]object{}, aliases: map[string]string{}, counts: map[string]int{}, updates: map[string]bool{}}
+}
+
+// Clone returns a copy that shares nothing with the account. It has no events that are not taken yet.
+func (a *Account) Clone() *Account {
+	c := *a
+	c.objects, c.ids, c.events, c.bills, c.begun = map[string]object{}, slices.Clone(a.ids), nil, nil, nil
+	c.aliases, c.counts, c.updates = maps.Clone(a.aliases), maps.Clone(a.counts), maps.Clone(a.updates)
+	for id, o := range a.objects {
+		c.objects[id] = o.clone()
+	}
+	return &c
+}
+
+// SkipIDs makes the numbers in all further ids higher by count.
+func (a *Account) SkipIDs(count int) { a.skipped += count }
+
+// Request is a call of the API.
+type Request struct {
+	Method, Path string
+	// Fields are its parameters as plain JSON values: items[0][price]=p is {"items": [{"price": "p"}]}. A number may be a text.
+	Fields map[string]any
+	// Version is its header Stripe-Version, such as 2025-04-30.basil, and Key its idempotency key. Both may be empty.
+	Version, Key string
+	// IsDeclined makes the card fail, if the call uses one.
+	IsDeclined bool
+	// Answer returns further fields for the object with an id, which keeps them. It may be nil.
+	Answer func(id string) map[string]any
+}
+
+// Reply is the result of a call that has succeeded.
+type Reply struct {
+	Fields map[string]any
+	// ID is that of the object in the reply; empty for a list.
+	ID string
+	// IsGuess is true if it shows an object from before the run, or a list with a filter that is not known here.
+	IsGuess bool
+	// IsRepeat is true if the same request has come before, and this one has only set what was set already.
+	IsRepeat bool
+	// Location is the URL to which a page redirects; empty for the API.
+	Location string
+}
+
+// Do carries out a call at a time. After an error, only a declined payment has left something.
+func (a *Account) Do(now time.Time, request Request) (Reply, *Error) {
+	a.Advance(now)
+	if request.Version != "" {
+		a.version = request.Version
+	}
+	a.key, a.declines = request.Key, request.IsDeclined
+	defer func() { a.key, a.declines = "", false }()
+	route, c := find(request.Method, request.Path)
+	c.params, c.version = typedParams(request.Fields), request.Version
+	before, events := a.fingerprint(c.id, route), len(a.events)
+	result, err := route.do(a, c)
+	if err != nil {
+		for name, value := range err.details {
+			if o, isObject := value.(object); isObject && o["object"] != nil {
+				err.details[name] = a.show(o, nil, request.Version)
+			}
+		}
+		return Reply{}, err
+	}
+	text := fmt.Sprint(request.Method, request.Path, c.params)
+	isRepeat := route.onlySets && a.updates[text] && before == a.fingerprint(c.id, route) && events == len(a.events)
+	if route.onlySets {
+		a.updates[text] = true
+	}
+	if request.Method != http.MethodGet {
+		delete(result, isGuess)
+	}
+	if request.Answer != nil {
+		a.amend(result, request.Answer(result.id()), request.Method == http.MethodPost && c.id == "")
+	}
+	return Reply{a.show(result, c.params.texts("expand"), request.Version), result.id(), result.is(isGuess), isRepeat, result.text(location)}, nil
+}
+
+// fingerprint is the same as long as a call that only sets something has not changed its object.
+func (a *Account) fingerprint(id string, r route) string {
+	if o := a.find(id); o != nil && r.onlySets {
+		return fmt.Sprint(a.view(o))
+	}
+	return ""
+}
+
+// amend gives an object the fields that a user wants in a reply. A new object may get another id.
+func (a *Account) amend(o object, fields map[string]any, isNew bool) {
+	added, old := object(fields).clone(), o.id()
+	if id := added.id(); isNew && id != "" && id != old && a.objects[old] != nil && a.objects[id] == nil {
+		a.objects[id], a.aliases[old], a.ids[slices.Index(a.ids, old)] = o, id, id
+		delete(a.objects, old)
+	} else if old != "" {
+		delete(added, "id")
+	}
+	o.merge(added)
+	kept := o.texts(keptFields)
+	o[keptFields] = listOf(append(kept, slices.DeleteFunc(slices.Collect(maps.Keys(added)), func(name string) bool { return slices.Contains(kept, name) })...))
+	delete(o, isGuess)
+	for _, e := range a.events {
+		if e.after.id() == old {
+			e.after.merge(added.clone())
+		}
+	}
+	if id, isNamed := added["payment_intent"].(string); isNamed && o.kind() == "checkout.session" && a.find(id) == nil {
+		a.intentFor(o, id)
+	}
+}
+
+// Field returns a field of the object with an id as a text; empty if there is none. The name a.b is a nested field.
+func (a *Account) Field(id, name string) string { return a.find(id).text(name) }
+
+// Error is the refusal of a call: https://docs.stripe.com/api/errors.
+type Error struct {
+	// Status is that of HTTP.
+	Status  int
+	details object
+}
+
+// Body returns the JSON of the reply.
+func (e *Error) Body() []byte {
+	body, _ := json.Marshal(object{"error": e.details}) // its values are plain
+	return body
+}
+
+// invalid returns a 400. The code may be empty.
+func invalid(code, format string, arguments ...any) *Error {
+	details := object{"type": "invalid_request_error", "message": fmt.Sprintf(format, arguments...)}
+	if code != "" {
+		details["code"] = code
+	}
+	return &Error{http.StatusBadRequest, details}
+}
+
+func missing(kind, id string) *Error {
+	err := invalid("resource_missing", "No such %s: '%s'", kind, id)
+	err.Status = http.StatusNotFound
+	return err
+}
+
+// about adds the object whose state is the reason.
+func (e *Error) about(o object) *Error {
+	e.details[strings.TrimPrefix(o.kind(), "checkout.")] = o
+	return e
+}
+
+// Declined returns the 402 for a card that is declined: https://docs.stripe.com/declines.
+func Declined() *Error {
+	return &Error{http.StatusPaymentRequired, object{
+		"type": "card_error", "code": "card_declined", "decline_code": "generic_decline", "message": "Your card was declined.",
+	}}
+}
