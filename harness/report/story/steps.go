@@ -77,7 +77,7 @@ func (t *teller) timePassed() time.Duration {
 // advanceText says how much time has passed: "… 1 h 30 min later".
 func advanceText(by time.Duration) string {
 	const day = 24 * time.Hour
-	if by >= 3*day {
+	if by >= 2*day {
 		return fmt.Sprintf("… %d days later", by.Round(day)/day)
 	}
 	if by > time.Second {

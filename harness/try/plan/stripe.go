@@ -146,10 +146,10 @@ var (
 		steps: subscribeAgain}
 )
 
-// subscribes selects a job that starts a subscription, and hears of it.
+// subscribes selects a job that starts a subscription, and hears of it. If the customer has another one, the plan may rightly stay.
 func subscribes(pl *Plan, _ Point) bool {
 	own := AfterPreparation(pl.Baseline())
-	return len(own.Subscriptions()) > 0 && len(Deliveries(own)) > 0
+	return len(own.Subscriptions()) == 1 && len(pl.Baseline().Subscriptions()) == 1 && len(Deliveries(own)) > 0
 }
 
 func maySubscribeAgain(pl *Plan, p Point) bool { return subscribes(pl, p) && pl.Job.Command != "" }

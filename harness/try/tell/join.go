@@ -70,11 +70,12 @@ type Part struct {
 
 // findingDetail is what it takes to sort, join and draw a finding.
 type findingDetail struct {
-	Rank     judge.Harm // with only what judge.Compare needs
-	First    int        // the rank of its first fault
-	Cause    verdict.Cause
-	Subjects []string
-	Drawn    report.TrialFinding
+	Rank      judge.Harm // with only what judge.Compare needs
+	First     int        // the rank of its first fault
+	Cause     verdict.Cause
+	Subjects  []string
+	IsStripes bool // its job is one of Stripe's
+	Drawn     report.TrialFinding
 }
 
 func (p Part) isDamaged() bool {
@@ -185,7 +186,10 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			detail := each.Details[i]
 			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
 			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
-				return verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
+				// One handler gets the events of all Stripe's jobs, and those of the job that they follow.
+				isSameHandler := detail.IsStripes && f.Mistake != "" && other.Mistake == f.Mistake && other.cause.Kind == f.cause.Kind &&
+					!strings.Contains(other.cause.Route, plan.Beside) && slices.ContainsFunc(f.subjects, func(each string) bool { return slices.Contains(other.subjects, each) })
+				return isSameHandler || verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
 			})
 			if at < 0 {
 				joined.Findings = append(joined.Findings, f)
@@ -193,7 +197,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			}
 			known := &joined.Findings[at]
 			faults, other := f.Faults+known.Faults, f
-			if CompareFindings(f, *known) < 0 { // one run would have told this one
+			if CompareFindings(f, *known) < 0 && f.cause == known.cause { // one run would have told this one
 				other, *known = *known, f
 			}
 			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)

@@ -172,7 +172,7 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 		if f.difference.Call != nil {
 			rank.Call = &history.Operation{}
 		}
-		detail := findingDetail{Rank: rank, First: f.rank, Cause: f.cause, Drawn: f.drawn}
+		detail := findingDetail{Rank: rank, First: f.rank, Cause: f.cause, Drawn: f.drawn, IsStripes: r.Job.IsStripes()}
 		for _, subject := range f.subjects {
 			detail.Subjects = append(detail.Subjects, project.Checksum(subject)) // it may have a secret
 		}
