@@ -138,7 +138,7 @@ func (c *comparison) judgeUnreached(payment *core.Fact) {
 	if at < 0 || c.History.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer }) || c.Known.Of("", payment.Group+":unreached") != "" {
 		return
 	}
-	c.subsume(func(e entry) bool { return e.lacks || e.d.Fact().Kind == core.ReplyKind })
+	c.subsume(func(e entry) bool { return e.lacks && !c.result.IsHalfSaved(e.d) || e.d.Fact().Kind == core.ReplyKind })
 	e := &c.found[at]
 	e.Follows, e.Name, e.Topic, e.Shape, e.Text = false, payment.Group+":unreached", AboutUnreached, Unreached, "the buyer never gets to the payment page, and pays nothing"
 }

@@ -204,6 +204,9 @@ func (c *comparison) wordReply(e *entry) core.Role {
 	case want == nil:
 		e.Topic, e.Text = AboutCall, "only after a fault, the client sends "+label
 		return c.Known.Of("", e.Name)
+	case c.Told(got) == history.Refused && got.Group != want.Group:
+		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf("%s gets %s, where %s should get %s", label, got.Last().StatusText(), want.Last().Label(), want.Last().StatusText())
+		return core.Result
 	case c.Told(got) == history.Refused:
 		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf("the client is told %s, but %s is done", got.Last().StatusText(), label)
 		return core.Result

@@ -23,7 +23,7 @@ var answered = Rule{
 			return other.Got == nil && other.Want.Call != nil && other.Want.Call.Call.ByBuyer && says(other.Name()+":unreached")
 		}
 		switch {
-		case (d.Lacks || f.Kind == ReplyKind) && d.Check == "" && slices.ContainsFunc(c.Differences, isUnreached):
+		case (d.Lacks || f.Kind == ReplyKind) && d.Check == "" && slices.ContainsFunc(c.Differences, isUnreached) && !c.IsHalfSaved(d):
 			return true
 		case d.Check == Batch: // a call that has the first job's key or marks can't serve the second
 			return says(d.Name()) && !c.IsOnlyForFirst(d.Want) || f.Call == nil && says(f.Name(""))
@@ -32,6 +32,25 @@ var answered = Rule{
 		}
 		return d.Want == nil && f.Call != nil && c.OriginalOf(f) == nil && says(d.Name()+":extra") || slices.ContainsFunc(c.Differences, isInstead)
 	},
+}
+
+// IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same request or call. A sign-up
+// that saves the user and not the team is such a half. That the buyer has not paid afterwards does not explain it.
+func (c *Comparison) IsHalfSaved(d Difference) bool {
+	commits := c.Baseline.Commits()
+	next := func(f *Fact) int { // the index of the first request or call after it
+		if f == nil || !f.Added || f.Kind != history.RowEffect || len(f.Transactions) == 0 {
+			return -1
+		}
+		saved := commits.Of(f.Place, f.Transactions[0]).Operation
+		return slices.IndexFunc(c.Baseline.Operations, func(op *history.Operation) bool {
+			return saved != nil && op.ID > saved.ID && (op.Call != nil || op.Sending > 0)
+		})
+	}
+	end := next(d.Want)
+	return d.Got == nil && end >= 0 && slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool {
+		return next(f) == end && !slices.ContainsFunc(c.Differences, func(other Difference) bool { return other.Want == f && other.Got == nil })
+	})
 }
 
 // OriginalOf returns the fact of the allowed end or the baseline from which a further one differs at most in numbers, or nil.
