@@ -25,7 +25,7 @@ const (
 	maxFileBytes = 8 << 20
 )
 
-// read returns a line of a file with those around it, or nil if there is no such line.
+// read returns a line of a file with those around it. It is nil if there is no such line. If the line is minified, it has only the file.
 func read(files Files, path string, line int) *history.Source {
 	file, err := files.Open(path)
 	if err != nil {
@@ -34,8 +34,10 @@ func read(files Files, path string, line int) *history.Source {
 	defer file.Close()
 	content, err := io.ReadAll(io.LimitReader(file, maxFileBytes))
 	lines := strings.Split(strings.TrimSuffix(string(content), "\n"), "\n")
-	if err != nil || line < 1 || line > len(lines) || len(lines[line-1]) > longestLine {
+	if err != nil || line < 1 || line > len(lines) {
 		return nil
+	} else if len(lines[line-1]) > longestLine {
+		return &history.Source{Location: history.Location{File: inProject(filepath.Clean(path), content)}}
 	}
 	first := max(1, line-linesAround)
 	return &history.Source{

@@ -32,6 +32,8 @@ func agreed[T any](items []T, sourceOf func(T) *history.Source) (common *history
 type Run struct {
 	Operations []*history.Operation
 	Lines      Lines
+	// Minified is a file that has sent a request, but is minified and has no source map. It is empty if there is none.
+	Minified string
 }
 
 // Match returns the lines for some operations of another run, which had the same steps up to those. It also reports

@@ -41,6 +41,7 @@ type notebook struct {
 	// A started package may only be the library that runs the project's code. Its lines count if there is no such code.
 	ofPackage  []*history.Source
 	hasProject bool
+	minified   string // see Run.Minified
 }
 
 // Locator gives the operations of one run their lines. Its zero value is ready. Any goroutine may call its methods.
@@ -100,12 +101,12 @@ func (l *Locator) Result(h history.History) Run {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	var ofLibraries []*history.Source
+	run := Run{Operations: h.Operations, Lines: Lines{}}
 	for _, book := range l.books {
-		if book.hasProject {
+		if run.Minified = max(run.Minified, book.minified); book.hasProject {
 			ofLibraries = append(ofLibraries, book.ofPackage...)
 		}
 	}
-	run := Run{Operations: h.Operations, Lines: Lines{}}
 	for _, op := range h.Operations {
 		if op.Source != nil && !slices.Contains(ofLibraries, op.Source) {
 			run.Lines[op.ID] = op.Source
@@ -141,6 +142,9 @@ func (b *notebook) sourceAt(place string) *history.Source {
 	}
 	if line, _ := strconv.Atoi(fields[1]); line > 0 {
 		source = read(b.files, fields[2], line)
+	}
+	if source != nil && source.Line == 0 {
+		b.minified, source = max(b.minified, source.File), nil
 	}
 	if fields[0] == "package" {
 		b.ofPackage = append(b.ofPackage, source)

@@ -81,8 +81,21 @@ func TestNoRequestGetsTheLineOfAnother(t *testing.T) {
 	}
 }
 
+func TestAMinifiedFileIsNamedAndGivesNoLine(t *testing.T) {
+	root, locator, op := image(t.TempDir()), &Locator{}, query(1, "a")
+	root.write(t, "/app/bundle.js", strings.Repeat("a();", longestLine))
+	if _, err := locator.Preload(history.WorkerID{}, root, nil); err != nil {
+		t.Fatal(err)
+	}
+	root.write(t, locator.books[history.WorkerID{}].path, "61\tproject\t1\t/app/bundle.js\n")
+	locator.Locate(op)
+	if run := locator.Result(history.History{Operations: []*history.Operation{op}}); len(run.Lines) > 0 || run.Minified != "/app/bundle.js" {
+		t.Errorf("got %+v, want no line, and the bundle as the reason", run)
+	}
+}
+
 func TestMatch(t *testing.T) {
-	located := Run{[]*history.Operation{query(1, "set 'a'"), query(2, "set 'b'")}, Lines{
+	located := Run{Operations: []*history.Operation{query(1, "set 'a'"), query(2, "set 'b'")}, Lines: Lines{
 		1: {Location: history.Location{Line: 1}}, 2: {Location: history.Location{Line: 2}},
 	}}
 	for _, c := range []struct {

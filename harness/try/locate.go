@@ -39,14 +39,14 @@ func (t *runner) watchLanguages(fx *fixture.Fixture) {
 
 // locate returns the function that finds the lines for stories.
 func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
-	return func(o verdict.Outcome, wanted []*history.Operation) source.Lines {
+	return func(o verdict.Outcome, wanted []*history.Operation) (source.Lines, string) {
 		wanted = slices.DeleteFunc(slices.Clone(wanted), func(op *history.Operation) bool {
 			return !source.CanLocate(op) || !slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool {
 				return w.WorkerID == op.WorkerID && slices.Contains(t.saved.index.Locatable, w.Program)
 			})
 		})
 		if len(wanted) == 0 {
-			return nil
+			return nil, ""
 		}
 		p := pl.WithKey(o.Fault.Key)
 		last := slices.MaxFunc(wanted, func(a, b *history.Operation) int { return a.ID - b.ID })
@@ -58,12 +58,12 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 				s.Steps = append(s.Steps, probe(func(context.Context, *fixture.Fixture) error { return errDecided }).step())
 			})
 			if lines, hasAll := baseline.Match(o.History, wanted); hasAll {
-				return lines
+				return lines, baseline.Minified
 			}
 		}
 		// The limit is round, so that the stories of one run share the located one.
 		until := last.Request.Time.Round(time.Hour) + time.Hour
-		lines, _ := t.locatedRun(ctx, o.Key, until, o.WasHeld, func(s *plan.Script) {
+		run := t.locatedRun(ctx, o.Key, until, o.WasHeld, func(s *plan.Script) {
 			if p.Variant = o.Variant; o.HadMoreTime && p.FaultName == plan.Slow {
 				call, release := o.HeldFor()
 				s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
@@ -71,8 +71,9 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 				s.Thorough, s.Until = true, o.Lasted()
 			}
 			p.Write(s, string(p.Phase))
-		}).Match(o.History, wanted)
-		return lines
+		})
+		lines, _ := run.Match(o.History, wanted)
+		return lines, run.Minified
 	}
 }
 

@@ -39,7 +39,10 @@ function placeOf(name, line, column) {
   }
   const entry = map.findEntry(line - 1, column - 1);
   if (entry.generatedLine !== line - 1) return undefined; // a compiler has added it
-  const original = path.resolve(path.dirname(file), pathOf(entry.originalSource)), owner = ownerOf(original);
+  // webpack names a file relative to the project: webpack://shop/./lib/pay.ts?1a2b
+  const bundled = /^webpack:\/\/(?:@[^/]*\/)?[^/]*\/([^?]*)/.exec(entry.originalSource)?.[1];
+  const original = bundled ? path.resolve(decodeURIComponent(bundled)) : path.resolve(path.dirname(file), pathOf(entry.originalSource));
+  const owner = ownerOf(original);
   return fs.existsSync(original) ? { owner, file: original, line: entry.originalLine + 1 } : { owner, file, line };
 }
 
@@ -156,7 +159,7 @@ const drivers = [
 
 // Postgres.js may be an ES module, which can't be changed as it loads. But each of its queries is a promise.
 function watchPostgresJS(prototype) {
-  if (prototype.constructor.name !== 'Query' || !prototype.cursor) return;
+  if (!prototype.cursor || !prototype.handle || !prototype.describe) return; // a bundler may have changed the name Query
   before(prototype, 'handle', (_, query) =>
     isNew(query) && note(query.strings.reduce((sql, part, n) => `${sql}$${n}${part}`), origins.get(query) ?? null));
 }

@@ -15,7 +15,8 @@ import (
 )
 
 // Locate returns the lines that have sent some operations of a run. It may take as long as a run.
-type Locate func(o verdict.Outcome, wanted []*history.Operation) source.Lines
+// For minified, see source.Run.Minified.
+type Locate func(o verdict.Outcome, wanted []*history.Operation) (_ source.Lines, minified string)
 
 // Where says where in the program a finding or a question is.
 type Where struct {
@@ -40,7 +41,7 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 		senders[i] = sendersOf(line, o.History, effects)
 	}
 	suspected := o.History.Where(func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) }).Operations
-	known := r.locate(o.Outcome, append(slices.Concat(senders...), suspected...))
+	known, minified := r.locate(o.Outcome, append(slices.Concat(senders...), suspected...))
 	hidden := func(s *history.Source) history.Location {
 		return history.Location{File: r.System.Conceal(s.File), Line: s.Line}
 	}
@@ -52,7 +53,9 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 			lines[i].Worker = r.Job.Named().As
 		}
 	}
-	result.story = story.Text(lines)
+	if result.story = story.Text(lines); len(known) == 0 && minified != "" {
+		result.story = append(result.story, "(no lines of your code: "+r.System.Conceal(minified)+" is minified. Build it with source maps)")
+	}
 	result.StoryLocations = story.Locations(result.story, lines)
 	if main := mainSource(known, suspects); main != nil {
 		result.Location = hidden(main)
