@@ -138,6 +138,11 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
+	return serve(t, name, service, scripts, policy)
+}
+
+func serve(t *testing.T, name string, service scenario.Service, scripts fakes.Script, policy fault.Policy) *testService {
+	t.Helper()
 	g := fault.New(policy)
 	s := &testService{Service: fakes.New(name, service, scripts, g), t: t, name: name, gate: g}
 	t.Cleanup(s.Service.Close)

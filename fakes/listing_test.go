@@ -3,26 +3,22 @@ package fakes_test
 import (
 	"encoding/json"
 	"net/url"
-	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/scenario"
 )
 
-func newStripe(t *testing.T, policy fault.Policy) *testService {
+func newStripe(t *testing.T) *testService {
 	t.Helper()
-	defined, err := os.ReadFile("../harness/scenario/services/stripe.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return newTestService(t, "stripe", string(defined), "", policy)
+	return serve(t, "stripe", scenario.ReadyMade("stripe"), nil, holdNothing{})
 }
 
 func TestListsAndSearchesShowWhatWasCreated(t *testing.T) {
-	s := newStripe(t, nil)
+	s := newStripe(t)
 	s.gate.Start = time.Unix(1000, 0)
 	for _, path := range []string{
 		"/v1/payment_intents?amount=100&confirm=true&customer=cus_a&metadata[order]=7",
@@ -46,16 +42,16 @@ func TestListsAndSearchesShowWhatWasCreated(t *testing.T) {
 		"payment_intents?limit=1&ending_before=pi_1":  "pi_2 more",
 		"payment_intents?created[gte]=1000":           "pi_3 pi_2 pi_1",
 		"payment_intents?created[gt]=1000":            "",
-		"charges":                                     "ch_pi_3 ch_pi_1",
-		"charges?payment_intent=pi_1":                 "ch_pi_1",
-		"customers":                                   "cus_2",
+		"charges":                                     "ch_2 ch_1",
+		"charges?payment_intent=pi_1":                 "ch_1",
+		"customers":                                   "cus_2 cus_b cus_a", // it has asked for the last two, which are from before the run
 		"checkout/sessions":                           "cs_1",
 		"transfers?destination=acct_1":                "",
 		"refunds?payment_intent=pi_1":                 "re_1",
-		"refunds?charge=ch_pi_1":                      "guessed",
+		"refunds?charge=ch_1":                         "re_1",
 		"customers/cus_2/sources":                     "guessed",
-		"charges/ch_pi_1":                             "",
-		"charges/ch_9":                                "guessed",
+		"charges/ch_1":                                "",
+		"payouts/po_9":                                "guessed",
 		search(`metadata['order']:'7'`):               "pi_1",
 		search(`metadata["order"]:null`):              "pi_3",
 		search(`status:"SUCCEEDED" AND amount>100`):   "pi_3",

@@ -6,7 +6,7 @@ steps:
   - run:
       program: "${matrix.sdk}"
       prints:
-        - created requires_confirmation 4900 of cus_1
+        - created requires_payment_method 4900 of cus_1
         - confirmed succeeded 4900
         - refunded succeeded pi_1
         - repeated succeeded true
