@@ -95,7 +95,8 @@ type memory struct {
 
 	sent, withheld []webhook
 	isWithholding  bool
-	withholdsActs  bool        // only the events that no call has caused
+	withholdsActs  bool // only the events that no call has caused
+	withholdsFrom  time.Time
 	lastDue        time.Time   // of the first attempts
 	unanswered     map[int]int // how many first attempts are not over, by their cause
 }

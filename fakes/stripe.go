@@ -94,7 +94,10 @@ func (s *Service) recordBill(bill stripe.Bill) {
 	s.addEffect(op.ID, call)
 }
 
-// Act lets something happen at Stripe. It calls pass with the time that this takes. With withhold, its events wait for SendWebhooks.
+// lastOfAct covers the end of a period and its invoice. Earlier events are days older, so no later one can overtake them.
+const lastOfAct = 2 * time.Hour
+
+// Act lets something happen at Stripe. It calls pass with the time that this takes. With withhold, its last events wait for SendWebhooks.
 // Its error is that of pass, or says what is lacking for the act.
 func (s *Service) Act(act stripe.Act, withhold bool, pass func(time.Duration) error) (err error) {
 	var until time.Time
@@ -103,6 +106,7 @@ func (s *Service) Act(act stripe.Act, withhold bool, pass func(time.Duration) er
 		defer s.mutex.Unlock()
 		s.withholdsActs = withhold
 		until, err = s.account.Begin(s.gate.Date(), act)
+		s.withholdsFrom = until.Add(-lastOfAct)
 	})
 	if length := until.Sub(s.gate.Date()); err == nil && length > 0 {
 		err = pass(length.Round(time.Second))
@@ -110,7 +114,7 @@ func (s *Service) Act(act stripe.Act, withhold bool, pass func(time.Duration) er
 	s.change(0, func() {}) // the alarm may not have rung yet
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.withholdsActs = false
+	s.withholdsActs, s.withholdsFrom = false, time.Time{}
 	return err
 }
 

@@ -54,11 +54,12 @@ type webhook struct {
 }
 
 // sendEvents sends each new event to each endpoint that wants it. The caller holds the mutex.
+// With withhold, those from withholdsFrom on wait for SendWebhooks.
 func (s *Service) sendEvents(cause int, withhold bool) {
 	for _, event := range s.account.Events() {
 		for _, each := range s.endpointsFor(event.Type) {
 			each.Webhook, each.body = history.Webhook{ID: event.ID, Type: event.Type, Cause: cause}, event.Body(each.version)
-			if s.isWithholding || withhold {
+			if s.isWithholding || withhold && !event.Created.Before(s.withholdsFrom) {
 				s.withheld = append(s.withheld, each)
 			} else {
 				s.send(each, eventDelay)

@@ -2,6 +2,7 @@ package stripe
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -246,6 +247,7 @@ func (a *Account) subscribe(session, card object, fails bool) bool {
 		recurring, once := itemsFor(session)
 		params := session.child(sessionData + ".subscription_data").clone().set(session.child(sessionData).pick("discounts"))
 		subscription = a.newSubscription(params.set(object{"customer": session["customer"], "items": listOf(recurring), "add_invoice_items": listOf(once)}))
+		subscription[purpose] = fmt.Sprint(session.pick("client_reference_id", "metadata"))
 		if session[pendingSubscription] = subscription.id(); isLegacy && subscription.isIn("incomplete") {
 			a.announce(subscription)
 		}

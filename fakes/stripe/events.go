@@ -4,15 +4,17 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Bill is a charge for an invoice that nobody has asked Stripe to pay, as for a renewal.
 type Bill struct {
 	// Subscription is empty for an invoice without one. Email is the customer's, if the program has given one.
 	Invoice, Subscription, Customer, Email string
-	// Prices has the ids of its prices, and Metadata is that of the subscription. Each is one text.
+	// Prices has the ids of its prices, and Metadata is that of the subscription and its session. Each is one text.
 	Prices, Metadata string
 	// Amount is in the smallest unit of the Currency.
 	Amount   int64
@@ -43,8 +45,8 @@ func taken[T any](list *[]T) []T {
 // Event is one of https://docs.stripe.com/api/events/types.
 type Event struct {
 	ID, Type string
+	Created  time.Time
 
-	created       int64
 	key, version  string
 	before, after object // views. before is nil unless the event tells of a change
 }
@@ -53,7 +55,7 @@ type Event struct {
 func (a *Account) emit(kind string, o object) { a.emitChange(kind, nil, o) }
 
 func (a *Account) emitChange(kind string, before, o object) {
-	e := Event{Type: kind, created: a.now, key: a.key, version: a.version, before: before, after: a.view(o)}
+	e := Event{Type: kind, Created: time.Unix(a.now, 0), key: a.key, version: a.version, before: before, after: a.view(o)}
 	stored := a.add("event", "")
 	e.ID = stored.id()
 	delete(stored, "metadata")
@@ -101,9 +103,12 @@ func previous(before, after any) map[string]any {
 }
 
 // inUsualOrder sorts the events from a position on. Stripe promises no order. This one suits the most programs, so that a run
-// without a fault has their usual end: first the payment, then its session, the subscription, and its invoice.
+// without a fault has their usual end: first the payment, then its session, the subscription, its invoice, and its end.
 func (a *Account) inUsualOrder(from int) {
 	rank := func(e Event) int {
+		if e.Type == "customer.subscription.deleted" {
+			return math.MaxInt8
+		}
 		return slices.IndexFunc([]string{"checkout.", "customer.subscription.", "invoice"}, func(prefix string) bool { return strings.HasPrefix(e.Type, prefix) })
 	}
 	slices.SortStableFunc(a.events[from:], func(x, y Event) int { return rank(x) - rank(y) })
@@ -125,7 +130,7 @@ func (e Event) fields(version string) map[string]any {
 		request["id"], request["idempotency_key"] = "req_"+strings.TrimPrefix(e.ID, "evt_"), e.key
 	}
 	return map[string]any{
-		"id": e.ID, "object": "event", "api_version": version, "type": e.Type, "created": e.created, "data": data,
+		"id": e.ID, "object": "event", "api_version": version, "type": e.Type, "created": e.Created.Unix(), "data": data,
 		"livemode": false, "pending_webhooks": 1, "request": request,
 	}
 }

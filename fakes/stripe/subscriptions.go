@@ -13,6 +13,7 @@ const (
 	periods    = "_periods"  // how many have begun since its billing_cycle_anchor
 	isReminded = "_reminded" // the events that come before the end of its period are sent
 	couponUsed = "_coupon"   // the id of the coupon for its next invoice
+	purpose    = "_purpose"  // what the program has said in its Checkout session
 )
 
 func hasEnded(subscription object) bool { return subscription.isIn("canceled", "incomplete_expired") }

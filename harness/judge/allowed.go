@@ -93,7 +93,7 @@ func (b *Model) Judge(run TestRun) Judgement {
 		if run.History.Any(findsPageClosed) {
 			return b.judgeDecline(run, checked) // the program has closed the page
 		}
-	case Billed, Ended, Resubscribed:
+	case Billed, Ended, Resubscribed, Recovered:
 		return b.judgeSubscription(run, checked)
 	case BuyerLeaves:
 		return b.judgeLeaving(run, end)
@@ -143,6 +143,9 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 		if nearest == nil || len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
 			nearest = &j
 		}
+	}
+	if j := b.judgeAbandoned(run, end); j.Passes {
+		return j
 	}
 	if doubt != "" && (nearest == nil || !nearest.Passes) {
 		return Judgement{Doubt: doubt}

@@ -156,7 +156,7 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 		return c.wordNext(e)
 	case core.Deleted, core.Equal:
 		return c.wordBill(e)
-	case core.Ended, core.Resubscribed:
+	case core.Ended, core.Resubscribed, core.Recovered:
 		return c.wordPlan(e)
 	case core.Twice:
 		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)

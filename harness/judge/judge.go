@@ -109,6 +109,7 @@ const (
 	Billed       Test = "billed"        // no fault: a subscription renews after the job
 	Ended        Test = "ended"         // no fault: the job's subscription ends
 	Resubscribed Test = "resubscribed"  // no fault: it ends after the customer has subscribed again
+	Recovered    Test = "recovered"     // no fault: its renewal fails, and the retry is paid
 	Alone        Test = "alone"         // the baseline itself
 	TwoJobs      Test = "two jobs"      // two jobs, and no fault
 	Twins        Test = "twins"         // two jobs with equal amounts, and no fault
@@ -118,7 +119,9 @@ const (
 func (t Test) MustNotMatter() bool { return t == AnyOrder || t == LatePayment || t == SecondCard }
 
 // IsAboutSubscription reports whether a test has no fault, and only lets a subscription live on.
-func (t Test) IsAboutSubscription() bool { return t == Billed || t == Ended || t == Resubscribed }
+func (t Test) IsAboutSubscription() bool {
+	return t == Billed || t == Ended || t == Resubscribed || t == Recovered
+}
 
 // isAboutOrder reports whether no work was interrupted.
 func (r TestRun) isAboutOrder() bool {

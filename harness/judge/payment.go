@@ -131,6 +131,20 @@ func (c *comparison) judgePurchase() {
 	}
 }
 
+// judgeAbandoned compares a run whose buyer has no answer, and never gets to the payment page, with one whose buyer gets there and does not
+// pay. Any shop must expect that. It does not pass for any other run.
+func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
+	payment, requests := b.purchase(), b.requestsOf(run.History)
+	if payment == nil || run.Test == Race || len(requests) == 0 || requests[len(requests)-1].told != history.Unanswered ||
+		run.History.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer }) {
+		return Judgement{}
+	}
+	if unpaid := b.lab(Experiment{Refuse: payment.Group}); len(unpaid.Workers) > 0 {
+		return b.compare(run, end, b.EndOf(unpaid), core.Abandoned)
+	}
+	return Judgement{}
+}
+
 // judgeUnreached asks about a run whose buyer never got to the payment page. Nothing is paid, so nothing may be lost: that depends
 // on what the last page says.
 func (c *comparison) judgeUnreached(payment *core.Fact) {

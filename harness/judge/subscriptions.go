@@ -16,6 +16,8 @@ func (b *Model) judgeSubscription(run TestRun, end core.Run) Judgement {
 		return b.tell(run, b.CheckBills(end), (*comparison).leadWithPlan)
 	case run.Test == Ended:
 		return b.tell(run, b.CheckEnded(end), (*comparison).leadWithPlan)
+	case run.Test == Recovered:
+		return b.tell(run, b.CheckRecovered(end), (*comparison).leadWithPlan)
 	case len(all) <= len(b.Baseline.Subscriptions()):
 		return Judgement{NotTested: "a customer who subscribes again, as the job starts no second subscription for the same ${n} (if it also signs up, make that a job before it)"}
 	}
@@ -64,6 +66,12 @@ func (c *comparison) wordPlan(e *entry) core.Role {
 	e.Kind, e.Shape, e.Topic, e.Expectation.Count, e.Expectation.OrMore = Lost, Revoked, AboutPlan, 1, true
 	if e.Text = fmt.Sprintf("the new subscription is paid, but %s is %s", want.Name(name), shown(value)); got.Final() == nil {
 		e.Text = fmt.Sprintf("the new subscription is paid, but its %s is removed", nounOf(want))
+	}
+	if e.d.Check == core.Recovered {
+		e.Text = fmt.Sprintf("the renewal is paid in the end, but %s stays %s", want.Name(name), shown(value))
+		return core.Result
+	} else if value != "" && c.IsGenerated(want.Group, name) { // no saved test can say which date is right
+		e.Expectation, e.Text = Expectation{}, fmt.Sprintf("the new subscription is paid, but %s moves back", want.Name(name))
 	}
 	// It is as before the first subscription, or has the status of the old one.
 	if value == "" || value == want.States[0][name] && c.states[field{want.Group, name}] || value == "canceled" {

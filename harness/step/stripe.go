@@ -17,7 +17,7 @@ import (
 type Stripe struct {
 	At       yaml.Position `key:"-"`
 	Action   string        `key:"do,required" enum:"end-period,fail-renewal,pay-retry,fail-retries,cancel,refund,second-card,buyer-waits,buyer-pays" doc:"end-period: the period or the trial ends, and the subscription renews unless it is cancelled; fail-renewal: the same, but the card is declined; pay-retry: the next attempt is paid; fail-retries: all attempts fail, and it ends; cancel: the customer cancels it in the portal, for the end of the period; refund: the payment is refunded in the dashboard; second-card: the first card of each further buyer is declined; buyer-waits: a buyer who pays after the job waits for buyer-pays."`
-	Withhold bool          `key:"withhold" doc:"Keep the events of this step back, for the step webhooks. With second-card, those are the events of the decline."`
+	Withhold bool          `key:"withhold" doc:"Keep the events of the last two hours of this step back, for the step webhooks. With second-card, those are the events of the decline."`
 }
 
 // The values of Stripe.Action beside those of stripe.Act.

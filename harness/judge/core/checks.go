@@ -20,6 +20,7 @@ const (
 	Equal        = "equal"
 	Ended        = "ended"
 	Resubscribed = "resubscribed"
+	Recovered    = "recovered"
 )
 
 // CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end

@@ -13,7 +13,8 @@ var blocked = Rule{
 	Name: Blocked,
 	Text: "Where the fault keeps any program from finishing the job, work may be missing. Nothing may be done twice. That is so while a service " +
 		"repeats a stored error for the job's key, when the old copy of a request has expired, when your program refuses a request that a later " +
-		"one has overtaken, and on the real clock.",
+		"one has overtaken, and on the real clock. If a buyer gets an error before the payment page, the job may end as for a buyer who never " +
+		"pays, but without the id of the session.",
 	Example: "Stripe charges the card, but replies with 500, and again for each retry. The order may stay `paying`. It must count neither as failed " +
 		"nor as done.",
 	Broken: "verdict/done-despite-stored-error",
@@ -26,6 +27,8 @@ var blocked = Rule{
 			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind && c.Role(d.Got, d.Field) != Result && (d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
 				d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
 			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) && (c.isWaiting() || c.keepsTrying())
+		case Abandoned:
+			return slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool { return f.Call != nil && d.OnlyLacksReplyOf(f) })
 		case Overtaken:
 			return d.Want != nil && (d.Field == "" || !d.IsBeyond())
 		}
@@ -41,6 +44,7 @@ const (
 	StoredError Obstacle = "stored error" // a service keeps an error under the job's key
 	OldCopy     Obstacle = "old copy"     // the copy of a request is refused for its age, even without a fault
 	Overtaken   Obstacle = "overtaken"    // a request is refused because a later one came first
+	Abandoned   Obstacle = "abandoned"    // a buyer has given up before the payment page. The allowed end is that of one who never pays
 )
 
 // isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it does not.

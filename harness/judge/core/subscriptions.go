@@ -17,8 +17,7 @@ func (m *Model) CheckBills(run Run) *Comparison {
 	bills := filter(run.All, func(f *Fact) bool { return f.Call != nil && f.Call.Call.ByService })
 	for i, bill := range bills {
 		for _, id := range []string{bill.Final()["customer"], bill.Final()["subscription"]} {
-			if before, after := Holding(m.Idle, id), Holding(m.Usual, id); len(after) < len(before) {
-				gone, _ := Unmatched(before, after, func(a, b *Fact) bool { return a.Group == b.Group })
+			if gone, _ := Unmatched(Holding(m.Idle, id), Holding(m.Usual, id), func(a, b *Fact) bool { return a.Group == b.Group }); len(gone) > 0 {
 				all = append(all, Difference{Want: gone[0], Got: bill, Check: Deleted})
 			}
 		}
@@ -63,7 +62,7 @@ func (m *Model) plans() (all []Difference) {
 }
 
 // CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may only log the event.
-// A time stamp that moves, or a number that goes up by one, may only count it.
+// A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count it.
 func (m *Model) CheckEnded(run Run) *Comparison {
 	mark, all := run.History.Marked(history.EndingMark), m.plans()
 	for i := range all {
@@ -72,7 +71,10 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 	if slices.ContainsFunc(run.Facts(), func(f *Fact) bool {
 		before := f.stateAt(mark)
 		return f.Call == nil && before != nil && (f.Final() == nil && !m.Expires(f.Group) && len(m.Usual.Lasting(f.Group)) > 0 || slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
-			return f.Final() != nil && before[name] != f.Final()[name] && (before[name] == "" || !f.IsStamp(name)) && f.With(before, f.Final()).shift(name) != 1
+			old, now := before[name], f.Final()[name]
+			isStamp := f.IsStamp(name) && DateOf(old).Before(run.History.Start.Add(mark.Time)) // paid_until = now() is none
+			isID := m.IsGenerated(f.Group, name) && now != "" && DateOf(now).IsZero()
+			return f.Final() != nil && old != now && (old == "" || !isStamp && !isID) && f.With(before, f.Final()).shift(name) != 1
 		}))
 	}) {
 		all = nil
@@ -81,7 +83,7 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 }
 
 // CheckResubscribed judges a run in which an old subscription has ended beside a new one. Whatever the job saves for a subscription, and
-// some record has had just before that end, some record must still have.
+// some record has had just before that end, some record must still have. A date must not have moved back.
 func (m *Model) CheckResubscribed(run Run) *Comparison {
 	var all []Difference
 	mark := run.History.Marked(history.EndingMark)
@@ -90,8 +92,27 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 			return s[d.Field] == d.Want.Final()[d.Field] || s[d.Field] != "" && m.IsGenerated(d.Want.Group, d.Field)
 		}
 		had := first(run.Groups[d.Want.Group], func(f *Fact) bool { return has(f.stateAt(mark)) })
-		if had != nil && !slices.ContainsFunc(run.Groups[d.Want.Group], func(f *Fact) bool { return has(f.Final()) }) && had.With(had.stateAt(mark), had.Final()).shift(d.Field) <= 0 {
+		keeps := func(f *Fact) bool {
+			return has(f.Final()) && !DateOf(f.Final()[d.Field]).Before(DateOf(had.stateAt(mark)[d.Field]))
+		}
+		if had != nil && !slices.ContainsFunc(run.Groups[d.Want.Group], keeps) && had.With(had.stateAt(mark), had.Final()).shift(d.Field) <= 0 {
 			all = append(all, Difference{Want: d.Want, Got: had, Field: d.Field, Check: Resubscribed})
+		}
+	}
+	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
+}
+
+// CheckRecovered judges a run in which a renewal has failed, and its retry is paid. It finds a word that was different before that, and
+// is now as without a subscription, or is Stripe's status for an unpaid one.
+func (m *Model) CheckRecovered(run Run) *Comparison {
+	var all []Difference
+	mark := run.History.Marked(history.EndingMark)
+	for _, f := range filter(run.Facts(), func(f *Fact) bool { return f.Call == nil && f.Final() != nil }) {
+		before := f.stateAt(mark)
+		for _, name := range keysOf(before) {
+			if now := f.Final()[name]; IsWord(before[name]) && now != before[name] && (now == "past_due" || !f.Added && now == f.States[0][name]) {
+				all = append(all, Difference{Want: f.With(f.States[0], before), Got: f, Field: name, Check: Recovered})
+			}
 		}
 	}
 	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)

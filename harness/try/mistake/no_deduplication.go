@@ -27,7 +27,7 @@ var noDeduplication = Mistake{
 		case resent.TakesJob():
 			return r.advise("the same job can come from a queue twice, and the worker takes it for a new one", "take an id from the job's content, such as that of its order. Save it "+fix, shown...)
 		case resent.Webhook != nil:
-			return r.advise(resent.Worker+" can send an event again, and the worker takes that for a new one", "save the id of the event's object "+fix, shown...)
+			return r.advise(resent.Worker+" can send an event again, and the worker takes that for a new one", "save the event's id "+fix, shown...)
 		case resent.Sending == 0:
 			return r.advise(resent.Worker+" calls again, and "+resent.To+" does not recognise the repeat", "send the JOB's id with the call. In "+resent.To+", save it "+fix, shown...)
 		}

@@ -121,7 +121,7 @@ var Faults = []Fault{
 		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
 	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
 		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
-	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew,
+	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew, recovers,
 	{FaultName: LatePayment, at: atBuyer, only: opensPage, Phase: history.Request, steps: payLate, NeedsClock: true,
 		Test: judge.LatePayment, Words: "has a buyer who stays on the payment page for hours", shows: "has cancelled the order by then"},
 	{FaultName: LatePayment, at: atBuyer, only: paysInShop, steps: payLate, NeedsClock: true,

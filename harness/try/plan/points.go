@@ -243,7 +243,10 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
 		// Each timer is overdue after the month that one of Stripe's jobs takes.
 		isOverdue := pl.Job.IsStripes() && !slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return IsServing(each.Operation, d) })
-		isRoutine := comesAnyway && (excess >= 0 || isOverdue) || beforeJob
+		cleansUp := isOverdue && polls[each.Operation.Shape()] && !slices.ContainsFunc(changes, func(c Change) bool { // it finds nothing that an event has left
+			return c.ID < each.ID && c.Reply.Sequence >= begins && slices.ContainsFunc(c.Writes, func(table string) bool { return slices.Contains(each.Writes, table) })
+		})
+		isRoutine := comesAnyway && (excess >= 0 || isOverdue) || beforeJob || cleansUp
 		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
 			pl.reasons[each.ID] = comesWithoutJob
 			continue

@@ -34,8 +34,10 @@ func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 			paid = add("trial-end", j, true, stripe.EndPeriod)
 		}
 		add("renewal", paid, !hasTrial, stripe.EndPeriod)
-		add("late-renewal", paid, false, stripe.FailRenewal, stripe.PayRetry)
-		add("failed-renewal", paid, false, stripe.FailRenewal, stripe.FailRetries)
+		// The decline is a job of its own. Otherwise the events of the retry would mend a wrong state that has lasted for days.
+		declined := add("declined-renewal", paid, false, stripe.FailRenewal)
+		add("late-renewal", declined, false, stripe.PayRetry)
+		add("failed-renewal", declined, false, stripe.FailRetries)
 		add("cancellation", j, true, stripe.Cancel, stripe.EndPeriod)
 	case own.Any(func(op *history.Operation) bool {
 		return op.To == scenario.StripeName && op.Call != nil && op.Call.Accepted && (op.Call.ByBuyer || op.Call.Done == "charged")
@@ -78,7 +80,9 @@ func (s *Script) addActs(j Job, withholdsLast bool) {
 
 // OpenUnpaid is Open(1), but the card is declined when Stripe first bills it in the job.
 func (s *Script) OpenUnpaid() {
-	if s.Job.IsStripes() {
+	if slices.Contains(s.Job.Acts, stripe.PayRetry) {
+		s.Job.Acts = []stripe.Act{stripe.FailRetries}
+	} else if s.Job.IsStripes() {
 		s.Job.Acts = []stripe.Act{stripe.FailRenewal}
 	}
 	s.Open(1)
@@ -144,6 +148,10 @@ var (
 	endsBesideNew = Fault{FaultName: Stripe, at: atSubscription, only: maySubscribeAgain, Test: judge.Resubscribed, NeedsClock: true,
 		Words: "has a customer who cancels, and subscribes again before the old subscription ends", shows: "the old one takes the new plan away",
 		steps: subscribeAgain}
+	// The first renewal is paid at once. So a trial is over by the mark.
+	recovers = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Recovered, NeedsClock: true,
+		Words: "has a customer whose card fails once, and then pays", shows: "the customer does not get the plan back",
+		steps: func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod); s.end(stripe.FailRenewal, stripe.PayRetry) }}
 )
 
 // subscribes selects a job that starts a subscription, and hears of it. If the customer has another one, the plan may rightly stay.
@@ -168,7 +176,7 @@ func (s *Script) openAndAct(acts ...stripe.Act) {
 	}
 }
 
-// end adds the acts that end a subscription, after history.EndingMark.
+// end adds the acts that may end a subscription, after history.EndingMark.
 func (s *Script) end(acts ...stripe.Act) {
 	s.Rest()
 	s.mark(history.EndingMark)
