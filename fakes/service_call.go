@@ -60,7 +60,7 @@ func (c *serviceCall) carryOut() (reply reply) {
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.IsPage
-		call.Rejected, call.Subscription = accepted.rejected, started
+		call.Rejected, call.Subscription, call.SetsSame = accepted.rejected, started, accepted.ofStripe != nil && accepted.ofStripe.IsRepeat
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}

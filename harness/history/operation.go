@@ -406,6 +406,8 @@ type Call struct {
 	// with the same key, and did nothing new.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
+	// SetsSame is true if it is Replayed without a key: it only sets values that the same request has set before.
+	SetsSame bool `json:"sets_same,omitempty"`
 	// Conflict is true if it was refused because another request had used its key.
 	Conflict bool `json:"conflict,omitempty"`
 	// ByBuyer is true for a payment on the service's own page. Declined is true if the card was refused.

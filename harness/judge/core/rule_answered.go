@@ -64,6 +64,6 @@ func (c *Comparison) OriginalOf(got *Fact) *Fact {
 
 // IsOnlyForFirst reports whether a run with two jobs shows that a fact of the first one does not serve the second.
 func (c *Comparison) IsOnlyForFirst(f *Fact) bool {
-	return slices.ContainsFunc(c.History.Calls(f.Group), func(op *history.Operation) bool { return op.Call.Replayed || op.Call.Conflict }) ||
+	return slices.ContainsFunc(c.History.Calls(f.Group), func(op *history.Operation) bool { return op.Call.Replayed && !op.Call.SetsSame || op.Call.Conflict }) ||
 		c.IsMarked(f) && slices.ContainsFunc(c.Groups[f.Group], func(got *Fact) bool { return c.Equal(bare(f), bare(got)) })
 }

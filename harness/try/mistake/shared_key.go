@@ -9,7 +9,7 @@ var sharedKey = Mistake{
 	Name: "shared-key",
 	check: func(r *run) *Diagnosis {
 		calls := r.History.Calls(r.harm.Subject)
-		second := first(calls, func(op *history.Operation) bool { return op.Call.Replayed || op.Call.Conflict })
+		second := first(calls, func(op *history.Operation) bool { return op.Call.Replayed && !op.Call.SetsSame || op.Call.Conflict })
 		hasTwoJobs := r.harm.Shape == judge.Merged || r.Test == judge.Race && r.harm.Kind == judge.Lost && r.loss == nil
 		if !hasTwoJobs || second == nil {
 			return nil
