@@ -9,7 +9,10 @@ const db = new Pool({ connectionString: process.env.DATABASE_URL });
 db.on('error', console.error).on('connect', (client) => client.on('error', console.error));
 const app = express();
 
-const runs = (subscription) => ['trialing', 'active', 'past_due'].includes(subscription.status);
+const planOf = (subscriptions) => {
+  const has = (...statuses) => subscriptions.some(({ status }) => statuses.includes(status));
+  return has('trialing', 'active') ? 'pro' : has('past_due') ? 'overdue' : 'free';
+};
 const subscriptionsOf = async (customer) => (await stripe.subscriptions.list({ customer })).data;
 
 async function inTransaction(work) {
@@ -29,8 +32,8 @@ const savePlan = (event) => inTransaction(async (client) => {
   const hasEnded = event.type === 'customer.subscription.deleted';
   if (hasEnded && BUG === 'ignores-cancellation') return;
   await client.query('select 1 from accounts where customer = $1 for update', [told.customer]);
-  let plan = (await subscriptionsOf(told.customer)).some(runs) ? 'pro' : 'free';
-  if (BUG === 'old-event-wins' && !hasEnded) plan = runs(told) ? 'pro' : 'free';
+  let plan = planOf(await subscriptionsOf(told.customer));
+  if (BUG === 'old-event-wins' && !hasEnded) plan = planOf([told]);
   if (BUG === 'old-ends-new' && hasEnded) plan = 'free';
   await client.query('update accounts set plan = $2 where customer = $1', [told.customer, plan]);
 });

@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -14,7 +15,7 @@ var blocked = Rule{
 	Text: "Where the fault keeps any program from finishing the job, work may be missing. Nothing may be done twice. That is so while a service " +
 		"repeats a stored error for the job's key, when the old copy of a request has expired, when your program refuses a request that a later " +
 		"one has overtaken, and on the real clock. If a buyer gets an error before the payment page, the job may end as for a buyer who never " +
-		"pays, but without the id of the session.",
+		"pays, but without the id of the session, and the calls about that.",
 	Example: "Stripe charges the card, but replies with 500, and again for each retry. The order may stay `paying`. It must count neither as failed " +
 		"nor as done.",
 	Broken: "verdict/done-despite-stored-error",
@@ -28,7 +29,10 @@ var blocked = Rule{
 				d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
 			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) && (c.isWaiting() || c.keepsTrying())
 		case Abandoned:
-			return slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool { return f.Call != nil && d.OnlyLacksReplyOf(f) })
+			return slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool {
+				isAboutIt := d.Got == nil && d.Want.Call != nil && d.Want != f && d.Want.Place == f.Place && f.ID != "" && strings.Contains(d.Want.Final()[PathField]+"/", "/"+f.ID+"/")
+				return f.Call != nil && (d.OnlyLacksReplyOf(f) || isAboutIt)
+			})
 		case Overtaken:
 			return d.Want != nil && (d.Field == "" || !d.IsBeyond())
 		}
