@@ -65,15 +65,23 @@ app.post('/accounts/:name/subscribe', async (req, res) => {
 
 app.get('/welcome', (req, res) => res.send('Welcome!'));
 
-app.delete('/accounts/:name', async (req, res) => {
-  const { rows: [account] } = await db.query('select customer from accounts where name = $1', [req.params.name]);
-  for (const { id } of account && BUG !== 'bills-deleted' ? await subscriptionsOf(account.customer) : []) {
+async function remove({ customer }) {
+  for (const { id } of BUG === 'bills-deleted' ? [] : await subscriptionsOf(customer)) {
     await stripe.subscriptions.cancel(id).catch((error) => {
       if (error.code !== 'resource_missing') throw error; // it has ended already
     });
   }
-  await db.query('delete from accounts where name = $1', [req.params.name]);
+  await db.query('delete from accounts where customer = $1', [customer]);
+}
+
+app.delete('/accounts/:name', async (req, res) => {
+  const { rows } = await db.query('update accounts set leaving = true where name = $1 returning customer', [req.params.name]);
+  await Promise.all(rows.map(remove));
   res.sendStatus(204);
 });
+
+// This finishes a removal that was interrupted.
+const sweep = () => db.query('select customer from accounts where leaving').then(({ rows }) => Promise.all(rows.map(remove)));
+setInterval(() => sweep().catch(console.error), 3600_000);
 
 app.listen(3000);

@@ -17,7 +17,7 @@ var assumedOrder = Mistake{
 		}
 		isSwapped := r.Test == judge.AnyOrder || r.Test == judge.Swapped
 		arrivals := filter(r.History.Operations, func(op *history.Operation) bool { return op.TakesJob() || op.Webhook != nil || op.Sending > 0 })
-		if !isSwapped || r.wasHeld() || r.repeat != nil || len(arrivals) == 0 || !r.hasOtherOrder() {
+		if r.repeat != nil || !r.endsWithOldEvent() && (!isSwapped || r.wasHeld() || len(arrivals) == 0 || !r.hasOtherOrder()) {
 			return nil
 		}
 		makers := r.makers(r.changes)
@@ -77,4 +77,18 @@ func (r *run) skipsLateCommit() bool {
 	})
 	work := last(r.changes, func(c *change) bool { return !r.isSender(c.Operation) })
 	return r.Test == judge.Race && r.harm.Kind != judge.Twice && r.harm.Shape != judge.Merged && at >= 0 && work != nil && work.Reply.Sequence <= r.History.Steps[at].After
+}
+
+// endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.
+func (r *run) endsWithOldEvent() bool {
+	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
+	firstSent := func(c *change) int { // the position of the first attempt for its event; -1 if it serves none
+		served := last(deliveries, func(d *history.Operation) bool { return plan.IsServing(c.statement(""), d) })
+		return slices.IndexFunc(deliveries, func(d *history.Operation) bool { return served != nil && d.Webhook.ID == served.Webhook.ID })
+	}
+	if len(makers) < 2 || len(makers) < len(r.makers(r.usual)) {
+		return false
+	}
+	old := firstSent(makers[len(makers)-1])
+	return old >= 0 && old < firstSent(makers[len(makers)-2])
 }

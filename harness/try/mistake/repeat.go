@@ -175,7 +175,12 @@ func (r *run) mark() *change {
 		return nil
 	}
 	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
-	later := filter(r.remaining(), func(c *change) bool { return c.Call == nil && c.Shape != r.repeat.first.Shape })
+	later := filter(r.remaining(), func(c *change) bool {
+		isPartOfFirst := slices.ContainsFunc(r.repeat.first.statements, func(op *history.Operation) bool {
+			return len(op.Writes) > 0 && op.Shape() == c.statement("").Shape()
+		})
+		return c.Call == nil && c.Shape != r.repeat.first.Shape && !isPartOfFirst
+	})
 	isLookedAt := func(c *change) bool {
 		return r.History.Any(func(op *history.Operation) bool {
 			return op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID && op.Verb != "insert" &&
