@@ -145,8 +145,8 @@ func (c *comparison) wordField(e *entry) core.Role {
 	switch {
 	case e.d.IsBeyond() || isGenerated && got.Moves(name) > want.Moves(name) && len(value) > len(wanted) && strings.Contains(value, ","):
 		e.Kind = Twice
-	case c.run.isAboutOrder():
-		e.lacks = false
+	case c.run.isAboutOrder() || isState && core.IsWord(wanted) && got.Moves(name) > want.Moves(name) && slices.ContainsFunc(got.States[1:], func(s core.State) bool { return s[name] == wanted }):
+		e.lacks = false // a state that was reached, and then overwritten, has not stayed behind
 	case passed && isState && (c.own[want.Group] || want.Added || len(want.States) > 2):
 		e.Kind, e.lacks, e.Text = Stuck, true, fmt.Sprintf("%s stays %s", want.Name(name), shown(c.last(got, name)))
 		if value != want.States[0][name] && (!isGenerated || got.Moves(name) > 0) {

@@ -25,6 +25,8 @@ var answered = Rule{
 		switch {
 		case (d.Lacks || f.Kind == ReplyKind) && d.Check == "" && slices.ContainsFunc(c.Differences, isUnreached) && !c.IsHalfSaved(d):
 			return true
+		case d.Check == Ended: // a program that asks the service each time goes by none of its values
+			return slices.ContainsFunc(c.Differences, func(other Difference) bool { return c.Known.Of(other.Fact().Place, other.Name()) == Ignore })
 		case d.Check == Batch: // a call that has the first job's key or marks can't serve the second
 			return says(d.Name()) && !c.IsOnlyForFirst(d.Want) || f.Call == nil && says(f.Name(""))
 		case d.Check != "" || f.Final()[ReplayField] != "" || d.Want == nil && f.Kind == ReplyKind:

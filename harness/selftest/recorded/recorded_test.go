@@ -196,6 +196,9 @@ func (r renamer) history(h history.History) history.History {
 	for i := range h.Effects {
 		switch e := &h.Effects[i]; e.Kind {
 		case history.CallEffect:
+			if h.Any(func(op *history.Operation) bool { return op.ID == e.Operation && op.Call != nil && op.Call.ByService }) {
+				continue // the fake names the fields of its own bill, and no program does
+			}
 			call := e.After.(map[string]any)
 			e.After = map[string]any{"path": r.name(fmt.Sprint(call["path"])), "fields": r.keys(call["fields"]), "body": call["body"]}
 		case history.MessageEffect:
