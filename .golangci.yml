@@ -21,7 +21,10 @@ linters:
           files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,fixture,prepare,route,selftest}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
                  pkg: lostreply/harness/fixture, pkg: lostreply/harness/prepare, pkg: lostreply/harness/route,
-                 pkg: lostreply/fakes]
+                 pkg: lostreply/fakes$]
+        apart-from-the-fakes:
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{try,doctor,step,fixture,prepare,route,selftest}/**"]
+          deny: [pkg: lostreply/fakes]
         below-the-fixture:
           files: ["${config-path}/harness/{prepare,route}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step, pkg: lostreply/harness/fixture]

@@ -145,7 +145,7 @@ func (c *comparison) wordField(e *entry) core.Role {
 	switch {
 	case e.d.IsBeyond() || isGenerated && got.Moves(name) > want.Moves(name) && len(value) > len(wanted) && strings.Contains(value, ","):
 		e.Kind = Twice
-	case c.run.isAboutOrder() || isState && core.IsWord(wanted) && got.Moves(name) > want.Moves(name) && slices.ContainsFunc(got.States[1:], func(s core.State) bool { return s[name] == wanted }):
+	case c.run.isAboutOrder() || isState && core.IsWord(wanted) && wanted != want.States[0][name] && slices.ContainsFunc(got.States, func(s core.State) bool { return s[name] == wanted }):
 		e.lacks = false // a state that was reached, and then overwritten, has not stayed behind
 	case passed && isState && (c.own[want.Group] || want.Added || len(want.States) > 2):
 		e.Kind, e.lacks, e.Text = Stuck, true, fmt.Sprintf("%s stays %s", want.Name(name), shown(c.last(got, name)))
