@@ -214,6 +214,10 @@ func (h History) Final(hide func(string) string) History {
 		if op.Call != nil {
 			call := *op.Call
 			texts(&call.Key, &call.Ref, &call.Body, &call.ID, &call.Reply, &call.Violation)
+			if call.Subscription != nil {
+				call.Subscription = new(*call.Subscription)
+				texts(&call.Subscription.ID, &call.Subscription.Customer)
+			}
 			call.Fields, op.Call = mappedTexts(call.Fields, text).(map[string]any), &call
 		}
 	})
