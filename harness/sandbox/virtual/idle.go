@@ -38,7 +38,9 @@ const (
 	exactWakes = 2000
 	maxSlack   = int64(time.Second)
 	// A server's wait lasts at least this share of the time since anything was sent.
-	silenceDivisor = 20
+	silenceDivisor = 8
+	// A server that is late wakes when this share of the time up to a worker's deadline is left.
+	marginDivisor = 16
 )
 
 // latest returns the time up to which the clock may move before a timer must fire.
@@ -85,7 +87,7 @@ func (tr *tracer) wakeNext(l *look) {
 		latest := ti.latest(l.Move.Exact)
 		if ti.owner.role == Worker && first.owner.role == Server {
 			// This may be the timeout for a reply that the server's timer brings. So the server is never late up to it.
-			latest = max(first.deadline, latest-(latest-tr.page.monotonic.Load())/2)
+			latest = max(first.deadline, latest-(latest-tr.page.monotonic.Load())/marginDivisor)
 		}
 		if !l.Move.Pause {
 			target = min(target, latest)
@@ -219,7 +221,7 @@ func (tr *tracer) allBlocked() bool {
 		return false
 	}
 	for _, t := range tr.threads {
-		if tr.socketTimeouts && t.cpu != t.idleCPU {
+		if tr.socketTimeouts[t.role] && t.cpu != t.idleCPU {
 			t.findSocketWait()
 		}
 	}

@@ -32,10 +32,10 @@ type tracer struct {
 	timersSet  uint64       // see timer.order
 	lost       map[string]bool
 
-	looking        *look   // the move that waits for an idle moment; nil if there is none
-	trafficAt      int64   // the monotonic time of the last Move.News or Move.Traffic
-	lastBusy       *thread // it often still is, which saves a look at all others
-	socketTimeouts bool    // a program has set one since the last reset
+	looking        *look         // the move that waits for an idle moment; nil if there is none
+	trafficAt      int64         // the monotonic time of the last Move.News or Move.Traffic
+	lastBusy       *thread       // it often still is, which saves a look at all others
+	socketTimeouts map[Role]bool // whose programs have set one since the last reset
 	// serversRest is true if all servers were blocked earlier in this move, and none has had a timer or a stop since.
 	// Anything else can reach them only through lostreply, which then has work, and begins another move.
 	serversRest bool
@@ -81,7 +81,7 @@ func Main() {
 	shared, memory, err := mapPage(pageFD)
 	tr := &tracer{
 		page: shared, path: path, commands: make(chan received, 64), lost: map[string]bool{}, workEvents: -1,
-		processes: map[int]*process{}, threads: map[int]*thread{}, starters: map[int]Role{},
+		processes: map[int]*process{}, threads: map[int]*thread{}, starters: map[int]Role{}, socketTimeouts: map[Role]bool{},
 	}
 	if err = errors.Join(err, tr.makeAlarm()); err != nil {
 		fmt.Fprintln(os.Stderr, "lostreply: the clock:", err)
@@ -197,7 +197,7 @@ func (tr *tracer) execute(c received) {
 		tr.send(a, "")
 	case reset:
 		_ = unix.Close(tr.workEvents)
-		tr.looking, tr.socketTimeouts, tr.workEvents = nil, false, c.fd
+		tr.looking, tr.socketTimeouts, tr.workEvents = nil, map[Role]bool{}, c.fd
 		clear(tr.lost)
 		tr.send(answer{ID: c.ID}, "")
 	}

@@ -227,7 +227,7 @@ func (t *thread) setSocketTimeout(r *registers) {
 	socket, longer := t.borrow(*r.argument(0)), unix.NsecToTimeval(value+socketOffset)
 	defer unix.Close(socket)
 	if unix.SetsockoptTimeval(socket, unix.SOL_SOCKET, int(int32(*r.argument(2))), &longer) == nil {
-		t.socketTimeouts = true
+		t.socketTimeouts[t.role] = true
 		r.answer(0)
 	}
 }
