@@ -48,6 +48,9 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	if s.Finding != nil {
 		r.Focus = story.Focus{Operations: s.Finding.Operations, Values: s.Finding.Values}
 	}
+	if s.WasShown {
+		return knownWithoutRun(r, s)
+	}
 	secrets := secret.Of(nil)
 	if !hooks.KeepSecrets {
 		secrets = s.Secrets()

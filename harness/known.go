@@ -41,18 +41,29 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 	}
 	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, known.Reason)
 	isGuard := s.Case == "phase="+string(history.Request) // it only catches a wrong fix, so it passes with the bug too
-	if !slices.ContainsFunc(r.Entries, didNotPass) && !isGuard {
-		note = fmt.Sprintf("%s is gone: remove it from `accept` in %s, so that it can't come back unseen", s.Finding.Name, s.System.File)
+	if r.Known = s.Finding.Name; !slices.ContainsFunc(r.Entries, didNotPass) && !isGuard {
+		note, r.IsGone = scenario.HowToForget(s.Finding.Name), true
 	}
 	for i, entry := range r.Entries {
 		if entry.Kind == report.Inconclusive {
-			note = fmt.Sprintf("%s can't be tested. If your fix has removed its call or write, delete this test and its lines under `accept`", s.Finding.Name)
+			note = fmt.Sprintf("%s can't be tested. If its call or write has changed, run `try`, which writes this test again or removes it", s.Finding.Name)
 		}
 		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail && mayFail(s, checks[entry.At], entry.Line) {
 			r.Entries[i].Line.Verdict, r.Entries[i].Line.Title = check.Pass, "known to fail: "+entry.Line.Title
 		}
 	}
 	r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(s.At)})
+}
+
+// knownWithoutRun completes the result of a test whose finding try has just shown.
+func knownWithoutRun(r report.Result, s *scenario.Scenario) report.Result {
+	known, _ := s.System.Accept.Get(s.Finding.Name)
+	r.Known, r.Entries = s.Finding.Name, []report.Entry{
+		{Kind: report.Check, At: fileAndLine(s.At), Line: check.Line{Verdict: check.Pass, Title: "known to fail: " + s.Finding.Name, Expected: "known", Actual: "known"}},
+		{Kind: report.Note, At: fileAndLine(s.At), Text: fmt.Sprintf("%s is accepted (%s). `try` has just shown it, so this test has not run (--fresh runs it)", s.Finding.Name, known.Reason)},
+	}
+	r.Judge()
+	return r
 }
 
 // mayFail reports whether a check is about what the finding harms. A plain count must also be off in a direction that is accepted.

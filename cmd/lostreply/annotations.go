@@ -6,7 +6,9 @@ import (
 	"os"
 	"strings"
 
+	"lostreply/harness/history"
 	"lostreply/harness/report"
+	"lostreply/harness/scenario"
 	"lostreply/harness/try/tell"
 )
 
@@ -20,6 +22,12 @@ func annotate(result tell.Report) {
 	}
 	for _, f := range result.Findings {
 		fmt.Fprintln(os.Stderr, report.Annotation("error", f.Location, result.WorkDir, f.Headline, strings.TrimSpace(findingText(f))))
+	}
+	for _, name := range result.Gone {
+		fmt.Fprintln(os.Stderr, report.Annotation("notice", history.Location{}, "", "A known bug is gone", scenario.HowToForget(name)))
+	}
+	for _, each := range result.Inconclusive {
+		fmt.Fprintln(os.Stderr, report.Annotation("warning", history.Location{}, "", "No verdict", each))
 	}
 	for _, q := range result.Questions {
 		fmt.Fprintln(os.Stderr, report.Annotation("warning", q.Location, result.WorkDir, "UNSURE", strings.TrimSpace(questionText(q))))
@@ -38,9 +46,9 @@ func summarize(result tell.Report, path string) error {
 	for _, q := range result.Questions {
 		blocks = append(blocks, questionText(q))
 	}
-	for i, list := range [][]string{result.Inconclusive, result.Unused, result.Known, result.NotTested} {
+	for i, list := range [][]string{result.Inconclusive, result.Unused, result.Known, result.Gone, result.NotTested} {
 		if len(list) > 0 {
-			blocks = append(blocks, storyText([]string{"Inconclusive", "Unused", "Known", "Not tested"}[i], "", list, nil))
+			blocks = append(blocks, storyText([]string{"Inconclusive", "Unused", "Known", "Gone", "Not tested"}[i], "", list, nil))
 		}
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)

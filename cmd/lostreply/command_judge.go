@@ -94,7 +94,9 @@ func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
 func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) core.Roles {
 	roles := core.Roles{}
 	for _, q := range questions {
-		fmt.Fprintln(out, questionText(q))
+		if fmt.Fprintln(out, questionText(q)); q.NeedsTime {
+			continue
+		}
 		for _, s := range q.Subjects {
 			fmt.Fprintf(out, "\n   %s\n", s.Text)
 			for i, each := range s.Answers {

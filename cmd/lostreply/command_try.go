@@ -36,7 +36,7 @@ type tryCommand struct {
 	Without     []string          `help:"Leave these services of the Compose file out." placeholder:"SERVICE"`
 	Profile     []string          `help:"Turn these profiles of the Compose file on." placeholder:"NAME"`
 	Images      []string          `help:"Take the images from this file, which 'docker save' has written." placeholder:"FILE"`
-	Fresh       bool              `help:"Run --setup again, although the cache has its result."`
+	Fresh       bool              `help:"Run --setup and the experiments again, although the cache has their results."`
 	Job         []string          `help:"SQL or a command that gives the worker a job. With $${n} in it for the job's number, two jobs are tried too. For several jobs, begin each with its name: 'refund: curl …', or 'refund after pay: curl …' for one that follows another. Default: add a row to the table that the worker polls." placeholder:"[NAME[ after NAME]: ]SQL|COMMAND" sep:"none"`
 	Webhook     []string          `help:"Where your program gets webhooks, such as localhost:3000/webhooks/stripe. Stripe then sends its events there." placeholder:"URL" sep:"none"`
 	Answer      map[string]string `help:"The body with which a fake service replies to this call, or @FILE. Default: the request's fields, and an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
@@ -47,6 +47,7 @@ type tryCommand struct {
 	DryRun      bool              `help:"Run the job once without a fault. Print its requests, calls and tables, and how long the faults will take."`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: all." placeholder:"N"`
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
+	Base        string            `help:"The branch or commit that your change starts from. The points that differ from it come first, and --time must suffice for them. Default: origin/main, or the like." placeholder:"REF"`
 	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
 	Warm        bool              `help:"Let the programs live on even if they start quickly." xor:"starts"`
 	Only        []string          `help:"Try only these kinds of faults, such as killed,race. docs/FAULTS.md lists them." placeholder:"KIND"`
@@ -102,7 +103,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	options.Earlier, options.Selected = recalled.system, recalled.selected
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
-	options.Time, options.Cold, options.Warm = c.Time, c.Cold, c.Warm
+	options.Time, options.Cold, options.Warm, options.Base, options.Fresh = c.Time, c.Cold, c.Warm, c.Base, c.Fresh
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	options.CommandLine = commandName()
 	for _, word := range os.Args[1:] {
@@ -208,7 +209,7 @@ func withNarrator[T any](
 	defer hush()
 	settings := prepare.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Progress: narrator.setTask, Advice: seeDoctor()}
 	if options.HasSetup() {
-		settings.SetupCache = map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
+		settings.SetupCache = setupCache(fresh)
 	}
 	shared, err := prepare.Open(settings)
 	if err != nil {
@@ -221,7 +222,7 @@ func withNarrator[T any](
 	}
 	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
 	options.Say, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
-	options.Stage, options.WaitsFor = narrator.setStage, narrator.setWait
+	options.Stage, options.WaitsFor, options.Unfinished = narrator.setStage, narrator.setWait, narrator.unfinished
 	return do(shared)
 }
 

@@ -112,7 +112,7 @@ func (n *narrator) progress(done, planned, further int) {
 	if done > n.done {
 		n.lastFaultDone = n.now()
 	}
-	if n.planned == 0 || done == 0 && n.done >= n.planned { // the faults of a job begin
+	if n.planned == 0 { // the faults begin
 		n.firstFaultBegan, n.done = n.now(), 0
 	}
 	n.done, n.planned, n.further = max(done, n.done), planned, further
@@ -132,7 +132,16 @@ func (n *narrator) show(text string) { n.print(n.out, text) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
+// unfinished tells work that may yet be done. It gives no advice, as there may be no mistake.
+func (n *narrator) unfinished(f tell.Finding) {
+	n.logStory(storyText(tell.Unfinished+":   "+f.Title(), "", f.Story, [][2]string{{"Note", "after the other faults, it gets up to 32 days"}}))
+}
+
+func (n *narrator) logStory(text string) {
+	n.log(n.stamped(strings.ReplaceAll(strings.TrimSpace(text), "\n   ", "\n          ")))
+}
+
 // found tells a finding while other faults go on. The result has it again, with all that they add.
 func (n *narrator) found(f tell.Finding) {
-	n.log(n.stamped("found " + strings.ReplaceAll(strings.TrimSpace(findingText(f)), "\n   ", "\n          ")))
+	n.logStory("found " + strings.TrimSpace(findingText(f)))
 }

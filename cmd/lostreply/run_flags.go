@@ -18,6 +18,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
+	"lostreply/harness/try"
 	"lostreply/harness/variant/build"
 )
 
@@ -26,6 +27,8 @@ type runFlags struct {
 	Parallel    int    `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations folder." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
+	Fresh       bool   `help:"For the tests that try has saved: run the setup although the cache has its result, and the tests of the known bugs that try has just shown."`
+	trustsTry   bool   // what try has just shown need not run again
 	saveResults bool   // --out saves the results, so they need each worker's whole output
 }
 
@@ -41,13 +44,16 @@ func (f *runFlags) runScenarios(
 	parallel := parallelOrDefault(f.Parallel)
 	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
-		Log: logToStderr, Advice: seeDoctor(),
+		Log: logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh),
 	})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
-	if err := shared.Prepare(ctx, chosen.scenarios); err != nil {
+	if f.trustsTry && !f.Fresh && !f.Keep && f.Variant == "" {
+		markShown(ctx, shared, chosen.scenarios)
+	}
+	if err := shared.Prepare(ctx, slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool { return s.WasShown })); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}
@@ -60,6 +66,21 @@ func (f *runFlags) runScenarios(
 		waitForInterrupt(ctx, shared)
 	}
 	return reported, nil
+}
+
+func setupCache(fresh bool) prepare.SetupCache {
+	return map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
+}
+
+// markShown sets Scenario.WasShown.
+func markShown(ctx context.Context, shared *prepare.Shared, scenarios []*scenario.Scenario) {
+	shown := map[*scenario.System][]string{}
+	for _, s := range slices.DeleteFunc(slices.Clone(scenarios), func(s *scenario.Scenario) bool { return !s.IsAccepted() }) {
+		if _, isKnown := shown[s.System]; !isKnown {
+			shown[s.System] = try.Shown(ctx, shared, s.System)
+		}
+		s.WasShown = slices.Contains(shown[s.System], s.Finding.Name)
+	}
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.

@@ -82,6 +82,8 @@ type Operation struct {
 	Fault string `json:"fault,omitempty"`
 	// Source is the line that has sent it. Only a located run has it, and saves it apart: see package source.
 	Source *Source `json:"-"`
+	// Stack has the project's files that have led to it. The same holds for it.
+	Stack []string `json:"-"`
 
 	// Shown makes a story tell a query that has only read, or has failed. It is never saved.
 	Shown bool `json:"-"`

@@ -106,6 +106,7 @@ const (
 	AboutBill                       // may the service go on billing for this?
 	AboutEnding                     // does the program learn in another way that a subscription has ended?
 	AboutPlan                       // does this value give the customer the plan?
+	AboutTime                       // would the work be finished with more than a day?
 )
 
 // Headline is the difference in capitals: CHARGED TWICE.

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -23,7 +22,7 @@ import (
 	"lostreply/harness/timeline"
 )
 
-// SetupCache says whether the results of setup programs are kept between commands.
+// SetupCache says whether the results of setup programs are kept between commands. That is only for a system that try has written.
 type SetupCache int
 
 // The uses of the cache.
@@ -46,11 +45,9 @@ const worthSaving = 3 * time.Second
 //	stores/NAME   see store.Saver
 //	files/NAME/N  the layers that the setup programs of this store have written
 type savedSetup struct {
-	// Began is the real time before the setup. Ended is the date that the programs saw at its end.
-	Began, Ended time.Time
-	// Took is Shared.setupTime. Listings is listingsAbove the system's folder, before the setup.
-	Took     time.Duration
-	Listings map[string]string
+	files               // before the setup
+	Ended time.Time     // the date that the programs saw at its end
+	Took  time.Duration // see Shared.setupTime
 
 	folder  string
 	isSaved bool // the folder has a result that is still valid
@@ -61,7 +58,7 @@ type savedSetup struct {
 // and takes the files from there. Call it only while Shared.setup is held.
 func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*savedSetup, error) {
 	stores := storesWithSetup(s)
-	if shared.options.SetupCache == NoSetupCache || len(stores) == 0 || shared.WhyRealClock(ctx) != "" ||
+	if shared.options.SetupCache == NoSetupCache || s.System.Try == nil || len(stores) == 0 || shared.WhyRealClock(ctx) != "" ||
 		slices.ContainsFunc(stores, func(each scenario.Store) bool {
 			_, saves := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
 			return !saves
@@ -75,8 +72,8 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	entry := &savedSetup{folder: folder}
 	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
 	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
-		os.Getenv(setupKeyVariable) == "" && projectChanged(s.System, entry) {
-		entry.Began, entry.Listings = realtime.Now(), listingsAbove(s.System)
+		os.Getenv(setupKeyVariable) == "" && projectChanged(s.System, entry.files) {
+		entry.files = filesNow(s.System)
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
 	}
@@ -125,23 +122,14 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 		for _, name := range each.Setup {
 			program, _ := s.System.Programs.Get(name.Value)
 			fmt.Fprintln(hash, yaml.Print(yaml.Encode(program)))
-			if c, _ := shared.containerOf(ctx, s.System, name.Value); c != nil { // running it reports an error
-				fmt.Fprintln(hash, c.root.Image, c.root.Mounts, c.user, c.command, c.env)
-			}
+			shared.writeContainer(ctx, hash, s.System, name.Value)
 		}
 	}
 	if key := os.Getenv(setupKeyVariable); key != "" {
 		fmt.Fprintln(hash, key)
 		return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 	}
-	if info, err := os.Stat("/proc/self/exe"); err == nil {
-		fmt.Fprintln(hash, info.Size(), info.ModTime().UTC())
-	}
-	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
-		if name, _, _ := strings.Cut(variable, "="); name != "_" && name != "OLDPWD" && name != "SHLVL" { // a shell's own
-			fmt.Fprintln(hash, variable)
-		}
-	}
+	writeSurroundings(hash)
 	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 }
 
@@ -162,9 +150,9 @@ func listingsAbove(system *scenario.System) map[string]string {
 	return listings
 }
 
-// projectChanged reports whether a file was changed, added or removed since a setup: in the folder of a program, or in
+// projectChanged reports whether a file was changed, added or removed: in the folder of a program, or in
 // the Git repository around it. The system's own folder is left out, as try writes there.
-func projectChanged(system *scenario.System, since *savedSetup) bool {
+func projectChanged(system *scenario.System, since files) bool {
 	listings := listingsAbove(system)
 	own, _ := filepath.Abs(filepath.Dir(system.File))
 	var projects []string

@@ -95,6 +95,8 @@ func Answers(d judge.Harm) [2]Answer {
 		bug.If, fine.If = "your program goes by its own data", "it asks Stripe each time, or goes by a date"
 	case judge.AboutPlan:
 		bug.If, fine.If = "the customer needs it for the plan", "it is only a note"
+	case judge.AboutTime:
+		bug.If, fine.If = "it is still unfinished after 32 days", "your programs finish it later"
 	case judge.AboutChance:
 		bug.If, fine.If = "the call must always say the same", "it may say either"
 	case judge.AboutUnreached:

@@ -105,10 +105,13 @@ func timingNote(r Result) string {
 	return fmt.Sprintf("took %s, attempts=%d", r.Duration.Round(time.Millisecond), r.Attempts)
 }
 
-// verdictWord is the verdict in one word, or "skipped".
+// verdictWord is the verdict in one word, or "skipped". The test of an accepted bug is "known", until that is "gone".
 func verdictWord(r Result) string {
 	if r.Skipped != "" {
 		return "skipped"
+	}
+	if r.Known != "" && r.Verdict == check.Pass {
+		return map[bool]string{false: "known", true: "gone"}[r.IsGone]
 	}
 	return r.Verdict.String()
 }

@@ -65,7 +65,11 @@ type Result struct {
 
 	Verdict check.Verdict `json:"verdict"`
 	// Skipped says why the scenario did not run; empty if it ran.
-	Skipped string          `json:"skipped,omitempty"`
+	Skipped string `json:"skipped,omitempty"`
+	// Known names the accepted finding that the scenario tests; empty if there is none. IsGone is true if its checks pass now.
+	Known  string `json:"known,omitempty"`
+	IsGone bool   `json:"gone,omitempty"`
+
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`
 	// Focus selects what Story tells. The zero value selects all.

@@ -33,6 +33,11 @@ func (Acceptance) StrictSchema(g *yaml.Generator) map[string]any {
 // Encoded returns the mapping.
 func (a Acceptance) Encoded() any { return plainAcceptance(a) }
 
+// HowToForget is the advice for an entry under `accept` whose bug is fixed.
+func HowToForget(name string) string {
+	return name + " is gone: remove it from `accept` in " + SystemFile + ", so that it can't come back unseen"
+}
+
 // HowToRenew is the advice for an entry under `accept` that has only a reason.
 func (s *System) HowToRenew(name string) string {
 	return fmt.Sprintf("%s under `accept` in %s does not say what it covers, so it excuses nothing. To renew it, run `try`, and then `lostreply accept %[1]s`", name, s.File)

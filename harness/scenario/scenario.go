@@ -55,6 +55,8 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
+	// WasShown is true if its finding is accepted, and `try` has shown that since the project last changed. It then does not run.
+	WasShown bool `key:"-"`
 	// Patience replaces the default of PatienceOf. Only `try` sets it.
 	Patience time.Duration `key:"-"`
 	// System is the system that the scenario is for.
@@ -71,6 +73,15 @@ type Finding struct {
 	Harms      []string `key:"harms" doc:"The calls and tables that it harms, such as stripe.pay."`
 	Operations []string `key:"operations" doc:"What its story tells, each with its worker and its occurrences, such as 'worker.1 update orders #2'. If the run lacks one, all of it is told."`
 	Values     []string `key:"values" doc:"The columns, tables and keys whose values are told, such as orders.status."`
+}
+
+// IsAccepted reports whether it is the test of a finding that the user accepts.
+func (s *Scenario) IsAccepted() bool {
+	if s.Finding == nil {
+		return false
+	}
+	known, _ := s.System.Accept.Get(s.Finding.Name)
+	return known.After.Len() > 0
 }
 
 // Name returns the scenario's short name, with its combination of the matrix.

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/hex"
 	"fmt"
 	"io"
@@ -16,11 +17,12 @@ import (
 	"lostreply/harness/history"
 )
 
-// notesFile lies beside the preloads. Before a request is sent, a preload appends a line with four fields between tabs:
+// notesFile lies beside the preloads. Before a request is sent, a preload appends a line with these fields between tabs:
 //
 //   - the request's first bytes in hexadecimal digits: as they are sent, or only the SQL, or "POST /path "
 //   - "project"; or "package" if the stack has only lines of the installed package that was started
 //   - the number of the line, and the absolute path of its file
+//   - each further file of the project that is on the stack
 //
 // A request whose line is unknown needs a note too, with the number 0. Otherwise it could take that of another.
 const notesFile = "notes"
@@ -29,6 +31,7 @@ const notesFile = "notes"
 type note struct {
 	text   string          // in lower case, as drivers differ in how they write verbs
 	source *history.Source // nil if it is in doubt
+	stack  []string        // see Run.StackOf
 }
 
 // notebook has the notes of one start of a worker.
@@ -37,7 +40,8 @@ type notebook struct {
 	path    string
 	offset  int64
 	pending []*note
-	sources map[string]*history.Source // by the last three fields
+	sources map[string]*history.Source // by the three fields after the first
+	names   map[string]string          // of files, by their paths: see inProject
 	// A started package may only be the library that runs the project's code. Its lines count if there is no such code.
 	ofPackage  []*history.Source
 	hasProject bool
@@ -58,7 +62,7 @@ func (l *Locator) Preload(worker history.WorkerID, files Files, environment []st
 		l.books = map[history.WorkerID]*notebook{}
 	}
 	folder := fmt.Sprint("/dev/shm/lostreply-source-", len(l.books)) // each image has that, even one without /tmp
-	l.books[worker] = &notebook{files: files, path: folder + "/" + notesFile, sources: map[string]*history.Source{}}
+	l.books[worker] = &notebook{files: files, path: folder + "/" + notesFile, sources: map[string]*history.Source{}, names: map[string]string{}}
 	contents := map[string][]byte{notesFile: nil}
 	entries, _ := preloads.ReadDir("preload") // they are embedded
 	for _, each := range entries {
@@ -67,7 +71,7 @@ func (l *Locator) Preload(worker history.WorkerID, files Files, environment []st
 	return withPreloads(environment, folder), files.AddFolder(folder, contents)
 }
 
-// Locate sets the Source of a request that arrives now. All notes that fit it must agree.
+// Locate sets the Source and the Stack of a request that arrives now. All notes that fit it must agree.
 func (l *Locator) Locate(op *history.Operation) {
 	fits := matcher(op)
 	if fits == nil {
@@ -89,6 +93,9 @@ func (l *Locator) Locate(op *history.Operation) {
 			return len(fitting) == 1 || op.Observed // that stands for all statements since the last one
 		})
 	}
+	for _, n := range fitting {
+		op.Stack = slices.Compact(slices.Sorted(slices.Values(append(op.Stack, n.stack...))))
+	}
 	if op.Source = agreed(fitting, func(n *note) *history.Source { return n.source }); op.Source == nil {
 		for _, n := range fitting { // nobody knows which of them are left
 			n.source = nil
@@ -101,13 +108,16 @@ func (l *Locator) Result(h history.History) Run {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	var ofLibraries []*history.Source
-	run := Run{Operations: h.Operations, Lines: Lines{}}
+	run := Run{Operations: h.Operations, Lines: Lines{}, Stacks: map[int][]string{}}
 	for _, book := range l.books {
 		if run.Minified = max(run.Minified, book.minified); book.hasProject {
 			ofLibraries = append(ofLibraries, book.ofPackage...)
 		}
 	}
 	for _, op := range h.Operations {
+		if len(op.Stack) > 0 {
+			run.Stacks[op.ID] = op.Stack
+		}
 		if op.Source != nil && !slices.Contains(ofLibraries, op.Source) {
 			run.Lines[op.ID] = op.Source
 		}
@@ -127,17 +137,27 @@ func (b *notebook) readNew() {
 	added = added[:bytes.LastIndexByte(added, '\n')+1]
 	b.offset += int64(len(added))
 	for line := range strings.Lines(string(added)) {
-		digits, place, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-		if text, err := hex.DecodeString(digits); err == nil {
-			b.pending = append(b.pending, &note{strings.ToLower(string(text)), b.sourceAt(place)})
+		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		if text, err := hex.DecodeString(fields[0]); err == nil && len(fields) >= 4 {
+			b.pending = append(b.pending, &note{strings.ToLower(string(text)), b.sourceAt(strings.Join(fields[1:4], "\t")), b.stackOf(fields[3:])})
 		}
 	}
+}
+
+func (b *notebook) stackOf(paths []string) (stack []string) {
+	for _, path := range slices.DeleteFunc(paths, func(path string) bool { return path == "" }) {
+		if _, isKnown := b.names[path]; !isKnown {
+			b.names[path] = cmp.Or(read(b.files, path, 1), &history.Source{Location: history.Location{File: path}}).File
+		}
+		stack = append(stack, b.names[path])
+	}
+	return stack
 }
 
 func (b *notebook) sourceAt(place string) *history.Source {
 	source, isKnown := b.sources[place]
 	fields := strings.SplitN(place, "\t", 3)
-	if isKnown || len(fields) < 3 {
+	if isKnown {
 		return source
 	}
 	if line, _ := strconv.Atoi(fields[1]); line > 0 {

@@ -36,6 +36,12 @@ func Supports(executable string) bool {
 	return slices.ContainsFunc(languages, func(l language) bool { return l.programs.MatchString(path.Base(executable)) })
 }
 
+// code matches the source files of the usual languages, also of those without a preload.
+var code = regexp.MustCompile(`\.([cm]?[jt]sx?|py|rb|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`)
+
+// IsCode reports whether a file may be on a stack.
+func IsCode(file string) bool { return code.MatchString(file) }
+
 // withPreloads returns an environment in which each language loads its preload from a folder.
 func withPreloads(environment []string, folder string) []string {
 	environment = slices.Clone(environment)

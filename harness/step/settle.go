@@ -1,6 +1,7 @@
 package step
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -223,8 +224,8 @@ func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	}
 	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) bool {
 		expected, isCheck := each.Action.(*Check)
-		if !isCheck {
-			return false
+		if test := fx.Scenario(); !isCheck || test.IsAccepted() && slices.Contains(test.Finding.Harms, cmp.Or(expected.Effects.Value, expected.Journal.Value)) {
+			return false // weeks are not spent on a bug that is known
 		}
 		now := *expected
 		now.As, now.Within = "", fx.Scenario().StepTimeout() // see Check.fresh

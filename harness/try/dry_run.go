@@ -73,9 +73,10 @@ func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previ
 	}
 	var jobs []learnt
 	var baselines []*observation
+	s := newSession(ctx, shared, system, options)
 	all, written := map[string]learnt{}, []string{}
 	for _, name := range options.InOrder() {
-		t, err := newRunner(ctx, shared, system, options, name, realtime.Now())
+		t, err := s.runnerFor(name)
 		if err != nil {
 			return nil, err
 		}
@@ -83,7 +84,7 @@ func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previ
 		if err != nil {
 			return nil, t.ofJob(err)
 		}
-		if all[name] = (learnt{t, lessons{Experiments: e}}); slices.Contains(options.JobNames(), name) {
+		if all[name] = (learnt{t, lessons{Experiments: e}, complete}); slices.Contains(options.JobNames(), name) {
 			previews, jobs, baselines = append(previews, preview), append(jobs, all[name]), append(baselines, baseline)
 		}
 	}
@@ -222,5 +223,5 @@ func (t *runner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
 			total += start / time.Duration(len(t.job.Workers))
 		}
 	}
-	p.Minutes = int(math.Ceil(total.Minutes() / float64(min(t.limits.Parallel, runtime.GOMAXPROCS(0)))))
+	p.Minutes = int(math.Ceil(total.Minutes() / float64(min(t.meter.parallel(), runtime.GOMAXPROCS(0)))))
 }

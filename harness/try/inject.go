@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
@@ -19,25 +18,76 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-// factsOf returns what a verdict on some faults needs, without their runs.
-func (t *runner) factsOf(pl *plan.Plan, faults []plan.Planned, doubts []string) verdict.Facts {
-	facts := verdict.Facts{
-		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: doubts, Known: knownIn(t.system, t.job), Conceal: t.system.Conceal,
+// trial is one job in the queue.
+type trial struct {
+	// These are replaced when an experiment has taught more. A run that is under way keeps the old ones.
+	learnt
+	plan    *plan.Plan
+	changes changes
+	chosen  []plan.Planned
+	remarks tell.Remarks
+	batches batches
+	lines   tell.Locate
+	cache   *verdict.Cache
+	facts   verdict.Facts
+
+	runs  map[string]verdict.Observation
+	begun map[string]bool // by the keys of wishes
+	told  map[any]bool    // doubts, findings and questions
+
+	verdict   verdict.Verdict
+	isDecided bool     // the verdict knows all runs
+	outOfTime []string // the keys of the faults that --time has left
+	// isCutShort is true if the try was interrupted before the experiments of other jobs.
+	isCutShort bool
+	announce   func() // says once which faults are tried
+}
+
+func newTrial(job learnt) (*trial, error) {
+	// A try that is judged again begins with all its runs. A cold run still counts when nothing asks for it any more.
+	before, err := job.saved.facts()
+	return &trial{runs: before.Runs, begun: map[string]bool{}, told: map[any]bool{}, batches: batches{pool: &pool{}}}, err
+}
+
+// adopt takes over a new plan.
+func (j *trial) adopt(job learnt, pl *plan.Plan) {
+	job.job = pl.Job
+	j.learnt, j.plan, j.cache, j.isDecided = job, pl, &verdict.Cache{}, false
+	if j.changes = j.saved.index.Changes; !j.isRepeat {
+		j.changes = j.outlineChanges(pl)
+		j.changes.Touched = job.lessons.touched
 	}
-	if t.options.Shard <= 1 {
-		faults = append(pl.WithoutFault(), faults...)
+	pl.Changed, pl.Touched = j.changes.Changed, j.changes.Touched
+}
+
+// choose chooses the faults, and collects what a verdict on them needs. All has the plans of all jobs.
+func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
+	var lines []string
+	j.chosen, j.remarks, lines = j.chooseFaults(j.plan, j.lessons.Remarks)
+	j.announce = sync.OnceFunc(func() {
+		for _, line := range lines {
+			j.say("%s", line)
+		}
+	})
+	j.facts = verdict.Facts{
+		Experiments: j.plan.Experiments, Job: verdict.JobOf(j.plan), Doubts: j.lessons.Doubts, Runs: j.runs,
+		Known: knownIn(j.system, j.job), Conceal: j.system.Conceal,
+	}
+	faults := j.chosen
+	if j.options.Shard <= 1 {
+		faults = append(j.plan.WithoutFault(), faults...)
 	}
 	for _, p := range faults {
-		if slices.Contains(t.saved.index.OutOfTime, p.Key()) {
-			continue
-		}
-		if t.isRepeat && p.FaultName != "" && !t.saved.has(p.Key()) { // the try was interrupted
-			facts.Untried++
-		} else {
-			facts.Faults = append(facts.Faults, verdict.FaultOf(pl, p))
+		switch {
+		case slices.Contains(j.saved.index.OutOfTime, p.Key()):
+		case j.isRepeat && p.FaultName != "" && !j.saved.has(p.Key()): // the try was interrupted
+			j.facts.Untried++
+		default:
+			j.facts.Faults = append(j.facts.Faults, verdict.FaultOf(j.plan, p))
 		}
 	}
-	return facts
+	j.outOfTime, j.lines = slices.Clone(j.saved.index.OutOfTime), j.locate(ctx, j.plan)
+	j.batches = j.batchesFor(j.plan, all, j.facts.Faults, j.batches.pool)
 }
 
 // knownIn returns what the user accepts of a job.
@@ -54,97 +104,62 @@ func knownIn(system *project.System, job plan.Job) map[string]verdict.Known {
 	return all
 }
 
-// inject makes the runs that the verdict wishes for, until it has no wish left or the context ends. Once the time is up, it
-// removes the faults that have not begun from the facts. It returns those facts too, without their runs.
-func (t *runner) inject(
-	ctx context.Context, pl *plan.Plan, facts verdict.Facts, isTimeUp func() bool,
-) (_ verdict.Verdict, _ verdict.Facts, err error) {
-	type made struct {
-		key string
-		in  *batch
-		run verdict.Observation
-		err error
+// decide brings the verdict up to date. Once the time is up, it removes the faults that have not begun from the facts.
+func (j *trial) decide(isTimeUp, hasNoWeeks bool) {
+	if j.stage != complete || j.isDecided && !isTimeUp {
+		return
 	}
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	// A try that is judged again begins with all its runs. A cold run still counts when nothing asks for it any more.
-	before, err := t.saved.facts()
-	if err != nil {
-		return verdict.Verdict{}, facts, err
+	if j.facts.HasNoWeeks = hasNoWeeks; j.isCutShort {
+		j.facts.Untried = 1
 	}
-	facts.Runs = before.Runs
-	doubts := facts.Doubts
-	cache, results, begun, underWay := &verdict.Cache{}, make(chan made), map[string]bool{}, 0
-	progress, batches := progress{runner: t, plan: pl, lines: t.locate(ctx, pl), told: map[any]bool{}, telling: &sync.WaitGroup{}}, t.batchesFor(pl, facts.Faults)
-	defer progress.telling.Wait()
-	for {
-		if isTimeUp() {
-			facts.Faults = t.onlyBegun(facts.Faults, verdict.Decide(facts, cache).Wishes(), begun)
-			facts.Doubts = slices.Concat(doubts, t.changesOutOfTime(pl, facts.Faults))
+	j.verdict, j.isDecided = verdict.Decide(j.facts, j.cache), true
+	if !isTimeUp {
+		return
+	}
+	wishes, before := j.verdict.Wishes(), len(j.outOfTime)
+	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
+		// A warm run that has failed a guard is no run.
+		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
+			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)
+		})
+		if isLeft = f.Kind != "" && (isLeft || f.Follows != "" && !j.begun[f.Key]); isLeft {
+			j.outOfTime = append(j.outOfTime, f.Key)
 		}
-		v := verdict.Decide(facts, cache)
-		progress.tell(v, facts.Faults)
-		waiting := slices.DeleteFunc(v.Wishes(), func(w verdict.Wish) bool { return begun[w.Key] })
-		// One run more than can be made at once is ready to begin while the last one is judged.
-		for i := 0; i < len(waiting) && ctx.Err() == nil && underWay <= t.limits.Parallel; i++ {
-			w := waiting[i]
-			in, mayBegin := batches.assign(w, waiting)
-			if !mayBegin {
-				continue
-			}
-			begun[w.Key], underWay = true, underWay+1
-			go func() {
-				run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
-					if in != nil {
-						return batches.run(ctx, in, w)
-					}
-					return t.grant(ctx, pl, w)
-				})
-				results <- made{w.Key, in, run, err}
-			}()
-		}
-		if underWay == 0 {
-			facts.Runs = nil
-			return v, facts, errors.Join(err, batches.close(ctx))
-		}
-		result := <-results
-		if underWay--; result.in != nil {
-			batches.release(result.in)
-		}
-		if result.err == nil {
-			facts.Runs[result.key] = result.run
-		} else if ctx.Err() == nil {
-			err = result.err
-			stop()
-		}
+		return isLeft
+	})
+	if len(j.outOfTime) > before {
+		j.verdict = verdict.Decide(j.facts, j.cache)
 	}
 }
 
-// shareOfTime returns the function that says when the first of some jobs has had its part of the time that is left.
-func (o Options) shareOfTime(jobs int) (isUp func() bool) {
-	end := realtime.Now().Add((o.Time - realtime.Since(o.began())) / time.Duration(jobs))
-	return func() bool { return o.Time > 0 && realtime.Now().After(end) }
-}
-
-// onlyBegun returns the faults whose run has begun, and notes the others. A warm run that has failed a guard is no run.
-func (t *runner) onlyBegun(faults []verdict.Fault, wishes []verdict.Wish, begun map[string]bool) (kept []verdict.Fault) {
-	for _, f := range faults {
-		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool { return w.Fault == f.Key && !begun[w.Key] && (w.IsFirstRun() || w.IsRedone) })
-		if !isLeft && (f.Follows == "" || begun[f.Key]) || f.Kind == "" {
-			kept = append(kept, f)
-		} else {
-			t.saved.index.OutOfTime = append(t.saved.index.OutOfTime, f.Key)
+// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no verdict yet. Its first
+// faults can run all the same.
+func (j *trial) waiting() (all []wish) {
+	wishes := j.verdict.Wishes()
+	if j.stage == experimenting && (j.options.Time == 0 || realtime.Since(j.options.began()) < j.options.Time) {
+		for _, p := range j.chosen[:min(len(j.chosen), firstFaults)] {
+			wishes = append(wishes, verdict.Wish{Key: p.Key(), Fault: p.Key()})
 		}
 	}
-	return kept
+	places, counts := map[string]wish{}, map[plan.Tier]int{}
+	for _, p := range j.chosen {
+		places[p.Key()] = wish{tier: p.Tier, place: counts[p.Tier]}
+		counts[p.Tier]++
+	}
+	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
+		each, isFault := places[w.Key]
+		if w.IsFirstRun() && !isFault { // it has no fault, such as the run with equal amounts
+			each.place = firstFaults
+		}
+		each.Wish, each.of = w, j
+		all = append(all, each)
+	}
+	return all
 }
 
-// withTimeLimit adds the faults that --time has left to the remarks.
-func (t *runner) withTimeLimit(pl *plan.Plan, remarks tell.Remarks) tell.Remarks {
-	var left []plan.Planned
-	for _, key := range t.saved.index.OutOfTime {
-		left = append(left, pl.WithKey(key))
-	}
+// withTimeLimit returns the remarks, with the faults that --time has left.
+func (j *trial) withTimeLimit() tell.Remarks {
+	remarks, left := j.remarks, slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) })
 	if remarks.Planned, remarks.BeyondLimit = remarks.Planned-len(left), remarks.BeyondLimit+len(left); len(left) > 0 {
 		remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" for which --time was too short: "+countKinds(left))
 	}
@@ -179,60 +194,8 @@ func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ ve
 	return r.Observation, nil
 }
 
-// costOfWeeks is about how many faults take as long as one run of 32 virtual days. Only the estimate uses it.
-const costOfWeeks = 6
-
-// progress tells the user how the faults end, while they are tried.
-type progress struct {
-	*runner
-	plan  *plan.Plan
-	lines tell.Locate
-	told  map[any]bool // doubts and findings
-	// telling has the goroutines that word findings. They need a run for the lines, and the faults go on meanwhile.
-	telling *sync.WaitGroup
-}
-
-func (p progress) tell(v verdict.Verdict, faults []verdict.Fault) {
-	done, planned := 0, len(slices.DeleteFunc(slices.Clone(faults), func(f verdict.Fault) bool { return f.Kind == "" }))
-	for _, o := range v.Outcomes() {
-		if !o.Counts() {
-			continue
-		}
-		if o.Doubt == "" {
-			done++
-		} else {
-			planned--
-		}
-		if o.Doubt != "" && !p.told[o.Doubt] && !p.isRepeat {
-			p.told[o.Doubt] = true
-			p.options.Say(p.system.Conceal(fmt.Sprintf("no verdict for %s (%s): %s", o.Fault.Title, o.Fault.Kind, o.Doubt)))
-		}
-	}
-	further := 0
-	for _, w := range v.Wishes() {
-		if w.TakesWeeks() {
-			further += costOfWeeks
-		} else if !w.IsFirstRun() {
-			further++
-		}
-	}
-	p.options.Progress(done, planned, further)
-	for _, f := range v.Findings() {
-		if key := [2]string{"found", f.Name}; f.Tries > 0 && !p.told[key] && !p.isRepeat && len(v.Wishes()) > 0 {
-			p.told[key] = true
-			p.telling.Go(func() { p.options.Found(tell.Early(f, v, p.plan, p.system, p.lines)) })
-		}
-	}
-	for _, w := range v.Wishes() { // the lines are looked for while a finding is confirmed
-		if w.Repeat != nil && !p.told[w.Key] && !p.isRepeat && !w.TakesWeeks() {
-			p.told[w.Key] = true
-			p.telling.Go(func() { tell.Early(verdict.Finding{Test: *w.Repeat}, v, p.plan, p.system, p.lines) })
-		}
-	}
-}
-
-// chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks.
-func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Planned, tell.Remarks) {
+// chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks, and returns lines for the user.
+func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Planned, _ tell.Remarks, lines []string) {
 	remarks.NotTested = slices.Concat(remarks.NotTested, pl.Unmet)
 	all := t.options.InShard(pl.Applicable())
 	leaveOut := func(why string, unwanted func(plan.Planned) bool) {
@@ -243,14 +206,15 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 	}
 	leaveOut("that --only or --skip leave out", func(p plan.Planned) bool { return t.options.leavesOut(p) })
 	leaveOut("that need the virtual clock", func(p plan.Planned) bool { return p.NeedsClock && t.date.IsZero() })
-	say := t.say
-	if t.isRepeat {
-		say = func(string, ...any) {}
+	say := func(format string, arguments ...any) {
+		if !t.isRepeat {
+			lines = append(lines, fmt.Sprintf(format, arguments...))
+		}
 	}
 	if count := plan.FailedFirst(all, t.saved.index.FailedBefore); count > 0 {
 		say("beginning with the %s that did harm last time", tell.Faults(count))
 	}
-	if count := plan.ChangedFirst(all, t.saved.index.Changed); count > 0 {
+	if count := plan.ChangedFirst(all); count > 0 {
 		say("beginning with the %s at points that are new or have changed", tell.Faults(count))
 	}
 	if limit := t.options.MaxFaults; limit > 0 && limit < len(all) {
@@ -267,7 +231,7 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) ([]plan.Plann
 		}
 	}
 	remarks.Planned = len(all)
-	return all, remarks
+	return all, remarks, lines
 }
 
 // leavesOut applies Only and Skip. All that has to do with Stripe's own jobs is of the kind plan.Stripe too, and Only must name that.

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -21,7 +22,6 @@ import (
 	"lostreply/harness/route"
 	"lostreply/harness/scenario"
 	"lostreply/harness/store"
-	"lostreply/harness/timeline"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
@@ -32,9 +32,9 @@ type lessons struct {
 	Experiments judge.Experiments
 	Remarks     tell.Remarks
 	Doubts      []string // see verdict.Facts
-	Needs       timeline.Needs
 
-	idle idle // for the next job: see learnIdle
+	idle    idle  // for the next job: see learnIdle
+	touched []int // see changes
 }
 
 // learner makes the experiments of one job. It also completes the runner's job, and the system.
@@ -43,6 +43,7 @@ type learner struct {
 	remarks tell.Remarks
 	doubts  []string
 	before  history.History // see core.Samples.Before
+	without idle            // as findJob has left it
 }
 
 // idle is what the workers do without a job: at their first start, and after a restart.
@@ -82,7 +83,7 @@ func (i idle) requestAdvice() string {
 func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error) {
 	if earlier != nil && t.job.Command != "" && t.job.SQL[0] == "" {
 		without := earlier.idle
-		without.ignored, t.meter.needs = len(t.system.Loaded().Ignore), earlier.Needs
+		without.ignored = len(t.system.Loaded().Ignore)
 		return without, nil
 	}
 	without, err := t.runIdle(ctx)
@@ -112,35 +113,44 @@ func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error)
 	return without, err
 }
 
-// learn makes the experiments without a fault. It stops if they can't be trusted. Earlier are the lessons of the job before
+// begin makes the runs without a job, and the baseline. It stops if they can't be trusted. Earlier are the lessons of the job before
 // this one, or nil.
-func (t *learner) learn(ctx context.Context, earlier *lessons) (lessons, error) {
-	t.system.HasLearnt = false
-	without, err := t.learnIdle(ctx, earlier)
+func (t *learner) begin(ctx context.Context, earlier *lessons) (_ lessons, err error) {
+	if t.without, err = t.learnIdle(ctx, earlier); err != nil {
+		return lessons{}, err
+	}
+	t.startCost = t.without.startCost
+	withoutJob := t.without // findJob may change that
+	baseline, err := t.learnBaseline(ctx, &t.without)
 	if err != nil {
 		return lessons{}, err
 	}
-	t.startCost = without.startCost
-	withoutJob := without // findJob may change that
-	baseline, err := t.learnBaseline(ctx, &without)
-	if err != nil {
-		return lessons{}, err
-	}
-	e := t.experimentsOf(without, baseline)
+	e := t.experimentsOf(t.without, baseline)
 	pl := plan.New(t.job, t.system.Loaded, e)
-	if err := t.checkPayments(baseline.History, pl.Heartbeats); err != nil {
+	if err := cmp.Or(t.checkPayments(baseline.History, pl.Heartbeats), t.checkOutcome(e.Baseline, t.without)); err != nil {
 		return lessons{}, err
 	}
 	t.remarks.NotTested = append(t.remarks.NotTested, pl.Unreached...)
 	t.remarks.NotTested = append(t.remarks.NotTested, t.unseen(baseline)...)
 	t.say("it %s", describeWork(pl.Points))
-	t.setLimits(t.meter.deadline())
-	if err := t.runAgain(ctx, &e); err != nil {
-		return lessons{}, err
+	t.deadline = t.meter.deadline()
+	return lessons{Experiments: e, idle: withoutJob}, nil
+}
+
+// finish adds the other experiments to the lessons of begin.
+func (t *learner) finish(ctx context.Context, l *lessons) error {
+	var touching sync.WaitGroup
+	defer touching.Wait()
+	e := l.Experiments
+	pl := plan.New(t.job, t.system.Loaded, e)
+	touching.Go(func() { l.touched = t.touchedPoints(ctx, pl) })
+	err := t.runAgain(ctx, &e)
+	if err == nil && !t.job.IsStripes() {
+		e.Known = t.system.Knowledge(e.Baseline)
+		err = t.distrust(e, pl.Points, t.without)
 	}
-	e.Known, t.system.HasLearnt = t.system.Knowledge(e.Baseline), true
-	err = t.distrust(e, pl.Points, without)
-	return lessons{e, t.remarks, t.doubts, t.meter.needs, withoutJob}, err
+	l.Experiments, l.Remarks, l.Doubts = e, t.remarks, t.doubts
+	return err
 }
 
 // learnBaseline settles how the job reaches the programs, and runs it.
@@ -643,14 +653,11 @@ func (t *learner) checkOutcome(baseline history.History, without idle) error {
 	return nil
 }
 
-// distrust stops if the baseline has failed or has left nothing, and notes what keeps it from being fully compared.
+// distrust stops if the baseline has left nothing, and notes what keeps it from being fully compared.
 func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
 	model := judge.Learn(e)
 	baseline, compared := e.Baseline, model.Compared()
 	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
-	if err := t.checkOutcome(baseline, without); err != nil {
-		return err
-	}
 	if len(compared) == 0 && len(e.Known.Declared) > 0 {
 		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
 			"or give another job", t.system.Loaded().File)

@@ -1,6 +1,8 @@
 package try
 
 import (
+	"cmp"
+	"context"
 	"math"
 	"os"
 	"regexp"
@@ -9,16 +11,12 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"lostreply/harness/timeline"
 )
 
-// limits keep runs from taking forever, and from crowding each other out.
-type limits struct {
-	// Deadline bounds each step: see timeline.Timeline.WithDeadline.
-	Deadline time.Duration
-	// Parallel is how many runs are made at once.
-	Parallel int
-}
+// This file keeps runs from taking forever, and from crowding each other out.
 
 const (
 	// firstDeadline is for programs that have not been measured yet.
@@ -28,11 +26,27 @@ const (
 	headroom = 4
 )
 
-// meter has the most that the programs have needed in the experiments, and lets runs take turns.
+// meter has the most that the programs have needed in the experiments, and lets the runs of all jobs take turns.
 type meter struct {
+	given int   // Options.Parallel
+	free  int64 // bytes of memory, before the first run
+	turns *semaphore.Weighted
+
 	mutex sync.Mutex
 	needs timeline.Needs
-	turns chan struct{} // has an element for each run that is under way
+}
+
+// machine is the weight of all turns together. Each number of runs up to 16 divides it.
+const machine = 720720
+
+func newMeter(parallel int) *meter {
+	return &meter{given: parallel, free: freeMemory(), turns: semaphore.NewWeighted(machine)}
+}
+
+func (m *meter) measured() timeline.Needs {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	return m.needs
 }
 
 func (m *meter) note(needs timeline.Needs) {
@@ -44,26 +58,25 @@ func (m *meter) note(needs timeline.Needs) {
 // deadline is round, so that the saved tests stay the same from one try to the next.
 func (m *meter) deadline() time.Duration {
 	deadline := shortestDeadline
-	for deadline < headroom*m.needs.Wait {
+	for deadline < headroom*m.measured().Wait {
 		deadline *= 2
 	}
 	return deadline
 }
 
-// awaitTurn waits until a further run may begin. Call end after it.
-func (m *meter) awaitTurn() (end func()) {
-	turns := m.turns
-	turns <- struct{}{}
-	return func() { <-turns }
+// parallel returns how many runs are made at once.
+func (m *meter) parallel() int {
+	return cmp.Or(m.given, parallelFor(m.measured(), runtime.GOMAXPROCS(0), m.free))
 }
 
-// setLimits sets the limits for the runs from now on. None may be under way.
-func (t *runner) setLimits(deadline time.Duration) {
-	t.limits = limits{Deadline: deadline, Parallel: t.options.Parallel}
-	if t.options.Parallel == 0 {
-		t.limits.Parallel = parallelFor(t.meter.needs, runtime.GOMAXPROCS(0), freeMemory())
-	}
-	t.meter.turns = make(chan struct{}, t.limits.Parallel)
+// room returns how many runs fit into the memory.
+func (m *meter) room() int { return max(m.given, parallelFor(m.measured(), math.MaxInt32, m.free)) }
+
+// awaitTurn waits until a further run may begin, and after all that have asked before. Call end after it.
+func (m *meter) awaitTurn() (end func()) {
+	share := int64(machine / m.parallel())
+	_ = m.turns.Acquire(context.Background(), share) // that never ends
+	return func() { m.turns.Release(share) }
 }
 
 // parallelFor returns how many runs fit on a machine with some cores, and some bytes of free memory.

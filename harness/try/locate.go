@@ -27,14 +27,20 @@ func (t *runner) watchLanguages(fx *fixture.Fixture) {
 		if _, isOld := seen.LoadOrStore([3]string{op.Worker, op.To, op.Verb}, true); isOld {
 			return
 		}
-		t.saved.mutex.Lock()
-		defer t.saved.mutex.Unlock()
 		for _, w := range fx.Workers() {
-			if known := &t.saved.index.Locatable; !slices.Contains(*known, w.Program) && slices.ContainsFunc(w.Executables(), source.Supports) {
-				*known = append(*known, w.Program)
+			if _, isKnown := t.preloaded.Load(w.Program); !isKnown && slices.ContainsFunc(w.Executables(), source.Supports) {
+				t.preloaded.Store(w.Program, true)
 			}
 		}
 	})
+}
+
+// locatable returns the programs in a language that package source supports.
+func (t *runner) locatable() (programs []string) {
+	for name := range t.preloaded.Range {
+		programs = append(programs, name.(string))
+	}
+	return programs
 }
 
 // locate returns the function that finds the lines for stories.
@@ -42,7 +48,7 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 	return func(o verdict.Outcome, wanted []*history.Operation) (source.Lines, string) {
 		wanted = slices.DeleteFunc(slices.Clone(wanted), func(op *history.Operation) bool {
 			return !source.CanLocate(op) || !slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool {
-				return w.WorkerID == op.WorkerID && slices.Contains(t.saved.index.Locatable, w.Program)
+				return w.WorkerID == op.WorkerID && slices.Contains(t.locatable(), w.Program)
 			})
 		})
 		if len(wanted) == 0 {
@@ -52,11 +58,7 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 		last := slices.MaxFunc(wanted, func(a, b *history.Operation) int { return a.ID - b.ID })
 		// Up to its fault, a run is the baseline. After it, the same request may come from another line, such as that of a sweep.
 		if p.Test == judge.Alone || last.ID <= o.Held && !p.IsRival() && !p.BeforeJob {
-			baseline := t.locatedRun(ctx, "baseline", patience, false, func(s *plan.Script) {
-				s.Open(1)
-				s.Rest()
-				s.Steps = append(s.Steps, probe(func(context.Context, *fixture.Fixture) error { return errDecided }).step())
-			})
+			baseline := t.locatedBaseline(ctx)
 			if lines, hasAll := baseline.Match(o.History, wanted); hasAll {
 				return lines, baseline.Minified
 			}
@@ -77,11 +79,19 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 	}
 }
 
+func (t *runner) locatedBaseline(ctx context.Context) source.Run {
+	return t.locatedRun(ctx, "baseline", patience, false, func(s *plan.Script) {
+		s.Open(1)
+		s.Rest()
+		s.Steps = append(s.Steps, probe(func(context.Context, *fixture.Fixture) error { return errDecided }).step())
+	})
+}
+
 // locatedRun returns the located run with a key, and makes it unless it is saved. It ends at the first request after some
 // virtual time. If it fails, it only has fewer lines. It has none if it misses a breakpoint that it must reach.
 func (t *runner) locatedRun(ctx context.Context, key string, until time.Duration, mustHold bool, write func(*plan.Script)) (run source.Run) {
 	name := project.Checksum(fmt.Sprint("lines until ", until, " of ", key))
-	mutex, _ := t.locating.LoadOrStore(name, &sync.Mutex{})
+	mutex, _ := t.locating.LoadOrStore(t.saved.path+name, &sync.Mutex{})
 	mutex.(*sync.Mutex).Lock()
 	defer mutex.(*sync.Mutex).Unlock()
 	if t.saved.read(name, &run) == nil || ctx.Err() != nil {

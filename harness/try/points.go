@@ -1,23 +1,30 @@
 package try
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
 	"slices"
 	"strings"
+	"time"
 
+	"lostreply/harness/history"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/source"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
 )
+
+// This file finds the points that a pull request has changed, and says when --time was too short for them.
 
 const pointsHeader = "# Written by `lostreply try`: the calls and writes of each job. Commit this file.\n" +
 	"# The next try begins with the points that differ. In parentheses is a checksum of the SQL.\n"
 
-// readPoints returns the saved outline of each job, or nil if there is no file.
-func (t *runner) readPoints() map[string][]string {
-	text, err := os.ReadFile(t.system.Folder.PointsFile())
-	if err != nil {
+// outlinesIn returns the outline of each job in a points file, or nil if there is no file.
+func outlinesIn(text []byte) map[string][]string {
+	if text == nil {
 		return nil
 	}
 	outlines, job := map[string][]string{}, ""
@@ -31,6 +38,11 @@ func (t *runner) readPoints() map[string][]string {
 	return outlines
 }
 
+func (t *runner) readPoints() map[string][]string {
+	text, _ := os.ReadFile(t.system.Folder.PointsFile()) // a first try has none
+	return outlinesIn(text)
+}
+
 // wasPoint reports whether a saved outline has a call, such as stripe.pay.
 func (t *runner) wasPoint(call string) bool {
 	return slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(t.readPoints()))...), func(line string) bool {
@@ -38,41 +50,86 @@ func (t *runner) wasPoint(call string) bool {
 	})
 }
 
-// untestedChanges returns the faults at the changed points that none of some faults has hit.
-func (t *runner) untestedChanges(pl *plan.Plan, tried []verdict.Fault) []plan.Planned {
-	return slices.DeleteFunc(pl.Applicable(), func(p plan.Planned) bool {
-		return !slices.Contains(t.saved.index.Changed, p.ID) || slices.ContainsFunc(tried, func(f verdict.Fault) bool { return f.Operation == p.ID })
+// changes has the IDs of the points of a job that a pull request has changed.
+type changes struct {
+	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code on their stack.
+	Unsaved, Changed, Touched []int
+}
+
+// hasTriedBefore is false in a project's first try, where nothing counts as changed.
+func (t *runner) hasTriedBefore() bool { return t.readPoints() != nil || t.git.Points != nil }
+
+// outlineChanges compares a job with the saved outlines.
+func (t *runner) outlineChanges(pl *plan.Plan) (c changes) {
+	since := func(outlines map[string][]string) []int {
+		if outlines == nil {
+			return nil
+		}
+		return pl.ChangedSince(outlines[t.job.Name], t.system.Conceal, t.git.HasSameFiles)
+	}
+	c.Unsaved = since(t.readPoints())
+	c.Changed = slices.Concat(c.Unsaved, since(outlinesIn(t.git.Points)))
+	return c
+}
+
+// touchedPoints returns changes.Touched. A new `catch` changes no point, but it is in a file on the point's stack.
+func (t *runner) touchedPoints(ctx context.Context, pl *plan.Plan) (ids []int) {
+	if !t.git.HasCode() || !t.hasTriedBefore() {
+		return nil
+	}
+	var located source.Run
+	if len(t.locatable()) > 0 {
+		located = t.locatedBaseline(ctx)
+	}
+	last := map[history.WorkerID][]string{}
+	for _, op := range pl.Operations() {
+		stack := located.StackOf(op)
+		if len(stack) == 0 && (op.Has(history.CommitName) || !source.CanLocate(op)) { // a library sends it, on behalf of the point before
+			stack = last[op.WorkerID]
+		}
+		if last[op.WorkerID] = stack; t.git.Touch(stack) && (len(stack) > 0 || source.CanLocate(op)) {
+			ids = append(ids, op.ID)
+		}
+	}
+	return ids
+}
+
+// leftAtChanges returns the faults at changed points that --time has left.
+func (j *trial) leftAtChanges() []plan.Planned {
+	return slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool {
+		return p.Tier != plan.AtChange || !slices.Contains(j.outOfTime, p.Key())
 	})
 }
 
-// changesOutOfTime returns a doubt for each changed point that --time has left without a fault.
-func (t *runner) changesOutOfTime(pl *plan.Plan, tried []verdict.Fault) (doubts []string) {
-	for _, p := range t.untestedChanges(pl, tried) {
-		doubt := t.job.Prefix(", ") + p.Where() + ": this point is new or has changed, and --time has ended before its first fault"
-		if slices.Contains(t.saved.index.OutOfTime, p.Key()) && !slices.Contains(doubts, doubt) {
-			doubts = append(doubts, doubt)
-		}
-	}
-	return doubts
-}
-
-// savePoints writes the job's outline. It keeps the old one while a change has had no fault, or else a second try would pass
-// where the first had no verdict.
-func (t *runner) savePoints(pl *plan.Plan, v verdict.Verdict) error {
-	var tried []verdict.Fault
-	for _, o := range v.Outcomes() {
-		tried = append(tried, o.Fault)
-	}
-	if t.isRepeat || t.options.Shards > 0 || len(t.untestedChanges(pl, tried)) > 0 {
+// doubtAboutChanges says that --time was too short for the changes of a job. Enough is a time that would do.
+func (j *trial) doubtAboutChanges(enough time.Duration) []string {
+	left := j.leftAtChanges()
+	if len(left) == 0 {
 		return nil
 	}
+	return []string{fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). Give it --time %s",
+		j.job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), yaml.DurationText(enough))}
+}
+
+// savePoints writes the job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try
+// would pass where the first had no verdict.
+func (j *trial) savePoints() error {
 	outlines, text := map[string][]string{}, pointsHeader
-	maps.Copy(outlines, t.readPoints())
-	outlines[t.job.Name] = pl.Outline()
-	for _, job := range sortedKeys(outlines) {
-		text += fmt.Sprintf("\n[%s]\n%s\n", job, t.system.Conceal(strings.Join(outlines[job], "\n")))
+	maps.Copy(outlines, j.readPoints())
+	_, isSaved := outlines[j.job.Name]
+	isUntested := slices.ContainsFunc(j.plan.Applicable(), func(p plan.Planned) bool {
+		return slices.Contains(j.changes.Unsaved, p.ID) &&
+			!slices.ContainsFunc(j.verdict.Outcomes(), func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID })
+	})
+	if j.isRepeat || j.options.Shards > 0 || isSaved && len(j.changes.Unsaved) == 0 || isUntested ||
+		len(j.changes.Unsaved) > 0 && (len(j.leftAtChanges()) > 0 || len(j.verdict.Wishes()) > 0) {
+		return nil
 	}
-	if err := os.WriteFile(t.system.Folder.PointsFile(), []byte(text), 0o644); err != nil {
+	outlines[j.job.Name] = j.plan.Outline()
+	for _, job := range sortedKeys(outlines) {
+		text += fmt.Sprintf("\n[%s]\n%s\n", job, j.system.Conceal(strings.Join(outlines[job], "\n")))
+	}
+	if err := os.WriteFile(j.system.Folder.PointsFile(), []byte(text), 0o644); err != nil {
 		return fmt.Errorf("save the job's points: %w", err)
 	}
 	return nil

@@ -35,15 +35,18 @@ type runner struct {
 	job     plan.Job
 	date    time.Time // at which runs start; zero if the clock is real
 
-	saved    *saved
-	isRepeat bool // it judges a saved try again
+	git project.Changes
+	// These serve all jobs. Locating has a mutex for each located run, by its file. For preloaded, see locatable.
+	waits               *waits
+	meter               *meter
+	locating, preloaded *sync.Map
 
-	waits     waits
-	locating  sync.Map // a mutex for each located run, by its name
-	meter     meter
-	startCost time.Duration // the CPU time in which the programs start
-	// limits are generous until the experiments have measured the programs.
-	limits limits
+	saved      *saved
+	isRepeat   bool          // it judges a saved try again
+	isLearning bool          // it makes the job's first runs without a fault, which may add stores, and are measured
+	startCost  time.Duration // the CPU time in which the programs start
+	// deadline bounds each step: see timeline.Timeline.WithDeadline. It is generous until the programs are measured.
+	deadline time.Duration
 }
 
 // observation is what happened in one run. Its secrets are not concealed.
@@ -114,7 +117,7 @@ func (t *runner) run(
 		if r.storeFailure != nil {
 			return nil, errors.New(t.system.Conceal(r.storeFailure.Error())) // a log may quote a query
 		}
-		if err := t.system.AddCalls(r.History, r.refused, r.hasTables, t.say); err != nil {
+		if err := t.system.AddCalls(r.History, r.refused, r.hasTables, t.isLearning, t.say); err != nil {
 			return nil, err
 		}
 		inDoubt, err := t.system.AddFiles(r.files)
@@ -161,10 +164,10 @@ func (t *runner) observe(
 	var running *fixture.Fixture
 	var began time.Time
 	watch := probe(func(during context.Context, fx *fixture.Fixture) error {
-		if running = fx; t.options.Scenario == nil && !t.system.HasLearnt {
+		if running = fx; t.options.Scenario == nil && t.isLearning {
 			r.tables, r.hasTables = tablesOf(during, fx)
 		}
-		if !t.system.HasLearnt {
+		if t.isLearning {
 			began = realtime.Now()
 			t.watchLanguages(fx)
 		}
@@ -178,7 +181,7 @@ func (t *runner) observe(
 	result := execute(ctx, s, harness.Hooks{KeepSecrets: true, KeepOutput: true, Step: func(next scenario.Step) {
 		atStep(next)
 		t.options.began()
-		if running != nil && !t.system.HasLearnt {
+		if running != nil && t.isLearning {
 			t.meter.note(running.Time.Needs())
 		}
 	},
@@ -186,11 +189,11 @@ func (t *runner) observe(
 		End: func(_ context.Context, fx *fixture.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
 			r.Complete = true
-			if !t.system.HasLearnt {
+			if t.isLearning {
 				t.meter.note(fx.Time.Needs())
 			}
 			r.TimedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
-			if !t.system.HasLearnt {
+			if t.isLearning {
 				r.took, r.neverCalled = realtime.Since(began), fx.NeverCalled()
 				r.files, err = fx.Files.UnknownStores()
 			}
@@ -311,7 +314,7 @@ func (t *runner) scenarioOf(write func(*plan.Script)) *scenario.Scenario {
 	write(s)
 	s.Settle()
 	result := &scenario.Scenario{
-		ID: text("tried"), Title: "what is left", Deadline: t.limits.Deadline, Patience: patience, Steps: s.Steps,
+		ID: text("tried"), Title: "what is left", Deadline: t.deadline, Patience: patience, Steps: s.Steps,
 	}
 	if t.job.IsSlow {
 		result.Patience = plan.TrueMinutes

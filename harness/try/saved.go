@@ -51,19 +51,23 @@ type savedIndex struct {
 	Count        int // of all jobs, with Stripe's own
 	Date         time.Time
 	Deadline     time.Duration
+	StartCost    time.Duration
 	Needs        timeline.Needs
 	// Failed has the keys of the faults that have done harm, and FailedBefore those of the try before.
 	Failed, FailedBefore []string
 	OutOfTime            []string // the keys of the faults that --time has left
 	Untried              int      // how many faults were not tried, for any reason
-	Changed              []int    // see plan.Plan.ChangedSince
+	Accepted             []string // the names under `accept` that a run has shown
+	Changes              changes
+	Doubts               []string // those of the experiments
 	Remarks              tell.Remarks
 	Facts                verdict.Facts            // without their runs
 	Runs                 []string                 // the keys of those
 	Sent                 [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
-	// Locatable are the programs in a language that package source supports.
-	Locatable []string
 	// These are about all jobs, and only the first has them.
+	Stamp     stamp
+	Locatable []string // see runner.locatable
+	Answered  []string // the keys of the answers that a call has got
 	Unused    []string
 	Questions []tell.Question
 }
@@ -116,7 +120,10 @@ func removeSaved(folder string) error {
 	if err != nil {
 		return err
 	}
-	return os.RemoveAll(filepath.Dir(s.path))
+	if err := os.RemoveAll(filepath.Dir(s.path)); err != nil {
+		return fmt.Errorf("make room for the histories: %w", err)
+	}
+	return nil
 }
 
 // These are safe for concurrent use. Without a stream, their constructors can't fail.
@@ -180,30 +187,32 @@ func sentOf(h history.History) map[int]*history.Sent {
 	return all
 }
 
-// noteLessons keeps what the experiments have taught.
-func (s *saved) noteLessons(t learnt) (err error) {
-	j, e := t.job, t.lessons.Experiments
-	s.index.Options, s.index.Date, s.index.Remarks = t.options, t.date, t.lessons.Remarks
-	s.index.Deadline, s.index.Needs = t.limits.Deadline, t.lessons.Needs
-	s.index.Job = savedJobOf(j)
-	for _, each := range t.options.Jobs.Entries {
-		s.index.Jobs = append(s.index.Jobs, append([]string{each.Name}, each.Value...))
+// note keeps what the experiments have taught, the facts, and which faults have done harm.
+func (s *saved) note(j *trial) (err error) {
+	e, index := j.lessons.Experiments, &s.index
+	if !j.isRepeat {
+		index.Options, index.Date, index.Remarks, index.Doubts = j.options, j.date, j.lessons.Remarks, j.lessons.Doubts
+		index.Deadline, index.StartCost, index.Needs = j.deadline, j.startCost, j.meter.measured()
+		index.Job, index.Changes, index.OutOfTime = savedJobOf(j.job), j.changes, j.outOfTime
+		for _, each := range j.options.Jobs.Entries {
+			index.Jobs = append(index.Jobs, append([]string{each.Name}, each.Value...))
+		}
+		index.Sent = [2]map[int]*history.Sent{sentOf(e.Baseline), sentOf(e.Later)}
 	}
-	s.index.Sent = [2]map[int]*history.Sent{sentOf(e.Baseline), sentOf(e.Later)}
-	if t.options.Scenario != nil {
-		s.index.ScenarioFile, err = filepath.Abs(t.options.Scenario.File)
-	}
-	return err
-}
-
-// noteVerdict keeps the facts, and which faults have done harm.
-func (s *saved) noteVerdict(facts verdict.Facts, v verdict.Verdict) {
-	s.index.Facts, s.index.Failed = facts, nil
-	for _, o := range v.Outcomes() {
+	index.Facts, index.Failed, index.Accepted, index.Untried = j.facts, nil, j.verdict.Accepted(), len(j.plan.Applicable())
+	index.Facts.Runs = nil
+	for _, o := range j.verdict.Outcomes() {
 		if len(o.Proven()) > 0 {
-			s.index.Failed = append(s.index.Failed, o.Fault.Key)
+			index.Failed = append(index.Failed, o.Fault.Key)
+		}
+		if o.Counts() {
+			index.Untried--
 		}
 	}
+	if j.options.Scenario != nil {
+		index.ScenarioFile, err = filepath.Abs(j.options.Scenario.File)
+	}
+	return err
 }
 
 // close writes the index. Only then can the try be judged again.
@@ -249,17 +258,6 @@ func LastIn(folder string) (*Last, error) {
 	return last, nil
 }
 
-// failedIn returns, by job, the keys of the faults that did harm in the last try of a folder.
-func failedIn(folder string) map[string][]string {
-	failed := map[string][]string{}
-	if last, err := LastIn(folder); err == nil { // otherwise there was none
-		for _, s := range last.saved {
-			failed[s.index.Job.Name] = s.index.Failed
-		}
-	}
-	return failed
-}
-
 // Facts reads all that the verdict on a job rests on, or on the try's first job if it has none of this name. It may have secrets.
 func (l *Last) Facts(job string) (verdict.Facts, error) {
 	return l.saved[max(0, slices.IndexFunc(l.saved, func(s *saved) bool { return s.index.Job.Name == job }))].facts()
@@ -280,7 +278,9 @@ func (s *saved) facts() (_ verdict.Facts, err error) {
 func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	var names []string
 	for _, q := range l.saved[0].index.Questions {
-		if names = append(names, q.Name); q.Name == name {
+		if names = append(names, q.Name); q.Name == name && q.NeedsTime {
+			return nil, project.NeedsInputf("%s needs no answer, but more time: run `judge` without flags", name)
+		} else if q.Name == name {
 			return q.Roles(isBug), nil
 		}
 	}
@@ -419,19 +419,33 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 	if err != nil {
 		return tell.Report{}, err
 	}
-	system.HasLearnt = true
-	var jobs []learnt
-	for i := range l.saved {
-		index := l.saved[i].index
-		t := &runner{options: options, shared: shared, system: system, date: index.Date, saved: l.saved[i], isRepeat: true}
-		if t.job, err = index.Job.restore(options); err != nil {
-			return tell.Report{}, project.NeedsInput{Reason: err}
-		}
-		t.meter.needs = index.Needs
-		t.setLimits(index.Deadline)
-		t.arrange(index.Job.Servers)
-		system.Publish(index.Facts.Experiments.Baseline)
-		jobs = append(jobs, learnt{t, lessons{Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts}})
+	s := newSession(ctx, shared, system, options)
+	s.isRepeat = true
+	jobs, err := l.jobs(s.runner)
+	if err != nil {
+		return tell.Report{}, err
 	}
-	return tryAll(ctx, jobs)
+	return s.tryAll(ctx, func(_ context.Context, publish func([]learnt)) error {
+		publish(handedOver(jobs))
+		return nil
+	})
+}
+
+// jobs returns the jobs as the experiments have left them. Each gets a copy of a runner.
+func (l *Last) jobs(like runner) (jobs []learnt, err error) {
+	for _, name := range l.saved[0].index.Locatable {
+		like.preloaded.Store(name, true)
+	}
+	for _, s := range l.saved {
+		t, index := new(like), s.index
+		if t.job, err = index.Job.restore(t.options); err != nil {
+			return nil, project.NeedsInput{Reason: err}
+		}
+		t.saved, t.date, t.deadline, t.startCost = s, index.Date, index.Deadline, index.StartCost
+		t.meter.note(index.Needs)
+		t.arrange(index.Job.Servers)
+		t.system.Publish(index.Facts.Experiments.Baseline)
+		jobs = append(jobs, learnt{t, lessons{Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts}, complete})
+	}
+	return jobs, nil
 }

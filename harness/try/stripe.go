@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 
@@ -16,9 +15,9 @@ import (
 	"lostreply/harness/try/project"
 )
 
-// withStripesJobs returns the user's jobs, and then those of Stripe's that follow them and change something: see plan.StripesJobsAfter.
-// The first job gets the note about the events that change nothing.
-func withStripesJobs(ctx context.Context, jobs []learnt) ([]learnt, error) {
+// learnStripesJobs adds Stripe's jobs that follow the user's, and change something: see plan.StripesJobsAfter. It returns all jobs. The first
+// gets the note about the events that change nothing.
+func (s *session) learnStripesJobs(ctx context.Context, jobs []learnt, publish func([]learnt)) ([]learnt, error) {
 	all, events := slices.Clone(jobs), map[string]bool{}
 	note := func(pl *plan.Plan) {
 		for kind, changes := range pl.Events() {
@@ -33,32 +32,41 @@ func withStripesJobs(ctx context.Context, jobs []learnt) ([]learnt, error) {
 			all[i].lessons.Remarks.NotTested = append(all[i].lessons.Remarks.NotTested, "Stripe's own jobs, which "+why)
 			continue
 		}
+		if len(followers) > 0 {
+			publish(handedOver(all))
+		}
 		learners, baselines, err := job.runFollowers(ctx, followers)
 		if err != nil {
 			return nil, err
 		}
+		group, during := errgroup.WithContext(ctx)
+		var added []*learnt
 		for at, t := range learners {
 			if before := slices.IndexFunc(followers, func(j plan.Job) bool { return j.Name == t.job.Predecessor() }); before >= 0 {
 				t.before = baselines[before].History
 			}
-			e := t.experimentsOf(job.lessons.idle, baselines[at])
-			pl := plan.New(t.job, t.system.Loaded, e)
+			next := &learnt{t.runner, lessons{Experiments: t.experimentsOf(job.lessons.idle, baselines[at])}, complete}
+			pl := plan.New(t.job, t.system.Loaded, next.lessons.Experiments)
 			if t.rejectsFollower(baselines[at], &all[i].lessons) {
 				continue
 			} else if note(pl); !pl.HasWork() {
 				continue
 			}
 			t.say("it %s", describeWork(pl.Points))
-			if t.saved, err = savedAt(t.options.Folder, len(all)); err == nil {
-				err = os.MkdirAll(t.saved.path, 0o700)
-			}
-			if err == nil {
-				err = t.runAgain(ctx, &e)
-			}
-			if err != nil {
-				return nil, t.ofJob(err)
-			}
-			all = append(all, learnt{t.runner, lessons{Experiments: e, Remarks: t.remarks, Needs: job.lessons.Needs}})
+			err := s.giveFolder(t.runner, len(all)+len(added))
+			added = append(added, next)
+			group.Go(func() error {
+				if err != nil {
+					return err
+				}
+				return t.ofJob(t.finish(during, &next.lessons))
+			})
+		}
+		if err := group.Wait(); err != nil {
+			return nil, err
+		}
+		for _, each := range added {
+			all = append(all, *each)
 		}
 	}
 	all[0].lessons.Remarks.Notes = append(all[0].lessons.Remarks.Notes, noteOnEvents(events))
@@ -69,13 +77,10 @@ func withStripesJobs(ctx context.Context, jobs []learnt) ([]learnt, error) {
 func (job learnt) runFollowers(ctx context.Context, followers []plan.Job) (learners []*learner, baselines []*observation, _ error) {
 	baselines = make([]*observation, len(followers))
 	group, during := errgroup.WithContext(ctx)
-	group.SetLimit(job.limits.Parallel)
+	group.SetLimit(job.meter.parallel())
 	for i, each := range followers {
-		t := &learner{before: job.lessons.Experiments.Baseline, runner: &runner{
-			options: job.options, shared: job.shared, system: job.system, job: each, date: job.date, saved: job.saved, startCost: job.startCost,
-		}}
-		t.meter.needs = job.lessons.Needs
-		t.setLimits(job.limits.Deadline)
+		t := &learner{before: job.lessons.Experiments.Baseline, runner: new(*job.runner)}
+		t.job, t.isLearning = each, false
 		learners = append(learners, t)
 		job.options.Stage("running Stripe's own jobs without a fault")
 		group.Go(func() (err error) {

@@ -1,7 +1,9 @@
 package try
 
 import (
+	"bytes"
 	"cmp"
+	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -119,7 +121,8 @@ func anyOrder(all []judge.Serial, otherwise []scenario.Step) scenario.Step {
 }
 
 // saveTests writes the test of each finding, and returns their files.
-func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, err error) {
+func (t *trial) saveTests() (files []string, err error) {
+	pl, v := t.plan, t.verdict
 	save := func(test verdict.Test, comment string, finding *scenario.Finding) (string, error) {
 		return t.system.Folder.Save(test.Name, comment, func(name string) string {
 			test.Name = name
@@ -128,20 +131,43 @@ func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, er
 			return t.system.Print(s)
 		})
 	}
-	for _, each := range v.Findings() {
-		focus, harmed := tell.Focus(each, v, pl, t.system), harmedAt(v, each.Run.Fault)
-		file, err := save(each.Test, t.system.Conceal(tell.Comment(each)), &scenario.Finding{
-			Name: each.Name, Harms: harmed, Operations: focus.Operations, Values: focus.Values,
+	saveFinding := func(f verdict.Finding, name string) (string, error) {
+		focus, test := tell.Focus(f, v, pl, t.system), f.Test
+		test.Name = name
+		return save(test, t.system.Conceal(tell.Comment(f)), &scenario.Finding{
+			Name: f.Name, Harms: harmedAt(v, f.Run.Fault), Operations: focus.Operations, Values: focus.Values,
 		})
+	}
+	for _, each := range v.Findings() {
+		file, err := saveFinding(each, each.Name)
 		if err != nil {
 			return nil, err
 		}
 		files = append(files, file)
 	}
+	for _, old := range t.system.Folder.Findings(t.system.Loaded()) { // a refactoring may have moved an accepted bug
+		_, isAccepted := t.facts.Known[old.Finding.Name]
+		hasPoint := t.hasPointOf(old)
+		if !isAccepted || t.options.Shards > 0 || hasPoint && len(t.changes.Unsaved) == 0 {
+			continue
+		}
+		if test, isShown := verdict.TestOfAccepted(t.facts, v, old.Finding.Name); isShown {
+			before, _ := os.ReadFile(old.File) // it was just read
+			t.system.Folder.Remove(old.ID.Value)
+			if _, err := saveFinding(verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}}, old.ID.Value); err != nil {
+				return nil, err
+			}
+			if after, _ := os.ReadFile(old.File); !bytes.Equal(before, after) {
+				t.say("the job has changed, so %s is written again", old.File)
+			}
+		} else if !hasPoint && t.system.Folder.Remove(old.ID.Value) {
+			t.say("removed %s, whose point the job no longer has", old.File)
+		}
+	}
 	if test, exists := v.PassingTest(); exists {
 		test.Name = plan.NameFrom(t.job.Prefix("-")+t.job.Noun, "-")
 		// The old test counts the calls and rows of the job as it was.
-		wasStale := len(t.saved.index.Changed) > 0 && t.system.Folder.Remove(test.Name)
+		wasStale := len(t.changes.Unsaved) > 0 && t.system.Folder.Remove(test.Name)
 		if wasStale {
 			t.say("the job has changed, so %s is written again", t.system.Folder.FileOf(test.Name))
 		}
@@ -150,6 +176,16 @@ func (t *runner) saveTests(pl *plan.Plan, v verdict.Verdict) (files []string, er
 		}
 	}
 	return files, err
+}
+
+// hasPointOf reports whether the job still reaches the last breakpoint of a test, if that has any.
+func (t *trial) hasPointOf(test *scenario.Scenario) bool {
+	for _, each := range slices.Backward(test.Steps) {
+		if at, ok := each.Action.(*step.Breakpoint); ok {
+			return t.plan.Reaches(at.Event.Value, at.Nth)
+		}
+	}
+	return true
 }
 
 // harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.

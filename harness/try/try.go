@@ -8,11 +8,12 @@
 //   - learn.go runs the experiments without a fault, and sound.go rejects a baseline that has failed. polls.go and
 //     databases.go guess a job. later.go reaches another date. lab.go runs the experiments that the judge asks for
 //   - stripe.go adds the jobs that Stripe does by itself
-//   - inject.go makes the runs that the verdict wishes for, and tests.go writes the test of a finding
+//   - queue.go decides which run comes next, inject.go has each job's part of that, and progress.go tells how it goes
+//   - tests.go writes the test of a finding
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
-//   - saved.go keeps the runs, to judge them again
-//   - points.go keeps the points of each job, and dry_run.go looks at a job before any fault
+//   - saved.go keeps the runs, to judge them again. resume.go takes the experiments from there if nothing has changed
+//   - points.go finds the points that have changed, and dry_run.go looks at a job before any fault
 //   - locate.go makes the runs that show the lines of the programs
 package try
 
@@ -44,6 +45,10 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
+	// Base is the branch or commit that a pull request starts from; empty for the usual one.
+	Base string
+	// Fresh makes all experiments, although the last try has them.
+	Fresh bool
 	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
 	Cold, Warm bool
 	// Only and Skip select kinds of faults: see Kinds. Without Only, all but Skip are tried.
@@ -56,6 +61,8 @@ type Options struct {
 	Say func(text string) `json:"-"`
 	// Found is called with each finding as soon as it is confirmed, from any goroutine. Later faults may add to it.
 	Found func(tell.Finding) `json:"-"`
+	// Unfinished is called like Found, for work that is unfinished after a day. It has not had its 32 days yet.
+	Unfinished func(tell.Finding) `json:"-"`
 	// Stage is called when an experiment begins, and Progress before the first fault and after each run, with the number of
 	// further runs that are due, such as the repeats of findings. WaitsFor is called
 	// with what the oldest run waits for, whenever that changes. These two are called from any goroutine.
@@ -69,12 +76,24 @@ type Options struct {
 const startOfRuns = 23*time.Hour + 50*time.Minute
 
 // Run tries a worker with each job. Its error is NeedsInput if the caller must supply more options.
-func Run(ctx context.Context, shared *prepare.Shared, options Options) (result tell.Report, err error) {
+func Run(ctx context.Context, shared *prepare.Shared, options Options) (tell.Report, error) {
 	if err := options.checkKinds(); err != nil {
 		return tell.Report{}, err
 	}
 	options.began = sync.OnceValue(realtime.Now)
-	failedBefore := failedIn(options.Folder)
+	last, _ := LastIn(options.Folder) // there may be none
+	result, err := run(ctx, shared, options, last)
+	if errors.Is(err, errDiffers) {
+		options.Say(errDiffers.Error())
+		options.Fresh = true
+		return run(ctx, shared, options, last)
+	}
+	return result, err
+}
+
+// run is Run with the last try, or nil.
+func run(ctx context.Context, shared *prepare.Shared, options Options, last *Last) (result tell.Report, err error) {
+	earlier, earlierSum := systemIn(options.Folder)
 	system, folder, err := open(options, false)
 	defer func() {
 		if err != nil && folder != nil {
@@ -87,77 +106,180 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (result t
 	if err != nil {
 		return tell.Report{}, err
 	}
-	jobs, err := learnWithIDs(ctx, shared, system, options)
-	if err == nil {
-		err = system.KeepCallsOfFaults(jobs[0].wasPoint)
-	}
-	if err != nil {
+	s := newSession(ctx, shared, system, options)
+	s.last, s.stamp = last, stamp{Project: shared.StampOf(ctx, system.Loaded()), Commands: commandsOf(options, realtime.Now())}
+	if s.git, err = folder.ChangesSince(ctx, options.Base); err != nil {
 		return tell.Report{}, err
 	}
-	removed, err := folder.RemoveStale(system.Loaded())
-	if err != nil {
-		return tell.Report{}, err
+	if count := len(s.git.Files); count > 0 && s.hasTriedBefore() {
+		options.Say(fmt.Sprintf("git shows a change in %d %s since %s", count, map[bool]string{true: "file", false: "files"}[count == 1], s.git.Base))
 	}
-	for _, file := range removed {
-		options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
-	}
-	for _, each := range jobs {
-		each.saved.index.FailedBefore, each.saved.index.Count = failedBefore[each.job.Name], len(jobs)
-		if err := each.saved.noteLessons(each); err != nil {
+	if !options.Fresh && earlier != nil && options.Scenario == nil && last != nil && last.stamp().System == earlierSum &&
+		last.stamp().Commands == s.stamp.Commands && shared.Holds(ctx, last.stamp().Project, system.Loaded()) {
+		if err := system.Resume(earlier, last.saved[0].index.Answered); err != nil {
 			return tell.Report{}, err
 		}
+		learn, err := s.resume(last)
+		if err != nil {
+			return tell.Report{}, errDiffers // the cache is damaged
+		}
+		return s.tryAll(ctx, learn)
 	}
-	return tryAll(ctx, jobs)
+	if result, err = s.tryAll(ctx, s.learn); errors.Is(err, errHasIDs) {
+		options.Say(errHasIDs.Error())
+		s.knowsIDs = true
+		return s.tryAll(ctx, s.learn)
+	}
+	return result, err
 }
 
-// learnt is a job whose experiments are over.
+// session is one try.
+type session struct {
+	runner         // that of each job is a copy of it
+	last     *Last // the try before it, or nil
+	stamp    stamp
+	knowsIDs bool // it has started over for errHasIDs
+}
+
+func newSession(ctx context.Context, shared *prepare.Shared, system *project.System, o Options) *session {
+	s := &session{runner: runner{
+		options: o, shared: shared, system: system, deadline: firstDeadline,
+		waits: &waits{}, meter: newMeter(o.Parallel), locating: &sync.Map{}, preloaded: &sync.Map{},
+	}}
+	if shared.WhyRealClock(ctx) == "" {
+		s.date = realtime.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
+	}
+	return s
+}
+
+// runnerFor returns the runner that learns a job.
+func (s *session) runnerFor(job string) (t *runner, err error) {
+	t = new(s.runner)
+	t.isLearning = true
+	if t.job, err = s.options.JobNamed(job); err != nil {
+		return nil, project.NeedsInput{Reason: err}
+	}
+	return t, nil
+}
+
+// giveFolder gives the runner of the nth job, from 0, the place for its runs.
+func (s *session) giveFolder(t *runner, nth int) (err error) {
+	if t.saved, err = savedAt(s.options.Folder, nth); err != nil {
+		return err
+	}
+	for i := 0; s.last != nil && i < len(s.last.saved); i++ {
+		if old := s.last.saved[i].index; old.Job.Name == t.job.Name {
+			t.saved.index.FailedBefore = old.Failed
+		}
+	}
+	return os.MkdirAll(t.saved.path, 0o700)
+}
+
+// learnt is a job with what its experiments have shown so far.
 type learnt struct {
 	*runner
 	lessons lessons
+	stage   stage
 }
 
-// learnWithIDs makes the experiments of all jobs. If they show ids in paths, it makes them once more: each history must
-// name the calls as system.yaml does.
-func learnWithIDs(ctx context.Context, shared *prepare.Shared, system *project.System, options Options) ([]learnt, error) {
-	jobs, err := learnAll(ctx, shared, system, options)
-	guessed := system.Loaded()
-	for _, each := range jobs {
-		e := each.lessons.Experiments
-		err = cmp.Or(err, system.LearnIDs(e.Baseline, e.Two, e.Later))
+// stage says how far the experiments of a job are.
+type stage int
+
+const (
+	hasBaseline stage = iota
+	experimenting
+	complete
+)
+
+// handedOver returns copies of jobs for the queue, which uses them while the experiments go on.
+func handedOver(jobs []learnt) (copies []learnt) {
+	for _, job := range jobs {
+		job.runner = new(*job.runner)
+		job.isLearning = false
+		remarks := &job.lessons.Remarks
+		remarks.Notes, remarks.NotTested, job.lessons.Doubts = slices.Clip(remarks.Notes), slices.Clip(remarks.NotTested), slices.Clip(job.lessons.Doubts)
+		copies = append(copies, job)
 	}
-	if err != nil || system.Loaded() == guessed {
-		return jobs, err
-	}
-	options.Say("the experiments have shown an id in the path of a call, so they start over")
-	return learnAll(ctx, shared, system, options)
+	return copies
 }
 
-// learnAll learns all jobs before any fault. So a mistake in the last shows soon, and each test is written for the whole system.
-func learnAll(ctx context.Context, shared *prepare.Shared, system *project.System, options Options) (jobs []learnt, err error) {
-	if err := removeSaved(options.Folder); err != nil {
-		return nil, fmt.Errorf("make room for the histories: %w", err)
+// errHasIDs makes a try start over: each history must name the calls as system.yaml does.
+var errHasIDs = errors.New("the experiments have shown an id in the path of a call, so they start over")
+
+// learn makes the experiments of all jobs. The baselines come first, so a mistake in the last job shows soon.
+func (s *session) learn(ctx context.Context, publish func([]learnt)) error {
+	if err := removeSaved(s.options.Folder); err != nil {
+		return err
 	}
 	var earlier *lessons
-	today := realtime.Now()
-	all := map[string]learnt{}
-	for _, name := range options.InOrder() {
-		t, err := newRunner(ctx, shared, system, options, name, today)
+	all, learners := map[string]learnt{}, map[string]*learner{}
+	for _, name := range s.options.InOrder() {
+		t, err := s.runnerFor(name)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		job := learnt{runner: t}
-		if err = os.MkdirAll(t.saved.path, 0o700); err == nil {
-			job.lessons, err = t.following(all[options.After[name]]).learn(ctx, earlier)
-		}
-		if err != nil {
-			return nil, t.ofJob(err)
+		learners[name] = t.following(all[s.options.After[name]])
+		if job.lessons, err = learners[name].begin(ctx, earlier); err != nil {
+			return t.ofJob(err)
 		}
 		all[name], earlier = job, &job.lessons
 	}
-	for _, name := range options.JobNames() {
+	var jobs []learnt
+	for i, name := range s.options.JobNames() {
+		if err := s.giveFolder(all[name].runner, i); err != nil {
+			return err
+		}
 		jobs = append(jobs, all[name])
 	}
-	return withStripesJobs(ctx, jobs)
+	if err := s.system.KeepCallsOfFaults(s.wasPoint); err != nil {
+		return err
+	}
+	hasIDs := false
+	for i := range jobs {
+		job := &jobs[i]
+		job.stage = experimenting
+		known, finished := handedOver(jobs), make(chan error)
+		go func() { finished <- learners[job.job.Name].finish(ctx, &job.lessons) }()
+		if !hasIDs {
+			publish(known)
+		}
+		if err := <-finished; err != nil {
+			return job.ofJob(err)
+		}
+		job.stage = complete
+		if err := s.learnIDs(*job); errors.Is(err, errHasIDs) { // the other jobs may have some too
+			hasIDs = true
+		} else if err != nil {
+			return err
+		}
+	}
+	if hasIDs {
+		return errHasIDs
+	}
+	own := len(jobs)
+	jobs, err := s.learnStripesJobs(ctx, jobs, publish)
+	if err != nil {
+		return err
+	}
+	if err := s.learnIDs(jobs[own:]...); err != nil {
+		return err
+	}
+	publish(handedOver(jobs))
+	return nil
+}
+
+// learnIDs returns errHasIDs if the experiments of some jobs show ids in paths. A try starts over only once.
+func (s *session) learnIDs(jobs ...learnt) (result error) {
+	for i := 0; i < len(jobs) && !s.knowsIDs; i++ {
+		e := jobs[i].lessons.Experiments
+		if found, err := s.system.LearnIDs(e.Baseline, e.Two, e.Later); err != nil {
+			return err
+		} else if found {
+			result = errHasIDs
+		}
+	}
+	return result
 }
 
 // following returns the learner of a job that follows another one. That is the zero value if it follows none.
@@ -168,33 +290,24 @@ func (t *runner) following(before learnt) *learner {
 	return &learner{runner: t, before: before.lessons.Experiments.Baseline}
 }
 
-// plansOf returns the plan of each job, with its meetings.
+// plansOf returns the plan of each job. Those that have all their experiments meet each other.
 func plansOf(jobs []learnt) (plans []*plan.Plan) {
+	var meeting []*plan.Plan
 	for _, t := range jobs {
 		e := t.lessons.Experiments
-		e.Known, e.Rivals = t.system.Knowledge(e.Baseline), nil
-		plans = append(plans, plan.New(t.job, t.system.Loaded, e))
+		if e.Known, e.Rivals = t.system.Knowledge(e.Baseline), nil; t.stage != complete {
+			e.Later = e.Baseline // that may only change the order of the faults
+		}
+		if plans = append(plans, plan.New(t.job, t.system.Loaded, e)); t.stage == complete {
+			meeting = append(meeting, plans[len(plans)-1])
+		}
 	}
-	for i, pl := range plans {
-		pl.Meet(slices.DeleteFunc(slices.Clone(plans), func(other *plan.Plan) bool {
-			return slices.Index(plans, other) <= i && other.Job.Predecessor() != pl.Job.Name
+	for i, pl := range meeting {
+		pl.Meet(slices.DeleteFunc(slices.Clone(meeting), func(other *plan.Plan) bool {
+			return slices.Index(meeting, other) <= i && other.Job.Predecessor() != pl.Job.Name
 		}))
 	}
 	return plans
-}
-
-func newRunner(ctx context.Context, shared *prepare.Shared, system *project.System, o Options, job string, today time.Time) (t *runner, err error) {
-	t = &runner{options: o, shared: shared, system: system}
-	if t.saved, err = savedAt(o.Folder, slices.Index(o.JobNames(), job)); err != nil {
-		return nil, err
-	}
-	if t.job, err = o.JobNamed(job); err != nil {
-		return nil, project.NeedsInput{Reason: err}
-	}
-	if t.setLimits(firstDeadline); shared.WhyRealClock(ctx) == "" {
-		t.date = today.UTC().Truncate(24 * time.Hour).Add(startOfRuns)
-	}
-	return t, nil
 }
 
 // open returns the system that all jobs share. It returns the folder even with an error, if it has opened that.
@@ -213,44 +326,65 @@ func open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 	return system, folder, nil
 }
 
-// tryAll tries the faults of each job, and saves their runs for Last.Judge.
-func tryAll(ctx context.Context, jobs []learnt) (tell.Report, error) {
-	var parts []tell.Part
-	var accepted []string
-	outlines, plans := jobs[0].readPoints(), plansOf(jobs)
-	for i, t := range jobs {
-		pl := plans[i]
-		for _, other := range jobs { // a meeting has the programs of two jobs
-			t.saved.index.Locatable = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.saved.index.Locatable, other.saved.index.Locatable))))
-		}
-		t.job = pl.Job
-		if !t.isRepeat && outlines != nil { // in a project's first try, nothing has changed
-			t.saved.index.Changed = pl.ChangedSince(outlines[t.job.Name], t.system.Conceal)
-		}
-		faults, remarks := t.chooseFaults(pl, t.lessons.Remarks)
-		v, facts, err := t.inject(ctx, pl, t.factsOf(pl, faults, t.lessons.Doubts), t.options.shareOfTime(len(jobs)-i))
-		if err != nil {
-			return tell.Report{}, t.ofJob(err)
-		}
-		files, err := t.saveTests(pl, v)
-		if err == nil {
-			err = t.savePoints(pl, v)
-		}
-		if err != nil {
-			return tell.Report{}, t.ofJob(err)
-		}
-		t.saved.noteVerdict(facts, v)
-		t.saved.index.Untried = len(pl.Applicable()) - len(slices.DeleteFunc(v.Outcomes(), func(o verdict.Outcome) bool { return !o.Counts() }))
-		parts, accepted = append(parts, t.options.Tell(v, pl, t.system, t.withTimeLimit(pl, remarks), files, t.locate(ctx, pl))), append(accepted, v.Accepted()...)
+// tryAll tries the faults of all jobs, and saves their runs for Last.Judge.
+func (s *session) tryAll(ctx context.Context, learn learning) (tell.Report, error) {
+	q := &queue{options: s.options}
+	if err := q.run(ctx, learn); err != nil {
+		return tell.Report{}, err
 	}
-	mistakes, notes, err := checkUse(jobs, parts, accepted)
-	parts[0].Remark(jobs[0].system, mistakes, notes)
-	result, writeErr := jobs[0].options.Publish(parts)
-	jobs[0].saved.index.Questions = result.Questions
-	for _, each := range jobs {
+	trials := slices.DeleteFunc(slices.Clone(q.trials), func(j *trial) bool { return j.stage != complete })
+	first := trials[0]
+	if !s.isRepeat && !first.isCutShort {
+		removed, err := s.system.Folder.RemoveStale(s.system.Loaded())
+		if err != nil {
+			return tell.Report{}, err
+		}
+		for _, file := range removed {
+			s.options.Say("removed " + file + ", which needs a program, a job or a call that system.yaml no longer has")
+		}
+	}
+	var parts []tell.Part
+	enough := q.enoughTime()
+	for _, j := range trials {
+		part, err := j.conclude(enough)
+		if err != nil {
+			return tell.Report{}, j.ofJob(err)
+		}
+		parts, j.saved.index.Count = append(parts, part), len(trials)
+	}
+	err := checkUse(trials, parts)
+	result, writeErr := s.options.Publish(parts)
+	index := &first.saved.index
+	index.Questions, index.Locatable = result.Questions, s.locatable()
+	if !s.isRepeat && s.options.Scenario == nil && !first.isCutShort {
+		err = errors.Join(err, s.system.Folder.KeepOrder())
+		_, s.stamp.System = systemIn(s.options.Folder)
+		index.Stamp = s.stamp
+		index.Answered = slices.DeleteFunc(sortedKeys(s.options.Answers), func(key string) bool { return !s.system.HasUsed(key) })
+	}
+	for _, each := range trials {
 		err = errors.Join(err, each.saved.close())
 	}
 	return result, errors.Join(err, writeErr)
+}
+
+// conclude writes the job's files, and words its verdict. Enough is the --time that its changes would have needed.
+func (j *trial) conclude(enough time.Duration) (tell.Part, error) {
+	if !j.isRepeat { // otherwise it has them already
+		j.facts.Doubts = slices.Concat(j.facts.Doubts, j.doubtAboutChanges(enough))
+	}
+	if j.isCutShort {
+		j.facts.Doubts = append(j.facts.Doubts, "the other jobs: the try was interrupted before their experiments")
+	}
+	j.verdict = verdict.Decide(j.facts, j.cache)
+	files, err := j.saveTests()
+	if err == nil {
+		err = cmp.Or(j.savePoints(), j.saved.note(j))
+	}
+	if err != nil {
+		return tell.Part{}, err
+	}
+	return j.options.Tell(j.verdict, j.plan, j.system, j.withTimeLimit(), files, j.lines), nil
 }
 
 func (t *runner) say(format string, arguments ...any) {
@@ -258,15 +392,16 @@ func (t *runner) say(format string, arguments ...any) {
 }
 
 // checkUse finds each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
-// the verdict may then rest on something else than the user thinks.
-func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, notes []string, _ error) {
+// the verdict may then rest on something else than the user thinks. It adds that to the first part, with the accepted findings that are gone.
+func checkUse(jobs []*trial, parts []tell.Part) error {
+	var mistakes, notes, accepted []string
 	options, system, index := jobs[0].options, jobs[0].system, &jobs[0].saved.index
-	isDone := options.Shards == 0 && len(jobs) >= options.Jobs.Len() && options.HasAllJobs() &&
+	isDone := options.Shards == 0 && !jobs[0].isCutShort && len(jobs) >= options.Jobs.Len() && options.HasAllJobs() &&
 		!slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.Tried < p.Report.Planned })
 	isLimited := slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.BeyondLimit > 0 })
 	last := &Last{}
 	for _, each := range jobs {
-		last.saved = append(last.saved, each.saved)
+		last.saved, accepted = append(last.saved, each.saved), append(accepted, each.verdict.Accepted()...)
 	}
 	for _, name := range sortedKeys(options.Answers) {
 		if !jobs[0].isRepeat && isDone && !system.HasUsed(name) {
@@ -293,8 +428,10 @@ func checkUse(jobs []learnt, parts []tell.Part, accepted []string) (mistakes, no
 	}
 	if len(gone) > 0 && isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
 		notes = append(notes, "gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "))
+		parts[0].Report.Gone = gone
 	}
-	return mistakes, notes, err
+	parts[0].Remark(system, mistakes, notes)
+	return err
 }
 
 // ofJob says which job an error is about.

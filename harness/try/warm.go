@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"time"
 
@@ -44,52 +43,71 @@ type batch struct {
 	failure    error // why its programs could not start or go back
 }
 
-// batches decides which runs are warm. One goroutine uses it.
+// batches decides which runs of a job are warm, by one plan.
 type batches struct {
 	*runner
-	plan         *plan.Plan
-	faults       map[string]plan.Planned // that may run warm, by their keys
-	most         int                     // batches at once
-	all          []*batch
-	warm, redone int
+	plan   *plan.Plan
+	plans  []*plan.Plan            // of all jobs
+	faults map[string]plan.Planned // that may run warm, by their keys
+	most   int                     // batches at once
+	*pool
 }
 
-func (t *runner) batchesFor(pl *plan.Plan, faults []verdict.Fault) *batches {
-	b := &batches{runner: t, plan: pl, faults: map[string]plan.Planned{}}
-	if t.options.Cold || t.isRepeat || t.date.IsZero() || t.startCost < slowStart && !t.options.Warm {
+// pool has the batches of a job, which outlive its plans. One goroutine uses it.
+type pool struct {
+	all          []*batch
+	events       eventsOf // is set once
+	warm, redone int
+	hasGivenUp   bool
+}
+
+func (t *runner) batchesFor(pl *plan.Plan, plans []*plan.Plan, faults []verdict.Fault, old *pool) batches {
+	b := batches{runner: t, plan: pl, plans: plans, faults: map[string]plan.Planned{}, pool: old}
+	if t.options.Cold || t.isRepeat || t.date.IsZero() || t.startCost < slowStart && !t.options.Warm || b.hasGivenUp {
 		return b
 	}
 	if why := pl.WhyCold(); why != "" {
 		t.say("each fault gets a new start, as %s", why)
+		b.hasGivenUp = true
 		return b
 	}
+	if b.events == nil {
+		for _, each := range plans {
+			b.events = append(b.events, each.EventNames()...)
+		}
+	}
 	for _, f := range faults {
-		if p := pl.WithKey(f.Key); p.MayRunWarm() {
+		if p := pl.WithKey(f.Key); p.MayRunWarm() && slices.Contains(b.events, p.Event) {
 			b.faults[f.Key] = p
 		}
 	}
-	if b.most = min(t.limits.Parallel, runtime.GOMAXPROCS(0), len(b.faults)/fewestFaults); t.options.Warm {
+	if b.most = len(b.faults) / fewestFaults; t.options.Warm {
 		b.most = max(1, b.most)
 	}
 	return b
 }
 
-func (b *batches) takes(w verdict.Wish) bool {
+// alive counts the batches whose programs run.
+func (p *pool) alive() int {
+	return len(slices.DeleteFunc(slices.Clone(p.all), func(each *batch) bool { return !each.isBusy && each.isOver }))
+}
+
+func (b batches) takes(w verdict.Wish) bool {
 	if w.Experiment != nil { // it is not worth a batch of its own
-		return b.most > 0 && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) && slices.ContainsFunc(b.all, b.isOpen)
+		return b.most > 0 && !b.hasGivenUp && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) && slices.ContainsFunc(b.all, b.isOpen)
 	}
 	_, isListed := b.faults[w.Key]
-	return isListed && b.most > 0
+	return isListed && b.most > 0 && !b.hasGivenUp
 }
 
 // isOpen reports whether a batch may get a further run, now or when it is no longer busy.
-func (b *batches) isOpen(each *batch) bool {
+func (b batches) isOpen(each *batch) bool {
 	return each.isBusy || !each.isOver && each.faults < batchSize && each.system == b.system.Loaded()
 }
 
 // assign returns the batch for one of some wishes, and marks it as busy. It returns nil for a cold run, and false if the
-// wish must wait.
-func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayBegin bool) {
+// wish must wait. Share limits the open batches.
+func (b batches) assign(w verdict.Wish, waiting []verdict.Wish, share int) (_ *batch, mayBegin bool) {
 	at := slices.IndexFunc(b.all, func(each *batch) bool { return each.name == w.Control })
 	switch {
 	case at >= 0 && (b.all[at].isBusy || b.isOpen(b.all[at]) && slices.ContainsFunc(waiting, b.takes)):
@@ -102,7 +120,7 @@ func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayB
 		return nil, true
 	default:
 		at = slices.IndexFunc(b.all, func(each *batch) bool { return !each.isBusy && b.isOpen(each) })
-		if closed := len(slices.DeleteFunc(slices.Clone(b.all), b.isOpen)); at < 0 && (len(b.all)-closed >= b.most || w.Experiment != nil) {
+		if closed := len(slices.DeleteFunc(slices.Clone(b.all), b.isOpen)); at < 0 && (len(b.all)-closed >= min(b.most, share) || w.Experiment != nil) {
 			return nil, false
 		}
 		if b.warm++; at < 0 {
@@ -114,20 +132,20 @@ func (b *batches) assign(w verdict.Wish, waiting []verdict.Wish) (_ *batch, mayB
 }
 
 // release frees a batch after a run. It gives warm runs up if they fail, or if most of them have to be made again.
-func (b *batches) release(done *batch) {
+func (b batches) release(done *batch) {
 	done.isBusy = false
 	switch {
-	case b.most == 0:
+	case b.hasGivenUp:
 	case done.failure != nil:
 		b.say("from now on each fault gets a new start: %v", done.failure)
-		b.most = 0
+		b.hasGivenUp = true
 	case b.redone >= fewestFaults && 2*b.redone > b.warm:
 		b.say("from now on each fault gets a new start: your programs do the same job otherwise the second time")
-		b.most = 0
+		b.hasGivenUp = true
 	}
 }
 
-func (b *batches) close(ctx context.Context) (err error) {
+func (b batches) close(ctx context.Context) (err error) {
 	for _, each := range b.all {
 		err = errors.Join(err, each.end(ctx))
 	}
@@ -142,7 +160,7 @@ func (b *batch) end(ctx context.Context) (err error) {
 }
 
 // run makes a warm run: a fault, an experiment, or the control run that ends a batch. If that fails, the observation has a problem.
-func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict.Observation, err error) {
+func (b batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict.Observation, err error) {
 	defer b.meter.awaitTurn()()
 	if in.system == nil {
 		b.start(ctx, in)
@@ -175,7 +193,7 @@ func (b *batches) run(ctx context.Context, in *batch, w verdict.Wish) (r verdict
 }
 
 // control gives the jobs without a fault to programs that have all had them before. Only those can show that they remember one.
-func (b *batches) control(ctx context.Context, in *batch) verdict.Observation {
+func (b batches) control(ctx context.Context, in *batch) verdict.Observation {
 	jobs := func(s *plan.Script) { s.Open([]int{1, 2}[:in.jobs]...) }
 	if in.seen < in.jobs {
 		b.runSteps(ctx, in, in.jobs, jobs)
@@ -185,27 +203,27 @@ func (b *batches) control(ctx context.Context, in *batch) verdict.Observation {
 	return r
 }
 
-func (b *batches) start(ctx context.Context, in *batch) {
+func (b batches) start(ctx context.Context, in *batch) {
 	in.system = b.system.Loaded()
 	steps := 1 // that of the events
 	start := b.prepared(in, func(s *plan.Script) {
 		s.StartWorkers()
 		s.Add("wait", &step.Wait{Rest: true, Quiet: plan.Moment})
 		steps += len(s.Steps)
-		b.plan.AddAllJobs(s)
+		b.plan.AddAllJobs(s, b.plans)
 	})
 	start.Steps = start.Steps[:steps]
 	in.programs, in.failure = harness.StartWarm(ctx, b.shared, start)
 }
 
-func (b *batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenario {
+func (b batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenario {
 	s := b.scenarioOf(write)
-	s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: eventsOf(b.faults)}}, s.Steps...)
+	s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: b.events}}, s.Steps...)
 	s.Prepare()
 	return s
 }
 
-func (b *batches) runSteps(ctx context.Context, in *batch, jobs int, write func(*plan.Script)) verdict.Observation {
+func (b batches) runSteps(ctx context.Context, in *batch, jobs int, write func(*plan.Script)) verdict.Observation {
 	r := &observation{}
 	if in.failure == nil {
 		r = b.observe(ctx, b.prepared(in, write), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
@@ -215,7 +233,7 @@ func (b *batches) runSteps(ctx context.Context, in *batch, jobs int, write func(
 	}
 	if in.failure != nil {
 		r.Problem = in.failure.Error()
-	} else if ctx.Err() == nil && b.system.AddCalls(r.History, r.refused, false, b.say) != nil {
+	} else if ctx.Err() == nil && b.system.AddCalls(r.History, r.refused, false, false, b.say) != nil {
 		r.Problem = errUnknownCall.Error()
 	}
 	in.jobs, in.seen = max(in.jobs, jobs), jobs
@@ -227,16 +245,15 @@ func (b *batches) runSteps(ctx context.Context, in *batch, jobs int, write func(
 	return r.Observation
 }
 
-// eventsOf is a step that only tells the plan the events of some faults. A worker names only those that its scenario uses, and a
+// eventsOf is a step that only tells the plan some events. A worker names only those that its scenario uses, and a
 // warm one outlives that.
-type eventsOf map[string]plan.Planned
+type eventsOf []string
 
 func (eventsOf) Doc() string { return "" }
 
-func (faults eventsOf) Plan(p *scenario.Plan) {
-	for _, each := range faults {
-		p.ValidateEvent(text(each.Event))
-		p.ValidateEvent(text(each.Sequel))
+func (names eventsOf) Plan(p *scenario.Plan) {
+	for _, each := range names {
+		p.ValidateEvent(text(each))
 	}
 }
 

@@ -58,9 +58,23 @@ function stack() {
   }
 }
 
-// An origin is { place, sent, isDeferred }: a line at one moment, and the requests that it has led to.
+// An origin is { place, files, sent, isDeferred }: a line at one moment, the project's files that have led to it, and the requests
+// that it has led to.
 const origins = new WeakMap(), owners = new Map(), places = new Map();
 let waiter; // the origin for which a pool runs a callback now
+
+// The project's files among some frames, and among those of the callers who wait for them.
+function filesOf(frames, inherited) {
+  const files = new Set(inherited?.files);
+  for (const frame of frames) {
+    const name = frame.getFileName();
+    if (!name || name === __filename || cached(owners, name, () => ownerOf(pathOf(name))) !== 'project') continue;
+    const line = frame.getLineNumber(), column = frame.getColumnNumber();
+    const place = cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column));
+    if (place?.owner === 'project') files.add(place.file ?? pathOf(name));
+  }
+  return files;
+}
 
 function origin(isForPromise) {
   const frames = stack();
@@ -79,8 +93,8 @@ function origin(isForPromise) {
     // A query builder that an async function returns runs in that function's promise. That only knows where the function begins.
     if (place && isMaker && place.line === at(frame.getEnclosingLineNumber(), frame.getEnclosingColumnNumber())?.line) place = { owner: place.owner };
     isMaker = false;
-    if (place?.owner === 'project') return { place, sent: {} };
-    if (place?.owner) inPackage ??= { place, sent: {} };
+    if (place?.owner === 'project') return { place, files: filesOf(frames, inherited), sent: {} };
+    if (place?.owner) inPackage ??= { place, files: inherited?.files, sent: {} };
   }
   return inherited?.place.owner === 'project' && !inherited.isDeferred ? inherited : inPackage ?? inherited;
 }
@@ -90,7 +104,8 @@ function note(text, from = origin()) {
   const place = from?.isDeferred && from.sent.last !== text ? undefined : from?.place;
   if (place) from.sent.last = text;
   const hex = Buffer.from(text).subarray(0, MAX_BYTES).toString('hex');
-  fs.appendFileSync(path.join(__dirname, 'notes'), `${hex}\t${place?.owner ?? ''}\t${place?.line ?? 0}\t${place?.file ?? ''}\n`);
+  const fields = [hex, place?.owner ?? '', place?.line ?? 0, place?.file ?? '', ...(place && from.files) ?? []];
+  fs.appendFileSync(path.join(__dirname, 'notes'), fields.join('\t') + '\n');
 }
 
 // Lets look see and change the arguments of each call of a method.

@@ -34,7 +34,8 @@ module LostreplySource
 
   def self.note
     text = yield or return
-    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place].join("\t")}\n", mode: 'a')
+    files = caller_locations.map(&:absolute_path).compact.uniq.select { |file| owner_of(file) == 'project' }
+    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place, *files].join("\t")}\n", mode: 'a')
   rescue StandardError
     nil # a mistake here must not reach the program
   end

@@ -90,9 +90,17 @@ def place():
     return found
 
 
+def files_on_stack():
+    frame, files = sys._getframe(), set()
+    while frame:
+        files.add(os.path.join(START, frame.f_code.co_filename))
+        frame = frame.f_back
+    return sorted(file for file in files if owner_of(file) == "project")
+
+
 def note(text):
     data = text.encode() if isinstance(text, str) else text
-    line = "%s\t%s\t%d\t%s\n" % (bytes(data[:MAX_BYTES]).hex(), *place())
+    line = "\t".join(map(str, [bytes(data[:MAX_BYTES]).hex(), *place(), *files_on_stack()])) + "\n"
     with open(FOLDER + "/notes", "ab", buffering=0) as notes:  # a daemon would close a file that stays open
         notes.write(line.encode())
 

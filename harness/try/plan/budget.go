@@ -5,26 +5,49 @@ import (
 	"slices"
 )
 
+// Tier orders the faults of several jobs: all of a lower tier come first.
+type Tier int
+
+// The tiers.
+const (
+	AtChange  Tier = iota - 2 // a pull request needs it: see ChangedFirst
+	HasHarmed                 // in the last try
+	Usual
+	Last // it is unlikely to show something new
+)
+
 // inTurn puts faults into the order in which they are tried, as there may be time for only the first:
 //
-//  1. Each request of the job has its turn before any has a second.
-//  2. Within a request, the faults around money come first, and then those around other results: see weigh.
-//  3. Among those, the kills in a window come first: there, work exists only in memory. Then each kind has its turn
-//     before any has a second, in the order of the list.
+//  1. A fault that the baseline calls for comes at once.
+//  2. Each request of the job has its turn before any has a second.
+//  3. Within a request, the kills in a window come first: there, work exists only in memory. Then each kind has its turn
+//     before any has a second, in the order of the list. The faults around money are one turn ahead: see weigh.
 //
-// Faults at points that may be no part of the job come last, with those that only repeat another. But a request that only
-// prepares the job gets one turn too.
+// Last come the faults at a table that only logs, at points that may be no part of the job, and those that only repeat
+// another. But each request gets one turn.
 func inTurn(all []Planned) []Planned {
+	turn := func(p Planned) int {
+		if p.isInWindow() {
+			p.turn = -1
+		}
+		return p.turn - int(p.stake)
+	}
 	slices.SortStableFunc(all, func(a, b Planned) int {
-		return cmp.Or(a.dullness/dull-b.dullness/dull, int(b.stake-a.stake), CompareBools(!a.isInWindow(), !b.isInWindow()), a.turn-b.turn)
+		return cmp.Or(a.dullness/dull-b.dullness/dull, CompareBools(a.stake == otherData, b.stake == otherData), turn(a)-turn(b), int(b.stake-a.stake))
 	})
+	hasResult := slices.ContainsFunc(all, func(p Planned) bool { return p.stake > otherData })
 	rounds := map[*JobRequest]int{}
 	for i := range all {
 		p := &all[i]
 		p.Rank = rounds[p.JobRequest]
 		rounds[p.JobRequest]++
-		if p.dullness >= dull && (p.JobRequest == nil || p.Rank > 0) {
-			p.Rank += len(all)
+		switch hasHadTurn := p.JobRequest == nil || p.Rank > 0; {
+		case p.isCalledFor && p.turn == 0:
+			p.Rank = -1
+		case hasHadTurn && p.dullness >= dull:
+			p.Rank, p.Tier = p.Rank+2*len(all), Last
+		case hasHadTurn && p.stake == otherData && hasResult:
+			p.Rank, p.Tier = p.Rank+len(all), Last
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Planned) int { return a.Rank - b.Rank })
@@ -106,6 +129,7 @@ func FailedFirst(all []Planned, keys []string) (count int) {
 	isNew := func(p Planned) bool { return !slices.Contains(keys, p.Key()) }
 	slices.SortStableFunc(all, func(a, b Planned) int { return CompareBools(isNew(a), isNew(b)) })
 	for count < len(all) && !isNew(all[count]) {
+		all[count].Tier = HasHarmed
 		count++
 	}
 	return count

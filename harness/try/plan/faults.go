@@ -36,6 +36,8 @@ type Fault struct {
 	// Test says which ends are allowed, and told whether the worker knows that its request was not done: see judge.TestRun.
 	Test judge.Test
 	told bool
+	// isCalledFor is true if it applies only where the baseline shows the mistake already. It is then tried at once.
+	isCalledFor bool
 	// window selects the points at which it is tried before all other faults: see inTurn. It may be nil.
 	window func(p Point) bool
 	// prefers selects the points that it begins with, if it has no window. It may be nil.
@@ -97,8 +99,13 @@ const (
 	Stripe = "stripe"
 )
 
-// Faults are all that are tried, first those that most often find a bug where they apply. To add one, add it here, and its steps to fault_steps.go.
+// Faults are all that are tried. First come those that have most often found a bug where they apply, in the benchmark and in
+// examples/applications. To add one, add it here, and its steps to fault_steps.go.
 var Faults = []Fault{
+	{FaultName: SenderSlow, at: AtSender, only: commitsAfterPush, steps: holdSender, isCalledFor: true,
+		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
+	{FaultName: SenderSlow, at: AtWrite, only: commitsAfterPush, Phase: history.Request, steps: holdCommit, isCalledFor: true,
+		Words: "commits only after the workers have seen its message", shows: "queues a job inside a transaction"},
 	{FaultName: Killed, at: atCall | AtBatch | atPeer, Phase: history.Reply, steps: kill(downtime), window: isBeforeCommit, forStripe: true,
 		Words: "is killed before the reply arrives", shows: "calls again without a key"},
 	{FaultName: Repeated, at: atRequest, only: isRepeatable, Phase: history.Reply, steps: resend,
@@ -107,21 +114,55 @@ var Faults = []Fault{
 		Words: "gets each event of the service again", shows: "handles a webhook twice"},
 	{FaultName: NoReturn, at: atBuyer, only: opensPage, Phase: history.Reply, steps: leave,
 		Test: judge.BuyerLeaves, Words: "has a buyer who pays, and never comes back", shows: "only the success page makes the order"},
+	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: keepsBuyerWaiting, Phase: history.Request, steps: meanwhile(step.Overtake),
+		Test: judge.AnyOrder, Words: "is slow with a webhook here, and the buyer comes back", shows: "both make the order"},
+	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayMissRival, Phase: history.Request, steps: meanwhile(step.Repeat),
+		Words: "is slow with a webhook here, and gets it again", shows: "checks, then acts, without a lock"},
+	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
+		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
+	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
+		Words: "gets an error in the course of a batch", shows: "the batch starts over"},
+	{FaultName: Missed, at: atRequest, only: isSentOnce, Phase: history.Request, steps: sever,
+		Test: judge.Missed, Words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
+	{FaultName: OutOfOrder, at: atQueue, steps: reverseMessages,
+		Test: judge.AnyOrder, Words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
+	{FaultName: LockTimeout, at: inTransaction, only: mayTimeOut, Phase: history.Request, steps: failWithLockTimeout,
+		told: true, Words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
+	{FaultName: slowCallee, at: atCall | AtWrite, only: isCalled, Phase: history.Request, steps: outliveCaller, NeedsClock: true,
+		Words: "is so slow here that its caller stops waiting", shows: "the repeat overtakes the first call"},
+	{FaultName: LostReply, at: atCall | atPeer, Phase: history.Reply, steps: sever,
+		Words: "never gets the reply", shows: "retries with a new key"},
+	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork, forStripe: true,
+		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
+	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
+		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
+	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0), forStripe: true,
+		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
+	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
+		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
+	meetsJob, taskMeetsRequest, requestMeetsTask, timeMeetsJob, jobMeetsTime,
+	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayBeClickedTwice, Phase: history.Request,
+		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
+	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRace, prefers: isCommit, Phase: history.Request,
+		steps: raceSecondJob,
+		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{FaultName: Unavailable, at: atCall | atPeer | AtRead, only: takesErrors, Phase: history.Request, steps: refuse,
+		Words: "gets 503, or 451 for a mail", shows: "ignores the error"},
+	{FaultName: Silence, at: atCall | atPeer | AtRead, Phase: history.Reply, steps: blackhole, NeedsClock: true,
+		Words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
+	{FaultName: Deadlock, at: AtWrite | inTransaction, only: mayDeadlock, Phase: history.Request, steps: failWithDeadlock,
+		told: true, Words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
+	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse), forStripe: true,
+		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
+	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
+		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
+	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew, recovers,
 	{FaultName: UnpaidReturn, at: atBuyer, only: opensPage, steps: decline,
 		Test: judge.Decline, Words: "has a buyer who comes back without having paid", shows: "the success page believes its URL"},
 	{FaultName: UnpaidReturn, at: atBuyer, only: hearsOfExpiry, steps: letExpire, NeedsClock: true,
 		Test: judge.Decline, Words: "has a buyer who never pays, until the session expires", shows: "takes each event for a success"},
 	{FaultName: Declined, at: atBuyer, only: paysInShop, steps: decline,
 		Test: judge.Decline, Words: "has a buyer whose card is declined", shows: "takes each event for a success"},
-	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: keepsBuyerWaiting, Phase: history.Request, steps: meanwhile(step.Overtake),
-		Test: judge.AnyOrder, Words: "is slow with a webhook here, and the buyer comes back", shows: "both make the order"},
-	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayMissRival, Phase: history.Request, steps: meanwhile(step.Repeat),
-		Words: "is slow with a webhook here, and gets it again", shows: "checks, then acts, without a lock"},
-	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse), forStripe: true,
-		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
-	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
-		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
-	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew, recovers,
 	{FaultName: LatePayment, at: atBuyer, only: opensPage, Phase: history.Request, steps: payLate, NeedsClock: true,
 		Test: judge.LatePayment, Words: "has a buyer who stays on the payment page for hours", shows: "has cancelled the order by then"},
 	{FaultName: LatePayment, at: atBuyer, only: paysInShop, steps: payLate, NeedsClock: true,
@@ -134,20 +175,8 @@ var Faults = []Fault{
 		Test: judge.AnyOrder, Words: "gets the events of this call before its reply", shows: "finds no order yet, and drops the webhook"},
 	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
 		Words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
-	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
-		Words: "gets an error in the course of a batch", shows: "the batch starts over"},
-	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
-		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
 	{FaultName: Reordered, at: atRequest, only: hasLaterRequest, Phase: history.Request, steps: postpone,
 		Test: judge.Swapped, Words: "gets the next request to this route first", shows: "drops a refund that comes before its payment"},
-	{FaultName: Missed, at: atRequest, only: isSentOnce, Phase: history.Request, steps: sever,
-		Test: judge.Missed, Words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
-	{FaultName: OutOfOrder, at: atQueue, steps: reverseMessages,
-		Test: judge.AnyOrder, Words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
-	{FaultName: SenderSlow, at: AtSender, only: commitsAfterPush, steps: holdSender,
-		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
-	{FaultName: SenderSlow, at: AtWrite, only: commitsAfterPush, Phase: history.Request, steps: holdCommit, window: isCommit,
-		Words: "commits only after the workers have seen its message", shows: "queues a job inside a transaction"},
 	{FaultName: SenderKilled, at: AtSender, only: leavesHalf, steps: killSender,
 		Test: judge.KilledSender, Words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
 	{FaultName: EarlyWebhook, at: atCall, only: precedesWebhook, Phase: history.Reply, steps: SendNext,
@@ -156,8 +185,6 @@ var Faults = []Fault{
 		Words: "needs 3 s to connect", shows: "exits without waiting"},
 	{FaultName: Killed, at: atStartUp, steps: killStartUp,
 		Test: judge.NoJob, Words: "is killed while it starts", shows: "a migration that can't be repeated"},
-	{FaultName: LockTimeout, at: inTransaction, only: mayTimeOut, Phase: history.Request, steps: failWithLockTimeout,
-		told: true, Words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
 	{FaultName: Redelivered, at: AtWrite | inTransaction, only: checksMessage, Phase: history.Request, steps: outliveDelivery,
 		NeedsClock: true, Words: "is slow here, until a second worker has the same message",
 		shows: "looks whether it is done, without a lock"},
@@ -170,26 +197,10 @@ var Faults = []Fault{
 		shows: "acknowledges the second, and with it the first"},
 	{FaultName: BrokerRestart, at: AtWrite, only: mayBeForgotten, Phase: history.Request, steps: restartBroker, NeedsClock: true,
 		Words: "is about to get its message when the broker restarts", shows: "a queue or a message that is not durable"},
-	{FaultName: LostReply, at: atCall | atPeer, Phase: history.Reply, steps: sever,
-		Words: "never gets the reply", shows: "retries with a new key"},
-	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
-		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
-	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork, forStripe: true,
-		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
-	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0), forStripe: true,
-		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
-	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
-		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
-	meetsJob, taskMeetsRequest, requestMeetsTask, timeMeetsJob, jobMeetsTime,
-	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRace, prefers: isCommit, Phase: history.Request,
-		steps: raceSecondJob,
-		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
 	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: raceSecondJob,
 		Test: judge.Race, Words: "has just taken its job when a second worker gets another one", shows: "works on more than it has taken"},
 	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: addSecondJob, oneWorker: true,
 		Test: judge.Race, Words: "has just taken its job when another one comes", shows: "checks one job, and books all that wait"},
-	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayBeClickedTwice, Phase: history.Request,
-		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
 	{FaultName: SecondWorker, at: atCall | atPeer, only: allowsSecond, Phase: history.Request, steps: overtake,
 		Words: "is slow here, and a second worker starts", shows: "both take the job"},
 	{FaultName: Declined, at: atCall, only: takesMoney, Phase: history.Request, steps: decline,
@@ -200,16 +211,10 @@ var Faults = []Fault{
 		Words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
 	{FaultName: Killed, at: atCall | atPeer, only: differsFromKillBefore, Phase: history.Request, steps: kill(0),
 		Words: "is killed before this arrives", shows: "a queue in memory"},
-	{FaultName: Silence, at: atCall | atPeer | AtRead, Phase: history.Reply, steps: blackhole, NeedsClock: true,
-		Words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
-	{FaultName: Deadlock, at: AtWrite | inTransaction, only: mayDeadlock, Phase: history.Request, steps: failWithDeadlock,
-		told: true, Words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
 	{FaultName: ReadFails, at: atStoreRead, Phase: history.Request, steps: failRead,
 		told: true, Words: "gets an error instead of the result", shows: `takes the error for "not found"`},
 	{FaultName: ErrorAfter, at: atCall | atPeer, only: speaksHTTP, Phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
 		Words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
-	{FaultName: slowCallee, at: atCall | AtWrite, only: isCalled, Phase: history.Request, steps: outliveCaller, NeedsClock: true,
-		Words: "is so slow here that its caller stops waiting", shows: "the repeat overtakes the first call"},
 	{FaultName: ErrorAfter, at: atCall, only: keepsErrors, Phase: history.Reply, steps: fail(http.StatusInternalServerError),
 		Test: judge.KeptError, Words: "gets 500, although the call is done, and again for the same key",
 		shows: "marks it failed, or takes a new key"},
@@ -219,8 +224,6 @@ var Faults = []Fault{
 		Words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
 	{FaultName: LostThenDown, at: atCall, Phase: history.Reply, steps: severInOutage, NeedsClock: true,
 		Words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
-	{FaultName: Unavailable, at: atCall | atPeer | AtRead, only: takesErrors, Phase: history.Request, steps: refuse,
-		Words: "gets 503, or 451 for a mail", shows: "ignores the error"},
 	{FaultName: SecondWorker, at: AtWrite | atRoutine | inTransaction, only: allowsSecond, Phase: history.Request,
 		steps: overtake, Words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
 	{FaultName: Deployment, at: atCall, only: keepsRunning, Phase: history.Request, steps: terminate, NeedsClock: true,
@@ -416,6 +419,7 @@ type Planned struct {
 	Point
 	turn int // how many faults of its entry in the list come before it
 	Rank int // how many faults of any kind do, also in other shards
+	Tier Tier
 	// HasTwin is true for a call whose method and path another service gets too.
 	hasTwin bool
 	Variant
@@ -458,7 +462,7 @@ func (p Planned) Key() string { return fmt.Sprintln(p.FaultName, p.Where(), p.Wo
 func (p Planned) Where() string {
 	where := p.Event
 	switch {
-	case p.at&(atJob|atQueue|atBuyer|atWebhooks|atSubscription) != 0:
+	case p.at&atWholeJob != 0:
 		return "the worker"
 	case p.Place == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())

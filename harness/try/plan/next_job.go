@@ -39,7 +39,7 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 			}
 			kinds[first.FaultName], points[first.ID] = true, true
 			p := first
-			p.Fault, p.Follows, p.Rank = nextJob, first.Key(), 1<<16+len(chosen)
+			p.Fault, p.Follows, p.Rank, p.Tier = nextJob, first.Key(), 1<<16+len(chosen), Last
 			p.at, p.Phase, p.Words = first.at, first.Phase, first.Words+", and later gets another job"
 			p.steps = func(s *Script, at Point) {
 				first.steps(s, at)

@@ -68,41 +68,110 @@ func (pl *Plan) describe(p Point) (text string) {
 	return text
 }
 
-// ChangedSince returns the IDs of the points that an earlier outline does not have after the same point. So the point after a
-// new or a removed one has changed too: a fault there now interrupts something else. Hide is applied to each new line.
-func (pl *Plan) ChangedSince(earlier []string, hide func(string) string) (ids []int) {
+// Operations returns the operations of the points in the outline, in its order.
+func (pl *Plan) Operations() (all []*history.Operation) {
+	for _, p := range pl.outlined() {
+		all = append(all, p.Operation)
+	}
+	return all
+}
+
+// ChangedSince returns the IDs of the points that differ from an earlier outline. Hide is applied to each new line.
+//
+// Threads may reach their points in another order each time. So a change counts only if all runs without a fault show one.
+// If the project's files are known to be the same, another order never counts.
+func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSameFiles bool) (ids []int) {
+	changesIn := func(run *Plan) (lines []string, at []int) {
+		for _, line := range run.Outline() {
+			lines = append(lines, hide(line))
+		}
+		if hasSameFiles && isPermutation(lines, earlier) {
+			return lines, nil
+		}
+		return lines, changedLines(earlier, lines)
+	}
+	lines, changed := changesIn(pl)
+	for _, h := range []history.History{pl.Experiments.Later, pl.Experiments.Renumbered} {
+		if len(changed) == 0 || len(h.Workers) == 0 {
+			continue
+		}
+		e := pl.Experiments
+		e.Baseline, e.Later = h, pl.Baseline()
+		others, at := changesIn(New(pl.Job, pl.Loaded, e))
+		changed = slices.DeleteFunc(changed, func(i int) bool {
+			return len(at) == 0 || isPermutation(lines, earlier) && !slices.ContainsFunc(at, func(other int) bool { return others[other] == lines[i] })
+		})
+	}
+	for _, i := range changed {
+		ids = append(ids, pl.outlined()[i].ID)
+	}
+	return ids
+}
+
+func isPermutation(a, b []string) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}
+
+// changedLines returns the indexes of the lines that the earlier ones do not have after the same line. So the point after a
+// new or a removed one has changed too: a fault there now interrupts something else.
+func changedLines(earlier, lines []string) (changed []int) {
 	known, previous := map[[2]string]int{}, ""
 	for _, line := range earlier {
 		known[[2]string{previous, line}]++
 		previous = line
 	}
-	points, previous := pl.outlined(), ""
-	for i, line := range pl.Outline() {
-		pair := [2]string{previous, hide(line)}
-		isLastNow := i == len(points)-1 && len(earlier) > 0 && earlier[len(earlier)-1] != pair[1]
+	previous = ""
+	for i, line := range lines {
+		pair := [2]string{previous, line}
+		isLastNow := i == len(lines)-1 && len(earlier) > 0 && earlier[len(earlier)-1] != line
 		if known[pair]--; known[pair] < 0 || isLastNow {
-			ids = append(ids, points[i].ID)
+			changed = append(changed, i)
 		}
-		previous = pair[1]
+		previous = line
 	}
-	return ids
+	return changed
 }
 
-// ChangedFirst moves the faults at some points to the front, with those that hit their requests. Each point has one fault before
-// any has a second. It returns how many it has moved.
-func ChangedFirst(all []Planned, ids []int) int {
-	turns, counts := map[string]int{}, map[int]int{}
-	for _, p := range all {
-		if slices.Contains(ids, p.ID) || p.Place == atRequest && slices.ContainsFunc(all, func(other Planned) bool {
+// hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as a whole.
+func (p Planned) hits(ids []int) bool {
+	switch {
+	case len(ids) == 0 || p.Follows != "" || p.FaultName == LostThenDown:
+		return false
+	case p.at&atWholeJob != 0:
+		return true
+	case p.Place == atRequest:
+		return slices.ContainsFunc(p.of.outlined(), func(other Point) bool {
 			return other.JobRequest == p.JobRequest && slices.Contains(ids, other.ID)
-		}) {
-			counts[p.ID]++
-			turns[p.Key()] = counts[p.ID]
-		}
+		})
 	}
-	slices.SortStableFunc(all, func(a, b Planned) int { return cmp.Or(turns[a.Key()], len(all)+1) - cmp.Or(turns[b.Key()], len(all)+1) })
-	for i := 0; i < len(all) && len(turns) > 0; i++ {
+	return slices.Contains(ids, max(p.ID, -p.ID))
+}
+
+// ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes what
+// differs from the outline, where each point has one fault before any has a second. It returns how many it has moved.
+func ChangedFirst(all []Planned) (moved int) {
+	turns, counts := map[string]int{}, map[int]int{}
+	for i, p := range all {
+		switch key := p.Key(); {
+		case p.hits(p.of.Changed):
+			counts[p.ID]++
+			turns[key] = counts[p.ID]
+		case p.hits(p.of.Touched):
+			turns[key] = len(all)
+		default:
+			turns[key] = len(all) + 1
+			continue
+		}
+		all[i].Tier, moved = AtChange, moved+1
+	}
+	slices.SortStableFunc(all, func(a, b Planned) int { return turns[a.Key()] - turns[b.Key()] })
+	for i := 0; i < len(all) && moved > 0; i++ {
 		all[i].Rank = i // so that a finding there need not wait for a simpler story
 	}
-	return len(turns)
+	return moved
+}
+
+// Reaches reports whether a fault could be at the nth event with a name, as in a step `breakpoint`.
+func (pl *Plan) Reaches(event string, nth int) bool {
+	return slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Event == event && p.nth >= nth })
 }

@@ -35,8 +35,10 @@ type Plan struct {
 	rivals        []*Plan        // see Meet
 	strangers     []string       // the names of the jobs that it would meet if they shared anything
 	reasons       map[int]string // why an operation is no point, by its ID
-	applicable    func() []Planned
-	model         func() *judge.Model
+	// Changed has the IDs of the points that differ from the saved outline. Touched has those whose code has changed.
+	Changed, Touched []int
+	applicable       func() []Planned
+	model            func() *judge.Model
 }
 
 // New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more

@@ -38,6 +38,8 @@ const (
 	atSubscription                   // no event, but a subscription at Stripe
 )
 
+const atWholeJob = atJob | atQueue | atBuyer | atWebhooks | atSubscription
+
 // String names the places for the docs.
 func (p place) String() string {
 	var names []string

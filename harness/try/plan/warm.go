@@ -63,9 +63,19 @@ func (p Planned) Way() map[string]int {
 }
 
 // AddAllJobs adds each job that a fault may need, so that a scenario's plan knows their programs.
-func (pl *Plan) AddAllJobs(s *Script) {
+func (pl *Plan) AddAllJobs(s *Script, all []*Plan) {
 	s.AddJob(1)
-	for _, rival := range pl.rivals {
-		s.join(rival.Job.Named())
+	for _, other := range all {
+		if other.Job.Name != pl.Job.Name && !other.Job.IsStripes() && !pl.Job.Prepares(other.Job.Named().As) {
+			s.join(other.Job.Named())
+		}
 	}
+}
+
+// EventNames returns the name of each event at which a fault may hold a worker, or for which it may wait.
+func (pl *Plan) EventNames() (names []string) {
+	for _, p := range slices.Concat(pl.Points, pl.reads, pl.later, pl.requestPoints(), pl.senderPoints(), pl.paymentPoints()) {
+		names = append(names, p.Event, p.Sequel)
+	}
+	return names
 }

@@ -1,14 +1,18 @@
 package project
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"hash/crc32"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
+
+	plainyaml "go.yaml.in/yaml/v3"
 
 	"lostreply/harness/input"
 	"lostreply/harness/scenario"
@@ -113,8 +117,14 @@ func isOurs(text []byte) bool {
 // faultSteps matches the steps that say where a scenario has its fault, and which that is.
 var faultSteps = regexp.MustCompile(`\n  - breakpoint: .*(\n  - wait: .*)?\n  - \w+`)
 
+// incidental matches the lines of a scenario that depend on the day, the machine's load or the order of threads.
+var incidental = regexp.MustCompile(`(?m)^(#|clock: \{start:|deadline:|finding:).*\n`)
+
+// essenceOf returns what a scenario does and checks.
+func essenceOf(text string) string { return incidental.ReplaceAllString(text, "") }
+
 // Save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
-// try wrote with the same fault. If the name is taken by any other, it gets a number.
+// try wrote with the same fault. If the name is taken by any other, it gets a number. One that does and checks the same stays as it is.
 func (f *Folder) Save(base, comment string, print func(name string) string) (string, error) {
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file, text := f.FileOf(name), signed(comment, print(name))
@@ -124,7 +134,9 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 		if err == nil && string(old) != text && !replaces {
 			continue
 		}
-		f.written[file] = true
+		if f.written[file] = true; isOurs(old) && essenceOf(string(old)) == essenceOf(text) {
+			return file, nil
+		}
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
 			return file, fmt.Errorf("write the findings: %w", err)
 		}
@@ -136,6 +148,30 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 func (f *Folder) Remove(name string) bool {
 	text, err := os.ReadFile(f.FileOf(name))
 	return err == nil && isOurs(text) && os.Remove(f.FileOf(name)) == nil
+}
+
+// Findings returns the tests of findings that are as an earlier try has written them. It has one case of each file.
+func (f *Folder) Findings(system *scenario.System) (tests []*scenario.Scenario) {
+	files, _ := filepath.Glob(f.FileOf("*")) // the pattern is valid
+	for _, file := range files {
+		if text, _ := os.ReadFile(file); isOurs(text) && !f.written[file] {
+			if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.Finding != nil {
+				tests = append(tests, s)
+			}
+		}
+	}
+	return tests
+}
+
+// KeepOrder puts the earlier system.yaml back if the new one says the same. The calls that only faults lead to are found in any order.
+func (f *Folder) KeepOrder() error {
+	var before, after any
+	text, err := os.ReadFile(f.SystemFile())
+	if err != nil || plainyaml.Unmarshal(f.oldSystem, &before) != nil || plainyaml.Unmarshal(text, &after) != nil ||
+		!reflect.DeepEqual(before, after) || bytes.Equal(text, f.oldSystem) {
+		return err
+	}
+	return os.WriteFile(f.SystemFile(), f.oldSystem, 0o644)
 }
 
 // RemoveStale removes old scenarios that name something that the system no longer has, such as a program. They would

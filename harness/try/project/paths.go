@@ -20,12 +20,15 @@ import (
 // program makes up, the guess of plan.PathPattern stays.
 
 // LearnIDs compares the calls of the baseline with those of other runs, such as that with two jobs. Paths that differ only
-// in ids become one call. If Loaded changes by that, the earlier histories name calls that are gone.
-func (s *System) LearnIDs(baseline history.History, others ...history.History) error {
-	return s.change(func() error {
+// in ids become one call. It reports whether there were any: the earlier histories then name calls that are gone.
+func (s *System) LearnIDs(baseline history.History, others ...history.History) (found bool, _ error) {
+	err := s.change(func() error {
+		before := yaml.Print(yaml.Encode(s.described))
 		s.learnIDs(baseline, others...)
+		found = before != yaml.Print(yaml.Encode(s.described))
 		return nil
 	})
+	return found, err
 }
 
 func (s *System) learnIDs(baseline history.History, others ...history.History) {

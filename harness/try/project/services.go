@@ -21,8 +21,9 @@ import (
 )
 
 // AddCalls adds the stores, services and calls that a run has used, and that system.yaml does not list yet. With
-// hasTables, the setup has made tables in the main database, which shows that this is of the right kind.
-func (s *System) AddCalls(h history.History, refused []route.RefusedConnection, hasTables bool, say func(string, ...any)) error {
+// hasTables, the setup has made tables in the main database, which shows that this is of the right kind. IsLearning
+// is true for one of a job's first runs without a fault.
+func (s *System) AddCalls(h history.History, refused []route.RefusedConnection, hasTables, isLearning bool, say func(string, ...any)) error {
 	var warnings []string
 	err := s.change(func() error {
 		s.isMainUsed = s.isMainUsed || hasTables || h.Any(func(op *history.Operation) bool { return op.To == plan.MainDatabase })
@@ -39,7 +40,7 @@ func (s *System) AddCalls(h history.History, refused []route.RefusedConnection, 
 					s.described.Ignore = append(s.described.Ignore, place)
 				}
 			case call.Store != nil:
-				s.addStore(call)
+				s.addStore(call, isLearning)
 			case call.Request.Verb != "":
 				s.addCall(s.serviceAt(call), call.Request)
 			case slices.ContainsFunc(refused, func(other route.RefusedConnection) bool {
@@ -62,7 +63,7 @@ func (s *System) AddCalls(h history.History, refused []route.RefusedConnection, 
 			if op.Call.Kind == history.RequestCall && s.AnswerTo(op.Command) != "" {
 				s.changeAnswer(op)
 			}
-			needsName := len(op.Names) == 0 && !s.HasLearnt // or it could get no fault
+			needsName := len(op.Names) == 0 && isLearning // or it could get no fault
 			if op.Call.Kind == history.StrayCall ||
 				op.Call.Kind == history.ReadCall && (needsName || s.AnswerTo(op.Command) != "") {
 				s.addCall(op.To, op.Command)
@@ -155,6 +156,17 @@ func (s *System) HasUsed(key string) bool {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return s.usedAnswers[key]
+}
+
+// Resume goes on with what an earlier try with the same commands has found out. Used has the answers that its calls have got.
+func (s *System) Resume(earlier *scenario.System, used []string) error {
+	return s.change(func() error {
+		for _, key := range used {
+			s.usedAnswers[key] = true
+		}
+		s.keep(earlier)
+		return nil
+	})
 }
 
 // giveAnswer gives a call the answer to a request, if there is one.

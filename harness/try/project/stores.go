@@ -12,26 +12,26 @@ import (
 )
 
 // addStore adds a store of a kind that a run has called.
-func (s *System) addStore(call route.RefusedConnection) {
+func (s *System) addStore(call route.RefusedConnection, isLearning bool) {
 	kind := call.Store.Name
 	database, place := call.Store.NewDatabase(), scenario.Place{Database: call.Database}
 	switch {
 	case call.Store.Key != "":
 		s.described.AddServer(call.Store.Key)
 	case !s.described.Stores().Have(kind):
-		s.addDatabase(strings.ToLower(kind), database)
+		s.addDatabase(strings.ToLower(kind), database, isLearning)
 	case call.Database != "" && !slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool {
 		return slices.Contains(each.Places, place)
 	}):
 		s.isMainUsed, database.Places = true, scenario.Places{place}
-		s.addDatabase(call.Database, database)
+		s.addDatabase(call.Database, database, isLearning)
 	}
 }
 
 // addDatabase adds a database. If it has a server, the setup runs for it too.
-func (s *System) addDatabase(name string, database scenario.Database) {
+func (s *System) addDatabase(name string, database scenario.Database, isLearning bool) {
 	main, _ := s.described.Databases.Get(plan.MainDatabase)
-	if !s.isMainUsed && !s.HasLearnt {
+	if !s.isMainUsed && isLearning {
 		name, s.isMainUsed = plan.MainDatabase, true
 	} else {
 		name = s.nameFor(scenario.Place{Host: plan.NameFrom(name, "_")})
@@ -57,7 +57,7 @@ func (s *System) AddFiles(files []fixture.StoreFile) (inDoubt bool, _ error) {
 			case slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool { return each.File == path }):
 			case file.BySetup || slices.Contains(s.filesSeen, path):
 				name, _, _ := strings.Cut(strings.TrimLeft(filepath.Base(path), "."), ".")
-				s.addDatabase(name, scenario.Database{Server: file.Kind.NewDatabase().Server, File: path})
+				s.addDatabase(name, scenario.Database{Server: file.Kind.NewDatabase().Server, File: path}, true)
 			default:
 				s.filesSeen, inDoubt = append(s.filesSeen, path), true
 			}

@@ -5,6 +5,7 @@
 //   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
 //   - paths.go finds the ids in the paths of calls
 //   - files.go writes the tests, and never replaces a file of the user's
+//   - git.go finds the files that a pull request has changed
 package project
 
 import (
@@ -35,8 +36,7 @@ type System struct {
 	Spec
 	Folder *Folder
 
-	HasLearnt bool // the runs without a fault are over
-	isFixed   bool // the file is the user's, or that of an earlier try
+	isFixed bool // the file is the user's, or that of an earlier try
 
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's

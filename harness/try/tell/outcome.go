@@ -96,6 +96,8 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 // repeatsOf returns Finding.Repeats.
 func repeatsOf(f verdict.Finding) string {
 	switch {
+	case f.Tries == 0 && verdict.IsUnfinished(f.Harm) && !f.Run.HadMoreTime:
+		return "It was " + Unfinished + ", and got no more time, as try was interrupted"
 	case f.Tries == 0:
 		return "It was not run again, as try was interrupted"
 	case f.Shown < f.Tries:

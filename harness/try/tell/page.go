@@ -263,6 +263,11 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		page.Class = check.Inconclusive.String()
 	}
 	r.Picture = filepath.Join(folder, pageFile)
+	// The page has the ids and times of its runs, so it is never the same twice.
+	if ignored, err := os.OpenFile(filepath.Join(folder, ".gitignore"), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644); err == nil {
+		_, _ = fmt.Fprintln(ignored, "/"+pageFile) // without it, git only shows one more file
+		_ = ignored.Close()
+	}
 	file, err := os.Create(r.Picture)
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)

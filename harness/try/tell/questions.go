@@ -4,9 +4,12 @@ import (
 	"maps"
 	"slices"
 
+	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/report"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
 )
 
@@ -23,11 +26,16 @@ type Question struct {
 	// Subjects are the tables, columns, keys and calls that would make it a finding.
 	Subjects []Subject `json:"subjects"`
 	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
+	// NeedsTime is true if the work was unfinished after a day, and --time has left no room for more. No role can answer that.
+	NeedsTime bool `json:"needs_time,omitempty"`
 	Where
 
 	run   report.TrialRun
 	cause verdict.Cause
 }
+
+// Unfinished says what is known about work that may yet be done.
+const Unfinished = "unfinished after a day"
 
 // Subject is a name that needs a role.
 type Subject struct {
@@ -40,6 +48,9 @@ type Subject struct {
 // Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
 // a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for the first.
 func (q Question) Roles(isBug bool) core.Roles {
+	if q.NeedsTime {
+		return nil
+	}
 	choice, subjects := 1, q.Subjects
 	if isBug {
 		choice = 0
@@ -85,6 +96,9 @@ func (q Question) Conditions() (sentence string, lines []string) {
 
 // Commands returns each answer with the command that gives it. Judge is the result of JudgeCommand.
 func (q Question) Commands(judge string) [][2]string {
+	if q.NeedsTime {
+		return [][2]string{{"--time has ended before those days. To run them now", judge}}
+	}
 	yes, no := [2]string{"Yes, this is a bug", judge + " --yes " + q.Name}, judge+" --no "+q.Name
 	if len(q.Subjects) == 1 {
 		return [][2]string{yes, {"No, " + q.Subjects[0].Answers[1].If, no}}
@@ -96,6 +110,9 @@ func (q Question) Commands(judge string) [][2]string {
 // SubjectsOf returns the subjects of a question, with hide applied to their texts.
 func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subject) {
 	for _, d := range q.Subjects {
+		if d.Topic == judge.AboutTime && q.Subjects[0].Topic != judge.AboutTime { // the answer would give it a role
+			continue
+		}
 		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)}
 		for i, implied := range d.Implies {
 			s.Answers[i].Also = core.Roles{}
@@ -112,10 +129,19 @@ func (r *teller) question(q verdict.Question) Question {
 	o, told := r.outcomeOf(q.Run), q.Subjects[:1]
 	at, run := r.locatedStory(o, told, r.suspectsOf(o, told[0])), r.drawRun(o, told, true)
 	run.Source = at.excerpt
-	return Question{
-		Name: q.Name, Advice: r.adviceOf(o), Headline: told[0].Headline(), Summary: r.System.Conceal(told[0].Text), Story: at.story, Where: at.Where,
-		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: run, cause: q.Cause,
+	summary := r.System.Conceal(told[0].Text)
+	if told[0].Topic == judge.AboutTime {
+		summary = Unfinished + ": " + summary
 	}
+	return Question{
+		Name: q.Name, Advice: r.adviceOf(o), Headline: told[0].Headline(), Summary: summary, Story: at.story, Where: at.Where,
+		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: run, cause: q.Cause, NeedsTime: told[0].Topic == judge.AboutTime,
+	}
+}
+
+// FindLines makes the located run that a question will need.
+func FindLines(q verdict.Question, v verdict.Verdict, pl *plan.Plan, system *project.System, locate Locate) {
+	(&teller{Plan: pl, Model: v.Model(), System: system, locate: locate}).question(q)
 }
 
 func (q *Question) add(s Subject) {

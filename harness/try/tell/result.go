@@ -68,6 +68,8 @@ type Report struct {
 	Questions []Question `json:"questions,omitempty"`
 	// Known are the findings that the user has accepted, each as "NAME: HARM (REASON)".
 	Known []string `json:"known,omitempty"`
+	// Gone are the names under `accept` that no fault has shown. It is empty unless all faults were tried.
+	Gone []string `json:"gone,omitempty"`
 	// Unused are flags and roles that had no effect.
 	Unused []string `json:"unused,omitempty"`
 	// Picture is the file of the page that shows the verdict, the findings and all faults.
@@ -204,7 +206,7 @@ func CompareFindings(a, b Finding) int {
 
 // Lists returns the lists of texts.
 func (r *Report) Lists() []*[]string {
-	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.LeftOut, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused}
+	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.LeftOut, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused, &r.Gone}
 }
 
 // tidy removes secrets and repeats from the lists.

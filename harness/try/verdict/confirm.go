@@ -84,7 +84,10 @@ func (d *decider) confirm(test Test) Confirmation {
 		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), strings.TrimPrefix(o.Key, coldPrefix))
 		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
 		second := d.judgeRepeat(o, again, harm)
-		if d.lacks != nil {
+		if d.lacks != nil && d.HasNoWeeks && d.lacks.TakesWeeks() {
+			d.lacks = nil
+			return d.withoutWeeks(o, c)
+		} else if d.lacks != nil {
 			return Confirmation{}
 		}
 		// Unfinished work is repeated with more time, in which the worker may finish it, or show why it does not. A slow
@@ -123,6 +126,24 @@ func (d *decider) confirm(test Test) Confirmation {
 		c.instead = &o
 	}
 	return c
+}
+
+// withoutWeeks ends the repeats of a run, which can't get more than a day. What has stayed unfinished is then a question, unless
+// the run has had its weeks already.
+func (d *decider) withoutWeeks(o Outcome, c Confirmation) Confirmation {
+	if o.HadMoreTime {
+		return c
+	}
+	o.Harms, o.Blames = slices.Clone(o.Harms), nil
+	for i, each := range o.Harms {
+		if each.Topic == 0 && IsUnfinished(each) {
+			o.Harms[i].Topic = judge.AboutTime
+		}
+	}
+	if len(o.Findings()) > 0 {
+		o.Blames = d.blamesOf(o, o.Findings())
+	}
+	return Confirmation{instead: &o}
 }
 
 // shows reports whether a run has a finding like d.

@@ -20,6 +20,8 @@ type Facts struct {
 	Runs map[string]Observation
 	// Doubts say what the runs can't show although they should, each as "WHAT: REASON".
 	Doubts []string
+	// HasNoWeeks is true if no further run may take weeks: see Wish.TakesWeeks. Unfinished work is then a question.
+	HasNoWeeks bool `json:",omitempty"`
 	// Conceal removes secrets from the name of a finding. It may be nil.
 	Conceal func(string) string `json:"-"`
 }
@@ -144,5 +146,6 @@ func (w Wish) IsFirstRun() bool { return w.Key == w.Fault }
 
 // TakesWeeks reports whether its run may go on for 32 virtual days.
 func (w Wish) TakesWeeks() bool {
-	return w.Repeat != nil && IsUnfinished(w.Repeat.Harm) || w.Experiment != nil && w.Experiment.Lasts > 0
+	return w.Repeat != nil && (IsUnfinished(w.Repeat.Harm) || w.Repeat.Run.HadMoreTime && w.Repeat.Run.Fault.Kind != plan.Slow) ||
+		w.Experiment != nil && w.Experiment.Lasts > 0
 }

@@ -64,7 +64,8 @@ type Verdict struct {
 // Status is Unfinished or Failed as long as there are wishes.
 func (v Verdict) Status() Status { return v.status }
 
-// Wishes returns the runs that the facts lack, the most urgent first. Add any of them, and call Decide again.
+// Wishes returns the runs that the facts lack: first those that decide about a run that was made, then further faults, and last those that
+// take weeks. Add any of them, and call Decide again.
 func (v Verdict) Wishes() []Wish { return slices.Clone(v.wishes) }
 
 // Outcomes returns the run that counts for each fault, with the fate of each difference.
@@ -102,12 +103,7 @@ func (v Verdict) PassingTest() (Test, bool) {
 
 // Decide returns the verdict on some facts. The cache only saves time, and may be nil.
 func Decide(facts Facts, cache *Cache) Verdict {
-	d := &decider{Facts: facts, cache: cmp.Or(cache, &Cache{})}
-	if d.cache.model == nil {
-		*d.cache = Cache{model: judge.Learn(facts.Experiments), results: map[string]result{}}
-	}
-	d.model = d.cache.model.With(d.experiment)
-
+	d := newDecider(facts, cache)
 	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
@@ -127,7 +123,9 @@ func Decide(facts Facts, cache *Cache) Verdict {
 		}
 	}
 	v.wishes = d.wishes
-	slices.SortStableFunc(v.wishes, func(a, b Wish) int { return plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()) })
+	slices.SortStableFunc(v.wishes, func(a, b Wish) int {
+		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()))
+	})
 
 	switch {
 	case len(v.findings) > 0:
@@ -168,6 +166,15 @@ type decider struct {
 	unconfirmed []string // what no repeat has confirmed
 }
 
+func newDecider(facts Facts, cache *Cache) *decider {
+	d := &decider{Facts: facts, cache: cmp.Or(cache, &Cache{})}
+	if d.cache.model == nil {
+		*d.cache = Cache{model: judge.Learn(facts.Experiments), results: map[string]result{}}
+	}
+	d.model = d.cache.model.With(d.experiment)
+	return d
+}
+
 // run returns a run, or notes that it is lacking.
 func (d *decider) run(w Wish) (_ Observation, found bool) {
 	r, found := d.Runs[w.Key]
@@ -183,9 +190,12 @@ func (d *decider) wish(w Wish) {
 	}
 }
 
+// ExperimentPrefix begins the key of a run without a fault that the judge has asked for.
+const ExperimentPrefix = "experiment: "
+
 // experiment is the judge's lab.
 func (d *decider) experiment(e judge.Experiment) history.History {
-	key := "experiment: " + e.String()
+	key := ExperimentPrefix + e.String()
 	r, _ := d.run(Wish{Key: key, Experiment: &e})
 	if r.IsWarm() && (r.Problem != "" || r.Control == nil || !d.passesControl(*r.Control)) {
 		r, _ = d.run(Wish{Key: coldPrefix + key, Experiment: &e, IsRedone: true})

@@ -11,7 +11,7 @@ import (
 // A warm run has programs that have had other faults before, and may remember them. It counts only with these guards.
 // Otherwise its fault runs cold.
 //
-//  1. It has reached its point in the same way as the baseline.
+//  1. It has reached its point in the same way as the baseline. And no number depends on the date, as each warm run is on another day.
 //  2. After the last fault of its batch, the job without a fault ends like the baseline. That is the control run.
 //     And no generated idempotency key has come in two runs of the batch.
 //  3. A cold run shows each finding and each question too.
@@ -32,7 +32,7 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 			return append(h.Where(func(op *history.Operation) bool { return op.ID == id }).Operations, nil)[0]
 		}
 		wanted, held := operation(d.Experiments.Baseline, f.Operation), operation(warm.History, warm.Held)
-		if warm.Problem != "" || wanted == nil && f.Way == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
+		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || wanted == nil && f.Way == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)

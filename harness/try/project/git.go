@@ -1,0 +1,107 @@
+package project
+
+import (
+	"context"
+	"errors"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"lostreply/harness/source"
+)
+
+// Changes is what git knows about a project, compared with the commit that a pull request starts from. Without git, it is the zero value.
+type Changes struct {
+	// Base names that commit as the user does, such as origin/main.
+	Base string
+	// Points is the points file at that commit; nil if it has none.
+	Points []byte
+	// Files are the paths that differ from that commit, without those in the folder of the tests.
+	Files []string
+	// HasSameFiles is true if none does, and none has changed since the points file was last committed.
+	HasSameFiles bool
+
+	tracked []string // sorted. All paths are absolute, and have no links
+}
+
+// usualBases are tried in this order, if the user names none. On the base branch itself, only what is not committed differs.
+var usualBases = []string{"origin/HEAD", "origin/main", "origin/master", "main", "master", "HEAD"}
+
+// ChangesSince asks git about the working folder. Base is a branch or a commit; if it is empty, the usual ones are tried.
+// The error is NeedsInput, and comes only for a base that is given.
+func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ error) {
+	top, err := git(ctx, ".", "rev-parse", "--show-toplevel")
+	commit := ""
+	for _, name := range map[bool][]string{false: {base}, true: usualBases}[base == ""] {
+		if commit == "" && err == nil {
+			c.Base = name
+			commit, _ = git(ctx, top, "merge-base", "--end-of-options", name, "HEAD")
+		}
+	}
+	if commit == "" && base != "" && err == nil { // a shallow clone lacks the commits between the two
+		commit, err = git(ctx, top, "rev-parse", "--verify", "--end-of-options", base+"^{commit}")
+	}
+	own := realPath(f.path)
+	differing := func(commit string) []string {
+		names, diffErr := git(ctx, top, "diff", "-z", "--name-only", "--no-renames", commit, "--")
+		err = errors.Join(err, diffErr)
+		return slices.DeleteFunc(pathsIn(top, names), func(file string) bool { return filepath.Dir(file) == own })
+	}
+	if commit != "" {
+		c.Files = differing(commit)
+	}
+	if err != nil && base != "" {
+		return Changes{}, NeedsInputf("--base %s: %v\nGive a branch or a commit that this clone has. To get one:  git fetch origin main", base, err)
+	} else if err != nil || commit == "" {
+		return Changes{}, nil
+	}
+	names, _ := git(ctx, top, "ls-files", "-z") // after an error, no stack is known, and each change counts
+	c.tracked = slices.Sorted(slices.Values(pathsIn(top, names)))
+	points, _ := filepath.Rel(top, filepath.Join(own, filepath.Base(f.PointsFile()))) // both are absolute
+	if text, err := git(ctx, top, "show", commit+":"+points); err == nil {
+		c.Points = []byte(text)
+	}
+	if last, _ := git(ctx, top, "log", "-1", "--format=%H", "--", points); last != "" {
+		commit = last
+	}
+	c.HasSameFiles = len(c.Files)+len(differing(commit)) == 0 && err == nil
+	return c, nil
+}
+
+// HasCode reports whether a source file has changed.
+func (c Changes) HasCode() bool { return slices.ContainsFunc(c.Files, source.IsCode) }
+
+// Touch reports whether a change may be on a stack: see source.Run.StackOf. If the stack is not known, or has a file that git
+// does not track, such as a bundle, then any source file may be.
+func (c Changes) Touch(stack []string) bool {
+	return c.HasCode() && len(stack) == 0 || slices.ContainsFunc(stack, func(file string) bool {
+		_, isTracked := slices.BinarySearch(c.tracked, realPath(file))
+		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode()
+	})
+}
+
+// git returns what a command prints, without the last line's end. Its error has git's message.
+func git(ctx context.Context, folder string, arguments ...string) (string, error) {
+	output, err := exec.CommandContext(ctx, "git", append([]string{"--no-optional-locks", "-C", folder}, arguments...)...).Output()
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
+		return "", errors.New("git: " + strings.TrimSpace(string(failed.Stderr)))
+	}
+	return strings.TrimSuffix(string(output), "\n"), err
+}
+
+// pathsIn returns the paths for the names that git has printed with -z.
+func pathsIn(top, names string) (paths []string) {
+	for name := range strings.FieldsFuncSeq(names, func(r rune) bool { return r == 0 }) {
+		paths = append(paths, filepath.Join(top, name))
+	}
+	return paths
+}
+
+func realPath(path string) string {
+	path, _ = filepath.Abs(path) // git has failed already if there is no working folder
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		return resolved
+	}
+	return path
+}

@@ -1,0 +1,262 @@
+package try
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	"lostreply/harness/realtime"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
+)
+
+// This file decides which run comes next. All jobs share one queue, in this order:
+//
+//  1. runs that decide about a run that was made, such as the repeat of a finding
+//  2. faults, by their tier, and within that each job in turn
+//  3. runs of up to 32 virtual days
+//
+// Faults begin while the experiments still go on. Each experiment may add faults, so the jobs are then planned anew. A run is known by
+// its key, and so it counts for the new plan too.
+
+const (
+	// firstFaults is how many faults of a job may take turns from the experiments that are left.
+	firstFaults = 10
+	// timeForWeeks is what the runs of 32 days get beyond --time.
+	timeForWeeks = 2 * time.Minute
+)
+
+// learning makes the experiments. Whenever it knows more, it calls publish with all jobs so far.
+type learning func(ctx context.Context, publish func([]learnt)) error
+
+// queue makes the runs that the verdicts wish for. One goroutine uses it.
+type queue struct {
+	options    Options
+	trials     []*trial
+	isLearning bool
+	results    chan made
+	underWay   int
+	// telling has the goroutines that word findings. They need a run for the lines, and the faults go on meanwhile.
+	telling sync.WaitGroup
+
+	firstBegan time.Time // the first fault
+	timeUp     time.Time // when the queue has seen that --time is over; zero before
+	finished   int       // faults whose first run is over
+	weeks      context.Context
+	endWeeks   context.CancelFunc
+	hasNoWeeks bool // see verdict.Facts
+}
+
+// wish is a run that one of the jobs needs.
+type wish struct {
+	verdict.Wish
+	of *trial
+	// place counts the job's faults that come before it in its tier.
+	tier  plan.Tier
+	place int
+}
+
+// made is the result of a wish.
+type made struct {
+	wish
+	in  *batch
+	run verdict.Observation
+	err error
+}
+
+// run returns when the experiments are over and no wish is left, or when the context has ended.
+func (q *queue) run(ctx context.Context, learn learning) (err error) {
+	outer := ctx
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	fail := func(cause error) {
+		if cause != nil && ctx.Err() == nil {
+			err = cause
+			stop()
+		}
+	}
+	news, learned := make(chan []learnt), make(chan error)
+	q.results, q.isLearning = make(chan made), true
+	go func() { learned <- learn(ctx, func(jobs []learnt) { news <- slices.Clone(jobs) }) }()
+	for q.advance(ctx); q.isLearning || q.underWay > 0; q.advance(ctx) {
+		select {
+		case jobs := <-news:
+			fail(q.replan(outer, jobs))
+		case cause := <-learned:
+			q.isLearning = false
+			if fail(cause); cause != nil && outer.Err() != nil {
+				err = q.noteInterruption(cause)
+			}
+		case result := <-q.results:
+			fail(q.take(result))
+		}
+	}
+	q.telling.Wait()
+	if q.endWeeks != nil {
+		q.endWeeks()
+	}
+	for _, j := range q.trials {
+		err = errors.Join(err, j.batches.close(ctx))
+	}
+	return err
+}
+
+// noteInterruption keeps the jobs that have all their experiments. It returns the cause if there is none.
+func (q *queue) noteInterruption(cause error) error {
+	at := slices.IndexFunc(q.trials, func(j *trial) bool { return j.stage == complete })
+	if at != 0 {
+		return cause
+	}
+	q.trials[0].isCutShort, q.trials[0].isDecided = true, false
+	return nil
+}
+
+// replan plans all jobs with what is known now.
+func (q *queue) replan(ctx context.Context, jobs []learnt) error {
+	plans := plansOf(jobs)
+	for i, job := range jobs {
+		if i == len(q.trials) {
+			j, err := newTrial(job)
+			if err != nil {
+				return err
+			}
+			q.trials = append(q.trials, j)
+		}
+		q.trials[i].adopt(job, plans[i])
+	}
+	for _, j := range q.trials { // a meeting needs to know what has changed in both jobs
+		j.choose(ctx, plans)
+	}
+	return nil
+}
+
+// take notes the result of a run.
+func (q *queue) take(result made) error {
+	j := result.of
+	if q.underWay, j.isDecided = q.underWay-1, false; result.in != nil {
+		j.batches.release(result.in)
+	}
+	switch {
+	case result.err == nil:
+		if j.runs[result.Key] = result.run; result.IsFirstRun() {
+			q.finished++
+		}
+	case result.TakesWeeks() && errors.Is(result.err, realtime.ErrDeadline):
+		q.hasNoWeeks = true
+		for _, each := range q.trials {
+			each.isDecided = false
+			each.cache.WithoutRuns()
+		}
+	default:
+		return result.err
+	}
+	return nil
+}
+
+// advance decides again, and begins the most urgent runs.
+func (q *queue) advance(ctx context.Context) {
+	if len(q.trials) == 0 {
+		return
+	}
+	if q.timeUp.IsZero() && q.options.Time > 0 && realtime.Since(q.options.began()) > q.options.Time {
+		q.timeUp = realtime.Now()
+	}
+	var waiting []wish
+	for _, j := range q.trials {
+		j.decide(!q.timeUp.IsZero(), q.hasNoWeeks)
+		if !q.isLearning && ctx.Err() == nil {
+			j.announce()
+		}
+		waiting = append(waiting, j.waiting()...)
+	}
+	q.tellProgress(ctx)
+	slices.SortStableFunc(waiting, func(a, b wish) int {
+		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()), int(a.tier-b.tier), a.place-b.place)
+	})
+	hasFaults := slices.ContainsFunc(waiting, wish.IsFirstRun)
+	// One run more than can be made at once is ready to begin while the last one is judged.
+	for i, meter := 0, q.trials[0].meter; i < len(waiting) && ctx.Err() == nil && q.underWay <= meter.parallel(); i++ {
+		w := waiting[i]
+		switch {
+		case w.TakesWeeks() && (q.isLearning || hasFaults && (q.options.Time > 0 || q.underWay >= meter.parallel())):
+		case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
+		case q.isLearning && w.IsFirstRun() && w.tier != plan.AtChange && (w.tier == plan.Last || w.place >= firstFaults) && q.underWay > 0:
+		default:
+			q.begin(ctx, w, waiting)
+		}
+	}
+}
+
+// begin begins a run, unless it must wait for a batch.
+func (q *queue) begin(ctx context.Context, w wish, waiting []wish) {
+	j := w.of
+	var own []verdict.Wish
+	for _, each := range waiting {
+		if each.of == j && !j.begun[each.Key] {
+			own = append(own, each.Wish)
+		}
+	}
+	in, mayBegin := j.batches.assign(w.Wish, own, q.batchesFor(j, waiting))
+	if !mayBegin {
+		return
+	}
+	if q.firstBegan.IsZero() {
+		q.firstBegan = realtime.Now()
+	}
+	if w.TakesWeeks() && q.options.Time > 0 {
+		if q.weeks == nil {
+			q.weeks, q.endWeeks = realtime.WithDeadline(ctx, max(0, q.options.Time-realtime.Since(q.options.began()))+timeForWeeks)
+		}
+		ctx = q.weeks
+	}
+	j.begun[w.Key], q.underWay = true, q.underWay+1
+	go func(t *runner, pl *plan.Plan, batches batches) {
+		run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
+			if in != nil {
+				return batches.run(ctx, in, w.Wish)
+			}
+			return t.grant(ctx, pl, w.Wish)
+		})
+		q.results <- made{w, in, run, err}
+	}(j.runner, j.plan, j.batches)
+}
+
+// batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also keeps its memory
+// while it waits.
+func (q *queue) batchesFor(j *trial, waiting []wish) int {
+	jobs, ofOthers := 0, 0
+	for _, each := range q.trials {
+		if each == j || slices.ContainsFunc(waiting, func(w wish) bool { return w.of == each && each.batches.takes(w.Wish) }) {
+			jobs++
+		}
+		if each != j {
+			ofOthers += each.batches.alive()
+		}
+	}
+	share := (min(j.meter.parallel(), runtime.GOMAXPROCS(0)) + jobs - 1) / jobs
+	if q.underWay == 0 { // nothing would free any memory
+		return share
+	}
+	return min(share, j.meter.room()-ofOthers)
+}
+
+// enoughTime returns a --time in which the faults at all changes would begin, at the pace of this try.
+func (q *queue) enoughTime() time.Duration {
+	const margin = 1.25
+	left := 0
+	for _, j := range q.trials {
+		left += len(j.leftAtChanges())
+	}
+	spent := realtime.Since(q.options.began())
+	each := spent / firstFaults // the experiments take about as long as these
+	if q.finished >= firstFaults {
+		spent = q.timeUp.Sub(q.options.began())
+		each = q.timeUp.Sub(q.firstBegan) / time.Duration(q.finished)
+	}
+	return time.Duration(math.Ceil(margin*(spent+time.Duration(left)*each).Minutes())) * time.Minute
+}

@@ -1,0 +1,132 @@
+package try
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/prepare"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/verdict"
+)
+
+// This file takes what the last try has shown, if nothing has changed since.
+
+// stamp says what a try's runs depend on.
+type stamp struct {
+	Project prepare.Stamp
+	// These are checksums: of the commands with the day, and of system.yaml without what the user accepts.
+	Commands, System string
+}
+
+// commandsOf returns stamp.Commands. All runs of a try must have the same date, or the judge would take that for a difference.
+func commandsOf(o Options, today time.Time) string {
+	return project.Checksum(fmt.Sprint(yaml.Print(yaml.Encode(o.Given)), o.Programs, o.Setup, o.Selected, o.skips(plan.Stripe), today.UTC().Format(time.DateOnly)))
+}
+
+// systemIn returns the system.yaml that a try has written into a folder, and stamp.System. It returns nil if there is none.
+func systemIn(folder string) (*scenario.System, string) {
+	system, err := project.Earlier(folder)
+	if system == nil || err != nil {
+		return nil, ""
+	}
+	bare := *system
+	bare.Accept = yaml.Map[scenario.Acceptance]{}
+	return system, project.Checksum(yaml.Print(yaml.Encode(bare)))
+}
+
+// Shown returns the accepted findings that the last try of a system's folder has shown, if the project has not changed since.
+func Shown(ctx context.Context, shared *prepare.Shared, system *scenario.System) (names []string) {
+	last, err := LastIn(system.Folder)
+	if _, now := systemIn(system.Folder); err != nil || now != last.stamp().System || !shared.Holds(ctx, last.stamp().Project, system) {
+		return nil
+	}
+	for _, s := range last.saved {
+		names = append(names, s.index.Accepted...)
+	}
+	return names
+}
+
+func (l *Last) stamp() stamp { return l.saved[0].index.Stamp }
+
+// errDiffers means that the saved experiments are of no use.
+var errDiffers = errors.New("the job does not end as in the last try, so all experiments run again")
+
+// resume takes the experiments of the last try. Only each baseline runs: what the stamp can't see may have changed, such as an
+// installed library.
+func (s *session) resume(last *Last) (learning, error) {
+	jobs, err := last.jobs(s.runner)
+	if err != nil {
+		return nil, err
+	}
+	kept := make([]verdict.Facts, len(jobs))
+	for i, old := range last.saved {
+		if kept[i], err = old.facts(); err != nil {
+			return nil, err
+		}
+	}
+	if err := removeSaved(s.options.Folder); err != nil {
+		return nil, err
+	}
+	for i := range jobs {
+		if err := s.giveFolder(jobs[i].runner, i); err != nil {
+			return nil, err
+		}
+		jobs[i].lessons.Doubts, jobs[i].isLearning = last.saved[i].index.Doubts, true
+		for key, run := range kept[i].Runs {
+			if strings.HasPrefix(key, verdict.ExperimentPrefix) && !run.IsWarm() && run.Complete && run.Problem == "" {
+				_, _ = jobs[i].saved.remember(key, func() (verdict.Observation, error) { return run, nil }) // saved.close has the error
+			}
+		}
+	}
+	return func(ctx context.Context, publish func([]learnt)) error {
+		s.options.Stage("running the job without a fault")
+		own := len(s.options.JobNames())
+		for _, part := range [][]learnt{jobs[:own], jobs[own:]} { // Stripe's jobs need not hold up the faults of the user's
+			group, during := errgroup.WithContext(ctx)
+			for i := range part {
+				group.Go(func() error { return part[i].checkBaseline(during) })
+			}
+			if err := group.Wait(); err != nil {
+				return err
+			}
+			if len(part) > 0 && part[0].runner == jobs[0].runner {
+				s.options.Say("the other runs without a fault come from the last try, as nothing has changed (--fresh makes them again)")
+				publish(handedOver(jobs[:own]))
+			} else if len(part) > 0 {
+				publish(handedOver(jobs))
+			}
+		}
+		return nil
+	}, nil
+}
+
+// checkBaseline runs the job again. It returns errDiffers unless that has the same points and the same end.
+func (t *learnt) checkBaseline(ctx context.Context) error {
+	before, e := t.system.Loaded(), t.lessons.Experiments
+	r, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, nil)
+	if err != nil && !errors.As(err, new(project.NeedsInput)) {
+		return err
+	}
+	e.Known = t.system.Knowledge(e.Baseline)
+	if err != nil || r.Problem != "" || !t.job.IsStripes() && t.system.Loaded() != before || !judge.Learn(e).EndsLikeBaseline(r.History, false) {
+		return errDiffers
+	}
+	old := plan.New(t.job, t.system.Loaded, e)
+	e.Baseline = r.History
+	if !slices.Equal(slices.Sorted(slices.Values(old.Outline())), slices.Sorted(slices.Values(plan.New(t.job, t.system.Loaded, e).Outline()))) {
+		return errDiffers
+	}
+	t.say("it %s", describeWork(old.Points))
+	t.lessons.touched = t.touchedPoints(ctx, old)
+	return nil
+}
