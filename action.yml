@@ -46,29 +46,30 @@ runs:
       run: |
         setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
         [ ! -e $setting ] || echo 0 | sudo tee $setting
-    - name: Take the base branch's points # those of the pull request may have its change already
+    - name: Fetch the base branch # try compares with it, and a shallow clone lacks it
       shell: bash
       env: {BASE: "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}"}
       run: |
-        points=lostreply-tests/points.txt
         [ -n "$BASE" ] && [ -d lostreply-tests ] || exit 0
-        git cat-file -e "$BASE" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
+        git cat-file -e "$BASE^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
           echo "::error::The base branch can't be fetched. Give actions/checkout the input fetch-depth: 0."
           exit 3
         }
-        rm -f $points
-        [ -z "$(git ls-tree "$BASE" $points)" ] || git show "$BASE:./$points" >$points
     - name: Run lostreply
       shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}
+        BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
         LOSTREPLY_TIME: ${{ inputs.time }}
         LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
       run: |
         lostreply=$GITHUB_ACTION_PATH/run.sh status=0
         [ -z "$ARGUMENTS" ] || eval "exec \"\$lostreply\" $ARGUMENTS"
         if grep -qs '^try:' lostreply-tests/system.yaml; then
-          "$lostreply" try --time "$LOSTREPLY_TIME" || status=$?
+          "$lostreply" try --time "$LOSTREPLY_TIME" ${BASE:+--base "$BASE"} || status=$?
+          if [ ! -d scenarios ] && [ -z "$(find lostreply-tests -name '*.yaml' ! -name system.yaml)" ]; then
+            exit $status # there is no test to run
+          fi
         else
           echo "::notice::lostreply-tests/system.yaml has no saved try, so only the scenarios run."
         fi

@@ -38,7 +38,7 @@ var build sync.Once
 func command(t *testing.T) string {
 	t.Helper()
 	build.Do(func() {
-		toolchain := exec.Command("go", "build", "-o", binary, "./cmd/lostreply")
+		toolchain := exec.Command("go", "build", "-ldflags=-w", "-o", binary, "./cmd/lostreply")
 		toolchain.Dir = moduleRoot(t)
 		if out, err := toolchain.CombinedOutput(); err != nil {
 			t.Fatalf("build the harness: %v\n%s", err, out)

@@ -98,7 +98,7 @@ func TestPicture(t *testing.T) {
 func standIn(t *testing.T, program string) {
 	t.Helper()
 	commands := t.TempDir()
-	toolchain := exec.Command("go", "build", "-o", filepath.Join(commands, "npm"), "./"+program)
+	toolchain := exec.Command("go", "build", "-ldflags=-w", "-o", filepath.Join(commands, "npm"), "./"+program)
 	toolchain.Dir = moduleRoot(t)
 	if out, err := toolchain.CombinedOutput(); err != nil {
 		t.Fatalf("build the stand-in: %v\n%s", err, out)

@@ -265,6 +265,9 @@ func defaultFolders() []string {
 		_, err := os.Stat(folder)
 		return err != nil
 	})
+	if tests, _ := filepath.Glob(generated + "/*.yaml"); len(folders) > 1 && slices.Equal(tests, []string{generated + "/" + scenario.SystemFile}) {
+		return folders[:1] // a try with only questions saves no test
+	}
 	if len(folders) == 0 {
 		return []string{handWritten} // so that error messages name this folder as missing
 	}

@@ -62,7 +62,7 @@ func filled(text string) history.History {
 	}
 	var h history.History
 	fill(reflect.ValueOf(&h).Elem())
-	h.Operations[0].Rewinds, h.Operations[0].Source, h.Operations[0].Shown = 0, nil, false // they are never saved
+	h.Operations[0].Rewinds, h.Operations[0].Source, h.Operations[0].Stack, h.Operations[0].Shown = 0, nil, nil, false // they are never saved
 	return h
 }
 

@@ -3,11 +3,13 @@ package prepare
 import (
 	"context"
 	"crypto/sha256"
+	"debug/elf"
 	"fmt"
 	"io"
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"lostreply/harness/realtime"
@@ -53,12 +55,23 @@ func (shared *Shared) writeContainer(ctx context.Context, to io.Writer, system *
 
 // writeSurroundings describes lostreply's binary and its variables.
 func writeSurroundings(to io.Writer) {
-	if info, err := os.Stat("/proc/self/exe"); err == nil {
-		fmt.Fprintln(to, info.Size(), info.ModTime().UTC())
-	}
+	fmt.Fprintln(to, ownBuild())
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
 		if name, _, _ := strings.Cut(variable, "="); name != "_" && name != "OLDPWD" && name != "SHLVL" { // a shell's own
 			fmt.Fprintln(to, variable)
 		}
 	}
 }
+
+// ownBuild tells this binary from any other. Its date can't: run.sh calls `go build` each time, and that touches it.
+var ownBuild = sync.OnceValue(func() string {
+	if binary, err := elf.Open("/proc/self/exe"); err == nil {
+		defer binary.Close()
+		if note := binary.Section(".note.go.buildid"); note != nil {
+			if id, err := note.Data(); err == nil {
+				return string(id)
+			}
+		}
+	}
+	return realtime.Now().String() // so nothing is taken from a cache
+})

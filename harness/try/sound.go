@@ -174,11 +174,12 @@ func (t *learner) printed(h history.History, wanted func(history.Worker) bool) s
 		fmt.Fprintf(&shown, "\n%s\n  %s", heading, strings.Join(lines, "\n  "))
 		fmt.Fprintf(&whole, "== %s\n%s\n", w.Worker, history.Colour.ReplaceAllString(strings.Join(w.Output, "\n"), ""))
 	}
-	file := filepath.Join(t.saved.path, "output.txt")
 	if whole.Len() == 0 {
 		return ""
 	}
-	err := cmp.Or(os.MkdirAll(t.saved.path, 0o700), os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600))
+	place, err := savedAt(t.options.Folder, 0)
+	file := filepath.Join(place.path, "output.txt")
+	err = cmp.Or(err, os.MkdirAll(place.path, 0o700), os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600))
 	return shown.String() + "\nThe whole output: " + cmp.Or(errorText(err), file)
 }
 

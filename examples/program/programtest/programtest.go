@@ -22,7 +22,7 @@ func Main(m *testing.M) {
 	}
 	binary = filepath.Join(directory, "program")
 	code := 1
-	if output, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
+	if output, err := exec.Command("go", "build", "-ldflags=-w", "-o", binary, ".").CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "build the command: %v\n%s", err, output)
 	} else {
 		code = m.Run()

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"lostreply/harness/try/mistake"
+	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
 
@@ -99,6 +100,30 @@ func TestAccept(t *testing.T) {
 			if v := accepting(found[0].Name); len(v.Findings()) != len(found)-1 {
 				t.Errorf("of %d findings, %s is accepted:\n%s", len(found), found[0].Name, describe(v))
 			}
+		}
+	})
+}
+
+// TestWithoutWeeks takes the runs of 32 days from each try, as --time may. What they had to decide must then be a question.
+func TestWithoutWeeks(t *testing.T) {
+	t.Parallel()
+	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
+		count := len(all.Runs)
+		maps.DeleteFunc(all.Runs, func(key string, _ verdict.Observation) bool {
+			return strings.HasPrefix(key, "repeat") && strings.Contains(key, "(true)")
+		})
+		if len(all.Runs) == count {
+			return
+		}
+		all.HasNoWeeks = true
+		v := verdict.Decide(all, nil)
+		switch {
+		case slices.ContainsFunc(v.Wishes(), verdict.Wish.TakesWeeks):
+			t.Errorf("it still wishes for weeks:\n%s", describe(v))
+		case v.Status() < verdict.Unsure:
+			t.Errorf("unfinished work raises no question:\n%s\nWith 32 days:\n%s", describe(v), describe(before))
+		case slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return verdict.IsUnfinished(f.Harm) && f.Run.Fault.Kind != plan.Slow }):
+			t.Errorf("work that has had only a day is a finding:\n%s", describe(v))
 		}
 	})
 }

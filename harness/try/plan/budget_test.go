@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -51,5 +52,21 @@ func TestMoneyIsAtStakeFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 		if points[i].stake != want {
 			t.Errorf("point %d has the stake %d, want %d", i, points[i].stake, want)
 		}
+	}
+}
+
+func TestWhatTheBaselineCallsForComesFirstAndALogLast(t *testing.T) {
+	t.Parallel()
+	at := func(name string, risk stake, turn int) Planned {
+		return Planned{Fault: Fault{FaultName: name, isCalledFor: name == SenderSlow}, Point: Point{stake: risk}, turn: turn}
+	}
+	var got []string
+	for _, p := range inTurn([]Planned{
+		at("log", otherData, 0), at("charge 3", money, 2), at("mail", aResult, 0), at("charge 2", money, 1), at("charge 1", money, 0), at(SenderSlow, otherData, 0),
+	}) {
+		got = append(got, fmt.Sprint(p.FaultName, " ", p.Tier == Last))
+	}
+	if want := []string{"sender-slow false", "charge 1 false", "charge 2 false", "mail false", "charge 3 false", "log true"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

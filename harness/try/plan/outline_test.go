@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -18,6 +19,14 @@ func TestChecksumOf(t *testing.T) {
 	} {
 		if isSame := checksumOf(long+c.one) == checksumOf(long+c.other); isSame != c.isSame {
 			t.Errorf("%q and %q: the same checksum is %v", c.one, c.other, isSame)
+		}
+	}
+}
+
+func TestChangedLines(t *testing.T) {
+	for lines, want := range map[string][]int{"a b c": nil, "a x b c": {1, 2}, "a c": {1}, "a b": {1}, "a c b": {1, 2}} {
+		if got := changedLines([]string{"a", "b", "c"}, strings.Fields(lines)); !slices.Equal(got, want) {
+			t.Errorf("from a b c to %s: the lines %v have changed, want %v", lines, got, want)
 		}
 	}
 }
