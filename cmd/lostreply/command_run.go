@@ -48,7 +48,8 @@ func (c *runCommand) Run(ctx context.Context) error {
 		progress.above(func() { reporters.addResult(r) })
 	}}
 	started := realtime.Now()
-	c.saveResults, c.trustsTry = c.Out != "", c.Repeat == 1 && !slices.ContainsFunc(c.Paths, isYAML) // who names a test wants to see it run
+	c.saveResults, c.outFolder = c.Out != "", c.Out
+	c.trustsTry = c.Repeat == 1 && !slices.ContainsFunc(c.Paths, isYAML) // who names a test wants to see it run
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
 	if errors.Is(err, context.Canceled) {

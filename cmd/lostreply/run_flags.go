@@ -28,6 +28,7 @@ type runFlags struct {
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations folder." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
 	Fresh       bool   `help:"For the tests that try has saved: run the setup although the cache has its result, and the tests of the known bugs that try has just shown."`
+	outFolder   string // see prepare.Options.Out
 	trustsTry   bool   // what try has just shown need not run again
 	saveResults bool   // --out saves the results, so they need each worker's whole output
 }
@@ -44,7 +45,7 @@ func (f *runFlags) runScenarios(
 	parallel := parallelOrDefault(f.Parallel)
 	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
-		Log: logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh),
+		Log: logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outFolder,
 	})
 	if err != nil {
 		return 0, err

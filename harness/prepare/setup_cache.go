@@ -72,8 +72,8 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	entry := &savedSetup{folder: folder}
 	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
 	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
-		os.Getenv(setupKeyVariable) == "" && projectChanged(s.System, entry.files) {
-		entry.files = filesNow(s.System)
+		os.Getenv(setupKeyVariable) == "" && shared.projectChanged(s.System, entry.files) {
+		entry.files = shared.filesNow(s.System)
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
 	}
@@ -135,14 +135,16 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 
 // listingsAbove returns a hash of the names in each folder above the system's own. A try that fails removes its folder,
 // and the next makes it again. So the times of these folders change, although the project is the same.
-func listingsAbove(system *scenario.System) map[string]string {
+func (shared *Shared) listingsAbove(system *scenario.System) map[string]string {
 	listings := map[string]string{}
 	for folder, _ := filepath.Abs(filepath.Dir(system.File)); folder != filepath.Dir(folder); {
 		folder = filepath.Dir(folder)
 		if entries, err := os.ReadDir(folder); err == nil {
 			hash := sha256.New()
 			for _, each := range entries {
-				fmt.Fprint(hash, each.Name(), "/")
+				if !shared.isOut(filepath.Join(folder, each.Name())) {
+					fmt.Fprint(hash, each.Name(), "/")
+				}
 			}
 			listings[folder] = fmt.Sprintf("%x", hash.Sum(nil))
 		}
@@ -150,10 +152,15 @@ func listingsAbove(system *scenario.System) map[string]string {
 	return listings
 }
 
+func (shared *Shared) isOut(path string) bool {
+	out, _ := filepath.Abs(shared.options.Out) // after an error, it matches nothing
+	return shared.options.Out != "" && path == out
+}
+
 // projectChanged reports whether a file was changed, added or removed: in the folder of a program, or in
 // the Git repository around it. The system's own folder is left out, as try writes there.
-func projectChanged(system *scenario.System, since files) bool {
-	listings := listingsAbove(system)
+func (shared *Shared) projectChanged(system *scenario.System, since files) bool {
+	listings := shared.listingsAbove(system)
 	own, _ := filepath.Abs(filepath.Dir(system.File))
 	var projects []string
 	for _, program := range system.Programs.Entries {
@@ -169,7 +176,7 @@ func projectChanged(system *scenario.System, since files) bool {
 	return slices.ContainsFunc(slices.Compact(projects), func(project string) bool {
 		// The slash makes it follow a link.
 		return filepath.WalkDir(project+"/", func(path string, entry fs.DirEntry, err error) error {
-			if errors.Is(err, fs.ErrPermission) || err == nil && entry.IsDir() && (path == own || entry.Name() == ".git") {
+			if errors.Is(err, fs.ErrPermission) || err == nil && entry.IsDir() && (path == own || shared.isOut(path) || entry.Name() == ".git") {
 				return fs.SkipDir
 			}
 			if names, isAbove := listings[filepath.Clean(path)]; isAbove && names == since.Listings[filepath.Clean(path)] {

@@ -46,6 +46,8 @@ type Options struct {
 	SaveResults bool
 	// SetupCache says whether the results of setup programs are kept between commands.
 	SetupCache SetupCache
+	// Out is a folder for the command's results, or empty. Writing there is no change of the project.
+	Out string
 	// Log gets a line for each slow operation, and for warnings. It may be nil.
 	Log func(line string)
 	// Progress gets a line that replaces the last one while an image is unpacked or a setup program runs, and then "". It may be nil.

@@ -29,7 +29,9 @@ type files struct {
 	Listings map[string]string // see listingsAbove
 }
 
-func filesNow(system *scenario.System) files { return files{realtime.Now(), listingsAbove(system)} }
+func (shared *Shared) filesNow(system *scenario.System) files {
+	return files{realtime.Now(), shared.listingsAbove(system)}
+}
 
 // StampOf returns the present state of the project that a system describes.
 func (shared *Shared) StampOf(ctx context.Context, system *scenario.System) Stamp {
@@ -38,12 +40,12 @@ func (shared *Shared) StampOf(ctx context.Context, system *scenario.System) Stam
 		shared.writeContainer(ctx, hash, system, name)
 	}
 	writeSurroundings(hash)
-	return Stamp{filesNow(system), fmt.Sprintf("%x", hash.Sum(nil))}
+	return Stamp{shared.filesNow(system), fmt.Sprintf("%x", hash.Sum(nil))}
 }
 
 // Holds reports whether a project is still as it was. It looks at each file, which takes about a second for 100,000.
 func (shared *Shared) Holds(ctx context.Context, stamp Stamp, system *scenario.System) bool {
-	return stamp.Checksum == shared.StampOf(ctx, system).Checksum && !projectChanged(system, stamp.files)
+	return stamp.Checksum == shared.StampOf(ctx, system).Checksum && !shared.projectChanged(system, stamp.files)
 }
 
 // writeContainer describes the image of a program, if it has one.

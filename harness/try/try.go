@@ -236,11 +236,11 @@ func (s *session) learn(ctx context.Context, publish func([]learnt)) error {
 		return err
 	}
 	hasIDs := false
-	for i := range jobs {
+	for i, name := range s.options.JobNames() {
 		job := &jobs[i]
 		job.stage = experimenting
 		known, finished := handedOver(jobs), make(chan error)
-		go func() { finished <- learners[job.job.Name].finish(ctx, &job.lessons) }()
+		go func() { finished <- learners[name].finish(ctx, &job.lessons) }()
 		if !hasIDs {
 			publish(known)
 		}
