@@ -41,6 +41,8 @@ const (
 	silenceDivisor = 8
 	// A server that is late wakes when this share of the time up to a worker's deadline is left.
 	marginDivisor = 16
+	// The timers of one server that lie this near fire together. MongoDB has some twenty that tick each second.
+	nearby = int64(5 * time.Millisecond)
 )
 
 // latest returns the time up to which the clock may move before a timer must fire.
@@ -82,9 +84,17 @@ func (tr *tracer) move(c command) {
 // wakeNext moves the clock, and wakes one thread at most. The next has to wait until all are blocked again, so that each
 // sees what the earlier ones have done.
 func (tr *tracer) wakeNext(l *look) {
-	first, target := tr.firstTimer(), l.Value
+	first, target, together := tr.firstTimer(), l.Value, int64(0)
+	for ti := range tr.armedTimers {
+		if ti.owner == first.owner && ti.deadline <= first.deadline+nearby {
+			together = max(together, ti.deadline)
+		}
+	}
 	for ti := range tr.armedTimers {
 		latest := ti.latest(l.Move.Exact)
+		if ti.owner == first.owner && ti.owner.role == Server {
+			latest = max(latest, together)
+		}
 		if ti.owner.role == Worker && first.owner.role == Server {
 			// This may be the timeout for a reply that the server's timer brings. So the server is never late up to it.
 			latest = max(first.deadline, latest-(latest-tr.page.monotonic.Load())/marginDivisor)

@@ -49,7 +49,9 @@ func (s *server) Restart(ctx context.Context) error {
 	err = s.Launch(ctx, nil, program, "--dbpath", "data", "--replSet", replicaSet, "--bind_ip", member, "--nounixsocket", "--quiet",
 		"--oplogSize", "990", "--wiredTigerCacheSizeGB", "0.25", "--wiredTigerEngineConfigString", "log=(prealloc=false,file_max=2MB),eviction=(threads_min=1,threads_max=1)",
 		"--journalCommitInterval", "500", "--setParameter", "enableFlowControl=false", // each timer costs
-		"--setParameter", "diagnosticDataCollectionEnabled=false", "--setParameter", "writePeriodicNoops=false")
+		"--setParameter", "diagnosticDataCollectionEnabled=false", "--setParameter", "writePeriodicNoops=false",
+		// Each pause would end with a checkpoint, and with a write of all sessions. The journal is enough for a crash.
+		"--syncdelay", "0", "--setParameter", "disableLogicalSessionCacheRefresh=true")
 	for err == nil {
 		if err = s.spec.Time.Pass(ctx, startPause, false); err != nil {
 			break
