@@ -147,8 +147,8 @@ func (j *trial) waiting() (all []wish) {
 		counts[p.Tier]++
 	}
 	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
-		each, isFault := places[w.Key]
-		if w.IsFirstRun() && !isFault { // it has no fault, such as the run with equal amounts
+		each := places[w.Key]
+		if w.CanWait {
 			each.place = firstFaults
 		}
 		each.Wish, each.of = w, j

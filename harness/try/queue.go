@@ -25,7 +25,7 @@ import (
 // its key, and so it counts for the new plan too.
 
 const (
-	// firstFaults is how many faults of a job may take turns from the experiments that are left.
+	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows these down.
 	firstFaults = 10
 	// timeForWeeks is what the runs of 32 days get beyond --time.
 	timeForWeeks = 2 * time.Minute
@@ -59,6 +59,14 @@ type wish struct {
 	// place counts the job's faults that come before it in its tier.
 	tier  plan.Tier
 	place int
+}
+
+// isUrgent reports whether a run that was made waits for it.
+func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.TakesWeeks() }
+
+// isAmongFirst reports whether the user waits for it more than for the rest.
+func (w wish) isAmongFirst() bool {
+	return w.isUrgent() || w.tier == plan.AtChange || w.tier != plan.Last && w.place < firstFaults
 }
 
 // made is the result of a wish.
@@ -176,24 +184,24 @@ func (q *queue) advance(ctx context.Context) {
 	}
 	q.tellProgress(ctx)
 	slices.SortStableFunc(waiting, func(a, b wish) int {
-		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()), int(a.tier-b.tier), a.place-b.place)
+		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(b.isUrgent(), a.isUrgent()), int(a.tier-b.tier), a.place-b.place)
 	})
-	hasFaults := slices.ContainsFunc(waiting, wish.IsFirstRun)
+	hasFaults, isHeldUp := slices.ContainsFunc(waiting, wish.IsFirstRun), false
 	// One run more than can be made at once is ready to begin while the last one is judged.
 	for i, meter := 0, q.trials[0].meter; i < len(waiting) && ctx.Err() == nil && q.underWay <= meter.parallel(); i++ {
 		w := waiting[i]
 		switch {
 		case w.TakesWeeks() && (q.isLearning || hasFaults && (q.options.Time > 0 || q.underWay >= meter.parallel())):
 		case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
-		case q.isLearning && w.IsFirstRun() && w.tier != plan.AtChange && (w.tier == plan.Last || w.place >= firstFaults) && q.underWay > 0:
-		default:
-			q.begin(ctx, w, waiting)
+		case !w.isAmongFirst() && (q.isLearning && q.underWay > 0 || isHeldUp && q.underWay >= runtime.GOMAXPROCS(0)):
+		case !q.begin(ctx, w, waiting):
+			isHeldUp = isHeldUp || w.IsFirstRun() && w.isAmongFirst()
 		}
 	}
 }
 
-// begin begins a run, unless it must wait for a batch.
-func (q *queue) begin(ctx context.Context, w wish, waiting []wish) {
+// begin begins a run. It returns false if that must wait for a batch.
+func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	j := w.of
 	var own []verdict.Wish
 	for _, each := range waiting {
@@ -203,7 +211,7 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) {
 	}
 	in, mayBegin := j.batches.assign(w.Wish, own, q.batchesFor(j, waiting))
 	if !mayBegin {
-		return
+		return false
 	}
 	if q.firstBegan.IsZero() {
 		q.firstBegan = realtime.Now()
@@ -224,6 +232,7 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) {
 		})
 		q.results <- made{w, in, run, err}
 	}(j.runner, j.plan, j.batches)
+	return true
 }
 
 // batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also keeps its memory

@@ -37,7 +37,9 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 	for {
 		found, isSettled := d.findingsOf(all), true
 		for i, f := range found {
-			mayBeToldBetter := slices.ContainsFunc(d.Faults, func(other Fault) bool { return !judged[other.Key] && other.Order < f.Run.Fault.Order })
+			mayBeToldBetter := slices.ContainsFunc(d.Faults, func(other Fault) bool {
+				return !judged[other.Key] && other.Kind != "" && other.Order < f.Run.Fault.Order
+			})
 			if mayBeToldBetter || d.cache.results["test of "+f.Run.id()].lacks != nil {
 				continue
 			}

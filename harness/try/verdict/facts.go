@@ -139,6 +139,8 @@ type Wish struct {
 	plan.Variant
 	// IsRedone is true if it replaces a warm run that has failed a guard.
 	IsRedone bool
+	// CanWait is true if it only serves to judge a run without a fault, such as that with two jobs.
+	CanWait bool
 }
 
 // IsFirstRun reports whether it asks for a fault that has had no run so far.

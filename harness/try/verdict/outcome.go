@@ -70,7 +70,11 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 			first = coldRun(f)
 		}
 		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}}} {
+			before := len(d.wishes)
 			o, isFinal := d.outcomeOf(f, w)
+			for i := before; i < len(d.wishes); i++ {
+				d.wishes[i].CanWait = f.Kind == ""
+			}
 			if isFinal && o.IsWarm() && (o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
 				d.wish(coldRun(f))
 				break

@@ -185,8 +185,10 @@ func (d *decider) run(w Wish) (_ Observation, found bool) {
 }
 
 func (d *decider) wish(w Wish) {
-	if !slices.ContainsFunc(d.wishes, func(other Wish) bool { return other.Key == w.Key }) {
+	if at := slices.IndexFunc(d.wishes, func(other Wish) bool { return other.Key == w.Key }); at < 0 {
 		d.wishes = append(d.wishes, w)
+	} else {
+		d.wishes[at].CanWait = false
 	}
 }
 
