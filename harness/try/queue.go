@@ -36,11 +36,11 @@ type learning func(ctx context.Context, publish func([]learnt)) error
 
 // queue makes the runs that the verdicts wish for. One goroutine uses it.
 type queue struct {
-	options    Options
-	trials     []*trial
-	isLearning bool
-	results    chan made
-	underWay   int
+	options          Options
+	trials           []*trial
+	isLearning       bool
+	results          chan made
+	underWay, urgent int // runs, and those among them for which wish.isUrgent holds
 	// telling has the goroutines that word findings. They need a run for the lines, and the faults go on meanwhile.
 	telling sync.WaitGroup
 
@@ -149,6 +149,9 @@ func (q *queue) take(result made) error {
 	if q.underWay, j.isDecided = q.underWay-1, false; result.in != nil {
 		j.batches.release(result.in)
 	}
+	if result.isUrgent() {
+		q.urgent--
+	}
 	switch {
 	case result.err == nil:
 		if j.runs[result.Key] = result.run; result.IsFirstRun() {
@@ -191,7 +194,7 @@ func (q *queue) advance(ctx context.Context) {
 	for i, meter := 0, q.trials[0].meter; i < len(waiting) && ctx.Err() == nil && q.underWay <= meter.parallel(); i++ {
 		w := waiting[i]
 		switch {
-		case w.TakesWeeks() && (q.isLearning || hasFaults && (q.options.Time > 0 || q.underWay >= meter.parallel())):
+		case w.TakesWeeks() && (q.isLearning || q.urgent > 0 || hasFaults && (q.options.Time > 0 || q.underWay >= meter.parallel())):
 		case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
 		case !w.isAmongFirst() && (q.isLearning && q.underWay > 0 || isHeldUp && q.underWay >= runtime.GOMAXPROCS(0)):
 		case !q.begin(ctx, w, waiting):
@@ -223,6 +226,9 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 		ctx = q.weeks
 	}
 	j.begun[w.Key], q.underWay = true, q.underWay+1
+	if w.isUrgent() {
+		q.urgent++
+	}
 	go func(t *runner, pl *plan.Plan, batches batches) {
 		run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
 			if in != nil {

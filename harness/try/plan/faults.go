@@ -539,10 +539,14 @@ func (pl *Plan) placeFaults() (all []Planned) {
 			first = at
 		}
 		turns[own[0].Place]++
-		for i, p := range slices.Concat(own[first:best], own[:first], own[best:]) {
+		own = slices.Concat(own[first:best], own[:first], own[best:])
+		for i, p := range own {
 			if f.isRedundant(p, points) {
-				p.dullness += dull
+				own[i].dullness += dull
 			}
+		}
+		slices.SortStableFunc(own, func(a, b Point) int { return cmp.Or(a.dullness/dull-b.dullness/dull, int(b.stake-a.stake)) })
+		for i, p := range own {
 			all = append(all, Planned{Fault: f, Point: p, of: pl, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
 				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
 			})})

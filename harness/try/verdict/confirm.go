@@ -37,8 +37,11 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 	for {
 		found, isSettled := d.findingsOf(all), true
 		for i, f := range found {
-			mayBeToldBetter := slices.ContainsFunc(d.Faults, func(other Fault) bool {
-				return !judged[other.Key] && other.Kind != "" && other.Order < f.Run.Fault.Order
+			// A repeat is not spent on a run that may soon be replaced. But it waits for no fault that is tried after its own.
+			earlier := d.Faults[:slices.IndexFunc(d.Faults, func(each Fault) bool { return each.Key == f.Run.Fault.Key })]
+			mayBeToldBetter := slices.ContainsFunc(earlier, func(other Fault) bool {
+				_, hasRun := d.Runs[other.Key]
+				return !judged[other.Key] && !hasRun && other.Kind != "" && other.Order < f.Run.Fault.Order
 			})
 			if mayBeToldBetter || d.cache.results["test of "+f.Run.id()].lacks != nil {
 				continue
