@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/history"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -40,8 +39,11 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 		}
 	}
 	note := fmt.Sprintf("%s is accepted (%s)", s.Finding.Name, known.Reason)
-	isGuard := s.Case == "phase="+string(history.Request) // it only catches a wrong fix, so it passes with the bug too
-	if r.Known = s.Finding.Name; !slices.ContainsFunc(r.Entries, didNotPass) && !isGuard {
+	switch r.Known = s.Finding.Name; {
+	case slices.ContainsFunc(r.Entries, didNotPass):
+	case s.IsGuard():
+		note = "this case only guards against a wrong fix of " + s.Finding.Name
+	default:
 		note, r.IsGone = scenario.HowToForget(s.Finding.Name), true
 	}
 	for i, entry := range r.Entries {

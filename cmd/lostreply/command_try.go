@@ -418,7 +418,7 @@ func printSummary(r tell.Report, variant string, verbose bool) {
 	case r.Judged == 0:
 		fmt.Println("NO VERDICT: no fault was judged")
 	case r.Status != verdict.Passed || len(r.Unused) > 0:
-		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried)
+		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried+r.BeyondLimit)
 	case r.BeyondLimit > 0:
 		fmt.Printf("%s with %d of %d faults\n", passed, r.Judged, r.Tried+r.BeyondLimit)
 	default:

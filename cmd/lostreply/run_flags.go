@@ -52,7 +52,7 @@ func (f *runFlags) runScenarios(
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if f.trustsTry && !f.Fresh && !f.Keep && f.Variant == "" {
-		markShown(ctx, shared, chosen.scenarios)
+		try.MarkShown(ctx, shared, chosen.scenarios)
 	}
 	if err := shared.Prepare(ctx, slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool { return s.WasShown })); err != nil {
 		if ctx.Err() != nil {
@@ -71,17 +71,6 @@ func (f *runFlags) runScenarios(
 
 func setupCache(fresh bool) prepare.SetupCache {
 	return map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
-}
-
-// markShown sets Scenario.WasShown.
-func markShown(ctx context.Context, shared *prepare.Shared, scenarios []*scenario.Scenario) {
-	shown := map[*scenario.System][]string{}
-	for _, s := range slices.DeleteFunc(slices.Clone(scenarios), func(s *scenario.Scenario) bool { return !s.IsAccepted() }) {
-		if _, isKnown := shown[s.System]; !isKnown {
-			shown[s.System] = try.Shown(ctx, shared, s.System)
-		}
-		s.WasShown = slices.Contains(shown[s.System], s.Finding.Name)
-	}
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.

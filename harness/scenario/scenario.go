@@ -75,6 +75,9 @@ type Finding struct {
 	Values     []string `key:"values" doc:"The columns, tables and keys whose values are told, such as orders.status."`
 }
 
+// IsGuard reports whether it is the case of a finding's test that only catches a wrong fix. That passes with the bug too.
+func (s *Scenario) IsGuard() bool { return s.Finding != nil && s.Case == "phase=request" }
+
 // IsAccepted reports whether it is the test of a finding that the user accepts.
 func (s *Scenario) IsAccepted() bool {
 	if s.Finding == nil {

@@ -37,10 +37,10 @@ func Supports(executable string) bool {
 }
 
 // code matches the source files of the usual languages, also of those without a preload.
-var code = regexp.MustCompile(`\.([cm]?[jt]sx?|py|rb|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`)
+var code = regexp.MustCompile(`\.([cm]?[jt]sx?|py|rb|rake|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`)
 
-// IsCode reports whether a file may be on a stack.
-func IsCode(file string) bool { return code.MatchString(file) }
+// IsCode reports whether a file may be on a stack. One without an extension may be a script, or a submodule.
+func IsCode(file string) bool { return code.MatchString(file) || path.Ext(file) == "" }
 
 // withPreloads returns an environment in which each language loads its preload from a folder.
 func withPreloads(environment []string, folder string) []string {

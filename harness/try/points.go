@@ -74,7 +74,7 @@ func (t *runner) outlineChanges(pl *plan.Plan) (c changes) {
 
 // touchedPoints returns changes.Touched. A new `catch` changes no point, but it is in a file on the point's stack.
 func (t *runner) touchedPoints(ctx context.Context, pl *plan.Plan) (ids []int) {
-	if !t.git.HasCode() || !t.hasTriedBefore() {
+	if len(t.git.Files) == 0 || !t.hasTriedBefore() {
 		return nil
 	}
 	var located source.Run

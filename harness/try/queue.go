@@ -194,7 +194,7 @@ func (q *queue) advance(ctx context.Context) {
 	for i, meter := 0, q.trials[0].meter; i < len(waiting) && ctx.Err() == nil && q.underWay <= meter.parallel(); i++ {
 		w := waiting[i]
 		switch {
-		case w.TakesWeeks() && (q.isLearning || q.urgent > 0 || hasFaults && (q.options.Time > 0 || q.underWay >= meter.parallel())):
+		case w.TakesWeeks() && (q.isLearning || q.urgent > 0 || hasFaults):
 		case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
 		case !w.isAmongFirst() && (q.isLearning && q.underWay > 0 || isHeldUp && q.underWay >= runtime.GOMAXPROCS(0)):
 		case !q.begin(ctx, w, waiting):

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/try/plan"
@@ -26,6 +27,7 @@ type stamp struct {
 	Project prepare.Stamp
 	// These are checksums: of the commands with the day, and of system.yaml without what the user accepts.
 	Commands, System string
+	Ended            time.Time
 }
 
 // commandsOf returns stamp.Commands. All runs of a try must have the same date, or the judge would take that for a difference.
@@ -44,10 +46,28 @@ func systemIn(folder string) (*scenario.System, string) {
 	return system, project.Checksum(yaml.Print(yaml.Encode(bare)))
 }
 
-// Shown returns the accepted findings that the last try of a system's folder has shown, if the project has not changed since.
-func Shown(ctx context.Context, shared *prepare.Shared, system *scenario.System) (names []string) {
+// justNow is how long a try's result stands for the tests of its known bugs. No baseline runs then, to show a change outside the project.
+const justNow = 5 * time.Minute
+
+// MarkShown sets Scenario.WasShown for the tests whose accepted finding a try has just shown. A test that the user has changed may
+// check more, and so does the case that guards against a wrong fix. Those run.
+func MarkShown(ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario) {
+	shown := map[*scenario.System][]string{}
+	for _, s := range tests {
+		if !s.IsAccepted() || s.IsGuard() || !project.IsAsWritten(s.File) {
+			continue
+		}
+		if _, isKnown := shown[s.System]; !isKnown {
+			shown[s.System] = justShown(ctx, shared, s.System)
+		}
+		s.WasShown = slices.Contains(shown[s.System], s.Finding.Name)
+	}
+}
+
+func justShown(ctx context.Context, shared *prepare.Shared, system *scenario.System) (names []string) {
 	last, err := LastIn(system.Folder)
-	if _, now := systemIn(system.Folder); err != nil || now != last.stamp().System || !shared.Holds(ctx, last.stamp().Project, system) {
+	if _, now := systemIn(system.Folder); err != nil || now != last.stamp().System || realtime.Since(last.stamp().Ended) > justNow ||
+		!shared.Holds(ctx, last.stamp().Project, system) {
 		return nil
 	}
 	for _, s := range last.saved {
@@ -61,8 +81,8 @@ func (l *Last) stamp() stamp { return l.saved[0].index.Stamp }
 // errDiffers means that the saved experiments are of no use.
 var errDiffers = errors.New("the job does not end as in the last try, so all experiments run again")
 
-// resume takes the experiments of the last try. Only each baseline runs: what the stamp can't see may have changed, such as an
-// installed library.
+// resume takes the experiments of the last try. What the stamp can't see may have changed, such as an installed library. So each
+// baseline runs, and so does the run with two jobs, which is a test too.
 func (s *session) resume(last *Last) (learning, error) {
 	jobs, err := last.jobs(s.runner)
 	if err != nil {
@@ -94,13 +114,15 @@ func (s *session) resume(last *Last) (learning, error) {
 		for _, part := range [][]learnt{jobs[:own], jobs[own:]} { // Stripe's jobs need not hold up the faults of the user's
 			group, during := errgroup.WithContext(ctx)
 			for i := range part {
+				e := part[i].lessons.Experiments
 				group.Go(func() error { return part[i].checkBaseline(during) })
+				group.Go(func() error { return part[i].checkTwoJobs(during, e) })
 			}
 			if err := group.Wait(); err != nil {
 				return err
 			}
 			if len(part) > 0 && part[0].runner == jobs[0].runner {
-				s.options.Say("the other runs without a fault come from the last try, as nothing has changed (--fresh makes them again)")
+				s.options.Say("the other runs without a fault come from the last try, as the project has not changed (--fresh makes them again)")
 				publish(handedOver(jobs[:own]))
 			} else if len(part) > 0 {
 				publish(handedOver(jobs))
@@ -128,5 +150,20 @@ func (t *learnt) checkBaseline(ctx context.Context) error {
 	}
 	t.say("it %s", describeWork(old.Points))
 	t.lessons.touched = t.touchedPoints(ctx, old)
+	return nil
+}
+
+// checkTwoJobs is checkBaseline for the run with two jobs, if there is one.
+func (t *runner) checkTwoJobs(ctx context.Context, e judge.Experiments) error {
+	if len(e.Two.Workers) == 0 {
+		return nil
+	}
+	r, err := t.runValue(ctx, (*plan.Script).OpenTwo, nil)
+	if err != nil && !errors.As(err, new(project.NeedsInput)) {
+		return err
+	}
+	if e.Known = t.system.Knowledge(e.Baseline); err != nil || r.Problem != "" || !judge.Learn(e).EndsLikeBaseline(r.History, true) {
+		return errDiffers
+	}
 	return nil
 }

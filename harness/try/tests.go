@@ -1,9 +1,7 @@
 package try
 
 import (
-	"bytes"
 	"cmp"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -147,17 +145,18 @@ func (t *trial) saveTests() (files []string, err error) {
 	}
 	for _, old := range t.system.Folder.Findings(t.system.Loaded()) { // a refactoring may have moved an accepted bug
 		_, isAccepted := t.facts.Known[old.Finding.Name]
-		hasPoint := t.hasPointOf(old)
+		at := lastBreakpoint(old)
+		hasPoint := at.Event.Value == "" || pl.Reaches(at.Event.Value, at.Nth)
 		if !isAccepted || t.options.Shards > 0 || hasPoint && len(t.changes.Unsaved) == 0 {
 			continue
 		}
-		if test, isShown := verdict.TestOfAccepted(t.facts, v, old.Finding.Name); isShown {
-			before, _ := os.ReadFile(old.File) // it was just read
-			t.system.Folder.Remove(old.ID.Value)
-			if _, err := saveFinding(verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}}, old.ID.Value); err != nil {
+		if test, isShown := verdict.TestOfAccepted(t.facts, v, old.Finding.Name, at.Event.Value); isShown {
+			isNew, err := t.system.Folder.Rewrite(old.ID.Value, func() (string, error) {
+				return saveFinding(verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}}, old.ID.Value)
+			})
+			if err != nil {
 				return nil, err
-			}
-			if after, _ := os.ReadFile(old.File); !bytes.Equal(before, after) {
+			} else if isNew {
 				t.say("the job has changed, so %s is written again", old.File)
 			}
 		} else if !hasPoint && t.system.Folder.Remove(old.ID.Value) {
@@ -178,14 +177,14 @@ func (t *trial) saveTests() (files []string, err error) {
 	return files, err
 }
 
-// hasPointOf reports whether the job still reaches the last breakpoint of a test, if that has any.
-func (t *trial) hasPointOf(test *scenario.Scenario) bool {
+// lastBreakpoint returns the zero value for a test that has none.
+func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
 	for _, each := range slices.Backward(test.Steps) {
 		if at, ok := each.Action.(*step.Breakpoint); ok {
-			return t.plan.Reaches(at.Event.Value, at.Nth)
+			return *at
 		}
 	}
-	return true
+	return step.Breakpoint{}
 }
 
 // harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.

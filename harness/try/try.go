@@ -360,6 +360,7 @@ func (s *session) tryAll(ctx context.Context, learn learning) (tell.Report, erro
 		err = errors.Join(err, s.system.Folder.KeepOrder())
 		_, s.stamp.System = systemIn(s.options.Folder)
 		index.Stamp = s.stamp
+		index.Stamp.Ended = realtime.Now()
 		index.Answered = slices.DeleteFunc(sortedKeys(s.options.Answers), func(key string) bool { return !s.system.HasUsed(key) })
 	}
 	for _, each := range trials {

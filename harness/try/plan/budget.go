@@ -76,7 +76,8 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 			// The write of a transaction only lasts with its commit.
 			goesOn := p.IsCall() || p.Place == inTransaction && direction > 0
 			for at := i + direction; goesOn && at >= 0 && at < len(points); at += direction {
-				if other := &points[at]; other.Place != atStoreRead && other.WorkerID == p.WorkerID && other.JobRequest == p.JobRequest {
+				if other := &points[at]; other.Place != atStoreRead && other.WorkerID == p.WorkerID && other.JobRequest == p.JobRequest &&
+					(p.IsCall() || other.To == p.To) {
 					other.stake, goesOn = max(other.stake, own), other.Place != AtWrite
 				}
 			}
@@ -94,7 +95,8 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 // stakeAt returns what the operation of a point changes itself.
 func (pl *Plan) stakeAt(p Point) stake {
 	switch {
-	case p.IsCall() && pl.model().HasAmounts(p.Event):
+	case p.IsCall() && pl.model().HasAmounts(p.Event),
+		slices.ContainsFunc(p.Writes, func(table string) bool { return pl.model().HasAmounts(p.To + "." + table) }):
 		return money
 	case p.IsCall() || p.takesJob || p.endsPolling || p.Handling != "" ||
 		slices.ContainsFunc(p.Writes, func(table string) bool { return pl.model().MayBeResult(p.To + "." + table) }):

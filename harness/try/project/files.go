@@ -114,6 +114,12 @@ func isOurs(text []byte) bool {
 	return found != nil && signed(string(text[:found[0]]), string(text[found[1]:])) == string(text)
 }
 
+// IsAsWritten reports whether try has written a test, and the user has not changed it.
+func IsAsWritten(file string) bool {
+	text, err := os.ReadFile(file)
+	return err == nil && isOurs(text)
+}
+
 // faultSteps matches the steps that say where a scenario has its fault, and which that is.
 var faultSteps = regexp.MustCompile(`\n  - breakpoint: .*(\n  - wait: .*)?\n  - \w+`)
 
@@ -144,10 +150,21 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 	}
 }
 
+// Rewrite lets save replace the test with a name, whatever its fault. It reports whether the new one does or checks anything else. If not, the
+// old one stays.
+func (f *Folder) Rewrite(name string, save func() (file string, _ error)) (isNew bool, _ error) {
+	before, _ := os.ReadFile(f.FileOf(name)) // without it, the test is new
+	f.Remove(name)
+	file, err := save()
+	if after, _ := os.ReadFile(file); err != nil || essenceOf(string(before)) != essenceOf(string(after)) {
+		return true, err
+	}
+	return false, os.WriteFile(file, before, 0o644)
+}
+
 // Remove removes the test with a name, unless the user has changed it. It reports whether it has.
 func (f *Folder) Remove(name string) bool {
-	text, err := os.ReadFile(f.FileOf(name))
-	return err == nil && isOurs(text) && os.Remove(f.FileOf(name)) == nil
+	return IsAsWritten(f.FileOf(name)) && os.Remove(f.FileOf(name)) == nil
 }
 
 // Findings returns the tests of findings that are as an earlier try has written them. It has one case of each file.

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
+	"lostreply/harness/input"
 	"lostreply/harness/source"
 )
 
@@ -72,12 +74,25 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 // HasCode reports whether a source file has changed.
 func (c Changes) HasCode() bool { return slices.ContainsFunc(c.Files, source.IsCode) }
 
-// Touch reports whether a change may be on a stack: see source.Run.StackOf. If the stack is not known, or has a file that git
-// does not track, such as a bundle, then any source file may be.
+// Touch reports whether a change is in a file of a stack, or in one that such a file imports: a context manager or the builder of a key
+// is on no stack. If the stack is not known, or has a file that git does not track, such as a bundle, then any source file counts.
+// For the stack, see source.Run.StackOf.
 func (c Changes) Touch(stack []string) bool {
 	return c.HasCode() && len(stack) == 0 || slices.ContainsFunc(stack, func(file string) bool {
 		_, isTracked := slices.BinarySearch(c.tracked, realPath(file))
-		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode()
+		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode() || c.areImportedBy(file)
+	})
+}
+
+// areImportedBy reports whether a file has an import that names one of the changed source files. It may mean another of that name.
+func (c Changes) areImportedBy(file string) bool {
+	text, _ := input.ReadFile(file) // one that can't be read is not tracked either
+	return slices.ContainsFunc(c.Files, func(changed string) bool {
+		name, _, _ := strings.Cut(filepath.Base(changed), ".")
+		if name == "index" || name == "__init__" {
+			name = filepath.Base(filepath.Dir(changed))
+		}
+		return source.IsCode(changed) && regexp.MustCompile(`\b(import|from|require\w*)\b.*\b`+regexp.QuoteMeta(name)+`\b`).Match(text)
 	})
 }
 

@@ -119,7 +119,7 @@ func (r *Report) Verdict() string {
 	case r.Judged == 0:
 		return "There is no verdict, as no fault was judged."
 	case !r.isComplete():
-		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned)
+		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned+r.BeyondLimit)
 	case len(r.Known) > 0:
 		return fmt.Sprintf("Nothing new was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
 	case r.BeyondLimit > 0:

@@ -78,14 +78,18 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	return all
 }
 
-// TestOfAccepted returns a test for an accepted finding, from a run that has shown it.
-func TestOfAccepted(facts Facts, v Verdict, name string) (_ Test, found bool) {
+// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at an event.
+func TestOfAccepted(facts Facts, v Verdict, name, event string) (_ Test, found bool) {
+	showing := slices.DeleteFunc(v.Outcomes(), func(o Outcome) bool {
+		return len(o.Open()) > 0 || !slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })
+	})
+	if there := slices.DeleteFunc(slices.Clone(showing), func(o Outcome) bool { return o.Fault.Event != event }); len(there) > 0 {
+		showing = there
+	}
 	facts.Known = nil
 	d := newDecider(facts, nil)
 	all := d.findingsOf(slices.DeleteFunc(d.judgeAll(), func(bare Outcome) bool {
-		return !slices.ContainsFunc(v.outcomes, func(o Outcome) bool {
-			return o.Key == bare.Key && len(o.Open()) == 0 && slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })
-		})
+		return !slices.ContainsFunc(showing, func(o Outcome) bool { return o.Key == bare.Key })
 	}))
 	if len(all) == 0 {
 		return Test{}, false
