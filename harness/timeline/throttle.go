@@ -43,7 +43,12 @@ func (th *Throttle) Note(e history.Event, countsReads bool) {
 		th.workers = map[history.WorkerID]*burst{}
 	}
 	b := th.workers[e.WorkerID]
-	if b == nil || e.Time > b.at+b.delay+minDelay || len(b.texts) > maxTexts {
+	// A poll that blocks is a pause. But the time that a server takes to refuse is none: MongoDB needs a millisecond or more.
+	resumed := e.Time
+	if e.ErrorCode != "" {
+		resumed = e.Request.Time
+	}
+	if b == nil || resumed > b.at+b.delay+minDelay || len(b.texts) > maxTexts {
 		b = &burst{}
 		th.workers[e.WorkerID] = b
 	}
