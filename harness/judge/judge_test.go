@@ -25,6 +25,7 @@ import (
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
 //	request STATUS [ROUTE] is a request of the job's sender; "again STATUS" is a copy of the last one
+//	rival STATUS [ROUTE]   is the request of a second job's sender
 //	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
@@ -63,12 +64,15 @@ func historyOf(t *testing.T, date, script string) history.History {
 			h.Workers[len(h.Workers)-1].Ending = map[string]string{"crash": "exit 1", "exit": "exit 0"}[first]
 		case "step":
 			h.Steps = append(h.Steps, history.Step{Kind: second, Text: rest, After: sequence})
-		case "request", "again":
+		case "request", "again", "rival":
 			if first == "request" {
 				sendings++
 			}
 			op := add(history.Operation{Kind: history.PeerCall, Sending: sendings})
-			op.WorkerID = h.Workers[0].WorkerID
+			if op.WorkerID = h.Workers[0].WorkerID; first == "rival" {
+				op.Worker = "job-2"
+				h.Workers = append(h.Workers, history.Worker{WorkerID: op.WorkerID, Program: "job"})
+			}
 			op.Verb, op.Object, _ = strings.Cut(rest, " ")
 			_, _ = fmt.Sscan(second, &op.Status)
 		case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
@@ -688,6 +692,16 @@ func TestOrders(t *testing.T) {
 		if got := verdict(found); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestOfTwoJobsOneIsRefusedAndBothAreDone(t *testing.T) {
+	t.Parallel()
+	const first, second = `request 200 POST /pay; POST bank.pay {"amount": 4900};`, `POST /pay; POST bank.pay {"amount": 5300}`
+	both := first + "rival 200 " + second
+	found := trial{baseline: first, two: both, other: first}.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", first+"rival 400 "+second), Test: Race})
+	if got, want := verdict(found), "LOST: the client is told 400, but there are 2 calls"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

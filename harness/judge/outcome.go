@@ -163,6 +163,9 @@ func (c *comparison) judgeReplies() {
 			want := e.d.Want
 			switch {
 			case c.Told(reply) == history.Refused && !reply.IsRead() && isWithheld && e.Shape != Refused && e.d.Fact().Kind != core.ProgramKind && (want == nil || !want.Added && len(want.States) == 1):
+				if calls, isCount := strings.CutPrefix(e.Text, "1 "+c.Noun+", "); isCount && e.Kind == Twice {
+					e.Text = "there are " + calls // of two jobs, only the other one counts
+				}
 				c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Lost, Refused, fmt.Sprintf("the client is told %s, but %s", reply.Last().StatusText(), e.Text)
 			case refused != nil && e.d.Got == nil && want.Place == refused.To && slices.ContainsFunc(c.Groups[want.Group], (*core.Fact).IsTransient):
 				c.found[i].Shape, c.found[i].Topic, c.found[i].Follows = Discarded, 0, false
