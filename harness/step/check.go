@@ -163,7 +163,11 @@ func subjectName(subject *scenario.Subject) string {
 	case subject.Journal.Value != "":
 		return subject.Journal.Value
 	case subject.Effects.Value != "" && subject.With.Len() > 0:
-		return fmt.Sprintf("%s effects with %s", subject.Effects.Value, wantedEffects(subject).With)
+		var values []string
+		for _, entry := range subject.With.Entries {
+			values = append(values, entry.Name+" "+cmp.Or(entry.Value, "empty"))
+		}
+		return fmt.Sprintf("%s effects with %s", subject.Effects.Value, strings.Join(values, ", "))
 	case subject.Effects.Value != "":
 		return subject.Effects.Value + " effects"
 	case subject.Requests.Value != "":
