@@ -74,25 +74,27 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 // HasCode reports whether a source file has changed.
 func (c Changes) HasCode() bool { return slices.ContainsFunc(c.Files, source.IsCode) }
 
-// Touch reports whether a change is in a file of a stack, or in one that such a file imports: a context manager or the builder of a key
+// Touch reports whether a change is in a file of a stack, or in one that such a file names: a context manager or the builder of a key
 // is on no stack. If the stack is not known, or has a file that git does not track, such as a bundle, then any source file counts.
 // For the stack, see source.Run.StackOf.
 func (c Changes) Touch(stack []string) bool {
 	return c.HasCode() && len(stack) == 0 || slices.ContainsFunc(stack, func(file string) bool {
 		_, isTracked := slices.BinarySearch(c.tracked, realPath(file))
-		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode() || c.areImportedBy(file)
+		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode() || c.areNamedIn(file)
 	})
 }
 
-// areImportedBy reports whether a file has an import that names one of the changed source files. It may mean another of that name.
-func (c Changes) areImportedBy(file string) bool {
+// areNamedIn reports whether a file has the name of a changed source file as a word. It need not be in an import: Rails loads
+// key_builder.rb where it meets KeyBuilder. The word may mean something else, which only costs faults.
+func (c Changes) areNamedIn(file string) bool {
 	text, _ := input.ReadFile(file) // one that can't be read is not tracked either
 	return slices.ContainsFunc(c.Files, func(changed string) bool {
 		name, _, _ := strings.Cut(filepath.Base(changed), ".")
 		if name == "index" || name == "__init__" {
 			name = filepath.Base(filepath.Dir(changed))
 		}
-		return source.IsCode(changed) && regexp.MustCompile(`\b(import|from|require\w*)\b.*\b`+regexp.QuoteMeta(name)+`\b`).Match(text)
+		word := strings.NewReplacer("_", "_?", "-", "-?").Replace(regexp.QuoteMeta(name))
+		return source.IsCode(changed) && name != "" && regexp.MustCompile(`(?i)\b`+word+`\b`).Match(text)
 	})
 }
 
