@@ -1,6 +1,7 @@
 package try
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,7 +81,8 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 	for _, p := range faults {
 		switch {
 		case slices.Contains(j.saved.index.OutOfTime, p.Key()):
-		case j.isRepeat && p.FaultName != "" && !j.saved.has(p.Key()): // the try was interrupted
+		// The try was interrupted. But a fault that follows another had no run if that one was in question, and gets it after the answer.
+		case j.isRepeat && p.FaultName != "" && !j.saved.has(cmp.Or(p.Follows, p.Key())) && !j.saved.has(p.Key()):
 			j.facts.Untried++
 		default:
 			j.facts.Faults = append(j.facts.Faults, verdict.FaultOf(j.plan, p))
