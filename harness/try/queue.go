@@ -231,6 +231,11 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	}
 	go func(t *runner, pl *plan.Plan, batches batches) {
 		run, err := t.saved.remember(w.Key, func() (verdict.Observation, error) {
+			if t.mayRun != nil {
+				if err := t.mayRun(); err != nil {
+					return verdict.Observation{}, err
+				}
+			}
 			if in != nil {
 				return batches.run(ctx, in, w.Wish)
 			}

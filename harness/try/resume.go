@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
@@ -134,23 +136,46 @@ func (s *session) resume(last *Last) (learning, error) {
 
 // checkBaseline runs the job again. It returns errDiffers unless that has the same points and the same end.
 func (t *learnt) checkBaseline(ctx context.Context) error {
-	before, e := t.system.Loaded(), t.lessons.Experiments
-	r, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, nil)
-	if err != nil && !errors.As(err, new(project.NeedsInput)) {
+	e := t.lessons.Experiments
+	again, err := t.repeatBaseline(ctx, e)
+	if err != nil {
 		return err
 	}
 	e.Known = t.system.Knowledge(e.Baseline)
-	if err != nil || r.Problem != "" || !t.job.IsStripes() && t.system.Loaded() != before || !judge.Learn(e).EndsLikeBaseline(r.History, false) {
-		return errDiffers
-	}
 	old := plan.New(t.job, t.system.Loaded, e)
-	e.Baseline = r.History
+	e.Baseline = again
 	if !slices.Equal(slices.Sorted(slices.Values(old.Outline())), slices.Sorted(slices.Values(plan.New(t.job, t.system.Loaded, e).Outline()))) {
 		return errDiffers
 	}
 	t.say("it %s", describeWork(old.Points))
 	t.lessons.touched = t.touchedPoints(ctx, old)
 	return nil
+}
+
+// repeatBaseline returns a new run without a fault, or errDiffers if that does not end like the baseline of some experiments.
+func (t *runner) repeatBaseline(ctx context.Context, e judge.Experiments) (history.History, error) {
+	before := t.system.Loaded()
+	r, err := t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, nil)
+	if err != nil && !errors.As(err, new(project.NeedsInput)) {
+		return history.History{}, err
+	}
+	e.Known = t.system.Knowledge(e.Baseline)
+	if err != nil || r.Problem != "" || t.isLearning && !t.job.IsStripes() && t.system.Loaded() != before || !judge.Learn(e).EndsLikeBaseline(r.History, false) {
+		return history.History{}, errDiffers
+	}
+	return r.History, nil
+}
+
+// guardNewRuns sets runner.mayRun for a try that is judged again. Its new runs are compared with the old baseline. That is wrong if
+// the code has changed since, or if the setup has drawn other ids.
+func (t learnt) guardNewRuns(ctx context.Context) {
+	t.mayRun = sync.OnceValue(func() error {
+		_, err := t.repeatBaseline(ctx, t.lessons.Experiments)
+		if errors.Is(err, errDiffers) {
+			return project.NeedsInputf("the verdict needs more runs, but the job no longer ends as in the last try: run `try` again. Your answers are saved")
+		}
+		return err
+	})
 }
 
 // checkTwoJobs is checkBaseline for the run with two jobs, if there is one.

@@ -43,6 +43,7 @@ type runner struct {
 
 	saved      *saved
 	isRepeat   bool          // it judges a saved try again
+	mayRun     func() error  // is called before each run that is not saved, unless it is nil
 	isLearning bool          // it makes the job's first runs without a fault, which may add stores, and are measured
 	startCost  time.Duration // the CPU time in which the programs start
 	// deadline bounds each step: see timeline.Timeline.WithDeadline. It is generous until the programs are measured.

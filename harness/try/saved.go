@@ -425,6 +425,9 @@ func (l *Last) Judge(ctx context.Context, shared *prepare.Shared) (tell.Report, 
 	if err != nil {
 		return tell.Report{}, err
 	}
+	for _, job := range jobs {
+		job.guardNewRuns(ctx)
+	}
 	return s.tryAll(ctx, func(_ context.Context, publish func([]learnt)) error {
 		publish(handedOver(jobs))
 		return nil
