@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,20 +13,26 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/proxy"
+	"lostreply/harness/store"
 )
 
 // Wire knows the scripts of one Redis server. All connections to the server share it.
-type Wire struct{ scripts scripts }
+type Wire struct {
+	scripts scripts
+	time    store.Time // nil without a run
+}
 
 // Connection returns the protocol of a new connection to the server.
 func (r *Wire) Connection() proxy.Protocol {
-	return &protocol{scripts: &r.scripts, subscribed: map[string]map[string]bool{}}
+	return &protocol{scripts: &r.scripts, time: r.time, subscribed: map[string]map[string]bool{}}
 }
 
 // protocol reads the protocol of Redis and Valkey.
 type protocol struct {
 	scripts           *scripts
 	requests, replies respScanner
+	time              store.Time
+	stopAlarm         func() bool // see beginWait
 	// transaction collects the commands since MULTI. It is nil outside of a transaction.
 	transaction *proxy.Request
 	// subscribed are the channels to which the worker has subscribed, by the command: subscribe, psubscribe, ssubscribe.
@@ -97,7 +104,9 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 	}
 	first := arguments.next()
 	if strings.HasPrefix(name, "xread") {
-		req.Blocking, first = arguments.parseXRead(first)
+		var timeout []byte
+		timeout, first = arguments.parseXRead(first)
+		req.Blocking = timeout != nil && r.beginWait(timeout, time.Millisecond)
 		req.Polls = !req.Blocking
 	}
 	req.Item = string(first[:min(len(first), proxy.MaxDetail)])
@@ -116,7 +125,7 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		for word := first; word != nil && !strings.HasSuffix(name, "mpop"); word = arguments.next() {
 			timeout = word
 		}
-		req.Blocking = isLongTimeout(timeout, time.Second)
+		req.Blocking = r.beginWait(timeout, time.Second)
 		req.Polls = !req.Blocking
 	}
 	req.Pops = req.Story == takesJob || kind == blocks || name == "xreadgroup"
@@ -158,21 +167,36 @@ func encodeCommand(words ...string) []byte {
 // proves nothing: Celery, for one, waits a second for Redis while it is still starting up.
 const longWait = 3 * time.Second
 
-// isLongTimeout reports whether a command's timeout is long. A timeout of 0 is: Redis then waits forever.
-func isLongTimeout(timeout []byte, unit time.Duration) bool {
+// beginWait reports whether a command's timeout is long. A timeout of 0 is: Redis then waits forever.
+//
+// It makes the clock stop at the end of a long timeout. Redis sees that end only at a tick, and the clock lets the ticks of a silent
+// server come late. A worker that waits 55 s for a lock of 60 s would otherwise find it free.
+func (r *protocol) beginWait(timeout []byte, unit time.Duration) (isLong bool) {
 	count, err := strconv.ParseFloat(string(timeout), 64)
-	return err != nil || count == 0 || count*float64(unit) >= float64(longWait)
+	length := count * float64(unit)
+	if length >= float64(longWait) && length < math.MaxInt64/2 && r.time != nil && r.transaction == nil {
+		const tick = 100 * time.Millisecond // with Redis's default, hz 10
+		r.endWait()
+		r.stopAlarm = r.time.After(time.Duration(length)+tick, func() {})
+	}
+	return err != nil || count == 0 || length >= float64(longWait)
 }
 
-// parseXRead reports whether an XREAD or XREADGROUP has a long timeout, and returns its first stream. Word is its first
+func (r *protocol) endWait() {
+	if r.stopAlarm != nil {
+		r.stopAlarm()
+	}
+}
+
+// parseXRead returns the timeout of an XREAD or XREADGROUP, or nil, and its first stream. Word is its first
 // argument.
-func (w *wordReader) parseXRead(word []byte) (waits bool, first []byte) {
+func (w *wordReader) parseXRead(word []byte) (timeout, first []byte) {
 	for ; word != nil && !strings.EqualFold(string(word), "streams"); word = w.next() {
 		if strings.EqualFold(string(word), "block") {
-			waits = isLongTimeout(w.next(), time.Millisecond)
+			timeout = w.next()
 		}
 	}
-	return waits, w.next()
+	return timeout, w.next()
 }
 
 // subscribe returns the Request for a command that ends in "subscribe". Its reply has a message for each channel.
@@ -232,6 +256,9 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 	}
 	if req == nil || reply.Pushed {
 		return reply, size, nil
+	}
+	if req.Blocking {
+		r.endWait()
 	}
 	empty := isEmpty(data)
 	switch {

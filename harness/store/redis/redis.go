@@ -72,7 +72,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 	if err != nil {
 		return nil, err
 	}
-	return &Store{Server: server, spec: spec}, nil
+	return &Store{Server: server, spec: spec, wire: Wire{time: spec.Time}}, nil
 }
 
 func (d *driver) makeFolder() (_ string, err error) {
