@@ -171,7 +171,7 @@ func (shared *Shared) showOutput(spec *process.Spec, secrets *secret.Set) (hide 
 		text := secrets.Conceal(line.Text)                // first, while each secret is whole
 		text = text[strings.LastIndexByte(text, '\r')+1:] // a progress bar overwrites itself
 		if line.Text = strings.Join(strings.Fields(text), " "); line.Text != "" && !isHidden {
-			shared.options.Progress("running the setup: " + history.Truncate(line.Printable(), maxLength))
+			shared.options.Progress("running the setup: " + history.Truncate(history.Colour.ReplaceAllString(line.Printable(), ""), maxLength))
 		}
 	}
 	return func() {
