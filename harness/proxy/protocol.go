@@ -62,7 +62,7 @@ type Request struct {
 	Replacement []byte
 	// Blocking says that the server replies only when it has a job for the worker, as with BLPOP.
 	Blocking bool
-	// Polls says that it takes work if there is any. The server replies at once.
+	// Polls says that it takes work if there is any, or a lock if that is free. The server replies at once.
 	Polls bool
 	// Handling and OneWay are those of history.Operation.
 	Handling history.Handling

@@ -117,6 +117,8 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Access = history.Reads
 	case kind == pops:
 		req.Story, req.Polls = takesJob, true
+	case name == "setnx" || name == "set" && arguments.setsOnlyNew():
+		req.Polls = true // it takes a lock if that is free
 	case name == "lpush" || name == "rpush" || name == "xadd":
 		req.PushesTo = req.Item
 	case kind == blocks:
@@ -263,7 +265,7 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 	empty := isEmpty(data)
 	switch {
 	case req.Blocking || req.Polls:
-		reply.Idle = reply.Idle || empty || req.Polls && beginsWithEmpty(data)
+		reply.Idle = reply.Idle || empty || req.Polls && beginsWithEmpty(data) || req.Verb == "setnx" && string(data) == ":0\r\n"
 	case empty && isExec(req):
 		reply.Error = "EXEC" // nothing was done, as a watched key had changed
 	}
@@ -276,6 +278,18 @@ func isExec(req *proxy.Request) bool { return slices.Contains(req.Aliases, "exec
 // isEmpty reports whether a value is null or an empty list.
 func isEmpty(data []byte) bool {
 	return slices.Contains([]string{"$-1\r\n", "*-1\r\n", "_\r\n", "*0\r\n"}, string(data[:min(len(data), 6)]))
+}
+
+// setsOnlyNew reads the words of a SET that follow its key. It reports whether the reply is null only if the key has been left as it was.
+func (w *wordReader) setsOnlyNew() (hasNX bool) {
+	w.next() // the value
+	for option := w.next(); option != nil; option = w.next() {
+		if bytes.EqualFold(option, []byte("get")) { // the reply is the old value
+			return false
+		}
+		hasNX = hasNX || bytes.EqualFold(option, []byte("nx"))
+	}
+	return hasNX
 }
 
 // beginsWithEmpty reports whether a value is a list whose first value is 0, null or an empty list.
