@@ -14,6 +14,8 @@ type Clock struct {
 	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far, also on machines without a virtual clock. So no row comes due while a step waits."`
 	// Pause makes the run begin that much later than Start, while its setup programs still run at Start. Only try sets it.
 	Pause time.Duration `key:"-"`
+	// Slower lets each query and call take twice its usual time, so that a duration that a program measures differs. Only try sets it.
+	Slower bool `key:"-"`
 }
 
 // FirstDate and LastDate are the limits of Clock.Start. Certificates are valid for ten years more on either side.

@@ -26,6 +26,7 @@ func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experime
 		return known, nil
 	}
 	return t.runValue(ctx, stepsOf(pl, e), func(s *scenario.Scenario) {
+		s.Clock.Slower = e.Later
 		if e.Later && pl.Experiments.OneSetup {
 			s.Clock.Pause = pl.Baseline().Start.Sub(pl.Experiments.Later.Start).Abs()
 		} else if e.Later && !t.date.IsZero() {

@@ -27,9 +27,11 @@ func (t *learner) pauses() []time.Duration {
 	return []time.Duration{otherDate, nearDate}
 }
 
-// runLater runs the job after the first of the pauses. Without any, the setup runs at the later date too.
+// runLater runs the job after the first of the pauses. Without any, the setup runs at the later date too. Its queries are
+// slower: otherwise a duration that the job measures and saves would look like a constant.
 func (t *learner) runLater(ctx context.Context, pauses []time.Duration) (*observation, error) {
 	return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
+		s.Clock.Slower = true
 		if len(pauses) > 0 {
 			s.Clock.Pause = pauses[0]
 		} else if !t.date.IsZero() {
