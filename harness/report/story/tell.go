@@ -100,7 +100,10 @@ func (t *teller) addShown(e history.Event) {
 		return write.Shown && len(write.Writes) > 0 && e.Mentions(write.Writes[0])
 	}); at >= 0 &&
 		t.events[at].Writes[0] != e.Object {
-		line.What += " with " + t.events[at].Writes[0]
+		if cmp.Or(e.Object, e.Item) != "" { // a select from a subquery has no table of its own
+			line.What += " with "
+		}
+		line.What += t.events[at].Writes[0]
 	}
 	if e.ErrorCode != "" {
 		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode
