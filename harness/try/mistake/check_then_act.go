@@ -19,6 +19,12 @@ var checkThenAct = Mistake{
 		if p == nil || !p.overlaps || r.needsKey() || r.ignoresCopy() || r.lease() != nil || r.overwrite() != nil {
 			return nil
 		}
+		if lock, hasExpired := r.lockOfRequest(); hasExpired {
+			return nil
+		} else if lock != nil {
+			return r.advise("the repeated request does not get the lock, and goes on without it",
+				"if you don't get the lock, reply with an error, so that the request comes again later", append(r.pair(), lock)...)
+		}
 		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
 		if stale := shown[0]; stale != nil {
 			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return op.Shape() == stale.Shape() }))

@@ -3,12 +3,21 @@ package mistake
 import (
 	"slices"
 
+	"lostreply/harness/history"
 	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
 )
 
 var expiredLease = Mistake{
 	Name: "expired-lease",
 	check: func(r *run) *Diagnosis {
+		if lock, hasExpired := r.lockOfRequest(); hasExpired {
+			fix := "don't rely on the lock alone: save the result only if it is not there yet, and check that in the same statement"
+			if r.repeat.again.Call != nil {
+				fix = "renew the lock while the request runs, or let it last longer than the timeouts of all its calls together"
+			}
+			return r.advise("the lock expired, the repeated request took it, and the first one went on", fix, append(r.pair(), lock)...)
+		}
 		claim := r.lease()
 		if claim == nil {
 			return nil
@@ -47,6 +56,25 @@ requests.post("https://slack.com/api/chat.postMessage", timeout=20,
 In OpenSRE, a slow job could outlast its lease, so that two workers posted its report.
 https://github.com/Tracer-Cloud/opensre/issues/6082`,
 	},
+}
+
+// lockOfRequest returns the operation with which a held request has kept its copy out for a while, or nil. The copy has made the same one
+// in vain. If that has succeeded later, the lock has expired. Otherwise the copy has gone on without it.
+func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
+	if r.repeat == nil || !r.repeat.overlaps || r.repeat.resent == nil || r.needsKey() || r.ofTwoJobs() {
+		return nil, false
+	}
+	isInVain := func(op *history.Operation) bool { return op.Reply.Idle || op.Reply.ErrorCode != "" }
+	for _, op := range slices.Backward(r.History.Operations) {
+		if op.WorkerID != r.hit.WorkerID || op.ID >= r.hit.ID || op.Kind != history.Query || isInVain(op) || !plan.IsChange(op) && op.Access != history.Locks {
+			continue
+		}
+		attempts := filter(r.meanwhile(), func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() })
+		if len(attempts) > 0 && isInVain(attempts[0]) && r.repeat.again.Reply.Time-attempts[0].Reply.Time > step.FirstStretch {
+			return op, slices.ContainsFunc(attempts, func(other *history.Operation) bool { return !isInVain(other) })
+		}
+	}
+	return nil, false
 }
 
 // lease returns the claim of a held worker that a second worker could make too, but only after a while; or nil.

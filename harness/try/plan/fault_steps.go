@@ -173,6 +173,20 @@ func outliveCaller(s *Script, p Point) {
 	release(s, p)
 }
 
+// outliveLock holds a request for minutes, and sends it again twice. The first copy may stop waiting for the lock, and the second may
+// find that it has expired. The time passes without a pause, so that the program can renew its lock.
+func outliveLock(s *Script, p Point) {
+	for _, quiet := range []time.Duration{callTimeout, webhookTime} {
+		if p.inDelivery {
+			s.webhooks(step.Repeat)
+		} else {
+			s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
+		}
+		s.Add("wait", &step.Wait{Rest: true, Quiet: quiet})
+	}
+	release(s, p)
+}
+
 // outliveDelivery holds a write until the broker has given the same message to a second worker, and that is done with it.
 func outliveDelivery(s *Script, p Point) {
 	awaitTakeover(s, p)

@@ -61,6 +61,7 @@ const (
 	Batch        = "batch"
 	Slow         = "slow"
 	slowCallee   = "slow-callee"
+	slowRequest  = "slow-request"
 	Missed       = "missed"
 	SlowConnect  = "slow-connect"
 	Deployment   = "deployment"
@@ -222,6 +223,10 @@ var Faults = []Fault{
 		Words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
 	{FaultName: Slow, at: atCall | atPeer | AtRead, only: followsClaim, Phase: history.Reply, steps: outliveLease, NeedsClock: true,
 		Words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
+	{FaultName: slowRequest, at: AtWrite | inTransaction, only: mayLoseLock, Phase: history.Request, steps: outliveLock, NeedsClock: true,
+		Words: "is slow here for minutes, and gets the same request again", shows: "relies on a lock that expires"},
+	{FaultName: slowRequest, at: atCall | atPeer, only: mayLoseLock, Phase: history.Reply, steps: outliveLock, NeedsClock: true,
+		Words: "waits minutes for the reply, and gets the same request again", shows: "relies on a lock that expires"},
 	{FaultName: LostThenDown, at: atCall, Phase: history.Reply, steps: severInOutage, NeedsClock: true,
 		Words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
 	{FaultName: SecondWorker, at: AtWrite | atRoutine | inTransaction, only: allowsSecond, Phase: history.Request,
@@ -564,6 +569,6 @@ var Twins = Planned{Fault: Fault{
 
 // IsRival reports whether a fault lets a second worker or request do the same work at the same time.
 func (f Fault) IsRival() bool {
-	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, DoubleClick, Overlap, Race, Rebalance}, f.FaultName) ||
+	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, slowRequest, DoubleClick, Overlap, Race, Rebalance}, f.FaultName) ||
 		f.FaultName == Redelivered && f.Phase == history.Request
 }

@@ -77,6 +77,7 @@ type Point struct {
 	afterChange   bool                // its last change lasts, and is a point too
 	AfterObserved bool                // its last change is history.Operation.Observed
 	Claimed       bool                // it has saved something for the job before
+	mayHaveLock   bool                // it has saved or locked something since its request or webhook has arrived
 	received      *Point              // at which it has got the job from a broker; nil if it has not
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
@@ -102,6 +103,17 @@ type Point struct {
 
 // isServed reports whether a client or a service waits for it. A second server never gets such work.
 func (p Point) isServed() bool { return p.InRequest || p.inDelivery }
+
+// arrival returns the request or the webhook that waits for it, or nil.
+func (p Point) arrival() *history.Operation {
+	switch {
+	case p.InRequest:
+		return p.JobRequest.Operation
+	case p.inDelivery:
+		return p.Delivery
+	}
+	return nil
+}
 
 // isCalled reports whether another of the user's programs waits for it.
 func (p Point) isCalled() bool { return p.Origin != p.Worker }
@@ -380,6 +392,12 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			if p.Delivery, p.inDelivery = deliveryOf(origin, p.JobRequest, deliveries); p.Delivery != nil {
 				p.JobRequest = nil
 			}
+		}
+		if arrival := p.arrival(); arrival != nil {
+			p.mayHaveLock = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }) ||
+				slices.ContainsFunc(reads, func(read *history.Operation) bool {
+					return read.WorkerID == p.WorkerID && read.Access == history.Locks && read.ID > arrival.ID && read.ID < p.ID
+				})
 		}
 		if p.JobRequest != nil && !p.isRead() {
 			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true

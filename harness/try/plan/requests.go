@@ -102,6 +102,11 @@ func mayBeClickedTwice(_ *Plan, p Point) bool {
 	return p.InRequest && p.JobRequest.repeatable && (p.mayBeStale() || p.firstOfRequest || p.IsCall())
 }
 
+// mayLoseLock selects those points of a double click at which the request may have a lock. That may expire, or its rival may stop waiting.
+func mayLoseLock(pl *Plan, p Point) bool {
+	return p.mayHaveLock && (mayBeClickedTwice(pl, p) || mayMissRival(pl, p))
+}
+
 // mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
 func mayFollowReply(pl *Plan, p Point) bool {
 	if pl.Job.IsStripes() {
