@@ -20,8 +20,10 @@ type Operation struct {
 	// call it: "PostgreSQL", "Stripe".
 	To     string `json:"to,omitempty"`
 	Server string `json:"server,omitempty"`
-	// Session identifies the connection of a query.
+	// Session identifies what a transaction belongs to. That is the connection of a query, except in MongoDB.
 	Session uint32 `json:"session,omitempty"`
+	// Connection identifies the connection at a proxy, while the run goes on. It is 0 for PostgreSQL, which has its own proxy.
+	Connection uint32 `json:"-"`
 
 	// Command is what the request asks for. If it has several statements, Then has the others.
 	Command

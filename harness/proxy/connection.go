@@ -285,7 +285,8 @@ func (c *connection) operation(req *Request) history.Operation {
 	config, server := &c.listener.config, c.protocol.Server()
 	op := history.Operation{
 		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
-		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server, Session: c.session,
+		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server,
+		Session: cmp.Or(req.Session, c.session), Connection: c.session,
 		Command: req.Command, Item: req.Item, PushesTo: req.PushesTo, Pops: req.Pops, Story: req.Story, Names: c.listener.namesOf(req, server),
 		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay, IsBatch: req.IsBatch,
 		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
@@ -485,7 +486,7 @@ func (r *heldReply) Sever() {
 	_ = r.client.CloseWrite()
 }
 
-// Connection returns the connection of a session, so that a fault can hit it between two requests. It is nil if that
+// Connection returns the connection with a history.Operation.Connection, so that a fault can hit it between two requests. It is nil if that
 // connection has ended or was cut. The result `unused` is true if nothing is in flight on it, except for a request that
 // waits for new work.
 func (l *Listener) Connection(session uint32) (conn fault.Connection, unused bool) {

@@ -69,6 +69,8 @@ type Request struct {
 	OneWay   bool
 	// IsBatch is that of history.Operation.
 	IsBatch bool
+	// Session is that of history.Operation, if a transaction can go on over another connection. Otherwise it is 0.
+	Session uint32
 	// Key is repeated in its Reply, if the server does not reply in order. Otherwise it is 0.
 	Key uint64
 	// Replies is how many messages the reply has. It is 0 if the server does not reply.

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -123,6 +124,9 @@ func (p *protocol) describe(m message) proxy.Request {
 	}
 	described := proxy.Request{
 		Command: history.Command{Verb: verb, Object: cmp.Or(collection, textAt(m.body, "collection"))}, Aliases: []string{verb}, Raw: text{m},
+	}
+	if has(m.body, "lsid") { // a driver takes any connection of its pool for each command, and a new one to repeat a commit
+		described.Session = crc32.ChecksumIEEE(m.body.Lookup("lsid").Value)
 	}
 	session := p.sessionOf(m.body)
 	switch ending := endings[verb]; {
