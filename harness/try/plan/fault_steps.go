@@ -22,6 +22,8 @@ const (
 	connectTime = 3 * time.Second
 	// callTimeout is longer than most programs wait for one another.
 	callTimeout = 2 * time.Minute
+	// lockTime is less than a client waits for a reply. If it gave up, the rest of its job would be missing, and look lost.
+	lockTime = 20 * time.Second
 	// Moment lets other requests be handled while one is held, and no timeout expire.
 	Moment = 500 * time.Millisecond
 )
@@ -173,16 +175,16 @@ func outliveCaller(s *Script, p Point) {
 	release(s, p)
 }
 
-// outliveLock holds a request for minutes, and sends it again twice. The first copy may stop waiting for the lock, and the second may
+// outliveLock holds a request for lockTime, and sends it again twice. The first copy may stop waiting for the lock, and the second may
 // find that it has expired. The time passes without a pause, so that the program can renew its lock.
 func outliveLock(s *Script, p Point) {
-	for _, quiet := range []time.Duration{callTimeout, webhookTime} {
+	for _, length := range []time.Duration{lockTime, webhookTime} {
 		if p.inDelivery {
 			s.webhooks(step.Repeat)
 		} else {
 			s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
 		}
-		s.Add("wait", &step.Wait{Rest: true, Quiet: quiet})
+		s.Add("advance", &step.Advance{By: length})
 	}
 	release(s, p)
 }
