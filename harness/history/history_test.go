@@ -62,7 +62,8 @@ func filled(text string) history.History {
 	}
 	var h history.History
 	fill(reflect.ValueOf(&h).Elem())
-	h.Operations[0].Rewinds, h.Operations[0].Source, h.Operations[0].Stack, h.Operations[0].Shown = 0, nil, nil, false // they are never saved
+	op := h.Operations[0]
+	op.Connection, op.Rewinds, op.Source, op.Stack, op.Shown = 0, 0, nil, nil, false // they are never saved
 	return h
 }
 
