@@ -176,17 +176,18 @@ func outliveCaller(s *Script, p Point) {
 }
 
 // outliveLock holds a request for lockTime, and sends it again twice. The first copy may stop waiting for the lock, and the second may
-// find that it has expired. The time passes without a pause, so that the program can renew its lock.
+// find that it has expired. The time passes without a pause, so that the program can renew its lock. A webhook gets only the first copy,
+// as there may be no event left to repeat at the end.
 func outliveLock(s *Script, p Point) {
-	for _, length := range []time.Duration{lockTime, webhookTime} {
-		if p.inDelivery {
-			s.webhooks(step.Repeat)
-		} else {
-			s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
-		}
-		s.Add("advance", &step.Advance{By: length})
+	if p.inDelivery {
+		s.webhooks(step.Repeat)
+		s.Add("advance", &step.Advance{By: lockTime})
+		release(s, p)
+		return
 	}
-	release(s, p)
+	s.Add("resend", &step.Resend{Target: step.Target{Worker: text(JobProgram)}})
+	s.Add("advance", &step.Advance{By: lockTime})
+	resend(s, p)
 }
 
 // outliveDelivery holds a write until the broker has given the same message to a second worker, and that is done with it.
