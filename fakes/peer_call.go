@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/sandbox/network"
 	"lostreply/harness/scenario"
 )
 
@@ -64,6 +65,9 @@ func (p *peer) reclaim(finished bool) {
 func (s *Server) ServePeer(client, upstream net.Conn, route Route) {
 	conn := s.newConnection(client)
 	conn.peer = &peer{Conn: upstream, route: route, caller: conn}
+	// Until the first request goes out, nobody acts on what the program does, so its socket is no work. Suppose that it
+	// shuts down while that request waits 1 ms for its turn: as work, its closed socket would stop the clock for ever.
+	back := network.SocketOf(upstream).Away()
 	conns := make(chan net.Conn, 1)
 	conns <- conn.peer
 	conn.peer.client = http.Transport{
@@ -71,6 +75,7 @@ func (s *Server) ServePeer(client, upstream net.Conn, route Route) {
 		DialContext: func(context.Context, string, string) (net.Conn, error) {
 			select {
 			case first := <-conns:
+				back() // net/http reads it from now on. The caller's socket still counts, so there is no gap
 				return first, nil
 			default:
 				return nil, net.ErrClosed // so net/http does not repeat a request on a second connection
