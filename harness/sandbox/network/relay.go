@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 	"sync/atomic"
+	"time"
 )
 
 // Side is the client's or the server's end of a connection between two programs. Either side may send first.
@@ -13,12 +14,14 @@ type Side struct {
 	net.Conn
 	reader   *bufio.Reader
 	readable chan struct{} // closed when the side has sent something, or has ended
+	other    *Side
 }
 
 // AwaitFirst waits until a client or its server sends something, or ends. It tells whether that was the client. Use the
 // two sides that it returns instead of the connections from then on.
 func AwaitFirst(client, server net.Conn) (clientSide, serverSide *Side, clientFirst bool) {
 	clientSide, serverSide = newSide(client), newSide(server)
+	clientSide.other, serverSide.other = serverSide, clientSide
 	select {
 	case <-clientSide.readable:
 		return clientSide, serverSide, true
@@ -37,12 +40,31 @@ func newSide(conn net.Conn) *Side {
 }
 
 // Peek returns the first bytes that the side sends, without reading them. They are fewer than count if the side sends
-// no more.
+// no more, or if the other side sends or ends before they come. Suppose that a client pauses after "GE", and its server
+// hangs up. The clock stands still until that is passed on (see Socket), so the client's pause would never end.
 func (s *Side) Peek(count int) []byte {
 	<-s.readable
-	first, _ := s.reader.Peek(count)
-	return first
+	peek := func() []byte {
+		first, _ := s.reader.Peek(count)
+		return first
+	}
+	if s.reader.Buffered() >= count {
+		return peek()
+	}
+	peeked := make(chan []byte)
+	go func() { peeked <- peek() }()
+	select {
+	case first := <-peeked:
+		return first
+	case <-s.other.readable:
+		_ = s.SetReadDeadline(expiredDeadline)
+		defer func() { _ = s.SetReadDeadline(time.Time{}) }()
+		return <-peeked
+	}
 }
+
+// expiredDeadline is a deadline that makes a waiting read return at once.
+var expiredDeadline = time.Unix(1, 0)
 
 // Read reads what the side sends.
 func (s *Side) Read(p []byte) (int, error) {
