@@ -21,7 +21,7 @@ func annotate(result tell.Report) {
 		fmt.Fprintln(os.Stderr, "warning: write the step's summary:", err)
 	}
 	for _, f := range result.Findings {
-		fmt.Fprintln(os.Stderr, report.Annotation("error", f.Location, result.WorkDir, f.Headline, strings.TrimSpace(findingText(f))))
+		fmt.Fprintln(os.Stderr, report.Annotation("error", f.Location, result.WorkDir, f.Headline, strings.TrimSpace(f.Text(commandName()))))
 	}
 	for _, name := range result.Gone {
 		fmt.Fprintln(os.Stderr, report.Annotation("notice", history.Location{}, "", "A known bug is gone", scenario.HowToForget(name)))
@@ -30,7 +30,7 @@ func annotate(result tell.Report) {
 		fmt.Fprintln(os.Stderr, report.Annotation("warning", history.Location{}, "", "No verdict", each))
 	}
 	for _, q := range result.Questions {
-		fmt.Fprintln(os.Stderr, report.Annotation("warning", q.Location, result.WorkDir, "UNSURE", strings.TrimSpace(questionText(q))))
+		fmt.Fprintln(os.Stderr, report.Annotation("warning", q.Location, result.WorkDir, "UNSURE", strings.TrimSpace(q.Text(commandName()))))
 	}
 }
 
@@ -41,14 +41,15 @@ func summarize(result tell.Report, path string) error {
 	}
 	var blocks []string
 	for _, f := range result.Findings {
-		blocks = append(blocks, findingText(f))
+		blocks = append(blocks, f.Text(commandName()))
 	}
 	for _, q := range result.Questions {
-		blocks = append(blocks, questionText(q))
+		blocks = append(blocks, q.Text(commandName()))
 	}
+	headings := []string{"Inconclusive", "Unused", "Known", "Gone", "Not tested"}
 	for i, list := range [][]string{result.Inconclusive, result.Unused, result.Known, result.Gone, result.NotTested} {
 		if len(list) > 0 {
-			blocks = append(blocks, storyText([]string{"Inconclusive", "Unused", "Known", "Gone", "Not tested"}[i], "", list, nil))
+			blocks = append(blocks, strings.Join(append([]string{"\n" + headings[i]}, list...), "\n   "))
 		}
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)

@@ -94,7 +94,7 @@ func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
 func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) core.Roles {
 	roles := core.Roles{}
 	for _, q := range questions {
-		if fmt.Fprintln(out, questionText(q)); q.NeedsTime {
+		if fmt.Fprintln(out, q.Text(commandName())); q.NeedsTime {
 			continue
 		}
 		for _, s := range q.Subjects {

@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"lostreply/harness/compose"
@@ -246,11 +245,9 @@ type conclusion struct {
 func (c conclusion) print(result tell.Report) error {
 	annotate(result)
 	if !c.asJSON {
-		for _, each := range result.Findings {
-			fmt.Println(findingText(each))
-		}
-		c.printQuestions(result.Questions)
-		printSummary(result, c.variant, c.verbose)
+		fmt.Print(tell.Printer{
+			Command: commandName(), Folder: c.folder, Variant: c.variant, Verbose: c.verbose, HasAsked: c.hasAsked,
+		}.Result(result))
 	} else if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 		return err
 	}
@@ -261,46 +258,6 @@ func (c conclusion) print(result tell.Report) error {
 		return nil
 	}
 	return status(result.Status.Exit())
-}
-
-// findingText is all that a finding says, after an empty line.
-func findingText(f tell.Finding) string {
-	return storyText(f.Headline+"   "+f.Title(), f.Mistake, f.Story, append(f.Ends(), f.Lines(commandName())...))
-}
-
-// storyText puts a headline and a mistake above a story, and lines with headings below it.
-func storyText(headline, mistake string, story []string, below [][2]string) string {
-	text := strings.Join(append([]string{strings.TrimRight(fmt.Sprintf("\n%-64s   %s", headline, mistake), " ")}, story...), "\n   ")
-	if len(below) > 0 {
-		text += "\n"
-	}
-	for _, each := range below {
-		text += fmt.Sprintf("\n   %-5s %s", each[0], each[1])
-	}
-	return text
-}
-
-// questionText is the headline of a question and its story, after an empty line.
-func questionText(q tell.Question) string {
-	return storyText("UNSURE   "+q.Summary, q.Mistake, q.Story, q.Lines(commandName()))
-}
-
-// printQuestions prints each question with the commands that answer it.
-func (c conclusion) printQuestions(questions []tell.Question) {
-	for _, q := range questions {
-		if c.hasAsked {
-			fmt.Println("\nUNSURE   " + q.Summary)
-		} else {
-			fmt.Println(questionText(q) + "\n")
-		}
-		sentence, conditions := q.Conditions()
-		fmt.Println("   " + strings.Join(append([]string{sentence}, conditions...), "\n      "))
-		table := tabwriter.NewWriter(os.Stdout, 0, 0, 3, ' ', 0)
-		for _, each := range q.Commands(tell.JudgeCommand(commandName(), c.folder)) {
-			fmt.Fprintf(table, "   %s:\t%s\n", each[0], each[1])
-		}
-		_ = table.Flush() // as with all other output
-	}
 }
 
 // subject returns the options that say what to try: programs with their job, or a scenario.
@@ -398,103 +355,6 @@ func (c *tryCommand) readCompose(o *try.Options) (err error) {
 	}
 	newNarrator(c.JSON).show(strings.Join(files, " and ") + ":\n" + strings.Join(o.Application.Plan, "\n"))
 	return o.Application.Check()
-}
-
-// printSummary prints the verdict, and what it rests on. Findings come last, the worst first, since they are what to do
-// next.
-func printSummary(r tell.Report, variant string, verbose bool) {
-	fmt.Println()
-	passed := "NOTHING FOUND"
-	if len(r.Known) > 0 {
-		passed = "NOTHING NEW"
-	}
-	switch {
-	case r.Status == verdict.Failed:
-	case r.Status == verdict.Unfinished:
-		fmt.Printf("INTERRUPTED: nothing was found with %d of %d faults\n", r.Judged, r.Planned)
-	case r.Status == verdict.Unsure:
-		fmt.Printf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s\n", tell.Faults(r.Judged),
-			tell.Questions(len(r.Questions)), r.Picture)
-	case r.Judged == 0:
-		fmt.Println("NO VERDICT: no fault was judged")
-	case r.Status != verdict.Passed || len(r.Unused) > 0:
-		fmt.Printf("NO VERDICT: nothing was found with %d of %d faults, but see below\n", r.Judged, r.Tried+r.BeyondLimit)
-	case r.BeyondLimit > 0:
-		fmt.Printf("%s with %d of %d faults\n", passed, r.Judged, r.Tried+r.BeyondLimit)
-	default:
-		fmt.Println(passed + " with " + tell.Faults(r.Judged))
-	}
-	printList := func(heading string, items ...string) {
-		for _, each := range items {
-			if each != "" {
-				fmt.Printf("   %s: %s\n", heading, each)
-			}
-		}
-	}
-	if len(r.Findings) == 0 { // otherwise only the page has these
-		printList("Compared", strings.Join(r.Compared, ", "))
-		printList("Replies made up", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
-		printList("Set aside", r.SetAside...)
-	}
-	if verbose {
-		for _, each := range r.Excused {
-			fmt.Println("   Excused by the rule " + each)
-		}
-		for _, each := range r.LeftOut {
-			fmt.Println("   No fault, because " + each)
-		}
-	}
-	if r.Warm > 0 {
-		printList("Runs", fmt.Sprintf("%d warm, %d cold, without the cold repeats of findings (--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
-	}
-	printList("Note", r.Notes...)
-	printList("Not tested", r.NotTested...)
-	printList("Known", r.Known...)
-	printInconclusive(r.Inconclusive)
-	printList("Unused", r.Unused...)
-	if len(r.Findings) == 0 {
-		return
-	}
-	if r.Tried < r.Planned {
-		printList("Interrupted", fmt.Sprintf("%d of %d faults were not tried", r.Planned-r.Tried, r.Planned))
-	}
-	if variant != "" {
-		variant = " --variant " + variant
-	}
-	for _, each := range r.Findings {
-		when := fmt.Sprintf("with %d of the %d faults", each.Faults, r.Judged)
-		if each.Faults == 0 {
-			when = "without any fault"
-		}
-		if len(r.Findings) > 1 || each.Job != "" {
-			when += ": " + each.Title()
-		}
-		fmt.Printf("%s %s.   Run it again: %s %s%s\n", each.Headline, when, commandName(), each.File, variant)
-	}
-	if len(r.Questions) > 0 {
-		fmt.Printf("And %s, see above.\n", tell.Questions(len(r.Questions)))
-	}
-	fmt.Println("Pictures: " + r.Picture)
-}
-
-// printInconclusive prints each reason once, with the first fault that has this reason. Each element of faults has the
-// form "FAULT: REASON".
-func printInconclusive(faults []string) {
-	times := map[string]int{} // by reason
-	for _, each := range faults {
-		_, why, _ := strings.Cut(each, ": ")
-		times[why]++
-	}
-	for _, each := range faults {
-		what, why, _ := strings.Cut(each, ": ")
-		if more := times[why] - 1; more > 0 {
-			what += fmt.Sprintf(" (and %d more)", more)
-		}
-		if times[why] > 0 {
-			fmt.Printf("   Inconclusive: %s: %s\n", what, why)
-		}
-		times[why] = 0
-	}
 }
 
 // programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile

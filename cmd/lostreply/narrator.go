@@ -132,9 +132,9 @@ func (n *narrator) show(text string) { n.print(n.out, text) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
-// unfinished tells work that may yet be done. It gives no advice, as there may be no mistake.
+// unfinished tells work that may yet be done.
 func (n *narrator) unfinished(f tell.Finding) {
-	n.logStory(storyText(tell.Unfinished+":   "+f.Title(), "", f.Story, [][2]string{{"Note", "after the other faults, it gets up to 32 days"}}))
+	n.logStory(f.UnfinishedText())
 }
 
 func (n *narrator) logStory(text string) {
@@ -143,5 +143,5 @@ func (n *narrator) logStory(text string) {
 
 // found tells a finding while other faults go on. The result has it again, with all that they add.
 func (n *narrator) found(f tell.Finding) {
-	n.logStory("found " + strings.TrimSpace(findingText(f)))
+	n.logStory("found " + strings.TrimSpace(f.Text(commandName())))
 }

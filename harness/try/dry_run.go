@@ -6,55 +6,24 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
 
 	"lostreply/harness/fixture"
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/judge/core"
 	"lostreply/harness/prepare"
 	"lostreply/harness/propose"
 	"lostreply/harness/realtime"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/tell"
 )
-
-// Preview is what one run without a fault shows about a job. It has no secrets.
-type Preview struct {
-	Job      string   `json:"job"`
-	Requests []string `json:"requests"` // POST /orders: 201
-	Calls    []Item   `json:"calls"`
-	Tables   []Item   `json:"tables"` // also columns, keys and queues
-	// Refused are addresses for which there is no fake. NeverCalled are hosts that a program has only looked up.
-	Refused     []string `json:"refused,omitempty"`
-	NeverCalled []string `json:"never_called,omitempty"`
-	NotTested   []string `json:"not_tested,omitempty"`
-	// Meets has the races that are tried with it, such as "pay beside cancel, at orders".
-	Meets []string `json:"meets,omitempty"`
-	// Followers are the jobs of Stripe's that a try adds after it. The estimates leave them out.
-	Followers []string `json:"followers,omitempty"`
-	// Unwritten are the tables that no job writes. Only the last job has them.
-	Unwritten []string `json:"unwritten,omitempty"`
-	// Faults and Minutes are estimates for a try on this machine. Each finding adds to the time.
-	Faults  int `json:"faults"`
-	Minutes int `json:"minutes"`
-}
-
-// Item is something that a job calls or changes.
-type Item struct {
-	// Name is as `roles` in system.yaml takes it.
-	Name string `json:"name"`
-	Text string `json:"text"`
-	// Role is empty if try would have to ask. Likely is then a guess from the name, or empty.
-	Role   core.Role `json:"role,omitempty"`
-	Likely core.Role `json:"likely,omitempty"`
-}
 
 // DryRun runs each job once without a fault. It writes system.yaml only if no saved test depends on the old one. Its error is
 // NeedsInput if the job fails.
-func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previews []Preview, err error) {
+func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previews []tell.Preview, err error) {
 	if err := options.checkKinds(); err != nil {
 		return nil, err
 	}
@@ -72,30 +41,61 @@ func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (previ
 		return nil, err
 	}
 	var jobs []learnt
-	var baselines []*observation
 	s := newSession(ctx, shared, system, options)
-	all, written := map[string]learnt{}, []string{}
+	all := map[string]learnt{}
 	for _, name := range options.InOrder() {
 		t, err := s.runnerFor(name)
 		if err != nil {
 			return nil, err
 		}
-		preview, e, baseline, err := t.following(all[options.After[name]]).preview(ctx)
+		learned, err := t.following(all[options.After[name]]).learnFromOneRun(ctx)
 		if err != nil {
 			return nil, t.ofJob(err)
 		}
-		if all[name] = (learnt{t, lessons{Experiments: e}, complete}); slices.Contains(options.JobNames(), name) {
-			previews, jobs, baselines = append(previews, preview), append(jobs, all[name]), append(baselines, baseline)
+		all[name] = learnt{t, learned, complete}
+		if slices.Contains(options.JobNames(), name) {
+			jobs = append(jobs, all[name])
 		}
 	}
+	return previewsOf(jobs), nil
+}
+
+// firstRun is what a job's first run without a fault has shown, beside its history.
+type firstRun struct {
+	Took        time.Duration // in real time, without the setup
+	Tables      []string      // of the main database
+	NeverCalled []string      // see tell.Preview
+	NotTested   []string
+}
+
+func (t *learner) firstRunOf(baseline *observation) firstRun {
+	return firstRun{
+		Took: baseline.took, Tables: baseline.tables, NeverCalled: baseline.neverCalled,
+		NotTested: slices.Concat(t.remarks.NotTested, t.unseen(baseline)),
+	}
+}
+
+// previewsOf returns the preview of each job. It looks only at their baselines, and at the run without a job.
+func previewsOf(jobs []learnt) (previews []tell.Preview) {
+	jobs = slices.Clone(jobs)
+	for i, job := range jobs {
+		e := job.lessons.Experiments
+		e.Later, e.Two, e.Renumbered = e.Baseline, history.History{}, history.History{}
+		e.Known = job.system.Knowledge(e.Baseline)
+		previews = append(previews, job.preview(e))
+		e.Two = e.Baseline // a try will make that run, and then plan races
+		jobs[i].lessons.Experiments = e
+	}
+	var written []string
 	for i, pl := range plansOf(jobs) {
 		previews[i].Meets, written = pl.Pairs(), append(written, pl.Writes()...)
-		jobs[i].estimate(&previews[i], pl, baselines[i].took, jobs[i].startCost)
+		jobs[i].estimate(&previews[i], pl, jobs[i].lessons.FirstRun.Took, jobs[i].startCost)
 	}
-	if options.HasAllJobs() {
-		previews[len(previews)-1].Unwritten = slices.DeleteFunc(baselines[len(jobs)-1].tables, func(table string) bool { return slices.Contains(written, table) })
+	if last := len(jobs) - 1; jobs[last].options.HasAllJobs() {
+		isWritten := func(table string) bool { return slices.Contains(written, table) }
+		previews[last].Unwritten = slices.DeleteFunc(slices.Clone(jobs[last].lessons.FirstRun.Tables), isWritten)
 	}
-	return previews, nil
+	return previews
 }
 
 // runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not work for
@@ -151,7 +151,8 @@ func (t *learner) runInOne(ctx context.Context) (without idle, _ *observation, e
 	return without, r, t.checkRequests(r, without)
 }
 
-func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, _ *observation, _ error) {
+// learnFromOneRun makes the baseline, and the run without a job if it can't be a part of that.
+func (t *learner) learnFromOneRun(ctx context.Context) (lessons, error) {
 	without, baseline, err := t.runInOne(ctx)
 	if err == nil && baseline == nil {
 		if without, err = t.learnIdle(ctx, nil); err == nil {
@@ -159,16 +160,21 @@ func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, 
 		}
 	}
 	if err != nil {
-		return Preview{}, e, nil, err
+		return lessons{}, err
 	}
-	h, e, hide := baseline.History, t.experimentsOf(without, baseline), t.system.Conceal
-	e.Later, e.Known = h, t.system.Knowledge(h)
-	model := judge.Learn(e)
-	e.Two = h // a try will make that run, and then plan races
-	if err := cmp.Or(t.checkPayments(h, t.job.HeartbeatsIn(e.Start, e.Restart)), t.checkOutcome(h, without)); err != nil {
-		return Preview{}, e, nil, err
+	h, e := baseline.History, t.experimentsOf(without, baseline)
+	heartbeats := t.job.HeartbeatsIn(e.Start, e.Restart)
+	if err := cmp.Or(t.checkPayments(h, heartbeats), t.checkOutcome(h, without)); err != nil {
+		return lessons{}, err
 	}
-	p = Preview{Job: t.job.Name, NeverCalled: baseline.neverCalled, NotTested: slices.Concat(t.remarks.NotTested, t.unseen(baseline))}
+	t.startCost = without.startCost
+	return lessons{Experiments: e, FirstRun: t.firstRunOf(baseline)}, nil
+}
+
+// preview returns what a job does. It leaves out what depends on the plan.
+func (t learnt) preview(e judge.Experiments) tell.Preview {
+	h, first, hide := e.Baseline, t.lessons.FirstRun, t.system.Conceal
+	p := tell.Preview{Job: t.job.Name, NeverCalled: slices.Clone(first.NeverCalled), NotTested: slices.Clone(first.NotTested)}
 	for _, each := range plan.StripesJobsAfter(t.job, h) {
 		p.Followers = append(p.Followers, each.Name)
 	}
@@ -179,8 +185,8 @@ func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, 
 			p.Requests = append(p.Requests, op.Webhook.Type+" from "+op.Worker+": "+op.StatusText())
 		}
 	}
-	for _, each := range model.Inventory() {
-		item := Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role}
+	for _, each := range judge.Learn(e).Inventory() {
+		item := tell.Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role}
 		for _, answer := range propose.Answers(each.Harm) {
 			if answer.Likely && item.Role == "" {
 				item.Likely = answer.Role
@@ -203,12 +209,11 @@ func (t *learner) preview(ctx context.Context) (p Preview, e judge.Experiments, 
 			list[i] = hide(list[i])
 		}
 	}
-	t.startCost = without.startCost
-	return p, e, baseline, nil
+	return p
 }
 
 // estimate counts the faults, and their time from that of one run and of its start.
-func (t *runner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
+func (t *runner) estimate(p *tell.Preview, pl *plan.Plan, run, start time.Duration) {
 	const experiments = 8 // those without a fault, and the control runs
 	total, isWarm := experiments*run, !t.options.Cold && start >= slowStart && pl.WhyCold() == ""
 	for _, each := range pl.Applicable() {
@@ -223,5 +228,5 @@ func (t *runner) estimate(p *Preview, pl *plan.Plan, run, start time.Duration) {
 			total += start / time.Duration(len(t.job.Workers))
 		}
 	}
-	p.Minutes = int(math.Ceil(total.Minutes() / float64(min(t.meter.parallel(), runtime.GOMAXPROCS(0)))))
+	p.Minutes = int(math.Ceil(total.Minutes() / float64(min(t.meter.parallel(), t.meter.cores))))
 }

@@ -32,6 +32,7 @@ type lessons struct {
 	Experiments judge.Experiments
 	Remarks     tell.Remarks
 	Doubts      []string // see verdict.Facts
+	FirstRun    firstRun
 
 	idle    idle  // for the next job: see learnIdle
 	touched []int // see changes
@@ -130,11 +131,12 @@ func (t *learner) begin(ctx context.Context, earlier *lessons) (_ lessons, err e
 	if err := cmp.Or(t.checkPayments(baseline.History, pl.Heartbeats), t.checkOutcome(e.Baseline, t.without)); err != nil {
 		return lessons{}, err
 	}
+	first := t.firstRunOf(baseline)
 	t.remarks.NotTested = append(t.remarks.NotTested, pl.Unreached...)
 	t.remarks.NotTested = append(t.remarks.NotTested, t.unseen(baseline)...)
 	t.say("it %s", describeWork(pl.Points))
 	t.deadline = t.meter.deadline()
-	return lessons{Experiments: e, idle: withoutJob}, nil
+	return lessons{Experiments: e, FirstRun: first, idle: withoutJob}, nil
 }
 
 // finish adds the other experiments to the lessons of begin.

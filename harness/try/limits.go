@@ -28,7 +28,8 @@ const (
 
 // meter has the most that the programs have needed in the experiments, and lets the runs of all jobs take turns.
 type meter struct {
-	given int   // Options.Parallel
+	given int // Options.Parallel
+	cores int
 	free  int64 // bytes of memory, before the first run
 	turns *semaphore.Weighted
 
@@ -40,7 +41,7 @@ type meter struct {
 const machine = 720720
 
 func newMeter(parallel int) *meter {
-	return &meter{given: parallel, free: freeMemory(), turns: semaphore.NewWeighted(machine)}
+	return &meter{given: parallel, cores: runtime.GOMAXPROCS(0), free: freeMemory(), turns: semaphore.NewWeighted(machine)}
 }
 
 func (m *meter) measured() timeline.Needs {
@@ -66,7 +67,7 @@ func (m *meter) deadline() time.Duration {
 
 // parallel returns how many runs are made at once.
 func (m *meter) parallel() int {
-	return cmp.Or(m.given, parallelFor(m.measured(), runtime.GOMAXPROCS(0), m.free))
+	return cmp.Or(m.given, parallelFor(m.measured(), m.cores, m.free))
 }
 
 // room returns how many runs fit into the memory.

@@ -87,10 +87,13 @@ func (t *runner) locatedBaseline(ctx context.Context) source.Run {
 	})
 }
 
+// locatedPrefix begins the name under which a located run is saved.
+const locatedPrefix = "lines-"
+
 // locatedRun returns the located run with a key, and makes it unless it is saved. It ends at the first request after some
 // virtual time. If it fails, it only has fewer lines. It has none if it misses a breakpoint that it must reach.
 func (t *runner) locatedRun(ctx context.Context, key string, until time.Duration, mustHold bool, write func(*plan.Script)) (run source.Run) {
-	name := project.Checksum(fmt.Sprint("lines until ", until, " of ", key))
+	name := locatedPrefix + project.Checksum(fmt.Sprint("lines until ", until, " of ", key))
 	mutex, _ := t.locating.LoadOrStore(t.saved.path+name, &sync.Mutex{})
 	mutex.(*sync.Mutex).Lock()
 	defer mutex.(*sync.Mutex).Unlock()

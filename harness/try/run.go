@@ -58,7 +58,7 @@ type observation struct {
 	// These are known only for runs without a fault.
 	added       map[string]int      // see judge.Experiments.Added
 	took        time.Duration       // in real time, without the setup
-	neverCalled []string            // see Preview
+	neverCalled []string            // see tell.Preview
 	hasTables   bool                // see tablesOf
 	tables      []string            // of the main database, as far as it can tell
 	files       []fixture.StoreFile // the embedded databases that the system lacks

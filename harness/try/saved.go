@@ -61,6 +61,7 @@ type savedIndex struct {
 	Changes              changes
 	Doubts               []string // those of the experiments
 	Remarks              tell.Remarks
+	FirstRun             firstRun
 	Facts                verdict.Facts            // without their runs
 	Runs                 []string                 // the keys of those
 	Sent                 [2]map[int]*history.Sent // of Baseline and Later, by operation: a history's own JSON leaves these out
@@ -193,6 +194,7 @@ func (s *saved) note(j *trial) (err error) {
 	if !j.isRepeat {
 		index.Options, index.Date, index.Remarks, index.Doubts = j.options, j.date, j.lessons.Remarks, j.lessons.Doubts
 		index.Deadline, index.StartCost, index.Needs = j.deadline, j.startCost, j.meter.measured()
+		index.FirstRun = j.lessons.FirstRun
 		index.Job, index.Changes, index.OutOfTime = savedJobOf(j.job), j.changes, j.outOfTime
 		for _, each := range j.options.Jobs.Entries {
 			index.Jobs = append(index.Jobs, append([]string{each.Name}, each.Value...))
@@ -448,7 +450,10 @@ func (l *Last) jobs(like runner) (jobs []learnt, err error) {
 		t.meter.note(index.Needs)
 		t.arrange(index.Job.Servers)
 		t.system.Publish(index.Facts.Experiments.Baseline)
-		jobs = append(jobs, learnt{t, lessons{Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts}, complete})
+		learned := lessons{
+			Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts, FirstRun: index.FirstRun,
+		}
+		jobs = append(jobs, learnt{t, learned, complete})
 	}
 	return jobs, nil
 }

@@ -13,6 +13,7 @@
 //   - warm.go lets programs live on from one fault to the next
 //   - run.go makes one run, limits.go says how many at once and for how long, and waits.go says what it waits for
 //   - saved.go keeps the runs, to judge them again. resume.go takes the experiments from there if nothing has changed
+//   - recording.go carries such a try to another machine, and tells it there without a run
 //   - points.go finds the points that have changed, and dry_run.go looks at a job before any fault
 //   - locate.go makes the runs that show the lines of the programs
 package try
@@ -142,14 +143,19 @@ type session struct {
 }
 
 func newSession(ctx context.Context, shared *prepare.Shared, system *project.System, o Options) *session {
-	s := &session{runner: runner{
-		options: o, shared: shared, system: system, deadline: firstDeadline,
-		waits: &waits{}, meter: newMeter(o.Parallel), locating: &sync.Map{}, preloaded: &sync.Map{},
-	}}
+	s := &session{runner: newRunner(system, o)}
+	s.shared = shared
 	if shared.WhyRealClock(ctx) == "" {
 		s.date = realtime.Now().UTC().Truncate(24 * time.Hour).Add(startOfRuns)
 	}
 	return s
+}
+
+func newRunner(system *project.System, o Options) runner {
+	return runner{
+		options: o, system: system, deadline: firstDeadline,
+		waits: &waits{}, meter: newMeter(o.Parallel), locating: &sync.Map{}, preloaded: &sync.Map{},
+	}
 }
 
 // runnerFor returns the runner that learns a job.
@@ -332,6 +338,11 @@ func (s *session) tryAll(ctx context.Context, learn learning) (tell.Report, erro
 	if err := q.run(ctx, learn); err != nil {
 		return tell.Report{}, err
 	}
+	return s.report(q)
+}
+
+// report words the verdict on the runs of a queue, and writes the files of the try.
+func (s *session) report(q *queue) (tell.Report, error) {
 	trials := slices.DeleteFunc(slices.Clone(q.trials), func(j *trial) bool { return j.stage != complete })
 	first := trials[0]
 	if !s.isRepeat && !first.isCutShort {

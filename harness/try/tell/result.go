@@ -2,6 +2,7 @@
 // [Output.Tell].
 //
 //   - outcome.go words a finding, and questions.go a question. tell.go chooses the story
+//   - text.go prints the result, and preview.go a dry run
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
 
