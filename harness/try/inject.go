@@ -120,6 +120,9 @@ func (j *trial) decide(isTimeUp, hasNoWeeks bool) {
 	}
 	wishes, before := j.verdict.Wishes(), len(j.outOfTime)
 	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
+		if always := j.options.Always; always != nil && always.MatchString(f.Route+" "+f.Key) {
+			return false
+		}
 		// A warm run that has failed a guard is no run.
 		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
 			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)

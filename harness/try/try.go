@@ -24,6 +24,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -46,6 +47,9 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
+	// Always selects faults that are tried even after Time. It may be nil. It is matched against verdict.Fault.Route
+	// and the key, as in "order-checkout- killed worker, at POST /v1/charges is killed before the reply arrives".
+	Always *regexp.Regexp `json:"-"`
 	// Base is the branch or commit that a pull request starts from; empty for the usual one.
 	Base string
 	// Fresh makes all experiments, although the last try has them.
