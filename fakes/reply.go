@@ -56,11 +56,9 @@ func mustMarshal(value any) []byte {
 	return text
 }
 
-// makeReply starts with the default reply or the call's example, applies the answer in system.yaml, and then the
-// script's answer. If that has a status other than 2xx, the others are left out: they may report things that were not
-// done.
-func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
-	base, scripted := &scenario.Answer{}, &scenario.Answer{}
+// answersTo returns the answer in system.yaml, and that of the script's entry, which may be nil. Each may be empty.
+func answersTo(call call, entry *scenario.ScriptEntry) (base, scripted *scenario.Answer) {
+	base, scripted = &scenario.Answer{}, &scenario.Answer{}
 	if call.definition.Answer != nil {
 		base = call.definition.Answer
 	}
@@ -70,6 +68,14 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 			base = &scenario.Answer{}
 		}
 	}
+	return base, scripted
+}
+
+// makeReply starts with the default reply or the call's example, applies the answer in system.yaml, and then the
+// script's answer. If that has a status other than 2xx, the others are left out: they may report things that were not
+// done.
+func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
+	base, scripted := answersTo(call, entry)
 	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
 		call.definition.Example = nil
 		refused := refusal(status, http.StatusText(status))

@@ -203,15 +203,22 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 			}
 		}
 	}
+	if fx.IsWarm { // they serve the next run
+		return nil, nil
+	}
+	return nil, killRunning(ctx, fx)
+}
+
+func killRunning(ctx context.Context, fx *fixture.Fixture) error {
 	for _, worker := range fx.Workers() {
-		if worker.HasEnded() || fx.IsWarm {
+		if worker.HasEnded() {
 			continue
 		}
 		if err := worker.Kill(ctx); err != nil && !worker.HasEnded() {
-			return nil, err
+			return err
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // needsTime reports whether the workers get more time than the usual day. That needs a virtual clock.

@@ -108,20 +108,8 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 			}
 			continue
 		}
-		// In a lost update, a write may do harm by saving the value that is there already.
 		overwrites := func(column string) bool {
-			for name := range after {
-				if matters(e, name) && fmt.Sprint(after[name]) != fmt.Sprint(before[name]) {
-					return false
-				}
-			}
-			return slices.ContainsFunc(telling, func(earlier history.Effect) bool {
-				values, _ := earlier.After.(map[string]any)
-				return earlier.Object == e.Object && earlier.ID == e.ID && earlier.Before != nil && values[column] != nil &&
-					commits.Of(earlier.Place, earlier.Transaction).Session != commit.Session
-			}) && slices.ContainsFunc(commit.Statements, func(op *history.Operation) bool {
-				return op.Shown && slices.Contains(op.Writes, e.Object) && op.Mentions(column)
-			})
+			return !changesWhatMatters(e, matters) && overwritesOther(e, column, telling, commits)
 		}
 		old, now := map[string]any{}, map[string]any{}
 		for name, value := range after {
@@ -146,3 +134,31 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 
 // Changes is false for the effect of a write that has saved what was there.
 func Changes(e history.Effect) bool { return fmt.Sprint(e.Before) != fmt.Sprint(e.After) }
+
+// changesWhatMatters reports whether an effect gives a new value to a column that matters.
+func changesWhatMatters(e history.Effect, matters func(e history.Effect, column string) bool) bool {
+	before, _ := e.Before.(map[string]any)
+	after, _ := e.After.(map[string]any)
+	for name := range after {
+		if matters(e, name) && fmt.Sprint(after[name]) != fmt.Sprint(before[name]) {
+			return true
+		}
+	}
+	return false
+}
+
+// overwritesOther reports whether an effect writes a column that another session has changed in one of the earlier
+// ones. In a lost update, such a write may do harm by saving the value that is there already.
+func overwritesOther(e history.Effect, column string, earlier []history.Effect, commits history.Commits) bool {
+	commit := commits.Of(e.Place, e.Transaction)
+	isOthersChange := func(other history.Effect) bool {
+		values, _ := other.After.(map[string]any)
+		isSameRow := other.Object == e.Object && other.ID == e.ID
+		return isSameRow && other.Before != nil && values[column] != nil &&
+			commits.Of(other.Place, other.Transaction).Session != commit.Session
+	}
+	writesColumn := func(op *history.Operation) bool {
+		return op.Shown && slices.Contains(op.Writes, e.Object) && op.Mentions(column)
+	}
+	return slices.ContainsFunc(earlier, isOthersChange) && slices.ContainsFunc(commit.Statements, writesColumn)
+}
