@@ -16,12 +16,15 @@ func TestAction(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(read(t, "action.yml")), &action); err != nil {
 		t.Fatal(err)
 	}
-	testscript.Run(t, testscript.Params{Files: []string{"testdata/action.txtar"}, Setup: func(env *testscript.Env) error {
-		for _, step := range action.Runs.Steps {
-			if step.Run != "" {
-				write(t, filepath.Join(env.WorkDir, step.Name), step.Run)
+	testscript.Run(
+		t,
+		testscript.Params{Files: []string{"testdata/action.txtar"}, Setup: func(env *testscript.Env) error {
+			for _, step := range action.Runs.Steps {
+				if step.Run != "" {
+					write(t, filepath.Join(env.WorkDir, step.Name), step.Run)
+				}
 			}
-		}
-		return nil
-	}})
+			return nil
+		}},
+	)
 }

@@ -246,7 +246,13 @@ func TestWorkflows(t *testing.T) {
 
 func rulesInMarkdown() (text string) {
 	for _, each := range core.Rules {
-		text += fmt.Sprintf("\n### %s\n\n%s\n\n*Example:* %s\n\n*It must not let through:* [%[4]s](../harness/selftest/testdata/bench/%[4]s)\n", each.Name, each.Text, each.Example, each.Broken)
+		text += fmt.Sprintf(
+			"\n### %s\n\n%s\n\n*Example:* %s\n\n*It must not let through:* [%[4]s](../harness/selftest/testdata/bench/%[4]s)\n",
+			each.Name,
+			each.Text,
+			each.Example,
+			each.Broken,
+		)
 	}
 	return text
 }

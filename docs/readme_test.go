@@ -125,8 +125,21 @@ func TestGuide(t *testing.T) {
 		{project, "./run.sh scenarios -v", "bank.charge", 0},
 		{moduleRoot(t), commands[0].text, blocksOf(t, page, guide, "")[0].text, 1},
 	} {
-		if out, status := shell(t, each.folder, each.commands); status != each.status || !strings.Contains(out, each.prints) {
-			t.Errorf("%s: %s: exit status %d, want %d and %q\n%s", page, each.commands, status, each.status, each.prints, out)
+		if out, status := shell(
+			t,
+			each.folder,
+			each.commands,
+		); status != each.status ||
+			!strings.Contains(out, each.prints) {
+			t.Errorf(
+				"%s: %s: exit status %d, want %d and %q\n%s",
+				page,
+				each.commands,
+				status,
+				each.status,
+				each.prints,
+				out,
+			)
 		}
 	}
 }

@@ -24,7 +24,11 @@ func TestRelease(t *testing.T) {
 	write(t, os.Getenv("CONTAINERS_CONF"), "[containers]\nseccomp_profile = '"+profiles+"/default.json'\n"+
 		"netns = 'host'\ndefault_ulimits = []\n[engine]\nruntime = 'runc'\n") // Docker's runtime
 	t.Cleanup(func() { sh(t, tools, "! mountpoint -q images/overlay || umount images/overlay") })
-	sh(t, tools, "mmdebstrap --quiet --variant=apt bookworm base.tar && docker import base.tar docker.io/library/debian:bookworm-slim")
+	sh(
+		t,
+		tools,
+		"mmdebstrap --quiet --variant=apt bookworm base.tar && docker import base.tar docker.io/library/debian:bookworm-slim",
+	)
 
 	sh(t, moduleRoot(t), "goreleaser release --snapshot --clean --timeout 1h")
 	release := filepath.Join(moduleRoot(t), "out", "release")
@@ -49,7 +53,11 @@ const dockerSeccomp = "github.com/moby/profiles/seccomp@v0.3.0"
 func TestRecipes(t *testing.T) {
 	standIn(t, "examples/charge")
 	t.Setenv("PATH", filepath.Dir(command(t))+":"+os.Getenv("PATH"))
-	alone := sh(t, t.TempDir(), `lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0 | grep ' of the '`)
+	alone := sh(
+		t,
+		t.TempDir(),
+		`lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0 | grep ' of the '`,
+	)
 	verdict, _, _ := strings.Cut(alone, "   ")
 	page := read(t, "docs/MACHINES.md")
 	files := map[string]string{}

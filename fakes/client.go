@@ -141,15 +141,24 @@ func (r *clientReply) isAnswer() bool {
 // describePeerCall returns the operation of a peer call.
 func (s *Server) describePeerCall(name string, r *http.Request, body []byte) history.Operation {
 	return history.Operation{
-		WorkerID: s.id, Kind: history.PeerCall, To: name, Server: name,
-		Command: history.Command{Verb: r.Method, Object: r.URL.Path}, Request: history.Message{Raw: rawRequest(r, body)},
+		WorkerID: s.id,
+		Kind:     history.PeerCall,
+		To:       name,
+		Server:   name,
+		Command: history.Command{
+			Verb:   r.Method,
+			Object: r.URL.Path,
+		},
+		Request: history.Message{Raw: rawRequest(r, body)},
 	}
 }
 
 // These match the names under which senders of webhooks put an event's id.
 var (
-	eventHeader = regexp.MustCompile(`(?i)(webhook|svix|event|message|transmission|\bce)-id$|-delivery(-id)?$|-event-uuid$`)
-	eventField  = regexp.MustCompile(`(?i)^(event|webhook|notification|delivery|message)_?(s?id|uuid)$`)
+	eventHeader = regexp.MustCompile(
+		`(?i)(webhook|svix|event|message|transmission|\bce)-id$|-delivery(-id)?$|-event-uuid$`,
+	)
+	eventField = regexp.MustCompile(`(?i)^(event|webhook|notification|delivery|message)_?(s?id|uuid)$`)
 	// Any document may have a field "id". It is an event's if it looks like one, if the event's type is beside it, or if
 	// it is sent to a hook.
 	eventID   = regexp.MustCompile(`(?i)^(evt?|event|wh)[_-]`)
@@ -185,7 +194,8 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 // add numbers a request. If the same one was sent early, it returns that.
 func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clientRequest {
 	op.Sent.IsEvent = op.Sent.IsEvent ||
-		op.Verb == http.MethodPost && slices.ContainsFunc(c.Webhooks, func(endpoint *url.URL) bool { return endpoint.Path == op.Object })
+		op.Verb == http.MethodPost &&
+			slices.ContainsFunc(c.Webhooks, func(endpoint *url.URL) bool { return endpoint.Path == op.Object })
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	at := slices.IndexFunc(c.requests, func(r *clientRequest) bool {
@@ -310,7 +320,14 @@ func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientRe
 }
 
 // exchange sends a request of lostreply itself, and records it. It returns nil if no reply comes. The caller is a task of work.
-func exchange(gate *fault.Gate, timer Timer, work *realtime.Work, conn net.Conn, request history.Operation, sent *history.Sent) *clientReply {
+func exchange(
+	gate *fault.Gate,
+	timer Timer,
+	work *realtime.Work,
+	conn net.Conn,
+	request history.Operation,
+	sent *history.Sent,
+) *clientReply {
 	op, _, decision := gate.Admit(request, history.Request) // without a name, it is never held
 	r, err := http.NewRequest(op.Verb, sent.URL, bytes.NewReader([]byte(sent.Body)))
 	if decision.Abandoned || err != nil {

@@ -103,7 +103,8 @@ func (g *gatedCall) Fail(code string) {
 	if status == http.StatusTooManyRequests {
 		reply.headers = map[string]string{"Retry-After": retryAfter}
 	}
-	if status == http.StatusInternalServerError && g.key != "" { // a 502 or a 504 comes from a gateway, which keeps nothing
+	if status == http.StatusInternalServerError &&
+		g.key != "" { // a 502 or a 504 comes from a gateway, which keeps nothing
 		g.server.service.keepError(g.key)
 	}
 	g.action = g.sendReply(reply)

@@ -82,7 +82,10 @@ func (c *call) unpack(body []byte, compression string) (string, error) {
 func (c *call) dropUnknownFields(fields map[string]any) {
 	maps.DeleteFunc(fields, func(name string, value any) bool {
 		return c.procedure == nil ||
-			protojson.Unmarshal(mustMarshal(map[string]any{name: value}), dynamicpb.NewMessage(c.procedure.Output())) != nil
+			protojson.Unmarshal(
+				mustMarshal(map[string]any{name: value}),
+				dynamicpb.NewMessage(c.procedure.Output()),
+			) != nil
 	})
 }
 
@@ -106,7 +109,9 @@ func (r *reply) pack(c *call) error {
 			return fmt.Errorf("the answer is not a valid %s: %s", c.procedure.Output().FullName(), reason)
 		}
 	case string(r.body) != "{}":
-		return errors.New("the answer's message type is unknown: name the .proto file in system.yaml, with `proto: FILE`")
+		return errors.New(
+			"the answer's message type is unknown: name the .proto file in system.yaml, with `proto: FILE`",
+		)
 	}
 	r.message = binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
 	r.message = append(r.message, message...)

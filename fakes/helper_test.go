@@ -92,7 +92,12 @@ func (s *testService) Counts() counts {
 		totals[total.Name] = int(total.Number)
 	}
 	return counts{
-		totals["requests"], totals["acceptances"], totals["effects"], totals["reads"], totals["strays"], totals["violations"],
+		totals["requests"],
+		totals["acceptances"],
+		totals["effects"],
+		totals["reads"],
+		totals["strays"],
+		totals["violations"],
 	}
 }
 
@@ -141,7 +146,13 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 	return serve(t, name, service, scripts, policy)
 }
 
-func serve(t *testing.T, name string, service scenario.Service, scripts fakes.Script, policy fault.Policy) *testService {
+func serve(
+	t *testing.T,
+	name string,
+	service scenario.Service,
+	scripts fakes.Script,
+	policy fault.Policy,
+) *testService {
 	t.Helper()
 	g := fault.New(policy)
 	s := &testService{Service: fakes.New(name, service, scripts, g), t: t, name: name, gate: g}

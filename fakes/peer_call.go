@@ -127,7 +127,9 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 		gated.request = request
 	}
 	if p.route.Name != "" {
-		gated.op.Names = append([]string{p.route.Name}, scenario.RouteEvents(server.Labels, p.route.Name, gated.op.Command)...)
+		gated.op.Names = append(
+			[]string{p.route.Name},
+			scenario.RouteEvents(server.Labels, p.route.Name, gated.op.Command)...)
 	}
 	if !gated.askGate(history.Request) {
 		return gated.action

@@ -85,7 +85,11 @@ func TestACallReachesAProgramUnchanged(t *testing.T) {
 }
 
 func TestAProgramCanCloseTheConnectionBetweenTwoCalls(t *testing.T) {
-	worker, replies, program := connectToProgram(t, fault.New(holdNothing{}), func(http.ResponseWriter, *http.Request) {})
+	worker, replies, program := connectToProgram(
+		t,
+		fault.New(holdNothing{}),
+		func(http.ResponseWriter, *http.Request) {},
+	)
 	fmt.Fprint(worker, "GET / HTTP/1.1\r\nHost: billing\r\n\r\n")
 	reply, err := http.ReadResponse(replies, nil)
 	if err != nil || reply.StatusCode != http.StatusOK {

@@ -86,14 +86,26 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 	}
 	s.mutex.Lock()
 	values, fields := s.placeholdersFor(call, accepted), s.defaultFields(call, accepted)
-	result := reply{status: http.StatusOK, headers: map[string]string{}, recalled: call.Kind == history.ReadCall && call.Name != "" && s.objects[idOf(call)] != nil}
+	result := reply{
+		status:   http.StatusOK,
+		headers:  map[string]string{},
+		recalled: call.Kind == history.ReadCall && call.Name != "" && s.objects[idOf(call)] != nil,
+	}
 	s.mutex.Unlock()
 	if own := accepted.ofStripe; own != nil {
-		if fields, result.recalled = maps.Clone(own.Fields), call.Kind == history.ReadCall && !own.IsGuess; own.Location != "" {
+		if fields, result.recalled = maps.Clone(
+			own.Fields,
+		), call.Kind == history.ReadCall &&
+			!own.IsGuess; own.Location != "" {
 			result.status, result.headers["Location"] = http.StatusSeeOther, own.Location
 		}
 		if values.fieldsOf(base) != nil { // the object has them already
-			base = &scenario.Answer{Status: base.Status, Headers: base.Headers, Truncate: base.Truncate, Stall: base.Stall}
+			base = &scenario.Answer{
+				Status:   base.Status,
+				Headers:  base.Headers,
+				Truncate: base.Truncate,
+				Stall:    base.Stall,
+			}
 		}
 	}
 	if call.definition.Example != nil {
@@ -188,7 +200,11 @@ func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
 	return placeholders{
 		texts: map[string]string{"id": accepted.id, "ref": call.Ref},
 		json: map[string]string{
-			"replayed": strconv.FormatBool(accepted.replayed), "count": strconv.Itoa(len(ids)), "ids": string(mustMarshal(ids)),
+			"replayed": strconv.FormatBool(
+				accepted.replayed,
+			),
+			"count": strconv.Itoa(len(ids)),
+			"ids":   string(mustMarshal(ids)),
 		},
 		fields: call.Fields,
 	}

@@ -54,7 +54,11 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 
 	record := s.Journal()[2]
 	want := journalRecord{
-		WorkerID: history.WorkerID{Worker: "a", Incarnation: 1}, Command: history.Command{Verb: "POST", Object: "/send"},
+		WorkerID: history.WorkerID{
+			Worker:      "a",
+			Incarnation: 1,
+		},
+		Command: history.Command{Verb: "POST", Object: "/send"},
 		Call: history.Call{
 			Number: 3, Kind: history.RequestCall, Nth: 3, Name: "send", Key: "k1", Body: "{}", Fields: map[string]any{},
 			Accepted: true, Replayed: true, ID: "push-msg-0001", Status: 200, Outcome: history.Replied,
@@ -78,7 +82,13 @@ func TestSMSHasNoKeysButCanBeQueried(t *testing.T) {
 }
 
 func TestAServiceCanIgnoreKeys(t *testing.T) {
-	s := newTestService(t, "letter", "calls: {send: {post: /send, key: {header: Idempotency-Key, replays: false}}}", "", nil)
+	s := newTestService(
+		t,
+		"letter",
+		"calls: {send: {post: /send, key: {header: Idempotency-Key, replays: false}}}",
+		"",
+		nil,
+	)
 	s.send("k1")
 	expectReply(t, s.send("k1"), 200, `{"id":"letter-msg-0002"}`)
 }
@@ -179,10 +189,16 @@ func TestSystemYAMLCanDefineTheWholeAnswer(t *testing.T) {
 }
 
 func TestOnlyARefusalReplacesTheUsualAnswer(t *testing.T) {
-	s := newTestService(t, "push", `calls: {send: {post: /send, answer: {status: 202, headers: {X-Own: "yes"}}}}`, `send:
+	s := newTestService(
+		t,
+		"push",
+		`calls: {send: {post: /send, answer: {status: 202, headers: {X-Own: "yes"}}}}`,
+		`send:
   - {request: 1, accept: false, answer: {status: 500}}
   - {request: 2, accept: false, answer: {body: "accepted, trust me"}}
-  - {request: 3, accept: false, answer: {status: 402, body: {error: {code: declined}}}}`, nil)
+  - {request: 3, accept: false, answer: {status: 402, body: {error: {code: declined}}}}`,
+		nil,
+	)
 	refused, changed := s.send("k"), s.send("k")
 	expectReply(t, refused, 500, `{"error":{"message":"Internal Server Error"}}`+"\n")
 	expectReply(t, changed, 202, "accepted, trust me")
@@ -202,14 +218,19 @@ func TestAScriptsAnswerReplacesAUsualAnswerWithoutAReply(t *testing.T) {
 }
 
 func TestScriptsChooseByKeyAndRef(t *testing.T) {
-	s := newTestService(t, "sms", `calls: {send: {post: /send, ref: ref, key: {header: Idempotency-Key, replays: false}}}`,
+	s := newTestService(
+		t,
+		"sms",
+		`calls: {send: {post: /send, ref: ref, key: {header: Idempotency-Key, replays: false}}}`,
 		`send:
   - {request: 2, key: k1, ref: r1, answer: {body: 2nd of k1 and r1}}
   - {request: 2, key: k1, answer: {body: 2nd of k1}}
   - {request: 5, answer: {body: 5th of all}}
   - {key: k2, answer: {body: k2}}
   - {ref: r1, answer: {body: r1}}
-  - {answer: {body: the rest}}`, nil)
+  - {answer: {body: the rest}}`,
+		nil,
+	)
 	for i, step := range []struct{ key, ref, want string }{
 		{"k1", "r1", "r1"}, {"k1", "r2", "2nd of k1"}, {"k1", "r1", "2nd of k1 and r1"},
 		{"k2", "r1", "k2"}, {"k2", "r9", "5th of all"}, {"k3", "r3", "the rest"},

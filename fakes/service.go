@@ -174,7 +174,8 @@ func (s *Service) findEntry(call call) *scenario.ScriptEntry {
 	for i := range script {
 		entry := &script[i]
 		matches := (entry.Key == "" || entry.Key == call.Key) && (entry.Ref == "" || entry.Ref == call.Ref)
-		if matches && (entry.Request == 0 || entry.Request == s.countsForScript[selection{call.Name, entry.Key, entry.Ref}]) {
+		if matches &&
+			(entry.Request == 0 || entry.Request == s.countsForScript[selection{call.Name, entry.Key, entry.Ref}]) {
 			return entry
 		}
 	}
@@ -241,9 +242,15 @@ func (s *Service) accept(operation int, call call, isDeclined bool) (accepted ac
 			return acceptance{}, new(keyRefusal(settings.InUse, "idempotency_key_in_use",
 				"the key "+call.Key+" is in use by a request that is still in progress"))
 		case accepted.request != request && !replaces:
-			return acceptance{conflict: true}, new(keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"))
+			return acceptance{
+					conflict: true,
+				}, new(
+					keyRefusal(reused, "", "the key "+call.Key+" was used before, for another request"),
+				)
 		case accepted.hasFailed:
-			return acceptance{}, new(refusal(http.StatusInternalServerError, "the first request with the key "+call.Key+" has failed"))
+			return acceptance{}, new(
+				refusal(http.StatusInternalServerError, "the first request with the key "+call.Key+" has failed"),
+			)
 		case accepted.failure != nil:
 			return acceptance{declined: true}, accepted.failure
 		}
@@ -253,7 +260,11 @@ func (s *Service) accept(operation int, call call, isDeclined bool) (accepted ac
 	}
 	accepted = acceptance{id: idOf(call), key: key, request: request, operation: operation, date: s.gate.Date()}
 	if s.account != nil {
-		if accepted.ofStripe, refused = s.askStripe(call, isDeclined); refused != nil && refused.status != http.StatusPaymentRequired {
+		if accepted.ofStripe, refused = s.askStripe(
+			call,
+			isDeclined,
+		); refused != nil &&
+			refused.status != http.StatusPaymentRequired {
 			return acceptance{}, refused
 		} else if accepted.failure = refused; refused == nil {
 			accepted.id, accepted.replayed = cmp.Or(accepted.ofStripe.ID, accepted.id), accepted.ofStripe.IsRepeat

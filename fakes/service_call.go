@@ -60,7 +60,8 @@ func (c *serviceCall) carryOut() (reply reply) {
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.IsPage
-		call.Rejected, call.Subscription, call.SetsSame = accepted.rejected, started, accepted.ofStripe != nil && accepted.ofStripe.IsRepeat
+		call.Rejected, call.Subscription, call.SetsSame = accepted.rejected, started, accepted.ofStripe != nil &&
+			accepted.ofStripe.IsRepeat
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
@@ -186,6 +187,7 @@ func (s *Service) rejects(op history.Operation) bool {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return slices.ContainsFunc(s.rejections, func(each [2]string) bool {
-		return op.Call.Kind == history.RequestCall && op.Call.Name == each[0] && slices.Contains(op.CallWords(), each[1])
+		return op.Call.Kind == history.RequestCall && op.Call.Name == each[0] &&
+			slices.Contains(op.CallWords(), each[1])
 	})
 }

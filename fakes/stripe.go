@@ -15,7 +15,14 @@ import (
 
 // askStripe carries out a call, or returns its refusal. The caller holds the mutex.
 func (s *Service) askStripe(call call, isDeclined bool) (*stripe.Reply, *reply) {
-	request := stripe.Request{Method: call.method, Path: call.path, Fields: call.sent, Version: call.version, Key: call.Key, IsDeclined: isDeclined}
+	request := stripe.Request{
+		Method:     call.method,
+		Path:       call.path,
+		Fields:     call.sent,
+		Version:    call.version,
+		Key:        call.Key,
+		IsDeclined: isDeclined,
+	}
 	if answer := call.definition.Answer; s.placeholdersFor(call, acceptance{}).fieldsOf(answer) != nil {
 		request.Answer = func(id string) map[string]any { return s.placeholdersFor(call, acceptance{id: id}).fieldsOf(answer) }
 	}
@@ -81,9 +88,17 @@ func (s *Service) ownCall(name, value string) call {
 func (s *Service) recordBill(bill stripe.Bill) {
 	call := s.ownCall(scenario.BillCall, bill.Invoice)
 	call.Fields = objectIn(mustMarshal(map[string]any{
-		"amount": bill.Amount, "currency": bill.Currency, "subscription": bill.Subscription, "customer": bill.Customer, "email": bill.Email, "prices": bill.Prices, "metadata": bill.Metadata,
+		"amount":       bill.Amount,
+		"currency":     bill.Currency,
+		"subscription": bill.Subscription,
+		"customer":     bill.Customer,
+		"email":        bill.Email,
+		"prices":       bill.Prices,
+		"metadata":     bill.Metadata,
 	}))
-	call.ByService, call.Accepted, call.ID, call.Ref, call.Reply = true, true, bill.Invoice, bill.Invoice, string(mustMarshal(call.Fields))
+	call.ByService, call.Accepted, call.ID, call.Ref, call.Reply = true, true, bill.Invoice, bill.Invoice, string(
+		mustMarshal(call.Fields),
+	)
 	call.Outcome, call.Status = history.Replied, http.StatusOK
 	op := (&Server{service: s, id: history.WorkerID{Worker: s.displayName, Incarnation: 1}}).operationOf(call)
 	op.Observed = true

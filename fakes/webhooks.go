@@ -58,7 +58,13 @@ type webhook struct {
 func (s *Service) sendEvents(cause int, withhold bool) {
 	for _, event := range s.account.Events() {
 		for _, each := range s.endpointsFor(event.Type) {
-			each.Webhook, each.body = history.Webhook{ID: event.ID, Type: event.Type, Cause: cause}, event.Body(each.version)
+			each.Webhook, each.body = history.Webhook{
+				ID:    event.ID,
+				Type:  event.Type,
+				Cause: cause,
+			}, event.Body(
+				each.version,
+			)
 			if s.isWithholding || withhold && !event.Created.Before(s.withholdsFrom) {
 				s.withheld = append(s.withheld, each)
 			} else {
@@ -144,7 +150,11 @@ func (s *Service) cancelLater() {
 // deliver makes one attempt, and reports whether it has got a 2xx. The caller is a task of Work.
 func (s *Service) deliver(w webhook) bool {
 	conn, program := s.Outside.Dial(w.to)
-	header := http.Header{"Content-Type": {"application/json; charset=utf-8"}, "User-Agent": {s.displayName}, "Connection": {"close"}}
+	header := http.Header{
+		"Content-Type": {"application/json; charset=utf-8"},
+		"User-Agent":   {s.displayName},
+		"Connection":   {"close"},
+	}
 	header.Set("X-Forwarded-Proto", "https") // as the proxy says at which TLS would end
 	secrets := s.Outside.Secrets(program, secretPrefix)
 	if w.secret != "" || len(secrets) == 0 {
@@ -152,16 +162,33 @@ func (s *Service) deliver(w webhook) bool {
 	}
 	header.Set("Stripe-Signature", sign(secrets, w.body, s.gate.Date()))
 	op := history.Operation{
-		WorkerID: history.WorkerID{Worker: s.displayName, Incarnation: 1}, Kind: history.PeerCall, To: program, Server: program,
-		Command: history.Command{Verb: http.MethodPost, Object: w.to.Path}, Webhook: &w.Webhook,
-		Request: history.Message{Detail: w.Type, Raw: rawMessage(http.MethodPost+" "+w.to.RequestURI(), header, w.body)},
+		WorkerID: history.WorkerID{
+			Worker:      s.displayName,
+			Incarnation: 1,
+		},
+		Kind:    history.PeerCall,
+		To:      program,
+		Server:  program,
+		Command: history.Command{Verb: http.MethodPost, Object: w.to.Path},
+		Webhook: &w.Webhook,
+		Request: history.Message{
+			Detail: w.Type,
+			Raw:    rawMessage(http.MethodPost+" "+w.to.RequestURI(), header, w.body),
+		},
 	}
 	if conn == nil {
 		s.gate.Admit(op, history.Request)
 		return false
 	}
 	defer conn.Close()
-	reply := exchange(s.gate, s.Outside.Time, s.Outside.Work, conn, op, &history.Sent{URL: w.to.String(), Header: header, Body: string(w.body)})
+	reply := exchange(
+		s.gate,
+		s.Outside.Time,
+		s.Outside.Work,
+		conn,
+		op,
+		&history.Sent{URL: w.to.String(), Header: header, Body: string(w.body)},
+	)
 	return reply != nil && scenario.IsSuccess(reply.StatusCode)
 }
 

@@ -181,7 +181,10 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 	}
 	for _, why := range fx.WhyInconclusive() {
 		r.Entries = append(r.Entries, report.Entry{
-			Kind: report.Inconclusive, Text: why.Reason, At: fileAndLine(cmp.Or(why.At, start)), WorkerEnded: why.WorkerEnded,
+			Kind:        report.Inconclusive,
+			Text:        why.Reason,
+			At:          fileAndLine(cmp.Or(why.At, start)),
+			WorkerEnded: why.WorkerEnded,
 		})
 	}
 }

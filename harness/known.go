@@ -25,7 +25,10 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 		return
 	}
 	if known.After.Len() == 0 {
-		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: s.System.HowToRenew(s.Finding.Name), At: fileAndLine(s.At)})
+		r.Entries = append(
+			r.Entries,
+			report.Entry{Kind: report.Note, Text: s.System.HowToRenew(s.Finding.Name), At: fileAndLine(s.At)},
+		)
 		return
 	}
 	checks := map[string]*step.Check{} // by file and line
@@ -48,7 +51,10 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 	}
 	for i, entry := range r.Entries {
 		if entry.Kind == report.Inconclusive {
-			note = fmt.Sprintf("%s can't be tested. If its call or write has changed, run `try`, which writes this test again or removes it", s.Finding.Name)
+			note = fmt.Sprintf(
+				"%s can't be tested. If its call or write has changed, run `try`, which writes this test again or removes it",
+				s.Finding.Name,
+			)
 		}
 		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail && mayFail(s, checks[entry.At], entry.Line) {
 			r.Entries[i].Line.Verdict, r.Entries[i].Line.Title = check.Pass, "known to fail: "+entry.Line.Title
@@ -61,8 +67,25 @@ func excuseKnown(r *report.Result, s *scenario.Scenario) {
 func knownWithoutRun(r report.Result, s *scenario.Scenario) report.Result {
 	known, _ := s.System.Accept.Get(s.Finding.Name)
 	r.Known, r.Entries = s.Finding.Name, []report.Entry{
-		{Kind: report.Check, At: fileAndLine(s.At), Line: check.Line{Verdict: check.Pass, Title: "known to fail: " + s.Finding.Name, Expected: "known", Actual: "known"}},
-		{Kind: report.Note, At: fileAndLine(s.At), Text: fmt.Sprintf("%s is accepted (%s). `try` has just shown it, so this test has not run (--fresh runs it)", s.Finding.Name, known.Reason)},
+		{
+			Kind: report.Check,
+			At:   fileAndLine(s.At),
+			Line: check.Line{
+				Verdict:  check.Pass,
+				Title:    "known to fail: " + s.Finding.Name,
+				Expected: "known",
+				Actual:   "known",
+			},
+		},
+		{
+			Kind: report.Note,
+			At:   fileAndLine(s.At),
+			Text: fmt.Sprintf(
+				"%s is accepted (%s). `try` has just shown it, so this test has not run (--fresh runs it)",
+				s.Finding.Name,
+				known.Reason,
+			),
+		},
 	}
 	r.Judge()
 	return r
@@ -86,7 +109,8 @@ func mayFail(s *scenario.Scenario, c *step.Check, line check.Line) bool {
 		return slices.ContainsFunc(known.Value.After.Entries, func(fault yaml.Entry[[]string]) bool {
 			return slices.ContainsFunc(fault.Value, func(summary string) bool {
 				isAbout := strings.HasPrefix(summary, subject+":") || strings.HasPrefix(summary, table+":")
-				return isAbout && (strings.HasSuffix(summary, direction) || strings.Contains(summary, ":unpaid:") || strings.Contains(summary, ":twice:")) ||
+				return isAbout &&
+					(strings.HasSuffix(summary, direction) || strings.Contains(summary, ":unpaid:") || strings.Contains(summary, ":twice:")) ||
 					strings.HasPrefix(summary, subject+".(undone)")
 			})
 		})

@@ -21,16 +21,37 @@ func annotate(result tell.Report) {
 		fmt.Fprintln(os.Stderr, "warning: write the step's summary:", err)
 	}
 	for _, f := range result.Findings {
-		fmt.Fprintln(os.Stderr, report.Annotation("error", f.Location, result.WorkDir, f.Headline, strings.TrimSpace(f.Text(commandName()))))
+		fmt.Fprintln(
+			os.Stderr,
+			report.Annotation(
+				"error",
+				f.Location,
+				result.WorkDir,
+				f.Headline,
+				strings.TrimSpace(f.Text(commandName())),
+			),
+		)
 	}
 	for _, name := range result.Gone {
-		fmt.Fprintln(os.Stderr, report.Annotation("notice", history.Location{}, "", "A known bug is gone", scenario.HowToForget(name)))
+		fmt.Fprintln(
+			os.Stderr,
+			report.Annotation("notice", history.Location{}, "", "A known bug is gone", scenario.HowToForget(name)),
+		)
 	}
 	for _, each := range result.Inconclusive {
 		fmt.Fprintln(os.Stderr, report.Annotation("warning", history.Location{}, "", "No verdict", each))
 	}
 	for _, q := range result.Questions {
-		fmt.Fprintln(os.Stderr, report.Annotation("warning", q.Location, result.WorkDir, "UNSURE", strings.TrimSpace(q.Text(commandName()))))
+		fmt.Fprintln(
+			os.Stderr,
+			report.Annotation(
+				"warning",
+				q.Location,
+				result.WorkDir,
+				"UNSURE",
+				strings.TrimSpace(q.Text(commandName())),
+			),
+		)
 	}
 }
 
@@ -56,6 +77,11 @@ func summarize(result tell.Report, path string) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(file, "### lostreply try\n\n%s\n%s\n", result.Verdict(), strings.ReplaceAll(strings.Join(blocks, "\n"), "\n", "\n    "))
+	_, err = fmt.Fprintf(
+		file,
+		"### lostreply try\n\n%s\n%s\n",
+		result.Verdict(),
+		strings.ReplaceAll(strings.Join(blocks, "\n"), "\n", "\n    "),
+	)
 	return errors.Join(err, file.Close())
 }

@@ -29,9 +29,16 @@ func (c *acceptCommand) Run() error {
 		return err
 	}
 	result, err := last.Accept(c.Names, strings.TrimSpace(c.Reason), func(questions []tell.Question) {
-		fmt.Println("An answer is better than an accepted question: it holds after each fault, and hides no new bug. If these are harmless, say so instead:")
+		fmt.Println(
+			"An answer is better than an accepted question: it holds after each fault, and hides no new bug. If these are harmless, say so instead:",
+		)
 		for _, q := range questions {
-			fmt.Printf("   %s --no %s   # %s\n", tell.JudgeCommand(commandName(), c.Out), q.Name, q.Subjects[0].Answers[1].If)
+			fmt.Printf(
+				"   %s --no %s   # %s\n",
+				tell.JudgeCommand(commandName(), c.Out),
+				q.Name,
+				q.Subjects[0].Answers[1].If,
+			)
 		}
 	})
 	accepted, untried := slices.Concat(result.Findings, result.Questions), result.Untried
@@ -45,9 +52,16 @@ func (c *acceptCommand) Run() error {
 	for i, name := range accepted {
 		accepted[i] = strings.Join(append([]string{name}, result.Covers[name]...), "\n      ")
 	}
-	fmt.Printf("Saved in %s as known, each with all that it harms:\n   %s\n", filepath.Join(c.Out, scenario.SystemFile), strings.Join(accepted, "\n   "))
+	fmt.Printf(
+		"Saved in %s as known, each with all that it harms:\n   %s\n",
+		filepath.Join(c.Out, scenario.SystemFile),
+		strings.Join(accepted, "\n   "),
+	)
 	if untried > 0 {
-		fmt.Printf("The last try has left out %s. An old bug that only those show will count as new.\n", tell.Faults(untried))
+		fmt.Printf(
+			"The last try has left out %s. An old bug that only those show will count as new.\n",
+			tell.Faults(untried),
+		)
 	}
 	return nil
 }

@@ -51,11 +51,23 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 			return err
 		}
 		for _, name := range slices.Sorted(maps.Keys(roles)) {
-			fmt.Fprintf(os.Stderr, "saved in %s: %s has the role %s\n", filepath.Join(c.Out, scenario.SystemFile), name, roles[name])
+			fmt.Fprintf(
+				os.Stderr,
+				"saved in %s: %s has the role %s\n",
+				filepath.Join(c.Out, scenario.SystemFile),
+				name,
+				roles[name],
+			)
 		}
-		result, err := withNarrator(ctx, &last.Options, c.JSON, false, func(shared *prepare.Shared) (tell.Report, error) {
-			return last.Judge(ctx, shared)
-		})
+		result, err := withNarrator(
+			ctx,
+			&last.Options,
+			c.JSON,
+			false,
+			func(shared *prepare.Shared) (tell.Report, error) {
+				return last.Judge(ctx, shared)
+			},
+		)
 		if err != nil {
 			return err
 		}
@@ -100,7 +112,14 @@ func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, o
 		for _, s := range q.Subjects {
 			fmt.Fprintf(out, "\n   %s\n", s.Text)
 			for i, each := range s.Answers {
-				fmt.Fprintf(out, "   %d  %s: %s%s\n", i+1, []string{"A bug", "No bug"}[i], each.If, map[bool]string{true: " (likely)"}[each.Likely])
+				fmt.Fprintf(
+					out,
+					"   %d  %s: %s%s\n",
+					i+1,
+					[]string{"A bug", "No bug"}[i],
+					each.If,
+					map[bool]string{true: " (likely)"}[each.Likely],
+				)
 			}
 			choice, err := choose(ctx, input, out)
 			if err != nil {

@@ -24,7 +24,15 @@ func TestAsk(t *testing.T) {
 		"\nyes\n 2 \n\n": {"a.y": core.Ignore},
 		"2\n":            {"a.x": core.Ignore}, // the input ends, and the answer is kept
 	} {
-		if got := ask(t.Context(), questions, bufio.NewScanner(strings.NewReader(typed)), io.Discard); !maps.Equal(got, want) {
+		if got := ask(
+			t.Context(),
+			questions,
+			bufio.NewScanner(strings.NewReader(typed)),
+			io.Discard,
+		); !maps.Equal(
+			got,
+			want,
+		) {
 			t.Errorf("%q: got %v, want %v", typed, got, want)
 		}
 	}

@@ -92,8 +92,10 @@ func (c *tryCommand) Run(ctx context.Context) error {
 		} else if err := scenario.CheckAnswerBody(body); err != nil {
 			return usageError{fmt.Errorf("--answer '%s': %w", call, err)}
 		} else if project.LooksLikeJSON(body) && !json.Valid([]byte(filled.Replace(body))) {
-			return usageError{fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes. "+
-				"To send it as it is, give it as @FILE", call, body)}
+			return usageError{
+				fmt.Errorf("--answer '%s=%s': the answer is not JSON: keys and strings need double quotes. "+
+					"To send it as it is, give it as @FILE", call, body),
+			}
 		}
 	}
 	options, err := c.subject()
@@ -158,7 +160,10 @@ func (c *tryCommand) recall() (r recalled, err error) {
 		if _, isJob := last.Jobs.Get(name); isJob {
 			continue
 		}
-		if _, err := exec.LookPath(name); err == nil || name == "Procfile" || npmScripts()[name] != "" || last.Jobs.Len() < 2 {
+		if _, err := exec.LookPath(
+			name,
+		); err == nil || name == "Procfile" || npmScripts()[name] != "" ||
+			last.Jobs.Len() < 2 {
 			return recalled{}, nil
 		}
 		return recalled{}, errors.New(yaml.Unknown("job", name, last.Jobs.Names()))
@@ -192,7 +197,13 @@ func (c *tryCommand) recall() (r recalled, err error) {
 	}
 	unique := func(list []string) []string { return slices.Compact(slices.Sorted(slices.Values(list))) }
 	c.Answer, c.Ignore, c.OpenAPI = answers, unique(c.Ignore), unique(append(c.OpenAPI, last.OpenAPI...))
-	c.Without, c.Profile, c.Images = unique(append(c.Without, last.Without...)), unique(append(c.Profile, last.Profiles...)), unique(append(c.Images, last.Images...))
+	c.Without, c.Profile, c.Images = unique(
+		append(c.Without, last.Without...),
+	), unique(
+		append(c.Profile, last.Profiles...),
+	), unique(
+		append(c.Images, last.Images...),
+	)
 	if len(c.Webhook) == 0 {
 		c.Webhook = last.Webhooks
 	}
@@ -208,7 +219,13 @@ func withNarrator[T any](
 	narrator := newNarrator(asJSON)
 	hush := narrator.keepTalking(ctx)
 	defer hush()
-	settings := prepare.Options{Effects: true, Variant: options.Variant, Log: narrator.log, Progress: narrator.setTask, Advice: seeDoctor()}
+	settings := prepare.Options{
+		Effects:  true,
+		Variant:  options.Variant,
+		Log:      narrator.log,
+		Progress: narrator.setTask,
+		Advice:   seeDoctor(),
+	}
 	if options.HasSetup() {
 		settings.SetupCache = setupCache(fresh)
 	}
@@ -290,8 +307,16 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 			return o, err
 		}
 		o.Given = &scenario.Try{
-			Commands: c.Commands, Without: c.Without, Profiles: c.Profile, Images: c.Images, Setup: c.Setup, Jobs: o.Jobs, OpenAPI: c.OpenAPI, Ignore: o.Ignore,
-			Webhooks: c.Webhook, ExactlyOnce: c.ExactlyOnce,
+			Commands:    c.Commands,
+			Without:     c.Without,
+			Profiles:    c.Profile,
+			Images:      c.Images,
+			Setup:       c.Setup,
+			Jobs:        o.Jobs,
+			OpenAPI:     c.OpenAPI,
+			Ignore:      o.Ignore,
+			Webhooks:    c.Webhook,
+			ExactlyOnce: c.ExactlyOnce,
 		}
 		for _, name := range slices.Sorted(maps.Keys(o.After)) {
 			o.Given.After.Set(name, o.After[name])
@@ -306,7 +331,24 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 		o.Setup, o.Answers, o.OpenAPI, o.Webhooks = expandNPMScript(c.Setup), c.Answer, c.OpenAPI, c.Webhook
 		return o, err
 	}
-	if c.Setup != "" || len(c.Without)+len(c.Profile)+len(c.Images)+len(c.Job)+len(c.Answer)+len(c.OpenAPI)+len(c.Ignore)+len(c.Webhook) > 0 {
+	if c.Setup != "" ||
+		len(
+			c.Without,
+		)+len(
+			c.Profile,
+		)+len(
+			c.Images,
+		)+len(
+			c.Job,
+		)+len(
+			c.Answer,
+		)+len(
+			c.OpenAPI,
+		)+len(
+			c.Ignore,
+		)+len(
+			c.Webhook,
+		) > 0 {
 		return o, errors.New("a scenario brings its own system and job: " +
 			"leave --setup, --job, --answer, --openapi, --ignore, --webhook and the flags for Compose out")
 	}
@@ -323,7 +365,8 @@ func (c *tryCommand) subject() (o try.Options, err error) {
 
 func isYAML(argument string) bool {
 	_, err := os.Stat(argument)
-	return slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(argument)) && (err == nil || !strings.Contains(argument, " "))
+	return slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(argument)) &&
+		(err == nil || !strings.Contains(argument, " "))
 }
 
 func isCompose(argument string) bool { return isYAML(argument) && compose.IsFile(argument) }
@@ -347,7 +390,13 @@ func (c *tryCommand) readCompose(o *try.Options) (err error) {
 	if len(files) == 1 {
 		files = compose.WithOverride(files[0])
 	}
-	o.Compose = project.Compose{Files: files, Images: c.Images, Without: c.Without, Profiles: c.Profile, Setup: strings.Split(c.Setup, ",")}
+	o.Compose = project.Compose{
+		Files:    files,
+		Images:   c.Images,
+		Without:  c.Without,
+		Profiles: c.Profile,
+		Setup:    strings.Split(c.Setup, ","),
+	}
 	if o.Application, err = o.Compose.Read(); err != nil {
 		return err
 	}
@@ -388,7 +437,9 @@ func (c *tryCommand) programs(application *project.Application) ([]project.Progr
 		}
 	}
 	if len(all) == 0 && application != nil {
-		return nil, errors.New("the Compose file has no program to try: give the command that starts yours too, such as 'npm run worker'")
+		return nil, errors.New(
+			"the Compose file has no program to try: give the command that starts yours too, such as 'npm run worker'",
+		)
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +

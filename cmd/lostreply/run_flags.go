@@ -54,7 +54,10 @@ func (f *runFlags) runScenarios(
 	if f.trustsTry && !f.Fresh && !f.Keep && f.Variant == "" {
 		try.MarkShown(ctx, shared, chosen.scenarios)
 	}
-	if err := shared.Prepare(ctx, slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool { return s.WasShown })); err != nil {
+	if err := shared.Prepare(
+		ctx,
+		slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool { return s.WasShown }),
+	); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}

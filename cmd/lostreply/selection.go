@@ -52,8 +52,10 @@ func (s selection) load() (selected, error) {
 	var errs []error
 	var problems yaml.Problems
 	if _, err := os.Stat(s.paths()[0]); err != nil && len(s.Paths) == 0 {
-		return selected{}, usageError{fmt.Errorf("there are no scenarios here yet. To write some, try a worker: %s try "+
-			"'npm run worker'", commandName())}
+		return selected{}, usageError{
+			fmt.Errorf("there are no scenarios here yet. To write some, try a worker: %s try "+
+				"'npm run worker'", commandName()),
+		}
 	}
 	for _, path := range s.paths() {
 		path, suite, err := loadTarget(path)
@@ -265,7 +267,10 @@ func defaultFolders() []string {
 		_, err := os.Stat(folder)
 		return err != nil
 	})
-	if tests, _ := filepath.Glob(generated + "/*.yaml"); len(folders) > 1 && slices.Equal(tests, []string{generated + "/" + scenario.SystemFile}) {
+	if tests, _ := filepath.Glob(
+		generated + "/*.yaml",
+	); len(folders) > 1 &&
+		slices.Equal(tests, []string{generated + "/" + scenario.SystemFile}) {
 		return folders[:1] // a try with only questions saves no test
 	}
 	if len(folders) == 0 {

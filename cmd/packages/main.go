@@ -32,7 +32,10 @@ var plainVersion = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
 
 func main() {
 	if len(os.Args) != 5 || !plainVersion.MatchString(os.Args[1]) || platforms[os.Args[2]] == (platform{}) {
-		fmt.Fprintln(os.Stderr, "usage: packages VERSION GOARCH BINARY FOLDER    (such as 0.1.0 amd64 bin/lostreply out)")
+		fmt.Fprintln(
+			os.Stderr,
+			"usage: packages VERSION GOARCH BINARY FOLDER    (such as 0.1.0 amd64 bin/lostreply out)",
+		)
 		os.Exit(2)
 	}
 	if err := write(os.Args[4], os.Args[1], platforms[os.Args[2]], os.Args[3]); err != nil {
@@ -49,7 +52,10 @@ func write(folder, version string, p platform, binaryPath string) error {
 	if err := errors.Join(binaryErr, readmeErr, licenseErr); err != nil {
 		return err
 	}
-	tags := []string{"manylinux_2_17_" + p.python, "musllinux_1_1_" + p.python} // a static binary runs with any C library
+	tags := []string{
+		"manylinux_2_17_" + p.python,
+		"musllinux_1_1_" + p.python,
+	} // a static binary runs with any C library
 	err := errors.Join(
 		writeNPMPackage(filepath.Join(folder, "npm", "linux-"+p.npm), binary, license, map[string]any{
 			"name": p.npmPackage(), "version": version, "license": "Apache-2.0",

@@ -49,7 +49,9 @@ func makeRecurring(price object) object {
 
 // guessPrice completes a price from the dashboard. Each has a product of its own, as plans mostly do.
 func (a *Account) guessPrice(price object) {
-	makeRecurring(price).set(object{"unit_amount": usualAmount, "unit_amount_decimal": strconv.Itoa(usualAmount), "product": "prod_" + price.id()})
+	makeRecurring(
+		price,
+	).set(object{"unit_amount": usualAmount, "unit_amount_decimal": strconv.Itoa(usualAmount), "product": "prod_" + price.id()})
 }
 
 func (a *Account) guessProduct(product object) {
@@ -66,9 +68,12 @@ func (a *Account) priceIn(line object, recurs bool) object {
 	id := cmp.Or(line.text("price"), line.text("plan"), line.text("pricing.price"))
 	switch {
 	case line.child("price_data") != nil:
-		return a.newPrice(line.child("price_data")).set(object{"active": false}) // https://docs.stripe.com/products-prices/manage-prices#inline-pricing
+		return a.newPrice(line.child("price_data")).
+			set(object{"active": false})
+	// https://docs.stripe.com/products-prices/manage-prices#inline-pricing
 	case id == "": // in old versions, a line has these itself
-		return a.newPrice(object{"unit_amount": line["amount"], "currency": cmp.Or(line.text("currency"), "usd"), "product_data": line.pick("name")}).set(object{"active": false})
+		return a.newPrice(object{"unit_amount": line["amount"], "currency": cmp.Or(line.text("currency"), "usd"), "product_data": line.pick("name")}).
+			set(object{"active": false})
 	case a.find(id) == nil && !recurs:
 		return a.get("price", id).set(object{"type": "one_time", "recurring": nil})
 	}
@@ -77,10 +82,16 @@ func (a *Account) priceIn(line object, recurs bool) object {
 
 // planOf returns a price as the older API for plans shows it.
 func planOf(price object) object {
-	plan := price.pick("id", "active", "billing_scheme", "created", "currency", "livemode", "metadata", "product").set(price.child("recurring"))
+	plan := price.pick("id", "active", "billing_scheme", "created", "currency", "livemode", "metadata", "product").
+		set(price.child("recurring"))
 	return plan.set(object{
-		"object": "plan", "amount": price["unit_amount"], "amount_decimal": price["unit_amount_decimal"], "nickname": price["nickname"],
-		"aggregate_usage": nil, "tiers_mode": nil, "transform_usage": nil,
+		"object":          "plan",
+		"amount":          price["unit_amount"],
+		"amount_decimal":  price["unit_amount_decimal"],
+		"nickname":        price["nickname"],
+		"aggregate_usage": nil,
+		"tiers_mode":      nil,
+		"transform_usage": nil,
 	})
 }
 
@@ -89,7 +100,16 @@ func (a *Account) createPlan(c call) (object, *Error) {
 	if data := c.params.child("product"); data != nil {
 		params["product"], params["product_data"] = nil, data
 	}
-	return planOf(a.newPrice(params.set(object{"unit_amount": c.params["amount"], "recurring": c.params.pick("interval", "interval_count", "trial_period_days")}))), nil
+	return planOf(
+		a.newPrice(
+			params.set(
+				object{
+					"unit_amount": c.params["amount"],
+					"recurring":   c.params.pick("interval", "interval_count", "trial_period_days"),
+				},
+			),
+		),
+	), nil
 }
 
 func (a *Account) readPlan(c call) (object, *Error) {

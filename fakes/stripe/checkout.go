@@ -29,7 +29,14 @@ func (a *Account) createSession(c call) (object, *Error) {
 		return nil, err
 	}
 	session := a.add("checkout.session", "").set(object{"expires_at": a.now + day}).adopt(c.params)
-	session.set(object{sessionData: c.params, versionUsed: cmp.Or(c.version, olderVersion), "url": pageOf(session), "shipping_options": []any{}})
+	session.set(
+		object{
+			sessionData:        c.params,
+			versionUsed:        cmp.Or(c.version, olderVersion),
+			"url":              pageOf(session),
+			"shipping_options": []any{},
+		},
+	)
 	if c.params["ui_mode"] != nil && !strings.HasPrefix(session.text("ui_mode"), "hosted") {
 		session.set(object{"client_secret": secretOf(session), "url": nil})
 	}
@@ -51,7 +58,11 @@ func (a *Account) createSession(c call) (object, *Error) {
 
 // addLines gives a session its lines and its totals. With a trial, the buyer pays only the prices that don't recur.
 func (a *Account) addLines(session, params object) {
-	isSubscription, items := session.text("mode") == "subscription", append(params.children("line_items"), params.children("subscription_data.items")...)
+	isSubscription, items := session.text(
+		"mode",
+	) == "subscription", append(
+		params.children("line_items"),
+		params.children("subscription_data.items")...)
 	if len(items) == 0 {
 		items = []object{{"price": "price_dashboard"}}
 	}
@@ -59,8 +70,16 @@ func (a *Account) addLines(session, params object) {
 	for _, item := range items {
 		price, quantity := a.priceIn(item, isSubscription), max(1, item.number("quantity"))
 		all = append(all, object{
-			"id": a.newID("item"), "object": "item", "price": price.clone(), "quantity": quantity, "currency": price["currency"],
-			"description": a.get("product", price.text("product"))["name"], "amount_discount": 0, "amount_tax": 0,
+			"id": a.newID(
+				"item",
+			),
+			"object":          "item",
+			"price":           price.clone(),
+			"quantity":        quantity,
+			"currency":        price["currency"],
+			"description":     a.get("product", price.text("product"))["name"],
+			"amount_discount": 0,
+			"amount_tax":      0,
 		})
 	}
 	session[lines] = listOf(all)
@@ -68,7 +87,11 @@ func (a *Account) addLines(session, params object) {
 	recurring, _ := itemsFor(session)
 	for _, line := range all {
 		amount := line.number("price.unit_amount") * line.number("quantity")
-		if isSubscription && slices.ContainsFunc(recurring, func(item object) bool { return item.text("price") == line.text("price.id") }) &&
+		if isSubscription &&
+			slices.ContainsFunc(
+				recurring,
+				func(item object) bool { return item.text("price") == line.text("price.id") },
+			) &&
 			a.trialEnd(params.child("subscription_data"), a.find(recurring[0].text("price"))) > 0 {
 			amount = 0
 		}
@@ -82,7 +105,9 @@ func (a *Account) addLines(session, params object) {
 // itemsFor returns the lines of a session as the items of a subscription, and those that only its first invoice gets.
 func itemsFor(session object) (recurring, once []object) {
 	for _, line := range session.children(lines) {
-		if item := (object{"price": line.at("price.id"), "quantity": line["quantity"]}); line.at("price.recurring") != nil {
+		if item := (object{"price": line.at("price.id"), "quantity": line["quantity"]}); line.at(
+			"price.recurring",
+		) != nil {
 			recurring = append(recurring, item)
 		} else {
 			once = append(once, item)
@@ -113,7 +138,11 @@ func (a *Account) listLineItems(c call) (object, *Error) {
 func (a *Account) expireSession(c call) (object, *Error) {
 	session := a.get("checkout.session", c.id)
 	if !session.isIn("open") {
-		return nil, invalid("", "Only Checkout Sessions with a status in [\"open\"] can be expired. This Checkout Session has a status of %q.", session["status"])
+		return nil, invalid(
+			"",
+			"Only Checkout Sessions with a status in [\"open\"] can be expired. This Checkout Session has a status of %q.",
+			session["status"],
+		)
 	}
 	a.expire(session)
 	return session, nil
@@ -139,12 +168,25 @@ type Offer struct {
 func (a *Account) Offer(now time.Time, id string) (Offer, bool) {
 	a.Advance(now)
 	o := a.find(id)
-	offer := Offer{Amount: o.number("amount"), Currency: o.text("currency"), IsOpen: awaitsPayment(o), IsReservation: o.text("capture_method") == "manual"}
-	if o.kind() == "checkout.session" {
-		offer.Amount, offer.IsOpen = o.number("amount_total"), o.isIn("open") && !a.find(o.text("payment_intent")).isIn("canceled")
-		offer.Return = strings.ReplaceAll(cmp.Or(o.text("success_url"), o.text("return_url")), "{CHECKOUT_SESSION_ID}", o.id())
+	offer := Offer{
+		Amount:        o.number("amount"),
+		Currency:      o.text("currency"),
+		IsOpen:        awaitsPayment(o),
+		IsReservation: o.text("capture_method") == "manual",
 	}
-	return offer, !o.is(isOld) && slices.Contains([]string{"checkout.session", "payment_intent", "setup_intent"}, o.kind())
+	if o.kind() == "checkout.session" {
+		offer.Amount, offer.IsOpen = o.number(
+			"amount_total",
+		), o.isIn("open") &&
+			!a.find(o.text("payment_intent")).isIn("canceled")
+		offer.Return = strings.ReplaceAll(
+			cmp.Or(o.text("success_url"), o.text("return_url")),
+			"{CHECKOUT_SESSION_ID}",
+			o.id(),
+		)
+	}
+	return offer, !o.is(isOld) &&
+		slices.Contains([]string{"checkout.session", "payment_intent", "setup_intent"}, o.kind())
 }
 
 // OfferIn returns the id of the open offer that a text lets a browser pay; empty if there is none. The text must have a session's id,
@@ -156,7 +198,11 @@ func (a *Account) OfferIn(now time.Time, text string) string {
 			if kind != "checkout.session" {
 				name = o.text("client_secret")
 			}
-			if offer, exists := a.Offer(now, o.id()); exists && offer.IsOpen && regexp.MustCompile(regexp.QuoteMeta(name)+`(\D|$)`).MatchString(text) { // cs_1 is not cs_12
+			if offer, exists := a.Offer(
+				now,
+				o.id(),
+			); exists && offer.IsOpen &&
+				regexp.MustCompile(regexp.QuoteMeta(name)+`(\D|$)`).MatchString(text) { // cs_1 is not cs_12
 				return o.id()
 			}
 		}
@@ -182,9 +228,14 @@ func (a *Account) Pay(id string, isDeclined bool) {
 
 func (a *Account) paySession(session, card object, fails bool) {
 	mode, details := session.text("mode"), object{"name": "Ann Buyer"}
-	details["email"] = cmp.Or(session.text("customer_email"), a.find(session.text("customer")).text("email"), buyerEmail)
+	details["email"] = cmp.Or(
+		session.text("customer_email"),
+		a.find(session.text("customer")).text("email"),
+		buyerEmail,
+	)
 	card.child("billing_details").set(details)
-	needsCustomer := mode == "subscription" || session.text("customer_creation") == "always" || session.is("invoice_creation.enabled") ||
+	needsCustomer := mode == "subscription" || session.text("customer_creation") == "always" ||
+		session.is("invoice_creation.enabled") ||
 		mode == "payment" && session["customer_creation"] == nil && session.text(versionUsed) < deferredIntent
 	if session["customer"] == nil && needsCustomer {
 		customer := a.add("customer", "").set(details)
@@ -213,8 +264,25 @@ func (a *Account) paySession(session, card object, fails bool) {
 			a.addReceipt(session, intent)
 		}
 	}
-	details.set(object{"address": object{"city": nil, "country": "US", "line1": nil, "line2": nil, "postal_code": nil, "state": nil}, "phone": nil, "tax_exempt": "none", "tax_ids": []any{}})
-	a.emit("checkout.session.completed", session.set(object{"status": "complete", "url": nil, "customer_details": details}))
+	details.set(
+		object{
+			"address": object{
+				"city":        nil,
+				"country":     "US",
+				"line1":       nil,
+				"line2":       nil,
+				"postal_code": nil,
+				"state":       nil,
+			},
+			"phone":      nil,
+			"tax_exempt": "none",
+			"tax_ids":    []any{},
+		},
+	)
+	a.emit(
+		"checkout.session.completed",
+		session.set(object{"status": "complete", "url": nil, "customer_details": details}),
+	)
 }
 
 // addReceipt makes the invoice for a session's payment, if the program wants one.
@@ -226,7 +294,11 @@ func (a *Account) addReceipt(session, intent object) {
 	for _, line := range session.children(lines) {
 		all = append(all, a.newLine(line.child("price"), line.number("quantity")))
 	}
-	invoice := a.newInvoice(session.child("invoice_creation.invoice_data").clone().set(session.pick("customer")), all, a.couponIn(session.child(sessionData)))
+	invoice := a.newInvoice(
+		session.child("invoice_creation.invoice_data").clone().set(session.pick("customer")),
+		all,
+		a.couponIn(session.child(sessionData)),
+	)
 	invoice.set(object{"payment_intent": intent.id(), "charge": intent["latest_charge"]})
 	a.finalize(invoice)
 	session["invoice"], intent["invoice"] = invoice.id(), invoice.id()
@@ -240,13 +312,23 @@ func (a *Account) subscribe(session, card object, fails bool) bool {
 	if fails && isFree {
 		return false
 	} else if fails && !isLegacy {
-		return a.pay(a.newIntent("", session.pick("currency", "customer").set(object{"amount": session["amount_total"]})), card, true)
+		return a.pay(
+			a.newIntent("", session.pick("currency", "customer").set(object{"amount": session["amount_total"]})),
+			card,
+			true,
+		)
 	}
 	subscription := a.find(session.text(pendingSubscription))
 	if subscription == nil {
 		recurring, once := itemsFor(session)
-		params := session.child(sessionData + ".subscription_data").clone().set(session.child(sessionData).pick("discounts"))
-		subscription = a.newSubscription(params.set(object{"customer": session["customer"], "items": listOf(recurring), "add_invoice_items": listOf(once)}))
+		params := session.child(sessionData + ".subscription_data").
+			clone().
+			set(session.child(sessionData).pick("discounts"))
+		subscription = a.newSubscription(
+			params.set(
+				object{"customer": session["customer"], "items": listOf(recurring), "add_invoice_items": listOf(once)},
+			),
+		)
 		subscription[purpose] = fmt.Sprint(session.pick("client_reference_id", "metadata"))
 		if session[pendingSubscription] = subscription.id(); isLegacy && subscription.isIn("incomplete") {
 			a.announce(subscription)
@@ -278,7 +360,9 @@ func (a *Account) createPortal(c call) (object, *Error) {
 		return nil, err
 	}
 	portal := a.add("billing_portal.session", "").set(object{"configuration": "bpc_default"}).adopt(c.params)
-	return portal.set(object{"flow": c.params["flow_data"], "url": "https://billing.stripe.com" + portalPath + portal.id()}), nil
+	return portal.set(
+		object{"flow": c.params["flow_data"], "url": "https://billing.stripe.com" + portalPath + portal.id()},
+	), nil
 }
 
 // readPortal is a customer's visit of the portal. If the session leads to a cancellation or to a change of plan, the customer confirms it:
@@ -289,7 +373,11 @@ func (a *Account) readPortal(c call) (object, *Error) {
 		return nil, missing("billing_portal.session", c.id)
 	}
 	flow := portal.child("flow")
-	if subscription := a.get("subscription", flow.text(flow.text("type")+".subscription")); subscription != nil && !hasEnded(subscription) {
+	if subscription := a.get(
+		"subscription",
+		flow.text(flow.text("type")+".subscription"),
+	); subscription != nil &&
+		!hasEnded(subscription) {
 		switch flow.text("type") {
 		case "subscription_cancel":
 			a.changeSubscription(subscription, object{"cancel_at_period_end": true})

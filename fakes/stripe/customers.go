@@ -79,8 +79,14 @@ func (a *Account) cardNamed(id string) object {
 
 // detailsOf returns what a charge says about its card.
 func detailsOf(card object) object {
-	details := card.child("card").pick("brand", "checks", "country", "exp_month", "exp_year", "fingerprint", "funding", "last4")
-	return object{"type": "card", "card": details.set(object{"network": details["brand"], "wallet": nil, "installments": nil, "three_d_secure": nil})}
+	details := card.child("card").
+		pick("brand", "checks", "country", "exp_month", "exp_year", "fingerprint", "funding", "last4")
+	return object{
+		"type": "card",
+		"card": details.set(
+			object{"network": details["brand"], "wallet": nil, "installments": nil, "three_d_secure": nil},
+		),
+	}
 }
 
 func (a *Account) attachCard(c call) (object, *Error) {
@@ -107,7 +113,10 @@ func (a *Account) attach(card object, customer string) {
 func (a *Account) detachCard(c call) (object, *Error) {
 	card := a.get("payment_method", c.id)
 	if card["customer"] == nil && !card.is(isGuess) {
-		return nil, invalid("", "The payment method you provided is not attached to a customer so detachment is impossible.")
+		return nil, invalid(
+			"",
+			"The payment method you provided is not attached to a customer so detachment is impossible.",
+		)
 	}
 	before := a.view(card)
 	if customer := a.find(card.text("customer")); customer.text("invoice_settings.default_payment_method") == c.id {
@@ -125,8 +134,13 @@ func (a *Account) listCards(c call) (object, *Error) {
 // cardOf returns the card with which Stripe pays an invoice or a subscription, or nil. A customer from before the run has one.
 func (a *Account) cardOf(o object) object {
 	customer := a.get("customer", o.text("customer"))
-	id := cmp.Or(o.text("default_payment_method"), a.find(o.text("subscription")).text("default_payment_method"), o.text("default_source"),
-		customer.text("invoice_settings.default_payment_method"), customer.text("default_source"))
+	id := cmp.Or(
+		o.text("default_payment_method"),
+		a.find(o.text("subscription")).text("default_payment_method"),
+		o.text("default_source"),
+		customer.text("invoice_settings.default_payment_method"),
+		customer.text("default_source"),
+	)
 	if id == "" && (customer == nil || customer.is(isOld)) {
 		id = "pm_" + customer.id()
 	}
@@ -154,7 +168,11 @@ func (a *Account) newSetup(params object) object {
 func (a *Account) confirmSetup(c call) (object, *Error) {
 	setup := a.get("setup_intent", c.id)
 	if setup.isIn("succeeded", "canceled") {
-		return nil, invalid("setup_intent_unexpected_state", "You cannot confirm this SetupIntent because it has a status of %s.", setup["status"]).about(setup)
+		return nil, invalid(
+			"setup_intent_unexpected_state",
+			"You cannot confirm this SetupIntent because it has a status of %s.",
+			setup["status"],
+		).about(setup)
 	}
 	a.saveCard(setup, a.cardNamed(cmp.Or(c.params.text("payment_method"), setup.text("payment_method"), anyCard)))
 	return setup, nil
@@ -170,6 +188,9 @@ func (a *Account) saveCard(setup, card object) {
 	}
 	a.emit("setup_intent.succeeded", setup.set(object{"status": "succeeded", "payment_method": card.id()}))
 	for _, subscription := range a.all("subscription", "pending_setup_intent", setup.id()) {
-		a.change(subscription, func() { subscription.set(object{"pending_setup_intent": nil, "default_payment_method": card.id()}) })
+		a.change(
+			subscription,
+			func() { subscription.set(object{"pending_setup_intent": nil, "default_payment_method": card.id()}) },
+		)
 	}
 }

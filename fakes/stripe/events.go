@@ -55,7 +55,14 @@ type Event struct {
 func (a *Account) emit(kind string, o object) { a.emitChange(kind, nil, o) }
 
 func (a *Account) emitChange(kind string, before, o object) {
-	e := Event{Type: kind, Created: time.Unix(a.now, 0), key: a.key, version: a.version, before: before, after: a.view(o)}
+	e := Event{
+		Type:    kind,
+		Created: time.Unix(a.now, 0),
+		key:     a.key,
+		version: a.version,
+		before:  before,
+		after:   a.view(o),
+	}
 	stored := a.add("event", "")
 	e.ID = stored.id()
 	delete(stored, "metadata")
@@ -65,9 +72,16 @@ func (a *Account) emitChange(kind string, before, o object) {
 
 // updatedEvents are the events for a change of each kind. Stripe still sends a refund's under its old name too.
 var updatedEvents = map[string][]string{
-	"charge": {"charge.updated"}, "customer": {"customer.updated"}, "invoice": {"invoice.updated"}, "payment_method": {"payment_method.updated"},
-	"price": {"price.updated"}, "product": {"product.updated"}, "refund": {"refund.updated", "charge.refund.updated"},
-	"subscription": {"customer.subscription.updated"},
+	"charge": {
+		"charge.updated",
+	},
+	"customer":       {"customer.updated"},
+	"invoice":        {"invoice.updated"},
+	"payment_method": {"payment_method.updated"},
+	"price":          {"price.updated"},
+	"product":        {"product.updated"},
+	"refund":         {"refund.updated", "charge.refund.updated"},
+	"subscription":   {"customer.subscription.updated"},
 }
 
 // change runs a function, and makes the event for what that has changed in an object. A subscription sends none before its first.
@@ -109,7 +123,10 @@ func (a *Account) inUsualOrder(from int) {
 		if e.Type == "customer.subscription.deleted" {
 			return math.MaxInt8
 		}
-		return slices.IndexFunc([]string{"checkout.", "customer.subscription.", "invoice"}, func(prefix string) bool { return strings.HasPrefix(e.Type, prefix) })
+		return slices.IndexFunc(
+			[]string{"checkout.", "customer.subscription.", "invoice"},
+			func(prefix string) bool { return strings.HasPrefix(e.Type, prefix) },
+		)
 	}
 	slices.SortStableFunc(a.events[from:], func(x, y Event) int { return rank(x) - rank(y) })
 }
@@ -122,7 +139,12 @@ func (e Event) Body(version string) []byte {
 
 func (e Event) fields(version string) map[string]any {
 	version = cmp.Or(version, e.version, olderVersion)
-	data, request := map[string]any{"object": shaped(e.after, version)}, map[string]any{"id": nil, "idempotency_key": nil}
+	data, request := map[string]any{
+		"object": shaped(e.after, version),
+	}, map[string]any{
+		"id":              nil,
+		"idempotency_key": nil,
+	}
 	if e.before != nil {
 		data["previous_attributes"] = previous(shaped(e.before, version), data["object"])
 	}
@@ -130,8 +152,15 @@ func (e Event) fields(version string) map[string]any {
 		request["id"], request["idempotency_key"] = "req_"+strings.TrimPrefix(e.ID, "evt_"), e.key
 	}
 	return map[string]any{
-		"id": e.ID, "object": "event", "api_version": version, "type": e.Type, "created": e.Created.Unix(), "data": data,
-		"livemode": false, "pending_webhooks": 1, "request": request,
+		"id":               e.ID,
+		"object":           "event",
+		"api_version":      version,
+		"type":             e.Type,
+		"created":          e.Created.Unix(),
+		"data":             data,
+		"livemode":         false,
+		"pending_webhooks": 1,
+		"request":          request,
 	}
 }
 

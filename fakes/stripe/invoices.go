@@ -26,9 +26,24 @@ func (a *Account) newLine(price object, quantity int64) object {
 		line["plan"] = planOf(price)
 	}
 	return line.set(object{
-		"amount": price.number("unit_amount") * quantity, "currency": price["currency"], "quantity": quantity, "price": price.clone(), "type": "invoiceitem",
-		"description": fmt.Sprintf("%d × %s", quantity, a.get("product", price.text("product")).text("name")), "period": object{"start": a.now, "end": a.now},
-		"pricing": object{"type": "price_details", "price_details": object{"price": price.id(), "product": price["product"]}, "unit_amount_decimal": price["unit_amount_decimal"]},
+		"amount": price.number(
+			"unit_amount",
+		) * quantity,
+		"currency": price["currency"],
+		"quantity": quantity,
+		"price":    price.clone(),
+		"type":     "invoiceitem",
+		"description": fmt.Sprintf(
+			"%d × %s",
+			quantity,
+			a.get("product", price.text("product")).text("name"),
+		),
+		"period": object{"start": a.now, "end": a.now},
+		"pricing": object{
+			"type":                "price_details",
+			"price_details":       object{"price": price.id(), "product": price["product"]},
+			"unit_amount_decimal": price["unit_amount_decimal"],
+		},
 	})
 }
 
@@ -36,10 +51,20 @@ func (a *Account) newLine(price object, quantity int64) object {
 func (a *Account) linesOf(subscription object, start, end int64, isFree bool) (all []object) {
 	for _, item := range a.itemsOf(subscription) {
 		line := a.newLine(a.get("price", item.text("price")), item.number("quantity"))
-		details := object{"subscription": subscription.id(), "subscription_item": item.id(), "invoice_item": nil, "proration": false}
+		details := object{
+			"subscription":      subscription.id(),
+			"subscription_item": item.id(),
+			"invoice_item":      nil,
+			"proration":         false,
+		}
 		line.set(details).set(subscription.pick("metadata")).set(object{
-			"type": "subscription", "period": object{"start": start, "end": end},
-			"parent": object{"type": "subscription_item_details", "subscription_item_details": details, "invoice_item_details": nil},
+			"type":   "subscription",
+			"period": object{"start": start, "end": end},
+			"parent": object{
+				"type":                      "subscription_item_details",
+				"subscription_item_details": details,
+				"invoice_item_details":      nil,
+			},
 		})
 		if isFree {
 			line["amount"] = 0
@@ -67,11 +92,20 @@ func (a *Account) newInvoiceItem(params object) object {
 	if params["amount"] == nil {
 		priced["amount"] = params["unit_amount"]
 	}
-	line := a.newLine(a.priceIn(priced, false), max(1, params.number("quantity"))).set(params.pick("description", "metadata", "period"))
+	line := a.newLine(a.priceIn(priced, false), max(1, params.number("quantity"))).
+		set(params.pick("description", "metadata", "period"))
 	item := a.add("invoiceitem", "").adopt(params).set(line.pick("amount", "currency", "period", "price", "pricing"))
-	line.set(object{"invoice_item": item.id(), discount: discountOf(a.couponIn(params), line.number("amount")), "parent": object{
-		"type": "invoice_item_details", "invoice_item_details": object{"invoice_item": item.id(), "proration": false}, "subscription_item_details": nil,
-	}})
+	line.set(
+		object{
+			"invoice_item": item.id(),
+			discount:       discountOf(a.couponIn(params), line.number("amount")),
+			"parent": object{
+				"type":                      "invoice_item_details",
+				"invoice_item_details":      object{"invoice_item": item.id(), "proration": false},
+				"subscription_item_details": nil,
+			},
+		},
+	)
 	a.emit("invoiceitem.created", item.set(object{"date": a.now, "discounts": []any{}, lines: line}))
 	return item
 }
@@ -79,7 +113,8 @@ func (a *Account) newInvoiceItem(params object) object {
 // newInvoice makes a draft with some lines. The coupon may be nil.
 func (a *Account) newInvoice(params object, all []object, coupon object) object {
 	invoice := a.draft(a.add("invoice", ""), params, all, coupon)
-	if invoice.is("auto_advance") && invoice.text("billing_reason") != "subscription_create" && invoice.text("billing_reason") != "subscription_update" {
+	if invoice.is("auto_advance") && invoice.text("billing_reason") != "subscription_create" &&
+		invoice.text("billing_reason") != "subscription_update" {
 		invoice.set(object{"automatically_finalizes_at": a.now + hour, "next_payment_attempt": a.now + hour})
 	}
 	a.emit("invoice.created", invoice)
@@ -87,12 +122,18 @@ func (a *Account) newInvoice(params object, all []object, coupon object) object 
 }
 
 func (a *Account) draft(invoice, params object, all []object, coupon object) object {
-	invoice.set(object{"period_start": a.now, "period_end": a.now}).adopt(params).set(object{"discounts": []any{}, couponUsed: coupon.id()})
+	invoice.set(object{"period_start": a.now, "period_end": a.now}).
+		adopt(params).
+		set(object{"discounts": []any{}, couponUsed: coupon.id()})
 	customer := a.get("customer", invoice.text("customer"))
 	invoice.set(object{"customer_email": customer["email"], "customer_name": customer["name"]})
 	if subscription := a.get("subscription", invoice.text("subscription")); subscription != nil {
 		invoice.set(subscription.pick("discount", "discounts"))["subscription_details"] = subscription.pick("metadata")
-		invoice["parent"] = object{"type": "subscription_details", "quote_details": nil, "subscription_details": subscription.pick("metadata").set(object{"subscription": subscription.id()})}
+		invoice["parent"] = object{
+			"type":                 "subscription_details",
+			"quote_details":        nil,
+			"subscription_details": subscription.pick("metadata").set(object{"subscription": subscription.id()}),
+		}
 	}
 	a.addUp(invoice, all)
 	return invoice
@@ -107,8 +148,15 @@ func (a *Account) addUp(invoice object, all []object) {
 	}
 	total := subtotal - discountOf(a.find(invoice.text(couponUsed)), subtotal)
 	invoice.set(object{
-		lines: listOf(all), "subtotal": subtotal, "subtotal_excluding_tax": subtotal, "total": total, "total_excluding_tax": total,
-		"amount_due": total, "amount_remaining": total,
+		lines: listOf(
+			all,
+		),
+		"subtotal":               subtotal,
+		"subtotal_excluding_tax": subtotal,
+		"total":                  total,
+		"total_excluding_tax":    total,
+		"amount_due":             total,
+		"amount_remaining":       total,
 	})
 }
 
@@ -128,14 +176,21 @@ func (a *Account) takePending(customer string, bill func([]object) object) objec
 
 // invoicePeriod makes the draft for the period of a subscription that has just begun.
 func (a *Account) invoicePeriod(subscription object, reason string) object {
-	params := subscription.pick("customer", "collection_method").set(object{"subscription": subscription.id(), "billing_reason": reason, "auto_advance": true})
-	if last := a.find(subscription.text("latest_invoice")); last != nil { // an invoice's own period is the one that has ended
+	params := subscription.pick("customer", "collection_method").
+		set(object{"subscription": subscription.id(), "billing_reason": reason, "auto_advance": true})
+	if last := a.find(
+		subscription.text("latest_invoice"),
+	); last != nil { // an invoice's own period is the one that has ended
 		params["period_start"] = last["created"]
 	}
 	coupon := a.find(subscription.text(couponUsed))
 	own := a.linesOf(subscription, a.now, subscription.number("current_period_end"), subscription.isIn("trialing"))
-	invoice := a.takePending(subscription.text("customer"), func(pending []object) object { return a.newInvoice(params, append(pending, own...), coupon) })
-	if subscription["latest_invoice"] = invoice.id(); coupon.text("duration") == "once" && invoice.number("subtotal") > 0 {
+	invoice := a.takePending(
+		subscription.text("customer"),
+		func(pending []object) object { return a.newInvoice(params, append(pending, own...), coupon) },
+	)
+	if subscription["latest_invoice"] = invoice.id(); coupon.text("duration") == "once" &&
+		invoice.number("subtotal") > 0 {
 		subscription.set(object{couponUsed: nil, "discount": nil, "discounts": []any{}})
 	}
 	return invoice
@@ -146,7 +201,10 @@ func (a *Account) createInvoice(c call) (object, *Error) {
 		return nil, err
 	}
 	bill := func(pending []object) object { return a.newInvoice(c.params, pending, a.couponIn(c.params)) }
-	if behavior := c.params.text("pending_invoice_items_behavior"); behavior == "include" || behavior == "" && c.version != "" && c.version < deferredIntent {
+	if behavior := c.params.text(
+		"pending_invoice_items_behavior",
+	); behavior == "include" ||
+		behavior == "" && c.version != "" && c.version < deferredIntent {
 		return a.takePending(c.params.text("customer"), bill), nil
 	}
 	return bill(nil), nil
@@ -155,21 +213,39 @@ func (a *Account) createInvoice(c call) (object, *Error) {
 // preview returns the invoice that a subscription will get next.
 func (a *Account) preview(subscription object) object {
 	start := subscription.number("current_period_end")
-	end := endOfPeriod(subscription.number("billing_cycle_anchor"), a.priceOf(subscription), subscription.number(periods)+1)
-	params := subscription.pick("customer").set(object{"subscription": subscription.id(), "billing_reason": "upcoming", "next_payment_attempt": start + hour})
-	return a.draft(a.blank("invoice", "upcoming_in_"+subscription.id()), params, a.linesOf(subscription, start, end, false), a.find(subscription.text(couponUsed)))
+	end := endOfPeriod(
+		subscription.number("billing_cycle_anchor"),
+		a.priceOf(subscription),
+		subscription.number(periods)+1,
+	)
+	params := subscription.pick("customer").
+		set(object{"subscription": subscription.id(), "billing_reason": "upcoming", "next_payment_attempt": start + hour})
+	return a.draft(
+		a.blank("invoice", "upcoming_in_"+subscription.id()),
+		params,
+		a.linesOf(subscription, start, end, false),
+		a.find(subscription.text(couponUsed)),
+	)
 }
 
 func (a *Account) previewInvoice(c call) (object, *Error) {
 	subscription := a.get("subscription", c.params.text("subscription"))
 	if subscription == nil && c.params["customer"] == nil {
-		return nil, invalid("", "You must either provide a `customer` or a `subscription` to the upcoming invoice endpoint.")
+		return nil, invalid(
+			"",
+			"You must either provide a `customer` or a `subscription` to the upcoming invoice endpoint.",
+		)
 	} else if subscription == nil {
 		subscription = append(slices.DeleteFunc(a.all("subscription", "customer", c.params.text("customer")), hasEnded), nil)[0]
 	}
 	if subscription == nil || hasEnded(subscription) || subscription["cancel_at"] != nil {
 		err := missing("", "")
-		err.details.set(object{"code": "invoice_upcoming_none", "message": "No upcoming invoices for customer: " + c.params.text("customer")})
+		err.details.set(
+			object{
+				"code":    "invoice_upcoming_none",
+				"message": "No upcoming invoices for customer: " + c.params.text("customer"),
+			},
+		)
 		return nil, err
 	}
 	return a.preview(subscription), nil
@@ -188,9 +264,12 @@ func (a *Account) finalize(invoice object) {
 		"number":             fmt.Sprintf("%s-%04d", strings.ToUpper(strings.ReplaceAll(customer.id(), "_", "")), customer.number("next_invoice_sequence")),
 		"hosted_invoice_url": "https://invoice.stripe.com/i/" + invoice.id(), "invoice_pdf": "https://pay.stripe.com/invoice/" + invoice.id() + "/pdf",
 	}).child("status_transitions")["finalized_at"] = a.now
-	customer.set(object{"next_invoice_sequence": customer.number("next_invoice_sequence") + 1, "currency": invoice["currency"]})
+	customer.set(
+		object{"next_invoice_sequence": customer.number("next_invoice_sequence") + 1, "currency": invoice["currency"]},
+	)
 	if invoice.number("amount_due") > 0 && invoice["payment_intent"] == nil {
-		params := invoice.pick("currency", "customer").set(object{"amount": invoice["amount_due"], "invoice": invoice.id(), "description": "Payment for Invoice"})
+		params := invoice.pick("currency", "customer").
+			set(object{"amount": invoice["amount_due"], "invoice": invoice.id(), "description": "Payment for Invoice"})
 		if invoice.text("billing_reason") == "subscription_create" {
 			params.set(object{"description": "Subscription creation", "setup_future_usage": "off_session"})
 		} else if invoice["subscription"] != nil {
@@ -200,7 +279,9 @@ func (a *Account) finalize(invoice object) {
 	}
 	if invoice["payment_intent"] != nil {
 		a.add("invoice_payment", "").set(invoice.pick("currency")).set(object{
-			"invoice": invoice.id(), "amount_requested": invoice["amount_due"], "payment": object{"type": "payment_intent", "payment_intent": invoice["payment_intent"]},
+			"invoice":          invoice.id(),
+			"amount_requested": invoice["amount_due"],
+			"payment":          object{"type": "payment_intent", "payment_intent": invoice["payment_intent"]},
 		})
 	}
 	if a.emit("invoice.finalized", invoice); invoice["payment_intent"] == nil {
@@ -235,10 +316,12 @@ func (a *Account) markPaid(invoice, card object) {
 	}
 	if subscription := a.find(invoice.text("subscription")); subscription != nil {
 		a.change(subscription, func() {
-			if card != nil && (invoice.is(savesCard) || subscription.text("payment_settings.save_default_payment_method") == "on_subscription") {
+			if card != nil &&
+				(invoice.is(savesCard) || subscription.text("payment_settings.save_default_payment_method") == "on_subscription") {
 				subscription["default_payment_method"] = card.id()
 			}
-			if subscription.isIn("incomplete", "past_due", "unpaid") && subscription.text("latest_invoice") == invoice.id() {
+			if subscription.isIn("incomplete", "past_due", "unpaid") &&
+				subscription.text("latest_invoice") == invoice.id() {
 				subscription["status"] = "active"
 			}
 		})
@@ -257,7 +340,10 @@ func (a *Account) noteFailure(invoice object, event string) {
 	attempts, isFirst := invoice.number("attempt_count")+1, invoice.text("billing_reason") == "subscription_create"
 	givesUp := attempts > int64(len(retries))
 	a.change(invoice, func() {
-		if invoice.set(object{"attempted": true, "attempt_count": attempts, "next_payment_attempt": nil}); invoice.is("auto_advance") && !isFirst && !givesUp {
+		if invoice.set(
+			object{"attempted": true, "attempt_count": attempts, "next_payment_attempt": nil},
+		); invoice.is("auto_advance") && !isFirst &&
+			!givesUp {
 			invoice["next_payment_attempt"] = a.now + retries[attempts-1]*day
 		}
 	})

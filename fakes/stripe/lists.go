@@ -58,7 +58,8 @@ func filteredBy(o object) object {
 // made its own catalogue gets none, unless it asks for a lookup key.
 func (a *Account) stock(c call) bool {
 	keys := c.params.texts("lookup_keys")
-	if c.kind != "price" && c.kind != "product" || len(keys) == 0 && slices.ContainsFunc(a.all(c.kind), func(o object) bool { return !o.is(isOld) }) {
+	if c.kind != "price" && c.kind != "product" ||
+		len(keys) == 0 && slices.ContainsFunc(a.all(c.kind), func(o object) bool { return !o.is(isOld) }) {
 		return false
 	}
 	product := a.get("product", cmp.Or(c.params.text("product"), c.params.text("ids.0"), "prod_dashboard"))
@@ -70,10 +71,16 @@ func (a *Account) stock(c call) bool {
 		prices = nil
 	}
 	for _, key := range keys {
-		prices = append(prices, a.get("price", "price_"+key).set(c.params.pick("product")).set(object{"lookup_key": key}))
+		prices = append(
+			prices,
+			a.get("price", "price_"+key).set(c.params.pick("product")).set(object{"lookup_key": key}),
+		)
 	}
 	for _, price := range prices {
-		if price.set(c.params.pick("currency", "type")).merge(c.params.pick("recurring")); price.text("type") == "one_time" {
+		if price.set(c.params.pick("currency", "type")).
+			merge(c.params.pick("recurring")); price.text(
+			"type",
+		) == "one_time" {
 			price["recurring"] = nil
 		}
 	}
@@ -132,9 +139,15 @@ func filterOf(parameters object) filter {
 		case slices.Contains([]string{"limit", "starting_after", "ending_before", "expand"}, name):
 		case name == "status" && value == "all":
 		case name == "status" && value == "ended":
-			f.conditions = append(f.conditions, condition{field: name, operator: "in", value: "canceled\nincomplete_expired"})
+			f.conditions = append(
+				f.conditions,
+				condition{field: name, operator: "in", value: "canceled\nincomplete_expired"},
+			)
 		case len(parameters.texts(name)) > 0:
-			f.conditions = append(f.conditions, condition{field: name, operator: "in", value: strings.Join(parameters.texts(name), "\n")})
+			f.conditions = append(
+				f.conditions,
+				condition{field: name, operator: "in", value: strings.Join(parameters.texts(name), "\n")},
+			)
 		case value == nil:
 		case !nested:
 			f.conditions = append(f.conditions, condition{field: name, operator: "=", value: fmt.Sprint(value)})

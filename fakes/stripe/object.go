@@ -151,8 +151,10 @@ func cloned(value any) any {
 
 // numeric matches the names of the parameters that are numbers. A form has only texts, but an SDK with static types needs amount: 4900 and
 // description: "4900" in the reply.
-var numeric = regexp.MustCompile(`^(amount(_\w+)?|\w+_amount|balance|quantity|interval_count|exp_(month|year)|\w+_(at|days|percent|months|date)|` +
-	`trial_end|billing_cycle_anchor|days_until_due|percent_off|max_redemptions|redeem_by|start|end)$`)
+var numeric = regexp.MustCompile(
+	`^(amount(_\w+)?|\w+_amount|balance|quantity|interval_count|exp_(month|year)|\w+_(at|days|percent|months|date)|` +
+		`trial_end|billing_cycle_anchor|days_until_due|percent_off|max_redemptions|redeem_by|start|end)$`,
+)
 
 var number = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.\d+)?$`)
 
@@ -216,11 +218,32 @@ func (o object) adopt(params object) object {
 
 // prefixes begin the ids of each kind. Any other has obj.
 var prefixes = map[string]string{
-	"account": "acct", "balance_transaction": "txn", "billing_portal.configuration": "bpc", "billing_portal.session": "bps", "charge": "ch",
-	"checkout.session": "cs", "coupon": "coupon", "customer": "cus", "discount": "di", "event": "evt", "invoice": "in", "invoice_payment": "inpay",
-	"invoiceitem": "ii", "item": "li", "line_item": "il", "payment_intent": "pi", "payment_method": "pm", "payout": "po", "price": "price",
-	"product": "prod", "refund": "re", "setup_intent": "seti", "subscription": "sub", "subscription_item": "si", "transfer": "tr",
-	"webhook_endpoint": "we",
+	"account":                      "acct",
+	"balance_transaction":          "txn",
+	"billing_portal.configuration": "bpc",
+	"billing_portal.session":       "bps",
+	"charge":                       "ch",
+	"checkout.session":             "cs",
+	"coupon":                       "coupon",
+	"customer":                     "cus",
+	"discount":                     "di",
+	"event":                        "evt",
+	"invoice":                      "in",
+	"invoice_payment":              "inpay",
+	"invoiceitem":                  "ii",
+	"item":                         "li",
+	"line_item":                    "il",
+	"payment_intent":               "pi",
+	"payment_method":               "pm",
+	"payout":                       "po",
+	"price":                        "price",
+	"product":                      "prod",
+	"refund":                       "re",
+	"setup_intent":                 "seti",
+	"subscription":                 "sub",
+	"subscription_item":            "si",
+	"transfer":                     "tr",
+	"webhook_endpoint":             "we",
 }
 
 // newID returns an id such as pi_1.
@@ -234,7 +257,10 @@ func (a *Account) newID(kind string) (id string) {
 
 // blank returns an object with the usual fields, which the account does not keep.
 func (a *Account) blank(kind, id string) object {
-	return object(usualFields()[kind]).clone().set(object{"id": id, "object": kind, "created": a.now, "livemode": false, "metadata": object{}})
+	return object(
+		usualFields()[kind],
+	).clone().
+		set(object{"id": id, "object": kind, "created": a.now, "livemode": false, "metadata": object{}})
 }
 
 // add makes an object. Without an id, it gets a new one.
@@ -273,7 +299,13 @@ func (a *Account) get(kind, id string) object {
 	case "payment_intent":
 		o.set(object{"status": "succeeded", "amount_received": o["amount"], "client_secret": secretOf(o)})
 	case "charge":
-		o.set(object{"captured": true, "amount_captured": o["amount"], "payment_method_details": detailsOf(a.blank("payment_method", ""))})
+		o.set(
+			object{
+				"captured":               true,
+				"amount_captured":        o["amount"],
+				"payment_method_details": detailsOf(a.blank("payment_method", "")),
+			},
+		)
 	case "subscription":
 		a.guessSubscription(o)
 	}

@@ -49,9 +49,18 @@ func (a *Account) intentIn(c call, done string, states ...string) (object, *Erro
 	if intent.isIn(states...) {
 		return intent, nil
 	}
-	err := invalid("payment_intent_unexpected_state", "This PaymentIntent could not be %s because it has a status of %s.", done, intent["status"])
+	err := invalid(
+		"payment_intent_unexpected_state",
+		"This PaymentIntent could not be %s because it has a status of %s.",
+		done,
+		intent["status"],
+	)
 	if awaitsPayment(intent) {
-		err.details["message"] = err.details.text("message") + " To let lostreply's buyer pay it, open " + pageOf(intent) + " in your job."
+		err.details["message"] = err.details.text(
+			"message",
+		) + " To let lostreply's buyer pay it, open " + pageOf(
+			intent,
+		) + " in your job."
 	}
 	return nil, err.about(intent)
 }
@@ -61,7 +70,13 @@ const hasKnownState = "_known_state"
 
 func (a *Account) updateIntent(c call) (object, *Error) {
 	if c.params.has("amount") {
-		if _, err := a.intentIn(c, "updated", "requires_payment_method", "requires_confirmation", "requires_action"); err != nil {
+		if _, err := a.intentIn(
+			c,
+			"updated",
+			"requires_payment_method",
+			"requires_confirmation",
+			"requires_action",
+		); err != nil {
 			return nil, err
 		}
 	}
@@ -78,7 +93,13 @@ func (a *Account) confirmIntent(c call) (object, *Error) {
 		return nil, err
 	}
 	defer a.inUsualOrder(len(a.events))
-	card := a.cardNamed(cmp.Or(intent.adopt(c.params.pick("payment_method", "capture_method", "receipt_email", "setup_future_usage", "shipping")).text("payment_method"), anyCard))
+	card := a.cardNamed(
+		cmp.Or(
+			intent.adopt(c.params.pick("payment_method", "capture_method", "receipt_email", "setup_future_usage", "shipping")).
+				text("payment_method"),
+			anyCard,
+		),
+	)
 	if !a.pay(intent, card, a.declines) && !intent.isIn("requires_action") {
 		err = Declined().about(intent)
 		err.details["charge"] = intent["latest_charge"]
@@ -90,12 +111,16 @@ func (a *Account) confirmIntent(c call) (object, *Error) {
 func (a *Account) pay(intent, card object, fails bool) bool {
 	invoice := a.find(intent.text("invoice"))
 	if intent["payment_method"] = card.id(); card.is(needsAction) && !fails {
-		a.emit("payment_intent.requires_action", intent.set(object{"status": "requires_action", "next_action": object{"type": "use_stripe_sdk"}}))
+		a.emit(
+			"payment_intent.requires_action",
+			intent.set(object{"status": "requires_action", "next_action": object{"type": "use_stripe_sdk"}}),
+		)
 		a.noteFailure(invoice, "invoice.payment_action_required")
 		return false
 	}
 	params := intent.pick("amount", "currency", "customer", "description", "invoice", "metadata", "receipt_email", "shipping", "statement_descriptor",
-		"transfer_data", "transfer_group", "application_fee_amount").set(object{"payment_intent": intent.id()})
+		"transfer_data", "transfer_group", "application_fee_amount").
+		set(object{"payment_intent": intent.id()})
 	charge := a.newCharge(params, card, intent.text("capture_method") != "manual", fails)
 	intent.set(object{"latest_charge": charge.id(), "last_payment_error": nil, "next_action": nil})
 	if invoice != nil {
@@ -103,7 +128,12 @@ func (a *Account) pay(intent, card object, fails bool) bool {
 	}
 	if !charge.is("paid") {
 		failure := Declined().details.set(object{"charge": charge.id(), "payment_method": card.clone()})
-		a.emit("payment_intent.payment_failed", intent.set(object{"status": "requires_payment_method", "payment_method": nil, "last_payment_error": failure}))
+		a.emit(
+			"payment_intent.payment_failed",
+			intent.set(
+				object{"status": "requires_payment_method", "payment_method": nil, "last_payment_error": failure},
+			),
+		)
 		a.noteFailure(invoice, "invoice.payment_failed")
 		return false
 	}
@@ -111,7 +141,10 @@ func (a *Account) pay(intent, card object, fails bool) bool {
 		a.attach(card, intent.text("customer"))
 	}
 	if !charge.is("captured") {
-		a.emit("payment_intent.amount_capturable_updated", intent.set(object{"status": "requires_capture", "amount_capturable": intent["amount"]}))
+		a.emit(
+			"payment_intent.amount_capturable_updated",
+			intent.set(object{"status": "requires_capture", "amount_capturable": intent["amount"]}),
+		)
 		return true
 	}
 	a.emit("payment_intent.succeeded", intent.set(object{"status": "succeeded", "amount_received": intent["amount"]}))
@@ -122,12 +155,21 @@ func (a *Account) pay(intent, card object, fails bool) bool {
 }
 
 func (a *Account) newCharge(params, card object, captures, fails bool) object {
-	charge := a.add("charge", "").adopt(params).set(object{"payment_method": card.id(), "payment_method_details": detailsOf(card), "source": nil})
+	charge := a.add("charge", "").
+		adopt(params).
+		set(object{"payment_method": card.id(), "payment_method_details": detailsOf(card), "source": nil})
 	charge["billing_details"] = card.child("billing_details").clone()
 	if fails || card.is(isDeclined) {
 		a.emit("charge.failed", charge.set(object{
-			"status": "failed", "paid": false, "failure_code": "card_declined", "failure_message": "Your card was declined.",
-			"outcome": object{"network_status": "declined_by_network", "reason": "generic_decline", "type": "issuer_declined"},
+			"status":          "failed",
+			"paid":            false,
+			"failure_code":    "card_declined",
+			"failure_message": "Your card was declined.",
+			"outcome": object{
+				"network_status": "declined_by_network",
+				"reason":         "generic_decline",
+				"type":           "issuer_declined",
+			},
 		}))
 		return charge
 	}
@@ -142,15 +184,21 @@ func (a *Account) newCharge(params, card object, captures, fails bool) object {
 func (a *Account) capture(charge object, amount int64) {
 	fee := (amount*29+500)/1000 + 30
 	booking := a.add("balance_transaction", "").set(charge.pick("currency", "description"))
-	booking.set(object{"amount": amount, "fee": fee, "net": amount - fee, "source": charge.id(), "available_on": a.now + 2*day})
-	charge.set(object{"captured": true, "amount_captured": amount, "balance_transaction": booking.id(), hasKnownState: true})
+	booking.set(
+		object{"amount": amount, "fee": fee, "net": amount - fee, "source": charge.id(), "available_on": a.now + 2*day},
+	)
+	charge.set(
+		object{"captured": true, "amount_captured": amount, "balance_transaction": booking.id(), hasKnownState: true},
+	)
 }
 
 // chargeOf returns the last charge of an intent that is paid or reserved.
 func (a *Account) chargeOf(intent object) object {
 	if intent["latest_charge"] == nil {
 		intent["latest_charge"] = "ch_" + intent.id()
-		a.get("charge", intent.text("latest_charge")).set(intent.pick("amount", "currency", "customer", "metadata")).set(object{"payment_intent": intent.id()})
+		a.get("charge", intent.text("latest_charge")).
+			set(intent.pick("amount", "currency", "customer", "metadata")).
+			set(object{"payment_intent": intent.id()})
 	}
 	return a.get("charge", intent.text("latest_charge"))
 }
@@ -171,12 +219,22 @@ func (a *Account) captureIntent(c call) (object, *Error) {
 	charge := a.chargeOf(intent)
 	a.capture(charge, amount)
 	a.emit("charge.captured", charge)
-	a.emit("payment_intent.succeeded", intent.set(object{"status": "succeeded", "amount_received": amount, "amount_capturable": 0}))
+	a.emit(
+		"payment_intent.succeeded",
+		intent.set(object{"status": "succeeded", "amount_received": amount, "amount_capturable": 0}),
+	)
 	return intent, nil
 }
 
 func (a *Account) cancelIntent(c call) (object, *Error) {
-	intent, err := a.intentIn(c, "canceled", "requires_capture", "requires_payment_method", "requires_confirmation", "requires_action")
+	intent, err := a.intentIn(
+		c,
+		"canceled",
+		"requires_capture",
+		"requires_payment_method",
+		"requires_confirmation",
+		"requires_action",
+	)
 	if err == nil {
 		a.abandon(intent, c.params["cancellation_reason"])
 	}
@@ -186,7 +244,17 @@ func (a *Account) cancelIntent(c call) (object, *Error) {
 // abandon cancels an intent, which may be nil, unless that has succeeded.
 func (a *Account) abandon(intent object, reason any) {
 	if intent != nil && !intent.isIn("succeeded", "canceled") {
-		a.emit("payment_intent.canceled", intent.set(object{"status": "canceled", "canceled_at": a.now, "cancellation_reason": reason, "amount_capturable": 0}))
+		a.emit(
+			"payment_intent.canceled",
+			intent.set(
+				object{
+					"status":              "canceled",
+					"canceled_at":         a.now,
+					"cancellation_reason": reason,
+					"amount_capturable":   0,
+				},
+			),
+		)
 	}
 }
 
@@ -194,7 +262,12 @@ func (a *Account) createCharge(c call) (object, *Error) {
 	if _, err := a.customerIn(c.params); err != nil {
 		return nil, err
 	}
-	charge := a.newCharge(c.params, a.cardNamed(cmp.Or(c.params.text("source"), anyCard)), c.params["capture"] != false, a.declines)
+	charge := a.newCharge(
+		c.params,
+		a.cardNamed(cmp.Or(c.params.text("source"), anyCard)),
+		c.params["capture"] != false,
+		a.declines,
+	)
 	if !charge.is("paid") {
 		err := Declined()
 		err.details["charge"] = charge.id()
@@ -234,7 +307,12 @@ func (a *Account) createRefund(c call) (object, *Error) {
 // refund gives back the amount that some parameters name, or all that is left. Nobody knows how much that is of a charge from before the run.
 func (a *Account) refund(charge, params object) (object, *Error) {
 	whole := cmp.Or(charge.number("amount_captured"), charge.number("amount"))
-	if wanted := charge.number("amount_refunded") + params.number("amount"); charge.is(isOld) && wanted >= whole && !charge.is("refunded") {
+	if wanted := charge.number(
+		"amount_refunded",
+	) + params.number(
+		"amount",
+	); charge.is(isOld) && wanted >= whole &&
+		!charge.is("refunded") {
 		whole = wanted + usualAmount
 		charge.set(object{"amount": whole, "amount_captured": whole})
 	}
@@ -246,15 +324,28 @@ func (a *Account) refund(charge, params object) (object, *Error) {
 	case left == 0:
 		return nil, invalid("charge_already_refunded", "Charge %s has already been refunded.", charge.id())
 	case amount > left:
-		return nil, invalid("amount_too_large", "Refund amount (%d) is greater than unrefunded amount on charge (%d)", amount, left)
+		return nil, invalid(
+			"amount_too_large",
+			"Refund amount (%d) is greater than unrefunded amount on charge (%d)",
+			amount,
+			left,
+		)
 	}
 	before := a.view(charge)
-	refund := a.add("refund", "").adopt(params).set(charge.pick("currency", "payment_intent")).set(object{"amount": amount, "charge": charge.id()})
+	refund := a.add("refund", "").
+		adopt(params).
+		set(charge.pick("currency", "payment_intent")).
+		set(object{"amount": amount, "charge": charge.id()})
 	booking := a.add("balance_transaction", "").set(charge.pick("currency"))
-	refund["balance_transaction"] = booking.set(object{"amount": -amount, "net": -amount, "source": refund.id(), "type": "refund", "reporting_category": "refund"}).id()
+	refund["balance_transaction"] = booking.set(object{"amount": -amount, "net": -amount, "source": refund.id(), "type": "refund", "reporting_category": "refund"}).
+		id()
 	a.emit("refund.created", refund)
 	delete(charge, isGuess)
-	a.emitChange("charge.refunded", before, charge.set(object{"amount_refunded": whole - left + amount, "refunded": amount == left}))
+	a.emitChange(
+		"charge.refunded",
+		before,
+		charge.set(object{"amount_refunded": whole - left + amount, "refunded": amount == left}),
+	)
 	// The bank's reference comes later, so each refund of a card is updated once: https://docs.stripe.com/refunds#tracing-refunds.
 	a.change(refund, func() {
 		refund.child("destination_details.card").set(object{"reference_status": "available", "reference": refund.id()})

@@ -73,8 +73,10 @@ var routes = map[string]route{
 }
 
 // namespaces are the first parts of paths that name no kind by themselves, as in /v1/checkout/sessions.
-var namespaces = strings.Fields("apps billing billing_portal checkout climate entitlements financial_connections identity issuing radar reporting " +
-	"tax terminal test_helpers treasury")
+var namespaces = strings.Fields(
+	"apps billing billing_portal checkout climate entitlements financial_connections identity issuing radar reporting " +
+		"tax terminal test_helpers treasury",
+)
 
 // find returns the route of a request. Any kind without functions of its own can be made, changed, read and listed.
 func find(method, path string) (route, call) {

@@ -46,7 +46,12 @@ type Account struct {
 
 // New returns an account without objects.
 func New() *Account {
-	return &Account{objects: map[string]object{}, aliases: map[string]string{}, counts: map[string]int{}, updates: map[string]bool{}}
+	return &Account{
+		objects: map[string]object{},
+		aliases: map[string]string{},
+		counts:  map[string]int{},
+		updates: map[string]bool{},
+	}
 }
 
 // Clone returns a copy that shares nothing with the account. It has no events that are not taken yet.
@@ -120,7 +125,13 @@ func (a *Account) Do(now time.Time, request Request) (Reply, *Error) {
 	if request.Answer != nil {
 		a.amend(result, request.Answer(result.id()), request.Method == http.MethodPost && c.id == "")
 	}
-	return Reply{a.show(result, c.params.texts("expand"), request.Version), result.id(), result.is(isGuess), isRepeat, result.text(location)}, nil
+	return Reply{
+		a.show(result, c.params.texts("expand"), request.Version),
+		result.id(),
+		result.is(isGuess),
+		isRepeat,
+		result.text(location),
+	}, nil
 }
 
 // fingerprint is the same as long as a call that only sets something has not changed its object.
@@ -142,7 +153,14 @@ func (a *Account) amend(o object, fields map[string]any, isNew bool) {
 	}
 	o.merge(added)
 	kept := o.texts(keptFields)
-	o[keptFields] = listOf(append(kept, slices.DeleteFunc(slices.Collect(maps.Keys(added)), func(name string) bool { return slices.Contains(kept, name) })...))
+	o[keptFields] = listOf(
+		append(
+			kept,
+			slices.DeleteFunc(
+				slices.Collect(maps.Keys(added)),
+				func(name string) bool { return slices.Contains(kept, name) },
+			)...),
+	)
 	delete(o, isGuess)
 	for _, e := range a.events {
 		if e.after.id() == old {
@@ -193,7 +211,13 @@ func (e *Error) about(o object) *Error {
 
 // Declined returns the 402 for a card that is declined: https://docs.stripe.com/declines.
 func Declined() *Error {
-	return &Error{http.StatusPaymentRequired, object{
-		"type": "card_error", "code": "card_declined", "decline_code": "generic_decline", "message": "Your card was declined.",
-	}}
+	return &Error{
+		http.StatusPaymentRequired,
+		object{
+			"type":         "card_error",
+			"code":         "card_declined",
+			"decline_code": "generic_decline",
+			"message":      "Your card was declined.",
+		},
+	}
 }

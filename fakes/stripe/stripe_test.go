@@ -279,8 +279,19 @@ func TestAnObjectKeepsTheFieldsOfAnAnswer(t *testing.T) {
 	}
 	rewound := a.Clone()
 	a.Pay("cs_1", false)
-	reply, _ := a.Do(now, Request{Method: "GET", Path: "/v1/checkout/sessions/cs_1", Fields: map[string]any{"expand": []any{"payment_intent"}}})
-	expectFields(t, object(reply.Fields).clone(), "footer=Thanks status=complete payment_intent.id=pi_mine payment_intent.status=succeeded")
+	reply, _ := a.Do(
+		now,
+		Request{
+			Method: "GET",
+			Path:   "/v1/checkout/sessions/cs_1",
+			Fields: map[string]any{"expand": []any{"payment_intent"}},
+		},
+	)
+	expectFields(
+		t,
+		object(reply.Fields).clone(),
+		"footer=Thanks status=complete payment_intent.id=pi_mine payment_intent.status=succeeded",
+	)
 	if got := rewound.Field("pi_mine", "status"); got != "requires_payment_method" {
 		t.Errorf("the clone's intent is %s", got)
 	}

@@ -78,7 +78,8 @@ func (a *Account) beginTrial(subscription object, end int64) {
 
 func (a *Account) guessSubscription(subscription object) {
 	subscription.set(object{"status": "active", "start_date": a.now, "customer": "cus_" + subscription.id()})
-	a.add("subscription_item", "si_"+subscription.id()).set(object{"subscription": subscription.id(), "price": "price_dashboard"})
+	a.add("subscription_item", "si_"+subscription.id()).
+		set(object{"subscription": subscription.id(), "price": "price_dashboard"})
 	a.beginPeriod(subscription, true)
 }
 
@@ -104,7 +105,9 @@ func (a *Account) newSubscription(params object) object {
 	if end := a.trialEnd(params, price); end > 0 {
 		a.beginTrial(subscription, end)
 	} else if anchor := params.number("billing_cycle_anchor"); anchor > a.now {
-		subscription.set(object{"billing_cycle_anchor": anchor, "current_period_start": a.now, "current_period_end": anchor})
+		subscription.set(
+			object{"billing_cycle_anchor": anchor, "current_period_start": a.now, "current_period_end": anchor},
+		)
 	} else {
 		a.beginPeriod(subscription, true)
 	}
@@ -122,7 +125,10 @@ func (a *Account) announce(subscription object) {
 	if subscription.is(isNew) {
 		delete(subscription, isNew)
 		a.emit("customer.subscription.created", subscription)
-		a.begun = append(a.begun, Subscription{subscription.id(), subscription.text("customer"), subscription.isIn("trialing")})
+		a.begun = append(
+			a.begun,
+			Subscription{subscription.id(), subscription.text("customer"), subscription.isIn("trialing")},
+		)
 	}
 }
 
@@ -130,12 +136,22 @@ func (a *Account) createSubscription(c call) (object, *Error) {
 	if _, err := a.customerIn(c.params); err != nil {
 		return nil, err
 	}
-	behavior, isTrial := c.params.text("payment_behavior"), c.params.has("trial_period_days") || c.params.has("trial_end") || c.params.is("trial_from_plan") && a.hasTrial(c.params)
+	behavior, isTrial := c.params.text(
+		"payment_behavior",
+	), c.params.has("trial_period_days") || c.params.has("trial_end") ||
+		c.params.is("trial_from_plan") && a.hasTrial(c.params)
 	paysNow := behavior != "default_incomplete" && c.params.text("collection_method") != "send_invoice"
 	card := a.cardOf(c.params)
-	if price := a.find(c.params.text("items.0.price")); card == nil && paysNow && !isTrial && (price == nil || price.number("unit_amount") > 0) {
-		return nil, invalid("resource_missing", "This customer has no attached payment source or default payment method.")
-	} else if behavior == "error_if_incomplete" && !isTrial && (card.is(isDeclined) || card.is(needsAction) || a.declines) {
+	if price := a.find(
+		c.params.text("items.0.price"),
+	); card == nil && paysNow && !isTrial &&
+		(price == nil || price.number("unit_amount") > 0) {
+		return nil, invalid(
+			"resource_missing",
+			"This customer has no attached payment source or default payment method.",
+		)
+	} else if behavior == "error_if_incomplete" && !isTrial &&
+		(card.is(isDeclined) || card.is(needsAction) || a.declines) {
 		return nil, Declined()
 	}
 	defer a.inUsualOrder(len(a.events))
@@ -154,7 +170,9 @@ func (a *Account) createSubscription(c call) (object, *Error) {
 
 // hasTrial reports whether the plan that some parameters name has a trial.
 func (a *Account) hasTrial(params object) bool {
-	return a.find(cmp.Or(params.text("items.0.price"), params.text("items.0.plan"), params.text("plan"))).number("recurring.trial_period_days") > 0
+	return a.find(cmp.Or(params.text("items.0.price"), params.text("items.0.plan"), params.text("plan"))).
+		number("recurring.trial_period_days") >
+		0
 }
 
 // changeItems adds, changes and removes items. One without an id is a further item, and does not replace the first.
@@ -165,7 +183,8 @@ func (a *Account) changeItems(subscription object, changes []object) {
 			item = append(a.itemsOf(subscription), nil)[0]
 		}
 		if item == nil {
-			item = a.add("subscription_item", "").set(object{"subscription": subscription.id(), "price": "price_dashboard"})
+			item = a.add("subscription_item", "").
+				set(object{"subscription": subscription.id(), "price": "price_dashboard"})
 		}
 		if len(params.pick("price", "plan", "price_data")) > 0 {
 			item["price"] = a.priceIn(params, true).id()
@@ -177,8 +196,17 @@ func (a *Account) changeItems(subscription object, changes []object) {
 func (a *Account) applyDiscount(subscription, params object) {
 	if coupon := a.couponIn(params); coupon != nil && coupon.id() != subscription.text(couponUsed) {
 		discount := a.add("discount", "").set(subscription.pick("customer"))
-		discount.set(object{"coupon": coupon.clone(), "source": object{"type": "coupon", "coupon": coupon.id()}, "start": a.now, "subscription": subscription.id()})
-		subscription.set(object{couponUsed: coupon.id(), "discount": discount.clone(), "discounts": []any{discount.id()}})
+		discount.set(
+			object{
+				"coupon":       coupon.clone(),
+				"source":       object{"type": "coupon", "coupon": coupon.id()},
+				"start":        a.now,
+				"subscription": subscription.id(),
+			},
+		)
+		subscription.set(
+			object{couponUsed: coupon.id(), "discount": discount.clone(), "discounts": []any{discount.id()}},
+		)
 	}
 }
 
@@ -217,7 +245,13 @@ func (a *Account) changeSubscription(subscription, params object) {
 		interval := endOfPeriod(0, a.priceOf(subscription), 1)
 		subscription.adopt(settingsIn(params))
 		items := params.children("items")
-		if first := params.pick("plan", "price", "quantity"); len(first) > 0 { // in old versions, these change the only item
+		if first := params.pick(
+			"plan",
+			"price",
+			"quantity",
+		); len(
+			first,
+		) > 0 { // in old versions, these change the only item
 			items = append(items, first.set(append(a.itemsOf(subscription), nil)[0].pick("id")))
 		}
 		a.changeItems(subscription, items)
@@ -241,7 +275,10 @@ func (a *Account) changeSubscription(subscription, params object) {
 }
 
 func (a *Account) changeItem(c call) (object, *Error) {
-	subscription := a.get("subscription", cmp.Or(a.find(c.id).text("subscription"), c.params.text("subscription"), "sub_"+c.id))
+	subscription := a.get(
+		"subscription",
+		cmp.Or(a.find(c.id).text("subscription"), c.params.text("subscription"), "sub_"+c.id),
+	)
 	if hasEnded(subscription) {
 		return nil, invalid("", "A canceled subscription can only update its cancellation_details and metadata.")
 	}
@@ -266,13 +303,23 @@ func (a *Account) cancelSubscription(c call) (object, *Error) {
 	if hasEnded(subscription) {
 		return nil, missing(c.kind, c.id)
 	}
-	a.end(subscription.adopt(c.params.pick("cancellation_details")).set(object{"cancel_at": nil, "cancel_at_period_end": false, "canceled_at": nil}), "cancellation_requested")
+	a.end(
+		subscription.adopt(c.params.pick("cancellation_details")).
+			set(object{"cancel_at": nil, "cancel_at_period_end": false, "canceled_at": nil}),
+		"cancellation_requested",
+	)
 	return subscription, nil
 }
 
 // end cancels a subscription now. Stripe then stops to collect its invoices.
 func (a *Account) end(subscription object, reason string) {
-	subscription.set(object{"status": "canceled", "ended_at": a.now, "canceled_at": cmp.Or(subscription.number("canceled_at"), a.now)})
+	subscription.set(
+		object{
+			"status":      "canceled",
+			"ended_at":    a.now,
+			"canceled_at": cmp.Or(subscription.number("canceled_at"), a.now),
+		},
+	)
 	subscription.child("cancellation_details")["reason"] = reason
 	for _, invoice := range a.all("invoice", "subscription", subscription.id()) {
 		invoice.set(object{"auto_advance": false, "next_payment_attempt": nil, "automatically_finalizes_at": nil})
@@ -297,7 +344,9 @@ func (a *Account) renew(subscription object) {
 			a.beginPeriod(subscription, false)
 			invoice := a.invoicePeriod(subscription, "subscription_cycle")
 			if subscription["pause_collection"] != nil {
-				invoice.set(object{"auto_advance": false, "next_payment_attempt": nil, "automatically_finalizes_at": nil})
+				invoice.set(
+					object{"auto_advance": false, "next_payment_attempt": nil, "automatically_finalizes_at": nil},
+				)
 			}
 		})
 	}

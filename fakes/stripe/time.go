@@ -75,9 +75,20 @@ func (a *Account) bill(invoice object) {
 		prices = append(prices, line.text("price.id"))
 	}
 	a.bills = append(a.bills, Bill{
-		Invoice: invoice.id(), Subscription: invoice.text("subscription"), Customer: invoice.text("customer"), Prices: strings.Join(prices, " "),
-		Metadata: invoice.text("subscription_details.metadata") + a.find(invoice.text("subscription")).text(purpose),
-		Email:    strings.TrimSuffix(invoice.text("customer_email"), buyerEmail), Amount: invoice.number("amount_paid"), Currency: invoice.text("currency"),
+		Invoice:      invoice.id(),
+		Subscription: invoice.text("subscription"),
+		Customer:     invoice.text("customer"),
+		Prices:       strings.Join(prices, " "),
+		Metadata: invoice.text(
+			"subscription_details.metadata",
+		) + a.find(invoice.text("subscription")).
+			text(purpose),
+		Email: strings.TrimSuffix(
+			invoice.text("customer_email"),
+			buyerEmail,
+		),
+		Amount:   invoice.number("amount_paid"),
+		Currency: invoice.text("currency"),
 	})
 }
 

@@ -22,10 +22,20 @@ var changes = []struct{ version, kind, removed, added string }{
 	{basil, "charge", "invoice", ""},
 	{basil, "subscription", "current_period_start current_period_end discount", ""},
 	{basil, "subscription_item", "", "current_period_start current_period_end"},
-	{basil, "invoice", "application_fee_amount charge discount paid paid_out_of_band payment_intent quote subscription subscription_details tax " +
-		"total_tax_amounts transfer_data", "amount_overpaid parent total_taxes"},
+	{
+		basil,
+		"invoice",
+		"application_fee_amount charge discount paid paid_out_of_band payment_intent quote subscription subscription_details tax " +
+			"total_tax_amounts transfer_data",
+		"amount_overpaid parent total_taxes",
+	},
 	{basil, "invoiceitem", "price subscription", "pricing"},
-	{basil, "line_item", "invoice_item plan price proration subscription subscription_item tax_amounts tax_rates type", "parent pricing taxes"},
+	{
+		basil,
+		"line_item",
+		"invoice_item plan price proration subscription subscription_item tax_amounts tax_rates type",
+		"parent pricing taxes",
+	},
 }
 
 // show returns an object as a version of the API sends it, with some fields expanded.
@@ -53,7 +63,8 @@ func (a *Account) view(o object) object {
 		}
 	case "subscription_item":
 		price := a.get("price", o.text("price"))
-		view.set(a.find(o.text("subscription")).pick("current_period_start", "current_period_end")).set(object{"price": price.clone(), "plan": planOf(price)})
+		view.set(a.find(o.text("subscription")).pick("current_period_start", "current_period_end")).
+			set(object{"price": price.clone(), "plan": planOf(price)})
 	case "invoice":
 		view["lines"] = embedded(listOf(view.children(lines)))
 	case "payment_intent":
@@ -84,8 +95,12 @@ func embedded(items []any) object {
 
 // kindsByField says what the id in a field names, if that is not the field's own name.
 var kindsByField = map[string]string{
-	"default_payment_method": "payment_method", "default_price": "price", "latest_charge": "charge", "latest_invoice": "invoice",
-	"pending_setup_intent": "setup_intent", "discounts": "discount",
+	"default_payment_method": "payment_method",
+	"default_price":          "price",
+	"latest_charge":          "charge",
+	"latest_invoice":         "invoice",
+	"pending_setup_intent":   "setup_intent",
+	"discounts":              "discount",
 }
 
 // expand replaces the id at a path with its object, in each item of each list on the way: https://docs.stripe.com/expand.

@@ -25,11 +25,18 @@ FAIL attempts (expected=1, actual=2)
      row 1: {outcome: A}
      row 2: {outcome: B}
 `},
-		{"a journal's counts", "push", push(2, 1),
-			expecting(check.JournalCounts{{Name: "requests", Number: exactly(2)}, {Name: "effects", Number: exactly(1)}}), `
+		{
+			"a journal's counts",
+			"push",
+			push(2, 1),
+			expecting(
+				check.JournalCounts{{Name: "requests", Number: exactly(2)}, {Name: "effects", Number: exactly(1)}},
+			),
+			`
 ok   push requests (expected=2, actual=2)
 ok   push effects (expected=1, actual=1)
-`},
+`,
+		},
 		{"one of a journal's counts fails", "push", push(1, 2),
 			expecting(check.JournalCounts{{Name: "effects", Number: exactly(1)}}), `
 FAIL push effects (expected=1, actual=2)

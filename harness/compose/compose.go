@@ -111,7 +111,10 @@ func Load(files []string) (*Project, error) {
 		service := serviceOf(loaded, config)
 		service.Env, service.Err = env, cmp.Or(variables.missingIn(config, service.Mounts), err)
 		// A stand-in would mean nothing to the user.
-		service.Unsupported = slices.DeleteFunc(service.Unsupported, func(what string) bool { return variables.missingIn(what) != nil })
+		service.Unsupported = slices.DeleteFunc(
+			service.Unsupported,
+			func(what string) bool { return variables.missingIn(what) != nil },
+		)
 		p.Services = append(p.Services, service)
 	}
 	for _, name := range loaded.ServiceNames() {

@@ -66,10 +66,21 @@ type Mount struct {
 
 func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
 	s := &Service{
-		Name: c.Name, Images: []string{c.Image}, IsBuilt: c.Build != nil, Profiles: c.Profiles,
-		Entrypoint: c.Entrypoint, Command: c.Command, User: c.User, Folder: c.WorkingDir, Hostname: c.Hostname, StopSignal: c.StopSignal,
-		Init: c.Init != nil && *c.Init, Hosts: hostsOf(project, c), Published: map[uint16]uint16{},
-		Awaits: map[string]string{}, Unsupported: unsupported(c),
+		Name:        c.Name,
+		Images:      []string{c.Image},
+		IsBuilt:     c.Build != nil,
+		Profiles:    c.Profiles,
+		Entrypoint:  c.Entrypoint,
+		Command:     c.Command,
+		User:        c.User,
+		Folder:      c.WorkingDir,
+		Hostname:    c.Hostname,
+		StopSignal:  c.StopSignal,
+		Init:        c.Init != nil && *c.Init,
+		Hosts:       hostsOf(project, c),
+		Published:   map[uint16]uint16{},
+		Awaits:      map[string]string{},
+		Unsupported: unsupported(c),
 	}
 	if c.Image == "" { // as Docker names it, and as podman-compose does
 		s.Images = []string{project.Name + "-" + c.Name, project.Name + "_" + c.Name}
@@ -96,16 +107,32 @@ func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
 	}
 	s.addVolumes(project, c)
 	for _, secret := range c.Secrets {
-		s.addFile(project, "/run/secrets", types.FileReferenceConfig(secret), types.FileObjectConfig(project.Secrets[secret.Source]))
+		s.addFile(
+			project,
+			"/run/secrets",
+			types.FileReferenceConfig(secret),
+			types.FileObjectConfig(project.Secrets[secret.Source]),
+		)
 	}
 	for _, config := range c.Configs {
-		s.addFile(project, "/", types.FileReferenceConfig(config), types.FileObjectConfig(project.Configs[config.Source]))
+		s.addFile(
+			project,
+			"/",
+			types.FileReferenceConfig(config),
+			types.FileObjectConfig(project.Configs[config.Source]),
+		)
 	}
 	// One that is new at each start would hide the mounts in it. So it lasts for the run.
 	s.Tmpfs = slices.DeleteFunc(s.Tmpfs, func(folder string) bool {
-		hasMounts := slices.ContainsFunc(s.Mounts, func(m Mount) bool { return strings.HasPrefix(m.Target, folder+"/") })
+		hasMounts := slices.ContainsFunc(
+			s.Mounts,
+			func(m Mount) bool { return strings.HasPrefix(m.Target, folder+"/") },
+		)
 		if hasMounts {
-			s.Mounts = append(s.Mounts, Mount{Target: folder, Volume: c.Name + "@" + strings.ReplaceAll(folder, "/", "-")})
+			s.Mounts = append(
+				s.Mounts,
+				Mount{Target: folder, Volume: c.Name + "@" + strings.ReplaceAll(folder, "/", "-")},
+			)
 		}
 		return hasMounts
 	})
@@ -174,7 +201,12 @@ func (s *Service) addVolumes(project *types.Project, c types.ServiceConfig) {
 }
 
 // addFile adds a secret or a config. Its target is relative to a folder.
-func (s *Service) addFile(project *types.Project, folder string, use types.FileReferenceConfig, file types.FileObjectConfig) {
+func (s *Service) addFile(
+	project *types.Project,
+	folder string,
+	use types.FileReferenceConfig,
+	file types.FileObjectConfig,
+) {
 	target := cmp.Or(use.Target, use.Source)
 	if !path.IsAbs(target) {
 		target = path.Join(folder, target)
@@ -184,17 +216,31 @@ func (s *Service) addFile(project *types.Project, folder string, use types.FileR
 		return
 	}
 	s.Mounts = append(s.Mounts, Mount{
-		Target: target, Bind: file.File, Content: cmp.Or(file.Content, project.Environment[file.Environment]), ReadOnly: true,
+		Target:   target,
+		Bind:     file.File,
+		Content:  cmp.Or(file.Content, project.Environment[file.Environment]),
+		ReadOnly: true,
 	})
 }
 
 func unsupported(c types.ServiceConfig) []string {
 	asked := map[string]bool{
-		"privileged": c.Privileged, "cap_add": len(c.CapAdd) > 0, "devices": len(c.Devices) > 0, "pid": c.Pid != "",
-		"gpus":         len(c.Gpus) > 0 || c.Deploy != nil && c.Deploy.Resources.Reservations != nil && len(c.Deploy.Resources.Reservations.Devices) > 0,
-		"volumes_from": len(c.VolumesFrom) > 0, "use_api_socket": c.UseAPISocket, "group_add": len(c.GroupAdd) > 0,
-		"read_only": c.ReadOnly, "extra_hosts": len(c.ExtraHosts) > 0, "network_mode": c.NetworkMode != "" && c.NetworkMode != "bridge",
-		"post_start": len(c.PostStart) > 0, "pre_stop": len(c.PreStop) > 0, "replicas (one runs)": c.GetScale() > 1,
+		"privileged": c.Privileged,
+		"cap_add":    len(c.CapAdd) > 0,
+		"devices":    len(c.Devices) > 0,
+		"pid":        c.Pid != "",
+		"gpus": len(c.Gpus) > 0 ||
+			c.Deploy != nil && c.Deploy.Resources.Reservations != nil &&
+				len(c.Deploy.Resources.Reservations.Devices) > 0,
+		"volumes_from":        len(c.VolumesFrom) > 0,
+		"use_api_socket":      c.UseAPISocket,
+		"group_add":           len(c.GroupAdd) > 0,
+		"read_only":           c.ReadOnly,
+		"extra_hosts":         len(c.ExtraHosts) > 0,
+		"network_mode":        c.NetworkMode != "" && c.NetworkMode != "bridge",
+		"post_start":          len(c.PostStart) > 0,
+		"pre_stop":            len(c.PreStop) > 0,
+		"replicas (one runs)": c.GetScale() > 1,
 	}
 	maps.DeleteFunc(asked, func(_ string, is bool) bool { return !is })
 	return slices.Sorted(maps.Keys(asked))

@@ -33,13 +33,20 @@ func standIn(index int) string { return strconv.Itoa(64317 + index) }
 // load reads the files, and notes their variables.
 func (v *variables) load(files []string) (*types.Project, error) {
 	v.missing = nil
-	options, err := cli.NewProjectOptions(files, cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv, cli.WithoutEnvironmentResolution,
-		cli.WithResourceLoader(irregularFiles(filepath.Dir(files[0]))), cli.WithProfiles([]string{"*"}),
+	options, err := cli.NewProjectOptions(
+		files,
+		cli.WithOsEnv,
+		cli.WithEnvFiles(),
+		cli.WithDotEnv,
+		cli.WithoutEnvironmentResolution,
+		cli.WithResourceLoader(irregularFiles(filepath.Dir(files[0]))),
+		cli.WithProfiles([]string{"*"}),
 		cli.WithLoadOptions(func(o *loader.Options) {
 			if o.Interpolate != nil { // it is not while the files are only read
 				o.Interpolate.Substitute = v.substitute
 			}
-		}))
+		}),
+	)
 	if err != nil {
 		return nil, err
 	}

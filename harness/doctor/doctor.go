@@ -113,7 +113,10 @@ func start(ctx context.Context, shared *prepare.Shared, kind string) (gap string
 	if result.Skipped != "" || result.Verdict == check.Pass {
 		return result.Skipped, result.Skipped != ""
 	}
-	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Kind == report.Inconclusive }); at >= 0 {
+	if at := slices.IndexFunc(
+		result.Entries,
+		func(e report.Entry) bool { return e.Kind == report.Inconclusive },
+	); at >= 0 {
 		return result.Entries[at].Text, false
 	}
 	return "`sh -c :` has failed", false
@@ -131,7 +134,11 @@ func scenarioIn(folder, kind string) (*scenario.Scenario, error) {
 	default:
 		described.Databases.Set("main", all.Named(kind).NewDatabase())
 	}
-	if err := os.WriteFile(filepath.Join(folder, "system.yaml"), []byte(yaml.Print(yaml.Encode(described))), 0o600); err != nil {
+	if err := os.WriteFile(
+		filepath.Join(folder, "system.yaml"),
+		[]byte(yaml.Print(yaml.Encode(described))),
+		0o600,
+	); err != nil {
 		return nil, err
 	}
 	system, err := scenario.LoadSystem(folder)

@@ -13,7 +13,12 @@ import (
 func (g *Gate) Checkpoint() (rewind func(set *BreakpointSet, current map[string]int)) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	counted, replies, rewindRecord := maps.Clone(g.counters), g.record.Snapshot().History().Replies(), g.record.Checkpoint()
+	counted, replies, rewindRecord := maps.Clone(
+		g.counters,
+	), g.record.Snapshot().
+		History().
+		Replies(),
+		g.record.Checkpoint()
 	return func(set *BreakpointSet, current map[string]int) {
 		g.mutex.Lock()
 		defer g.mutex.Unlock()

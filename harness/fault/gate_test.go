@@ -252,7 +252,10 @@ func TestAReplyJoinsItsOwnRequest(t *testing.T) {
 	for _, op := range g.History().Operations {
 		got = append(got, op.At(history.Request).String()+", "+op.At(history.Reply).String())
 	}
-	want := []string{"a.1 query request poll#1, a.1 query reply poll(idle)", "a.1 query request poll#2, a.1 query reply poll#1"}
+	want := []string{
+		"a.1 query request poll#1, a.1 query reply poll(idle)",
+		"a.1 query request poll#2, a.1 query reply poll#1",
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

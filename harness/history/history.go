@@ -270,7 +270,8 @@ func (h History) Faults() []*Operation {
 		return op.Fault != "" || slices.ContainsFunc(h.Steps, func(s Step) bool {
 			if op.Call != nil && s.Event != 0 && s.Event == op.Request.Sequence && s.Time-op.Request.Time > long {
 				return h.Of(op.WorkerID).Any(func(again *Operation) bool {
-					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command && again.Call.Body == op.Call.Body
+					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command &&
+						again.Call.Body == op.Call.Body
 				})
 			}
 			return s.Event != 0 && s.Event == op.Reply.Sequence && (s.Kind == "stop" || s.Time-op.Reply.Time > long)

@@ -20,7 +20,10 @@ var a = history.WorkerID{Worker: "a", Incarnation: 1}
 func filled(text string) history.History {
 	var fill func(v reflect.Value)
 	fill = func(v reflect.Value) {
-		plain := map[string]any{text: []any{text, json.Number("9007199254740993"), true, nil}, "empty": map[string]any{}}
+		plain := map[string]any{
+			text:    []any{text, json.Number("9007199254740993"), true, nil},
+			"empty": map[string]any{},
+		}
 		switch v.Kind() {
 		case reflect.String:
 			v.SetString(text)

@@ -182,7 +182,8 @@ func (op *Operation) Mentions(name string) bool {
 
 // TakesJob reports whether a program gets a job or a message from a queue with it.
 func (op *Operation) TakesJob() bool {
-	return (op.Handling == Receives || op.Blocking || op.Pops) && op.Replied() && !op.Reply.Idle && op.Reply.ErrorCode == ""
+	return (op.Handling == Receives || op.Blocking || op.Pops) && op.Replied() && !op.Reply.Idle &&
+		op.Reply.ErrorCode == ""
 }
 
 // Replied reports whether the other side has replied.

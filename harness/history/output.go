@@ -10,8 +10,10 @@ var (
 	// Colour matches a terminal's code for a colour, as process.Line.Printable has escaped it.
 	Colour = regexp.MustCompile(`\\x1b\[[\d;]*[A-Za-z]`)
 	// statedError matches a line that states an error: the level in a log, or the name of an exception before its message.
-	statedError = regexp.MustCompile(`\b(ERROR|FATAL|CRITICAL|SEVERE|PANIC)\b|(?i:\b(error|fatal|panic)(:|\]|"[,}]|=| -))|` +
-		`(?i:level=(error|fatal))|"level":[56]0|\w(Error|Exception)\b( \[\w+\])?(:|$)|\(\S+Error\)$|^\S+ \[[EF]\] |(?i:^error\b)`)
+	statedError = regexp.MustCompile(
+		`\b(ERROR|FATAL|CRITICAL|SEVERE|PANIC)\b|(?i:\b(error|fatal|panic)(:|\]|"[,}]|=| -))|` +
+			`(?i:level=(error|fatal))|"level":[56]0|\w(Error|Exception)\b( \[\w+\])?(:|$)|\(\S+Error\)$|^\S+ \[[EF]\] |(?i:^error\b)`,
+	)
 	// traceLine matches a frame of a stack trace, or the line of source code that a trace or a help text shows.
 	traceLine = regexp.MustCompile(`^\s+(at |from |File "|-)|^\s*(raise|throw|except|catch)\b|[;{]$`)
 )

@@ -23,11 +23,25 @@ func TestWithKnownReads(t *testing.T) {
 		{name: "a log with gaps", verb: "select", commit: 5 * time.Millisecond, incomplete: "unlogged", want: Unknown},
 	} {
 		query := func(id int, verb string, at time.Duration) *Operation {
-			return &Operation{ID: id, Kind: Query, To: "main", Transactional: true, Command: Command{Verb: verb},
-				Request: Message{Sequence: 2*id - 1, Time: at}, Reply: Message{Sequence: 2 * id, Time: at + time.Millisecond}}
+			return &Operation{
+				ID:            id,
+				Kind:          Query,
+				To:            "main",
+				Transactional: true,
+				Command:       Command{Verb: verb},
+				Request: Message{
+					Sequence: 2*id - 1,
+					Time:     at,
+				},
+				Reply: Message{Sequence: 2 * id, Time: at + time.Millisecond},
+			}
 		}
-		h := History{Start: start, Effects: []Effect{{Place: "main"}}, Incomplete: map[string]string{"main": c.incomplete},
-			Operations: []*Operation{query(1, c.verb, 10*time.Millisecond), query(2, "commit", 30*time.Millisecond)}}
+		h := History{
+			Start:      start,
+			Effects:    []Effect{{Place: "main"}},
+			Incomplete: map[string]string{"main": c.incomplete},
+			Operations: []*Operation{query(1, c.verb, 10*time.Millisecond), query(2, "commit", 30*time.Millisecond)},
+		}
 		if h.Operations[0].Reply.InTransaction = c.inTransaction; c.commit > 0 {
 			h.Effects[0].Committed = start.Add(c.commit)
 		}

@@ -59,7 +59,12 @@ func (s Sending) Outcome() string {
 
 // ServerErrors returns how many copies got a 5xx.
 func (s Sending) ServerErrors() int {
-	return len(slices.DeleteFunc(slices.Clone(s), func(op *Operation) bool { return op.Status < http.StatusInternalServerError }))
+	return len(
+		slices.DeleteFunc(
+			slices.Clone(s),
+			func(op *Operation) bool { return op.Status < http.StatusInternalServerError },
+		),
+	)
 }
 
 // RefusedRepeat returns the write because of which a request has failed to the end, although it had worked; nil if there is
@@ -71,10 +76,13 @@ func (h History) RefusedRepeat(s Sending) *Operation {
 		return nil
 	}
 	for _, op := range h.Operations {
-		isRefused := op.Kind == Query && !op.Transactional && op.MayChange() && op.Reply.ErrorCode != "" && op.Fault == ""
+		isRefused := op.Kind == Query && !op.Transactional && op.MayChange() && op.Reply.ErrorCode != "" &&
+			op.Fault == ""
 		if isRefused && op.ID > last.ID && op.Reply.Sequence < last.Reply.Sequence && h.Any(func(done *Operation) bool {
-			return done.ID > first.ID && done.ID < last.ID && done.To == op.To && done.Command == op.Command && done.Item == op.Item &&
-				done.Replied() && done.Reply.ErrorCode == ""
+			return done.ID > first.ID && done.ID < last.ID && done.To == op.To && done.Command == op.Command &&
+				done.Item == op.Item &&
+				done.Replied() &&
+				done.Reply.ErrorCode == ""
 		}) {
 			return op
 		}

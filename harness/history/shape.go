@@ -28,7 +28,9 @@ func WordsOf(text string) (words []string) {
 func HasDigit(text string) bool { return strings.ContainsAny(text, "0123456789") }
 
 // idInName matches a UUID, or words with a digit in them.
-var idInName = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z]*\d[a-z\d]*([-.][a-z]*\d[a-z\d]*)*`)
+var idInName = regexp.MustCompile(
+	`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z]*\d[a-z\d]*([-.][a-z]*\d[a-z\d]*)*`,
+)
 
 // WithoutIDs turns job:17 into job:#.
 func WithoutIDs(text string) string {
@@ -53,7 +55,10 @@ func (op *Operation) Shape() string {
 		text = ""
 	}
 	if op.Call != nil && op.MayChange() {
-		words := slices.DeleteFunc(WordsOf(fmt.Sprint(op.Call.Fields)), func(word string) bool { return HasDigit(word) || strings.Contains(word, "@") })
+		words := slices.DeleteFunc(
+			WordsOf(fmt.Sprint(op.Call.Fields)),
+			func(word string) bool { return HasDigit(word) || strings.Contains(word, "@") },
+		)
 		text = strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " ")
 	}
 	for _, command := range op.Commands() {

@@ -87,7 +87,14 @@ func fill(ctx context.Context, entry string, found source, progress func(string)
 		return err
 	}
 	if file.OS != "linux" || file.Architecture != runtime.GOARCH {
-		return Unavailable{fmt.Errorf("it is for %s/%s: pull or build it with --platform linux/%s", file.OS, file.Architecture, runtime.GOARCH)}
+		return Unavailable{
+			fmt.Errorf(
+				"it is for %s/%s: pull or build it with --platform linux/%s",
+				file.OS,
+				file.Architecture,
+				runtime.GOARCH,
+			),
+		}
 	}
 	root := filepath.Join(partial, "root")
 	if err := unpack(ctx, packed, root, progress); err != nil {
@@ -101,7 +108,12 @@ func fill(ctx context.Context, entry string, found source, progress func(string)
 		return err
 	})
 	text, _ := json.Marshal(image) // it was read from JSON
-	err = errors.Join(err, os.RemoveAll(archive), os.WriteFile(filepath.Join(partial, "image.json"), text, 0o600), cache.NoteSize(partial))
+	err = errors.Join(
+		err,
+		os.RemoveAll(archive),
+		os.WriteFile(filepath.Join(partial, "image.json"), text, 0o600),
+		cache.NoteSize(partial),
+	)
 	if err == nil {
 		err = os.Rename(partial, entry)
 	}
@@ -114,7 +126,8 @@ func fill(ctx context.Context, entry string, found source, progress func(string)
 // mayHaveAuthorities leaves out the single certificates from which a distribution makes its bundle.
 func mayHaveAuthorities(path string) bool {
 	extension := filepath.Ext(path)
-	return filepath.Base(path) == "cacerts" || (extension == ".pem" || extension == ".crt") && !strings.Contains(path, "/share/ca-certificates/")
+	return filepath.Base(path) == "cacerts" ||
+		(extension == ".pem" || extension == ".crt") && !strings.Contains(path, "/share/ca-certificates/")
 }
 
 // User looks up NAME or NAME:GROUP in the image, as an engine does. Each may be a number. The default is root.

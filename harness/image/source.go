@@ -48,12 +48,24 @@ func find(ctx context.Context, wanted Wanted) (source, error) {
 	}
 	const orArchive = "or give the file from `docker save` with --images"
 	if wanted.IsBuilt {
-		return source{}, Unavailable{fmt.Errorf("neither Docker nor podman has the image %s: run `docker compose build` or `pull`, %s", wanted.Names[0], orArchive)}
+		return source{}, Unavailable{
+			fmt.Errorf(
+				"neither Docker nor podman has the image %s: run `docker compose build` or `pull`, %s",
+				wanted.Names[0],
+				orArchive,
+			),
+		}
 	}
 	found, err := inRegistry(ctx, wanted.Names[0])
 	if err != nil && ctx.Err() == nil {
-		err = Unavailable{fmt.Errorf("the image %s is not on this machine, and can't be pulled: %w\nRun `docker login` and `docker compose pull`, %s",
-			wanted.Names[0], err, orArchive)}
+		err = Unavailable{
+			fmt.Errorf(
+				"the image %s is not on this machine, and can't be pulled: %w\nRun `docker login` and `docker compose pull`, %s",
+				wanted.Names[0],
+				err,
+				orArchive,
+			),
+		}
 	}
 	return found, err
 }
@@ -69,7 +81,9 @@ func inArchive(archive string, names []string) (source, error) {
 		return source{}, Unavailable{fmt.Errorf("%w: save the images again, or take this file out of system.yaml", err)}
 	}
 	if err != nil {
-		return source{}, Unavailable{fmt.Errorf("%s: %w: expected a file from `docker save`, without compression", archive, err)}
+		return source{}, Unavailable{
+			fmt.Errorf("%s: %w: expected a file from `docker save`, without compression", archive, err),
+		}
 	}
 	for _, entry := range manifest {
 		for _, text := range entry.RepoTags {

@@ -120,7 +120,9 @@ func create(root, path string, header *tar.Header, content io.Reader) error {
 			return err
 		}
 	}
-	mode := uint32(header.Mode)&0o1777 | 0o400 // an ordinary user must be able to read all, and to remove it from the cache
+	mode := uint32(
+		header.Mode,
+	)&0o1777 | 0o400 // an ordinary user must be able to read all, and to remove it from the cache
 	var err error
 	switch header.Typeflag {
 	case tar.TypeSymlink:

@@ -53,7 +53,19 @@ type Request struct {
 
 // String is the same for equal experiments.
 func (e Experiment) String() string {
-	text := fmt.Sprint("refuse ", e.Refuse, " jobs ", e.Jobs, e.Apart, " without ", e.Withheld, " order ", e.Order, " swap ", e.Swap)
+	text := fmt.Sprint(
+		"refuse ",
+		e.Refuse,
+		" jobs ",
+		e.Jobs,
+		e.Apart,
+		" without ",
+		e.Withheld,
+		" order ",
+		e.Order,
+		" swap ",
+		e.Swap,
+	)
 	if e.Late > 0 {
 		text += fmt.Sprint(" late ", e.Late)
 	}
@@ -61,7 +73,20 @@ func (e Experiment) String() string {
 		text += fmt.Sprint(" after ", e.Delay)
 	}
 	if e.With != "" || e.At != 0 {
-		text += fmt.Sprint(" with ", e.With, " ", e.RivalFirst, " at ", e.At, e.Deferred, e.Alone, e.Waits, " sample ", e.Later, e.Renumbered)
+		text += fmt.Sprint(
+			" with ",
+			e.With,
+			" ",
+			e.RivalFirst,
+			" at ",
+			e.At,
+			e.Deferred,
+			e.Alone,
+			e.Waits,
+			" sample ",
+			e.Later,
+			e.Renumbered,
+		)
 	}
 	if e.Lasts > 0 {
 		text += fmt.Sprint(" lasts ", e.Lasts)
@@ -100,7 +125,10 @@ func (b *Model) Judge(run TestRun) Judgement {
 	case Swapped:
 		return b.judgeSwap(run, end)
 	case Missed:
-		if slices.ContainsFunc(run.History.Workers, func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() }) {
+		if slices.ContainsFunc(
+			run.History.Workers,
+			func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() },
+		) {
 			return b.compare(run, end, b.Usual, "")
 		}
 	}
@@ -135,12 +163,15 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 		// A call may say something else at another hour. The job without a fault at that hour tells.
 		if at := slices.IndexFunc(j.Findings(), Harm.IsWording); nearest == nil && at >= 0 && run.Test == OneJob {
 			calls := run.History.Calls(j.Findings()[at].Subject)
-			if delay := (calls[len(calls)-1].Request.Time - j.Findings()[at].Call.Request.Time).Truncate(time.Minute); delay > 0 {
+			if delay := (calls[len(calls)-1].Request.Time - j.Findings()[at].Call.Request.Time).Truncate(
+				time.Minute,
+			); delay > 0 {
 				ends = append(ends, func() *core.End { return b.EndOf(b.lab(Experiment{Delay: delay})) })
 			}
 		}
 		// Findings are told against the first end, as that is the one which was meant.
-		if nearest == nil || len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
+		if nearest == nil ||
+			len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
 			nearest = &j
 		}
 	}
@@ -219,13 +250,23 @@ func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []func() *core.End
 // requestsOf returns the requests of the programs that add the job.
 func (b *Model) requestsOf(h history.History) (all []sending) {
 	isSender := func(id history.WorkerID) bool {
-		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(b.Senders, w.Program) })
+		return slices.ContainsFunc(
+			h.Workers,
+			func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(b.Senders, w.Program) },
+		)
 	}
 	counts := map[string]int{}
 	for _, copies := range h.Sendings(isSender) {
 		first := copies[0]
 		counts[first.Worker]++
-		all = append(all, sending{Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])}, copies, b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies})})
+		all = append(
+			all,
+			sending{
+				Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])},
+				copies,
+				b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies}),
+			},
+		)
 	}
 	return all
 }
@@ -252,7 +293,8 @@ func (b *Model) choices(requests []sending) (sets [][]Request) {
 		isRepeated := slices.ContainsFunc(requests[i+1:], func(later sending) bool { // as a poll is
 			return s.isRead() && later.Worker == s.Worker && later.route() == s.route()
 		})
-		if like == nil || isRepeated || told == history.Acknowledged || like.told == told && s.status() == like.status() {
+		if like == nil || isRepeated || told == history.Acknowledged ||
+			like.told == told && s.status() == like.status() {
 			continue
 		}
 		if request := (Request{s.Worker, like.Nth}); told == history.Refused {
@@ -294,7 +336,8 @@ func (b *Model) counterparts(requests, others []sending) []*sending {
 			if s.isRead() && !other.isRead() {
 				break
 			}
-			isGenerated := len(later) > 0 && !slices.ContainsFunc(later, func(l sending) bool { return l.route() == other.route() })
+			isGenerated := len(later) > 0 &&
+				!slices.ContainsFunc(later, func(l sending) bool { return l.route() == other.route() })
 			if other.route() != s.route() && (!isGenerated || other.copies[0].Verb != s.copies[0].Verb) {
 				continue
 			}

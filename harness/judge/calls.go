@@ -25,22 +25,49 @@ func (c *comparison) wordCall(e *entry) core.Role {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
 	switch f := e.d.Fact(); {
 	case f.Final()[core.ReplayField] != "":
-		e.Kind, e.Topic, e.Subject, e.Text = Twice, AboutKey, strings.TrimSuffix(f.Group, ":key"), fmt.Sprintf("%s gets %s again, with the same key", f.Call.Server, f.Call.Label())
-		e.Money, e.Expectation = c.HasAmounts(e.Subject), Expectation{Group: e.Subject, Count: len(c.Allowed.Groups[e.Subject]) + len(c.Allowed.Groups[f.Group]), Replays: true}
+		e.Kind, e.Topic, e.Subject, e.Text = Twice, AboutKey, strings.TrimSuffix(
+			f.Group,
+			":key",
+		), fmt.Sprintf(
+			"%s gets %s again, with the same key",
+			f.Call.Server,
+			f.Call.Label(),
+		)
+		e.Money, e.Expectation = c.HasAmounts(
+			e.Subject,
+		), Expectation{
+			Group:   e.Subject,
+			Count:   len(c.Allowed.Groups[e.Subject]) + len(c.Allowed.Groups[f.Group]),
+			Replays: true,
+		}
 		return c.Known.Of("", e.Name)
 	case want == nil:
 		return c.wordExtraCall(e)
 	case got == nil:
 		c.wordCalls(e, Lost, want)
 		if other := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return c.replaces(want, f) }); other != nil {
-			e.Topic, e.Name, e.Text = AboutInstead, other.Group+":instead-of-"+want.Group, fmt.Sprintf("%s gets the %s instead of %s", other.Call.Server, nounOf(want), want.Call.Server)
+			e.Topic, e.Name, e.Text = AboutInstead, other.Group+":instead-of-"+want.Group, fmt.Sprintf(
+				"%s gets the %s instead of %s",
+				other.Call.Server,
+				nounOf(want),
+				want.Call.Server,
+			)
 			return c.Known.Of("", e.Name)
 		}
-		e.Topic, e.Follows = AboutCall, countNew(c.End, want.Group) == countNew(c.Allowed, want.Group) // the one that is too much tells it
+		e.Topic, e.Follows = AboutCall, countNew(
+			c.End,
+			want.Group,
+		) == countNew(
+			c.Allowed,
+			want.Group,
+		) // the one that is too much tells it
 		return c.roleOfFact(want)
 	case name == core.UndoneField:
 		c.wordCalls(e, Lost, want)
-		undo := cmp.Or(firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) }), got)
+		undo := cmp.Or(
+			firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) }),
+			got,
+		)
 		e.Shape, e.Field, e.Name, e.Expectation = Undone, "", want.Group, Expectation{Group: undo.Group}
 		e.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
 		return core.Result
@@ -50,11 +77,23 @@ func (c *comparison) wordCall(e *entry) core.Role {
 		return c.roleOfFact(want)
 	}
 	wanted, value := want.Final()[name], got.Final()[name]
-	e.Text = fmt.Sprintf("the %s to %s has %s %s instead of %s", nounOf(want), want.Call.Server, name, shownApart(value, wanted), shownApart(wanted, value))
-	e.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(history.WordsOf(wanted), func(word string) bool { return (c.isAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) })
+	e.Text = fmt.Sprintf(
+		"the %s to %s has %s %s instead of %s",
+		nounOf(want),
+		want.Call.Server,
+		name,
+		shownApart(value, wanted),
+		shownApart(wanted, value),
+	)
+	e.Money = c.HoldsAmounts(want.Group, name) ||
+		slices.ContainsFunc(
+			history.WordsOf(wanted),
+			func(word string) bool { return (c.isAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) },
+		)
 	e.Expectation = c.expect(want, got, name)
 	// A number that is no amount may only say which attempt it is.
-	if e.Money || name == core.PathField || history.WithoutIDs(c.last(want, name)) != history.WithoutIDs(c.last(got, name)) {
+	if e.Money || name == core.PathField ||
+		history.WithoutIDs(c.last(want, name)) != history.WithoutIDs(c.last(got, name)) {
 		return cmp.Or(c.Role(want, name), c.roleOfFact(want))
 	}
 	return c.Role(want, name)
@@ -81,27 +120,53 @@ var recipient = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
 
 // replaces reports whether a call that the baseline never makes has the amount, the key or all addresses of another.
 func (c *comparison) replaces(want, got *core.Fact) bool {
-	addresses := filter(history.WordsOf(strings.Join(slices.Collect(maps.Values(want.Final())), " ")), recipient.MatchString)
-	return len(c.Usual.Groups[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) && (c.hasAmount(want) && c.hasAmount(got) ||
-		got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key ||
-		len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !got.Mentions(each) }))
+	addresses := filter(
+		history.WordsOf(strings.Join(slices.Collect(maps.Values(want.Final())), " ")),
+		recipient.MatchString,
+	)
+	return len(c.Usual.Groups[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) &&
+		(c.hasAmount(want) && c.hasAmount(got) ||
+			got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key ||
+			len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !got.Mentions(each) }))
 }
 
 // wordExtraCall describes a call for which the allowed end has no partner.
 func (c *comparison) wordExtraCall(e *entry) core.Role {
 	got, role := e.d.Got, c.roleOfFact(e.d.Got)
-	original := cmp.Or(c.result.OriginalOf(got), firstOf(slices.Concat(c.Allowed.Groups[got.Group], c.Usual.Groups[got.Group]), func(want *core.Fact) bool {
-		return c.hasAmount(want) && slices.ContainsFunc(got.Fields(), func(name string) bool { return c.amountIn(got, name) != 0 })
-	}))
+	original := cmp.Or(
+		c.result.OriginalOf(got),
+		firstOf(slices.Concat(c.Allowed.Groups[got.Group], c.Usual.Groups[got.Group]), func(want *core.Fact) bool {
+			return c.hasAmount(want) &&
+				slices.ContainsFunc(got.Fields(), func(name string) bool { return c.amountIn(got, name) != 0 })
+		}),
+	)
 	other := firstOf(c.callsOf(c.Allowed), func(want *core.Fact) bool { return c.replaces(want, got) })
 	switch e.Topic = AboutCall; {
 	case original == nil && other != nil:
 		e.Follows = len(c.Groups[other.Group]) < len(c.Allowed.Groups[other.Group]) // the missing one tells it
-		e.Kind, e.Shape, e.Subject, e.Call, e.Money, e.Expectation = Twice, Elsewhere, other.Group, other.Call, c.hasAmount(other), Expectation{Group: got.Group}
-		e.Text = fmt.Sprintf("1 %s, %s at %s and one at %s", c.Noun, tally(len(c.Groups[other.Group]), other), other.Call.Server, got.Call.Server)
+		e.Kind, e.Shape, e.Subject, e.Call, e.Money, e.Expectation = Twice, Elsewhere, other.Group, other.Call, c.hasAmount(
+			other,
+		), Expectation{
+			Group: got.Group,
+		}
+		e.Text = fmt.Sprintf(
+			"1 %s, %s at %s and one at %s",
+			c.Noun,
+			tally(len(c.Groups[other.Group]), other),
+			other.Call.Server,
+			got.Call.Server,
+		)
 		return role
 	case original == nil:
-		e.Name, e.Expectation, e.Text = e.Name+":extra", c.expect(nil, got, ""), fmt.Sprintf("only after a fault, it calls %s at %s", got.Call.Label(), got.Call.Server)
+		e.Name, e.Expectation, e.Text = e.Name+":extra", c.expect(
+			nil,
+			got,
+			"",
+		), fmt.Sprintf(
+			"only after a fault, it calls %s at %s",
+			got.Call.Label(),
+			got.Call.Server,
+		)
 		if slices.Contains(c.Known.Undoing, got.Group) { // such a call is no mere message
 			return role
 		}
@@ -109,7 +174,10 @@ func (c *comparison) wordExtraCall(e *entry) core.Role {
 	}
 	c.wordCalls(e, Twice, original)
 	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows that there are.
-	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && role == core.Result && got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
+	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && role == core.Result &&
+		got.Call.Verb != http.MethodPatch &&
+		!c.HasAmounts(got.Group) &&
+		got.Call.Call.Key == ""
 	switch e.Topic = AboutRepeat; {
 	case mayBeKeyless && c.Declared(got, "") == "" && c.result.WasInFlight(got):
 		e.Topic, e.Name = AboutInFlight, e.Name+":in-flight"
@@ -120,7 +188,12 @@ func (c *comparison) wordExtraCall(e *entry) core.Role {
 	if _, saved := c.result.Unshared(got); saved != nil && slices.Contains(c.Known.Keyless, got.Group) {
 		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name("")
 	} else if names := c.Differing(original, got); len(names) > 0 && slices.Contains(c.Known.Keyless, got.Group) {
-		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, names[0], shownApart(got.Final()[names[0]], original.Final()[names[0]]))
+		e.Shape, e.Text = Varies, fmt.Sprintf(
+			"%s, and one has %s %s",
+			e.Text,
+			names[0],
+			shownApart(got.Final()[names[0]], original.Final()[names[0]]),
+		)
 	}
 	return role
 }
@@ -159,14 +232,21 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 	case core.Ended, core.Resubscribed, core.Recovered:
 		return c.wordPlan(e)
 	case core.Twice:
-		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)
+		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf(
+			"without any fault, 1 %s makes the same %s to %s twice",
+			c.Noun,
+			nounOf(f),
+			f.Call.Server,
+		)
 		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}
 		return c.Known.Of("", e.Name)
 	}
 	e.Kind, e.Shape, e.Topic, e.Text, e.Expectation = Lost, Merged, AboutBatch, c.tallyOfTwo(f), c.twice(f)
 	e.Expectation.OrMore = true
 	isUnchanged := slices.ContainsFunc(c.Groups[f.Group], func(got *core.Fact) bool { return c.Equal(f, got) })
-	if c.result.IsOnlyForFirst(f) || e.Money && (c.run.Test == Twins || isUnchanged) && c.Known.Of("", e.Name) == "" { // nothing shows the second job
+	if c.result.IsOnlyForFirst(f) ||
+		e.Money && (c.run.Test == Twins || isUnchanged) &&
+			c.Known.Of("", e.Name) == "" { // nothing shows the second job
 		e.Name, e.Topic = f.Name(""), AboutValue
 		return c.roleOfFact(f)
 	}
@@ -175,13 +255,29 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 
 // tallyOfTwo returns a text such as "2 orders, 1 charge".
 func (c *comparison) tallyOfTwo(f *core.Fact) string {
-	return fmt.Sprintf("%s%s, %s", counted(2, c.Noun), map[bool]string{true: " with equal amounts"}[c.run.Test == Twins], tally(len(filter(c.OfJob(c.End), func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() })), f))
+	return fmt.Sprintf(
+		"%s%s, %s",
+		counted(2, c.Noun),
+		map[bool]string{true: " with equal amounts"}[c.run.Test == Twins],
+		tally(
+			len(
+				filter(
+					c.OfJob(c.End),
+					func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() },
+				),
+			),
+			f,
+		),
+	)
 }
 
 // judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers
 // were started again between them, in either order.
 func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
-	if requests := b.requestsOf(run.History); slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged }) && len(b.choices(requests)[0]) > 0 {
+	if requests := b.requestsOf(
+		run.History,
+	); slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged }) &&
+		len(b.choices(requests)[0]) > 0 {
 		return Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
 	}
 	j := b.tell(run, b.CheckBatch(end, map[bool]*core.End{true: b.two}[run.Test == Twins]), func(c *comparison) {
@@ -202,11 +298,19 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 			j.NotTested = "the amounts of two jobs, as they could not be run one after the other"
 			return j
 		}
-		amounts := b.tell(TestRun{History: run.History, Test: Race}, b.CheckAmounts(end, b.EndOf(apart), b.HoldsAmounts), func(c *comparison) {
-			for i, e := range c.found {
-				c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Wrong, Carried, fmt.Sprintf("with %s, %s", counted(2, c.Noun), e.Text)
-			}
-		})
+		amounts := b.tell(
+			TestRun{History: run.History, Test: Race},
+			b.CheckAmounts(end, b.EndOf(apart), b.HoldsAmounts),
+			func(c *comparison) {
+				for i, e := range c.found {
+					c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Wrong, Carried, fmt.Sprintf(
+						"with %s, %s",
+						counted(2, c.Noun),
+						e.Text,
+					)
+				}
+			},
+		)
 		if amounts.Passes {
 			j.Harms = append(j.Harms, amounts.Harms...)
 			return j

@@ -47,7 +47,11 @@ func (e Expectation) Matching(facts []*core.Fact) (matching []*core.Fact) {
 		if f.Group == e.Group && e.Expired && f.HasExpired() {
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
-		if f.Group == e.Group && f.Final() != nil && !slices.ContainsFunc(keysOf(e.With), func(name string) bool { return !core.Matches(e.With[name], f.Final()[name]) }) {
+		if f.Group == e.Group && f.Final() != nil &&
+			!slices.ContainsFunc(
+				keysOf(e.With),
+				func(name string) bool { return !core.Matches(e.With[name], f.Final()[name]) },
+			) {
 			matching = append(matching, f)
 		}
 	}
@@ -71,7 +75,8 @@ func (b *Model) isRepeatable(r *core.Fact, name string) bool {
 	const shortestID = 8
 	value := r.Final()[name]
 	_, isNumber := core.Number(value)
-	mayBeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value) && !strings.Contains(b.Job, value)
+	mayBeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value) &&
+		!strings.Contains(b.Job, value)
 	return !b.IsGenerated(r.Group, name) && (!b.oneSetup || !mayBeID)
 }
 
@@ -97,7 +102,8 @@ func (b *Model) counting(records []*core.Fact, group string, with core.State) Ex
 func (b *Model) wholeFields(r *core.Fact) core.State {
 	values := maps.Clone(r.Final())
 	maps.DeleteFunc(values, func(name, _ string) bool {
-		return name != core.PathField && name != core.BodyField && name[0] == '(' || !b.isRepeatable(r, name) || b.IsBackground(r, name)
+		return name != core.PathField && name != core.BodyField && name[0] == '(' || !b.isRepeatable(r, name) ||
+			b.IsBackground(r, name)
 	})
 	return values
 }
@@ -124,7 +130,9 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 		if name != "" {
 			few = core.State{name: r.Final()[name]}
 		}
-		if day := core.DateOf(few[name]).Format(time.DateOnly); c.IsGenerated(r.Group, name) && strings.HasPrefix(few[name], day) {
+		if day := core.DateOf(few[name]).
+			Format(time.DateOnly); c.IsGenerated(r.Group, name) &&
+			strings.HasPrefix(few[name], day) {
 			choices = append(choices, core.State{name: day + "*"}) // its microseconds are other ones in each run
 		}
 		choices = append(choices, few, c.wholeFields(r))
@@ -171,7 +179,10 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		case b.IsUneven(group) || group == finding.Expectation.Group || r.Final() == nil:
 		case slices.ContainsFunc(append(r.Fields(), ""), func(name string) bool { return b.Role(r, name) == core.Sum }): // it may have any number of rows
 		case r.Call != nil && (count > 0 || finding.Kind != 0):
-			e.OrMore = count > e.Count || r.Final()[core.LastField] != "" && b.Declared(r, "") == "" || slices.Contains(b.Known.Keyless, group) || b.Known.Of("", group+":in-flight") == core.Ignore || b.roleOfFact(r) != core.Result
+			e.OrMore = count > e.Count || r.Final()[core.LastField] != "" && b.Declared(r, "") == "" ||
+				slices.Contains(b.Known.Keyless, group) ||
+				b.Known.Of("", group+":in-flight") == core.Ignore ||
+				b.roleOfFact(r) != core.Result
 			all = append(all, e)
 		case r.Kind == history.MessageEffect:
 			e.OrMore = true
@@ -225,9 +236,25 @@ func (b *Model) Books(run TestRun, finding Harm) string {
 			for _, group := range append([]string{finding.Subject}, keysOf(b.Usual.Groups)...) {
 				// A number inside a document is a copy of the call, and no account of it.
 				for _, name := range filter(fieldsIn(b.Usual.Groups[group]), func(name string) bool { return !strings.Contains(name, ".") }) {
-					r, booked, baseline := b.Usual.Groups[group][0], sum(b.Usual.Groups, group, name), sum(b.Usual.Groups, call.Group, sent)
-					if run.Test == Race || run.Test.IsAboutSubscription() || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || slices.Contains(b.Known.Reserving, call.Group) || b.roleOfFact(call) == core.AtLeastOnce || r.Kind != history.RowEffect ||
-						!b.HoldsAmounts(group, name) || !sameAmount(booked, baseline) || finding.Subject != group && finding.Subject != call.Group {
+					r, booked, baseline := b.Usual.Groups[group][0], sum(
+						b.Usual.Groups,
+						group,
+						name,
+					), sum(
+						b.Usual.Groups,
+						call.Group,
+						sent,
+					)
+					if run.Test == Race || run.Test.IsAboutSubscription() || run.Test == Meeting ||
+						run.Test == NextJob ||
+						run.Test == TwoJobs ||
+						run.Test == Twins ||
+						slices.Contains(b.Known.Reserving, call.Group) ||
+						b.roleOfFact(call) == core.AtLeastOnce ||
+						r.Kind != history.RowEffect ||
+						!b.HoldsAmounts(group, name) ||
+						!sameAmount(booked, baseline) ||
+						finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}
 					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/baseline
@@ -236,9 +263,15 @@ func (b *Model) Books(run TestRun, finding Harm) string {
 						if done == "" || call.Call.Call.ByBuyer {
 							done = "got"
 						}
-						return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", r.Name(name),
-							map[bool]string{true: "adds up to", false: "has moved by"}[r.Added], books, call.Call.Server,
-							done, service)
+						return fmt.Sprintf(
+							"%s %s %.10g, but %s has %s %.10g",
+							r.Name(name),
+							map[bool]string{true: "adds up to", false: "has moved by"}[r.Added],
+							books,
+							call.Call.Server,
+							done,
+							service,
+						)
 					}
 				}
 			}

@@ -125,7 +125,8 @@ func (d Harm) Headline() string {
 // Compare orders differences by their harm: money, then calls, then the rest, and each of these by kind.
 func Compare(a, b Harm) int {
 	rank := func(d Harm) int {
-		isCall := d.Call != nil && d.Kind != Wrong // a wrong detail in a call may only follow from a row that is doubled
+		isCall := d.Call != nil &&
+			d.Kind != Wrong // a wrong detail in a call may only follow from a row that is doubled
 		return slices.Index([]bool{isCall && d.Money, d.Money && d.Call == nil, isCall, true}, true)
 	}
 	return cmp.Or(rank(a)-rank(b), int(a.Kind-b.Kind))
@@ -145,7 +146,12 @@ func counted(count int, noun string) string {
 // tally counts facts like r: "2 charges", "no row in orders". The noun for a call comes from its verb.
 func tally(count int, r *core.Fact) string {
 	if r.Call == nil {
-		nouns := map[history.EffectKind]string{history.KeyEffect: "item", history.MessageEffect: "message", history.ObjectEffect: "object", history.FileEffect: "file"}
+		nouns := map[history.EffectKind]string{
+			history.KeyEffect:     "item",
+			history.MessageEffect: "message",
+			history.ObjectEffect:  "object",
+			history.FileEffect:    "file",
+		}
 		return counted(count, cmp.Or(nouns[r.Kind], "row")) + " in " + r.Object
 	}
 	words := strings.Fields(cmp.Or(r.Call.Call.Does, "calls"))

@@ -24,16 +24,31 @@ type Item struct {
 func (b *Model) Inventory() (items []Item) {
 	b = b.With(func(Experiment) history.History { return history.History{Operations: b.Baseline.Operations} })
 	add := func(f *core.Fact, name, text string, role core.Role) {
-		h := Harm{Kind: Lost, Subject: f.Group, Field: name, Call: f.Call, Name: core.Difference{Want: f, Field: name}.Name(), Text: text}
-		if h.Topic = map[bool]Topic{true: AboutCall, false: AboutValue}[f.Call != nil]; !slices.ContainsFunc(items, func(other Item) bool { return other.Name == h.Name }) {
+		h := Harm{
+			Kind:    Lost,
+			Subject: f.Group,
+			Field:   name,
+			Call:    f.Call,
+			Name:    core.Difference{Want: f, Field: name}.Name(),
+			Text:    text,
+		}
+		if h.Topic = map[bool]Topic{true: AboutCall, false: AboutValue}[f.Call != nil]; !slices.ContainsFunc(
+			items,
+			func(other Item) bool { return other.Name == h.Name },
+		) {
 			items = append(items, Item{h, role})
 		}
 	}
 	for _, f := range b.Usual.Facts() {
 		switch count := countNew(b.Usual, f.Group); {
 		case f.Call != nil:
-			add(f, "", f.Call.Label()+" at "+f.Call.Server+map[bool]string{true: ", with an idempotency key"}[f.Call.Call.Key != ""]+
-				map[bool]string{true: fmt.Sprintf(", and %d more", count-1)}[count > 1], b.roleOfFact(f))
+			add(
+				f,
+				"",
+				f.Call.Label()+" at "+f.Call.Server+map[bool]string{true: ", with an idempotency key"}[f.Call.Call.Key != ""]+
+					map[bool]string{true: fmt.Sprintf(", and %d more", count-1)}[count > 1],
+				b.roleOfFact(f),
+			)
 		case f.Final() == nil:
 		case f.Added && !b.own[f.Group]:
 			add(f, "", fmt.Sprint(count, " new"), b.roleOfFact(f))
@@ -43,7 +58,15 @@ func (b *Model) Inventory() (items []Item) {
 				for _, state := range f.States {
 					values = append(values, shown(state[name]))
 				}
-				add(f, name, strings.Join(slices.Compact(values), " → "), cmp.Or(b.roleOfField(f, f, name), map[bool]core.Role{true: core.Result}[b.states[field{f.Group, name}]]))
+				add(
+					f,
+					name,
+					strings.Join(slices.Compact(values), " → "),
+					cmp.Or(
+						b.roleOfField(f, f, name),
+						map[bool]core.Role{true: core.Result}[b.states[field{f.Group, name}]],
+					),
+				)
 			}
 		}
 	}
@@ -119,7 +142,8 @@ func (b *Model) SetAside() []string {
 func (b *Model) Uneven() []string {
 	return filter(keysOf(b.Usual.Groups), func(group string) bool {
 		r := b.Usual.Groups[group][0]
-		return b.IsUneven(group) && (r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.hasAmount))
+		return b.IsUneven(group) &&
+			(r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.hasAmount))
 	})
 }
 
@@ -129,7 +153,9 @@ func (b *Model) DatedNumbers() (names []string) {
 	for _, f := range b.OfJob(b.Usual) {
 		for _, name := range keysOf(f.Final()) {
 			_, isNumber := core.Number(f.Final()[name])
-			if isNumber && b.IsDated(f.Group, name) && !b.MovesByStep(f.Group, name) && core.DateOf(f.Final()[name]).IsZero() && (f.Added || f.Moves(name) > 0) {
+			if isNumber && b.IsDated(f.Group, name) && !b.MovesByStep(f.Group, name) &&
+				core.DateOf(f.Final()[name]).IsZero() &&
+				(f.Added || f.Moves(name) > 0) {
 				names = append(names, f.Name(name))
 			}
 		}

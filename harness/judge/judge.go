@@ -54,7 +54,14 @@ type field struct{ group, name string }
 
 // Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
 func Learn(e Experiments) *Model {
-	b := &Model{Model: core.Learn(e.Samples), Noun: e.Noun, oneSetup: e.OneSetup, rivals: e.Rivals, pairs: &sync.Map{}, lab: func(Experiment) history.History { return history.History{} }}
+	b := &Model{
+		Model:    core.Learn(e.Samples),
+		Noun:     e.Noun,
+		oneSetup: e.OneSetup,
+		rivals:   e.Rivals,
+		pairs:    &sync.Map{},
+		lab:      func(Experiment) history.History { return history.History{} },
+	}
 	b.two = b.EndOf(e.Two)
 	b.learnAmounts()
 	b.learnJob()
@@ -125,7 +132,8 @@ func (t Test) IsAboutSubscription() bool {
 
 // isAboutOrder reports whether no work was interrupted.
 func (r TestRun) isAboutOrder() bool {
-	return r.Test.MustNotMatter() || r.Test == Overlap || r.Test == Meeting || r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+	return r.Test.MustNotMatter() || r.Test == Overlap || r.Test == Meeting ||
+		r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
 }
 
 // Judgement is what one run has shown.
@@ -184,23 +192,43 @@ type entry struct {
 
 // compare judges a run as if only one end were allowed.
 func (b *Model) compare(run TestRun, end, allowed *core.End, obstacle core.Obstacle) Judgement {
-	return b.tell(run, b.Compare(core.Run{End: end, Obstacle: obstacle, IsRace: run.isAboutOrder() && !run.Test.MustNotMatter(), Accepted: run.Accepted}, allowed), func(c *comparison) {
-		if run.Test == Meeting {
-			c.judgeMeeting()
-			return
-		}
-		c.judgeLedgers()
-		c.judgeWholeJob()
-		c.judgeOutcome()
-		c.judgePurchase()
-		c.leadWithCharge()
-		c.judgeReplies()
-	})
+	return b.tell(
+		run,
+		b.Compare(
+			core.Run{
+				End:      end,
+				Obstacle: obstacle,
+				IsRace:   run.isAboutOrder() && !run.Test.MustNotMatter(),
+				Accepted: run.Accepted,
+			},
+			allowed,
+		),
+		func(c *comparison) {
+			if run.Test == Meeting {
+				c.judgeMeeting()
+				return
+			}
+			c.judgeLedgers()
+			c.judgeWholeJob()
+			c.judgeOutcome()
+			c.judgePurchase()
+			c.leadWithCharge()
+			c.judgeReplies()
+		},
+	)
 }
 
 // tell words each difference of a result. The function relate may then change the harms that no rule excuses.
 func (b *Model) tell(run TestRun, result *core.Comparison, relate func(*comparison)) Judgement {
-	c, j := &comparison{Model: b, End: result.End, result: result, Allowed: result.Allowed, run: run}, Judgement{Passes: result.Passes()}
+	c, j := &comparison{
+		Model:   b,
+		End:     result.End,
+		result:  result,
+		Allowed: result.Allowed,
+		run:     run,
+	}, Judgement{
+		Passes: result.Passes(),
+	}
 	for _, d := range result.Differences {
 		if e := c.word(d); d.Rule == "" {
 			c.found = append(c.found, e)
@@ -216,14 +244,20 @@ func (b *Model) tell(run TestRun, result *core.Comparison, relate func(*comparis
 	for _, e := range c.found {
 		e.Follows, e.Rule = e.Follows && isTold, "" // whatever a guess has done, it is not excused
 		if !slices.ContainsFunc(j.Harms, func(h Harm) bool {
-			return h.Text == e.Text && h.Name == e.Name && h.Summary == e.Summary && h.Topic == e.Topic && h.Rule == "" && h.Follows == e.Follows
+			return h.Text == e.Text && h.Name == e.Name && h.Summary == e.Summary && h.Topic == e.Topic &&
+				h.Rule == "" &&
+				h.Follows == e.Follows
 		}) {
 			j.Harms = append(j.Harms, e.Harm)
 		}
 	}
 	slices.SortStableFunc(j.Harms, Compare)
-	if run.History.RealTime && slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Rule == core.Blocked }) {
-		j.NotTested = fmt.Sprintf("work that is unfinished after a few seconds, as the clock is real (%s)", j.Excused()[0].Text)
+	if run.History.RealTime &&
+		slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Rule == core.Blocked }) {
+		j.NotTested = fmt.Sprintf(
+			"work that is unfinished after a few seconds, as the clock is real (%s)",
+			j.Excused()[0].Text,
+		)
 	}
 	return j
 }
@@ -233,7 +267,11 @@ func (c *comparison) noteOn(e entry) string {
 	f := e.d.Fact()
 	switch e.d.Rule {
 	case "in-flight":
-		return fmt.Sprintf("a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)", nounOf(f), f.Call.Server)
+		return fmt.Sprintf(
+			"a %s that was in flight is repeated; %s offers no way to avoid that (--exactly-once makes this a finding)",
+			nounOf(f),
+			f.Call.Server,
+		)
 	case "same-message":
 		return f.Object + " gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)"
 	case "compensated":

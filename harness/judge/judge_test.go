@@ -33,7 +33,10 @@ func historyOf(t *testing.T, date, script string) history.History {
 	var sendings int
 	var passed time.Duration
 	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
-	h.Workers = []history.Worker{{WorkerID: history.WorkerID{Worker: "job", Incarnation: 1}, Program: "job"}, {WorkerID: worker, Program: "worker"}}
+	h.Workers = []history.Worker{
+		{WorkerID: history.WorkerID{Worker: "job", Incarnation: 1}, Program: "job"},
+		{WorkerID: worker, Program: "worker"},
+	}
 	parse := func(text string) any {
 		value, err := history.Plain(json.RawMessage(text))
 		if err != nil {
@@ -78,8 +81,16 @@ func historyOf(t *testing.T, date, script string) history.History {
 		case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
 			service, name, _ := strings.Cut(second, ".")
 			op := add(history.Operation{
-				Kind: history.ServiceCall, To: service, Server: service, Names: []string{second}, Access: history.Changes,
-				Command: history.Command{Verb: first, Object: "/" + name}, Call: &history.Call{Name: name, Accepted: true},
+				Kind:   history.ServiceCall,
+				To:     service,
+				Server: service,
+				Names:  []string{second},
+				Access: history.Changes,
+				Command: history.Command{
+					Verb:   first,
+					Object: "/" + name,
+				},
+				Call: &history.Call{Name: name, Accepted: true},
 			})
 			op.Call.ID, op.Call.Replayed = fmt.Sprint("ch_", len(h.Calls(second))), first == "REPLAY"
 			if first == "READ" {
@@ -93,8 +104,11 @@ func historyOf(t *testing.T, date, script string) history.History {
 				op.Call.Key = "key"
 				continue
 			}
-			h.Effects = append(h.Effects, history.Effect{Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
-				After: map[string]any{"method": first, "path": op.Object, "fields": parse(rest)}})
+			h.Effects = append(
+				h.Effects,
+				history.Effect{Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
+					After: map[string]any{"method": first, "path": op.Object, "fields": parse(rest)}},
+			)
 		case "queue":
 			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "send"}})
 			e := history.Effect{Place: "broker", Kind: history.MessageEffect, Object: second, ID: fmt.Sprint(sequence)}
@@ -131,7 +145,13 @@ func historyOf(t *testing.T, date, script string) history.History {
 				}
 				e.After = row
 			}
-			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "write", Object: first}})
+			add(
+				history.Operation{
+					Kind:    history.Query,
+					Access:  history.Changes,
+					Command: history.Command{Verb: "write", Object: first},
+				},
+			)
 			h.Effects, values[first+id] = append(h.Effects, e), e.After
 		}
 	}
@@ -152,13 +172,29 @@ type trial struct {
 func (c trial) learn(t *testing.T) *Model {
 	t.Helper()
 	e := Experiments{Noun: "order", Samples: core.Samples{
-		Start: historyOf(t, "2026-01-01", c.idle), Restart: historyOf(t, "2026-01-02", c.idle),
-		Baseline: historyOf(t, "2026-01-01", c.baseline), Later: historyOf(t, "2027-02-03", c.baseline),
-		Renumbered: historyOf(t, "2026-01-01", strings.ReplaceAll(c.baseline, "SEQ", "4")), Two: historyOf(t, "2026-01-01", c.two),
-		Job: c.job, Senders: []string{"job"}, Marks: []string{"4900", "A7"},
+		Start:    historyOf(t, "2026-01-01", c.idle),
+		Restart:  historyOf(t, "2026-01-02", c.idle),
+		Baseline: historyOf(t, "2026-01-01", c.baseline),
+		Later:    historyOf(t, "2027-02-03", c.baseline),
+		Renumbered: historyOf(
+			t,
+			"2026-01-01",
+			strings.ReplaceAll(c.baseline, "SEQ", "4"),
+		),
+		Two:     historyOf(t, "2026-01-01", c.two),
+		Job:     c.job,
+		Senders: []string{"job"},
+		Marks:   []string{"4900", "A7"},
 		Known: core.Knowledge{
-			Declared: c.roles, Keyless: []string{"smtp.send", "broker"}, Undoing: []string{"stripe.refund"}, Listing: []string{"stripe.price"},
-			MayRead: []string{"shop.search"}, UnknownKeys: []string{"partner.pay"}, MayBeKeyless: []string{"mailer.send"},
+			Declared: c.roles,
+			Keyless:  []string{"smtp.send", "broker"},
+			Undoing:  []string{"stripe.refund"},
+			Listing:  []string{"stripe.price"},
+			MayRead: []string{
+				"shop.search",
+			},
+			UnknownKeys:  []string{"partner.pay"},
+			MayBeKeyless: []string{"mailer.send"},
 		},
 	}}
 	if strings.HasPrefix(c.baseline, "orders 1 ") || strings.HasPrefix(c.baseline, "jobs 1 ") {
@@ -574,7 +610,16 @@ func TestVerdicts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := trial{idle: c.idle, baseline: c.baseline, refused: c.refused, other: c.other, job: c.job, roles: c.roles}.learn(t)
+			b := trial{
+				idle:     c.idle,
+				baseline: c.baseline,
+				refused:  c.refused,
+				other:    c.other,
+				job:      c.job,
+				roles:    c.roles,
+			}.learn(
+				t,
+			)
 			run := historyOf(t, "2026-05-05", c.run)
 			v := b.Judge(TestRun{History: run, Told: c.told})
 			if got := verdict(v); got != c.want {
@@ -638,8 +683,17 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 		"a total in a table": {charge, then(10200), then(10200), ""},
 		"one price":          {charge, then(4900), then(4900), ""},
 	} {
-		got := verdict(trial{baseline: c.baseline, two: c.together, other: c.inTurn, reverse: reverse[name], job: "4900"}.learn(t).Judge(
-			TestRun{History: historyOf(t, "2026-05-05", c.together), Test: TwoJobs}))
+		got := verdict(
+			trial{
+				baseline: c.baseline,
+				two:      c.together,
+				other:    c.inTurn,
+				reverse:  reverse[name],
+				job:      "4900",
+			}.learn(t).
+				Judge(
+					TestRun{History: historyOf(t, "2026-05-05", c.together), Test: TwoJobs}),
+		)
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -699,7 +753,12 @@ func TestOfTwoJobsOneIsRefusedAndBothAreDone(t *testing.T) {
 	t.Parallel()
 	const first, second = `request 200 POST /pay; POST bank.pay {"amount": 4900};`, `POST /pay; POST bank.pay {"amount": 5300}`
 	both := first + "rival 200 " + second
-	found := trial{baseline: first, two: both, other: first}.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", first+"rival 400 "+second), Test: Race})
+	found := trial{
+		baseline: first,
+		two:      both,
+		other:    first,
+	}.learn(t).
+		Judge(TestRun{History: historyOf(t, "2026-05-05", first+"rival 400 "+second), Test: Race})
 	if got, want := verdict(found), "LOST: the client is told 400, but there are 2 calls"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -745,7 +804,13 @@ func TestTwins(t *testing.T) {
 		"a key from the amount": {charge + "REPLAY stripe.charge {}", both, "LOST: 2 orders with equal amounts, 1 call"},
 		"a batch":               {`POST stripe.charge {"amount": 9800}`, `POST stripe.charge {"amount": 10200}`, ""},
 	} {
-		got := verdict(trial{baseline: charge, two: c.others}.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", c.twins), Test: Twins}))
+		got := verdict(
+			trial{
+				baseline: charge,
+				two:      c.others,
+			}.learn(t).
+				Judge(TestRun{History: historyOf(t, "2026-05-05", c.twins), Test: Twins}),
+		)
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -755,7 +820,13 @@ func TestTwins(t *testing.T) {
 func TestWhatIsSetAsideIsListed(t *testing.T) {
 	t.Parallel()
 	const alive = `workers 1 {"at": "DATE"};`
-	b := trial{idle: alive, baseline: alive + due + charge + `job_log 1 {"line": "a"};` + paid, roles: core.Roles{"*_log": core.Ignore}}.learn(t)
+	b := trial{
+		idle:     alive,
+		baseline: alive + due + charge + `job_log 1 {"line": "a"};` + paid,
+		roles:    core.Roles{"*_log": core.Ignore},
+	}.learn(
+		t,
+	)
 	want := []string{
 		"what also changes without a job: workers", "generated values, such as ids and times: orders.made",
 		"what has the role ignore: job_log",
@@ -778,9 +849,17 @@ func TestACallThatComesAnyway(t *testing.T) {
 		run := func(script string) history.History { return historyOf(t, "2026-05-05", script) }
 		baseline, two := run(job+"POST partner.sync "+c.one), run(job+"POST partner.sync "+c.two)
 		b := Learn(Experiments{Noun: "order", Samples: core.Samples{
-			Start: run(`POST partner.sync {"orders": "none", "memory": 24}`), Baseline: baseline, Later: baseline, Two: two, Marks: []string{"A7"},
+			Start: run(
+				`POST partner.sync {"orders": "none", "memory": 24}`,
+			),
+			Baseline: baseline,
+			Later:    baseline,
+			Two:      two,
+			Marks:    []string{"A7"},
 		}})
-		if got := verdict(b.With(func(Experiment) history.History { return two }).Judge(TestRun{History: two, Test: TwoJobs})); got != c.want {
+		if got := verdict(
+			b.With(func(Experiment) history.History { return two }).Judge(TestRun{History: two, Test: TwoJobs}),
+		); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}

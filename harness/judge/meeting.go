@@ -36,7 +36,8 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 		later.Later, renumbered.Renumbered = true, true
 		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
 		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
-		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 && len(s.Renumbered.Workers) > 0
+		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 &&
+			len(s.Renumbered.Workers) > 0
 		return s
 	}
 	samples := samplesOf(one)
@@ -71,13 +72,18 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 			continue
 		}
 		j := b.compare(run, end, allowed, "")
-		if j.HasRefusal = len(e.Withheld) > 0; j.Passes && !slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted }) {
+		if j.HasRefusal = len(
+			e.Withheld,
+		) > 0; j.Passes &&
+			!slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted }) {
 			return j
 		}
 		if !j.Passes && !j.HasRefusal {
 			serial = append(serial, b.serialOf(*e, run, end, allowed))
 		}
-		if nearest == nil || !nearest.Passes && len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
+		if nearest == nil ||
+			!nearest.Passes && len(j.Findings()) == 0 &&
+				(len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
 			nearest = &j
 		}
 	}
@@ -88,7 +94,8 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 	requests := b.requestsOf(run.History)
 	for _, refused := range filter(requests, func(s sending) bool { return len(serial) > 0 && !s.isRead() && s.told == history.Acknowledged }) {
 		own := filter(requests, func(s sending) bool { return s.Worker == refused.Worker })
-		if refused.Request == own[len(own)-1].Request && !slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
+		if refused.Request == own[len(own)-1].Request &&
+			!slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
 			s := Serial{Order: run.Orders[0], Client: refused.Worker}
 			for _, each := range own[:len(own)-1] {
 				s.Outcomes = append(s.Outcomes, each.copies.Outcome())
@@ -119,7 +126,10 @@ func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 		if first := run.Orders[0]; first.With != "" && first.At == 0 && len(workersOf(sent)) > 1 && len(sent) > 2 {
 			between := orders(sent, nil)
 			for _, order := range between[:min(len(between), maxOrders)] {
-				all = append(all, &Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order})
+				all = append(
+					all,
+					&Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order},
+				)
 			}
 			if len(between) > maxOrders {
 				all = append(all, nil)
@@ -142,7 +152,15 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 	}
 	slices.SortStableFunc(entries, func(x, y entry) int {
 		rank := func(e entry) int {
-			return slices.Index([]bool{e.d.Field == core.StatusField, e.Topic == 0, e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field), true}, true)
+			return slices.Index(
+				[]bool{
+					e.d.Field == core.StatusField,
+					e.Topic == 0,
+					e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field),
+					true,
+				},
+				true,
+			)
 		}
 		return cmp.Or(rank(x)-rank(y), Compare(x.Harm, y.Harm))
 	})
@@ -151,7 +169,11 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 		f, text := e.d.Fact(), ""
 		switch {
 		case f.Kind == core.ReplyKind && e.d.Field == core.StatusField:
-			text, s.Client, s.Outcomes = fmt.Sprintf("%s is told %s", f.Last().Label(), f.Last().StatusText()), f.ID, nil
+			text, s.Client, s.Outcomes = fmt.Sprintf(
+				"%s is told %s",
+				f.Last().Label(),
+				f.Last().StatusText(),
+			), f.ID, nil
 			for _, each := range allowed.History.Sendings(func(id history.WorkerID) bool { return id.Worker == f.ID }) {
 				s.Outcomes = append(s.Outcomes, each.Outcome())
 			}
@@ -183,15 +205,22 @@ func (c *comparison) judgeMeeting() {
 			c.found[i].Kind = Wrong
 		}
 		// A client has sent this text, and was told that it is saved.
-		if want := e.d.Want; e.Topic == AboutValue && e.d.Field != "" && e.d.Link == nil && want.Moves(e.d.Field) > 0 && !c.IsGenerated(want.Group, e.d.Field) {
-			if words := history.WordsOf(want.Final()[e.d.Field]); slices.ContainsFunc(words, core.IsWord) && !slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(said, word) }) {
+		if want := e.d.Want; e.Topic == AboutValue && e.d.Field != "" && e.d.Link == nil && want.Moves(e.d.Field) > 0 &&
+			!c.IsGenerated(want.Group, e.d.Field) {
+			if words := history.WordsOf(
+				want.Final()[e.d.Field],
+			); slices.ContainsFunc(words, core.IsWord) &&
+				!slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(said, word) }) {
 				c.found[i].Topic = 0
 			}
 		}
 	}
 	at := slices.IndexFunc(c.found, func(e entry) bool { return e.d.Field == core.StatusField && e.Topic == 0 })
 	if at < 0 {
-		at = slices.IndexFunc(c.found, func(e entry) bool { return c.states[field{e.Subject, e.Field}] && e.Topic == 0 })
+		at = slices.IndexFunc(
+			c.found,
+			func(e entry) bool { return c.states[field{e.Subject, e.Field}] && e.Topic == 0 },
+		)
 	}
 	if at >= 0 {
 		c.found[at].Money = c.has(func(e entry) bool { return e.Money }) // it explains that harm, and so leads

@@ -20,22 +20,41 @@ func (c *comparison) wordNext(e *entry) core.Role {
 	if e.d.Check == core.Rejected {
 		call := c.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }).Operations[0]
 		e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(call.Names[0])
-		e.Text = fmt.Sprintf("%s refuses the call for good, but %s is %s", call.Server, f.Name(name), shown(c.last(f, name)))
+		e.Text = fmt.Sprintf(
+			"%s refuses the call for good, but %s is %s",
+			call.Server,
+			f.Name(name),
+			shown(c.last(f, name)),
+		)
 		if e.Expectation.Count--; c.IsGenerated(f.Group, name) {
 			e.Expectation = c.counting(c.All, f.Group, core.State{name: ""})
 			e.Expectation.Count++
 		}
 		// Beside other calls, this one may be a mere receipt.
-		if calls := filter(c.OfJob(c.Usual), func(f *core.Fact) bool { return f.Call != nil }); c.states[field{f.Group, name}] && (e.Money || len(calls) == 1) {
+		if calls := filter(
+			c.OfJob(c.Usual),
+			func(f *core.Fact) bool { return f.Call != nil },
+		); c.states[field{f.Group, name}] &&
+			(e.Money || len(calls) == 1) {
 			return core.Result
 		}
 		return c.Known.Of(f.Place, e.Name)
 	}
-	e.Kind, e.Shape, e.Name, e.Text = Stuck, Blocks, f.Name(name), fmt.Sprintf("the next %s is never done: it gets no %s", c.Noun, nounOf(f))
+	e.Kind, e.Shape, e.Name, e.Text = Stuck, Blocks, f.Name(
+		name,
+	), fmt.Sprintf(
+		"the next %s is never done: it gets no %s",
+		c.Noun,
+		nounOf(f),
+	)
 	if e.Expectation.Count, e.Expectation.OrMore = e.Expectation.Count+1, true; name != "" {
 		e.Text = fmt.Sprintf("the next %s is never done: %s stays as it was", c.Noun, f.Name(name))
 	} else if f.Final() == nil {
-		e.Text, e.Expectation = fmt.Sprintf("the next %s is never done: its %s is not removed", c.Noun, nounOf(f)), Expectation{}
+		e.Text, e.Expectation = fmt.Sprintf(
+			"the next %s is never done: its %s is not removed",
+			c.Noun,
+			nounOf(f),
+		), Expectation{}
 	}
 	switch {
 	case name == "":

@@ -14,9 +14,15 @@ import (
 // judgeWholeJob makes a finding of a job that has left nothing at all, or everything twice. Each of its tables might be a
 // mere log, but not all of them. If the user has declared a role for one, those roles decide.
 func (c *comparison) judgeWholeJob() {
-	parts := filter(c.OfJob(c.Allowed), func(f *core.Fact) bool { return !c.own[f.Group] && !c.IsUneven(f.Group) && c.LeavesTrace(f) })
+	parts := filter(
+		c.OfJob(c.Allowed),
+		func(f *core.Fact) bool { return !c.own[f.Group] && !c.IsUneven(f.Group) && c.LeavesTrace(f) },
+	)
 	// A job whose own row says "done" has that effect, and it has it once.
-	hasOwnState := slices.ContainsFunc(slices.Collect(maps.Keys(c.states)), func(f field) bool { return c.own[f.group] })
+	hasOwnState := slices.ContainsFunc(
+		slices.Collect(maps.Keys(c.states)),
+		func(f field) bool { return c.own[f.group] },
+	)
 	if len(parts) == 0 || c.hasDeclaredParts || c.run.Test == NoJob || hasOwnState {
 		return
 	}
@@ -26,7 +32,8 @@ func (c *comparison) judgeWholeJob() {
 		more := len(filter(c.Groups[f.Group], c.LeavesTrace)) - len(filter(c.Allowed.Groups[f.Group], c.LeavesTrace))
 		isGone = isGone && more <= -own
 		isDoubled = isDoubled && (!f.Added || more >= own) && c.has(func(e entry) bool {
-			return e.Subject == f.Group && e.Kind == Twice && (!f.Added || e.d.Got != nil && c.result.OriginalOf(e.d.Got) != nil)
+			return e.Subject == f.Group && e.Kind == Twice &&
+				(!f.Added || e.d.Got != nil && c.result.OriginalOf(e.d.Got) != nil)
 		})
 	}
 	for i, e := range c.found {
@@ -71,9 +78,10 @@ func (c *comparison) judgeOutcome() {
 	if call != nil {
 		refused = c.EndOf(c.lab(Experiment{Refuse: call.Group}))
 	}
-	looksRefused := got.Final()[history.DeadField] != "" || slices.ContainsFunc(refused.Lasting(e.Subject), func(f *core.Fact) bool {
-		return e.Field == "" || c.last(f, e.Field) == c.last(got, e.Field)
-	})
+	looksRefused := got.Final()[history.DeadField] != "" ||
+		slices.ContainsFunc(refused.Lasting(e.Subject), func(f *core.Fact) bool {
+			return e.Field == "" || c.last(f, e.Field) == c.last(got, e.Field)
+		})
 	isDone := call != nil && countNew(c.End, call.Group) > countNew(refused, call.Group)
 	inOutage := slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
 	if c.Known.Of(got.Place, e.Name) != "" {
@@ -113,13 +121,18 @@ func (c *comparison) findOutcome() int {
 	}
 	best := -1
 	for i, e := range c.found { // the job goes through more states than the account of one attempt does
-		if isNew(e) && (e.Field == "" && e.d.Got.Final()[history.DeadField] != "" || c.states[field{e.Subject, e.Field}] && isWordIn(e.d.Got, e.Field)) &&
+		if isNew(e) &&
+			(e.Field == "" && e.d.Got.Final()[history.DeadField] != "" || c.states[field{e.Subject, e.Field}] && isWordIn(e.d.Got, e.Field)) &&
 			(best < 0 || len(e.d.Got.States) > len(c.found[best].d.Got.States)) {
 			best = i
 		}
 	}
-	hasState := slices.ContainsFunc(slices.Collect(maps.Keys(c.states)), func(f field) bool { return len(c.Allowed.Groups[f.group]) > 0 })
-	if best >= 0 || !c.has(isLacking) || hasState && !c.has(func(e entry) bool { return e.lacks && c.states[field{e.Subject, e.Field}] }) {
+	hasState := slices.ContainsFunc(
+		slices.Collect(maps.Keys(c.states)),
+		func(f field) bool { return len(c.Allowed.Groups[f.group]) > 0 },
+	)
+	if best >= 0 || !c.has(isLacking) ||
+		hasState && !c.has(func(e entry) bool { return e.lacks && c.states[field{e.Subject, e.Field}] }) {
 		return best
 	}
 	for _, is := range []func(entry) bool{
@@ -153,11 +166,16 @@ func (c *comparison) callAtFault() *core.Fact {
 // judgeReplies relates the harms to what the clients were told, and to a program that no longer starts.
 func (c *comparison) judgeReplies() {
 	// If the fault has hit another program, the missing work may be why this one fails.
-	if faults := c.History.Faults(); c.has(func(e entry) bool { return e.Kind == WontStart && (len(faults) == 0 || faults[0].Worker == e.Subject) }) {
+	if faults := c.History.Faults(); c.has(
+		func(e entry) bool { return e.Kind == WontStart && (len(faults) == 0 || faults[0].Worker == e.Subject) },
+	) {
 		c.subsume(func(e entry) bool { return e.lacks })
 	}
 	for _, reply := range c.Replies {
-		isWithheld := !slices.ContainsFunc(c.Allowed.Replies, func(f *core.Fact) bool { return f.Group == reply.Group && f.ID == reply.ID && f.Last().Status > 0 })
+		isWithheld := !slices.ContainsFunc(
+			c.Allowed.Replies,
+			func(f *core.Fact) bool { return f.Group == reply.Group && f.ID == reply.ID && f.Last().Status > 0 },
+		)
 		refused := c.History.RefusedRepeat(reply.Copies)
 		for i, e := range c.found {
 			want := e.d.Want
@@ -166,16 +184,25 @@ func (c *comparison) judgeReplies() {
 				if calls, isCount := strings.CutPrefix(e.Text, "1 "+c.Noun+", "); isCount && e.Kind == Twice {
 					e.Text = "there are " + calls // of two jobs, only the other one counts
 				}
-				c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Lost, Refused, fmt.Sprintf("the client is told %s, but %s", reply.Last().StatusText(), e.Text)
+				c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Lost, Refused, fmt.Sprintf(
+					"the client is told %s, but %s",
+					reply.Last().StatusText(),
+					e.Text,
+				)
 			case refused != nil && e.d.Got == nil && want.Place == refused.To && slices.ContainsFunc(c.Groups[want.Group], (*core.Fact).IsTransient):
 				c.found[i].Shape, c.found[i].Topic, c.found[i].Follows = Discarded, 0, false
-				c.found[i].Text = fmt.Sprintf("%s can never succeed, and its %s is deleted", reply.Copies[0].Label(), nounOf(want))
+				c.found[i].Text = fmt.Sprintf(
+					"%s can never succeed, and its %s is deleted",
+					reply.Copies[0].Label(),
+					nounOf(want),
+				)
 			}
 		}
 	}
 	// A form that comes back with 200 in place of the 303 may be a refusal. All else then depends on that.
 	if at := slices.IndexFunc(c.found, func(e entry) bool { return e.Topic == AboutStatus }); at >= 0 {
-		if c.has(func(e entry) bool { return e.Topic != AboutStatus && !e.lacks }) || c.found[at].d.Want.Last().Status == 0 {
+		if c.has(func(e entry) bool { return e.Topic != AboutStatus && !e.lacks }) ||
+			c.found[at].d.Want.Last().Status == 0 {
 			c.found[at].Follows = c.has(func(e entry) bool { return e.Topic == 0 })
 			return
 		}

@@ -47,7 +47,9 @@ func (b *Model) judgeSwap(run TestRun, end *core.End) Judgement {
 	case role == core.Result:
 		return b.judgeByEnds(run, end)
 	case role == core.Ignore:
-		return Judgement{NotTested: "two " + first.route() + " in the other order, as their client waits for each reply"}
+		return Judgement{
+			NotTested: "two " + first.route() + " in the other order, as their client waits for each reply",
+		}
 	case first.status()/100 == 4: // no run can show the end without it, as its client would not go on
 		return askInstead(b.compare(run, end, b.Usual, core.Overtaken), name, AboutOrder, when)
 	}
@@ -81,7 +83,10 @@ func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) J
 		return b.judgeByEnds(run, end)
 	}
 	experiment := b.lab(Experiment{Late: like.Nth})
-	at := slices.IndexFunc(experiment.Operations, func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 })
+	at := slices.IndexFunc(
+		experiment.Operations,
+		func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 },
+	)
 	if at < 0 {
 		return Judgement{Doubt: noExperiment}
 	}
@@ -90,14 +95,18 @@ func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) J
 		return b.judgeByEnds(run, end)
 	}
 	looksUp := experiment.Any(func(op *history.Operation) bool {
-		return op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence && op.Kind != history.PeerCall
+		return op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence &&
+			op.Kind != history.PeerCall
 	})
 	j := b.compare(run, end, b.Usual, core.OldCopy)
 	if looksUp && role != core.Ignore && len(j.Findings()) == 0 {
 		j = askInstead(b.judgeByEnds(run, end), name, AboutExpiry, "after a downtime")
 	}
 	j.HasExpiredCopy = true
-	j.NotTested = fmt.Sprintf("a new %s after a downtime: its old copy gets %s, as if it had expired. So it was also repeated at once",
-		late.route(), late.last().StatusText())
+	j.NotTested = fmt.Sprintf(
+		"a new %s after a downtime: its old copy gets %s, as if it had expired. So it was also repeated at once",
+		late.route(),
+		late.last().StatusText(),
+	)
 	return j
 }

@@ -99,9 +99,11 @@ func (b *Model) followsAmount(r *core.Fact, name string) bool {
 			return sameAmount(b.amountIn(call, sent), b.amountIn(r, name))
 		}) {
 			refused := b.lab(Experiment{Refuse: call.Group})
-			return len(refused.Operations) > 0 && !slices.ContainsFunc(b.EndOf(refused).Groups[r.Group], func(other *core.Fact) bool {
-				return other.Final() != nil && b.amountIn(other, name) != 0 && (other.Moves(name) > 0 || other.Added && r.Moves(name) == 0)
-			})
+			return len(refused.Operations) > 0 &&
+				!slices.ContainsFunc(b.EndOf(refused).Groups[r.Group], func(other *core.Fact) bool {
+					return other.Final() != nil && b.amountIn(other, name) != 0 &&
+						(other.Moves(name) > 0 || other.Added && r.Moves(name) == 0)
+				})
 		}
 	}
 	return true
@@ -132,7 +134,10 @@ func (b *Model) roleOfField(want, got *core.Fact, name string) core.Role {
 	}
 	if b.only == (field{want.Group, name}) || b.only == (field{want.Group, ""}) && want.Name(name) == want.Name("") ||
 		!got.Added && b.followsAmount(got, name) || b.followsBill(want.Group, name) ||
-		slices.ContainsFunc(b.Usual.Groups[want.Group], func(baseline *core.Fact) bool { return b.followsAmount(baseline, name) }) {
+		slices.ContainsFunc(
+			b.Usual.Groups[want.Group],
+			func(baseline *core.Fact) bool { return b.followsAmount(baseline, name) },
+		) {
 		return core.Result
 	}
 	return ""
@@ -145,7 +150,11 @@ func (b *Model) learnAmounts() {
 	for _, f := range filter(facts, func(f *core.Fact) bool { return !slices.Contains(b.Known.Listing, f.Group) }) {
 		for _, name := range f.Fields() {
 			value := b.amountIn(f, name)
-			if places[value] = cmp.Or(places[value], tableOf(f)); value != 0 && (f.Call != nil || places[value] != tableOf(f) || slices.Contains(words, core.NumberText(value))) {
+			if places[value] = cmp.Or(
+				places[value],
+				tableOf(f),
+			); value != 0 &&
+				(f.Call != nil || places[value] != tableOf(f) || slices.Contains(words, core.NumberText(value))) {
 				b.amounts[value] = true
 			}
 		}
@@ -172,19 +181,31 @@ func (b *Model) learnJob() {
 		if f.Final() == nil || len(f.States) < 2 {
 			continue
 		}
-		changed := filter(f.Fields(), func(name string) bool { return b.last(f.With(f.States[0]), name) != b.last(f, name) })
+		changed := filter(
+			f.Fields(),
+			func(name string) bool { return b.last(f.With(f.States[0]), name) != b.last(f, name) },
+		)
 		for _, name := range filter(changed, func(string) bool { return !f.Added }) {
 			things[field{f.Group, name}] = true
 		}
-		states := filter(changed, func(name string) bool { return !b.IsGenerated(f.Group, name) && core.IsWord(f.Final()[name]) })
+		states := filter(
+			changed,
+			func(name string) bool { return !b.IsGenerated(f.Group, name) && core.IsWord(f.Final()[name]) },
+		)
 		if len(states) == 0 && isOwn {
-			states = filter(changed, func(name string) bool { return f.States[len(f.States)-2][name] != f.Final()[name] })
+			states = filter(
+				changed,
+				func(name string) bool { return f.States[len(f.States)-2][name] != f.Final()[name] },
+			)
 		}
 		for _, name := range filter(states, func(string) bool { return isOwn || !f.Added || b.Added == nil }) {
 			b.states[field{f.Group, name}] = true
 		}
 	}
-	b.hasDeclaredParts = slices.ContainsFunc(b.Usual.All, func(f *core.Fact) bool { return f.Lasts() && !b.IsBackground(f, "") && b.Declared(f, "") != "" })
+	b.hasDeclaredParts = slices.ContainsFunc(
+		b.Usual.All,
+		func(f *core.Fact) bool { return f.Lasts() && !b.IsBackground(f, "") && b.Declared(f, "") != "" },
+	)
 	if len(things) == 1 {
 		b.only = slices.Collect(maps.Keys(things))[0]
 	}
@@ -209,7 +230,8 @@ func (b *Model) roleOfFact(f *core.Fact) core.Role {
 	usual := b.Usual.Lasting(f.Group)
 	switch role := b.givenToFact(f); {
 	case role != "" || slices.Contains(b.Known.MayRead, f.Group) || slices.Contains(b.Known.Listing, f.Group) || b.IsUneven(f.Group) ||
-		f.Call != nil && !b.Seeded && len(b.Idle.Groups[f.Group]) >= max(1, len(usual)) && !b.HasAmounts(f.Group) && !slices.ContainsFunc(usual, b.IsMarked):
+		f.Call != nil && !b.Seeded && len(b.Idle.Groups[f.Group]) >= max(1, len(usual)) && !b.HasAmounts(f.Group) &&
+			!slices.ContainsFunc(usual, b.IsMarked):
 		return role
 	case f.Call != nil || f.Kind == history.MessageEffect && len(usual) > 0 || b.only == (field{f.Group, ""}) || slices.ContainsFunc(usual, func(like *core.Fact) bool {
 		return slices.ContainsFunc(b.amountFields(f), func(name string) bool { return b.followsAmount(like, name) })
@@ -238,7 +260,8 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 	return filter(keysOf(roles), func(pattern string) bool {
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
 		return !slices.ContainsFunc(known, func(name string) bool {
-			return core.Matches(pattern, name) || core.Matches(stem, name) || name[0] == '/' && strings.HasPrefix(pattern, name+".")
+			return core.Matches(pattern, name) || core.Matches(stem, name) ||
+				name[0] == '/' && strings.HasPrefix(pattern, name+".")
 		})
 	})
 }

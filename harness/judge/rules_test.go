@@ -32,7 +32,14 @@ func fates(j Judgement) string {
 func entries(all ...string) (script string) {
 	for i, each := range all {
 		words := append(strings.Fields(each), "null")
-		script += fmt.Sprintf(`ledger %d {"account": %s, "kind": %q, "cents": %s, "after": %s};`, i+1, words[0], words[1], words[2], words[3])
+		script += fmt.Sprintf(
+			`ledger %d {"account": %s, "kind": %q, "cents": %s, "after": %s};`,
+			i+1,
+			words[0],
+			words[1],
+			words[2],
+			words[3],
+		)
 	}
 	return script
 }
@@ -48,7 +55,17 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 		attempt = `payments 1 {"state": "pending"};`
 		beat    = `events 1 {"at": "DATE"};`
 	)
-	debit, reversed, sum := entries("7 debit -50"), entries("7 debit -50", "7 reversal 50", "7 debit -50"), core.Roles{"ledger.cents": core.Sum, "ledger.kind": core.Ignore, "ledger.after": core.Ignore}
+	debit, reversed, sum := entries(
+		"7 debit -50",
+	), entries(
+		"7 debit -50",
+		"7 reversal 50",
+		"7 debit -50",
+	), core.Roles{
+		"ledger.cents": core.Sum,
+		"ledger.kind":  core.Ignore,
+		"ledger.after": core.Ignore,
+	}
 	for name, c := range map[string]struct {
 		trial
 		test      Test
@@ -126,7 +143,9 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 			"request 0 POST /hook;" + charge + "later; again 400 POST /hook;" + charge, "DONE TWICE stripe.charge, [blocked]",
 		},
 	} {
-		if got := fates(c.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", c.run), Test: c.test})); got != c.want {
+		if got := fates(
+			c.learn(t).Judge(TestRun{History: historyOf(t, "2026-05-05", c.run), Test: c.test}),
+		); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -159,15 +178,29 @@ func TestDates(t *testing.T) {
 			for _, at := range changes {
 				next := c.next(old, start.Add(at))
 				h.Effects = append(h.Effects, history.Effect{
-					Place: "main", Kind: history.RowEffect, Object: "plans", ID: "7", Committed: start.Add(at),
-					Before: map[string]any{"until": old.Format(time.RFC3339)}, After: map[string]any{"until": next.Format(time.RFC3339)},
+					Place:     "main",
+					Kind:      history.RowEffect,
+					Object:    "plans",
+					ID:        "7",
+					Committed: start.Add(at),
+					Before: map[string]any{
+						"until": old.Format(time.RFC3339),
+					},
+					After: map[string]any{"until": next.Format(time.RFC3339)},
 				})
 				old = next
 			}
 			return h
 		}
 		start := time.Date(2027, 1, 10, 23, 50, 0, 0, time.UTC)
-		model := Learn(Experiments{Samples: core.Samples{Baseline: run(start, 0), Later: run(time.Date(2028, 2, 12, 14, 32, 0, 0, time.UTC), 0)}})
+		model := Learn(
+			Experiments{
+				Samples: core.Samples{
+					Baseline: run(start, 0),
+					Later:    run(time.Date(2028, 2, 12, 14, 32, 0, 0, time.UTC), 0),
+				},
+			},
+		)
 		if got := fates(model.Judge(TestRun{History: run(start, Downtime)})); got != "" {
 			t.Errorf("%s, late: got %q", name, got)
 		}

@@ -15,7 +15,21 @@ import (
 // word returns the harm of a difference. It is a finding if its subject has a role, and otherwise a question.
 func (c *comparison) word(d core.Difference) entry {
 	f := d.Fact()
-	e := entry{Harm{Kind: Wrong, Subject: f.Group, Field: d.Field, Call: f.Call, Name: d.Name(), Table: tableOf(f), Summary: d.Summary(), Topic: AboutValue}, d, d.Lacks, false}
+	e := entry{
+		Harm{
+			Kind:    Wrong,
+			Subject: f.Group,
+			Field:   d.Field,
+			Call:    f.Call,
+			Name:    d.Name(),
+			Table:   tableOf(f),
+			Summary: d.Summary(),
+			Topic:   AboutValue,
+		},
+		d,
+		d.Lacks,
+		false,
+	}
 	var role core.Role
 	switch {
 	case f.Kind == core.ProgramKind:
@@ -32,10 +46,25 @@ func (c *comparison) word(d core.Difference) entry {
 	case f.Call != nil:
 		role = c.wordCall(&e)
 	case d.Field == core.CountField:
-		e.Kind, e.Subject, e.Field = map[bool]Kind{true: Twice, false: Lost}[d.IsHigher()], strings.TrimSuffix(f.Group, " "+f.ID), f.ID
-		e.Text, role = fmt.Sprintf("%s changes %s times instead of %s", f.Object, d.Got.Final()[d.Field], f.Final()[d.Field]), c.Role(f, "")
+		e.Kind, e.Subject, e.Field = map[bool]Kind{true: Twice, false: Lost}[d.IsHigher()], strings.TrimSuffix(
+			f.Group,
+			" "+f.ID,
+		), f.ID
+		e.Text, role = fmt.Sprintf(
+			"%s changes %s times instead of %s",
+			f.Object,
+			d.Got.Final()[d.Field],
+			f.Final()[d.Field],
+		), c.Role(
+			f,
+			"",
+		)
 		if e.lacks, e.Expectation = e.Kind == Lost, c.counting(c.Allowed.All, e.Subject, nil); f.ID != "" {
-			e.Expectation = c.expect(nil, firstOf(c.All, func(got *core.Fact) bool { return got.Group == e.Subject }), f.ID)
+			e.Expectation = c.expect(
+				nil,
+				firstOf(c.All, func(got *core.Fact) bool { return got.Group == e.Subject }),
+				f.ID,
+			)
 		} else if f.Kind == history.RowEffect {
 			e.Text = fmt.Sprintf("%s rows in %s instead of %s", d.Got.Final()[d.Field], f.Object, f.Final()[d.Field])
 		}
@@ -49,9 +78,26 @@ func (c *comparison) word(d core.Difference) entry {
 	case d.Got.Final() == nil:
 		e.Kind, e.Text, role = Lost, fmt.Sprintf("1 %s is removed", nounOf(f)), c.roleOfFact(d.Got)
 	case f.Added:
-		e.Kind, e.Text, e.Expectation, role = Stuck, fmt.Sprintf("1 %s is never removed", nounOf(f)), Expectation{Group: f.Group}, c.Role(f, "")
+		e.Kind, e.Text, e.Expectation, role = Stuck, fmt.Sprintf(
+			"1 %s is never removed",
+			nounOf(f),
+		), Expectation{
+			Group: f.Group,
+		}, c.Role(
+			f,
+			"",
+		)
 	default:
-		e.Kind, e.Text, e.Expectation, role = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, ""), c.roleOfFact(f)
+		e.Kind, e.Text, e.Expectation, role = Lost, fmt.Sprintf(
+			"1 %s is not removed",
+			nounOf(f),
+		), c.expect(
+			nil,
+			d.Got,
+			"",
+		), c.roleOfFact(
+			f,
+		)
 	}
 	if role != "" {
 		e.Topic = 0
@@ -76,7 +122,9 @@ func (c *comparison) wordCount(e *entry, kind Kind) {
 
 // countNew counts the facts of a group that a run has added for good.
 func countNew(e *core.End, group string) int {
-	return len(filter(e.Lasting(group), func(f *core.Fact) bool { return f.Added && f.Final()[core.UndoneField] == "" }))
+	return len(
+		filter(e.Lasting(group), func(f *core.Fact) bool { return f.Added && f.Final()[core.UndoneField] == "" }),
+	)
 }
 
 // wordExtra describes a fact in a store for which the allowed end has no partner.
@@ -91,7 +139,11 @@ func (c *comparison) wordExtra(e *entry) core.Role {
 			e.Text = "its message is dead, in " + f.Object
 		}
 	case c.result.OriginalOf(f) != nil:
-		if count := countNew(c.End, f.Group); count > countNew(c.Allowed, f.Group) && count <= countNew(c.Usual, f.Group) {
+		if count := countNew(
+			c.End,
+			f.Group,
+		); count > countNew(c.Allowed, f.Group) &&
+			count <= countNew(c.Usual, f.Group) {
 			e.Kind = Wrong // it is left over from half a job
 		}
 		// The program takes care to add it only once: two jobs in turn do.
@@ -121,16 +173,37 @@ func (c *comparison) wordField(e *entry) core.Role {
 	wanted, value, isGenerated := want.Final()[name], got.Final()[name], c.IsGenerated(want.Group, name)
 	e.Text = fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(c.last(want, name)))
 	e.Money, e.Expectation = c.HoldsAmounts(want.Group, name) || c.isAmountField(got, name), c.expect(want, got, name)
-	role, isState, passed := c.roleOfField(want, got, name), c.states[field{want.Group, name}], c.GoesThrough(want, got, name)
+	role, isState, passed := c.roleOfField(
+		want,
+		got,
+		name,
+	), c.states[field{want.Group, name}], c.GoesThrough(
+		want,
+		got,
+		name,
+	)
 	_, isNumber := core.Number(wanted)
 	isDate := !core.DateOf(wanted).IsZero()
 	switch {
 	case c.IsBackground(want, name): // its value is not the real one, but has only the job's steps
-		e.Text = fmt.Sprintf("the %s moves %s by %.10g instead of %.10g", c.Noun, want.Name(name), got.Distance(name), want.Distance(name))
+		e.Text = fmt.Sprintf(
+			"the %s moves %s by %.10g instead of %.10g",
+			c.Noun,
+			want.Name(name),
+			got.Distance(name),
+			want.Distance(name),
+		)
 	case isGenerated && value != "" && wanted != "":
-		if e.Text = fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(wanted)); !want.Added && got.Moves(name) == 0 {
+		if e.Text = fmt.Sprintf(
+			"%s is %s instead of %s",
+			want.Name(name),
+			shown(value),
+			shown(wanted),
+		); !want.Added &&
+			got.Moves(name) == 0 {
 			e.Text = want.Name(name) + " stays as it was"
-		} else if !isDate && !isNumber {
+		} else if !isDate &&
+			!isNumber {
 			e.Text = fmt.Sprintf("%s is %s instead of a text like %s", want.Name(name), shown(value), shown(wanted))
 		}
 	case c.run.Test == Race && want.Added && history.HasDigit(value) && holders(c.End, want.Group, name, value) > 1 && holders(c.Allowed, want.Group, name, value) == 1:
@@ -139,7 +212,8 @@ func (c *comparison) wordField(e *entry) core.Role {
 		return cmp.Or(c.Role(got, name), c.roleOfFact(got))
 	}
 	// In the job's own row, a date may be that of the next attempt.
-	if isDate && (c.MovesByStep(want.Group, name) || !isGenerated && want.Moves(name) > 0) && !c.own[want.Group] && got.Moves(name) != want.Moves(name) {
+	if isDate && (c.MovesByStep(want.Group, name) || !isGenerated && want.Moves(name) > 0) && !c.own[want.Group] &&
+		got.Moves(name) != want.Moves(name) {
 		role = cmp.Or(role, core.Result)
 	}
 	switch {
@@ -179,7 +253,11 @@ func (c *comparison) wordLink(e *entry) core.Role {
 		e.Expectation = Expectation{Group: got.Group, With: core.State{name: got.Final()[name]}, Count: 1}
 		return cmp.Or(role, c.roleOfFact(got))
 	case got.Kind == core.ReplyKind:
-		e.Subject, e.Table, e.Text = got.Last().To, "", fmt.Sprintf("the reply to %s names another %s than the run has left", got.Last().Label(), nounOf(other))
+		e.Subject, e.Table, e.Text = got.Last().To, "", fmt.Sprintf(
+			"the reply to %s names another %s than the run has left",
+			got.Last().Label(),
+			nounOf(other),
+		)
 	case other.Kind == core.ReplyKind:
 		e.Text = fmt.Sprintf("%s is not that of the reply to %s", got.Name(name), other.Last().Label())
 	case other.Call != nil:
@@ -199,25 +277,52 @@ func (c *comparison) wordReply(e *entry) core.Role {
 	switch {
 	case e.d.Field == core.ErrorField:
 		failed := got.Copies[slices.IndexFunc(got.Copies, func(op *history.Operation) bool { return op.Status >= http.StatusInternalServerError })]
-		e.Shape, e.Text = Rival, fmt.Sprintf("%s gets %d, only because another request runs beside it", label, failed.Status)
+		e.Shape, e.Text = Rival, fmt.Sprintf(
+			"%s gets %d, only because another request runs beside it",
+			label,
+			failed.Status,
+		)
 		return core.Result
 	case want == nil:
 		e.Topic, e.Text = AboutCall, "only after a fault, the client sends "+label
 		return c.Known.Of("", e.Name)
 	case c.Told(got) == history.Refused && got.Group != want.Group:
-		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf("%s gets %s, where %s should get %s", label, got.Last().StatusText(), want.Last().Label(), want.Last().StatusText())
+		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
+			"%s gets %s, where %s should get %s",
+			label,
+			got.Last().StatusText(),
+			want.Last().Label(),
+			want.Last().StatusText(),
+		)
 		return core.Result
 	case c.Told(got) == history.Refused:
-		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf("the client is told %s, but %s is done", got.Last().StatusText(), label)
+		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
+			"the client is told %s, but %s is done",
+			got.Last().StatusText(),
+			label,
+		)
 		return core.Result
 	case c.Told(want) == history.Refused && c.run.Test == Meeting:
 		e.Text = fmt.Sprintf("both succeed; one after the other, %s is told %s", label, want.Last().StatusText())
 		return core.Result
 	case c.Told(want) == history.Refused && c.run.Test == Race:
-		e.Kind, e.Text = Twice, fmt.Sprintf("both clients succeed with %s; one after the other, one is told %s", label, want.Last().StatusText())
+		e.Kind, e.Text = Twice, fmt.Sprintf(
+			"both clients succeed with %s; one after the other, one is told %s",
+			label,
+			want.Last().StatusText(),
+		)
 		return core.Result
 	}
-	e.Name, e.Topic, e.Text = fmt.Sprint(got.Object, ":", status), AboutStatus, fmt.Sprintf("%s gets %d instead of %s", label, status, want.Last().StatusText())
+	e.Name, e.Topic, e.Text = fmt.Sprint(
+		got.Object,
+		":",
+		status,
+	), AboutStatus, fmt.Sprintf(
+		"%s gets %d instead of %s",
+		label,
+		status,
+		want.Last().StatusText(),
+	)
 	if want.Last().Status == 0 {
 		e.Text = fmt.Sprintf("%s gets %d, although it has no effect", label, status)
 	}
@@ -246,9 +351,16 @@ func (c *comparison) judgeLedgers() {
 		for _, amount := range filter(keysOf(f.Final()), func(name string) bool {
 			return name == column || column == "" && c.Role(f, name) == "" && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
 		}) {
-			if implies, isLedger := c.readAsLedger(c.Allowed.Lasting(f.Group), c.Lasting(f.Group), amount); isLedger && (column == "" || len(implies[1]) > 0) {
+			if implies, isLedger := c.readAsLedger(
+				c.Allowed.Lasting(f.Group),
+				c.Lasting(f.Group),
+				amount,
+			); isLedger &&
+				(column == "" || len(implies[1]) > 0) {
 				c.subsume(func(other entry) bool { return other.Subject == f.Group })
-				e.Kind, e.Field, e.Name, e.Topic, e.Implies, e.Follows, e.lacks, e.isNew = Wrong, amount, f.Name(amount), AboutSum, implies, false, false, false
+				e.Kind, e.Field, e.Name, e.Topic, e.Implies, e.Follows, e.lacks, e.isNew = Wrong, amount, f.Name(
+					amount,
+				), AboutSum, implies, false, false, false
 				e.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(""), amount)
 				for _, name := range keysOf(implies[1]) {
 					e.Text += ", if " + name + " names no account"
@@ -299,18 +411,25 @@ func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (impl
 	}
 	implies, known := [2]core.Roles{{}, {}}, slices.Concat(wanted, c.Usual.Groups[got[0].Group])
 	isLedger = slices.ContainsFunc(got, func(f *core.Fact) bool {
-		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil && slices.ContainsFunc(got, func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) })
+		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil &&
+			slices.ContainsFunc(
+				got,
+				func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) },
+			)
 	})
 	for _, f := range got {
 		for _, name := range filter(keysOf(f.Final()), func(name string) bool { return name != amount && c.Declared(f, name) == "" }) {
 			_, isNumber := core.Number(f.Final()[name])
 			isNew := !slices.ContainsFunc(known, func(like *core.Fact) bool { return c.Alike(like, f, name) })
-			if isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID && len(got) > 1 && len(ends(got, name, 1)) > 0 &&
+			if isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID && len(got) > 1 &&
+				len(ends(got, name, 1)) > 0 &&
 				slices.ContainsFunc([]float64{-1, 1}, func(sign float64) bool {
-					return len(ends(got, name, sign)) == 2 && maps.Equal(ends(wanted, name, sign), ends(got, name, sign))
+					return len(ends(got, name, sign)) == 2 &&
+						maps.Equal(ends(wanted, name, sign), ends(got, name, sign))
 				}) {
 				implies[0][f.Name(name)], implies[1][f.Name(name)], isLedger = core.Result, core.Ignore, true
-			} else if isNew && isNumber { // it may be the id of another account
+			} else if isNew &&
+				isNumber { // it may be the id of another account
 				return implies, false
 			} else if isNew {
 				implies[1][f.Name(name)] = core.Ignore

@@ -66,8 +66,10 @@ func (shared *Shared) containerOf(ctx context.Context, system *scenario.System, 
 		return nil, fmt.Errorf("service %s: %w", service.Name, err)
 	}
 	if c.user.UID == 0 && sandbox.HasOneID() && shared.WhyRealClock(ctx) != "" {
-		shared.options.Log("warning: without the virtual clock, only root can run an entry point that changes its user, as gosu " +
-			"does: give such a service `user:` in the Compose file")
+		shared.options.Log(
+			"warning: without the virtual clock, only root can run an entry point that changes its user, as gosu " +
+				"does: give such a service `user:` in the Compose file",
+		)
 	}
 	return c, nil
 }
@@ -93,7 +95,9 @@ func (shared *Shared) getImage(ctx context.Context, wanted image.Wanted) (*trust
 		return nil, err
 	}
 	if wanted.IsBuilt {
-		shared.options.Log(fmt.Sprintf("the image %s is as you have last built it: after a change, build it again", wanted.Names[0]))
+		shared.options.Log(
+			fmt.Sprintf("the image %s is as you have last built it: after a change, build it again", wanted.Names[0]),
+		)
 	}
 	bundles, err := authority.files.InImage(found.Root, found.Certificates)
 	return &trustingImage{found, bundles}, err
@@ -108,9 +112,14 @@ func newContainer(name string, service *compose.Service, from *trustingImage) (*
 	}
 	hostname, _ := os.Hostname()
 	c := &container{
-		root:    sandbox.Container{Name: name, Image: from.Root, Files: from.bundles},
-		user:    sandbox.User{Container: name, UID: user.Uid, GID: user.Gid, Groups: user.Sgids, Tmpfs: service.Tmpfs},
-		env:     map[string]string{"PATH": defaultPath, "HOME": user.Home, "HOSTNAME": cmp.Or(service.Hostname, hostname), "NODE_COMPILE_CACHE": "/tmp/node-compile-cache"},
+		root: sandbox.Container{Name: name, Image: from.Root, Files: from.bundles},
+		user: sandbox.User{Container: name, UID: user.Uid, GID: user.Gid, Groups: user.Sgids, Tmpfs: service.Tmpfs},
+		env: map[string]string{
+			"PATH":               defaultPath,
+			"HOME":               user.Home,
+			"HOSTNAME":           cmp.Or(service.Hostname, hostname),
+			"NODE_COMPILE_CACHE": "/tmp/node-compile-cache",
+		},
 		folder:  path.Join("/", cmp.Or(service.Folder, config.WorkingDir)),
 		signal:  strings.TrimPrefix(cmp.Or(service.StopSignal, config.StopSignal), "SIG"),
 		hasInit: service.Init,

@@ -104,9 +104,20 @@ func (p Program) containerSpec(start Start, arguments []string) (process.Spec, e
 		return process.Spec{}, err
 	}
 	return process.Spec{
-		Path: command[0], Args: command[1:], Dir: c.folder, Env: process.OwnEnvironment(environment),
-		Host: sandbox.Program{Sandbox: start.Routes.Sandbox, Network: private, Contained: !c.hasInit, User: &c.user, Clock: start.Clock},
-		Owns: private.Has, Contained: !c.hasInit, Work: start.Routes.Work,
+		Path: command[0],
+		Args: command[1:],
+		Dir:  c.folder,
+		Env:  process.OwnEnvironment(environment),
+		Host: sandbox.Program{
+			Sandbox:   start.Routes.Sandbox,
+			Network:   private,
+			Contained: !c.hasInit,
+			User:      &c.user,
+			Clock:     start.Clock,
+		},
+		Owns:      private.Has,
+		Contained: !c.hasInit,
+		Work:      start.Routes.Work,
 	}, nil
 }
 

@@ -41,7 +41,13 @@ type Resources struct {
 
 // Begin prepares what is still missing for a scenario, and returns what a run of it needs.
 func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resources, err error) {
-	r := &Resources{Options: shared.options, Programs: map[string]Program{}, keeper: shared.keeper, id: shared.runID, name: shared.nameRun(s)}
+	r := &Resources{
+		Options:  shared.options,
+		Programs: map[string]Program{},
+		keeper:   shared.keeper,
+		id:       shared.runID,
+		name:     shared.nameRun(s),
+	}
 	for _, name := range s.ProgramsUsed() { // in advance, so that a build does not count against a step's deadline
 		r.Programs[name] = shared.program(ctx, s, name)
 	}
@@ -98,7 +104,9 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		return nil, err
 	}
 	if whyReal != "" {
-		shared.options.warnOfMachine("programs run in real time, and `advance` moves only the stores' clocks: " + whyReal)
+		shared.options.warnOfMachine(
+			"programs run in real time, and `advance` moves only the stores' clocks: " + whyReal,
+		)
 		return timeline.Real(slot, limits), nil
 	}
 	start := s.ClockOf().Start
@@ -108,7 +116,12 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 	return shared.clocks.Begin(shared.sandboxes, slot, start, limits)
 }
 
-func (shared *Shared) routesOf(ctx context.Context, s *scenario.Scenario, box *sandbox.Sandbox, t *timeline.Timeline) (route.Config, error) {
+func (shared *Shared) routesOf(
+	ctx context.Context,
+	s *scenario.Scenario,
+	box *sandbox.Sandbox,
+	t *timeline.Timeline,
+) (route.Config, error) {
 	authority, err := shared.authority.get(ctx)
 	if err != nil {
 		return route.Config{}, err
@@ -126,7 +139,13 @@ type Store struct {
 }
 
 // storesFor returns some of a scenario's stores, for the run with this name and timeline.
-func (shared *Shared) storesFor(ctx context.Context, s *scenario.Scenario, t *timeline.Timeline, run string, definitions []scenario.Store) (stores []Store) {
+func (shared *Shared) storesFor(
+	ctx context.Context,
+	s *scenario.Scenario,
+	t *timeline.Timeline,
+	run string,
+	definitions []scenario.Store,
+) (stores []Store) {
 	for _, definition := range definitions {
 		spec := shared.storeSpec(ctx, s, definition, t)
 		spec.Run, spec.Marker = run, process.Marker(shared.runID, run+":"+definition.Name, 1)
@@ -158,7 +177,9 @@ func StartStores(ctx context.Context, stores []Store) (Started, error) {
 func (s Started) Health(ctx context.Context, isDown map[string]bool) error {
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		if server, ok := s[name].(store.Process); ok && !isDown[name] {
-			if err := server.Health(context.WithoutCancel(ctx)); err != nil { // the end of ctx would look like a refusal
+			if err := server.Health(
+				context.WithoutCancel(ctx),
+			); err != nil { // the end of ctx would look like a refusal
 				return err
 			}
 		}

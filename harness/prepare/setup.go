@@ -49,7 +49,12 @@ func (shared *Shared) KeptDatabases() []string {
 }
 
 // storeSpec returns what a driver must know to prepare a store.
-func (shared *Shared) storeSpec(ctx context.Context, s *scenario.Scenario, definition scenario.Store, t *timeline.Timeline) store.Spec {
+func (shared *Shared) storeSpec(
+	ctx context.Context,
+	s *scenario.Scenario,
+	definition scenario.Store,
+	t *timeline.Timeline,
+) store.Spec {
 	return store.Spec{
 		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.Slot, Clock: t.Clock, Work: t.Work,
 		Saved: shared.savedStore(ctx, s, definition), Time: timeline.ForStore{Timeline: t},

@@ -58,7 +58,8 @@ type savedSetup struct {
 // and takes the files from there. Call it only while Shared.setup is held.
 func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*savedSetup, error) {
 	stores := storesWithSetup(s)
-	if shared.options.SetupCache == NoSetupCache || s.System.Try == nil || len(stores) == 0 || shared.WhyRealClock(ctx) != "" ||
+	if shared.options.SetupCache == NoSetupCache || s.System.Try == nil || len(stores) == 0 ||
+		shared.WhyRealClock(ctx) != "" ||
 		slices.ContainsFunc(stores, func(each scenario.Store) bool {
 			_, saves := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
 			return !saves
@@ -176,10 +177,12 @@ func (shared *Shared) projectChanged(system *scenario.System, since files) bool 
 	return slices.ContainsFunc(slices.Compact(projects), func(project string) bool {
 		// The slash makes it follow a link.
 		return filepath.WalkDir(project+"/", func(path string, entry fs.DirEntry, err error) error {
-			if errors.Is(err, fs.ErrPermission) || err == nil && entry.IsDir() && (path == own || shared.isOut(path) || entry.Name() == ".git") {
+			if errors.Is(err, fs.ErrPermission) ||
+				err == nil && entry.IsDir() && (path == own || shared.isOut(path) || entry.Name() == ".git") {
 				return fs.SkipDir
 			}
-			if names, isAbove := listings[filepath.Clean(path)]; isAbove && names == since.Listings[filepath.Clean(path)] {
+			if names, isAbove := listings[filepath.Clean(path)]; isAbove &&
+				names == since.Listings[filepath.Clean(path)] {
 				return err
 			}
 			var info fs.FileInfo
@@ -209,9 +212,12 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	err := os.MkdirAll(filepath.Join(partial, "stores"), 0o700)
 	for _, each := range storesWithSetup(s) {
 		saver := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
-		err = errors.Join(err, saver.Save(ctx, shared.storeSpec(ctx, s, each, t), filepath.Join(partial, "stores", each.Name)),
+		err = errors.Join(
+			err,
+			saver.Save(ctx, shared.storeSpec(ctx, s, each, t), filepath.Join(partial, "stores", each.Name)),
 			shared.sandboxes.Export(shared.filesOfSetup(shared.setupKey(s, each.Name)),
-				filepath.Join(partial, "files", each.Name)))
+				filepath.Join(partial, "files", each.Name)),
+		)
 	}
 	if text, _ := json.Marshal(entry); err == nil {
 		err = errors.Join(os.WriteFile(filepath.Join(partial, "setup.json"), text, 0o600), os.RemoveAll(entry.folder))

@@ -50,7 +50,8 @@ func (shared *Shared) prepareStore(
 	hasName := func(place scenario.Place) bool { return place.Database != "" }
 	for _, other := range systemForSetup(s.System).Stores() {
 		hasSetup := len(other.Setup) > 0
-		sharesSetup := hasSetup && slices.Equal(scenario.Names(other.Setup).Values(), scenario.Names(definition.Setup).Values())
+		sharesSetup := hasSetup &&
+			slices.Equal(scenario.Names(other.Setup).Values(), scenario.Names(definition.Setup).Values())
 		other.Setup = nil
 		switch {
 		case other.Name == definition.Name || other.Kind.Embedded || hasSetup && !sharesSetup:
@@ -120,7 +121,8 @@ func (shared *Shared) runSetupProgram(
 	if err := routes.Listen(ctx, stores, client, func(string) bool { return false }); err != nil {
 		return err
 	}
-	spec, err := shared.program(ctx, s, program).Spec(Start{Values: NewPlaceholders(program), Routes: routes, Clock: t.Clock})
+	spec, err := shared.program(ctx, s, program).
+		Spec(Start{Values: NewPlaceholders(program), Routes: routes, Clock: t.Clock})
 	if err != nil {
 		return err
 	}
@@ -171,7 +173,12 @@ func (shared *Shared) showOutput(spec *process.Spec, secrets *secret.Set) (hide 
 		text := secrets.Conceal(line.Text)                // first, while each secret is whole
 		text = text[strings.LastIndexByte(text, '\r')+1:] // a progress bar overwrites itself
 		if line.Text = strings.Join(strings.Fields(text), " "); line.Text != "" && !isHidden {
-			shared.options.Progress("running the setup: " + history.Truncate(history.Colour.ReplaceAllString(line.Printable(), ""), maxLength))
+			shared.options.Progress(
+				"running the setup: " + history.Truncate(
+					history.Colour.ReplaceAllString(line.Printable(), ""),
+					maxLength,
+				),
+			)
 		}
 	}
 	return func() {
@@ -238,7 +245,8 @@ func runToCompletion(ctx context.Context, spec process.Spec, t *timeline.Timelin
 		printed.LastLines = append(printed.LastLines, line.Printable())
 	}
 	heading, lines := "its last lines", printed.LastLines
-	if _, stated := printed.Telling(); len(printed.ErrorLines()) > 0 && !strings.Contains(strings.Join(lines, "\n"), stated[0]) {
+	if _, stated := printed.Telling(); len(printed.ErrorLines()) > 0 &&
+		!strings.Contains(strings.Join(lines, "\n"), stated[0]) {
 		heading, lines = "it has logged", stated
 	}
 	return fmt.Errorf("it ended with %s; %s:\n  %s", ending, heading, strings.Join(lines, "\n  "))

@@ -59,7 +59,11 @@ func (shared *Shared) writeContainer(ctx context.Context, to io.Writer, system *
 func writeSurroundings(to io.Writer) {
 	fmt.Fprintln(to, ownBuild())
 	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
-		if name, _, _ := strings.Cut(variable, "="); name != "_" && name != "OLDPWD" && name != "SHLVL" { // a shell's own
+		if name, _, _ := strings.Cut(
+			variable,
+			"=",
+		); name != "_" && name != "OLDPWD" &&
+			name != "SHLVL" { // a shell's own
 			fmt.Fprintln(to, variable)
 		}
 	}

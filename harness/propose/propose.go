@@ -29,7 +29,9 @@ var (
 	bookkeeping = words(`attempt(s|ed)? tries retr(y|ies|ied) errors? exceptions? failures? version revision ` +
 		`(lock|lease|claim)(e?d|s)? owner workers? pid logs? history audits? runs executions heartbeats? stats? metrics? ` +
 		`sessions? tokens? cache duration elapsed`)
-	money  = words(`amounts? balances? cents credits? ledger payments? prices? stock totals? wallets? orders? invoices?`)
+	money = words(
+		`amounts? balances? cents credits? ledger payments? prices? stock totals? wallets? orders? invoices?`,
+	)
 	parked = words(`unknown uncertain unclear unconfirmed review manual doubt parked hold attention ambiguous dead dlq`)
 	// Unlike "cancelled", these are never the purpose of a job.
 	broken = words(`fail(ed|ure)? error(ed)? dead`)
@@ -139,12 +141,14 @@ func failures(h history.History) (all []string) {
 			continue
 		}
 		for _, name := range r.Changed() {
-			if value := r.Final()[name]; len(wordsOf(value)) <= 2 && slices.ContainsFunc(wordsOf(value), broken.MatchString) {
+			if value := r.Final()[name]; len(wordsOf(value)) <= 2 &&
+				slices.ContainsFunc(wordsOf(value), broken.MatchString) {
 				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(""), name, value))
 			}
 		}
 		key, _, _ := strings.Cut(r.Name(""), "[")
-		if r.Final()[history.DeadField] == "true" || slices.ContainsFunc(wordsOf(key), broken.MatchString) && !ends(key, bookkeeping) {
+		if r.Final()[history.DeadField] == "true" ||
+			slices.ContainsFunc(wordsOf(key), broken.MatchString) && !ends(key, bookkeeping) {
 			all = append(all, "puts the job into "+key)
 		}
 	}

@@ -284,16 +284,31 @@ func (c *connection) deliver() error {
 func (c *connection) operation(req *Request) history.Operation {
 	config, server := &c.listener.config, c.protocol.Server()
 	op := history.Operation{
-		WorkerID: history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
-		Kind:     history.Query, To: cmp.Or(config.To, strings.ToLower(server)), Server: server,
-		Session: cmp.Or(req.Session, c.session), Connection: c.session,
-		Command: req.Command, Item: req.Item, PushesTo: req.PushesTo, Pops: req.Pops, Story: req.Story, Names: c.listener.namesOf(req, server),
-		Access: req.Access, Blocking: req.Blocking, Handling: req.Handling, OneWay: req.OneWay, IsBatch: req.IsBatch,
-		Request: history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
+		WorkerID:   history.WorkerID{Worker: config.Worker, Incarnation: config.Incarnation},
+		Kind:       history.Query,
+		To:         cmp.Or(config.To, strings.ToLower(server)),
+		Server:     server,
+		Session:    cmp.Or(req.Session, c.session),
+		Connection: c.session,
+		Command:    req.Command,
+		Item:       req.Item,
+		PushesTo:   req.PushesTo,
+		Pops:       req.Pops,
+		Story:      req.Story,
+		Names:      c.listener.namesOf(req, server),
+		Access:     req.Access,
+		Blocking:   req.Blocking,
+		Handling:   req.Handling,
+		OneWay:     req.OneWay,
+		IsBatch:    req.IsBatch,
+		Request:    history.Message{Detail: cmp.Or(req.Detail, req.Item), Raw: req.Raw, Values: req.Values},
 	}
 	if sql := req.SQL; sql != nil {
 		op.Transactional, op.Then, op.Writes, op.RollsBack = true, sql.Then, sql.Writes, sql.RollsBack
-		op.Names = slices.Concat(sql.Names, slices.DeleteFunc(op.Names, func(name string) bool { return slices.Contains(sql.Names, name) }))
+		op.Names = slices.Concat(
+			sql.Names,
+			slices.DeleteFunc(op.Names, func(name string) bool { return slices.Contains(sql.Names, name) }),
+		)
 		op.Request.Idle, op.Request.EmptyWrite = sql.Idle, sql.EmptyWrite
 	}
 	if req.Peer {

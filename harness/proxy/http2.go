@@ -84,7 +84,8 @@ func (m *multiplexed) Request(data []byte) (Request, int, error) {
 // Reply takes the first headers of a stream for its reply, or the frame that resets it.
 func (m *multiplexed) Reply(data []byte, _ *Request) (Reply, int, error) {
 	header, size := firstFrame(data)
-	if size == 0 || !m.unanswered[header.StreamID] || header.Type != http2.FrameHeaders && header.Type != http2.FrameRSTStream {
+	if size == 0 || !m.unanswered[header.StreamID] ||
+		header.Type != http2.FrameHeaders && header.Type != http2.FrameRSTStream {
 		return Reply{Pushed: true}, size, nil
 	}
 	delete(m.unanswered, header.StreamID)

@@ -40,8 +40,16 @@ func TestTheFirstTextIsTheLabel(t *testing.T) {
 			want = "shop"
 		}
 		if err != nil || size != len(each.sent) || asked.Verb != want || asked.Detail != onOneLine {
-			t.Errorf("%s: %q with %q, %d bytes, %v; want %q with %q", each.name, asked.Verb, asked.Detail, size, err, want,
-				onOneLine)
+			t.Errorf(
+				"%s: %q with %q, %d bytes, %v; want %q with %q",
+				each.name,
+				asked.Verb,
+				asked.Detail,
+				size,
+				err,
+				want,
+				onOneLine,
+			)
 		}
 	}
 }
@@ -60,7 +68,8 @@ func TestARequestEndsWithItsReply(t *testing.T) {
 }
 
 func TestEncryptedConnectionsHaveNoEvents(t *testing.T) {
-	if asked, _, err := proxy.Peer("shop", proxy.Fallback(lowerCase)).Request([]byte("\x16\x03\x01\x00\xf4\x01")); err == nil {
+	if asked, _, err := proxy.Peer("shop", proxy.Fallback(lowerCase)).
+		Request([]byte("\x16\x03\x01\x00\xf4\x01")); err == nil {
 		t.Errorf("a handshake is taken for %+v", asked)
 	}
 }
@@ -100,7 +109,15 @@ func TestEachStreamOfHTTP2IsOneRequest(t *testing.T) {
 			got = append(got, fmt.Sprint("reply ", reply.Key))
 		}
 	}
-	if want := []string{"1 POST /shop.Billing/Charge", "3 POST /shop.Billing/Charge", "reply 3", "reply 1"}; !slices.Equal(got, want) {
+	if want := []string{
+		"1 POST /shop.Billing/Charge",
+		"3 POST /shop.Billing/Charge",
+		"reply 3",
+		"reply 1",
+	}; !slices.Equal(
+		got,
+		want,
+	) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -85,7 +85,10 @@ func (w *Work) Watch(file syscall.Conn, events func() int16) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if len(w.watched) == cap(w.watched) { // a run may open many connections before the clock is needed
-		w.watched = slices.DeleteFunc(w.watched, func(each *watch) bool { return each.file.Control(func(uintptr) {}) != nil })
+		w.watched = slices.DeleteFunc(
+			w.watched,
+			func(each *watch) bool { return each.file.Control(func(uintptr) {}) != nil },
+		)
 	}
 	w.watched = append(w.watched, &watch{raw, events})
 }

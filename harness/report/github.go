@@ -65,7 +65,10 @@ func (a *annotations) commands(r Result) []string {
 	}
 	var lines []string
 	if r.IsGone {
-		lines = append(lines, workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text))
+		lines = append(
+			lines,
+			workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text),
+		)
 	}
 	for _, o := range notPassed(r) {
 		text := slices.Concat([]string{o.describe()}, o.reasons(), story.Text(r.Story()))

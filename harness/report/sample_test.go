@@ -94,7 +94,11 @@ func passed() report.Result {
 			},
 		},
 		History: pushed(history.Worker{
-			WorkerID: w1, Program: "work", Command: []string{"work", "--once"}, Ending: "exit 0", LastLines: []string{"done"},
+			WorkerID:  w1,
+			Program:   "work",
+			Command:   []string{"work", "--once"},
+			Ending:    "exit 0",
+			LastLines: []string{"done"},
 		}),
 	}
 }

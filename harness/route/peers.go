@@ -93,7 +93,9 @@ func (p *Peers) updateOthers(changed *Router) {
 	var updates sync.WaitGroup
 	for i, other := range p.running {
 		if other != changed {
-			updates.Go(func() { failures[i] = other.Network.(*network.Private).RedirectPorts(p.redirectedPorts(other)) })
+			updates.Go(
+				func() { failures[i] = other.Network.(*network.Private).RedirectPorts(p.redirectedPorts(other)) },
+			)
 		}
 	}
 	updates.Wait()

@@ -114,8 +114,12 @@ func (c RefusedConnection) Remedy() string {
 		return fmt.Sprintf("that is %s: %s, or put `ignore: [%s]` in system.yaml", c.NeedsSidecar(), SidecarAdvice,
 			c.yamlAddress())
 	case c.GRPC:
-		return fmt.Sprintf("add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
-			"`ignore: [%s]` in system.yaml", c.Host, c.yamlAddress())
+		return fmt.Sprintf(
+			"add to services `NAME: {host: %s, proto: FILE}`, with the .proto file of that service, or put "+
+				"`ignore: [%s]` in system.yaml",
+			c.Host,
+			c.yamlAddress(),
+		)
 	case method != "":
 		if service := scenario.ReadyMadeAt(c.Host, c.Port); service != "" {
 			return fmt.Sprintf("put `services: {%s: {}}` in system.yaml: it is a ready-made service", service)

@@ -96,16 +96,24 @@ func (r *Router) handlers() []network.Handler {
 func Connect(config Config) (*Router, error) {
 	definition, _ := config.System.Programs.Get(config.Program)
 	r := &Router{
-		Config: config, Network: &network.Shared{}, listensAt: slices.Clone(definition.Host), inContainer: definition.Composed != nil,
-		Listening: make(chan struct{}), Gone: make(chan struct{}),
-		Listeners: map[string]store.Listener{}, StoreURLs: map[string]*url.URL{}, Services: map[string]*fakes.Server{},
+		Config:      config,
+		Network:     &network.Shared{},
+		listensAt:   slices.Clone(definition.Host),
+		inContainer: definition.Composed != nil,
+		Listening:   make(chan struct{}),
+		Gone:        make(chan struct{}),
+		Listeners:   map[string]store.Listener{},
+		StoreURLs:   map[string]*url.URL{},
+		Services:    map[string]*fakes.Server{},
 	}
 	if r.Sandbox == nil {
 		r.Password = rand.Text()
 		return r, nil
 	}
 	watcher := network.Watcher{
-		OnListen: func(port uint16) { r.Peers.noteListening(r, port) }, OnConnect: r.Sandbox.NoteConnection, Work: r.Work,
+		OnListen:  func(port uint16) { r.Peers.noteListening(r, port) },
+		OnConnect: r.Sandbox.NoteConnection,
+		Work:      r.Work,
 	}
 	return r, r.Peers.add(r, func(ports []uint16) error {
 		private, err := r.Sandbox.Networks().Network(ports, watcher, r.handlers()...)
@@ -239,7 +247,9 @@ func (r *Router) dialProgram(host string, port uint16, abort <-chan struct{}) (_
 		isStarting := false
 		for _, callee := range callees {
 			// A worker says that it listens just before it does. The clock moves only after that.
-			isStarting = isStarting || callee != r && callee.IsFirstStart.Load() && (pause == time.Millisecond || !realtime.IsClosed(callee.Listening))
+			isStarting = isStarting ||
+				callee != r && callee.IsFirstStart.Load() &&
+					(pause == time.Millisecond || !realtime.IsClosed(callee.Listening))
 			if server, err := r.dial(callee, host, theirs); err == nil { // otherwise this program doesn't listen there
 				return server, callee.Program
 			}

@@ -44,7 +44,10 @@ func TestRedirectedPorts(t *testing.T) {
 	system := &scenario.System{Servers: scenario.Servers{"redis": {}}}
 	system.Programs.Set("client", scenario.Program{Resends: new(3)})
 	at := func(program string, port uint16) *Router {
-		return &Router{Config: Config{System: system, Program: program}, listensAt: scenario.Places{{Host: "localhost", Port: port}}}
+		return &Router{
+			Config:    Config{System: system, Program: program},
+			listensAt: scenario.Places{{Host: "localhost", Port: port}},
+		}
 	}
 	web, api := at("web", 3000), at("api", 4000)
 	peers := &Peers{running: []*Router{web, api}, addresses: scenario.Places{{Host: "localhost", Port: 5000}}}

@@ -35,7 +35,8 @@ func (r *Router) Listen(
 			continue
 		}
 		serve := listener.Serve
-		if r.IsPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 && r.System.Stores().DefaultOf(kind.Name) == name {
+		if r.IsPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 &&
+			r.System.Stores().DefaultOf(kind.Name) == name {
 			// Programs get its host in a variable, and may ask for another database there.
 			serve = func(conn net.Conn) { go r.toStoreOf(kind, conn, name, kind.Ports[0]) }
 		}
@@ -56,7 +57,10 @@ func (r *Router) StoreEnvironment() map[string]string {
 	}
 	for _, kind := range all.Kinds {
 		only := r.StoreURLs[r.System.Stores().DefaultOf(kind.Name)]
-		open := slices.DeleteFunc(r.storesOf(kind), func(each scenario.Store) bool { return r.StoreURLs[each.Name] == nil })
+		open := slices.DeleteFunc(
+			r.storesOf(kind),
+			func(each scenario.Store) bool { return r.StoreURLs[each.Name] == nil },
+		)
 		if len(open) == 1 { // a setup program may have only the one that it prepares
 			only = r.StoreURLs[open[0].Name]
 		}
@@ -144,10 +148,12 @@ func (r *Router) toStoreOf(kind *store.Kind, conn net.Conn, host string, port ui
 		}
 	}
 	for _, each := range slices.Backward(r.storesOf(kind)) {
-		if each.Places.MatchDatabase(host, port, refused.Database) || kind.Requested == nil && each.Places.Match(host, port) {
+		if each.Places.MatchDatabase(host, port, refused.Database) ||
+			kind.Requested == nil && each.Places.Match(host, port) {
 			meant = each.Name
 		}
-		if meant == each.Name && each.Places.HasDatabase(refused.Database) && refused.Database != "" { // a name says more than a host
+		if meant == each.Name && each.Places.HasDatabase(refused.Database) &&
+			refused.Database != "" { // a name says more than a host
 			break
 		}
 	}
@@ -166,7 +172,10 @@ func (r *Router) UsesStores() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(r.System.Programs.Entries, func(p yaml.Entry[scenario.Program]) bool { return p.Value.Sidecar })
+	return slices.ContainsFunc(
+		r.System.Programs.Entries,
+		func(p yaml.Entry[scenario.Program]) bool { return p.Value.Sidecar },
+	)
 }
 
 // Problems returns what has gone wrong on the worker's connections to stores and, without HTTP, to other programs.

@@ -21,7 +21,15 @@ func TestChanges(t *testing.T) {
 	box := openSandbox(t)
 	script := `cd "$0"; printf new >changed; rm -r deleted tree; mkdir tree __pycache__; touch touched __pycache__/a
 		ln -s changed link; printf '\0' >binary; touch brief; rm brief`
-	if output := run(t, privateNetwork(t, box, replyWithAddress), os.Environ(), "/bin/sh", "-c", script, folder); output != "" {
+	if output := run(
+		t,
+		privateNetwork(t, box, replyWithAddress),
+		os.Environ(),
+		"/bin/sh",
+		"-c",
+		script,
+		folder,
+	); output != "" {
 		t.Fatal(output)
 	}
 	changes, err := box.Changes()
@@ -30,7 +38,11 @@ func TestChanges(t *testing.T) {
 	}
 	old := map[string]string{"text": "old"}
 	expected := []Change{
-		{"binary", nil, map[string]string{"sha256": "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d"}},
+		{
+			"binary",
+			nil,
+			map[string]string{"sha256": "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d"},
+		},
 		{"changed", old, map[string]string{"text": "new"}},
 		{"deleted", old, nil},
 		{"link", nil, map[string]string{"link": "changed"}},

@@ -129,7 +129,11 @@ func (e entry) enter() error {
 		return cmp.Or(unix.Chdir(cmp.Or(e.Dir, "/")), dropCapabilities())
 	}
 	// A user namespace can take only a mount of its own as its root.
-	if err := cmp.Or(mount(root, root, "", unix.MS_BIND|unix.MS_REC, ""), becomeRoot(root), unix.Chdir("/")); err != nil {
+	if err := cmp.Or(
+		mount(root, root, "", unix.MS_BIND|unix.MS_REC, ""),
+		becomeRoot(root),
+		unix.Chdir("/"),
+	); err != nil {
 		return err
 	}
 	inside := func(path string) string { // a link in /proc may lead to the root of another process
@@ -139,8 +143,15 @@ func (e entry) enter() error {
 	var errs []error
 	if e.needsUserNamespace() { // see user_namespaces(7)
 		write := func(file, text string) error { return os.WriteFile("/proc/self/"+file, []byte(text), 0) }
-		errs = append(errs, write("setgroups", "deny"),
-			write("uid_map", fmt.Sprint(e.User.UID, e.OwnUID, 1)), write("gid_map", fmt.Sprint(e.User.GID, e.OwnGID, 1)))
+		errs = append(
+			errs,
+			write("setgroups", "deny"),
+			write(
+				"uid_map",
+				fmt.Sprint(e.User.UID, e.OwnUID, 1),
+			),
+			write("gid_map", fmt.Sprint(e.User.GID, e.OwnGID, 1)),
+		)
 	}
 	for _, folder := range e.User.Tmpfs {
 		errs = append(errs, mountTemporary(inside(folder)))

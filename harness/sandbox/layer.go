@@ -296,7 +296,8 @@ func foreignBelow(top string) (paths []string) {
 			own := int(stat.Uid) == os.Getuid() && int(stat.Gid) == os.Getgid()
 			writable := unix.Access(path, unix.W_OK) == nil
 			// To rename a file, to change its mode, or to write below a folder, the user needs no right to write to it.
-			mayChange := writable || entry.IsDir() || int(stat.Uid) == os.Getuid() || unix.Access(folders[0], unix.W_OK) == nil
+			mayChange := writable || entry.IsDir() || int(stat.Uid) == os.Getuid() ||
+				unix.Access(folders[0], unix.W_OK) == nil
 			if (isMachine && writable || !isMachine && !own && mayChange) && info.Size() <= bytesLeft {
 				paths, bytesLeft = append(paths, path), bytesLeft-info.Size()
 			}

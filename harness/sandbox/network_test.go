@@ -85,7 +85,8 @@ func openSandbox(t *testing.T) *Sandbox {
 // privateNetwork makes a network in which one handler serves every connection.
 func privateNetwork(t *testing.T, box *Sandbox, serve network.Handler, localhost ...uint16) Program {
 	t.Helper()
-	own, err := box.Networks().Network(localhost, network.Watcher{OnListen: func(uint16) {}, OnConnect: func() {}}, serve)
+	own, err := box.Networks().
+		Network(localhost, network.Watcher{OnListen: func(uint16) {}, OnConnect: func() {}}, serve)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,8 +107,12 @@ func run(t *testing.T, in Program, environment []string, command ...string) stri
 		t.Fatal(err)
 	}
 	defer read.Close()
-	pid, err := in.ForkExec(command[0], command, &syscall.ProcAttr{Dir: "/", Sys: &syscall.SysProcAttr{}, Env: environment,
-		Files: []uintptr{write.Fd(), write.Fd(), write.Fd()}})
+	pid, err := in.ForkExec(
+		command[0],
+		command,
+		&syscall.ProcAttr{Dir: "/", Sys: &syscall.SysProcAttr{}, Env: environment,
+			Files: []uintptr{write.Fd(), write.Fd(), write.Fd()}},
+	)
 	_ = write.Close()
 	if err != nil {
 		t.Fatal(err)
@@ -168,7 +173,11 @@ func TestNothingGetsOut(t *testing.T) {
 		}()
 	}
 	for _, target := range targets {
-		if output := connect(t, privateNetwork(t, openSandbox(t), replyWithAddress), target); output != target+" -> nobody\n" {
+		if output := connect(
+			t,
+			privateNetwork(t, openSandbox(t), replyWithAddress),
+			target,
+		); output != target+" -> nobody\n" {
 			t.Errorf("%s", output)
 		}
 	}
@@ -176,17 +185,21 @@ func TestNothingGetsOut(t *testing.T) {
 
 func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
 	networks := make(chan Program, 1)
-	in := privateNetwork(t, openSandbox(t), func(c *network.Connection) bool { // relays the reply of the worker's own server
-		defer c.Close()
-		server, err := (<-networks).Network.Dial(context.Background(), "127.0.0.1:3000")
-		if err != nil {
-			fmt.Fprint(c, err)
+	in := privateNetwork(
+		t,
+		openSandbox(t),
+		func(c *network.Connection) bool { // relays the reply of the worker's own server
+			defer c.Close()
+			server, err := (<-networks).Network.Dial(context.Background(), "127.0.0.1:3000")
+			if err != nil {
+				fmt.Fprint(c, err)
+				return true
+			}
+			defer server.Close()
+			_, _ = io.Copy(c, server)
 			return true
-		}
-		defer server.Close()
-		_, _ = io.Copy(c, server)
-		return true
-	})
+		},
+	)
 	networks <- in
 	if output := connect(t, in, "example.com:99"); output != "example.com:99 -> itself\n" {
 		t.Errorf("the worker's server was not reached: %s", output)
@@ -195,7 +208,14 @@ func TestAServerOfAWorkerIsReachedFromOutside(t *testing.T) {
 
 // Like many programs, getent asks for IPv4 addresses only if a network card has one.
 func TestANameHasAnAddressForProgramsThatOnlyUseIPv4(t *testing.T) {
-	output := run(t, privateNetwork(t, openSandbox(t), replyWithAddress), nil, "/usr/bin/getent", "ahostsv4", "api.example.com")
+	output := run(
+		t,
+		privateNetwork(t, openSandbox(t), replyWithAddress),
+		nil,
+		"/usr/bin/getent",
+		"ahostsv4",
+		"api.example.com",
+	)
 	if !strings.Contains(output, "STREAM") {
 		t.Errorf("getent says %q, expected an address", output)
 	}

@@ -173,7 +173,8 @@ func isWithin(path, folder string) bool {
 
 func isLeftOut(path string, mounted *mountinfo.Info) bool {
 	inKernelFolder := slices.ContainsFunc(kernelFolders, func(folder string) bool { return isWithin(path, folder) })
-	return inKernelFolder && !isWithin(path, "/dev/shm") || mounted != nil && slices.Contains(kernelTypes, mounted.FSType)
+	return inKernelFolder && !isWithin(path, "/dev/shm") ||
+		mounted != nil && slices.Contains(kernelTypes, mounted.FSType)
 }
 
 // plan adds the parts that show a folder, with all that is mounted below it.

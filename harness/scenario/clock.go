@@ -36,7 +36,11 @@ func (c Clock) IsFrozen() bool { return c.Frozen != nil && *c.Frozen }
 // ClockOf returns the scenario's clock. For what that leaves out, the system's applies.
 func (s *Scenario) ClockOf() Clock {
 	own, system := s.Clock, s.System.Clock
-	return Clock{Start: cmp.Or(own.Start, system.Start).UTC(), Frozen: cmp.Or(own.Frozen, system.Frozen), Pause: own.Pause}
+	return Clock{
+		Start:  cmp.Or(own.Start, system.Start).UTC(),
+		Frozen: cmp.Or(own.Frozen, system.Frozen),
+		Pause:  own.Pause,
+	}
 }
 
 const (

@@ -152,7 +152,11 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 		p.ValidateFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
-		p.problems.mustBeOneOf("service", subject.Journal, slices.Concat(p.System.Services.Names(), p.System.CallNames()))
+		p.problems.mustBeOneOf(
+			"service",
+			subject.Journal,
+			slices.Concat(p.System.Services.Names(), p.System.CallNames()),
+		)
 	}
 	if subject.Requests.Value != "" {
 		p.startedWorker(subject.Requests)

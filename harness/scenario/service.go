@@ -462,7 +462,10 @@ func (s *Service) addMethods() {
 		index := slices.Index(calls.Names(), name)
 		if index < 0 {
 			index = calls.Len()
-			calls.Entries = append(calls.Entries, yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}})
+			calls.Entries = append(
+				calls.Entries,
+				yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}},
+			)
 		}
 		call := &calls.Entries[index].Value
 		call.Post = append(call.Post, path)
@@ -581,7 +584,13 @@ func (s *Service) addCall(base yaml.Entry[Call]) {
 		return
 	}
 	merged := base.Value
-	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(custom.Key, merged.Key), cmp.Or(custom.Answer, merged.Answer)
+	merged.At, merged.Key, merged.Answer = custom.At, cmp.Or(
+		custom.Key,
+		merged.Key,
+	), cmp.Or(
+		custom.Answer,
+		merged.Answer,
+	)
 	if custom.File.Value != "" {
 		merged.File, merged.Answer = custom.File, custom.Answer
 	}
@@ -731,7 +740,11 @@ func (p *problemList) validateHeaders(answer *Answer, names []string) {
 		case !httpguts.ValidHeaderFieldName(header.Name):
 			p.addf(header.At, "answer: %q is not a valid header name", header.Name)
 		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
-			p.addf(header.At, "answer: header %s is set by the fake; to cut the body short, use truncate or stall", canonical)
+			p.addf(
+				header.At,
+				"answer: header %s is set by the fake; to cut the body short, use truncate or stall",
+				canonical,
+			)
 		case strings.ContainsAny(header.Value, "\r\n\x00"):
 			p.addf(header.At, "answer: header %s contains a line break", header.Name)
 		}

@@ -193,7 +193,11 @@ func (all Stores) broker(problems *problemList, at yaml.Position, name yaml.Text
 	})
 	switch len(brokers) {
 	case 0:
-		problems.addf(at, "the system has no %s: add sqs: {}, kafka: {} or rabbitmq: {} to it", strings.TrimSpace("broker "+name.Value))
+		problems.addf(
+			at,
+			"the system has no %s: add sqs: {}, kafka: {} or rabbitmq: {} to it",
+			strings.TrimSpace("broker "+name.Value),
+		)
 		return Store{}
 	case 1:
 	default:

@@ -416,7 +416,11 @@ func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
 		}
 		if s.Servers[RedisName] == nil {
-			problems.addf(fact.At, "fact %s is read from Redis, but the system has none: add redis: {} to it", entry.Name)
+			problems.addf(
+				fact.At,
+				"fact %s is read from Redis, but the system has none: add redis: {} to it",
+				entry.Name,
+			)
 		}
 		return
 	}

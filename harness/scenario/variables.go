@@ -99,7 +99,10 @@ func (v *Variables) AddCompose(files []string) (err error) {
 				if mount.Bind != "" {
 					content, _ = input.ReadFile(mount.Bind)
 				}
-				v.all = append(v.all, secret.Variable{Source: source, Name: name, Value: strings.TrimSpace(string(content))})
+				v.all = append(
+					v.all,
+					secret.Variable{Source: source, Name: name, Value: strings.TrimSpace(string(content))},
+				)
 			}
 		}
 	}
@@ -174,12 +177,22 @@ func (v *Variables) fill(document *yaml.Document, problems *problemList) *yaml.D
 			match := variablePlaceholder.FindStringSubmatch(text)
 			value, found := secret.Lookup(v.all, match[1])
 			if !found {
-				problems.addf(document.PositionOf(node), "%s has no value: set %s, with a value of the same form as when "+
-					"this file was written", text, match[2])
+				problems.addf(
+					document.PositionOf(node),
+					"%s has no value: set %s, with a value of the same form as when "+
+						"this file was written",
+					text,
+					match[2],
+				)
 			}
 			return value
 		})
-		if _, err := strconv.ParseInt(copied.Value, 10, 64); err == nil && copied.Value != node.Value && node.Style == 0 {
+		if _, err := strconv.ParseInt(
+			copied.Value,
+			10,
+			64,
+		); err == nil && copied.Value != node.Value &&
+			node.Style == 0 {
 			copied.Tag = "!!int"
 		}
 		copied.Content = slices.Clone(node.Content)

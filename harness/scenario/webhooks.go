@@ -16,7 +16,8 @@ func ParseEndpoint(address string) (*url.URL, error) {
 		whole = "http://" + address
 	}
 	parsed, err := url.Parse(whole)
-	if err != nil || parsed.Hostname() == "" || parsed.Path == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
+	if err != nil || parsed.Hostname() == "" || parsed.Path == "" ||
+		parsed.Scheme != "http" && parsed.Scheme != "https" {
 		return nil, fmt.Errorf("%q: expected a host and a path, such as localhost:3000/webhooks/stripe", address)
 	}
 	return parsed, nil

@@ -96,7 +96,12 @@ func TestNoFalseJump(t *testing.T) {
 	if testinput.Long() {
 		// Each message then waits for a core. More loops would only make that wait longer.
 		for range runtime.NumCPU() {
-			busy := exec.CommandContext(t.Context(), "sh", "-c", "while kill -0 $PPID; do :; done") // never outlives the test
+			busy := exec.CommandContext(
+				t.Context(),
+				"sh",
+				"-c",
+				"while kill -0 $PPID; do :; done",
+			) // never outlives the test
 			if err := busy.Start(); err != nil {
 				t.Fatal(err)
 			}
@@ -144,7 +149,11 @@ func BenchmarkStart(b *testing.B) {
 func BenchmarkQuery(b *testing.B) {
 	b.Run("direct", func(b *testing.B) {
 		client := exec.Command("rounds", "query", fmt.Sprint(b.N))
-		client.Env = append(os.Environ(), "BENCHMARK=1", "DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"))
+		client.Env = append(
+			os.Environ(),
+			"BENCHMARK=1",
+			"DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"),
+		)
 		b.ResetTimer()
 		if output, err := client.CombinedOutput(); err != nil {
 			b.Fatalf("%v: %s", err, output)

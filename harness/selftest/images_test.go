@@ -54,6 +54,10 @@ func addHostileLayer(ts *testscript.TestScript, _ bool, arguments []string) {
 	}
 	ts.Check(archive.Close())
 	reference, login := must(name.ParseReference(arguments[0])), remote.WithAuth(registryLogin)
-	added := must(tarball.LayerFromOpener(func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(layer.Bytes())), nil }))
+	added := must(
+		tarball.LayerFromOpener(
+			func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(layer.Bytes())), nil },
+		),
+	)
 	ts.Check(remote.Write(reference, must(mutate.AppendLayers(must(remote.Image(reference, login)), added)), login))
 }

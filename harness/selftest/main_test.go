@@ -49,9 +49,21 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	}
 	defer os.RemoveAll(folder)
 	binary = filepath.Join(folder, "lostreply")
-	build := exec.Command("go", "build", "-ldflags=-w", "-o", folder+"/", "lostreply/cmd/lostreply",
-		"./testdata/programs/probe", "./testdata/programs/poller", "./testdata/programs/hooks", "./testdata/programs/listener",
-		"./testdata/programs/vandal", "./testdata/programs/timers", "./testdata/programs/rounds")
+	build := exec.Command(
+		"go",
+		"build",
+		"-ldflags=-w",
+		"-o",
+		folder+"/",
+		"lostreply/cmd/lostreply",
+		"./testdata/programs/probe",
+		"./testdata/programs/poller",
+		"./testdata/programs/hooks",
+		"./testdata/programs/listener",
+		"./testdata/programs/vandal",
+		"./testdata/programs/timers",
+		"./testdata/programs/rounds",
+	)
 	output, err := build.CombinedOutput()
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)

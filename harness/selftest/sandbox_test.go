@@ -101,7 +101,10 @@ func TestNothingOutsideChanges(t *testing.T) {
 		defer must(net.Listen("unix", path)).Close()
 	}
 	defer must(net.ListenPacket("unixgram", project+"/datagrams")).Close()
-	if err := errors.Join(os.Rename(project+"/old name", project+"/renamed"), unix.Mkfifo(project+"/fifo", 0o600)); err != nil {
+	if err := errors.Join(
+		os.Rename(project+"/old name", project+"/renamed"),
+		unix.Mkfifo(project+"/fifo", 0o600),
+	); err != nil {
 		t.Fatal(err)
 	}
 	defer must(os.OpenFile(project+"/fifo", os.O_RDWR, 0)).Close()
@@ -277,8 +280,19 @@ func TestAFullTemporaryDiskIsNotTheWorkersFault(t *testing.T) {
 	project := realFolder(t, "")
 	// Without a sandbox, the worker can fill the disk at a known moment.
 	write(t, project+"/system.yaml", `{system: s, programs: {fill: {command: [cp, /dev/zero, "${scratch}/zeros"]}}}`)
-	write(t, project+"/a.yaml", "{scenario: a, title: a, system: s, steps: [run: {program: fill}, check: {file: a, count: 1}]}")
-	o := callOn(t, "a small disk", project, []string{"TMPDIR=" + project + "/tree", "LOSTREPLY_NETWORK=shared"}, "run", ".")
+	write(
+		t,
+		project+"/a.yaml",
+		"{scenario: a, title: a, system: s, steps: [run: {program: fill}, check: {file: a, count: 1}]}",
+	)
+	o := callOn(
+		t,
+		"a small disk",
+		project,
+		[]string{"TMPDIR=" + project + "/tree", "LOSTREPLY_NETWORK=shared"},
+		"run",
+		".",
+	)
 	o.expectStatus(t, 3).expectOnce(t, "the temporary disk at "+project+"/tree is full")
 }
 

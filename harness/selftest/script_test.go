@@ -122,7 +122,10 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	after := usersFiles(ts, arguments)
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after))) {
 		if before[name] != after[name] {
-			ts.Fatalf("lostreply has changed %s, which is not in --out. If that is meant, declare it with `writes`", name)
+			ts.Fatalf(
+				"lostreply has changed %s, which is not in --out. If that is meant, declare it with `writes`",
+				name,
+			)
 		}
 	}
 }
@@ -137,7 +140,11 @@ func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string
 	}
 	files := map[string]string{}
 	ts.Check(filepath.WalkDir(ts.Getenv("WORK"), func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || slices.ContainsFunc(own, func(each string) bool { return strings.HasPrefix(path+"/", ts.MkAbs(each)+"/") }) {
+		if err != nil ||
+			slices.ContainsFunc(
+				own,
+				func(each string) bool { return strings.HasPrefix(path+"/", ts.MkAbs(each)+"/") },
+			) {
 			return nil // a script may have made a folder unreadable
 		}
 		if info, err := entry.Info(); err == nil && !entry.IsDir() {

@@ -62,7 +62,12 @@ func (l *Locator) Preload(worker history.WorkerID, files Files, environment []st
 		l.books = map[history.WorkerID]*notebook{}
 	}
 	folder := fmt.Sprint("/dev/shm/lostreply-source-", len(l.books)) // each image has that, even one without /tmp
-	l.books[worker] = &notebook{files: files, path: folder + "/" + notesFile, sources: map[string]*history.Source{}, names: map[string]string{}}
+	l.books[worker] = &notebook{
+		files:   files,
+		path:    folder + "/" + notesFile,
+		sources: map[string]*history.Source{},
+		names:   map[string]string{},
+	}
 	contents := map[string][]byte{notesFile: nil}
 	entries, _ := preloads.ReadDir("preload") // they are embedded
 	for _, each := range entries {
@@ -139,7 +144,14 @@ func (b *notebook) readNew() {
 	for line := range strings.Lines(string(added)) {
 		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if text, err := hex.DecodeString(fields[0]); err == nil && len(fields) >= 4 {
-			b.pending = append(b.pending, &note{strings.ToLower(string(text)), b.sourceAt(strings.Join(fields[1:4], "\t")), b.stackOf(fields[3:])})
+			b.pending = append(
+				b.pending,
+				&note{
+					strings.ToLower(string(text)),
+					b.sourceAt(strings.Join(fields[1:4], "\t")),
+					b.stackOf(fields[3:]),
+				},
+			)
 		}
 	}
 }
@@ -229,7 +241,9 @@ func matcher(op *history.Operation) func(text string) bool {
 // shortestBody is the length below which a message may be in any note by chance.
 const shortestBody = 6
 
-var writtenTable = regexp.MustCompile(`^\s*(?:insert|replace|update|delete)(?:\s+or\s+\w+)?(?:\s+into|\s+from)?\s+\W?(\w+)`)
+var writtenTable = regexp.MustCompile(
+	`^\s*(?:insert|replace|update|delete)(?:\s+or\s+\w+)?(?:\s+into|\s+from)?\s+\W?(\w+)`,
+)
 
 // statementOf returns the text of a query without its parameters.
 func statementOf(content string) string {

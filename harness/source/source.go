@@ -33,11 +33,16 @@ var languages = []language{
 
 // Supports reports whether there is a preload for the executable with this path.
 func Supports(executable string) bool {
-	return slices.ContainsFunc(languages, func(l language) bool { return l.programs.MatchString(path.Base(executable)) })
+	return slices.ContainsFunc(
+		languages,
+		func(l language) bool { return l.programs.MatchString(path.Base(executable)) },
+	)
 }
 
 // code matches the source files of the usual languages, also of those without a preload.
-var code = regexp.MustCompile(`\.([cm]?[jt]sx?|py|rb|rake|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`)
+var code = regexp.MustCompile(
+	`\.([cm]?[jt]sx?|py|rb|rake|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`,
+)
 
 // IsCode reports whether a file may be on a stack. One without an extension may be a script, or a submodule.
 func IsCode(file string) bool { return code.MatchString(file) || path.Ext(file) == "" }
@@ -48,7 +53,10 @@ func withPreloads(environment []string, folder string) []string {
 	for _, l := range languages {
 		prefix := l.variable + "="
 		entry := prefix + strings.ReplaceAll(l.value, "$DIR", folder)
-		if at := slices.IndexFunc(environment, func(each string) bool { return strings.HasPrefix(each, prefix) }); at >= 0 {
+		if at := slices.IndexFunc(
+			environment,
+			func(each string) bool { return strings.HasPrefix(each, prefix) },
+		); at >= 0 {
 			if own := environment[at][len(prefix):]; own != "" {
 				entry += l.separator + own
 			}

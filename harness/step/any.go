@@ -37,7 +37,8 @@ func (s *Any) Plan(p *scenario.Plan) {
 func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) (failed []report.Entry, _ error) {
 	for i := range s.Of {
 		entries, err := s.Of[i].Do(ctx, fx)
-		if err != nil || !slices.ContainsFunc(entries, func(e report.Entry) bool { return e.Line.Verdict != check.Pass }) {
+		if err != nil ||
+			!slices.ContainsFunc(entries, func(e report.Entry) bool { return e.Line.Verdict != check.Pass }) {
 			return entries, err
 		}
 		failed = append(failed, entries...)

@@ -38,8 +38,15 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	s.Worker = s.Worker.Or(yaml.Text{}) // the list is empty if it could not be decoded, but Worker[0] must exist
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
-		if worker := p.Worker(name.Value); worker != nil && worker.Incarnation > 1 && bool(*scenario.State[hasSettled](p)) {
-			p.Problemf(name.At, "settle may have started worker %s any number of times: start it under a new name", name.Value)
+		if worker := p.Worker(
+			name.Value,
+		); worker != nil && worker.Incarnation > 1 &&
+			bool(*scenario.State[hasSettled](p)) {
+			p.Problemf(
+				name.At,
+				"settle may have started worker %s any number of times: start it under a new name",
+				name.Value,
+			)
 		}
 	}
 	p.ValidateEvent(s.Event)
@@ -80,9 +87,14 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 // planCommit reports a COMMIT that could be in the wrong database.
 func (s *Breakpoint) planCommit(p *scenario.Plan) {
 	if databases := p.Databases(s.Worker[0]); len(databases) > 1 {
-		p.Problemf(s.At, "worker %s uses databases %s, and its first commit may be in any of them: add nth, or name the "+
-			"commit you mean under events in system.yaml, such as {database: %s, label: commit}", s.Worker[0].Value,
-			strings.Join(databases, ", "), databases[0])
+		p.Problemf(
+			s.At,
+			"worker %s uses databases %s, and its first commit may be in any of them: add nth, or name the "+
+				"commit you mean under events in system.yaml, such as {database: %s, label: commit}",
+			s.Worker[0].Value,
+			strings.Join(databases, ", "),
+			databases[0],
+		)
 	}
 }
 

@@ -205,7 +205,12 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 }
 
 func wantedEffects(subject *scenario.Subject) judge.Expectation {
-	wanted := judge.Expectation{Group: subject.Effects.Value, With: core.State{}, Expired: subject.Expired, Summed: subject.Sum}
+	wanted := judge.Expectation{
+		Group:   subject.Effects.Value,
+		With:    core.State{},
+		Expired: subject.Expired,
+		Summed:  subject.Sum,
+	}
 	for _, entry := range subject.With.Entries {
 		wanted.With[entry.Name] = entry.Value
 	}
@@ -221,7 +226,9 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted judge.Expectat
 	h.Effects = slices.Concat(h.Effects, inStore)
 	records := core.Facts(h)
 	if err != nil && !slices.ContainsFunc(records, func(r *core.Fact) bool { return r.Group == wanted.Group }) {
-		return check.Table{}, fixture.Inconclusive{Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err)}
+		return check.Table{}, fixture.Inconclusive{
+			Reason: fmt.Sprintf("the effects in %s are not known: %v", wanted.Group, err),
+		}
 	}
 	if !slices.ContainsFunc(records, func(r *core.Fact) bool { return r.Group == wanted.Group }) {
 		if err := requireTable(ctx, fx, wanted.Group); err != nil {

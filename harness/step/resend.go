@@ -29,7 +29,11 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 		return
 	}
 	if program, _ := p.System.Programs.Get(worker.Program); program.Resends == nil {
-		p.Problemf(name.At, "program %s is no client: give it `resends` in system.yaml, such as resends: 0", worker.Program)
+		p.Problemf(
+			name.At,
+			"program %s is no client: give it `resends` in system.yaml, such as resends: 0",
+			worker.Program,
+		)
 	}
 }
 

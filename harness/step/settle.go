@@ -122,7 +122,13 @@ var pauses = []struct {
 // laterStops are the ages of a run at which the workers run again after that. The first is just before a key of 24 hours
 // expires. The others are an hour after a round number of days, as people write those.
 var laterStops = []time.Duration{
-	day - 35*time.Minute, day + time.Hour, 2*day + time.Hour, 4*day + time.Hour, 8*day + time.Hour, 16*day + time.Hour, 32 * day,
+	day - 35*time.Minute,
+	day + time.Hour,
+	2*day + time.Hour,
+	4*day + time.Hour,
+	8*day + time.Hour,
+	16*day + time.Hour,
+	32 * day,
 }
 
 const (
@@ -195,7 +201,9 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	}
 	for i, stop := range laterStops {
 		if stop += began; stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
-			if service := fx.Service(scenario.StripeName); service != nil { // or the events of a renewal could make up for one that was lost
+			if service := fx.Service(
+				scenario.StripeName,
+			); service != nil { // or the events of a renewal could make up for one that was lost
 				service.StopBilling()
 			}
 			if err := state.pauseUntil(ctx, stop, i == 0 || i == len(laterStops)-1); err != nil {
@@ -231,7 +239,9 @@ func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	}
 	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) bool {
 		expected, isCheck := each.Action.(*Check)
-		if test := fx.Scenario(); !isCheck || test.IsAccepted() && slices.Contains(test.Finding.Harms, cmp.Or(expected.Effects.Value, expected.Journal.Value)) {
+		if test := fx.Scenario(); !isCheck ||
+			test.IsAccepted() &&
+				slices.Contains(test.Finding.Harms, cmp.Or(expected.Effects.Value, expected.Journal.Value)) {
 			return false // weeks are not spent on a bug that is known
 		}
 		now := *expected
@@ -297,7 +307,10 @@ func (s settling) outlastOutages(ctx context.Context) error {
 	for i, length := 1, 5*time.Second; s.fx.Outages.Left() > 0; i, length = i+1, 2*length {
 		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
 		if err == nil {
-			_, err = s.restart(ctx, func(w history.Worker) bool { return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0 })
+			_, err = s.restart(
+				ctx,
+				func(w history.Worker) bool { return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0 },
+			)
 		}
 		if err == nil {
 			err = s.stretch(ctx, laterStretch)
@@ -317,7 +330,8 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		return false, err
 	}
 	var known map[string]int
-	if restarts && slices.ContainsFunc(s.fx.Workers(), func(w *fixture.Worker) bool { return w.Describe(false).Succeeded() }) {
+	if restarts &&
+		slices.ContainsFunc(s.fx.Workers(), func(w *fixture.Worker) bool { return w.Describe(false).Succeeded() }) {
 		_, known = s.effects(ctx, nil)
 	}
 	if restarts {
@@ -400,7 +414,11 @@ func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool)
 			continue
 		}
 		restarted = true
-		start := &Start{Program: yaml.Text{Value: last.Program}, As: scenario.Names{name}, Args: s.arguments[name.Value]}
+		start := &Start{
+			Program: yaml.Text{Value: last.Program},
+			As:      scenario.Names{name},
+			Args:    s.arguments[name.Value],
+		}
 		if _, err := Do(ctx, s.fx, scenario.Step{Kind: "start", Action: start}); err != nil {
 			// A worker that ends before it is ready has failed to start. That is for a check to judge.
 			if next, _ := s.fx.Worker(name.Value); next == last || !next.HasEnded() {

@@ -39,7 +39,10 @@ func (s *Webhooks) StoryText() string {
 
 // Plan checks that a service has webhooks.
 func (s *Webhooks) Plan(p *scenario.Plan) {
-	if !slices.ContainsFunc(p.System.Services.Entries, func(e yaml.Entry[scenario.Service]) bool { return e.Value.IsStripe }) {
+	if !slices.ContainsFunc(
+		p.System.Services.Entries,
+		func(e yaml.Entry[scenario.Service]) bool { return e.Value.IsStripe },
+	) {
 		p.Problemf(s.At, "no service sends webhooks: add one to system.yaml, such as stripe: {}")
 	}
 }
@@ -60,7 +63,9 @@ func (s *Webhooks) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		}
 	}
 	if !hasEffect {
-		return nil, fixture.Inconclusive{Reason: "there is no event to " + s.Action + ". Is your endpoint under webhooks in system.yaml?"}
+		return nil, fixture.Inconclusive{
+			Reason: "there is no event to " + s.Action + ". Is your endpoint under webhooks in system.yaml?",
+		}
 	}
 	return nil, nil
 }

@@ -59,7 +59,12 @@ type Child struct {
 const ChildSocket = "server.sock"
 
 // Launch starts the server, and does not wait for it. If it still runs, it is killed first.
-func (c *Child) Launch(ctx context.Context, environment map[string]string, program string, arguments ...string) (err error) {
+func (c *Child) Launch(
+	ctx context.Context,
+	environment map[string]string,
+	program string,
+	arguments ...string,
+) (err error) {
 	if err := c.Crash(ctx); err != nil {
 		return err
 	}

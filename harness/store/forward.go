@@ -38,7 +38,11 @@ type Wrapper interface {
 // server pushes, and requests without a reply, such as acknowledgements.
 func Forward(ctx context.Context, spec Spec, client Client, to Upstream) Listener {
 	return &forwarder{client: client, to: to, work: spec.Work, Listener: proxy.New(ctx, proxy.Config{
-		Worker: client.Worker, Incarnation: client.Incarnation, Gate: client.Gate, To: spec.Name, Named: spec.Scenario.Labels(),
+		Worker:      client.Worker,
+		Incarnation: client.Incarnation,
+		Gate:        client.Gate,
+		To:          spec.Name,
+		Named:       spec.Scenario.Labels(),
 	})}
 }
 

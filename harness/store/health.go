@@ -31,7 +31,12 @@ func AsFailed(ctx context.Context, kind string, err error) error {
 }
 
 // HealthOf is Process.Health for a server whose output is its log.
-func HealthOf(ctx context.Context, kind string, server *process.Group, dial func(context.Context) (net.Conn, error)) error {
+func HealthOf(
+	ctx context.Context,
+	kind string,
+	server *process.Group,
+	dial func(context.Context) (net.Conn, error),
+) error {
 	conn, err := dial(ctx)
 	if err == nil {
 		_ = conn.Close()

@@ -10,7 +10,8 @@ import (
 // PeekHTTP returns the head of a client's first request, for Kind.Recognize. It is nil unless that is HTTP.
 func PeekHTTP(peek func(int) []byte) []byte {
 	head := peek(len("PUT /"))
-	if !bytes.Contains([]byte("\nGET /\nPUT /\nPOST \nHEAD \nDELET\n"), append([]byte("\n"), head...)) || len(head) < len("PUT /") {
+	if !bytes.Contains([]byte("\nGET /\nPUT /\nPOST \nHEAD \nDELET\n"), append([]byte("\n"), head...)) ||
+		len(head) < len("PUT /") {
 		return nil
 	}
 	for !bytes.HasSuffix(head, []byte("\n\r\n")) && !bytes.HasSuffix(head, []byte("\n\n")) {

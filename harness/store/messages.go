@@ -25,7 +25,12 @@ func (m *Messages) Add(queue, body string, dead bool) (id int) {
 		value[history.DeadField] = true
 	}
 	m.effects = append(m.effects, history.Effect{
-		Place: m.Place, Kind: history.MessageEffect, Object: queue, ID: "#" + strconv.Itoa(id), After: value, Transaction: id,
+		Place:       m.Place,
+		Kind:        history.MessageEffect,
+		Object:      queue,
+		ID:          "#" + strconv.Itoa(id),
+		After:       value,
+		Transaction: id,
 	})
 	return id
 }

@@ -193,8 +193,11 @@ type OtherDatabase struct {
 
 // Error says what system.yaml lacks.
 func (o OtherDatabase) Error() string {
-	return fmt.Sprintf("the programs use two databases, %s and %s: add `%[2]s: {at: /%[2]s}` to databases in system.yaml",
-		o.First, o.Second)
+	return fmt.Sprintf(
+		"the programs use two databases, %s and %s: add `%[2]s: {at: /%[2]s}` to databases in system.yaml",
+		o.First,
+		o.Second,
+	)
 }
 
 // Listener is the proxy between a worker and a store. It reports requests and replies to the gate, and applies the

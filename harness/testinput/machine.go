@@ -29,7 +29,11 @@ func NewMachine(folder string) (*Machine, error) {
 	m := &Machine{folder: folder}
 	err := os.Chmod(folder, 0o755) // a server may run as another user
 	link := func(program, into string) {
-		err = errors.Join(err, os.MkdirAll(into, 0o755), os.Symlink(program, filepath.Join(into, filepath.Base(program))))
+		err = errors.Join(
+			err,
+			os.MkdirAll(into, 0o755),
+			os.Symlink(program, filepath.Join(into, filepath.Base(program))),
+		)
 	}
 	isOptional := func(entry os.DirEntry) bool { return slices.Contains(optionalPrograms, entry.Name()) }
 	for i, original := range filepath.SplitList(os.Getenv("PATH")) {
@@ -50,7 +54,11 @@ func NewMachine(folder string) (*Machine, error) {
 	}
 	for _, name := range optionalModules {
 		text := fmt.Appendf(nil, "raise ModuleNotFoundError('the test does not say that it needs python3-%s')\n", name)
-		err = errors.Join(err, os.Mkdir(m.without(name), 0o755), os.WriteFile(filepath.Join(m.without(name), name+".py"), text, 0o644))
+		err = errors.Join(
+			err,
+			os.Mkdir(m.without(name), 0o755),
+			os.WriteFile(filepath.Join(m.without(name), name+".py"), text, 0o644),
+		)
 	}
 	return m, err
 }

@@ -173,7 +173,10 @@ func (t *Timeline) Until(ctx context.Context, condition func(context.Context) (b
 
 // Await waits until one of the channels is closed: see Until.
 func (t *Timeline) Await(ctx context.Context, channels ...<-chan struct{}) error {
-	return t.Until(ctx, func(context.Context) (bool, error) { return slices.ContainsFunc(channels, realtime.IsClosed), nil })
+	return t.Until(
+		ctx,
+		func(context.Context) (bool, error) { return slices.ContainsFunc(channels, realtime.IsClosed), nil },
+	)
 }
 
 // Poll is like Until, for a condition that is slow to check, or that may depend on the time itself. If limit is not 0,

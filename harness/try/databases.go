@@ -93,7 +93,10 @@ func (t *learner) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Job, 
 		})
 	})
 	// A job that needs other rows comes first: the workers may change those for its sake, as they do an account.
-	slices.SortStableFunc(jobs, func(a, b plan.Job) int { return strings.Count(b.SQL[0], "; ") - strings.Count(a.SQL[0], "; ") })
+	slices.SortStableFunc(
+		jobs,
+		func(a, b plan.Job) int { return strings.Count(b.SQL[0], "; ") - strings.Count(a.SQL[0], "; ") },
+	)
 	return jobs[:min(len(jobs), maxGuesses)], nil
 }
 
@@ -103,9 +106,11 @@ func askForRow(jobs []plan.Job) error {
 	for _, each := range jobs {
 		tables = append(tables, each.Guessed)
 	}
-	return project.NeedsInputf("lostreply can't see the queries to a database without a server, and your worker has taken no row "+
-		"that it made up. Say how to add a job to one of the tables (%s):\n  --job \"insert into …\"",
-		history.Truncate(strings.Join(tables, ", "), maxTableList))
+	return project.NeedsInputf(
+		"lostreply can't see the queries to a database without a server, and your worker has taken no row "+
+			"that it made up. Say how to add a job to one of the tables (%s):\n  --job \"insert into …\"",
+		history.Truncate(strings.Join(tables, ", "), maxTableList),
+	)
 }
 
 const maxTableList = 400

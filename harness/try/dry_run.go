@@ -136,14 +136,19 @@ func (t *learner) runInOne(ctx context.Context) (without idle, _ *observation, e
 	// Without the job, the same addresses may be refused too. Only one that the job names is surely its mistake.
 	ignored := t.system.Loaded().Ignore
 	for without.ignored = len(t.options.Ignore); without.ignored < len(ignored); without.ignored++ {
-		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
+		if place := ignored[without.ignored]; place.IsLocal() &&
+			strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
 			break
 		}
 	}
 	if t.job.Requests = t.job.Command != "" && len(without.listening) > 0; !t.job.Requests {
 		r.added = added.transactions
 	}
-	if err := t.checkBaseline(r, without); errors.As(err, new(ignoredJob)) || err == nil && t.options.Jobs.Len() > 1 && t.worksItself(r.History) {
+	if err := t.checkBaseline(
+		r,
+		without,
+	); errors.As(err, new(ignoredJob)) ||
+		err == nil && t.options.Jobs.Len() > 1 && t.worksItself(r.History) {
 		return idle{}, nil, nil
 	} else if err != nil {
 		return idle{}, nil, err
@@ -174,7 +179,11 @@ func (t *learner) learnFromOneRun(ctx context.Context) (lessons, error) {
 // preview returns what a job does. It leaves out what depends on the plan.
 func (t learnt) preview(e judge.Experiments) tell.Preview {
 	h, first, hide := e.Baseline, t.lessons.FirstRun, t.system.Conceal
-	p := tell.Preview{Job: t.job.Name, NeverCalled: slices.Clone(first.NeverCalled), NotTested: slices.Clone(first.NotTested)}
+	p := tell.Preview{
+		Job:         t.job.Name,
+		NeverCalled: slices.Clone(first.NeverCalled),
+		NotTested:   slices.Clone(first.NotTested),
+	}
 	for _, each := range plan.StripesJobsAfter(t.job, h) {
 		p.Followers = append(p.Followers, each.Name)
 	}
@@ -224,7 +233,8 @@ func (t *runner) estimate(p *tell.Preview, pl *plan.Plan, run, start time.Durati
 		if isWarm && each.MayRunWarm() {
 			total -= min(start, run)
 		}
-		if each.FaultName == plan.Killed || each.FaultName == plan.KilledAfterReply || each.FaultName == plan.Deployment {
+		if each.FaultName == plan.Killed || each.FaultName == plan.KilledAfterReply ||
+			each.FaultName == plan.Deployment {
 			total += start / time.Duration(len(t.job.Workers))
 		}
 	}

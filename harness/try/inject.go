@@ -47,7 +47,12 @@ type trial struct {
 func newTrial(job learnt) (*trial, error) {
 	// A try that is judged again begins with all its runs. A cold run still counts when nothing asks for it any more.
 	before, err := job.saved.facts()
-	return &trial{runs: before.Runs, begun: map[string]bool{}, told: map[any]bool{}, batches: batches{pool: &pool{}}}, err
+	return &trial{
+		runs:    before.Runs,
+		begun:   map[string]bool{},
+		told:    map[any]bool{},
+		batches: batches{pool: &pool{}},
+	}, err
 }
 
 // adopt takes over a new plan.
@@ -164,9 +169,15 @@ func (j *trial) waiting() (all []wish) {
 
 // withTimeLimit returns the remarks, with the faults that --time has left.
 func (j *trial) withTimeLimit() tell.Remarks {
-	remarks, left := j.remarks, slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) })
+	remarks, left := j.remarks, slices.DeleteFunc(
+		slices.Clone(j.chosen),
+		func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) },
+	)
 	if remarks.Planned, remarks.BeyondLimit = remarks.Planned-len(left), remarks.BeyondLimit+len(left); len(left) > 0 {
-		remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" for which --time was too short: "+countKinds(left))
+		remarks.NotTested = append(
+			remarks.NotTested,
+			tell.Faults(len(left))+" for which --time was too short: "+countKinds(left),
+		)
 	}
 	return remarks
 }
@@ -204,7 +215,12 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Pla
 	remarks.NotTested = slices.Concat(remarks.NotTested, pl.Unmet)
 	all := t.options.InShard(pl.Applicable())
 	leaveOut := func(why string, unwanted func(plan.Planned) bool) {
-		if left := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return !unwanted(p) }); len(left) > 0 {
+		if left := slices.DeleteFunc(
+			slices.Clone(all),
+			func(p plan.Planned) bool { return !unwanted(p) },
+		); len(
+			left,
+		) > 0 {
 			remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" "+why+": "+countKinds(left))
 			all = slices.DeleteFunc(all, unwanted)
 		}
@@ -224,8 +240,14 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Pla
 	}
 	if limit := t.options.MaxFaults; limit > 0 && limit < len(all) {
 		say("trying %d of %d faults, the most harmful ones", limit, len(all))
-		remarks.NotTested = append(remarks.NotTested,
-			fmt.Sprintf("%d less harmful faults that --max-faults leaves out: %s", len(all)-limit, countKinds(all[limit:])))
+		remarks.NotTested = append(
+			remarks.NotTested,
+			fmt.Sprintf(
+				"%d less harmful faults that --max-faults leaves out: %s",
+				len(all)-limit,
+				countKinds(all[limit:]),
+			),
+		)
 		all, remarks.BeyondLimit = all[:limit], len(all)-limit
 	} else {
 		say("trying %s, such as crashes and lost replies", tell.Faults(len(all)))
@@ -256,7 +278,9 @@ func (o Options) skips(kind string) bool {
 func countKinds(all []plan.Planned) string {
 	var parts []string
 	for _, name := range plan.Kinds() {
-		if count := len(slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.FaultName != name })); count > 0 {
+		if count := len(
+			slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.FaultName != name }),
+		); count > 0 {
 			parts = append(parts, fmt.Sprint(count, " ", name))
 		}
 	}

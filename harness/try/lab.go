@@ -37,9 +37,10 @@ func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experime
 
 // knownResult returns the result of an experiment that needs no run, or nil.
 func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
-	nothingArrives := e.Jobs == nil && pl.Job.Requests && pl.Job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
-		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
-	})
+	nothingArrives := e.Jobs == nil && pl.Job.Requests && pl.Job.SQL[0] == "" &&
+		!slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
+			return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
+		})
 	switch {
 	case e.With != "" || e.At != 0:
 	case len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests): // only a client's requests can be withheld
@@ -55,7 +56,8 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
 // weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
-	return pl.Job.Requests && e.Refuse+e.With == "" && e.At == 0 && !e.Apart && e.Lasts+e.Delay == 0 && knownResult(pl, e) == nil
+	return pl.Job.Requests && e.Refuse+e.With == "" && e.At == 0 && !e.Apart && e.Lasts+e.Delay == 0 &&
+		knownResult(pl, e) == nil
 }
 
 func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {

@@ -21,7 +21,8 @@ const (
 // pauses returns the pauses that may spare a second setup, the best first. The judge learns more from a second setup.
 // So there are none if that is quick, or if an earlier job has paid for it.
 func (t *learner) pauses() []time.Duration {
-	if t.date.IsZero() || !t.options.HasSetup() || !t.shared.HadSlowSetup(t.date) || t.shared.HadSlowSetup(t.date.Add(otherDate)) {
+	if t.date.IsZero() || !t.options.HasSetup() || !t.shared.HadSlowSetup(t.date) ||
+		t.shared.HadSlowSetup(t.date.Add(otherDate)) {
 		return nil
 	}
 	return []time.Duration{otherDate, nearDate}
@@ -42,7 +43,12 @@ func (t *learner) runLater(ctx context.Context, pauses []time.Duration) (*observ
 
 // chooseLater completes the experiments with the result of runLater. If the pause has changed what the job does, it takes
 // the next way to a later date.
-func (t *learner) chooseLater(ctx context.Context, e *judge.Experiments, later *observation, pauses []time.Duration) error {
+func (t *learner) chooseLater(
+	ctx context.Context,
+	e *judge.Experiments,
+	later *observation,
+	pauses []time.Duration,
+) error {
 	e.Later, e.OneSetup, e.Known = later.History, len(pauses) > 0, t.system.Knowledge(e.Baseline)
 	err := t.checkRun(later)
 	if t.hasFailedJob(e.Later) { // it may have a date in it

@@ -88,8 +88,13 @@ func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error)
 		return without, nil
 	}
 	without, err := t.runIdle(ctx)
-	if main, _ := t.system.Loaded().StoreOf(text(t.job.Database)); t.job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
-		return idle{}, project.NeedsInputf("%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'", main.Kind.Name)
+	if main, _ := t.system.Loaded().
+		StoreOf(text(t.job.Database)); t.job.SQL[0] != "" && main.Kind != nil &&
+		!main.Kind.SQL {
+		return idle{}, project.NeedsInputf(
+			"%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'",
+			main.Kind.Name,
+		)
 	}
 	if len(without.addresses) > 0 && t.options.Scenario == nil {
 		t.arrange(without.listening)
@@ -101,8 +106,13 @@ func (t *learner) learnIdle(ctx context.Context, earlier *lessons) (idle, error)
 			without, err = t.runIdle(ctx)
 		}
 	}
-	hasStarted := len(without.start.Workers)+len(without.restart.Workers) > 0         // a setup that has failed has had Redis already
-	if errors.As(err, new(project.NeedsInput)) && hasStarted && t.system.AddRedis() { // a program may fail because it has no REDIS_URL
+	hasStarted := len(
+		without.start.Workers,
+	)+len(
+		without.restart.Workers,
+	) > 0 // a setup that has failed has had Redis already
+	if errors.As(err, new(project.NeedsInput)) && hasStarted &&
+		t.system.AddRedis() { // a program may fail because it has no REDIS_URL
 		without, err = t.runIdle(ctx)
 	}
 	if err == nil && t.options.Scenario != nil {
@@ -128,7 +138,10 @@ func (t *learner) begin(ctx context.Context, earlier *lessons) (_ lessons, err e
 	}
 	e := t.experimentsOf(t.without, baseline)
 	pl := plan.New(t.job, t.system.Loaded, e)
-	if err := cmp.Or(t.checkPayments(baseline.History, pl.Heartbeats), t.checkOutcome(e.Baseline, t.without)); err != nil {
+	if err := cmp.Or(
+		t.checkPayments(baseline.History, pl.Heartbeats),
+		t.checkOutcome(e.Baseline, t.without),
+	); err != nil {
 		return lessons{}, err
 	}
 	first := t.firstRunOf(baseline)
@@ -161,8 +174,11 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observat
 	if t.job.Requests {
 		err = t.system.AddServers(without.listening, t.job.Name)
 	} else if len(without.listening) > 0 && t.options.Scenario == nil && len(t.options.Programs) == 1 {
-		t.remarks.NotTested = append(t.remarks.NotTested, fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
-			strings.Join(without.ports, " and "), without.ports[0]))
+		t.remarks.NotTested = append(
+			t.remarks.NotTested,
+			fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
+				strings.Join(without.ports, " and "), without.ports[0]),
+		)
 	}
 	if err != nil {
 		return nil, err
@@ -175,16 +191,28 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observat
 	if err := t.checkRequests(baseline, *without); err != nil {
 		return nil, err
 	}
-	if unused := without.unusedServers(baseline.History); len(unused) > 0 && len(t.options.Programs) > 1 && t.options.Jobs.Len() < 2 {
-		t.remarks.NotTested = append(t.remarks.NotTested, "requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)")
+	if unused := without.unusedServers(
+		baseline.History,
+	); len(unused) > 0 && len(t.options.Programs) > 1 &&
+		t.options.Jobs.Len() < 2 {
+		t.remarks.NotTested = append(
+			t.remarks.NotTested,
+			"requests to "+strings.Join(unused, " and ")+" (--job 'curl http://localhost:PORT/…' sends one)",
+		)
 	}
 	return baseline, nil
 }
 
 func (t *learner) experimentsOf(without idle, baseline *observation) judge.Experiments {
 	e := judge.Experiments{Noun: t.job.Noun, Samples: core.Samples{
-		Start: without.start, Restart: without.restart, Before: t.before, Baseline: baseline.History, Added: baseline.added,
-		Job: t.job.TextIn(baseline.History), Senders: t.job.Senders, Seeded: !t.job.IsAdded(),
+		Start:    without.start,
+		Restart:  without.restart,
+		Before:   t.before,
+		Baseline: baseline.History,
+		Added:    baseline.added,
+		Job:      t.job.TextIn(baseline.History),
+		Senders:  t.job.Senders,
+		Seeded:   !t.job.IsAdded(),
 	}}
 	e.Known = t.system.Knowledge(e.Baseline)
 	if t.job.IsMarked() {
@@ -222,7 +250,8 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 	var middle cut
 	listeners := probe(func(_ context.Context, fx *fixture.Fixture) error {
 		t.noteStart(fx, &without)
-		if len(without.addresses) > 0 && t.job.Servers == nil { // a program may only lack these, so they must be known well
+		if len(without.addresses) > 0 &&
+			t.job.Servers == nil { // a program may only lack these, so they must be known well
 			return nil
 		}
 		return endIfCrashed(fx, func(history.Worker) bool { return true })
@@ -230,14 +259,20 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 	sameAgain := probe(func(_ context.Context, fx *fixture.Fixture) error { // the kernel may have chosen a port
 		for name, ports := range without.addresses {
 			if worker, err := fx.Worker(name); err == nil && !worker.HasEnded() {
-				without.addresses[name] = slices.DeleteFunc(ports, func(port uint16) bool { return !slices.Contains(worker.Ports(), port) })
+				without.addresses[name] = slices.DeleteFunc(
+					ports,
+					func(port uint16) bool { return !slices.Contains(worker.Ports(), port) },
+				)
 			}
 		}
 		return nil
 	})
 	guess := probe(func(ctx context.Context, fx *fixture.Fixture) (err error) {
 		if h := fx.History(); !t.job.IsAdded() && t.options.Scenario == nil {
-			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
+			h.Start, h.RealTime, h.Effects = fx.Time.Start, t.date.IsZero(), slices.Concat(
+				h.Effects,
+				fx.Stores.AllEffects(ctx),
+			)
 			_, restart := middle.split(h.WithKnownReads())
 			without.guesses, err = t.guessJobs(ctx, fx, pollsOf(restart), maxGuesses)
 			tables, tablesErr := tablesOfFiles(ctx, fx)
@@ -292,7 +327,12 @@ func (t *learner) archiveClasses(ctx context.Context) error {
 }
 
 // guessJobs makes up jobs for the tables that the workers poll.
-func (t *learner) guessJobs(ctx context.Context, fx *fixture.Fixture, polls []poll, limit int) (guesses []plan.Job, err error) {
+func (t *learner) guessJobs(
+	ctx context.Context,
+	fx *fixture.Fixture,
+	polls []poll,
+	limit int,
+) (guesses []plan.Job, err error) {
 	for _, each := range polls {
 		sampler, ok := fx.Stores.Get(text(each.store)).(store.Sampler)
 		guess := t.job
@@ -314,7 +354,8 @@ func (t *learner) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
+			return plan.IsChange(op) &&
+				(op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
 		})
 		if worker.Crashed() || worker.Succeeded() && changes {
 			senders = append(senders, worker.Program)
@@ -347,7 +388,10 @@ func (t *learner) findJob(ctx context.Context, without *idle) (*observation, err
 	}
 	for _, guess := range without.guesses {
 		if exits && hasWork {
-			t.remarks.NotTested = append(t.remarks.NotTested, "new rows in table "+guess.Guessed+" (--job 'insert …' adds one)")
+			t.remarks.NotTested = append(
+				t.remarks.NotTested,
+				"new rows in table "+guess.Guessed+" (--job 'insert …' adds one)",
+			)
 			break
 		}
 		if flag := libraryJob(guess.Guessed); flag != "" {
@@ -381,7 +425,10 @@ func (t *learner) findJob(ctx context.Context, without *idle) (*observation, err
 		err = cmp.Or(problem, noRow, err)
 	}
 	if noRow != nil {
-		t.remarks.NotTested = append(t.remarks.NotTested, "new rows in a database without a server (--job 'insert …' adds one)")
+		t.remarks.NotTested = append(
+			t.remarks.NotTested,
+			"new rows in a database without a server (--job 'insert …' adds one)",
+		)
 	}
 	return baseline, err
 }
@@ -395,8 +442,11 @@ func leavesJobs(without idle) error {
 		other := func(e history.Effect) bool { return isUpdate(e) && e.Object == later.Object }
 		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) &&
 			slices.ContainsFunc(without.start.Effects, other) {
-			return project.NeedsInputf("your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
-				"Give a --setup that adds no jobs: lostreply then adds one", later.Object)
+			return project.NeedsInputf(
+				"your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
+					"Give a --setup that adds no jobs: lostreply then adds one",
+				later.Object,
+			)
 		}
 	}
 	return nil
@@ -411,8 +461,11 @@ func (t *learner) askForJob(without idle) error {
 			return project.NeedsInputf("your worker looks for work with %s at %s, but the fake has none. "+
 				"Give an answer with some work:\n  --answer '%[1]s={\"…\": […]}'%[3]s", op.Label(), op.Server, requests)
 		case op.Kind == history.Query && !op.Transactional:
-			return project.NeedsInputf("your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'%s",
-				op.Server, requests)
+			return project.NeedsInputf(
+				"your worker looks for work in %s. Give a command that adds a job:  --job 'COMMAND'%s",
+				op.Server,
+				requests,
+			)
 		}
 	}
 	if len(without.unseen) > 0 && requests == "" {
@@ -487,22 +540,26 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*observation, 
 // jobs, it is enough that it changes a row after a read.
 func (t *learner) worksItself(h history.History) bool {
 	own := h.Of(history.WorkerID{Worker: plan.JobProgram, Incarnation: 1})
-	if t.job.Works || t.options.Scenario != nil || own.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall }) {
+	if t.job.Works || t.options.Scenario != nil ||
+		own.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall }) {
 		return false
 	}
 	return own.Any(plan.IsServiceChange) || t.options.Jobs.Len() > 1 && own.Any(func(write *history.Operation) bool {
-		return plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete") && own.Any(func(read *history.Operation) bool {
-			return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
-		})
+		return plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete") &&
+			own.Any(func(read *history.Operation) bool {
+				return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
+			})
 	})
 }
 
 // checkBaseline rejects a run in which the workers have not done the job.
 func (t *learner) checkBaseline(r *observation, without idle) error {
 	if why := r.Problem; t.job.Guessed != "" && len(r.History.Workers) == 0 {
-		return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
-			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
-			why, t.job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")))}}
+		return ignoredJob{
+			project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
+				"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
+				why, t.job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")))},
+		}
 	}
 	if err := t.checkRun(r); err != nil {
 		return err
@@ -510,13 +567,20 @@ func (t *learner) checkBaseline(r *observation, without idle) error {
 	everyone := func(history.Worker) bool { return true }
 	if ignored := t.system.Loaded().Ignore; len(ignored) > without.ignored {
 		if place := ignored[without.ignored]; place.IsLocal() && t.job.Command != "" && len(without.ports) == 0 {
-			return project.NeedsInputf("the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
-				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
-				place, t.printed(r.History, everyone))
+			return project.NeedsInputf(
+				"the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
+					"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
+				place,
+				t.printed(r.History, everyone),
+			)
 		}
-		if place := ignored[without.ignored]; place.IsLocal() && strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
-			return project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
-				place, strings.Join(without.ports, " and "))
+		if place := ignored[without.ignored]; place.IsLocal() &&
+			strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
+			return project.NeedsInputf(
+				"the job calls %s, but your programs listen on port %s: change the port in --job",
+				place,
+				strings.Join(without.ports, " and "),
+			)
 		}
 		return project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], t.printed(r.History, everyone))
@@ -527,16 +591,20 @@ func (t *learner) checkBaseline(r *observation, without idle) error {
 	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(func(op *history.Operation) bool {
 		return op.To == scenario.MailName && plan.IsServiceChange(op)
 	}) {
-		return project.NeedsInputf("your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
-			"takes any password. If the job lacks an address, give one with --job",
-			t.printed(r.History, everyone))
+		return project.NeedsInputf(
+			"your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
+				"takes any password. If the job lacks an address, give one with --job",
+			t.printed(r.History, everyone),
+		)
 	}
 	if !t.tookJob(r.History, without) {
 		if err := t.checkRequests(r, without); err != nil {
 			return err
 		}
-		return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
-			"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))}}
+		return ignoredJob{
+			project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
+				"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))},
+		}
 	}
 	return nil
 }
@@ -547,10 +615,13 @@ func (t *learner) tookJob(h history.History, without idle) bool {
 	for _, each := range plan.ChangesOf(map[bool]history.History{false: without.start, true: without.restart}[len(t.job.After) > 0], heartbeats) {
 		anyway[each.Shape]++
 	}
-	return slices.ContainsFunc(plan.ChangesOf(plan.AfterPreparation(t.job.UnderTest(h)), heartbeats), func(each plan.Change) bool {
-		anyway[each.Shape]--
-		return anyway[each.Shape] < 0 || !t.job.IsAdded()
-	})
+	return slices.ContainsFunc(
+		plan.ChangesOf(plan.AfterPreparation(t.job.UnderTest(h)), heartbeats),
+		func(each plan.Change) bool {
+			anyway[each.Shape]--
+			return anyway[each.Shape] < 0 || !t.job.IsAdded()
+		},
+	)
 }
 
 // noTable matches the error for a table that does not exist.
@@ -573,8 +644,13 @@ func (t *learner) checkRun(r *observation) error {
 				advice += ", or --setup SERVICE"
 			}
 		}
-		return project.NeedsInputf("%s ended with an error (%s), although there was no fault.%s%s", worker.Worker, worker.Ending,
-			t.printed(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }), advice)
+		return project.NeedsInputf(
+			"%s ended with an error (%s), although there was no fault.%s%s",
+			worker.Worker,
+			worker.Ending,
+			t.printed(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }),
+			advice,
+		)
 	}
 	return nil
 }
@@ -583,7 +659,10 @@ func (t *learner) checkRun(r *observation) error {
 func (t *learner) jobAdvice(h history.History) (advice string) {
 	advice = t.answerAdvice(h)
 	if t.job.Guessed != "" {
-		advice += fmt.Sprintf("\nlostreply has made up the job. Give a real one:\n  --job %s", inDoubleQuotes(t.job.SQL[0]))
+		advice += fmt.Sprintf(
+			"\nlostreply has made up the job. Give a real one:\n  --job %s",
+			inDoubleQuotes(t.job.SQL[0]),
+		)
 	}
 	return advice
 }
@@ -661,12 +740,17 @@ func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idl
 	baseline, compared := e.Baseline, model.Compared()
 	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
 	if len(compared) == 0 && len(e.Known.Declared) > 0 {
-		return project.NeedsInputf("with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
-			"or give another job", t.system.Loaded().File)
+		return project.NeedsInputf(
+			"with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
+				"or give another job",
+			t.system.Loaded().File,
+		)
 	}
 	if len(compared) == 0 {
-		return project.NeedsInputf("two runs of your worker have no result in common, so there is nothing to compare. " +
-			"Give a job that changes something with --job")
+		return project.NeedsInputf(
+			"two runs of your worker have no result in common, so there is nothing to compare. " +
+				"Give a job that changes something with --job",
+		)
 	}
 	for _, place := range sortedKeys(baseline.Incomplete) {
 		unseen := slices.ContainsFunc(points, func(p plan.Point) bool {
@@ -679,19 +763,29 @@ func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idl
 		if unseen {
 			t.doubts = append(t.doubts, "the changes in "+place+": "+baseline.Incomplete[place])
 		} else {
-			t.remarks.NotTested = append(t.remarks.NotTested, "some changes in "+place+" ("+baseline.Incomplete[place]+")")
+			t.remarks.NotTested = append(
+				t.remarks.NotTested,
+				"some changes in "+place+" ("+baseline.Incomplete[place]+")",
+			)
 		}
 	}
 	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
 		call := route.RefusedConnection{Host: place.Host, Port: place.Port}
 		if t.job.IsAdded() && i >= len(t.options.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
-			t.remarks.Notes = append(t.remarks.Notes, "a call to "+place.String()+" was refused. Your worker also makes it without a job")
+			t.remarks.Notes = append(
+				t.remarks.Notes,
+				"a call to "+place.String()+" was refused. Your worker also makes it without a job",
+			)
 		} else {
 			t.remarks.NotTested = append(t.remarks.NotTested, place.String())
 		}
 	}
-	if t.options.Scenario != nil && slices.ContainsFunc(t.options.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
-		t.remarks.NotTested = append(t.remarks.NotTested, "a client that sends its request again (give the request as --job)")
+	if t.options.Scenario != nil &&
+		slices.ContainsFunc(t.options.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
+		t.remarks.NotTested = append(
+			t.remarks.NotTested,
+			"a client that sends its request again (give the request as --job)",
+		)
 	}
 	return nil
 }

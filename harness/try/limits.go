@@ -41,7 +41,12 @@ type meter struct {
 const machine = 720720
 
 func newMeter(parallel int) *meter {
-	return &meter{given: parallel, cores: runtime.GOMAXPROCS(0), free: freeMemory(), turns: semaphore.NewWeighted(machine)}
+	return &meter{
+		given: parallel,
+		cores: runtime.GOMAXPROCS(0),
+		free:  freeMemory(),
+		turns: semaphore.NewWeighted(machine),
+	}
 }
 
 func (m *meter) measured() timeline.Needs {
@@ -100,5 +105,8 @@ func freeMemory() int64 {
 		number, _ := strconv.ParseInt(string(match[1]), 10, 64)
 		return number * unit
 	}
-	return min(numberIn("/proc/meminfo", `MemAvailable: +(\d+) kB`, 1<<10), numberIn("/sys/fs/cgroup/memory.max", `^(\d+)`, 1))
+	return min(
+		numberIn("/proc/meminfo", `MemAvailable: +(\d+) kB`, 1<<10),
+		numberIn("/sys/fs/cgroup/memory.max", `^(\d+)`, 1),
+	)
 }

@@ -28,7 +28,10 @@ func (t *runner) watchLanguages(fx *fixture.Fixture) {
 			return
 		}
 		for _, w := range fx.Workers() {
-			if _, isKnown := t.preloaded.Load(w.Program); !isKnown && slices.ContainsFunc(w.Executables(), source.Supports) {
+			if _, isKnown := t.preloaded.Load(
+				w.Program,
+			); !isKnown &&
+				slices.ContainsFunc(w.Executables(), source.Supports) {
 				t.preloaded.Store(w.Program, true)
 			}
 		}
@@ -92,7 +95,13 @@ const locatedPrefix = "lines-"
 
 // locatedRun returns the located run with a key, and makes it unless it is saved. It ends at the first request after some
 // virtual time. If it fails, it only has fewer lines. It has none if it misses a breakpoint that it must reach.
-func (t *runner) locatedRun(ctx context.Context, key string, until time.Duration, mustHold bool, write func(*plan.Script)) (run source.Run) {
+func (t *runner) locatedRun(
+	ctx context.Context,
+	key string,
+	until time.Duration,
+	mustHold bool,
+	write func(*plan.Script),
+) (run source.Run) {
 	name := locatedPrefix + project.Checksum(fmt.Sprint("lines until ", until, " of ", key))
 	mutex, _ := t.locating.LoadOrStore(t.saved.path+name, &sync.Mutex{})
 	mutex.(*sync.Mutex).Lock()

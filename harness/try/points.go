@@ -84,7 +84,8 @@ func (t *runner) touchedPoints(ctx context.Context, pl *plan.Plan) (ids []int) {
 	last := map[history.WorkerID][]string{}
 	for _, op := range pl.Operations() {
 		stack := located.StackOf(op)
-		if len(stack) == 0 && (op.Has(history.CommitName) || !source.CanLocate(op)) { // a library sends it, on behalf of the point before
+		if len(stack) == 0 &&
+			(op.Has(history.CommitName) || !source.CanLocate(op)) { // a library sends it, on behalf of the point before
 			stack = last[op.WorkerID]
 		}
 		if last[op.WorkerID] = stack; t.git.Touch(stack) && (len(stack) > 0 || source.CanLocate(op)) {
@@ -107,8 +108,16 @@ func (j *trial) doubtAboutChanges(enough time.Duration) []string {
 	if len(left) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). Give it --time %s",
-		j.job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), yaml.DurationText(enough))}
+	return []string{
+		fmt.Sprintf(
+			"%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). Give it --time %s",
+			j.job.Prefix(", "),
+			left[0].Where(),
+			tell.Faults(len(left)),
+			countKinds(left),
+			yaml.DurationText(enough),
+		),
+	}
 }
 
 // savePoints writes the job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try
@@ -119,7 +128,10 @@ func (j *trial) savePoints() error {
 	_, isSaved := outlines[j.job.Name]
 	isUntested := slices.ContainsFunc(j.plan.Applicable(), func(p plan.Planned) bool {
 		return slices.Contains(j.changes.Unsaved, p.ID) &&
-			!slices.ContainsFunc(j.verdict.Outcomes(), func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID })
+			!slices.ContainsFunc(
+				j.verdict.Outcomes(),
+				func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID },
+			)
 	})
 	if j.isRepeat || j.options.Shards > 0 || isSaved && len(j.changes.Unsaved) == 0 || isUntested ||
 		len(j.changes.Unsaved) > 0 && (len(j.leftAtChanges()) > 0 || len(j.verdict.Wishes()) > 0) {

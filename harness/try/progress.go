@@ -17,7 +17,9 @@ const costOfWeeks = 6
 func (q *queue) tellProgress(ctx context.Context) {
 	done, planned, further := 0, 0, 0
 	for _, j := range slices.DeleteFunc(slices.Clone(q.trials), func(j *trial) bool { return j.stage != complete }) {
-		planned += len(slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool { return f.Kind == "" }))
+		planned += len(
+			slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool { return f.Kind == "" }),
+		)
 		for _, o := range j.verdict.Outcomes() {
 			if o.Counts() && o.Doubt == "" {
 				done++
@@ -49,7 +51,9 @@ func (q *queue) tellNews(j *trial) {
 	}
 	for _, o := range v.Outcomes() {
 		if o.Counts() && o.Doubt != "" && isNew(o.Doubt) {
-			j.options.Say(system.Conceal(fmt.Sprintf("no verdict for %s (%s): %s", o.Fault.Title, o.Fault.Kind, o.Doubt)))
+			j.options.Say(
+				system.Conceal(fmt.Sprintf("no verdict for %s (%s): %s", o.Fault.Title, o.Fault.Kind, o.Doubt)),
+			)
 		}
 	}
 	wishes := v.Wishes()

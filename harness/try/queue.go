@@ -187,7 +187,12 @@ func (q *queue) advance(ctx context.Context) {
 	}
 	q.tellProgress(ctx)
 	slices.SortStableFunc(waiting, func(a, b wish) int {
-		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(b.isUrgent(), a.isUrgent()), int(a.tier-b.tier), a.place-b.place)
+		return cmp.Or(
+			plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()),
+			plan.CompareBools(b.isUrgent(), a.isUrgent()),
+			int(a.tier-b.tier),
+			a.place-b.place,
+		)
 	})
 	hasFaults, isHeldUp := slices.ContainsFunc(waiting, wish.IsFirstRun), false
 	// One run more than can be made at once is ready to begin while the last one is judged.
@@ -221,7 +226,10 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	}
 	if w.TakesWeeks() && q.options.Time > 0 {
 		if q.weeks == nil {
-			q.weeks, q.endWeeks = realtime.WithDeadline(ctx, max(0, q.options.Time-realtime.Since(q.options.began()))+timeForWeeks)
+			q.weeks, q.endWeeks = realtime.WithDeadline(
+				ctx,
+				max(0, q.options.Time-realtime.Since(q.options.began()))+timeForWeeks,
+			)
 		}
 		ctx = q.weeks
 	}
@@ -251,7 +259,8 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 func (q *queue) batchesFor(j *trial, waiting []wish) int {
 	jobs, ofOthers := 0, 0
 	for _, each := range q.trials {
-		if each == j || slices.ContainsFunc(waiting, func(w wish) bool { return w.of == each && each.batches.takes(w.Wish) }) {
+		if each == j ||
+			slices.ContainsFunc(waiting, func(w wish) bool { return w.of == each && each.batches.takes(w.Wish) }) {
 			jobs++
 		}
 		if each != j {

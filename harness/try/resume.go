@@ -34,7 +34,16 @@ type stamp struct {
 
 // commandsOf returns stamp.Commands. All runs of a try must have the same date, or the judge would take that for a difference.
 func commandsOf(o Options, today time.Time) string {
-	return project.Checksum(fmt.Sprint(yaml.Print(yaml.Encode(o.Given)), o.Programs, o.Setup, o.Selected, o.skips(plan.Stripe), today.UTC().Format(time.DateOnly)))
+	return project.Checksum(
+		fmt.Sprint(
+			yaml.Print(yaml.Encode(o.Given)),
+			o.Programs,
+			o.Setup,
+			o.Selected,
+			o.skips(plan.Stripe),
+			today.UTC().Format(time.DateOnly),
+		),
+	)
 }
 
 // systemIn returns the system.yaml that a try has written into a folder, and stamp.System. It returns nil if there is none.
@@ -68,7 +77,10 @@ func MarkShown(ctx context.Context, shared *prepare.Shared, tests []*scenario.Sc
 
 func justShown(ctx context.Context, shared *prepare.Shared, system *scenario.System) (names []string) {
 	last, err := LastIn(system.Folder)
-	if _, now := systemIn(system.Folder); err != nil || now != last.stamp().System || realtime.Since(last.stamp().Ended) > justNow ||
+	if _, now := systemIn(
+		system.Folder,
+	); err != nil || now != last.stamp().System ||
+		realtime.Since(last.stamp().Ended) > justNow ||
 		!shared.Holds(ctx, last.stamp().Project, system) {
 		return nil
 	}
@@ -106,7 +118,10 @@ func (s *session) resume(last *Last) (learning, error) {
 		jobs[i].lessons.Doubts, jobs[i].isLearning = last.saved[i].index.Doubts, true
 		for key, run := range kept[i].Runs {
 			if strings.HasPrefix(key, verdict.ExperimentPrefix) && !run.IsWarm() && run.Complete && run.Problem == "" {
-				_, _ = jobs[i].saved.remember(key, func() (verdict.Observation, error) { return run, nil }) // saved.close has the error
+				_, _ = jobs[i].saved.remember(
+					key,
+					func() (verdict.Observation, error) { return run, nil },
+				) // saved.close has the error
 			}
 		}
 	}
@@ -124,7 +139,9 @@ func (s *session) resume(last *Last) (learning, error) {
 				return err
 			}
 			if len(part) > 0 && part[0].runner == jobs[0].runner {
-				s.options.Say("the other runs without a fault come from the last try, as the project has not changed (--fresh makes them again)")
+				s.options.Say(
+					"the other runs without a fault come from the last try, as the project has not changed (--fresh makes them again)",
+				)
 				publish(handedOver(jobs[:own]))
 			} else if len(part) > 0 {
 				publish(handedOver(jobs))
@@ -144,7 +161,10 @@ func (t *learnt) checkBaseline(ctx context.Context) error {
 	e.Known = t.system.Knowledge(e.Baseline)
 	old := plan.New(t.job, t.system.Loaded, e)
 	e.Baseline = again
-	if !slices.Equal(slices.Sorted(slices.Values(old.Outline())), slices.Sorted(slices.Values(plan.New(t.job, t.system.Loaded, e).Outline()))) {
+	if !slices.Equal(
+		slices.Sorted(slices.Values(old.Outline())),
+		slices.Sorted(slices.Values(plan.New(t.job, t.system.Loaded, e).Outline())),
+	) {
 		return errDiffers
 	}
 	t.say("it %s", describeWork(old.Points))
@@ -160,7 +180,8 @@ func (t *runner) repeatBaseline(ctx context.Context, e judge.Experiments) (histo
 		return history.History{}, err
 	}
 	e.Known = t.system.Knowledge(e.Baseline)
-	if err != nil || r.Problem != "" || t.isLearning && !t.job.IsStripes() && t.system.Loaded() != before || !judge.Learn(e).EndsLikeBaseline(r.History, false) {
+	if err != nil || r.Problem != "" || t.isLearning && !t.job.IsStripes() && t.system.Loaded() != before ||
+		!judge.Learn(e).EndsLikeBaseline(r.History, false) {
 		return history.History{}, errDiffers
 	}
 	return r.History, nil
@@ -172,7 +193,9 @@ func (t learnt) guardNewRuns(ctx context.Context) {
 	t.mayRun = sync.OnceValue(func() error {
 		_, err := t.repeatBaseline(ctx, t.lessons.Experiments)
 		if errors.Is(err, errDiffers) {
-			return project.NeedsInputf("the verdict needs more runs, but the job no longer ends as in the last try: run `try` again. Your answers are saved")
+			return project.NeedsInputf(
+				"the verdict needs more runs, but the job no longer ends as in the last try: run `try` again. Your answers are saved",
+			)
 		}
 		return err
 	})
@@ -187,7 +210,10 @@ func (t *runner) checkTwoJobs(ctx context.Context, e judge.Experiments) error {
 	if err != nil && !errors.As(err, new(project.NeedsInput)) {
 		return err
 	}
-	if e.Known = t.system.Knowledge(e.Baseline); err != nil || r.Problem != "" || !judge.Learn(e).EndsLikeBaseline(r.History, true) {
+	if e.Known = t.system.Knowledge(
+		e.Baseline,
+	); err != nil || r.Problem != "" ||
+		!judge.Learn(e).EndsLikeBaseline(r.History, true) {
 		return errDiffers
 	}
 	return nil

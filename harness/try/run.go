@@ -127,7 +127,10 @@ func (t *runner) run(
 		}
 		hasRepeated = hasRepeated || inDoubt
 	}
-	return nil, project.NeedsInputf("your worker makes more than %d different calls, which is too many for `try`", maxNewCalls)
+	return nil, project.NeedsInputf(
+		"your worker makes more than %d different calls, which is too many for `try`",
+		maxNewCalls,
+	)
 }
 
 // runValue is run for a scenario that is in no file. The function change may be nil.
@@ -157,7 +160,9 @@ func (t *runner) runOnce(ctx context.Context, s *scenario.Scenario) *observation
 
 // observe watches how execute runs a scenario.
 func (t *runner) observe(
-	ctx context.Context, s *scenario.Scenario, execute func(context.Context, *scenario.Scenario, harness.Hooks) report.Result,
+	ctx context.Context,
+	s *scenario.Scenario,
+	execute func(context.Context, *scenario.Scenario, harness.Hooks) report.Result,
 ) *observation {
 	r := &observation{}
 	ctx, stop := context.WithCancelCause(ctx)
@@ -193,14 +198,20 @@ func (t *runner) observe(
 			if t.isLearning {
 				t.meter.note(fx.Time.Needs())
 			}
-			r.TimedOut = slices.ContainsFunc(fixture.Waits(fx), func(wait time.Duration) bool { return wait < longerThanTimeouts })
+			r.TimedOut = slices.ContainsFunc(
+				fixture.Waits(fx),
+				func(wait time.Duration) bool { return wait < longerThanTimeouts },
+			)
 			if t.isLearning {
 				r.took, r.neverCalled = realtime.Since(began), fx.NeverCalled()
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err
 		}})
-	if at := slices.IndexFunc(result.Entries, func(e report.Entry) bool { return e.Text == errDecided.Error() }); at >= 0 {
+	if at := slices.IndexFunc(
+		result.Entries,
+		func(e report.Entry) bool { return e.Text == errDecided.Error() },
+	); at >= 0 {
 		result.Entries, r.Complete = slices.Delete(result.Entries, at, at+1), true
 	}
 	r.History = result.History.WithKnownReads().Edit(func(op *history.Operation) {
@@ -220,7 +231,10 @@ func (t *runner) observe(
 			r.WasHeld, r.Held = true, result.History.Events()[entry.Event-1].ID
 		}
 	}
-	r.FailsACheck = slices.ContainsFunc(result.Lines(), func(line check.Line) bool { return line.Verdict == check.Fail })
+	r.FailsACheck = slices.ContainsFunc(
+		result.Lines(),
+		func(line check.Line) bool { return line.Verdict == check.Fail },
+	)
 	return r
 }
 
@@ -249,13 +263,19 @@ func (r *observation) problem(result report.Result) string {
 func (t *runner) guessesIn(h, baseline history.History) (guesses []verdict.Guess) {
 	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
 	for _, read := range h.Operations {
-		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName || t.options.Scenario != nil ||
-			read.Call.Recalled || t.system.AnswerTo(read.Command) != "" {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || read.To == scenario.MailName ||
+			t.options.Scenario != nil ||
+			read.Call.Recalled ||
+			t.system.AnswerTo(read.Command) != "" {
 			continue
 		}
-		guess := verdict.Guess{Server: read.Server, Label: t.system.Label(read), IsNew: !baseline.Any(func(op *history.Operation) bool {
-			return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
-		})}
+		guess := verdict.Guess{
+			Server: read.Server,
+			Label:  t.system.Label(read),
+			IsNew: !baseline.Any(func(op *history.Operation) bool {
+				return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
+			}),
+		}
 		for _, call := range calls {
 			if call.Call != nil && call.To == read.To && project.IsAbout(read, call) {
 				guess.About = append(guess.About, call.Names...)

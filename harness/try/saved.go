@@ -84,7 +84,23 @@ type savedJob struct {
 }
 
 func savedJobOf(j plan.Job) savedJob {
-	s := savedJob{j.Name, j.Noun, j.Database, j.Guessed, j.SQL[:], j.Senders, j.Servers, j.Requests, j.Once, j.Works, j.IsSlow, nil, j.Acts, j.Meets, j.IsInChain}
+	s := savedJob{
+		j.Name,
+		j.Noun,
+		j.Database,
+		j.Guessed,
+		j.SQL[:],
+		j.Senders,
+		j.Servers,
+		j.Requests,
+		j.Once,
+		j.Works,
+		j.IsSlow,
+		nil,
+		j.Acts,
+		j.Meets,
+		j.IsInChain,
+	}
 	for _, before := range j.After {
 		s.After = append(s.After, savedJobOf(before))
 	}
@@ -201,7 +217,9 @@ func (s *saved) note(j *trial) (err error) {
 		}
 		index.Sent = [2]map[int]*history.Sent{sentOf(e.Baseline), sentOf(e.Later)}
 	}
-	index.Facts, index.Failed, index.Accepted, index.Untried = j.facts, nil, j.verdict.Accepted(), len(j.plan.Applicable())
+	index.Facts, index.Failed, index.Accepted, index.Untried = j.facts, nil, j.verdict.Accepted(), len(
+		j.plan.Applicable(),
+	)
 	index.Facts.Runs = nil
 	for _, o := range j.verdict.Outcomes() {
 		if len(o.Proven()) > 0 {
@@ -240,8 +258,14 @@ func LastIn(folder string) (*Last, error) {
 		if err == nil {
 			err = s.read(indexFile, &s.index)
 		}
-		if _, statErr := os.Stat(filepath.Join(folder, scenario.SystemFile)); errors.Is(err, fs.ErrNotExist) || statErr != nil {
-			return nil, project.NeedsInputf("this machine has no finished try for %s: run `try` first, or name its folder with --out", folder)
+		if _, statErr := os.Stat(
+			filepath.Join(folder, scenario.SystemFile),
+		); errors.Is(err, fs.ErrNotExist) ||
+			statErr != nil {
+			return nil, project.NeedsInputf(
+				"this machine has no finished try for %s: run `try` first, or name its folder with --out",
+				folder,
+			)
 		} else if err != nil {
 			return nil, project.NeedsInputf("the last try for %s can't be read (%v): run `try` again", folder, err)
 		}
@@ -287,8 +311,11 @@ func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 		}
 	}
 	if len(names) == 0 {
-		return nil, project.NeedsInputf("%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. For a finding, use the command `accept`", name,
-			filepath.Join(l.Options.Folder, scenario.SystemFile))
+		return nil, project.NeedsInputf(
+			"%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. For a finding, use the command `accept`",
+			name,
+			filepath.Join(l.Options.Folder, scenario.SystemFile),
+		)
 	}
 	return nil, project.NeedsInputf("%s", yaml.Unknown("question", name, names))
 }
@@ -374,7 +401,10 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 		}
 		job := plan.Job{Name: s.index.Job.Name}
 		system.Publish(facts.Experiments.Baseline)
-		facts.Known, facts.Conceal, result.Untried = knownIn(system, job), system.Conceal, result.Untried+s.index.Untried
+		facts.Known, facts.Conceal, result.Untried = knownIn(
+			system,
+			job,
+		), system.Conceal, result.Untried+s.index.Untried
 		v := verdict.Decide(facts, nil)
 		for name, known := range v.Accepting(func(name string) bool {
 			existing = append(existing, name)
@@ -393,7 +423,10 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 				entry.After.Set(trigger, summaries)
 				result.Covers[name] = append(result.Covers[name], "after "+trigger+": "+strings.Join(summaries, "; "))
 			}
-			if entries[name] = entry; slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return f.Name == name }) {
+			if entries[name] = entry; slices.ContainsFunc(
+				v.Findings(),
+				func(f verdict.Finding) bool { return f.Name == name },
+			) {
 				result.Findings = append(result.Findings, name)
 			} else {
 				result.Questions = append(result.Questions, name)
@@ -402,7 +435,10 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 	}
 	for _, name := range names {
 		if _, isKnown := system.Loaded().Accept.Get(name); !isKnown && entries[name].Reason == "" {
-			return Acceptance{}, project.NeedsInputf("%s", yaml.Unknown("finding", name, slices.Compact(slices.Sorted(slices.Values(existing)))))
+			return Acceptance{}, project.NeedsInputf(
+				"%s",
+				yaml.Unknown("finding", name, slices.Compact(slices.Sorted(slices.Values(existing)))),
+			)
 		}
 	}
 	slices.Sort(result.Findings)
@@ -451,7 +487,10 @@ func (l *Last) jobs(like runner) (jobs []learnt, err error) {
 		t.arrange(index.Job.Servers)
 		t.system.Publish(index.Facts.Experiments.Baseline)
 		learned := lessons{
-			Experiments: index.Facts.Experiments, Remarks: index.Remarks, Doubts: index.Facts.Doubts, FirstRun: index.FirstRun,
+			Experiments: index.Facts.Experiments,
+			Remarks:     index.Remarks,
+			Doubts:      index.Facts.Doubts,
+			FirstRun:    index.FirstRun,
 		}
 		jobs = append(jobs, learnt{t, learned, complete})
 	}

@@ -22,12 +22,20 @@ import (
 // acknowledged although its handler has failed. Each fault would be compared with that failure.
 func (t *learner) checkRequests(baseline *observation, without idle) error {
 	h := baseline.History
-	sendings := slices.DeleteFunc(h.Sendings(func(history.WorkerID) bool { return true }), func(s history.Sending) bool {
-		return s[0].Sending == 0
-	})
+	sendings := slices.DeleteFunc(
+		h.Sendings(func(history.WorkerID) bool { return true }),
+		func(s history.Sending) bool {
+			return s[0].Sending == 0
+		},
+	)
 	isWorker := func(w history.Worker) bool { return !slices.Contains(t.job.Senders, w.Program) }
 	fails := func(format string, arguments ...any) error {
-		return project.NeedsInputf("%s%s%s", fmt.Sprintf(format, arguments...), t.printed(h, isWorker), t.answerAdvice(h))
+		return project.NeedsInputf(
+			"%s%s%s",
+			fmt.Sprintf(format, arguments...),
+			t.printed(h, isWorker),
+			t.answerAdvice(h),
+		)
 	}
 	succeeded := false
 	for _, s := range sendings {
@@ -44,12 +52,22 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 		first := sendings[0][len(sendings[0])-1]
 		reply, _ := first.Reply.Content()
 		_, body, _ := strings.Cut(strings.ReplaceAll(reply, "\r", ""), "\n\n")
-		return fails("no request of the job succeeds, although there was no fault: %s gets %s %s", first.Label(), first.StatusText(),
-			history.Truncate(strings.Join(strings.Fields(body), " "), history.MaxErrorLine))
+		return fails(
+			"no request of the job succeeds, although there was no fault: %s gets %s %s",
+			first.Label(),
+			first.StatusText(),
+			history.Truncate(strings.Join(strings.Fields(body), " "), history.MaxErrorLine),
+		)
 	}
 	if t.hasFailedJob(h) {
-		return project.NeedsInputf("the job's command fails, although there was no fault.%s%s",
-			t.printed(h, func(w history.Worker) bool { return t.isJob(w) || len(w.ErrorLines()) > 0 }), t.answerAdvice(h))
+		return project.NeedsInputf(
+			"the job's command fails, although there was no fault.%s%s",
+			t.printed(
+				h,
+				func(w history.Worker) bool { return t.isJob(w) || len(w.ErrorLines()) > 0 },
+			),
+			t.answerAdvice(h),
+		)
 	}
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(w.ErrorLines(), func(line string) bool { return !without.logs(line) })
@@ -61,7 +79,10 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 			cause, _ := plan.CauseOf(each.Operation, requests)
 			return cause == r
 		}) {
-			return fails("the webhook %s is acknowledged, but changes nothing, and your program logs an error.", r.Label())
+			return fails(
+				"the webhook %s is acknowledged, but changes nothing, and your program logs an error.",
+				r.Label(),
+			)
 		}
 	}
 	return nil
@@ -75,41 +96,69 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 	switch {
 	case len(failed) == 0:
 	case failed[0].To == "":
-		return project.NeedsInputf("%s can't deliver its webhooks: none of your programs listens at the address of %s. Change the port in --webhook",
-			failed[0].Worker, failed[0].Object)
+		return project.NeedsInputf(
+			"%s can't deliver its webhooks: none of your programs listens at the address of %s. Change the port in --webhook",
+			failed[0].Worker,
+			failed[0].Object,
+		)
 	case len(failed) == len(deliveries) && !sendsItsOwn:
-		return project.NeedsInputf("no webhook of %s succeeds, although there was no fault: %s gets %d.%s\nCheck the path in --webhook. "+
-			"Each event is signed with the variable that begins with whsec_, in the environment or in .env. If your program has its secret "+
-			"elsewhere, put it into any variable too", failed[0].Worker, failed[0].Label(), failed[0].Status, printed())
+		return project.NeedsInputf(
+			"no webhook of %s succeeds, although there was no fault: %s gets %d.%s\nCheck the path in --webhook. "+
+				"Each event is signed with the variable that begins with whsec_, in the environment or in .env. If your program has its secret "+
+				"elsewhere, put it into any variable too",
+			failed[0].Worker,
+			failed[0].Label(),
+			failed[0].Status,
+			printed(),
+		)
 	}
 	for _, op := range failed {
 		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
 			return project.NeedsInputf("your program fails at each delivery of %s, although there was no fault.%s\n"+
 				"If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type, printed())
 		}
-		if line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status); !slices.Contains(t.remarks.NotTested, line) {
+		if line := fmt.Sprintf(
+			"the webhook %s, which gets %d even without a fault",
+			op.Webhook.Type,
+			op.Status,
+		); !slices.Contains(
+			t.remarks.NotTested,
+			line,
+		) {
 			t.remarks.NotTested = append(t.remarks.NotTested, line)
 		}
 	}
 	if purchase != nil && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
 		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[op.Shape()]
 	}) {
-		return project.NeedsInputf("the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
-			"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does", printed())
+		return project.NeedsInputf(
+			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
+				"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does",
+			printed(),
+		)
 	}
 	if purchase != nil && purchase.Observed && purchase.Call.Status == http.StatusSeeOther {
-		t.remarks.NotTested = append(t.remarks.NotTested, "your success page (let the job open the session's url with curl -L)")
+		t.remarks.NotTested = append(
+			t.remarks.NotTested,
+			"your success page (let the job open the session's url with curl -L)",
+		)
 	}
 	for _, op := range h.Where(plan.IsServiceChange).Operations {
 		switch isOffer := project.IsOffer(op); {
 		case sendsItsOwn || !isOffer && !project.TakesMoney(op) && op.Call.Subscription == nil:
 			continue
 		case len(deliveries) == 0 && len(t.system.Loaded().Webhooks) == 0:
-			t.remarks.NotTested = append(t.remarks.NotTested, op.Server+"'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
+			t.remarks.NotTested = append(
+				t.remarks.NotTested,
+				op.Server+"'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)",
+			)
 		case isOffer && !h.Any(func(other *history.Operation) bool {
 			return other.To == op.To && other.Call != nil && other.Call.Does != ""
 		}):
-			t.remarks.NotTested = append(t.remarks.NotTested, "the buyer's payment (let the job open the payment page, or end with the reply that names it)")
+			t.remarks.NotTested = append(
+				t.remarks.NotTested,
+				"the buyer's payment (let the job open the payment page, or end with the reply that names it)",
+			)
 		}
 		break
 	}
@@ -155,8 +204,12 @@ func (t *learner) answerAdvice(h history.History) string {
 			continue
 		}
 		if t.system.MakesUp(op) || op.Call.Kind == history.ReadCall && op.Access == history.Reads {
-			return fmt.Sprintf("\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
-				"  --answer '%s={\"…\": …}'", op.Server, t.system.Label(op))
+			return fmt.Sprintf(
+				"\nIts last call went to a fake of %s. Does it need other fields in the reply? Give them:\n"+
+					"  --answer '%s={\"…\": …}'",
+				op.Server,
+				t.system.Label(op),
+			)
 		}
 	}
 	return ""
@@ -179,7 +232,11 @@ func (t *learner) printed(h history.History, wanted func(history.Worker) bool) s
 	}
 	place, err := savedAt(t.options.Folder, 0)
 	file := filepath.Join(place.path, "output.txt")
-	err = cmp.Or(err, os.MkdirAll(place.path, 0o700), os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600))
+	err = cmp.Or(
+		err,
+		os.MkdirAll(place.path, 0o700),
+		os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600),
+	)
 	return shown.String() + "\nThe whole output: " + cmp.Or(errorText(err), file)
 }
 

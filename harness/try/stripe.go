@@ -42,7 +42,10 @@ func (s *session) learnStripesJobs(ctx context.Context, jobs []learnt, publish f
 		group, during := errgroup.WithContext(ctx)
 		var added []*learnt
 		for at, t := range learners {
-			if before := slices.IndexFunc(followers, func(j plan.Job) bool { return j.Name == t.job.Predecessor() }); before >= 0 {
+			if before := slices.IndexFunc(
+				followers,
+				func(j plan.Job) bool { return j.Name == t.job.Predecessor() },
+			); before >= 0 {
 				t.before = baselines[before].History
 			}
 			next := &learnt{t.runner, lessons{Experiments: t.experimentsOf(job.lessons.idle, baselines[at])}, complete}
@@ -74,7 +77,10 @@ func (s *session) learnStripesJobs(ctx context.Context, jobs []learnt, publish f
 }
 
 // runFollowers runs each of Stripe's jobs without a fault.
-func (job learnt) runFollowers(ctx context.Context, followers []plan.Job) (learners []*learner, baselines []*observation, _ error) {
+func (job learnt) runFollowers(
+	ctx context.Context,
+	followers []plan.Job,
+) (learners []*learner, baselines []*observation, _ error) {
 	baselines = make([]*observation, len(followers))
 	group, during := errgroup.WithContext(ctx)
 	group.SetLimit(job.meter.parallel())
@@ -84,7 +90,14 @@ func (job learnt) runFollowers(ctx context.Context, followers []plan.Job) (learn
 		learners = append(learners, t)
 		job.options.Stage("running Stripe's own jobs without a fault")
 		group.Go(func() (err error) {
-			if baselines[i], err = t.runValue(during, func(s *plan.Script) { s.Open(1) }, nil); errors.As(err, new(project.NeedsInput)) {
+			if baselines[i], err = t.runValue(
+				during,
+				func(s *plan.Script) { s.Open(1) },
+				nil,
+			); errors.As(
+				err,
+				new(project.NeedsInput),
+			) {
 				baselines[i], err = &observation{}, nil
 				baselines[i].Problem = "it leads to a call that can have no fake"
 			}
@@ -99,16 +112,23 @@ func (job learnt) runFollowers(ctx context.Context, followers []plan.Job) (learn
 func (t *learner) rejectsFollower(r *observation, user *lessons) bool {
 	h := r.History
 	why, _, _ := strings.Cut(r.Problem, "\n")
-	if len(h.Steps) > 0 && h.Steps[len(h.Steps)-1].Kind == history.StripeStep && r.Problem != "" { // as when the job has cancelled, or refunded
+	if len(h.Steps) > 0 && h.Steps[len(h.Steps)-1].Kind == history.StripeStep &&
+		r.Problem != "" { // as when the job has cancelled, or refunded
 		user.Remarks.NotTested = append(user.Remarks.NotTested, t.job.Name+" ("+why+")")
 		return true
 	}
 	for _, op := range undelivered(h) {
 		if why == "" && (op.Status == 0 || op.Status >= http.StatusInternalServerError) {
-			why = fmt.Sprintf("your program fails at each delivery of %s, although there was no fault. If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type)
+			why = fmt.Sprintf(
+				"your program fails at each delivery of %s, although there was no fault. If the event lacks a field, see docs/STRIPE.md",
+				op.Webhook.Type,
+			)
 			t.say("%s%s", why, t.printed(h, func(w history.Worker) bool { return len(w.ErrorLines()) > 0 }))
 		} else if why == "" {
-			user.Remarks.NotTested = append(user.Remarks.NotTested, fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status))
+			user.Remarks.NotTested = append(
+				user.Remarks.NotTested,
+				fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status),
+			)
 		}
 	}
 	if why != "" {

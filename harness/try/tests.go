@@ -152,7 +152,10 @@ func (t *trial) saveTests() (files []string, err error) {
 		}
 		if test, isShown := verdict.TestOfAccepted(t.facts, v, old.Finding.Name, at.Event.Value); isShown {
 			isNew, err := t.system.Folder.Rewrite(old.ID.Value, func() (string, error) {
-				return saveFinding(verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}}, old.ID.Value)
+				return saveFinding(
+					verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}},
+					old.ID.Value,
+				)
 			})
 			if err != nil {
 				return nil, err
@@ -190,7 +193,8 @@ func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
 // harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.
 func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
 	for _, o := range v.Outcomes() {
-		isLike := o.Fault.Key == fault.Key || fault.Kind == plan.Killed && o.Fault.Kind == plan.Killed && o.Fault.Operation <= fault.Operation
+		isLike := o.Fault.Key == fault.Key ||
+			fault.Kind == plan.Killed && o.Fault.Kind == plan.Killed && o.Fault.Operation <= fault.Operation
 		for _, d := range o.Harms {
 			if isLike && (d.Rule == "" || d.Rule == core.Accepted) {
 				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))
@@ -214,7 +218,9 @@ func checksOf(all []judge.Expectation) (checks []scenario.Step) {
 			check.Count.Max = &check.Count.Min
 		}
 		if each.Summed != "" {
-			check.Title, check.Sum, check.Count, check.Column = "sum of "+each.Summed+" in "+each.Group, each.Summed, nil, &[]yaml.Value{{Data: each.Sum}}
+			check.Title, check.Sum, check.Count, check.Column = "sum of "+each.Summed+" in "+each.Group, each.Summed, nil, &[]yaml.Value{
+				{Data: each.Sum},
+			}
 		}
 		for _, name := range sortedKeys(each.With) {
 			check.With.Set(name, each.With[name])
@@ -236,7 +242,10 @@ func journalCheck(call, counted string, count int) scenario.Step {
 func endingCheck(baseline history.History, worker string) scenario.Step {
 	check := &step.Check{Title: worker + " runs until the test ends it"}
 	check.Worker, check.Ended = scenario.Names{text(worker)}, &scenario.Ended{Signal: "KILL"}
-	if slices.ContainsFunc(baseline.Workers, func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() }) {
+	if slices.ContainsFunc(
+		baseline.Workers,
+		func(w history.Worker) bool { return w.Worker == worker && w.Succeeded() },
+	) {
 		check.Title, check.Ended = "", &scenario.Ended{Exit: new(0)}
 	}
 	return scenario.Step{Kind: "check", Action: check}

@@ -112,15 +112,27 @@ func run(ctx context.Context, shared *prepare.Shared, options Options, last *Las
 		return tell.Report{}, err
 	}
 	s := newSession(ctx, shared, system, options)
-	s.last, s.stamp = last, stamp{Project: shared.StampOf(ctx, system.Loaded()), Commands: commandsOf(options, realtime.Now())}
+	s.last, s.stamp = last, stamp{
+		Project:  shared.StampOf(ctx, system.Loaded()),
+		Commands: commandsOf(options, realtime.Now()),
+	}
 	if s.git, err = folder.ChangesSince(ctx, options.Base); err != nil {
 		return tell.Report{}, err
 	}
 	if count := len(s.git.Files); count > 0 && s.hasTriedBefore() {
-		options.Say(fmt.Sprintf("git shows a change in %d %s since %s", count, map[bool]string{true: "file", false: "files"}[count == 1], s.git.Base))
+		options.Say(
+			fmt.Sprintf(
+				"git shows a change in %d %s since %s",
+				count,
+				map[bool]string{true: "file", false: "files"}[count == 1],
+				s.git.Base,
+			),
+		)
 	}
-	if !options.Fresh && earlier != nil && options.Scenario == nil && last != nil && last.stamp().System == earlierSum &&
-		last.stamp().Commands == s.stamp.Commands && shared.Holds(ctx, last.stamp().Project, system.Loaded()) {
+	if !options.Fresh && earlier != nil && options.Scenario == nil && last != nil &&
+		last.stamp().System == earlierSum &&
+		last.stamp().Commands == s.stamp.Commands &&
+		shared.Holds(ctx, last.stamp().Project, system.Loaded()) {
 		if err := system.Resume(earlier, last.saved[0].index.Answered); err != nil {
 			return tell.Report{}, err
 		}
@@ -207,7 +219,13 @@ func handedOver(jobs []learnt) (copies []learnt) {
 		job.runner = new(*job.runner)
 		job.isLearning = false
 		remarks := &job.lessons.Remarks
-		remarks.Notes, remarks.NotTested, job.lessons.Doubts = slices.Clip(remarks.Notes), slices.Clip(remarks.NotTested), slices.Clip(job.lessons.Doubts)
+		remarks.Notes, remarks.NotTested, job.lessons.Doubts = slices.Clip(
+			remarks.Notes,
+		), slices.Clip(
+			remarks.NotTested,
+		), slices.Clip(
+			job.lessons.Doubts,
+		)
 		copies = append(copies, job)
 	}
 	return copies
@@ -376,7 +394,10 @@ func (s *session) report(q *queue) (tell.Report, error) {
 		_, s.stamp.System = systemIn(s.options.Folder)
 		index.Stamp = s.stamp
 		index.Stamp.Ended = realtime.Now()
-		index.Answered = slices.DeleteFunc(sortedKeys(s.options.Answers), func(key string) bool { return !s.system.HasUsed(key) })
+		index.Answered = slices.DeleteFunc(
+			sortedKeys(s.options.Answers),
+			func(key string) bool { return !s.system.HasUsed(key) },
+		)
 	}
 	for _, each := range trials {
 		err = errors.Join(err, each.saved.close())
@@ -421,8 +442,11 @@ func checkUse(jobs []*trial, parts []tell.Part) error {
 	}
 	for _, name := range sortedKeys(options.Answers) {
 		if !jobs[0].isRepeat && isDone && !system.HasUsed(name) {
-			index.Unused = append(index.Unused, "--answer '"+name+"': no run has made this call. Write its method and its path "+
-				"without the host; * stands for any text")
+			index.Unused = append(
+				index.Unused,
+				"--answer '"+name+"': no run has made this call. Write its method and its path "+
+					"without the host; * stands for any text",
+			)
 		}
 	}
 	mistakes = slices.Clone(index.Unused)
@@ -443,7 +467,10 @@ func checkUse(jobs []*trial, parts []tell.Part) error {
 		}
 	}
 	if len(gone) > 0 && isDone && !isLimited && len(options.Only)+len(options.Skip) == 0 {
-		notes = append(notes, "gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "))
+		notes = append(
+			notes,
+			"gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "),
+		)
 		parts[0].Report.Gone = gone
 	}
 	parts[0].Remark(system, mistakes, notes)

@@ -94,7 +94,8 @@ func (p *pool) alive() int {
 
 func (b batches) takes(w verdict.Wish) bool {
 	if w.Experiment != nil { // it is not worth a batch of its own
-		return b.most > 0 && !b.hasGivenUp && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) && slices.ContainsFunc(b.all, b.isOpen)
+		return b.most > 0 && !b.hasGivenUp && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) &&
+			slices.ContainsFunc(b.all, b.isOpen)
 	}
 	_, isListed := b.faults[w.Key]
 	return isListed && b.most > 0 && !b.hasGivenUp
@@ -120,7 +121,10 @@ func (b batches) assign(w verdict.Wish, waiting []verdict.Wish, share int) (_ *b
 		return nil, true
 	default:
 		at = slices.IndexFunc(b.all, func(each *batch) bool { return !each.isBusy && b.isOpen(each) })
-		if closed := len(slices.DeleteFunc(slices.Clone(b.all), b.isOpen)); at < 0 && (len(b.all)-closed >= min(b.most, share) || w.Experiment != nil) {
+		if closed := len(
+			slices.DeleteFunc(slices.Clone(b.all), b.isOpen),
+		); at < 0 &&
+			(len(b.all)-closed >= min(b.most, share) || w.Experiment != nil) {
 			return nil, false
 		}
 		if b.warm++; at < 0 {
@@ -218,7 +222,9 @@ func (b batches) start(ctx context.Context, in *batch) {
 
 func (b batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenario {
 	s := b.scenarioOf(write)
-	s.System, s.File, s.Steps = in.system, in.system.File, append([]scenario.Step{{Kind: probeKind, Action: b.events}}, s.Steps...)
+	s.System, s.File, s.Steps = in.system, in.system.File, append(
+		[]scenario.Step{{Kind: probeKind, Action: b.events}},
+		s.Steps...)
 	s.Prepare()
 	return s
 }
@@ -226,10 +232,14 @@ func (b batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenari
 func (b batches) runSteps(ctx context.Context, in *batch, jobs int, write func(*plan.Script)) verdict.Observation {
 	r := &observation{}
 	if in.failure == nil {
-		r = b.observe(ctx, b.prepared(in, write), func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
-			result, in.failure = in.programs.Run(ctx, s, hooks)
-			return result
-		})
+		r = b.observe(
+			ctx,
+			b.prepared(in, write),
+			func(ctx context.Context, s *scenario.Scenario, hooks harness.Hooks) (result report.Result) {
+				result, in.failure = in.programs.Run(ctx, s, hooks)
+				return result
+			},
+		)
 	}
 	if in.failure != nil {
 		r.Problem = in.failure.Error()
@@ -237,8 +247,13 @@ func (b batches) runSteps(ctx context.Context, in *batch, jobs int, write func(*
 		r.Problem = errUnknownCall.Error()
 	}
 	in.jobs, in.seen = max(in.jobs, jobs), jobs
-	if slices.ContainsFunc(r.History.Workers, func(w history.Worker) bool { return !w.StillRunning() && !slices.Contains(b.job.Senders, w.Program) }) ||
-		r.History.Any(func(op *history.Operation) bool { return op.Fault == "blackhole" }) { // a program that may hang is replaced
+	if slices.ContainsFunc(
+		r.History.Workers,
+		func(w history.Worker) bool { return !w.StillRunning() && !slices.Contains(b.job.Senders, w.Program) },
+	) ||
+		r.History.Any(
+			func(op *history.Operation) bool { return op.Fault == "blackhole" },
+		) { // a program that may hang is replaced
 		in.seen = 0
 	}
 	r.Batch, r.Guesses = in.name, b.guessesIn(r.History, b.plan.Baseline())

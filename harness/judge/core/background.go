@@ -36,7 +36,10 @@ type mark struct {
 }
 
 func changeOf(f *Fact, name string) change {
-	if _, isNumber := Number(f.ID); f.Kind != history.RowEffect || !isNumber && history.HasDigit(f.ID) { // it may be random
+	if _, isNumber := Number(
+		f.ID,
+	); f.Kind != history.RowEffect ||
+		!isNumber && history.HasDigit(f.ID) { // it may be random
 		return change{field{f.Group, name}, ""}
 	}
 	return change{field{f.Group, name}, f.ID}
@@ -46,15 +49,21 @@ func changeOf(f *Fact, name string) change {
 // this one is added or removed then.
 func (m *Model) IsBackground(f *Fact, name string) bool {
 	if name != "" || !f.Added {
-		return (name != "" || f.Final() == nil) && slices.ContainsFunc(m.background.moved[changeOf(f, name)], func(words State) bool {
-			return !slices.ContainsFunc(keysOf(words), func(other string) bool { return !valuesOf(other, f)[words[other]] })
-		})
+		return (name != "" || f.Final() == nil) &&
+			slices.ContainsFunc(m.background.moved[changeOf(f, name)], func(words State) bool {
+				return !slices.ContainsFunc(
+					keysOf(words),
+					func(other string) bool { return !valuesOf(other, f)[words[other]] },
+				)
+			})
 	}
 	fields := m.background.added[f.Group]
-	return fields != nil && !slices.ContainsFunc(keysOf(f.States[0]), func(name string) bool { // a fault may give it other states later
-		values, isKnown := fields[name]
-		return !isKnown || values != nil && !values[f.States[0][name]] || f.States[0][name] != "" && m.background.own[mark{field{f.Group, name}, f.States[0][name]}]
-	})
+	return fields != nil &&
+		!slices.ContainsFunc(keysOf(f.States[0]), func(name string) bool { // a fault may give it other states later
+			values, isKnown := fields[name]
+			return !isKnown || values != nil && !values[f.States[0][name]] ||
+				f.States[0][name] != "" && m.background.own[mark{field{f.Group, name}, f.States[0][name]}]
+		})
 }
 
 // HasBackground reports whether the programs add facts to a group without a job.
@@ -132,7 +141,13 @@ func (m *Model) learnBackground() {
 			b.added[group] = map[string]map[string]bool{}
 		}
 		for _, name := range fieldsOf(facts) {
-			values, before, beside := valuesOf(name, facts...), valuesOf(name, start[group]...), valuesOf(name, baseline[group]...)
+			values, before, beside := valuesOf(
+				name,
+				facts...), valuesOf(
+				name,
+				start[group]...), valuesOf(
+				name,
+				baseline[group]...)
 			if slices.ContainsFunc(keysOf(values), func(v string) bool {
 				return v != "" && (!before[v] || !beside[v] || len(values) > 1 && history.HasDigit(v))
 			}) {
@@ -151,8 +166,11 @@ func (m *Model) learnBackground() {
 		for _, name := range append(fieldsOf(facts), "") {
 			count, f := m.countOf(facts, name), facts[0]
 			more := count - m.countOf(start[group], name)
-			growsWithJobs := more > 0 && m.countOf(later[group], name) == count && m.countOf(two[group], name) == count+more && DateOf(f.Final()[name]).IsZero()
-			if count > 0 && f.Kind != history.FileEffect && !m.Ignores(f, name) && (growsWithJobs || m.Declared(f, name) == Result && (name != "" || count == len(facts))) {
+			growsWithJobs := more > 0 && m.countOf(later[group], name) == count &&
+				m.countOf(two[group], name) == count+more &&
+				DateOf(f.Final()[name]).IsZero()
+			if count > 0 && f.Kind != history.FileEffect && !m.Ignores(f, name) &&
+				(growsWithJobs || m.Declared(f, name) == Result && (name != "" || count == len(facts))) {
 				b.counted[field{group, name}] = f
 			}
 		}
@@ -173,10 +191,14 @@ func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[mark]bool) {
 		anyway[mark{each.field, history.WithoutIDs(each.text)}], drift[each.field] = true, drift[each.field]+size
 	}
 	for each := range m.marksIn(m.Baseline) {
-		isNamed := slices.ContainsFunc(words, func(word string) bool { return canonical(word) == canonical(strings.TrimPrefix(each.text, "-")) })
+		isNamed := slices.ContainsFunc(
+			words,
+			func(word string) bool { return canonical(word) == canonical(strings.TrimPrefix(each.text, "-")) },
+		)
 		size, _ := Number(each.text)
 		isMoved := slices.ContainsFunc(baseline[each.group], func(f *Fact) bool { return m.IsBackground(f, each.name) })
-		if again[each] && !anyway[each] && (isNamed || isMoved && size > drift[each.field] || !anyway[mark{each.field, history.WithoutIDs(each.text)}]) {
+		if again[each] && !anyway[each] &&
+			(isNamed || isMoved && size > drift[each.field] || !anyway[mark{each.field, history.WithoutIDs(each.text)}]) {
 			m.background.own[each], m.background.own[mark{each.field, ""}] = true, isMoved
 		}
 	}
@@ -201,7 +223,15 @@ func (m *Model) addCounts(e *End) {
 	for at, like := range m.background.counted {
 		count := m.countOf(filter(e.All, func(f *Fact) bool { return f.Group == at.group }), at.name)
 		f := like.With(State{CountField: "0"}, State{CountField: strconv.Itoa(count)})
-		f.Group, f.Object, f.ID, f.Call, f.Added, f.Dates, f.Transactions = at.group+" "+at.name, like.Name(at.name), at.name, nil, false, make([]time.Time, 2), []int{0, math.MaxInt}
+		f.Group, f.Object, f.ID, f.Call, f.Added, f.Dates, f.Transactions = at.group+" "+at.name, like.Name(
+			at.name,
+		), at.name, nil, false, make(
+			[]time.Time,
+			2,
+		), []int{
+			0,
+			math.MaxInt,
+		}
 		e.Groups[f.Group] = []*Fact{f}
 	}
 }

@@ -83,14 +83,26 @@ func (m *Model) Compare(run Run, allowed *End) *Comparison {
 				all = append(all, Difference{Want: want, Lacks: true})
 				continue
 			}
-			got, p.partners[want] = filter(got, func(f *Fact) bool { return f != partner }), cmp.Or(partner, want.With(want.States[0]))
+			got, p.partners[want] = filter(
+				got,
+				func(f *Fact) bool { return f != partner },
+			), cmp.Or(
+				partner,
+				want.With(want.States[0]),
+			)
 			all = append(all, m.differences(want, p.partners[want])...)
 		}
 		for _, f := range got {
 			if !f.Added {
 				all = append(all, m.differences(f.With(f.States[0]), f)...)
 			} else {
-				all = append(all, Difference{Got: f, Lacks: c.CopyOf(f) == nil && slices.ContainsFunc(allowed.Groups[group], (*Fact).IsTransient)})
+				all = append(
+					all,
+					Difference{
+						Got:   f,
+						Lacks: c.CopyOf(f) == nil && slices.ContainsFunc(allowed.Groups[group], (*Fact).IsTransient),
+					},
+				)
 			}
 		}
 	}
@@ -117,10 +129,14 @@ func bare(f *Fact) *Fact {
 // nearest returns the partner of a fact that no fact of the run is equal to: the same row, or else the new one that differs least.
 func (c *Comparison) nearest(want *Fact, others []*Fact) *Fact {
 	if !want.Added {
-		return first(others, func(f *Fact) bool { return !f.Added && f.ID == want.ID && f.ID+f.Final()[CountField] != "" })
+		return first(
+			others,
+			func(f *Fact) bool { return !f.Added && f.ID == want.ID && f.ID+f.Final()[CountField] != "" },
+		)
 	}
 	others = filter(others, func(f *Fact) bool {
-		return f.Added && (c.Equal(bare(want), bare(f)) || f.Kind == history.RowEffect && f.ID == want.ID && f.ID != "" || c.CopyOf(f) == nil && !c.isRepeat(f))
+		return f.Added &&
+			(c.Equal(bare(want), bare(f)) || f.Kind == history.RowEffect && f.ID == want.ID && f.ID != "" || c.CopyOf(f) == nil && !c.isRepeat(f))
 	})
 	if len(others) == 0 {
 		return nil
@@ -134,7 +150,15 @@ func (m *Model) differences(want, got *Fact) (all []Difference) {
 		return []Difference{{Want: want, Got: got, Lacks: want.Final() == nil}}
 	}
 	for _, name := range m.Differing(want, got) {
-		all = append(all, Difference{Want: want, Got: got, Field: name, Lacks: want.Moves(name) > 0 && m.GoesThrough(want, got, name) || name == UndoneField})
+		all = append(
+			all,
+			Difference{
+				Want:  want,
+				Got:   got,
+				Field: name,
+				Lacks: want.Moves(name) > 0 && m.GoesThrough(want, got, name) || name == UndoneField,
+			},
+		)
 	}
 	return all
 }
@@ -143,8 +167,9 @@ func (m *Model) differences(want, got *Fact) (all []Difference) {
 func (m *Model) GoesThrough(want, got *Fact, name string) bool {
 	value := got.Final()[name]
 	return slices.ContainsFunc(want.States, func(s State) bool {
-		return s != nil && (canonical(s[name]) == canonical(value) || m.IsGenerated(want.Group, name) && value != "" && s[name] != "" &&
-			(want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)))
+		return s != nil &&
+			(canonical(s[name]) == canonical(value) || m.IsGenerated(want.Group, name) && value != "" && s[name] != "" &&
+				(want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)))
 	})
 }
 
@@ -175,17 +200,32 @@ func (c *Comparison) comparePrograms() (all []Difference) {
 	runs := func(w history.Worker) bool { return !w.Crashed() && !w.Succeeded() }
 	for _, w := range filter(c.Baseline.Workers, func(w history.Worker) bool { return w.Incarnation == 1 && !slices.Contains(c.Senders, w.Program) }) {
 		starts := func(h history.History) []history.Worker {
-			return slices.SortedFunc(slices.Values(filter(h.Workers, func(other history.Worker) bool { return other.Worker == w.Worker })),
-				func(a, b history.Worker) int { return b.Incarnation - a.Incarnation })
+			return slices.SortedFunc(
+				slices.Values(filter(h.Workers, func(other history.Worker) bool { return other.Worker == w.Worker })),
+				func(a, b history.Worker) int { return b.Incarnation - a.Incarnation },
+			)
 		}
 		got, usual, value := starts(c.History), starts(c.Baseline), ""
-		if len(got) > 2 && got[0].Crashed() && got[1].Crashed() && !slices.ContainsFunc(append(starts(c.Restart), usual...), history.Worker.Crashed) {
+		if len(got) > 2 && got[0].Crashed() && got[1].Crashed() &&
+			!slices.ContainsFunc(append(starts(c.Restart), usual...), history.Worker.Crashed) {
 			value = Fails
-		} else if len(got) > 0 && runs(got[0]) && !slices.ContainsFunc(usual, runs) {
+		} else if len(got) > 0 && runs(got[0]) &&
+			!slices.ContainsFunc(usual, runs) {
 			value = Hangs
 		}
 		if value != "" {
-			all = append(all, Difference{Got: &Fact{Kind: ProgramKind, Group: w.Worker, Object: w.Worker, Added: true, States: []State{{ValueField: value}}}})
+			all = append(
+				all,
+				Difference{
+					Got: &Fact{
+						Kind:   ProgramKind,
+						Group:  w.Worker,
+						Object: w.Worker,
+						Added:  true,
+						States: []State{{ValueField: value}},
+					},
+				},
+			)
 		}
 	}
 	return all

@@ -66,18 +66,38 @@ type field struct{ group, name string }
 
 // Learn finds out from the samples what belongs to an end.
 func Learn(s Samples) *Model {
-	m := &Model{Samples: s, generated: map[field]*variety{}, notID: map[field]bool{}, links: map[place][]place{}, repeated: map[place]bool{}}
+	m := &Model{
+		Samples:   s,
+		generated: map[field]*variety{},
+		notID:     map[field]bool{},
+		links:     map[place][]place{},
+		repeated:  map[place]bool{},
+	}
 	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
 	m.learnBackground()
 	m.learnExpiring()
-	m.Usual, m.Again, m.renumbered, m.Empty = m.EndOf(s.Baseline), m.EndOf(s.Later), m.EndOf(s.Renumbered), m.EndOf(s.Start)
+	m.Usual, m.Again, m.renumbered, m.Empty = m.EndOf(
+		s.Baseline,
+	), m.EndOf(
+		s.Later,
+	), m.EndOf(
+		s.Renumbered,
+	), m.EndOf(
+		s.Start,
+	)
 	if m.Idle = m.Empty; len(s.Before.Workers) > 0 {
 		m.Idle = m.EndOf(s.Before)
 	}
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
 		maps.Copy(m.background.own, other.background.own)
-		m.Usual, m.Again, m.renumbered = m.Usual.with(other.Usual), m.Again.with(other.Again), m.renumbered.with(other.renumbered)
+		m.Usual, m.Again, m.renumbered = m.Usual.with(
+			other.Usual,
+		), m.Again.with(
+			other.Again,
+		), m.renumbered.with(
+			other.renumbered,
+		)
 	}
 	for _, f := range slices.Concat(m.Usual.All, m.renumbered.All, Facts(s.Two)) {
 		for name, value := range f.Final() {
@@ -122,7 +142,19 @@ type Rule struct {
 }
 
 // Rules are all that can excuse a difference.
-var Rules = []Rule{answered, atLeastOnce, sameSum, parked, samePut, inFlight, sameMessage, compensated, blocked, varyingCount, accepted}
+var Rules = []Rule{
+	answered,
+	atLeastOnce,
+	sameSum,
+	parked,
+	samePut,
+	inFlight,
+	sameMessage,
+	compensated,
+	blocked,
+	varyingCount,
+	accepted,
+}
 
 // judged returns the comparison with these differences, each with the first rule that excuses it. Each rule sees all of them
 // as they were found.

@@ -36,10 +36,15 @@ func (m *Model) EndOf(h history.History) *End {
 		if f.Kind == history.FileEffect && m.Declared(f, "") != Result || m.IsBackground(f, "") || m.Ignores(f, "") {
 			continue
 		}
-		if m.expiring[f.Group] && f.HasExpired() { // a day later, a run that has lost such a row would look like one that has not
+		if m.expiring[f.Group] &&
+			f.HasExpired() { // a day later, a run that has lost such a row would look like one that has not
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
-		if f = m.withoutNoise(f, commits); f.Added || f.Final() == nil || slices.ContainsFunc(f.States, func(s State) bool { return !maps.Equal(s, f.States[0]) }) {
+		if f = m.withoutNoise(
+			f,
+			commits,
+		); f.Added || f.Final() == nil ||
+			slices.ContainsFunc(f.States, func(s State) bool { return !maps.Equal(s, f.States[0]) }) {
 			e.Groups[f.Group] = append(e.Groups[f.Group], f)
 		}
 		if f.Call != nil {
@@ -59,7 +64,8 @@ func (m *Model) EndOf(h history.History) *End {
 		if op.Call == nil || !op.Call.Replayed || len(op.Names) == 0 || len(e.Groups[op.Names[0]]) == 0 {
 			continue
 		}
-		if first := e.Groups[op.Names[0]][0]; slices.Contains(m.Known.UnknownKeys, first.Group) || m.Known.Of("", first.Group+":key") == Result {
+		if first := e.Groups[op.Names[0]][0]; slices.Contains(m.Known.UnknownKeys, first.Group) ||
+			m.Known.Of("", first.Group+":key") == Result {
 			replay := first.With(State{ReplayField: "true"})
 			replay.Group += ":key"
 			e.Groups[replay.Group] = append(e.Groups[replay.Group], replay)
@@ -94,7 +100,12 @@ func (m *Model) beyond(e, without *End) []*Fact {
 
 // with returns an end that has the facts of another one too.
 func (e *End) with(other *End) *End {
-	return &End{e.History, slices.Concat(e.All, other.All), groupsOf(slices.Concat(e.Facts(), other.Facts())), slices.Concat(e.Replies, other.Replies)}
+	return &End{
+		e.History,
+		slices.Concat(e.All, other.All),
+		groupsOf(slices.Concat(e.Facts(), other.Facts())),
+		slices.Concat(e.Replies, other.Replies),
+	}
 }
 
 // shortestLife is how long a row must have rested before its removal is an expiry. It is longer than a program works on
@@ -104,7 +115,8 @@ const shortestLife = time.Minute
 // HasExpired reports whether a row was added, and was removed long after its last write.
 func (f *Fact) HasExpired() bool {
 	last := len(f.Dates) - 1
-	return f.Kind == history.RowEffect && f.IsTransient() && last > 0 && !f.Dates[last-1].IsZero() && f.Dates[last].Sub(f.Dates[last-1]) >= shortestLife
+	return f.Kind == history.RowEffect && f.IsTransient() && last > 0 && !f.Dates[last-1].IsZero() &&
+		f.Dates[last].Sub(f.Dates[last-1]) >= shortestLife
 }
 
 // Expires reports whether the rows of a group count with their last values after they have expired.

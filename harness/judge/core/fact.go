@@ -97,7 +97,13 @@ func Facts(h history.History) []*Fact {
 		}
 		switch content, _ := e.After.(map[string]any); {
 		case e.Kind == history.CallEffect && op != nil && op.MayChange():
-			f := b.add(e, e.Object, fmt.Sprint(len(b.facts)), nil, map[string]any{PathField: content["path"], BodyField: content["body"]})
+			f := b.add(
+				e,
+				e.Object,
+				fmt.Sprint(len(b.facts)),
+				nil,
+				map[string]any{PathField: content["path"], BodyField: content["body"]},
+			)
 			f.Final().add("", content["fields"])
 			f.Call, f.ID = op, op.Call.ID
 		case e.Kind == history.KeyEffect:
@@ -127,12 +133,28 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) (f
 	if key := keyOf(before); len(b.open[key]) > 0 && (id != "" || before != nil) {
 		f, b.open[key] = b.open[key][0], b.open[key][1:]
 	} else {
-		f = &Fact{Group: e.Place + "." + object, Kind: e.Kind, Place: e.Place, Object: object, ID: id, Added: before == nil}
+		f = &Fact{
+			Group:  e.Place + "." + object,
+			Kind:   e.Kind,
+			Place:  e.Place,
+			Object: object,
+			ID:     id,
+			Added:  before == nil,
+		}
 		if b.facts = append(b.facts, f); before != nil {
 			f.States, f.Dates, f.Transactions = []State{stateOf(before)}, []time.Time{{}}, []int{0}
 		}
 	}
-	f.States, f.Dates, f.Transactions = append(f.States, stateOf(after)), append(f.Dates, e.Committed), append(f.Transactions, e.Transaction)
+	f.States, f.Dates, f.Transactions = append(
+		f.States,
+		stateOf(after),
+	), append(
+		f.Dates,
+		e.Committed,
+	), append(
+		f.Transactions,
+		e.Transaction,
+	)
 	b.open[keyOf(after)] = append(b.open[keyOf(after)], f)
 	return f
 }

@@ -13,15 +13,26 @@ func (m *Model) CheckNext(run Run, two *End) *Comparison {
 	mark := run.History.Marked(history.NextMark)
 	one, both, late := changesIn(m.Usual, history.Step{}), changesIn(two, history.Step{}), changesIn(run.End, mark)
 	for at, facts := range late { // if each job does this to a row of its own, a late retry of the first one does not count
-		if len(one[at]) > 0 && len(slices.Compact(slices.Clone(both[at]))) > len(slices.Compact(slices.Clone(one[at]))) {
+		if len(one[at]) > 0 &&
+			len(slices.Compact(slices.Clone(both[at]))) > len(slices.Compact(slices.Clone(one[at]))) {
 			late[at] = slices.DeleteFunc(facts, func(f *Fact) bool { return f.Added && f.isBefore(0, mark) })
 		}
 	}
 	var all []Difference
 	for _, f := range slices.Backward(two.Facts()) {
 		for _, name := range append(f.Changed(), "") {
-			if at := changeTo(f, name, f.Final()); len(both[at]) > len(one[at]) && len(late[at]) == 0 && !m.IsUneven(f.Group) && !m.IsGenerated(f.Group, name) && m.LeavesTrace(f) {
-				all, late[at] = append(all, Difference{Want: f, Got: f, Field: name, Lacks: true, Check: Next}), []*Fact{f}
+			if at := changeTo(
+				f,
+				name,
+				f.Final(),
+			); len(both[at]) > len(one[at]) && len(late[at]) == 0 && !m.IsUneven(f.Group) && !m.IsGenerated(f.Group, name) &&
+				m.LeavesTrace(f) {
+				all, late[at] = append(
+					all,
+					Difference{Want: f, Got: f, Field: name, Lacks: true, Check: Next},
+				), []*Fact{
+					f,
+				}
 			}
 		}
 	}
@@ -42,7 +53,8 @@ func changesIn(e *End, since history.Step) map[field][]*Fact {
 	for _, f := range e.Facts() {
 		add := func(at field) { changes[at] = append(changes[at], f) }
 		for i, state := range f.States {
-			isOfSQLStep := i == 0 && f.Kind == history.RowEffect && commits.Of(f.Place, f.Transactions[i]).Operation == nil
+			isOfSQLStep := i == 0 && f.Kind == history.RowEffect &&
+				commits.Of(f.Place, f.Transactions[i]).Operation == nil
 			if isOfSQLStep || f.isBefore(i, since) || i == 0 && !f.Added {
 				continue
 			}
@@ -71,15 +83,19 @@ func (f *Fact) isBefore(i int, mark history.Step) bool {
 // checkRejected finds a job that counts as done although a service has refused its call for good. Nothing but the call is missing
 // then, and the word or the time stamp that the baseline saves after the call is there.
 func (c *Comparison) checkRejected() (all []Difference) {
-	at := slices.IndexFunc(c.History.Operations, func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected })
+	at := slices.IndexFunc(
+		c.History.Operations,
+		func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected },
+	)
 	if at < 0 {
 		return nil
 	}
 	group, commits := c.History.Operations[at].Names[0], c.Baseline.Commits()
 	calls := filter(c.OfJob(c.Usual), func(f *Fact) bool { return f.Group == group })
-	if len(calls) == 0 || slices.ContainsFunc(c.Compare(Run{End: c.End}, c.Allowed).Differences, func(d Difference) bool {
-		return d.Fact().Group != group && !d.OnlyLacksReplyOf(calls[0])
-	}) {
+	if len(calls) == 0 ||
+		slices.ContainsFunc(c.Compare(Run{End: c.End}, c.Allowed).Differences, func(d Difference) bool {
+			return d.Fact().Group != group && !d.OnlyLacksReplyOf(calls[0])
+		}) {
 		return nil
 	}
 	for _, f := range filter(c.OfJob(c.Usual), func(f *Fact) bool { return len(f.States) > 1 && f.Final() != nil }) {

@@ -24,13 +24,28 @@ const (
 // repliesOf returns a fact for each request of the programs that add the job. Of a poll, only the last counts.
 func (m *Model) repliesOf(h history.History) (all []*Fact) {
 	isSender := func(id history.WorkerID) bool {
-		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(m.Senders, w.Program) })
+		return slices.ContainsFunc(
+			h.Workers,
+			func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(m.Senders, w.Program) },
+		)
 	}
 	for _, copies := range h.Sendings(isSender) {
 		last, route := copies[0], history.WithoutIDs(copies[0].Object)
 		state := contentOf(append(filter(copies, isSuccess), last)[0])
-		f := &Fact{Kind: ReplyKind, Group: last.Verb + " " + route, Object: route, ID: last.Worker, Added: true, States: []State{state}, Dates: make([]time.Time, 1), Copies: copies}
-		all = append(filter(all, func(other *Fact) bool { return !f.IsRead() || other.Group != f.Group || other.ID != f.ID }), f)
+		f := &Fact{
+			Kind:   ReplyKind,
+			Group:  last.Verb + " " + route,
+			Object: route,
+			ID:     last.Worker,
+			Added:  true,
+			States: []State{state},
+			Dates:  make([]time.Time, 1),
+			Copies: copies,
+		}
+		all = append(
+			filter(all, func(other *Fact) bool { return !f.IsRead() || other.Group != f.Group || other.ID != f.ID }),
+			f,
+		)
 	}
 	return all
 }
@@ -59,7 +74,8 @@ func (f *Fact) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 // nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the copy.
 func (m *Model) Told(reply *Fact) string {
 	status, outcome := reply.Last().Meaning(), reply.Copies.Outcome()
-	isRefusal := outcome == history.Unanswered && status/100 == 4 && status != http.StatusConflict && status != http.StatusTooManyRequests
+	isRefusal := outcome == history.Unanswered && status/100 == 4 && status != http.StatusConflict &&
+		status != http.StatusTooManyRequests
 	if isRefusal || len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore {
 		return history.Refused
 	}
@@ -74,8 +90,13 @@ func hasRoute(e *End, f *Fact) bool {
 func (p *pairing) pairReplies(allowed, run *End) {
 	for _, got := range run.Replies {
 		isFree := func(f *Fact) bool { return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb }
-		if want := cmp.Or(first(allowed.Replies, func(f *Fact) bool { return isFree(f) && f.Group == got.Group }),
-			first(allowed.Replies, func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) })); want != nil { // its path may have a token
+		if want := cmp.Or(
+			first(allowed.Replies, func(f *Fact) bool { return isFree(f) && f.Group == got.Group }),
+			first(
+				allowed.Replies,
+				func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) },
+			),
+		); want != nil { // its path may have a token
 			p.partners[want] = got
 		}
 	}
@@ -96,11 +117,13 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
 			}
 		}
-		isOtherSuccess := len(got.Copies)+len(want.Copies) == 2 && got.Last().Meaning()/100 != want.Last().Meaning()/100 &&
+		isOtherSuccess := len(got.Copies)+len(want.Copies) == 2 &&
+			got.Last().Meaning()/100 != want.Last().Meaning()/100 &&
 			c.Known.Of("", fmt.Sprint(got.Object, ":", got.Last().Meaning())) != Result
 		switch wanted := c.Told(want); {
 		case got.IsRead() && wanted != history.Unanswered && told == history.Acknowledged: // it may come at any time
-		case told == history.Acknowledged && (wanted != told || isOtherSuccess), told == history.Refused && wanted == history.Acknowledged:
+		case told == history.Acknowledged && (wanted != told || isOtherSuccess),
+			told == history.Refused && wanted == history.Acknowledged:
 			all = append(all, Difference{Want: want, Got: got, Field: StatusField})
 		case c.IsRace && want.Copies.ServerErrors() == 0 && slices.ContainsFunc(got.Copies, c.failsAtOnce):
 			all = append(all, Difference{Want: want, Got: got, Field: ErrorField})

@@ -12,13 +12,17 @@ var atLeastOnce = Rule{
 		if d.Field != "" {
 			return c.Role(f, d.Field) == AtLeastOnce && d.IsBeyond()
 		}
-		isSpare := len(c.Allowed.Groups[f.Group]) == 0 && len(c.Usual.Groups[f.Group]) > 0 // of a request that has failed
-		return d.Want == nil && !d.Lacks && c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key")) == AtLeastOnce && (isSpare || len(c.Allowed.Groups[f.Group]) > 0 || f.Final()[ReplayField] != "")
+		isSpare := len(c.Allowed.Groups[f.Group]) == 0 &&
+			len(c.Usual.Groups[f.Group]) > 0 // of a request that has failed
+		return d.Want == nil && !d.Lacks &&
+			c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key")) == AtLeastOnce &&
+			(isSpare || len(c.Allowed.Groups[f.Group]) > 0 || f.Final()[ReplayField] != "")
 	},
 }
 
 // IsBeyond reports whether a number or a date has moved more often than in the allowed end, and further the same way.
 func (d Difference) IsBeyond() bool {
 	step := d.Want.Distance(d.Field)
-	return d.Link == nil && d.Got.Moves(d.Field) > d.Want.Moves(d.Field) && (step*(d.Got.Distance(d.Field)-step) > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher())
+	return d.Link == nil && d.Got.Moves(d.Field) > d.Want.Moves(d.Field) &&
+		(step*(d.Got.Distance(d.Field)-step) > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher())
 }

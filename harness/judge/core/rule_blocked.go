@@ -25,12 +25,17 @@ var blocked = Rule{
 		case "":
 			return c.History.RealTime && d.Lacks && c.isWaiting()
 		case StoredError: // a program may note its next attempt somewhere, or end with that error each time
-			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind && c.Role(d.Got, d.Field) != Result && (d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
-				d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
-			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) && (c.isWaiting() || c.keepsTrying())
+			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind &&
+				c.Role(d.Got, d.Field) != Result &&
+				(d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
+					d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
+			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) &&
+				(c.isWaiting() || c.keepsTrying())
 		case Abandoned:
 			return slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool {
-				isAboutIt := d.Got == nil && d.Want.Call != nil && d.Want != f && d.Want.Place == f.Place && f.ID != "" && strings.Contains(d.Want.Final()[PathField]+"/", "/"+f.ID+"/")
+				isAboutIt := d.Got == nil && d.Want.Call != nil && d.Want != f && d.Want.Place == f.Place &&
+					f.ID != "" &&
+					strings.Contains(d.Want.Final()[PathField]+"/", "/"+f.ID+"/")
 				return f.Call != nil && (d.OnlyLacksReplyOf(f) || isAboutIt)
 			})
 		case Overtaken:
@@ -57,9 +62,11 @@ func (c *Comparison) isWaiting() bool {
 	showsProgress := func(f *Fact) bool {
 		return f.IsTransient() || slices.ContainsFunc(f.Changed(), func(name string) bool { return shows(f, name) })
 	}
-	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) || slices.ContainsFunc(c.Differences, func(d Difference) bool {
-		return d.Lacks && d.Fact().Call == nil && (d.Field != "" && shows(d.Want, d.Field) || d.Want == nil || d.Got == nil && showsProgress(d.Want))
-	})
+	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) ||
+		slices.ContainsFunc(c.Differences, func(d Difference) bool {
+			return d.Lacks && d.Fact().Call == nil &&
+				(d.Field != "" && shows(d.Want, d.Field) || d.Want == nil || d.Got == nil && showsProgress(d.Want))
+		})
 }
 
 // keepsTrying reports whether a call still fails in the second half of the run's day.

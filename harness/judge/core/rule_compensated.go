@@ -19,7 +19,8 @@ var compensated = Rule{
 func (m *Model) markUndone(e *End) {
 	calls := filter(e.Facts(), func(f *Fact) bool { return f.Call != nil })
 	for _, undo := range calls {
-		if !slices.Contains(m.Known.Undoing, undo.Group) || len(m.Baseline.Calls(undo.Group)) > 0 || m.Declared(undo, "") == Result {
+		if !slices.Contains(m.Known.Undoing, undo.Group) || len(m.Baseline.Calls(undo.Group)) > 0 ||
+			m.Declared(undo, "") == Result {
 			continue
 		}
 		earlier := filter(calls, func(f *Fact) bool {
@@ -29,8 +30,11 @@ func (m *Model) markUndone(e *End) {
 			return f.Place == undo.Place && f.Group != undo.Group && f.Final()[UndoneField] == "" && !isPart
 		})
 		// A refund names the intent, and not the session that the buyer has paid.
-		if target := cmp.Or(first(earlier, func(f *Fact) bool { return undo.Mentions(f.ID) }), first(earlier, func(f *Fact) bool { return f.Call.Call.ByBuyer }),
-			first(earlier, func(f *Fact) bool { return slices.Contains(m.Known.Charging, f.Group) })); target != nil {
+		if target := cmp.Or(
+			first(earlier, func(f *Fact) bool { return undo.Mentions(f.ID) }),
+			first(earlier, func(f *Fact) bool { return f.Call.Call.ByBuyer }),
+			first(earlier, func(f *Fact) bool { return slices.Contains(m.Known.Charging, f.Group) }),
+		); target != nil {
 			undo.Final()[UndoneField], target.Final()[UndoneField] = "true", "true"
 		}
 	}

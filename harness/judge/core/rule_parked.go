@@ -21,7 +21,8 @@ var parked = Rule{
 
 // ParkingOf returns the name under which the user says that a job may stop with a new value or in a new place: orders.status:review.
 func (m *Model) ParkingOf(d Difference) string {
-	if value := d.Got.Final()[d.Field]; !m.IsGenerated(d.Got.Group, d.Field) && len(history.WordsOf(value)) == 1 && !strings.Contains(d.Field, ".") {
+	if value := d.Got.Final()[d.Field]; !m.IsGenerated(d.Got.Group, d.Field) && len(history.WordsOf(value)) == 1 &&
+		!strings.Contains(d.Field, ".") {
 		return d.Name() + ":" + value
 	}
 	return d.Name() + ":parked"

@@ -12,8 +12,10 @@ var sameMessage = Rule{
 	Example: "An outbox publishes `{\"order\": 1}` again after a crash. `--exactly-once` turns this rule off.",
 	Broken:  "rules/message-again-with-a-new-id",
 	excuses: func(c *Comparison, d Difference) bool {
-		return d.Want == nil && d.Got.Kind == history.MessageEffect && slices.Contains(c.Known.Keyless, d.Got.Place) && c.Declared(d.Got, "") == "" &&
-			c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Lasting(d.Got.Group), func(f *Fact) bool { return c.hasSameContent(d.Got, f) })
+		return d.Want == nil && d.Got.Kind == history.MessageEffect && slices.Contains(c.Known.Keyless, d.Got.Place) &&
+			c.Declared(d.Got, "") == "" &&
+			c.CopyOf(d.Got) != nil &&
+			slices.ContainsFunc(c.Lasting(d.Got.Group), func(f *Fact) bool { return c.hasSameContent(d.Got, f) })
 	},
 }
 
@@ -28,5 +30,6 @@ func (c *Comparison) hasSameContent(a, b *Fact) bool {
 // isRepeat reports whether an earlier call or message of the run has the same content.
 func (c *Comparison) isRepeat(f *Fact) bool {
 	earlier := c.Groups[f.Group][:slices.Index(c.Groups[f.Group], f)]
-	return (f.Call != nil || f.Kind == history.MessageEffect) && slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
+	return (f.Call != nil || f.Kind == history.MessageEffect) &&
+		slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
 }

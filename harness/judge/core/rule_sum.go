@@ -15,7 +15,8 @@ var sameSum = Rule{
 			}
 			column := c.SummedIn(f)
 			sum := c.SumOf(c.Allowed, f, column)
-			return column == "" || d.Link != nil || sum != c.SumOf(c.End, f, column) || sum == 0 && c.SumOf(c.Usual, f, column) == 0
+			return column == "" || d.Link != nil || sum != c.SumOf(c.End, f, column) ||
+				sum == 0 && c.SumOf(c.Usual, f, column) == 0
 		})
 	},
 }

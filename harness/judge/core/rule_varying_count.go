@@ -14,12 +14,22 @@ var varyingCount = Rule{
 		isIn := func(e *End) bool {
 			return slices.ContainsFunc(e.Groups[f.Group], func(other *Fact) bool { return other.ID == f.ID })
 		}
-		if samples := slices.Concat(c.Usual.Lasting(f.Group), c.Again.Lasting(f.Group)); d.Got != nil && d.Got.Added && slices.ContainsFunc(fieldsOf(samples), func(name string) bool {
-			return len(samples) > 1 && !slices.ContainsFunc(samples, func(other *Fact) bool { return other.Final()[name] != samples[0].Final()[name] }) && !c.Alike(samples[0], d.Got, name) &&
-				(d.Field == name || d.Field == "" && c.Allowed == c.Usual)
-		}) {
+		if samples := slices.Concat(
+			c.Usual.Lasting(f.Group),
+			c.Again.Lasting(f.Group),
+		); d.Got != nil && d.Got.Added &&
+			slices.ContainsFunc(fieldsOf(samples), func(name string) bool {
+				return len(samples) > 1 &&
+					!slices.ContainsFunc(
+						samples,
+						func(other *Fact) bool { return other.Final()[name] != samples[0].Final()[name] },
+					) &&
+					!c.Alike(samples[0], d.Got, name) &&
+					(d.Field == name || d.Field == "" && c.Allowed == c.Usual)
+			}) {
 			return false
 		}
-		return spread != 0 && c.Declared(f, d.Field) != Result && (f.Added && excess >= min(spread, 0) && excess <= max(spread, 0) || !f.Added && isIn(c.Usual) != isIn(c.Again))
+		return spread != 0 && c.Declared(f, d.Field) != Result &&
+			(f.Added && excess >= min(spread, 0) && excess <= max(spread, 0) || !f.Added && isIn(c.Usual) != isIn(c.Again))
 	},
 }

@@ -17,7 +17,13 @@ func (m *Model) CheckBills(run Run) *Comparison {
 	bills := filter(run.All, func(f *Fact) bool { return f.Call != nil && f.Call.Call.ByService })
 	for i, bill := range bills {
 		for _, id := range []string{bill.Final()["customer"], bill.Final()["subscription"]} {
-			if gone, _ := Unmatched(Holding(m.Idle, id), Holding(m.Usual, id), func(a, b *Fact) bool { return a.Group == b.Group }); len(gone) > 0 {
+			if gone, _ := Unmatched(
+				Holding(m.Idle, id),
+				Holding(m.Usual, id),
+				func(a, b *Fact) bool { return a.Group == b.Group },
+			); len(
+				gone,
+			) > 0 {
 				all = append(all, Difference{Want: gone[0], Got: bill, Check: Deleted})
 			}
 		}
@@ -70,12 +76,13 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 	}
 	if slices.ContainsFunc(run.Facts(), func(f *Fact) bool {
 		before := f.stateAt(mark)
-		return f.Call == nil && before != nil && (f.Final() == nil && !m.Expires(f.Group) && len(m.Usual.Lasting(f.Group)) > 0 || slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
-			old, now := before[name], f.Final()[name]
-			isStamp := f.IsStamp(name) && DateOf(old).Before(run.History.Start.Add(mark.Time)) // paid_until = now() is none
-			isID := m.IsGenerated(f.Group, name) && now != "" && DateOf(now).IsZero()
-			return f.Final() != nil && old != now && (old == "" || !isStamp && !isID) && f.With(before, f.Final()).shift(name) != 1
-		}))
+		return f.Call == nil && before != nil &&
+			(f.Final() == nil && !m.Expires(f.Group) && len(m.Usual.Lasting(f.Group)) > 0 || slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
+				old, now := before[name], f.Final()[name]
+				isStamp := f.IsStamp(name) && DateOf(old).Before(run.History.Start.Add(mark.Time)) // paid_until = now() is none
+				isID := m.IsGenerated(f.Group, name) && now != "" && DateOf(now).IsZero()
+				return f.Final() != nil && old != now && (old == "" || !isStamp && !isID) && f.With(before, f.Final()).shift(name) != 1
+			}))
 	}) {
 		all = nil
 	}
@@ -95,7 +102,8 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 		keeps := func(f *Fact) bool {
 			return has(f.Final()) && !DateOf(f.Final()[d.Field]).Before(DateOf(had.stateAt(mark)[d.Field]))
 		}
-		if had != nil && !slices.ContainsFunc(run.Groups[d.Want.Group], keeps) && had.With(had.stateAt(mark), had.Final()).shift(d.Field) <= 0 {
+		if had != nil && !slices.ContainsFunc(run.Groups[d.Want.Group], keeps) &&
+			had.With(had.stateAt(mark), had.Final()).shift(d.Field) <= 0 {
 			all = append(all, Difference{Want: d.Want, Got: had, Field: d.Field, Check: Resubscribed})
 		}
 	}
@@ -110,7 +118,8 @@ func (m *Model) CheckRecovered(run Run) *Comparison {
 	for _, f := range filter(run.Facts(), func(f *Fact) bool { return f.Call == nil && f.Final() != nil }) {
 		before := f.stateAt(mark)
 		for _, name := range keysOf(before) {
-			if now := f.Final()[name]; IsWord(before[name]) && now != before[name] && (now == "past_due" || !f.Added && now == f.States[0][name]) {
+			if now := f.Final()[name]; IsWord(before[name]) && now != before[name] &&
+				(now == "past_due" || !f.Added && now == f.States[0][name]) {
 				all = append(all, Difference{Want: f.With(f.States[0], before), Got: f, Field: name, Check: Recovered})
 			}
 		}

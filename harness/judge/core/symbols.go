@@ -26,7 +26,8 @@ type place struct {
 func (m *Model) symbolsOf(f *Fact) map[place]string {
 	symbols, sort := map[place]string{}, ""
 	for _, name := range keysOf(f.States[0]) {
-		if value := f.States[0][name]; f.Kind == history.RowEffect && IsWord(value) && f.Moves(name) == 0 && !m.IsGenerated(f.Group, name) {
+		if value := f.States[0][name]; f.Kind == history.RowEffect && IsWord(value) && f.Moves(name) == 0 &&
+			!m.IsGenerated(f.Group, name) {
 			sort += value + " "
 		}
 	}
@@ -61,7 +62,10 @@ func (m *Model) learnLinks(samples ...*End) {
 		}
 	}
 	last := words[len(words)-1]
-	places := filter(slices.Collect(maps.Keys(words[0])), func(at place) bool { return len(last[at]) > 0 && !slices.Equal(words[0][at], last[at]) })
+	places := filter(
+		slices.Collect(maps.Keys(words[0])),
+		func(at place) bool { return len(last[at]) > 0 && !slices.Equal(words[0][at], last[at]) },
+	)
 	for _, one := range places {
 		m.repeated[one] = len(slices.Compact(slices.Sorted(slices.Values(words[0][one])))) < len(words[0][one])
 		m.links[one] = filter(places, func(other place) bool {
@@ -84,7 +88,14 @@ type pairing struct {
 
 // pair finds the facts that are equal. Of several equal ones, such as two payment pages, it takes the one whose symbols fit.
 func (m *Model) pair(allowed, run *End) *pairing {
-	p := &pairing{m, slices.Concat(allowed.Facts(), allowed.Replies), map[*Fact]*Fact{}, map[*Fact]bool{}, map[*Fact]map[place]string{}, map[place][]*Fact{}}
+	p := &pairing{
+		m,
+		slices.Concat(allowed.Facts(), allowed.Replies),
+		map[*Fact]*Fact{},
+		map[*Fact]bool{},
+		map[*Fact]map[place]string{},
+		map[place][]*Fact{},
+	}
 	for i, f := range slices.Concat(p.wanted, run.Facts(), run.Replies) {
 		p.symbols[f] = m.symbolsOf(f)
 		maps.DeleteFunc(p.symbols[f], func(at place, _ string) bool { return m.links[at] == nil })
@@ -97,8 +108,14 @@ func (m *Model) pair(allowed, run *End) *pairing {
 	p.pairReplies(allowed, run)
 	equals, left := map[*Fact][]*Fact{}, filter(allowed.Facts(), func(f *Fact) bool { return !f.IsTransient() })
 	for _, want := range left {
-		same := first(run.Groups[want.Group], func(got *Fact) bool { return !want.Added && want.ID != "" && got.ID == want.ID })
-		equals[want] = filter(run.Groups[want.Group], func(got *Fact) bool { return (same == nil || got == same) && m.isEqualRow(want, got) })
+		same := first(
+			run.Groups[want.Group],
+			func(got *Fact) bool { return !want.Added && want.ID != "" && got.ID == want.ID },
+		)
+		equals[want] = filter(
+			run.Groups[want.Group],
+			func(got *Fact) bool { return (same == nil || got == same) && m.isEqualRow(want, got) },
+		)
 	}
 	slices.SortStableFunc(left, func(a, b *Fact) int { return len(equals[a]) - len(equals[b]) })
 	for i := 0; i < len(left); i++ {
@@ -120,7 +137,8 @@ func (m *Model) pair(allowed, run *End) *pairing {
 
 // isEqualRow is Equal, but a row that existed before must be the same row, unless the setup may have given it a random id.
 func (m *Model) isEqualRow(want, got *Fact) bool {
-	return m.Equal(want, got) && (want.Added || want.ID == got.ID || want.ID == "" || m.IsGenerated(want.Group, keyOf(want)))
+	return m.Equal(want, got) &&
+		(want.Added || want.ID == got.ID || want.ID == "" || m.IsGenerated(want.Group, keyOf(want)))
 }
 
 func keyOf(f *Fact) string {
@@ -145,8 +163,10 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 		if theirs == "" || mine == "" && (got.Final()[at.name] == "" || got.Kind == ReplyKind) {
 			return // a missing value is a difference by itself, and the reply to a repeat may say less
 		}
-		hasIt := slices.Contains(wordsOf(got.Final()[at.name]), theirs) || slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
-		if isShared && !hasIt && (at != there || p.repeated[at]) || !isShared && at == there && mine == theirs && want.Added {
+		hasIt := slices.Contains(wordsOf(got.Final()[at.name]), theirs) ||
+			slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
+		if isShared && !hasIt && (at != there || p.repeated[at]) ||
+			!isShared && at == there && mine == theirs && want.Added {
 			all = append(all, Difference{Want: want, Got: got, Field: at.name, Link: p.partners[other]})
 		}
 	})
@@ -158,17 +178,26 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 func (p *pairing) conflicts(known []Difference) (all []Difference) {
 	for _, want := range filter(p.wanted, func(f *Fact) bool { return p.partners[f] != nil }) {
 		for _, d := range p.misfits(want, p.partners[want]) {
-			if !slices.ContainsFunc(slices.Concat(known, all), func(other Difference) bool { return other.Got == d.Got && other.Field == d.Field }) {
+			if !slices.ContainsFunc(
+				slices.Concat(known, all),
+				func(other Difference) bool { return other.Got == d.Got && other.Field == d.Field },
+			) {
 				all = append(all, d)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Difference) int { return cmp.Compare(a.Fact().Group+a.Field, b.Fact().Group+b.Field) })
+	slices.SortStableFunc(
+		all,
+		func(a, b Difference) int { return cmp.Compare(a.Fact().Group+a.Field, b.Fact().Group+b.Field) },
+	)
 	blame := func(d Difference) int {
 		return slices.Index([]bool{d.Got.Kind == ReplyKind, d.Got.Final()[d.Field] != d.Got.ID, true}, true)
 	}
 	return filter(all, func(d Difference) bool {
-		return !slices.ContainsFunc(all, func(other Difference) bool { return other.Got == d.Link && blame(other) < blame(d) })
+		return !slices.ContainsFunc(
+			all,
+			func(other Difference) bool { return other.Got == d.Link && blame(other) < blame(d) },
+		)
 	})
 }
 
@@ -179,7 +208,8 @@ func (c *Comparison) Unshared(f *Fact) (name string, _ *Fact) {
 		for _, there := range filter(c.links[at], func(there place) bool {
 			return at.name != IDField && there.group != at.group && c.Groups[there.group] != nil
 		}) {
-			if (there.name == IDField || c.Groups[there.group][0].Call == nil) && !slices.ContainsFunc(c.Groups[there.group], func(other *Fact) bool { return other.Mentions(word) }) &&
+			if (there.name == IDField || c.Groups[there.group][0].Call == nil) &&
+				!slices.ContainsFunc(c.Groups[there.group], func(other *Fact) bool { return other.Mentions(word) }) &&
 				(f.Kind != ReplyKind || c.Role(c.Groups[there.group][0], "") != AtLeastOnce && !slices.ContainsFunc(c.All, func(other *Fact) bool { return other.Mentions(word) || other.ID == word })) {
 				return at.name, c.Groups[there.group][0]
 			}

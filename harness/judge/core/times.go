@@ -70,7 +70,8 @@ func IsTime(run history.History, value string) bool {
 // IsStamp reports whether a field ends with the time of one of the fact's own changes, as updated_at does.
 func (f *Fact) IsStamp(name string) bool {
 	value := DateOf(f.Final()[name])
-	return !value.IsZero() && slices.ContainsFunc(f.Dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
+	return !value.IsZero() &&
+		slices.ContainsFunc(f.Dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
 }
 
 // course is how a field has come to its last date.
@@ -98,12 +99,15 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 		later == got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))) // as current_date + 30 does
 	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
 	isRenewed := func(c, once course) bool {
-		return c.lastStep.isLike(once.lastStep, 0) || once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
+		return c.lastStep.isLike(once.lastStep, 0) ||
+			once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
 	}
 	switch {
 	case want.whole.length() != 0 && got.whole.isLike(want.whole, 0) || followsClock && (v.isNearClock || !v.byStep):
 		return true
-	case v.byStep && (!v.isNearClock || got.lead.isKnown()), more > 0 && isRenewed(got, want), more < 0 && isRenewed(want, got):
+	case v.byStep && (!v.isNearClock || got.lead.isKnown()),
+		more > 0 && isRenewed(got, want),
+		more < 0 && isRenewed(want, got):
 		return false
 	}
 	if !got.lead.isKnown() || !v.isNearClock && !v.isDated {

@@ -85,7 +85,8 @@ func (m *Model) learnValues(usual, again, renumbered *End) {
 				for _, later := range laters {
 					one, two := f.courseOf(name), later.courseOf(name)
 					v.isNearClock = v.isNearClock || one.lead.isLike(two.lead, day)
-					hasStep := one.whole.length() != 0 && one.whole.isLike(two.whole, 0) || f.shift(name) != 0 && f.shift(name) == later.shift(name) && !one.whole.isKnown()
+					hasStep := one.whole.length() != 0 && one.whole.isLike(two.whole, 0) ||
+						f.shift(name) != 0 && f.shift(name) == later.shift(name) && !one.whole.isKnown()
 					v.byStep = v.byStep || hasStep && byDate && f.States[0][name] != "" && !f.IsStamp(name)
 				}
 			}
@@ -175,8 +176,12 @@ func (m *Model) Alike(want, got *Fact, name string) bool {
 		return false
 	}
 	words := wordsOf(b) // a random id may have no digit by chance, but then it has the usual length
-	return !slices.ContainsFunc(wordsOf(a), func(word string) bool { return v.fixed[word] && !slices.Contains(words, word) }) &&
-		itemsIn(b) <= max(v.items, itemsIn(a)) && (v.anyWord || history.HasDigit(b) || !history.HasDigit(a) || len(a) == len(b))
+	return !slices.ContainsFunc(
+		wordsOf(a),
+		func(word string) bool { return v.fixed[word] && !slices.Contains(words, word) },
+	) &&
+		itemsIn(b) <= max(v.items, itemsIn(a)) &&
+		(v.anyWord || history.HasDigit(b) || !history.HasDigit(a) || len(a) == len(b))
 }
 
 // isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A quantity of 1 in
@@ -192,7 +197,9 @@ func (m *Model) Differing(want, got *Fact) []string {
 
 // Equal reports whether two facts end alike.
 func (m *Model) Equal(want, got *Fact) bool {
-	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) && m.hasAlike(want, got, want.Final()) && m.hasAlike(want, got, got.Final())
+	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) &&
+		m.hasAlike(want, got, want.Final()) &&
+		m.hasAlike(want, got, got.Final())
 }
 
 // hasAlike reports whether each field of a state is alike in two facts.

@@ -20,7 +20,13 @@ var a = history.WorkerID{Worker: "a", Incarnation: 1}
 // overtaken is a run in which the worker that started first acts last.
 func overtaken() picture.Picture {
 	line := func(worker, to, what, step string) story.Line {
-		return story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, To: to, Database: to == database, What: what, Step: step}
+		return story.Line{
+			WorkerID: history.WorkerID{Worker: worker, Incarnation: 1},
+			To:       to,
+			Database: to == database,
+			What:     what,
+			Step:     step,
+		}
 	}
 	return picture.Picture{
 		Starts: []history.WorkerID{{Worker: "first", Incarnation: 1}, {Worker: "second", Incarnation: 1}},
@@ -69,8 +75,21 @@ func TestTextThatFitsIsWhole(t *testing.T) {
 	var lines []story.Line
 	for i, saves := range []string{"saves contract and outbox", "saves delivery", "saves delivery and inbox and ledger"} {
 		worker := []string{"accept", "publish", "consume"}[i]
-		lines = append(lines, story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, What: "is slow here: others go on", Fault: true},
-			story.Line{WorkerID: history.WorkerID{Worker: worker, Incarnation: 1}, To: database, Database: true, What: saves, Done: "saved"})
+		lines = append(
+			lines,
+			story.Line{
+				WorkerID: history.WorkerID{Worker: worker, Incarnation: 1},
+				What:     "is slow here: others go on",
+				Fault:    true,
+			},
+			story.Line{
+				WorkerID: history.WorkerID{Worker: worker, Incarnation: 1},
+				To:       database,
+				Database: true,
+				What:     saves,
+				Done:     "saved",
+			},
+		)
 	}
 	if drawn := (picture.Picture{Lines: lines}).SVG(); strings.Count(drawn, "others go on</tspan>") != len(lines)/2 {
 		t.Errorf("a text is cut, although it fits:\n%s", drawn)
@@ -93,7 +112,10 @@ func TestARandomKeyIsNoChange(t *testing.T) {
 func TestAChangedLineIsNotFolded(t *testing.T) {
 	quiet := slices.Repeat([]story.Line{{To: database, Database: true, What: "saves orders", WorkerID: a}}, 40)
 	charge := []story.Line{{WorkerID: a, To: "Stripe", What: "charges"}}
-	drawn := picture.Picture{Lines: slices.Concat(quiet, charge, quiet), ComparedWith: slices.Concat(quiet, quiet)}.SVG()
+	drawn := picture.Picture{
+		Lines:        slices.Concat(quiet, charge, quiet),
+		ComparedWith: slices.Concat(quiet, quiet),
+	}.SVG()
 	coloured := regexp.MustCompile(`class="row new".*`).FindAllString(drawn, -1)
 	if len(coloured) != 1 || !strings.Contains(coloured[0], "charges at Stripe") {
 		t.Errorf("only the charge is new, but these rows are coloured: %q", coloured)

@@ -60,7 +60,10 @@ func FocusOf(h history.History, all []Line, effects []history.Effect) (f Focus) 
 				last++
 			}
 			if !slices.Contains(numbers[name], first-1) {
-				f.Operations = append(f.Operations, strings.TrimSuffix(fmt.Sprintf("%s #%d-%d", name, first, last), fmt.Sprint("-", first)))
+				f.Operations = append(
+					f.Operations,
+					strings.TrimSuffix(fmt.Sprintf("%s #%d-%d", name, first, last), fmt.Sprint("-", first)),
+				)
 			}
 		}
 	}
@@ -107,7 +110,10 @@ func (f Focus) Tell(h history.History) []Line {
 		return Tell(h)
 	}
 	h = h.Edit(func(op *history.Operation) { op.Shown = isTold[op.ID] && op.Kind == history.Query })
-	h.Effects = Telling(h, func(e history.Effect, column string) bool { return slices.Contains(f.Values, valueName(e, column)) })
+	h.Effects = Telling(
+		h,
+		func(e history.Effect, column string) bool { return slices.Contains(f.Values, valueName(e, column)) },
+	)
 	lines := Tell(h.Edit(func(op *history.Operation) {
 		if !isTold[op.ID] {
 			op.Request.Idle, op.Reply.Idle = true, true

@@ -20,14 +20,22 @@ func folded(all []Line) (lines []Line) {
 		}
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
 		for _, each := range all[:end] {
-			more.Main, more.Needed, more.told = more.Main || each.Main, more.Needed || each.Needed, cmp.Or(each.told, more.told)
+			more.Main, more.Needed, more.told = more.Main ||
+				each.Main, more.Needed ||
+				each.Needed, cmp.Or(
+				each.told,
+				more.told,
+			)
 			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}
 		if all[0].sends && round == 1 && strings.Contains(all[0].What, " again") {
 			round, times = 0, times+1
 		}
 		if all[0].sends {
-			more.What = strings.TrimSuffix(fmt.Sprintf("sends it %d more times, and is told %s", times, more.told), ", and is told ")
+			more.What = strings.TrimSuffix(
+				fmt.Sprintf("sends it %d more times, and is told %s", times, more.told),
+				", and is told ",
+			)
 		}
 		lines, all = append(append(lines, all[:round]...), more), all[end:]
 	}
@@ -48,7 +56,8 @@ func repeatsAt(all []Line) (round, times, end int) {
 		if a.Again { // each such call has its own random key
 			a.Key = b.Key
 		}
-		mayDiffer := a.Done != "" && a.Done != ignoredRepeat && !a.Database && !a.Again // in what the line does not show
+		mayDiffer := a.Done != "" && a.Done != ignoredRepeat && !a.Database &&
+			!a.Again // in what the line does not show
 		return sameText(a, b) && !mayDiffer
 	}
 	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {

@@ -28,7 +28,10 @@ func addLocations(texts []string, lines []Line) {
 // Locations returns the location or nil for each text that Text has made of some lines. It is nil if none has one.
 func Locations(texts []string, lines []Line) (locations []*history.Location) {
 	for i, text := range texts {
-		at := slices.IndexFunc(lines, func(l Line) bool { return l.Location.File != "" && strings.HasSuffix(text, "   "+l.Location.String()) })
+		at := slices.IndexFunc(
+			lines,
+			func(l Line) bool { return l.Location.File != "" && strings.HasSuffix(text, "   "+l.Location.String()) },
+		)
 		if at < 0 {
 			continue
 		}

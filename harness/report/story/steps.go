@@ -23,7 +23,9 @@ func (t *teller) addSteps(sequence int) {
 		case "database", "outage", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
 		case history.StripeStep:
-			if line.What, line.Fault = atStripe[step.Text], step.Text == "second-card"; len(t.steps) > 0 { // it happens when its time has passed
+			if line.What, line.Fault = atStripe[step.Text], step.Text == "second-card"; len(
+				t.steps,
+			) > 0 { // it happens when its time has passed
 				t.setTime(t.steps[0].Time)
 			}
 		case "restart": // of a server
@@ -52,9 +54,13 @@ func (t *teller) addSteps(sequence int) {
 
 // atStripe words the steps at Stripe.
 var atStripe = map[string]string{
-	"end-period": "the period ends at Stripe", "fail-renewal": "the period ends at Stripe, and the card is declined", "pay-retry": "Stripe tries the card again",
-	"fail-retries": "each retry is declined, so Stripe ends the subscription", "cancel": "the customer cancels in Stripe's portal, for the end of the period",
-	"refund": "the payment is refunded in Stripe's dashboard", "second-card": "the buyer's first card will be declined",
+	"end-period":   "the period ends at Stripe",
+	"fail-renewal": "the period ends at Stripe, and the card is declined",
+	"pay-retry":    "Stripe tries the card again",
+	"fail-retries": "each retry is declined, so Stripe ends the subscription",
+	"cancel":       "the customer cancels in Stripe's portal, for the end of the period",
+	"refund":       "the payment is refunded in Stripe's dashboard",
+	"second-card":  "the buyer's first card will be declined",
 }
 
 func (t *teller) setTime(now time.Duration) {
@@ -178,7 +184,9 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
 	// The lines of a client show in which order it was served. And nobody waits for the reply to an acknowledgement.
-	if !known || step.Kind == "release" && (e.Sending > 0 || e.Call != nil && e.Call.Declined || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
+	if !known ||
+		step.Kind == "release" &&
+			(e.Sending > 0 || e.Call != nil && e.Call.Declined || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
 		return
 	}
 	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply

@@ -21,9 +21,18 @@ import (
 // Tell gives the lines of a run, in the order of its events.
 func Tell(h history.History) []Line {
 	t := teller{
-		realTime: h.RealTime, workers: h.Workers, events: h.Events(), steps: h.Steps, stepAt: map[int]history.Step{},
-		known: map[string]*history.Call{}, accepted: map[string]bool{}, lostReplies: map[string]bool{},
-		queues: map[string]bool{}, unsaved: map[session]changes{}, refused: map[history.WorkerID]bool{}, late: map[int]Line{},
+		realTime:    h.RealTime,
+		workers:     h.Workers,
+		events:      h.Events(),
+		steps:       h.Steps,
+		stepAt:      map[int]history.Step{},
+		known:       map[string]*history.Call{},
+		accepted:    map[string]bool{},
+		lostReplies: map[string]bool{},
+		queues:      map[string]bool{},
+		unsaved:     map[session]changes{},
+		refused:     map[history.WorkerID]bool{},
+		late:        map[int]Line{},
 	}
 	for _, step := range h.Steps {
 		if step.Event != 0 {
@@ -498,7 +507,8 @@ func (t *teller) addChange(e history.Event) {
 	}
 	// A worker may have a job before its sender has the reply.
 	taken := slices.IndexFunc(t.lines, func(l Line) bool { return l.takes && l.Events[0] > e.Request.Sequence })
-	if _, isHeld := t.stepAt[e.Sequence]; taken >= 0 && !isHeld && t.stepAt[e.Request.Sequence].Kind == "" && (e.PushesTo != "" || e.Handling == history.Publishes) {
+	if _, isHeld := t.stepAt[e.Sequence]; taken >= 0 && !isHeld && t.stepAt[e.Request.Sequence].Kind == "" &&
+		(e.PushesTo != "" || e.Handling == history.Publishes) {
 		t.lines = slices.Insert(t.lines, taken, line)
 		return
 	}

@@ -23,7 +23,8 @@ func addValues(lines []Line, h history.History) {
 	}
 	for i, line := range lines {
 		effects := slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
-			return e.Kind == history.CallEffect || e.Operation == 0 || !slices.Contains(line.Events, sequences[e.Operation])
+			return e.Kind == history.CallEffect || e.Operation == 0 ||
+				!slices.Contains(line.Events, sequences[e.Operation])
 		})
 		if len(effects) == 0 || line.Done == "" {
 			continue
@@ -72,8 +73,16 @@ func valuesOf(effects []history.Effect) (texts []string) {
 			texts = append(texts, text)
 		default:
 			for _, name := range names {
-				change(e.ID, fmt.Sprintf(map[bool]string{false: "%s.%s", true: "%s[%s]"}[e.Kind == history.KeyEffect], e.Object, name),
-					before[name], after[name])
+				change(
+					e.ID,
+					fmt.Sprintf(
+						map[bool]string{false: "%s.%s", true: "%s[%s]"}[e.Kind == history.KeyEffect],
+						e.Object,
+						name,
+					),
+					before[name],
+					after[name],
+				)
 			}
 		}
 		if len(texts) > count && count > 0 && e.Operation != effects[i-1].Operation { // it is another commit

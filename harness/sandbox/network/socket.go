@@ -189,7 +189,13 @@ func (s *Socket) describe(operation string, err error) error {
 	} else {
 		err = os.NewSyscallError(operation, err)
 	}
-	return &net.OpError{Op: operation, Net: s.LocalAddr().Network(), Source: s.LocalAddr(), Addr: s.RemoteAddr(), Err: err}
+	return &net.OpError{
+		Op:     operation,
+		Net:    s.LocalAddr().Network(),
+		Source: s.LocalAddr(),
+		Addr:   s.RemoteAddr(),
+		Err:    err,
+	}
 }
 
 // Close is like that of a net.Conn.

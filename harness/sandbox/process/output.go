@@ -270,7 +270,10 @@ func withoutTraces(lines []Line) []Line {
 	lines = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return strings.TrimSpace(l.Text) == "" })
 	var kept []Line
 	for len(lines) > 0 {
-		end := max(1, slices.IndexFunc(append(lines, Line{}), func(l Line) bool { return !traceLine.MatchString(l.Text) }))
+		end := max(
+			1,
+			slices.IndexFunc(append(lines, Line{}), func(l Line) bool { return !traceLine.MatchString(l.Text) }),
+		)
 		kept = append(kept, shortenTrace(lines[:end])...)
 		lines = lines[end:]
 	}

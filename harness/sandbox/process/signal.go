@@ -96,7 +96,11 @@ func (g *Group) AwaitSignal(ctx context.Context, until realtime.Waiter) error {
 		return err
 	}
 	if err := until(ctx, func(context.Context) (bool, error) { return g.LeaderHasEnded(), nil }); err != nil {
-		return fmt.Errorf("%s does not end, though the signal ended one of its intermediate processes: %w", g.spec.Name, err)
+		return fmt.Errorf(
+			"%s does not end, though the signal ended one of its intermediate processes: %w",
+			g.spec.Name,
+			err,
+		)
 	}
 	return nil
 }

@@ -224,7 +224,10 @@ func Environment(overrides map[string]string) []string {
 //   - variables for proxies, because the worker would call the proxy and not the service
 //   - lostreply's own variables
 //   - those that the overrides hide, such as the user's settings for another database
-func InheritedEnvironment(overrides map[string]string, hides func(overrides map[string]string, name string) bool) []string {
+func InheritedEnvironment(
+	overrides map[string]string,
+	hides func(overrides map[string]string, name string) bool,
+) []string {
 	values := map[string]string{}
 	for _, entry := range os.Environ() {
 		name, _, _ := strings.Cut(entry, "=")

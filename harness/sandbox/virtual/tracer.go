@@ -80,8 +80,15 @@ func Main() {
 	signal.Ignore(unix.SIGINT, unix.SIGTERM, unix.SIGHUP) // it ends with lostreply, which needs it to clean up
 	shared, memory, err := mapPage(pageFD)
 	tr := &tracer{
-		page: shared, path: path, commands: make(chan received, 64), lost: map[string]bool{}, workEvents: -1,
-		processes: map[int]*process{}, threads: map[int]*thread{}, starters: map[int]Role{}, socketTimeouts: map[Role]bool{},
+		page:           shared,
+		path:           path,
+		commands:       make(chan received, 64),
+		lost:           map[string]bool{},
+		workEvents:     -1,
+		processes:      map[int]*process{},
+		threads:        map[int]*thread{},
+		starters:       map[int]Role{},
+		socketTimeouts: map[Role]bool{},
 	}
 	if err = errors.Join(err, tr.makeAlarm()); err != nil {
 		fmt.Fprintln(os.Stderr, "lostreply: the clock:", err)
@@ -394,7 +401,8 @@ func (t *thread) borrow(fd uint64) int {
 		t.lose("has a timeout on a descriptor, and pidfd_getfd is not allowed here")
 	}
 	// If the whole process is exiting, this thread was woken before the first one ended.
-	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' && (t.state() == 't' || t.state() == 'S') {
+	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' &&
+		(t.state() == 't' || t.state() == 'S') {
 		t.lose("has a timeout on a descriptor, and its first thread has ended")
 	}
 	if err != nil {

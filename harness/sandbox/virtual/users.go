@@ -12,8 +12,22 @@ import (
 // scripts ask for them to find out whether they still are root.
 
 var (
-	userCalls  = []uint64{unix.SYS_GETUID, unix.SYS_GETEUID, unix.SYS_GETRESUID, unix.SYS_SETUID, unix.SYS_SETREUID, unix.SYS_SETRESUID}
-	groupCalls = []uint64{unix.SYS_GETGID, unix.SYS_GETEGID, unix.SYS_GETRESGID, unix.SYS_SETGID, unix.SYS_SETREGID, unix.SYS_SETRESGID}
+	userCalls = []uint64{
+		unix.SYS_GETUID,
+		unix.SYS_GETEUID,
+		unix.SYS_GETRESUID,
+		unix.SYS_SETUID,
+		unix.SYS_SETREUID,
+		unix.SYS_SETRESUID,
+	}
+	groupCalls = []uint64{
+		unix.SYS_GETGID,
+		unix.SYS_GETEGID,
+		unix.SYS_GETRESGID,
+		unix.SYS_SETGID,
+		unix.SYS_SETREGID,
+		unix.SYS_SETRESGID,
+	}
 )
 
 // PretendRoot lets the calling thread and its descendants give files away and, if they are on a clock, change their user.

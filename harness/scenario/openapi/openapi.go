@@ -201,8 +201,13 @@ const optionalDepth, maxDepth = 2, 6
 
 // formats has a text for each format that a client may parse.
 var formats = map[string]string{
-	"date-time": "2026-01-01T00:00:00Z", "date": "2026-01-01", "email": "ann@example.com", "uri": "https://example.com/",
-	"url": "https://example.com/", "uuid": "00000000-0000-4000-8000-000000000000", "byte": "dGV4dA==",
+	"date-time": "2026-01-01T00:00:00Z",
+	"date":      "2026-01-01",
+	"email":     "ann@example.com",
+	"uri":       "https://example.com/",
+	"url":       "https://example.com/",
+	"uuid":      "00000000-0000-4000-8000-000000000000",
+	"byte":      "dGV4dA==",
 }
 
 // sample makes up a value for a schema. The objects in `above` contain it.

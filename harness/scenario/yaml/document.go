@@ -70,7 +70,11 @@ func Parse(file string, source []byte) (*Document, Problems) {
 		return nil, at(1, 1, "the file is empty: expected one YAML document")
 	}
 	if second != nil {
-		return nil, at(max(second.Line, 1), max(second.Column, 1), "a second YAML document: expected exactly one in a file")
+		return nil, at(
+			max(second.Line, 1),
+			max(second.Column, 1),
+			"a second YAML document: expected exactly one in a file",
+		)
 	}
 	c := &Context{file: file}
 	c.reportUnsupported(root)

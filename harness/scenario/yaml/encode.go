@@ -128,7 +128,8 @@ func layOut(node *Node, depth int) {
 	}
 	node.Style = yaml.FlowStyle
 	isStep := depth == topLevels && len(node.Content) == 2 && nested
-	if depth == 0 || nested && (depth < topLevels || isStep) || depth == topLevels && (nested || node.Kind == yaml.MappingNode) && len(Print(node)) > width {
+	if depth == 0 || nested && (depth < topLevels || isStep) ||
+		depth == topLevels && (nested || node.Kind == yaml.MappingNode) && len(Print(node)) > width {
 		node.Style = 0
 		for _, inner := range node.Content {
 			layOut(inner, depth+1)

@@ -55,7 +55,10 @@ func ProtocolOf(program string) proxy.Protocol {
 
 // Hides reports whether a program that gets these variables must not inherit one of the user's: see store.Kind.Hides.
 func Hides(given map[string]string, name string) bool {
-	return slices.ContainsFunc(Kinds, func(kind *store.Kind) bool { return kind.Hides != nil && kind.Hides(given, name) })
+	return slices.ContainsFunc(
+		Kinds,
+		func(kind *store.Kind) bool { return kind.Hides != nil && kind.Hides(given, name) },
+	)
 }
 
 // ALPN returns the names by which clients ask for the stores' protocols in a TLS handshake.

@@ -143,25 +143,37 @@ var subjects = map[string]subject{
 		read: []string{"kept"}, effects: messageEffects, keepsAll: true,
 	},
 	"MongoDB": {
-		keys: "databases: {main: {server: mongodb}}", name: "main", slow: true,
+		keys: "databases: {main: {server: mongodb}}",
+		name: "main",
+		slow: true,
 		set: func(ctx context.Context, url string, number int) error {
 			client, err := mongo.Connect(options.Client().ApplyURI(url).SetServerSelectionTimeout(5 * time.Second))
 			if err != nil {
 				return err
 			}
-			_, err = client.Database("shop").Collection("kept").UpdateByID(ctx, 7, bson.M{"$set": bson.M{"n": number}}, options.UpdateOne().SetUpsert(true))
+			_, err = client.Database("shop").
+				Collection("kept").
+				UpdateByID(ctx, 7, bson.M{"$set": bson.M{"n": number}}, options.UpdateOne().SetUpsert(true))
 			return errors.Join(err, client.Disconnect(ctx))
 		},
-		read: []string{`{"find": "kept", "projection": {"_id": 0}, "$db": "shop"}`}, write: []string{`{"drop": "kept", "$db": "shop"}`},
+		read: []string{
+			`{"find": "kept", "projection": {"_id": 0}, "$db": "shop"}`,
+		},
+		write: []string{`{"drop": "kept", "$db": "shop"}`},
 		effects: [3]string{
-			`1 kept(7) [null,{"_id":7,"n":1}]`, `2 kept(7) [{"_id":7,"n":1},{"_id":7,"n":2}]`, `3 kept(7) [{"_id":7,"n":2},{"_id":7,"n":3}]`,
+			`1 kept(7) [null,{"_id":7,"n":1}]`,
+			`2 kept(7) [{"_id":7,"n":1},{"_id":7,"n":2}]`,
+			`3 kept(7) [{"_id":7,"n":2},{"_id":7,"n":3}]`,
 		},
 		connectsOften: true,
 	},
 	"Kafka": {
 		keys: "kafka: {}", name: "kafka",
 		set: func(ctx context.Context, url string, number int) error {
-			client, err := kgo.NewClient(kgo.SeedBrokers(strings.TrimPrefix(url, "kafka://")), kgo.AllowAutoTopicCreation())
+			client, err := kgo.NewClient(
+				kgo.SeedBrokers(strings.TrimPrefix(url, "kafka://")),
+				kgo.AllowAutoTopicCreation(),
+			)
 			if err != nil {
 				return err
 			}
@@ -177,10 +189,17 @@ var subjects = map[string]subject{
 		keys: "s3: {}", name: "s3",
 		set: func(ctx context.Context, url string, number int) error {
 			body := fmt.Sprintf("1\r\n%d\r\n0\r\nx-amz-checksum-crc32:AAAAAA==\r\n\r\n", number)
-			request, _ := http.NewRequestWithContext(ctx, http.MethodPut, url+"/kept/n?X-Amz-Credential=a/b/c/s3/aws4_request", strings.NewReader(body))
+			request, _ := http.NewRequestWithContext(
+				ctx,
+				http.MethodPut,
+				url+"/kept/n?X-Amz-Credential=a/b/c/s3/aws4_request",
+				strings.NewReader(body),
+			)
 			request.Header.Set("X-Amz-Content-Sha256", "STREAMING-UNSIGNED-PAYLOAD-TRAILER")
 			request.Header.Set("Expect", "100-continue")
-			reply, err := (&http.Transport{DisableKeepAlives: true, ExpectContinueTimeout: time.Hour}).RoundTrip(request)
+			reply, err := (&http.Transport{DisableKeepAlives: true, ExpectContinueTimeout: time.Hour}).RoundTrip(
+				request,
+			)
 			if err != nil {
 				return err
 			}
@@ -246,7 +265,8 @@ var promises = map[string]func(bench){
 		if events := worker.Gate.Recorded(); events != 2 {
 			b.Errorf("%d events, want a request and a reply", events)
 		}
-		if a := worker.Activity(); a.Connections == 0 || a.Connections > 1 && !b.connectsOften || len(a.Sessions) > 0 || a.Lingers {
+		if a := worker.Activity(); a.Connections == 0 || a.Connections > 1 && !b.connectsOften || len(a.Sessions) > 0 ||
+			a.Lingers {
 			b.Errorf("after its end, the worker's activity is %+v", a)
 		}
 		if problems := worker.Problems(); !reflect.DeepEqual(problems, store.Problems{}) {
@@ -294,7 +314,10 @@ var promises = map[string]func(bench){
 		effects, err := s.Effects(b.Context(), 0)
 		b.Must(err)
 		for _, e := range effects {
-			if plain, _ := history.Plain(e.After); e.Place != b.name || e.Kind == "" || !reflect.DeepEqual(plain, e.After) {
+			if plain, _ := history.Plain(
+				e.After,
+			); e.Place != b.name || e.Kind == "" ||
+				!reflect.DeepEqual(plain, e.After) {
 				b.Errorf("the effect is %#v", e)
 			}
 		}
@@ -340,7 +363,8 @@ func TestConformance(t *testing.T) {
 			continue
 		}
 		for name, promise := range promises {
-			if kind.Magic != "" && !slices.ContainsFunc(embeddedKeeps, func(s string) bool { return strings.HasPrefix(name, s) }) {
+			if kind.Magic != "" &&
+				!slices.ContainsFunc(embeddedKeeps, func(s string) bool { return strings.HasPrefix(name, s) }) {
 				continue
 			}
 			t.Run(kind.Name+"/"+name, func(t *testing.T) {

@@ -56,7 +56,13 @@ func (b *broker) Listen(ctx context.Context, client store.Client) (store.Listene
 	return store.Forward(ctx, b.spec, client, store.Upstream{
 		Scheme: "kafka", Dial: b.dial, Doubts: doubts,
 		Protocol: func(address string) proxy.Protocol {
-			return &protocol{broker: b, address: address, doubts: doubts, isFirstStart: client.Incarnation <= 1, asked: map[int32]asked{}}
+			return &protocol{
+				broker:       b,
+				address:      address,
+				doubts:       doubts,
+				isFirstStart: client.Incarnation <= 1,
+				asked:        map[int32]asked{},
+			}
 		},
 	}), nil
 }
@@ -82,7 +88,9 @@ func (b *broker) read(ctx context.Context, p partition) error {
 		wanted.Partition, wanted.FetchOffset, wanted.PartitionMaxBytes = p.number, from, math.MaxInt32
 		request := kmsg.NewPtrFetchRequest()
 		request.Version, request.IsolationLevel = 11, 1
-		request.Topics = []kmsg.FetchRequestTopic{{Topic: p.topic, Partitions: []kmsg.FetchRequestTopicPartition{wanted}}}
+		request.Topics = []kmsg.FetchRequestTopic{
+			{Topic: p.topic, Partitions: []kmsg.FetchRequestTopicPartition{wanted}},
+		}
 		reply, err := call[*kmsg.FetchResponse](ctx, b.server, request)
 		if err != nil || len(reply.Topics) == 0 {
 			return err
@@ -123,7 +131,10 @@ func (b *broker) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(metadata.Topics, func(x, y kmsg.MetadataResponseTopic) int { return strings.Compare(*x.Topic, *y.Topic) })
+	slices.SortFunc(
+		metadata.Topics,
+		func(x, y kmsg.MetadataResponseTopic) int { return strings.Compare(*x.Topic, *y.Topic) },
+	)
 	for _, topic := range metadata.Topics {
 		if topic.IsInternal {
 			continue
@@ -139,7 +150,11 @@ func (b *broker) look(ctx context.Context) error {
 				return err
 			}
 			for _, r := range b.records[p] {
-				isGone := len(groups) > 0 && !slices.ContainsFunc(groups, func(offsets map[partition]int64) bool { return offsets[p] <= r.offset })
+				isGone := len(groups) > 0 &&
+					!slices.ContainsFunc(
+						groups,
+						func(offsets map[partition]int64) bool { return offsets[p] <= r.offset },
+					)
 				if isGone && r.effect != 0 {
 					b.log.Remove(r.effect)
 					r.effect = 0
@@ -199,11 +214,19 @@ func (b *broker) Rebalance(ctx context.Context) (done bool, err error) {
 
 // evict removes the members of a group, as the broker does with one whose heartbeats are late. It reports whether there were any.
 func (b *broker) evict(ctx context.Context, group string) (bool, error) {
-	classic, err := call[*kmsg.DescribeGroupsResponse](ctx, b.server, &kmsg.DescribeGroupsRequest{Version: 4, Groups: []string{group}})
+	classic, err := call[*kmsg.DescribeGroupsResponse](
+		ctx,
+		b.server,
+		&kmsg.DescribeGroupsRequest{Version: 4, Groups: []string{group}},
+	)
 	if err != nil {
 		return false, err
 	}
-	newer, err := call[*kmsg.ConsumerGroupDescribeResponse](ctx, b.server, &kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}})
+	newer, err := call[*kmsg.ConsumerGroupDescribeResponse](
+		ctx,
+		b.server,
+		&kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}},
+	)
 	if err != nil {
 		return false, err
 	}
@@ -213,7 +236,10 @@ func (b *broker) evict(ctx context.Context, group string) (bool, error) {
 			Members: []kmsg.LeaveGroupRequestMember{{MemberID: member.MemberID, InstanceID: member.InstanceID}}})
 	}
 	for _, member := range newer.Groups[0].Members { // of KIP-848
-		requests = append(requests, &kmsg.ConsumerGroupHeartbeatRequest{Group: group, MemberID: member.MemberID, MemberEpoch: -1})
+		requests = append(
+			requests,
+			&kmsg.ConsumerGroupHeartbeatRequest{Group: group, MemberID: member.MemberID, MemberEpoch: -1},
+		)
 	}
 	for _, request := range requests {
 		_, leaveErr := call[kmsg.Response](ctx, b.server, request)

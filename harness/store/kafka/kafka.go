@@ -57,9 +57,17 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 		return nil, err
 	}
 	b := &broker{
-		server: &server{Child: child, isDurable: spec.Scenario.Crashes(spec.Name)}, spec: spec, log: store.Messages{Place: spec.Name},
-		readers: map[string]map[string]bool{}, oldGroups: map[string]bool{}, records: map[partition][]*record{},
-		committed: map[string]map[partition]int64{}, accepted: map[batchID]bool{},
+		server: &server{
+			Child:     child,
+			isDurable: spec.Scenario.Crashes(spec.Name),
+		},
+		spec:      spec,
+		log:       store.Messages{Place: spec.Name},
+		readers:   map[string]map[string]bool{},
+		oldGroups: map[string]bool{},
+		records:   map[partition][]*record{},
+		committed: map[string]map[partition]int64{},
+		accepted:  map[batchID]bool{},
 	}
 	if err := b.Restart(ctx); err != nil {
 		return nil, errors.Join(err, b.Close(ctx))

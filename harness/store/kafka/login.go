@@ -25,8 +25,14 @@ func (p *protocol) readOrLogIn(frame []byte) (a asked, err error) {
 	}
 	switch request := a.Request.(type) {
 	case *kmsg.SASLHandshakeRequest:
-		p.login = login{scram.Login{Mechanism: request.Mechanism, Texts: p.spec.Scenario.System.Texts()}, request.Version == 0}
-		a.answer = writeResponse(&kmsg.SASLHandshakeResponse{Version: request.Version, SupportedMechanisms: []string{request.Mechanism}}, a.id)
+		p.login = login{
+			scram.Login{Mechanism: request.Mechanism, Texts: p.spec.Scenario.System.Texts()},
+			request.Version == 0,
+		}
+		a.answer = writeResponse(
+			&kmsg.SASLHandshakeResponse{Version: request.Version, SupportedMechanisms: []string{request.Mechanism}},
+			a.id,
+		)
 	case *kmsg.SASLAuthenticateRequest:
 		response := &kmsg.SASLAuthenticateResponse{Version: request.Version}
 		if response.SASLAuthBytes, _, err = p.authenticate(request.SASLAuthBytes); err != nil {

@@ -41,7 +41,13 @@ type asked struct {
 }
 
 // newestVersions are the last in which these requests name their topics. Later ones have only ids.
-var newestVersions = map[kmsg.Key]int16{kmsg.Produce: 12, kmsg.Fetch: 12, kmsg.OffsetCommit: 9, kmsg.OffsetFetch: 9, kmsg.TxnOffsetCommit: 5}
+var newestVersions = map[kmsg.Key]int16{
+	kmsg.Produce:         12,
+	kmsg.Fetch:           12,
+	kmsg.OffsetCommit:    9,
+	kmsg.OffsetFetch:     9,
+	kmsg.TxnOffsetCommit: 5,
+}
 
 func (*protocol) Server() string { return Kind.Name }
 
@@ -83,7 +89,11 @@ func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
 			described.Raw = history.RawText(strconv.FormatInt(request.Topics[0].Partitions[0].Offset, 10))
 		}
 	case *kmsg.EndTxnRequest:
-		described = proxy.Request{Command: history.Command{Verb: "abort-transaction"}, Access: history.Configures, Story: "aborts its transaction in Kafka"}
+		described = proxy.Request{
+			Command: history.Command{Verb: "abort-transaction"},
+			Access:  history.Configures,
+			Story:   "aborts its transaction in Kafka",
+		}
 		if request.Commit {
 			described.Verb, described.Access, described.Story = "commit-transaction", history.Changes, "commits its transaction in Kafka"
 		}
@@ -102,8 +112,14 @@ func keyOf(id int32) uint64 { return uint64(uint32(id)) + 1 }
 
 func event(verb, topic string, handling history.Handling) proxy.Request {
 	return proxy.Request{
-		Command: history.Command{Verb: verb, Object: topic}, Aliases: []string{verb}, Access: history.Changes, Handling: handling,
-		Story: handling.Story(topic),
+		Command: history.Command{
+			Verb:   verb,
+			Object: topic,
+		},
+		Aliases:  []string{verb},
+		Access:   history.Changes,
+		Handling: handling,
+		Story:    handling.Story(topic),
 	}
 }
 
@@ -134,7 +150,15 @@ func batchesOf(request *kmsg.ProduceRequest) (records []*kgo.Record, ids []batch
 			records = append(records, own...)
 			var batch kmsg.RecordBatch
 			if batch.ReadFrom(each.Records) == nil && batch.ProducerID >= 0 {
-				ids = append(ids, batchID{partition{topic.Topic, each.Partition}, batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence})
+				ids = append(
+					ids,
+					batchID{
+						partition{topic.Topic, each.Partition},
+						batch.ProducerID,
+						batch.ProducerEpoch,
+						batch.FirstSequence,
+					},
+				)
 			}
 		}
 	}
@@ -146,7 +170,10 @@ func (p *protocol) describeProduce(request *kmsg.ProduceRequest) proxy.Request {
 		return proxy.Request{NoEvent: true}
 	}
 	records, ids := batchesOf(request)
-	topic := slices.MinFunc(request.Topics, func(x, y kmsg.ProduceRequestTopic) int { return strings.Compare(x.Topic, y.Topic) }).Topic
+	topic := slices.MinFunc(
+		request.Topics,
+		func(x, y kmsg.ProduceRequestTopic) int { return strings.Compare(x.Topic, y.Topic) },
+	).Topic
 	described := withBodies(event("produce", topic, history.Publishes), records)
 	if len(ids) > 0 && !slices.ContainsFunc(ids, func(id batchID) bool { return !p.accepted[id] }) {
 		described.Story = "sends the same message to " + topic + ", and Kafka ignores the repeat"
@@ -221,7 +248,10 @@ func (p *protocol) rewrite(request kmsg.Request, response kmsg.Response) bool {
 	switch r := response.(type) {
 	case *kmsg.ApiVersionsResponse:
 		for i, each := range r.ApiKeys {
-			r.ApiKeys[i].MaxVersion = min(each.MaxVersion, cmp.Or(newestVersions[kmsg.Key(each.ApiKey)], each.MaxVersion))
+			r.ApiKeys[i].MaxVersion = min(
+				each.MaxVersion,
+				cmp.Or(newestVersions[kmsg.Key(each.ApiKey)], each.MaxVersion),
+			)
 			if each.ApiKey == kmsg.SASLHandshake.Int16() { // librdkafka looks for this version
 				r.ApiKeys[i].MinVersion = 0
 			}
@@ -305,7 +335,10 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 		for _, topic := range p.last.Request.(*kmsg.ProduceRequest).Topics {
 			failed := kmsg.ProduceResponseTopic{Topic: topic.Topic}
 			for _, each := range topic.Partitions {
-				failed.Partitions = append(failed.Partitions, kmsg.ProduceResponseTopicPartition{Partition: each.Partition, ErrorCode: code, BaseOffset: -1})
+				failed.Partitions = append(
+					failed.Partitions,
+					kmsg.ProduceResponseTopicPartition{Partition: each.Partition, ErrorCode: code, BaseOffset: -1},
+				)
 			}
 			r.Topics = append(r.Topics, failed)
 		}
@@ -313,7 +346,10 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 		for _, topic := range p.last.Request.(*kmsg.OffsetCommitRequest).Topics {
 			failed := kmsg.OffsetCommitResponseTopic{Topic: topic.Topic}
 			for _, each := range topic.Partitions {
-				failed.Partitions = append(failed.Partitions, kmsg.OffsetCommitResponseTopicPartition{Partition: each.Partition, ErrorCode: code})
+				failed.Partitions = append(
+					failed.Partitions,
+					kmsg.OffsetCommitResponseTopicPartition{Partition: each.Partition, ErrorCode: code},
+				)
 			}
 			r.Topics = append(r.Topics, failed)
 		}

@@ -80,7 +80,11 @@ func (s *server) Restart(ctx context.Context) error {
 	}
 	ctx, cancel := realtime.WithDeadline(ctx, 5*time.Minute)
 	defer cancel()
-	err = s.WaitLine(ctx, realtime.Until, func(line process.Line) bool { return strings.Contains(line.Text, readyLine) })
+	err = s.WaitLine(
+		ctx,
+		realtime.Until,
+		func(line process.Line) bool { return strings.Contains(line.Text, readyLine) },
+	)
 	if ended := s.Err(); ended != nil {
 		return ended
 	}
@@ -115,12 +119,21 @@ func (s *server) launchApache(ctx context.Context, classPath string) error {
 			addresses = append(addresses, listener.Addr())
 		}
 		s.address = fmt.Sprint(addresses[0])
-		if err := os.WriteFile(filepath.Join(s.Folder, "settings"), fmt.Appendf(nil, apacheSettings, addresses...), 0o600); err != nil {
+		if err := os.WriteFile(
+			filepath.Join(s.Folder, "settings"),
+			fmt.Appendf(nil, apacheSettings, addresses...),
+			0o600,
+		); err != nil {
 			return err
 		}
 	}
-	return s.Launch(ctx, map[string]string{"CLASSPATH": classPath, "JDK_JAVA_OPTIONS": "-XX:TieredStopAtLevel=1"}, "sh", "-c",
-		"{ test -d data || java kafka.tools.StorageTool format -t lostreplylostreplylosg -c settings; } && exec java kafka.Kafka settings")
+	return s.Launch(
+		ctx,
+		map[string]string{"CLASSPATH": classPath, "JDK_JAVA_OPTIONS": "-XX:TieredStopAtLevel=1"},
+		"sh",
+		"-c",
+		"{ test -d data || java kafka.tools.StorageTool format -t lostreplylostreplylosg -c settings; } && exec java kafka.Kafka settings",
+	)
 }
 
 func (s *server) dial(ctx context.Context) (net.Conn, error) {

@@ -34,13 +34,22 @@ func (s *server) Effects(ctx context.Context, after int) ([]history.Effect, erro
 	}
 	for _, entry := range slices.Backward(entries) {
 		s.position.T, s.position.I = entry.Lookup("ts").Timestamp()
-		model := history.Effect{Place: s.spec.Name, Kind: history.RowEffect, Transaction: 1, Committed: entry.Lookup("wall").Time().UTC(), Roughly: true}
+		model := history.Effect{
+			Place:       s.spec.Name,
+			Kind:        history.RowEffect,
+			Transaction: 1,
+			Committed:   entry.Lookup("wall").Time().UTC(),
+			Roughly:     true,
+		}
 		if len(s.effects) > 0 {
 			model.Transaction += s.effects[len(s.effects)-1].Transaction
 		}
 		s.apply(entry, model)
 	}
-	return slices.DeleteFunc(slices.Clone(s.effects), func(e history.Effect) bool { return e.Transaction <= after }), err
+	return slices.DeleteFunc(
+		slices.Clone(s.effects),
+		func(e history.Effect) bool { return e.Transaction <= after },
+	), err
 }
 
 // apply adds the effects of an entry, as copies of a model.
@@ -49,7 +58,10 @@ func (o *oplog) apply(entry bson.Raw, model history.Effect) {
 	database, _, _ := strings.Cut(namespace, ".")
 	content, _ := entry.Lookup("o").DocumentOK()
 	each := func(isMeant func(namespace string) bool, do func(documentID)) {
-		ids := slices.DeleteFunc(slices.Collect(maps.Keys(o.documents)), func(id documentID) bool { return !isMeant(id.namespace) })
+		ids := slices.DeleteFunc(
+			slices.Collect(maps.Keys(o.documents)),
+			func(id documentID) bool { return !isMeant(id.namespace) },
+		)
 		slices.SortFunc(ids, func(a, b documentID) int { return strings.Compare(a.namespace+a.id, b.namespace+b.id) })
 		for _, id := range ids {
 			do(id)

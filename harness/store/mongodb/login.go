@@ -18,7 +18,8 @@ func (p *protocol) hello(request, reply bson.Raw) (changed bson.D) {
 	for _, each := range elements {
 		var value any = each.Value()
 		switch each.Key() {
-		case "compression", "topologyVersion": // With the latter, a driver would keep a request open to hear of changes.
+		case "compression",
+			"topologyVersion": // With the latter, a driver would keep a request open to hear of changes.
 			continue
 		case "hosts":
 			value = bson.A{p.address}

@@ -27,8 +27,15 @@ import (
 // Kind is MongoDB.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name: "MongoDB", Server: "mongodb", Schemes: []string{"mongodb"}, Noun: "the database", Codes: true,
-		ReadOnly: "NotWritablePrimary", ReadFails: "MaxTimeMSExpired", Deadlock: "WriteConflict", Fields: []string{"host", "port", "url"},
+		Name:      "MongoDB",
+		Server:    "mongodb",
+		Schemes:   []string{"mongodb"},
+		Noun:      "the database",
+		Codes:     true,
+		ReadOnly:  "NotWritablePrimary",
+		ReadFails: "MaxTimeMSExpired",
+		Deadlock:  "WriteConflict",
+		Fields:    []string{"host", "port", "url"},
 	},
 	Images:    []string{"mongo", "mongodb", "mongodb-atlas-local", "mongodb-community-server"},
 	Ports:     []uint16{27017, 27018, 27019},
@@ -61,7 +68,9 @@ func recognize(peek func(int) []byte) bool {
 func find() (string, error) {
 	path, found := store.FindProgram("mongod")
 	if !found {
-		return "", errors.New("MongoDB is not installed: run `micromamba create -n mongodb -c conda-forge mongodb`, and put its mongod into PATH")
+		return "", errors.New(
+			"MongoDB is not installed: run `micromamba create -n mongodb -c conda-forge mongodb`, and put its mongod into PATH",
+		)
 	}
 	return path, nil
 }

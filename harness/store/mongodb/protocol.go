@@ -57,15 +57,30 @@ func verbOf(command bson.Raw) string {
 }
 
 var (
-	reads   = []string{"aggregate", "count", "distinct", "find", "getmore"}
-	writes  = []string{"bulkwrite", "delete", "findandmodify", "insert", "update"}
-	upkeep  = []string{"buildinfo", "endsessions", "getparameter", "hello", "ismaster", "killcursors", "listcollections", "listdatabases", "listindexes", "logout", "ping"}
+	reads  = []string{"aggregate", "count", "distinct", "find", "getmore"}
+	writes = []string{"bulkwrite", "delete", "findandmodify", "insert", "update"}
+	upkeep = []string{
+		"buildinfo",
+		"endsessions",
+		"getparameter",
+		"hello",
+		"ismaster",
+		"killcursors",
+		"listcollections",
+		"listdatabases",
+		"listindexes",
+		"logout",
+		"ping",
+	}
 	endings = map[string]string{"committransaction": history.CommitName, "aborttransaction": "rollback"}
 )
 
 func isRead(command bson.Raw) bool {
 	return slices.Contains(reads, verbOf(command)) &&
-		!slices.ContainsFunc(documentsAt(command, "pipeline"), func(stage bson.Raw) bool { return has(stage, "$out") || has(stage, "$merge") })
+		!slices.ContainsFunc(
+			documentsAt(command, "pipeline"),
+			func(stage bson.Raw) bool { return has(stage, "$out") || has(stage, "$merge") },
+		)
 }
 
 func isInTransaction(command bson.Raw) bool { return has(command, "autocommit") }
@@ -120,12 +135,23 @@ func (p *protocol) describe(m message) proxy.Request {
 	}
 	collection, _ := m.body.Index(0).Value().StringValueOK()
 	if infos := slices.Concat(m.documents, documentsAt(m.body, "nsInfo")); verb == "bulkwrite" && len(infos) > 0 {
-		_, collection, _ = strings.Cut(textAt(infos[max(0, slices.IndexFunc(infos, func(d bson.Raw) bool { return has(d, "ns") }))], "ns"), ".")
+		_, collection, _ = strings.Cut(
+			textAt(infos[max(0, slices.IndexFunc(infos, func(d bson.Raw) bool { return has(d, "ns") }))], "ns"),
+			".",
+		)
 	}
 	described := proxy.Request{
-		Command: history.Command{Verb: verb, Object: cmp.Or(collection, textAt(m.body, "collection"))}, Aliases: []string{verb}, Raw: text{m},
+		Command: history.Command{
+			Verb:   verb,
+			Object: cmp.Or(collection, textAt(m.body, "collection")),
+		},
+		Aliases: []string{verb},
+		Raw:     text{m},
 	}
-	if has(m.body, "lsid") { // a driver takes any connection of its pool for each command, and a new one to repeat a commit
+	if has(
+		m.body,
+		"lsid",
+	) { // a driver takes any connection of its pool for each command, and a new one to repeat a commit
 		described.Session = crc32.ChecksumIEEE(m.body.Lookup("lsid").Value)
 	}
 	session := p.sessionOf(m.body)
@@ -135,7 +161,10 @@ func (p *protocol) describe(m message) proxy.Request {
 	case ending == history.CommitName && session.hasWritten:
 		described.Verb, described.SQL = ending, &proxy.SQL{Names: []string{ending}}
 	case ending != "":
-		described.Verb, described.SQL = ending, &proxy.SQL{Idle: !session.hasWritten, RollsBack: ending != history.CommitName}
+		described.Verb, described.SQL = ending, &proxy.SQL{
+			Idle:      !session.hasWritten,
+			RollsBack: ending != history.CommitName,
+		}
 	case slices.Contains(writes, verb):
 		described.Access, described.SQL = history.Changes, &proxy.SQL{Writes: []string{described.Object}}
 	}
@@ -197,8 +226,14 @@ func (p *protocol) Reply(data []byte, _ *proxy.Request) (reply proxy.Reply, size
 
 // errorCodes are those of the errors after which a driver may try again. All but the first mean that it needs another server.
 var errorCodes = map[string]int32{
-	"WriteConflict": 112, "HostUnreachable": 6, "NetworkTimeout": 89, "ShutdownInProgress": 91, "PrimarySteppedDown": 189,
-	"NotWritablePrimary": 10107, "InterruptedAtShutdown": 11600, "InterruptedDueToReplStateChange": 11602,
+	"WriteConflict":                   112,
+	"HostUnreachable":                 6,
+	"NetworkTimeout":                  89,
+	"ShutdownInProgress":              91,
+	"PrimarySteppedDown":              189,
+	"NotWritablePrimary":              10107,
+	"InterruptedAtShutdown":           11600,
+	"InterruptedDueToReplStateChange": 11602,
 }
 
 // Failure takes a name such as WriteConflict. The error has the labels that the server would give it, and ends a transaction.
@@ -215,8 +250,14 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 	}
 	if isInTransaction(m.body) && (!isLast || name == "WriteConflict") {
 		substitute = message{id: m.id, code: opMessage}.with(bson.D{
-			{Key: "abortTransaction", Value: 1}, {Key: "lsid", Value: m.body.Lookup("lsid")},
-			{Key: "txnNumber", Value: m.body.Lookup("txnNumber")}, {Key: "autocommit", Value: false}, {Key: "$db", Value: "admin"},
+			{Key: "abortTransaction", Value: 1},
+			{Key: "lsid", Value: m.body.Lookup("lsid")},
+			{
+				Key:   "txnNumber",
+				Value: m.body.Lookup("txnNumber"),
+			},
+			{Key: "autocommit", Value: false},
+			{Key: "$db", Value: "admin"},
 		})
 	}
 	errorReply = replyTo(m, bson.M{

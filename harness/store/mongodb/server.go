@@ -46,12 +46,38 @@ func (s *server) Restart(ctx context.Context) error {
 		return store.NoServer{Why: err}
 	}
 	began := s.spec.Time.Now()
-	err = s.Launch(ctx, nil, program, "--dbpath", "data", "--replSet", replicaSet, "--bind_ip", member, "--nounixsocket", "--quiet",
-		"--oplogSize", "990", "--wiredTigerCacheSizeGB", "0.25", "--wiredTigerEngineConfigString", "log=(prealloc=false,file_max=2MB),eviction=(threads_min=1,threads_max=1)",
-		"--journalCommitInterval", "500", "--setParameter", "enableFlowControl=false", // each timer costs
-		"--setParameter", "diagnosticDataCollectionEnabled=false", "--setParameter", "writePeriodicNoops=false",
+	err = s.Launch(
+		ctx,
+		nil,
+		program,
+		"--dbpath",
+		"data",
+		"--replSet",
+		replicaSet,
+		"--bind_ip",
+		member,
+		"--nounixsocket",
+		"--quiet",
+		"--oplogSize",
+		"990",
+		"--wiredTigerCacheSizeGB",
+		"0.25",
+		"--wiredTigerEngineConfigString",
+		"log=(prealloc=false,file_max=2MB),eviction=(threads_min=1,threads_max=1)",
+		"--journalCommitInterval",
+		"500",
+		"--setParameter",
+		"enableFlowControl=false", // each timer costs
+		"--setParameter",
+		"diagnosticDataCollectionEnabled=false",
+		"--setParameter",
+		"writePeriodicNoops=false",
 		// Each pause would end with a checkpoint, and with a write of all sessions. The journal is enough for a crash.
-		"--syncdelay", "0", "--setParameter", "disableLogicalSessionCacheRefresh=true")
+		"--syncdelay",
+		"0",
+		"--setParameter",
+		"disableLogicalSessionCacheRefresh=true",
+	)
 	for err == nil {
 		if err = s.spec.Time.Pass(ctx, startPause, false); err != nil {
 			break
@@ -76,7 +102,10 @@ func (s *server) Restart(ctx context.Context) error {
 
 // shutDown lets the server save all. A copy then starts without a recovery.
 func (s *server) shutDown(ctx context.Context) error {
-	_, _ = s.commandInTime(ctx, bson.D{{Key: "shutdown", Value: 1}, {Key: "force", Value: true}, {Key: "timeoutSecs", Value: 0}}) // it gives no reply
+	_, _ = s.commandInTime(
+		ctx,
+		bson.D{{Key: "shutdown", Value: 1}, {Key: "force", Value: true}, {Key: "timeoutSecs", Value: 0}},
+	) // it gives no reply
 	for !s.LeaderHasEnded() {
 		if err := s.spec.Time.Pass(ctx, startPause, false); err != nil {
 			return err
@@ -104,7 +133,9 @@ func (s *server) commandInTime(ctx context.Context, command bson.D) (reply bson.
 func send(ctx context.Context, conn net.Conn, database string, command bson.D) (bson.Raw, error) {
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	frame := make([]byte, 4)
-	_, err := conn.Write(message{code: opMessage}.with(append(slices.Clone(command), bson.E{Key: "$db", Value: database})))
+	_, err := conn.Write(
+		message{code: opMessage}.with(append(slices.Clone(command), bson.E{Key: "$db", Value: database})),
+	)
 	if err == nil {
 		_, err = io.ReadFull(conn, frame)
 	}
@@ -152,7 +183,9 @@ func (s *server) Query(ctx context.Context, query ...string) (table check.Table,
 	raw := marshal(command)
 	database := textAt(raw, "$db")
 	if !isRead(raw) || database == "" {
-		return table, errors.New(`expected a command that only reads, with its database: {"find": "orders", "$db": "shop"}`)
+		return table, errors.New(
+			`expected a command that only reads, with its database: {"find": "orders", "$db": "shop"}`,
+		)
 	}
 	documents, err := s.find(ctx, database, slices.DeleteFunc(command, func(e bson.E) bool { return e.Key == "$db" }))
 	for _, document := range documents {

@@ -291,8 +291,10 @@ func (d *Database) Restart(ctx context.Context) error {
 func (d *Database) Close(ctx context.Context) error {
 	d.disconnect()
 	if keep := d.driver.host.Keep; keep != nil && d.slot.isUp() {
-		keep(fmt.Sprintf("%s %s: mariadb --socket=%s --user=%s %s", d.spec.Scenario.Name(), d.spec.Name, d.slot.socket(),
-			administrator, cmp.Or(d.slot.original.home, d.givenName())))
+		keep(
+			fmt.Sprintf("%s %s: mariadb --socket=%s --user=%s %s", d.spec.Scenario.Name(), d.spec.Name, d.slot.socket(),
+				administrator, cmp.Or(d.slot.original.home, d.givenName())),
+		)
 		return nil
 	}
 	if err := d.slot.reset(ctx); err != nil {

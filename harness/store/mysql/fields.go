@@ -87,7 +87,8 @@ func hasBit(bitmap []byte, index int) bool {
 // printable returns a text as it is, and other bytes in hexadecimal digits: JSON would lose them.
 func printable(data []byte) string {
 	text := string(data)
-	if utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }) {
+	if utf8.ValidString(text) &&
+		!strings.ContainsFunc(text, func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }) {
 		return text
 	}
 	return `\x` + hex.EncodeToString(data)

@@ -156,7 +156,9 @@ func (in *login) checkPassword() error {
 	if in.client.Password == "" {
 		return nil
 	}
-	if err := in.send(slices.Concat([]byte{eofHeader}, []byte(nativePlugin+"\x00"), in.scramble, []byte{0})); err != nil {
+	if err := in.send(
+		slices.Concat([]byte{eofHeader}, []byte(nativePlugin+"\x00"), in.scramble, []byte{0}),
+	); err != nil {
 		return err
 	}
 	proof, err := in.receive()

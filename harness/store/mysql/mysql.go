@@ -22,8 +22,17 @@ import (
 // Kind is MySQL.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name: "MySQL", Server: "mysql", Schemes: []string{"mysql", "mariadb", "trilogy"}, Noun: "the database", SQL: true, Codes: true,
-		ReadOnly: "25006", ReadFails: "70100", Deadlock: "40001", LockTimeout: "1205", Fields: []string{"host", "name", "password", "port", "url", "user"},
+		Name:        "MySQL",
+		Server:      "mysql",
+		Schemes:     []string{"mysql", "mariadb", "trilogy"},
+		Noun:        "the database",
+		SQL:         true,
+		Codes:       true,
+		ReadOnly:    "25006",
+		ReadFails:   "70100",
+		Deadlock:    "40001",
+		LockTimeout: "1205",
+		Fields:      []string{"host", "name", "password", "port", "url", "user"},
 	},
 	Images: []string{"mariadb", "mysql", "mysql-server", "percona", "percona-server"},
 	FromImage: func(*scenario.System, string, string) (string, []string) {

@@ -70,7 +70,10 @@ func (b *bench) connect(password string) (*storetest.Worker, *sql.DB) {
 	worker := b.Bench.Listen(b.Store)
 	address, err := url.Parse(worker.URL)
 	b.Must(err)
-	db, err := sql.Open("mysql", "ann:"+password+"@tcp("+address.Host+")/production?tls=skip-verify&multiStatements=true")
+	db, err := sql.Open(
+		"mysql",
+		"ann:"+password+"@tcp("+address.Host+")/production?tls=skip-verify&multiStatements=true",
+	)
 	b.Must(err)
 	db.SetMaxOpenConns(1)
 	end := b.end
@@ -158,18 +161,24 @@ func eventsSayWhatHappened(b *bench) {
 }
 
 func effectsHaveEveryType(b *bench) {
-	b.exec("", `insert into kinds values (2026, -1, 65535, -70000, 18446744073709551615, 0.1, 2.5, -12345678901.00000000005,
+	b.exec(
+		"",
+		`insert into kinds values (2026, -1, 65535, -70000, 18446744073709551615, 0.1, 2.5, -12345678901.00000000005,
 		7, b'1000000001', '2026-12-31', '-100:02:03.045', '2026-12-31 23:59:58.000120', '2026-01-02 03:04:05.6', 'y',
 		'p,r', 'café', 'key', x'00ff', '{"a": [1]}', '[2]', 'ab');
 		begin; update jobs set state = null where id = 1; savepoint s; delete from jobs; rollback to s; commit;
-		begin; delete from jobs; rollback; delete from jobs where id = 2`)
-	b.Expect(b.Bench.Effects(b.Store, 0), `1 kinds(key, -1) [null,{"a":-1,"b":65535,"c":-70000,"d":18446744073709551615,`+
-		`"e":0.1,"f":2.5,"g":-12345678901.00000000005,"h":7,"i":513,"j":"2026-12-31","k":"-100:02:03.045",`+
-		`"l":"2026-12-31 23:59:58.000120","m":"2026-01-02 03:04:05.6","n":"y","o":"p,r","p":"café","q":"key",`+
-		`"r":"\\x00ff","s":{"a":[1]},"t":"[2]","u":"ab","y":2026}]
+		begin; delete from jobs; rollback; delete from jobs where id = 2`,
+	)
+	b.Expect(
+		b.Bench.Effects(b.Store, 0),
+		`1 kinds(key, -1) [null,{"a":-1,"b":65535,"c":-70000,"d":18446744073709551615,`+
+			`"e":0.1,"f":2.5,"g":-12345678901.00000000005,"h":7,"i":513,"j":"2026-12-31","k":"-100:02:03.045",`+
+			`"l":"2026-12-31 23:59:58.000120","m":"2026-01-02 03:04:05.6","n":"y","o":"p,r","p":"café","q":"key",`+
+			`"r":"\\x00ff","s":{"a":[1]},"t":"[2]","u":"ab","y":2026}]
 		2 jobs(1) [{"id":1,"state":"new"},{"id":1,"state":null}]
 		3 jobs(2) [{"id":2,"state":"old"},null]
-		3 audit() [null,{"what":"deleted"}]`)
+		3 audit() [null,{"what":"deleted"}]`,
+	)
 }
 
 func locksHaveHolders(b *bench) {

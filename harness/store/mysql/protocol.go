@@ -242,8 +242,10 @@ func (p *protocol) namesOf(statement sqltext.Statement, e *exchange) (names []st
 		}
 		fits := event.Fits(asSent)
 		if fits && len(event.Params) > 0 && e.command == comQuery {
-			p.doubt(store.Doubt{Event: event.Name, Reason: fmt.Sprintf("can't tell whether event %s happened: it names "+
-				"parameters, but this driver writes their values into the statement: use contains", event.Name)})
+			p.doubt(
+				store.Doubt{Event: event.Name, Reason: fmt.Sprintf("can't tell whether event %s happened: it names "+
+					"parameters, but this driver writes their values into the statement: use contains", event.Name)},
+			)
 		}
 		for number, wanted := range event.Params {
 			fits = fits && number <= len(e.values) && e.values[number-1] == wanted
@@ -293,8 +295,16 @@ const generalState = "HY000"
 // errorBody returns an error. If state is empty, it is that of the number.
 func errorBody(number uint16, state string) []byte {
 	known := serverErrors[number]
-	return append(binary.LittleEndian.AppendUint16([]byte{errHeader}, number),
-		"#"+cmp.Or(state, known.state, generalState)+cmp.Or(known.text, "this statement fails, as the scenario says")...)
+	return append(
+		binary.LittleEndian.AppendUint16([]byte{errHeader}, number),
+		"#"+cmp.Or(
+			state,
+			known.state,
+			generalState,
+		)+cmp.Or(
+			known.text,
+			"this statement fails, as the scenario says",
+		)...)
 }
 
 // Failure returns the error with this SQLSTATE or number. A deadlock and a failed COMMIT undo the transaction. After

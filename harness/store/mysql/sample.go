@@ -117,7 +117,8 @@ func columnOf(row []string) sample.Column {
 	case dataType == "tinyint":
 		c.Number, c.Length = true, 2
 	default:
-		c.Number = strings.HasSuffix(dataType, "int") || dataType == "decimal" || dataType == "float" || dataType == "double"
+		c.Number = strings.HasSuffix(dataType, "int") || dataType == "decimal" || dataType == "float" ||
+			dataType == "double"
 	}
 	return c
 }

@@ -223,7 +223,10 @@ func (d *driver) makeTemplate(ctx context.Context, origin *cluster.Server, name 
 		}
 		if spec.Alias != "" {
 			_, err := conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{spec.Alias}.Sanitize())
-			if pgErr, ok := errors.AsType[*pgconn.PgError](err); err != nil && (!ok || pgErr.Code != duplicateDatabase) {
+			if pgErr, ok := errors.AsType[*pgconn.PgError](
+				err,
+			); err != nil &&
+				(!ok || pgErr.Code != duplicateDatabase) {
 				return err
 			}
 		}

@@ -32,8 +32,16 @@ import (
 // Kind is PostgreSQL.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name: "PostgreSQL", Server: "postgres", Noun: "the database", SQL: true, Standby: true, Superuser: true,
-		ReadOnly: "25006", ReadFails: "57014", Deadlock: "40P01", Fields: []string{"host", "name", "password", "port", "url", "user"},
+		Name:      "PostgreSQL",
+		Server:    "postgres",
+		Noun:      "the database",
+		SQL:       true,
+		Standby:   true,
+		Superuser: true,
+		ReadOnly:  "25006",
+		ReadFails: "57014",
+		Deadlock:  "40P01",
+		Fields:    []string{"host", "name", "password", "port", "url", "user"},
 	},
 	Ports:         []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	Images:        slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
@@ -58,7 +66,11 @@ var plainImages = []string{"pgautoupgrade", "postgres", "postgresql"}
 
 // extensions has the extension that an image adds, by the image's name.
 var extensions = map[string]string{
-	"paradedb": "pg_search", "pgvecto-rs": "vectors", "pgvector": "pgvector", "postgis": "PostGIS", "timescaledb": "TimescaleDB",
+	"paradedb":       "pg_search",
+	"pgvecto-rs":     "vectors",
+	"pgvector":       "pgvector",
+	"postgis":        "PostGIS",
+	"timescaledb":    "TimescaleDB",
 	"timescaledb-ha": "TimescaleDB",
 }
 

@@ -94,7 +94,10 @@ func (d *Database) Checkpoint(ctx context.Context) (func(context.Context) error,
 }
 
 // atRest lends a connection to use, unless another one is in the way.
-func (d *Database) atRest(ctx context.Context, use func(ctx context.Context, conn *pgx.Conn, locks string) error) error {
+func (d *Database) atRest(
+	ctx context.Context,
+	use func(ctx context.Context, conn *pgx.Conn, locks string) error,
+) error {
 	ctx, cancel := realtime.WithDeadline(ctx, store.RewindTimeout)
 	defer cancel()
 	return d.borrow(ctx, func(conn *pgx.Conn) error {

@@ -236,8 +236,11 @@ func (f *schemaFile) hint(pgErr *pgconn.PgError) string {
 		dumpVersion, _ := strconv.Atoi(dumped[1])
 		serverVersion, _ := strconv.Atoi(server)
 		if dumpVersion > serverVersion && dumpVersion <= scenario.NewestPostgres {
-			return fmt.Sprintf("the dump is from PostgreSQL %d, but the server is %d: set postgres: %[1]d in system.yaml",
-				dumpVersion, serverVersion)
+			return fmt.Sprintf(
+				"the dump is from PostgreSQL %d, but the server is %d: set postgres: %[1]d in system.yaml",
+				dumpVersion,
+				serverVersion,
+			)
 		}
 	}
 	return ""

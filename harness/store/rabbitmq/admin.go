@@ -52,8 +52,16 @@ func logIn(conn net.Conn, password string) (*admin, error) {
 // startOK logs a client with these properties in as the only user.
 func startOK(properties []byte, password string) *command {
 	response := []byte("\x00" + user + "\x00" + password)
-	return newCommand(0, connectionStartOK, uint32(len(properties)), properties, "PLAIN", uint32(len(response)), response,
-		"en_US")
+	return newCommand(
+		0,
+		connectionStartOK,
+		uint32(len(properties)),
+		properties,
+		"PLAIN",
+		uint32(len(response)),
+		response,
+		"en_US",
+	)
 }
 
 // openDefault opens the only virtual host.
@@ -103,7 +111,9 @@ func (a *admin) put(queue string, message content) error {
 
 // count returns how many messages wait in a queue. It first sends commands that have no reply.
 func (a *admin) count(queue string, first ...byte) (int, error) {
-	reply, err := a.exchange(append(first, newCommand(adminChannel, queueDeclare, reserved, queue, passive, noTable).encode()...))
+	reply, err := a.exchange(
+		append(first, newCommand(adminChannel, queueDeclare, reserved, queue, passive, noTable).encode()...),
+	)
 	if isMissing(err) {
 		return 0, nil
 	} else if err != nil {

@@ -57,7 +57,10 @@ func newBroker(spec store.Spec, s *server, keep func()) *broker {
 
 // enter returns the entry for a message that the server has in a queue. It is one that waits, or else a new one.
 func (b *broker) enter(q *queue, m message, among []*entry) *entry {
-	if at := slices.IndexFunc(among, func(e *entry) bool { return e.holder == nil && bytes.Equal(e.body, m.body) }); at >= 0 {
+	if at := slices.IndexFunc(
+		among,
+		func(e *entry) bool { return e.holder == nil && bytes.Equal(e.body, m.body) },
+	); at >= 0 {
 		among[at].message = m
 		return among[at]
 	}

@@ -92,7 +92,11 @@ func (b *broker) Listen(ctx context.Context, client store.Client) (store.Listene
 		},
 		Protocol: func(string) proxy.Protocol {
 			return &protocol{
-				broker: b, password: client.Password, requests: assembler{}, replies: assembler{}, channels: map[uint16]*channel{},
+				broker:   b,
+				password: client.Password,
+				requests: assembler{},
+				replies:  assembler{},
+				channels: map[uint16]*channel{},
 			}
 		},
 	})}, nil

@@ -78,7 +78,10 @@ func (b bench) did(labels string) {
 	b.sync()
 	var got []string
 	for _, op := range b.worker.Gate.History().Operations {
-		got = append(got, op.Label()+map[bool]string{true: "!"}[op.OneWay]+map[bool]string{false: "?"}[op.Replied()]+op.Reply.ErrorCode)
+		got = append(
+			got,
+			op.Label()+map[bool]string{true: "!"}[op.OneWay]+map[bool]string{false: "?"}[op.Replied()]+op.Reply.ErrorCode,
+		)
 	}
 	b.Expect(strings.Join(got, ", "), labels)
 }

@@ -113,7 +113,8 @@ func (ch *channel) declare(c *command) {
 	case exchangeDeclare:
 		kind, bits := fields.text(), fields
 		if fields.bits()&passive == 0 && p.exchanges[name] == nil {
-			if !slices.Contains([]string{"direct", "fanout", "topic"}, kind) || bytes.Contains(fields, []byte("alternate-exchange")) {
+			if !slices.Contains([]string{"direct", "fanout", "topic"}, kind) ||
+				bytes.Contains(fields, []byte("alternate-exchange")) {
 				kind = ""
 			}
 			p.exchanges[name] = &exchange{kind: kind}

@@ -38,7 +38,10 @@ func (s *Store) Effects(ctx context.Context, after int) ([]history.Effect, error
 	if r.err == nil {
 		r.err = r.catchUp(ctx, s)
 	}
-	return slices.DeleteFunc(slices.Clone(r.effects), func(e history.Effect) bool { return e.Transaction <= after }), r.err
+	return slices.DeleteFunc(
+		slices.Clone(r.effects),
+		func(e history.Effect) bool { return e.Transaction <= after },
+	), r.err
 }
 
 // catchUp runs the transactions that have been added to the file.
@@ -51,7 +54,8 @@ func (r *replay) catchUp(ctx context.Context, s *Store) error {
 	if err != nil {
 		return err
 	}
-	if len(files) > 1 || strings.HasSuffix(files[0], ".incr.aof") && !strings.HasSuffix(files[0], ".1.incr.aof") || !isSame {
+	if len(files) > 1 || strings.HasSuffix(files[0], ".incr.aof") && !strings.HasSuffix(files[0], ".1.incr.aof") ||
+		!isSame {
 		return errors.New("a worker has made Redis rewrite its append-only file")
 	}
 	if r.server == nil && len(data) > 0 {

@@ -265,7 +265,8 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 	empty := isEmpty(data)
 	switch {
 	case req.Blocking || req.Polls:
-		reply.Idle = reply.Idle || empty || req.Polls && beginsWithEmpty(data) || req.Verb == "setnx" && string(data) == ":0\r\n"
+		reply.Idle = reply.Idle || empty || req.Polls && beginsWithEmpty(data) ||
+			req.Verb == "setnx" && string(data) == ":0\r\n"
 	case empty && isExec(req):
 		reply.Error = "EXEC" // nothing was done, as a watched key had changed
 	}

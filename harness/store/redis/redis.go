@@ -104,7 +104,11 @@ var _ interface {
 
 // Listen makes the proxy for a worker.
 func (s *Store) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
-	server := store.Upstream{Scheme: "redis", Dial: s.Dial, Protocol: func(string) proxy.Protocol { return s.wire.Connection() }}
+	server := store.Upstream{
+		Scheme:   "redis",
+		Dial:     s.Dial,
+		Protocol: func(string) proxy.Protocol { return s.wire.Connection() },
+	}
 	return store.Forward(ctx, s.spec, client, server), nil
 }
 

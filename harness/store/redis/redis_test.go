@@ -54,10 +54,22 @@ func TestServer(t *testing.T) {
 
 func TestEffects(t *testing.T) {
 	b := open(t)
-	b.do("HSET job state new", "HSET job state new", "RPUSH list b a", "SADD set b a", "ZADD due 1.5 a",
-		"XADD stream 1-1 k v", "SET bytes \xff", "EXPIRE job 100", "GET bytes",
+	b.do(
+		"HSET job state new",
+		"HSET job state new",
+		"RPUSH list b a",
+		"SADD set b a",
+		"ZADD due 1.5 a",
+		"XADD stream 1-1 k v",
+		"SET bytes \xff",
+		"EXPIRE job 100",
+		"GET bytes",
 		"EVAL redis.call('LMOVE','list','done','LEFT','LEFT');redis.call('HSET','job','state','done') 0",
-		"EVAL redis.call('SELECT',1);redis.call('SET','hidden','1') 0", "SET lease mine PX 20", "BLPOP none 0.05", "GET lease")
+		"EVAL redis.call('SELECT',1);redis.call('SET','hidden','1') 0",
+		"SET lease mine PX 20",
+		"BLPOP none 0.05",
+		"GET lease",
+	)
 	b.Expect(b.Effects(b.server, 0), `
 		1 job() [null,{"state":"new"}]
 		2 list() [null,["b","a"]]

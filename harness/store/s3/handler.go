@@ -24,7 +24,9 @@ type request struct {
 
 // bucketHost matches a host name that begins with a bucket: at Amazon and those that name theirs alike, at Cloudflare, at
 // DigitalOcean, at Google, and at an emulator.
-var bucketHost = regexp.MustCompile(`^(.+?)\.(s3[.-]|\w+\.r2\.|\w+\.digitaloceanspaces\.|storage\.googleapis\.|localhost\b)`)
+var bucketHost = regexp.MustCompile(
+	`^(.+?)\.(s3[.-]|\w+\.r2\.|\w+\.digitaloceanspaces\.|storage\.googleapis\.|localhost\b)`,
+)
 
 func readRequest(reader *bufio.Reader) (*request, error) {
 	raw, err := http.ReadRequest(reader)
@@ -69,8 +71,22 @@ func (r *request) unchunk() error {
 
 // settings are parts of a bucket or an object that the fake does not keep. gofakes3 would take one for the thing itself.
 var settings = []string{
-	"acl", "attributes", "cors", "encryption", "legal-hold", "lifecycle", "notification", "object-lock", "ownershipControls",
-	"policy", "publicAccessBlock", "restore", "retention", "select", "tagging", "website",
+	"acl",
+	"attributes",
+	"cors",
+	"encryption",
+	"legal-hold",
+	"lifecycle",
+	"notification",
+	"object-lock",
+	"ownershipControls",
+	"policy",
+	"publicAccessBlock",
+	"restore",
+	"retention",
+	"select",
+	"tagging",
+	"website",
 }
 
 func (r *request) isAboutSettings() bool { return slices.ContainsFunc(settings, r.URL.Query().Has) }
@@ -121,8 +137,13 @@ func (s *server) handle(r *request) []byte {
 	r.Header.Set("Content-Length", strconv.Itoa(len(r.body)))
 	r.URL.RawQuery = strings.ReplaceAll(r.URL.RawQuery, s.uploadPrefix, "")
 	s.fake.Server().ServeHTTP(recorder, r.Request)
-	if r.Method == http.MethodGet && r.URL.Query().Has("uploads") && recorder.Code == http.StatusNotFound { // there never was one
-		return r.reply(http.StatusOK, http.Header{}, []byte("<ListMultipartUploadsResult></ListMultipartUploadsResult>"))
+	if r.Method == http.MethodGet && r.URL.Query().Has("uploads") &&
+		recorder.Code == http.StatusNotFound { // there never was one
+		return r.reply(
+			http.StatusOK,
+			http.Header{},
+			[]byte("<ListMultipartUploadsResult></ListMultipartUploadsResult>"),
+		)
 	}
 	body := recorder.Body.Bytes()
 	if query := r.URL.Query(); query.Has("uploads") || query.Has("uploadId") {

@@ -43,7 +43,11 @@ func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
 	}
 	if p.head == nil && head.Header.Get("Expect") != "" && head.ContentLength != 0 {
 		p.head = bytes.Clone(data[:headSize])
-		return proxy.Request{NoEvent: true, Replies: 1, Replacement: []byte(continueMethod + " / HTTP/1.1\r\n\r\n")}, headSize, nil
+		return proxy.Request{
+			NoEvent:     true,
+			Replies:     1,
+			Replacement: []byte(continueMethod + " / HTTP/1.1\r\n\r\n"),
+		}, headSize, nil
 	}
 	if isShort(data, head.ContentLength, head.TransferEncoding) {
 		return proxy.Request{}, 0, nil

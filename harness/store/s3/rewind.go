@@ -45,7 +45,10 @@ func (s *server) Checkpoint(context.Context) (func(context.Context) error, error
 			if err = errors.Join(headErr, err); err != nil {
 				return nil, err
 			}
-			saved = append(saved, savedObject{bucket.Name, each.Key, maps.Clone(head.Metadata), content, each.LastModified.Time})
+			saved = append(
+				saved,
+				savedObject{bucket.Name, each.Key, maps.Clone(head.Metadata), content, each.LastModified.Time},
+			)
 		}
 	}
 	objects := maps.Clone(s.objects)
@@ -62,7 +65,14 @@ func (s *server) Checkpoint(context.Context) (func(context.Context) error, error
 		}
 		for _, o := range saved {
 			dates.fixed = o.date
-			_, failure := s.Backend.PutObject(o.bucket, o.key, maps.Clone(o.meta), bytes.NewReader(o.content), int64(len(o.content)), nil)
+			_, failure := s.Backend.PutObject(
+				o.bucket,
+				o.key,
+				maps.Clone(o.meta),
+				bytes.NewReader(o.content),
+				int64(len(o.content)),
+				nil,
+			)
 			err = errors.Join(err, failure)
 		}
 		dates.fixed, s.objects, s.effects, s.hasMore = time.Time{}, maps.Clone(objects), nil, false

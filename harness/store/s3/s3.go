@@ -57,8 +57,10 @@ var Kind = &store.Kind{
 }
 
 // signs matches a signature for S3, of version 4 or 2, in a header or in a presigned URL. Or it matches Amazon's host.
-var signs = regexp.MustCompile(`(?i)(/|%2F)s3(/|%2F)aws4_request|\nAuthorization: AWS \S+:|[?&]AWSAccessKeyId=\S+&Expires=\d+[& ]|` +
-	`\nHost: (\S+\.)?s3[.-](\S+\.)?amazonaws\.com`)
+var signs = regexp.MustCompile(
+	`(?i)(/|%2F)s3(/|%2F)aws4_request|\nAuthorization: AWS \S+:|[?&]AWSAccessKeyId=\S+&Expires=\d+[& ]|` +
+		`\nHost: (\S+\.)?s3[.-](\S+\.)?amazonaws\.com`,
+)
 
 type driver struct{}
 
@@ -76,7 +78,12 @@ func (s *server) renew() *clock {
 	dates := &clock{Time: s.spec.Time}
 	s.uploadPrefix = fmt.Sprintf("%.12x.", sha256.Sum256([]byte(dates.Now().String())))
 	s.Backend = s3mem.New(s3mem.WithTimeSource(dates))
-	s.fake = gofakes3.New(s, gofakes3.WithTimeSource(dates), gofakes3.WithTimeSkewLimit(0), gofakes3.WithAutoBucket(true))
+	s.fake = gofakes3.New(
+		s,
+		gofakes3.WithTimeSource(dates),
+		gofakes3.WithTimeSkewLimit(0),
+		gofakes3.WithAutoBucket(true),
+	)
 	return dates
 }
 
@@ -111,7 +118,10 @@ var errDown = errors.New("S3 is down")
 func (s *server) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
 	doubts := &store.Doubts{}
 	return store.Forward(ctx, s.spec, client, store.Upstream{
-		Scheme: "http", Dial: s.dial, Doubts: doubts, Protocol: func(string) proxy.Protocol { return &protocol{doubts: doubts} },
+		Scheme:   "http",
+		Dial:     s.dial,
+		Doubts:   doubts,
+		Protocol: func(string) proxy.Protocol { return &protocol{doubts: doubts} },
 	}), nil
 }
 
@@ -152,7 +162,10 @@ func (s *server) PutObject(
 	return s.Backend.PutObject(bucket, key, meta, content, size, conditions)
 }
 
-func (s *server) CopyObject(fromBucket, fromKey, bucket, key string, meta map[string]string) (gofakes3.CopyObjectResult, error) {
+func (s *server) CopyObject(
+	fromBucket, fromKey, bucket, key string,
+	meta map[string]string,
+) (gofakes3.CopyObjectResult, error) {
 	defer s.note(bucket, key)
 	return s.Backend.CopyObject(fromBucket, fromKey, bucket, key, meta)
 }
@@ -162,7 +175,10 @@ func (s *server) DeleteObject(bucket, key string) (gofakes3.ObjectDeleteResult, 
 	return s.Backend.DeleteObject(bucket, key)
 }
 
-func (s *server) DeleteObjectVersion(bucket, key string, version gofakes3.VersionID) (gofakes3.ObjectDeleteResult, error) {
+func (s *server) DeleteObjectVersion(
+	bucket, key string,
+	version gofakes3.VersionID,
+) (gofakes3.ObjectDeleteResult, error) {
 	defer s.note(bucket, key)
 	return s.Backend.DeleteObjectVersion(bucket, key, version)
 }
@@ -187,7 +203,12 @@ func (s *server) note(bucket string, keys ...string) {
 		delete(s.objects, name)
 		if content, err := s.read(bucket, key); err == nil {
 			after = map[string]any{
-				"key": strings.ToValidUTF8(key, "\uFFFD"), "size": json.Number(fmt.Sprint(len(content))), "sha256": fmt.Sprintf("%x", sha256.Sum256(content)),
+				"key": strings.ToValidUTF8(
+					key,
+					"\uFFFD",
+				),
+				"size":   json.Number(fmt.Sprint(len(content))),
+				"sha256": fmt.Sprintf("%x", sha256.Sum256(content)),
 			}
 			s.objects[name] = after
 		}

@@ -21,7 +21,11 @@ import (
 	"sync"
 )
 
-var hashes = map[string]func() hash.Hash{"SCRAM-SHA-1": sha1.New, "SCRAM-SHA-256": sha256.New, "SCRAM-SHA-512": sha512.New}
+var hashes = map[string]func() hash.Hash{
+	"SCRAM-SHA-1":   sha1.New,
+	"SCRAM-SHA-256": sha256.New,
+	"SCRAM-SHA-512": sha512.New,
+}
 
 // Login is the server's side of one login.
 type Login struct {
@@ -36,7 +40,9 @@ type Login struct {
 func Knows(mechanism string) bool { return hashes[mechanism] != nil }
 
 // ErrUnknownPassword says what the user can do if no text is the password.
-var ErrUnknownPassword = errors.New("a login with SCRAM works only if lostreply knows the password: put that into any environment variable")
+var ErrUnknownPassword = errors.New(
+	"a login with SCRAM works only if lostreply knows the password: put that into any environment variable",
+)
 
 const salt, iterations = "lostreply has only this salt", 4096 // MongoDB's drivers want 28 bytes, and no fewer rounds
 

@@ -91,7 +91,10 @@ func (d *Database) locate() (folder *os.File, path string, err error) {
 	}
 	path = fmt.Sprintf("/proc/self/fd/%d/%s", folder.Fd(), filepath.Base(d.path))
 	if target, err := os.Readlink(path); err == nil { // it could lead out of the sandbox
-		return nil, "", errors.Join(fmt.Errorf("%s is a link: give its target as file, %s", d.path, target), folder.Close())
+		return nil, "", errors.Join(
+			fmt.Errorf("%s is a link: give its target as file, %s", d.path, target),
+			folder.Close(),
+		)
 	}
 	return folder, path, nil
 }
@@ -129,7 +132,9 @@ func (d *Database) Exec(ctx context.Context, session, statements string) (change
 			break
 		}
 		err = errors.Join(statement.Exec(), statement.Close())
-		verb := strings.ToUpper(strings.TrimPrefix(sqltext.CommandOf(strings.TrimSuffix(statements, rest)).Verb, "with-"))
+		verb := strings.ToUpper(
+			strings.TrimPrefix(sqltext.CommandOf(strings.TrimSuffix(statements, rest)).Verb, "with-"),
+		)
 		if slices.Contains([]string{"INSERT", "REPLACE", "UPDATE", "DELETE"}, verb) {
 			change = &store.Change{Summary: fmt.Sprint(verb, " ", c.Changes()), Rows: int(c.Changes())}
 		}

@@ -21,7 +21,10 @@ func (d *Database) Effects(ctx context.Context, after int) ([]history.Effect, er
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	err := d.catchUp(ctx)
-	return slices.DeleteFunc(slices.Clone(d.effects), func(e history.Effect) bool { return e.Transaction <= after }), err
+	return slices.DeleteFunc(
+		slices.Clone(d.effects),
+		func(e history.Effect) bool { return e.Transaction <= after },
+	), err
 }
 
 // Writes takes a look: see store.Embedded.
@@ -117,7 +120,10 @@ func readTables(c *conn) (tables []table, _ error) {
 
 func (t *table) read(c *conn) error {
 	// Generated columns are not in this list. They may need a function of the program.
-	columns, err := query(c.Conn, "select name, pk from pragma_table_info("+literal(t.name)+") order by pk = 0, pk, cid")
+	columns, err := query(
+		c.Conn,
+		"select name, pk from pragma_table_info("+literal(t.name)+") order by pk = 0, pk, cid",
+	)
 	if err != nil {
 		return err
 	}
@@ -184,10 +190,24 @@ func (d *Database) compare(tables []table) {
 		if way := fmt.Sprint(verb, e.Object, columns); !told[way] {
 			told[way] = true
 			d.writes = append(d.writes, history.Operation{
-				Kind: history.Query, To: e.Place, Server: Kind.Name, Command: history.Command{Verb: verb, Object: e.Object},
-				Access: history.Changes, Transactional: true, Writes: []string{e.Object}, Observed: true,
+				Kind:          history.Query,
+				To:            e.Place,
+				Server:        Kind.Name,
+				Command:       history.Command{Verb: verb, Object: e.Object},
+				Access:        history.Changes,
+				Transactional: true,
+				Writes:        []string{e.Object},
+				Observed:      true,
 				Request: history.Message{Raw: history.RawText(history.Truncate(
-					fmt.Sprintf("%s %s (%s) %s", verb, e.Object, e.ID, strings.Join(values, ", ")), history.MaxShownBytes))},
+					fmt.Sprintf(
+						"%s %s (%s) %s",
+						verb,
+						e.Object,
+						e.ID,
+						strings.Join(values, ", "),
+					),
+					history.MaxShownBytes,
+				))},
 			})
 		}
 	}

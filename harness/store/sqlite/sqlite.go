@@ -21,7 +21,12 @@ import (
 // Kind is SQLite.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name: "SQLite", Server: "sqlite", Schemes: []string{"sqlite", "file:"}, Noun: "the database", SQL: true, Embedded: true,
+		Name:     "SQLite",
+		Server:   "sqlite",
+		Schemes:  []string{"sqlite", "file:"},
+		Noun:     "the database",
+		SQL:      true,
+		Embedded: true,
 	},
 	Magic:      "SQLite format 3\x00", // https://www.sqlite.org/fileformat.html
 	Companions: []string{journal, wal, "-shm"},
@@ -60,7 +65,13 @@ func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
 	}
 	for _, program := range spec.Setup {
 		if err := spec.RunSetup(ctx, program.Value, &Database{}); err != nil {
-			err = fmt.Errorf("database %s of system %s: program %s: %w", spec.Name, system.Name.Value, program.Value, err)
+			err = fmt.Errorf(
+				"database %s of system %s: program %s: %w",
+				spec.Name,
+				system.Name.Value,
+				program.Value,
+				err,
+			)
 			if ctx.Err() == nil {
 				d.setups[failed] = err
 			}

@@ -68,7 +68,12 @@ func summarize(tokens []token) Statement {
 	case "with":
 		return summarizeWith(tokens)
 	case "select", "insert", "update", "delete", "merge", "values", "table":
-		return Statement{Verb: first, Object: mainTable(tokens), Writes: isWriteVerb(first), Command: strings.ToUpper(first)}
+		return Statement{
+			Verb:    first,
+			Object:  mainTable(tokens),
+			Writes:  isWriteVerb(first),
+			Command: strings.ToUpper(first),
+		}
 	case "begin", "start":
 		return Statement{Verb: "begin", Command: "BEGIN"}
 	case "commit", "end":

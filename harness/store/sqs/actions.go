@@ -22,7 +22,9 @@ const unsupported = "UnsupportedOperation"
 
 // messageActions are those that also exist as a batch.
 var messageActions = map[string]func(*server, *queue, entry) (fields, *refusal){
-	"SendMessage": (*server).send, "DeleteMessage": (*server).delete, "ChangeMessageVisibility": (*server).changeVisibility,
+	"SendMessage":             (*server).send,
+	"DeleteMessage":           (*server).delete,
+	"ChangeMessageVisibility": (*server).changeVisibility,
 }
 
 // do carries out any action but ReceiveMessage.
@@ -49,7 +51,10 @@ func (s *server) do(req *request) (fields, *refusal) {
 	for _, each := range req.Entries {
 		result, refused := action(s, s.queueOf(req), each)
 		if refused != nil {
-			failed = append(failed, fields{"Id": each.ID, "SenderFault": true, "Code": refused.code, "Message": refused.text})
+			failed = append(
+				failed,
+				fields{"Id": each.ID, "SenderFault": true, "Code": refused.code, "Message": refused.text},
+			)
 			continue
 		}
 		result["Id"], successful = each.ID, append(successful, result)
@@ -78,7 +83,10 @@ func (s *server) manage(req *request) (fields, *refusal) {
 		q := s.queueOf(req)
 		waiting, inFlight, delayed := q.count(s.now())
 		all := map[string]string{
-			"ApproximateNumberOfMessages": strconv.Itoa(waiting), "ApproximateNumberOfMessagesDelayed": strconv.Itoa(delayed),
+			"ApproximateNumberOfMessages": strconv.Itoa(
+				waiting,
+			),
+			"ApproximateNumberOfMessagesDelayed":    strconv.Itoa(delayed),
 			"ApproximateNumberOfMessagesNotVisible": strconv.Itoa(inFlight),
 		}
 		if maps.Copy(all, q.attributes); q.isFIFO() {
@@ -109,7 +117,10 @@ func (s *server) send(q *queue, e entry) (fields, *refusal) {
 	case q.isFIFO() && e.MessageGroupID == "":
 		return nil, &refusal{"MissingParameter", "The request must contain the parameter MessageGroupId."}
 	case q.isFIFO():
-		e.MessageDeduplicationID = cmp.Or(e.MessageDeduplicationID, fmt.Sprintf("%x", sha256.Sum256([]byte(e.MessageBody))))
+		e.MessageDeduplicationID = cmp.Or(
+			e.MessageDeduplicationID,
+			fmt.Sprintf("%x", sha256.Sum256([]byte(e.MessageBody))),
+		)
 	}
 	m, now := q.recent[e.MessageDeduplicationID], s.now()
 	if m == nil || !q.isFIFO() || now.Sub(m.sent) > deduplicationTime {
@@ -156,7 +167,10 @@ func (s *server) changeVisibility(q *queue, e entry) (fields, *refusal) {
 	case m == nil:
 		return nil, invalidHandle
 	case m.effect == 0 || m.queue != q || !m.visible.After(s.now()):
-		return nil, &refusal{"InvalidParameterValue", "Message does not exist or is not available for visibility timeout change."}
+		return nil, &refusal{
+			"InvalidParameterValue",
+			"Message does not exist or is not available for visibility timeout change.",
+		}
 	}
 	m.visible = s.now().Add(q.seconds(e.VisibilityTimeout, "VisibilityTimeout"))
 	return fields{}, nil

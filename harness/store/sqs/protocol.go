@@ -25,8 +25,13 @@ var events = map[string]struct {
 	verb string
 	history.Handling
 }{
-	"SendMessage": {"send", history.Publishes}, receiveAction: {"receive", history.Receives},
-	"DeleteMessage": {"delete", history.Acknowledges}, "ChangeMessageVisibility": {"change-visibility", history.Returns},
+	"SendMessage": {"send", history.Publishes},
+	receiveAction: {"receive", history.Receives},
+	"DeleteMessage": {
+		"delete",
+		history.Acknowledges,
+	},
+	"ChangeMessageVisibility": {"change-visibility", history.Returns},
 }
 
 func (*protocol) Server() string { return Kind.Name }
@@ -102,7 +107,10 @@ func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitut
 		var refused *refusal
 		p.server.change(func() { result, refused = p.server.do(&others) })
 		if failed, ok := result["Failed"].([]fields); ok {
-			result["Failed"] = append(failed, fields{"Id": p.last.Entries[last].ID, "SenderFault": false, "Code": "InternalError"})
+			result["Failed"] = append(
+				failed,
+				fields{"Id": p.last.Entries[last].ID, "SenderFault": false, "Code": "InternalError"},
+			)
 		}
 		return p.last.reply(result, refused, http.StatusBadRequest), substitute
 	}

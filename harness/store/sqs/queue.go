@@ -146,7 +146,8 @@ func selected[V comparable](all map[string]V, names []string) map[string]V {
 	for name, value := range all {
 		if value != none && slices.ContainsFunc(names, func(wanted string) bool {
 			prefix, isPattern := strings.CutSuffix(wanted, "*")
-			return wanted == name || wanted == "All" || isPattern && strings.HasPrefix(name, strings.TrimSuffix(prefix, "."))
+			return wanted == name || wanted == "All" ||
+				isPattern && strings.HasPrefix(name, strings.TrimSuffix(prefix, "."))
 		}) {
 			some[name] = value
 		}

@@ -89,7 +89,9 @@ func (s *server) serve(c net.Conn) {
 			s.polls = append(s.polls, &poll{req, c, s.now().Add(wait)})
 		} else {
 			result, refusal := s.do(req)
-			_, _ = c.Write(req.reply(result, refusal, http.StatusBadRequest)) // if the proxy has gone, the next read fails
+			_, _ = c.Write(
+				req.reply(result, refusal, http.StatusBadRequest),
+			) // if the proxy has gone, the next read fails
 		}
 		s.answerPolls()
 		s.mutex.Unlock()
@@ -120,7 +122,10 @@ func (s *server) answerPolls() {
 		}
 	}
 	if s.stopAlarm = nil; len(changes) > 0 {
-		s.stopAlarm = s.spec.Time.After(slices.MinFunc(changes, time.Time.Compare).Sub(now), func() { s.change(func() {}) })
+		s.stopAlarm = s.spec.Time.After(
+			slices.MinFunc(changes, time.Time.Compare).Sub(now),
+			func() { s.change(func() {}) },
+		)
 	}
 }
 

@@ -51,7 +51,9 @@ func (b bench) send(queue, group string, bodies ...string) {
 func (b bench) gets(queue string, limit int32, want string) (handle *string) {
 	b.Helper()
 	result, err := b.client.ReceiveMessage(b.Context(), &aws.ReceiveMessageInput{
-		QueueUrl: &queue, MaxNumberOfMessages: limit, MessageSystemAttributeNames: []types.MessageSystemAttributeName{"All"},
+		QueueUrl:                    &queue,
+		MaxNumberOfMessages:         limit,
+		MessageSystemAttributeNames: []types.MessageSystemAttributeName{"All"},
 	})
 	b.Must(err)
 	var got []string
@@ -79,9 +81,13 @@ func (b bench) faults(redelivers, reorders bool) {
 
 func TestAMessageComesBackUntilItIsDead(t *testing.T) {
 	b := start(t)
-	_, err := b.client.CreateQueue(b.Context(), &aws.CreateQueueInput{QueueName: new("jobs"), Attributes: map[string]string{
-		"VisibilityTimeout": "600", "RedrivePolicy": `{"deadLetterTargetArn": "arn:aws:sqs:x:1:rest", "maxReceiveCount": "2"}`,
-	}})
+	_, err := b.client.CreateQueue(
+		b.Context(),
+		&aws.CreateQueueInput{QueueName: new("jobs"), Attributes: map[string]string{
+			"VisibilityTimeout": "600",
+			"RedrivePolicy":     `{"deadLetterTargetArn": "arn:aws:sqs:x:1:rest", "maxReceiveCount": "2"}`,
+		}},
+	)
 	b.Must(err)
 	b.send("jobs", "", "a")
 	b.gets("jobs", 1, "a1")
@@ -120,7 +126,10 @@ func TestAFIFOQueueDoesNeither(t *testing.T) {
 func TestAnActionThatTheFakeLacksIsADoubt(t *testing.T) {
 	b := start(t)
 	_, err := b.client.StartMessageMoveTask(b.Context(), &aws.StartMessageMoveTaskInput{SourceArn: new("rest")})
-	b.Expect(fmt.Sprint(err != nil, b.worker.Problems().Doubts), "true [{ lostreply's SQS has no action StartMessageMoveTask}]")
+	b.Expect(
+		fmt.Sprint(err != nil, b.worker.Problems().Doubts),
+		"true [{ lostreply's SQS has no action StartMessageMoveTask}]",
+	)
 }
 
 // The boto3 of Debian 12 still speaks XML.

@@ -190,7 +190,10 @@ func (r *request) reply(result fields, refused *refusal, status int) []byte {
 		reply.StatusCode, root = status, "ErrorResponse"
 		reply.Header.Set(errorHeader, refused.code+";Sender")
 		result = fields{"__type": "com.amazonaws.sqs#" + refused.code, "message": refused.text}
-		document = fields{"Error": fields{"Type": "Sender", "Code": refused.code, "Message": refused.text}, "RequestId": id}
+		document = fields{
+			"Error":     fields{"Type": "Sender", "Code": refused.code, "Message": refused.text},
+			"RequestId": id,
+		}
 	}
 	var body, whole bytes.Buffer
 	if r.isJSON {

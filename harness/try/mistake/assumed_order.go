@@ -12,26 +12,44 @@ var assumedOrder = Mistake{
 	Name: "assumed-order",
 	check: func(r *run) *Diagnosis {
 		if r.skipsLateCommit() {
-			return r.advise("a job gets its id before it is committed, and the worker looks only for higher ids, or in an old snapshot",
-				"look for all unfinished jobs, whatever their id, and each time in a new transaction")
+			return r.advise(
+				"a job gets its id before it is committed, and the worker looks only for higher ids, or in an old snapshot",
+				"look for all unfinished jobs, whatever their id, and each time in a new transaction",
+			)
 		}
 		isSwapped := r.Test == judge.AnyOrder || r.Test == judge.Swapped
-		arrivals := filter(r.History.Operations, func(op *history.Operation) bool { return op.TakesJob() || op.Webhook != nil || op.Sending > 0 })
-		if r.repeat != nil || !r.endsWithOldEvent() && (!isSwapped || r.wasHeld() || len(arrivals) == 0 || !r.hasOtherOrder()) {
+		arrivals := filter(
+			r.History.Operations,
+			func(op *history.Operation) bool { return op.TakesJob() || op.Webhook != nil || op.Sending > 0 },
+		)
+		if r.repeat != nil ||
+			!r.endsWithOldEvent() && (!isSwapped || r.wasHeld() || len(arrivals) == 0 || !r.hasOtherOrder()) {
 			return nil
 		}
 		makers := r.makers(r.changes)
-		if service := first(arrivals, func(op *history.Operation) bool { return op.Webhook != nil }); service != nil && len(makers) >= len(r.makers(r.usual)) && len(makers) > 0 {
-			return r.advise("events come in any order, and the last one to arrive wins", // several of Stripe's have the same second
+		if service := first(
+			arrivals,
+			func(op *history.Operation) bool { return op.Webhook != nil },
+		); service != nil && len(makers) >= len(r.makers(r.usual)) &&
+			len(makers) > 0 {
+			return r.advise(
+				"events come in any order, and the last one to arrive wins", // several of Stripe's have the same second
 				"take the event only as a hint: lock the row, get the object from "+service.Worker+", and save that. The events' times are too coarse to order them",
-				makers[len(makers)-1].statement(r.harm.Table))
-		} else if len(makers) >= len(r.makers(r.usual)) && len(makers) > 0 {
-			return r.advise("events come in any order, and the last one to arrive wins",
-				"save each event's time or version, and ignore one that is older. Or ask the sender for the current state", makers[len(makers)-1].statement(r.harm.Table))
+				makers[len(makers)-1].statement(r.harm.Table),
+			)
+		} else if len(makers) >= len(r.makers(r.usual)) &&
+			len(makers) > 0 {
+			return r.advise(
+				"events come in any order, and the last one to arrive wins",
+				"save each event's time or version, and ignore one that is older. Or ask the sender for the current state",
+				makers[len(makers)-1].statement(r.harm.Table),
+			)
 		}
-		return r.advise("events come in any order, and the worker relies on the usual one",
+		return r.advise(
+			"events come in any order, and the worker relies on the usual one",
 			"keep an event that comes too early, or let it fail so that it comes again. Never let an older event overwrite a newer one",
-			last(makers, func(*change) bool { return true }).statement(r.harm.Table))
+			last(makers, func(*change) bool { return true }).statement(r.harm.Table),
+		)
 	},
 	Page: Page{
 		Summary: "Events or commits come in a different order than the code expects",
@@ -76,7 +94,9 @@ func (r *run) skipsLateCommit() bool {
 		return s.Kind == "sql" && s.Text == "commit" || s.Kind == "release" && r.hit != nil && r.isSender(r.hit)
 	})
 	work := last(r.changes, func(c *change) bool { return !r.isSender(c.Operation) })
-	return r.Test == judge.Race && r.harm.Kind != judge.Twice && r.harm.Shape != judge.Merged && at >= 0 && work != nil && work.Reply.Sequence <= r.History.Steps[at].After
+	return r.Test == judge.Race && r.harm.Kind != judge.Twice && r.harm.Shape != judge.Merged && at >= 0 &&
+		work != nil &&
+		work.Reply.Sequence <= r.History.Steps[at].After
 }
 
 // endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.
@@ -84,7 +104,10 @@ func (r *run) endsWithOldEvent() bool {
 	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
 	firstSent := func(c *change) int { // the position of the first attempt for its event; -1 if it serves none
 		served := last(deliveries, func(d *history.Operation) bool { return plan.IsServing(c.statement(""), d) })
-		return slices.IndexFunc(deliveries, func(d *history.Operation) bool { return served != nil && d.Webhook.ID == served.Webhook.ID })
+		return slices.IndexFunc(
+			deliveries,
+			func(d *history.Operation) bool { return served != nil && d.Webhook.ID == served.Webhook.ID },
+		)
 	}
 	if len(makers) < 2 || len(makers) < len(r.makers(r.usual)) {
 		return false

@@ -11,32 +11,51 @@ var blindRetry = Mistake{
 	mends: []string{"expired-lease", "check-then-act"},
 	check: func(r *run) *Diagnosis {
 		if r.harm.Shape == judge.Elsewhere && r.gotError() && r.wasDone() {
-			other := first(r.changes, func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) })
-			return r.advise("without a reply, the worker can't know whether "+r.hit.Server+" has done it, but it turns to another service",
-				"repeat the call with the same idempotency key until "+r.hit.Server+" replies. Turn elsewhere only after a clear refusal", other.statement(""), r.hit)
+			other := first(
+				r.changes,
+				func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) },
+			)
+			return r.advise(
+				"without a reply, the worker can't know whether "+r.hit.Server+" has done it, but it turns to another service",
+				"repeat the call with the same idempotency key until "+r.hit.Server+" replies. Turn elsewhere only after a clear refusal",
+				other.statement(""),
+				r.hit,
+			)
 		}
 		if !r.isBlind() {
 			return nil
 		}
 		switch p := r.repeat; {
 		case p.again.Call == nil:
-			return r.advise("the worker does not hear that "+words(r.pair()[1])+" has succeeded, and makes it again",
-				"save a unique id of the JOB together with the change, and make the change only if that id is new. If it is a library that repeats it, turn that off", r.pair()...)
+			return r.advise(
+				"the worker does not hear that "+words(r.pair()[1])+" has succeeded, and makes it again",
+				"save a unique id of the JOB together with the change, and make the change only if that id is new. If it is a library that repeats it, turn that off",
+				r.pair()...)
 		case p.again.Call.Key != "":
-			return r.advise("the call is repeated with the same key, but "+p.again.Server+" does not know that any more",
-				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded", r.pair()...)
+			return r.advise(
+				"the call is repeated with the same key, but "+p.again.Server+" does not know that any more",
+				"repeat it while the key lasts, which is a day at Stripe. After that, first ask "+p.again.Server+" whether it has succeeded",
+				r.pair()...)
 		case r.step.Kind == "terminate":
-			return r.advise("after SIGTERM, the program ends between the call and saving it, so the next one calls again",
-				"finish the current JOB before exiting. Start the program without npm or a shell in between, so that the signal reaches it", r.pair()...)
+			return r.advise(
+				"after SIGTERM, the program ends between the call and saving it, so the next one calls again",
+				"finish the current JOB before exiting. Start the program without npm or a shell in between, so that the signal reaches it",
+				r.pair()...)
 		case r.harm.Shape == judge.Varies:
-			return r.advise("the call can't be kept from being repeated after a crash, and each attempt says something else",
-				"commit all that the call says before you make it, and let each attempt send just that", r.pair()...)
+			return r.advise(
+				"the call can't be kept from being repeated after a crash, and each attempt says something else",
+				"commit all that the call says before you make it, and let each attempt send just that",
+				r.pair()...)
 		case slices.Contains(r.Keyless, r.harm.Subject):
-			return r.advise(p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
-				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding", r.pair()...)
+			return r.advise(
+				p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
+				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding",
+				r.pair()...)
 		}
-		return r.advise("the worker can't know whether "+words(r.pair()[1])+" has succeeded, and makes it again",
-			"send the JOB's id with the call, and look for that id at "+r.repeat.again.Server+" before each attempt", r.pair()...)
+		return r.advise(
+			"the worker can't know whether "+words(r.pair()[1])+" has succeeded, and makes it again",
+			"send the JOB's id with the call, and look for that id at "+r.repeat.again.Server+" before each attempt",
+			r.pair()...)
 	},
 	Page: Page{
 		Summary: "Work is repeated although it may have succeeded",
@@ -64,5 +83,6 @@ https://github.com/elizaOS/eliza/issues/10846`,
 
 // isBlind reports whether the program has repeated something whose outcome it did not know.
 func (r *run) isBlind() bool {
-	return r.isSequel() && (r.repeat.again.Call != nil && r.wasInFlight() || r.repeat.again.Call == nil && r.retriesCommit())
+	return r.isSequel() &&
+		(r.repeat.again.Call != nil && r.wasInFlight() || r.repeat.again.Call == nil && r.retriesCommit())
 }

@@ -12,8 +12,12 @@ var checkThenAct = Mistake{
 	Name: "check-then-act",
 	check: func(r *run) *Diagnosis {
 		if refused := r.refusedRival(); refused != nil {
-			return r.advise("two requests find no row and add one, and the database's refusal of the second becomes a 5xx",
-				"add the row with insert … on conflict do nothing, or repeat the transaction after the conflict", refused, r.readBefore(refused, refused.Writes...))
+			return r.advise(
+				"two requests find no row and add one, and the database's refusal of the second becomes a 5xx",
+				"add the row with insert … on conflict do nothing, or repeat the transaction after the conflict",
+				refused,
+				r.readBefore(refused, refused.Writes...),
+			)
 		}
 		p := r.repeat
 		if p == nil || !p.overlaps || r.needsKey() || r.ignoresCopy() || r.lease() != nil || r.overwrite() != nil {
@@ -22,12 +26,17 @@ var checkThenAct = Mistake{
 		if lock, hasExpired := r.lockOfRequest(); hasExpired {
 			return nil
 		} else if lock != nil {
-			return r.advise("the repeated request does not get the lock, and goes on without it",
-				"if you don't get the lock, reply with an error, so that the request comes again later", append(r.pair(), lock)...)
+			return r.advise(
+				"the repeated request does not get the lock, and goes on without it",
+				"if you don't get the lock, reply with an error, so that the request comes again later",
+				append(r.pair(), lock)...)
 		}
 		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
 		if stale := shown[0]; stale != nil {
-			shown = append(shown, first(r.meanwhile(), func(op *history.Operation) bool { return op.Shape() == stale.Shape() }))
+			shown = append(
+				shown,
+				first(r.meanwhile(), func(op *history.Operation) bool { return op.Shape() == stale.Shape() }),
+			)
 			for _, c := range filter(r.changes, func(c *change) bool {
 				return !r.precedesFault(c) && slices.Contains(c.statement(stale.Object).Writes, stale.Object)
 			}) {
@@ -35,27 +44,54 @@ var checkThenAct = Mistake{
 			}
 		}
 		switch {
-		case r.ofTwoJobs() && r.hit.Blocking, r.ofTwoJobs() && r.wasDone(): // the first job had not looked at anything yet
+		case r.ofTwoJobs() && r.hit.Blocking,
+			r.ofTwoJobs() && r.wasDone(): // the first job had not looked at anything yet
 			return nil
 		case r.ofTwoJobs():
-			return r.advise("both JOBs check before either has saved its change, so both go on",
-				lockFix(shown[0], "lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed"), shown...)
+			return r.advise(
+				"both JOBs check before either has saved its change, so both go on",
+				lockFix(
+					shown[0],
+					"lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed",
+				),
+				shown...)
 		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }):
-			return r.advise("both workers find the JOB not done, and both take it",
-				lockFix(shown[0], "take it under a lock, such as select … for update skip locked, and keep that until it is saved as done"), shown...)
+			return r.advise(
+				"both workers find the JOB not done, and both take it",
+				lockFix(
+					shown[0],
+					"take it under a lock, such as select … for update skip locked, and keep that until it is saved as done",
+				),
+				shown...)
 		}
-		return r.advise("both look whether the work is done before either has saved that, so both do it",
-			lockFix(shown[0], "lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index"), shown...)
+		return r.advise(
+			"both look whether the work is done before either has saved that, so both do it",
+			lockFix(
+				shown[0],
+				"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index",
+			),
+			shown...)
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
 		read, write := r.staleReadIn(m)
 		if undone, _, _ := r.undoneIn(m); undone != nil || read == nil {
 			return nil
 		}
-		own := first(m.after, func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.Kind == history.Query }).statement(read.Object)
-		return r.advise("one side decides by what it has read, and does not see "+words(write)+" that the other makes meanwhile",
-			lockFix(read, "on both sides, lock a row that they share, with select … for update, and check only after that. Keep the lock until the change is committed"),
-			read, m.held, own, write)
+		own := first(
+			m.after,
+			func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.Kind == history.Query },
+		).statement(read.Object)
+		return r.advise(
+			"one side decides by what it has read, and does not see "+words(write)+" that the other makes meanwhile",
+			lockFix(
+				read,
+				"on both sides, lock a row that they share, with select … for update, and check only after that. Keep the lock until the change is committed",
+			),
+			read,
+			m.held,
+			own,
+			write,
+		)
 	},
 	Page: Page{
 		Summary: "Two workers pass the same check before either has saved its change",
@@ -93,7 +129,8 @@ https://github.com/Significant-Gravitas/AutoGPT/pull/10672`,
 func (r *run) refusedRival() *history.Operation {
 	// These are the codes for a duplicate key in PostgreSQL, MySQL and MongoDB.
 	return first(r.History.Operations, func(op *history.Operation) bool {
-		return r.harm.Shape == judge.Rival && slices.Contains([]string{"23505", "23000", "1062", "11000"}, op.Reply.ErrorCode)
+		return r.harm.Shape == judge.Rival &&
+			slices.Contains([]string{"23505", "23000", "1062", "11000"}, op.Reply.ErrorCode)
 	})
 }
 

@@ -13,8 +13,14 @@ var dualWrite = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To != r.repeat.first.To {
-			return r.advise(words(r.pair()[1])+" and "+words(mark.statement(""))+" go to two stores, so after an interruption the first is made again",
-				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new", r.pair()...)
+			return r.advise(
+				words(
+					r.pair()[1],
+				)+" and "+words(
+					mark.statement(""),
+				)+" go to two stores, so after an interruption the first is made again",
+				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new",
+				r.pair()...)
 		}
 		if !r.isHalfDone() || r.claim() != nil || r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
@@ -22,12 +28,29 @@ var dualWrite = Mistake{
 		done, missing := r.promise().statement(""), words(r.loss.missing.statement(r.harm.Table))
 		why := words(done) + " is made, but " + missing + " is not, and nothing makes up for it"
 		if r.step.Kind == "delay" {
-			return r.advise("the program exits without waiting for its call", "wait for the reply before the JOB is saved as done", r.hit, done)
+			return r.advise(
+				"the program exits without waiting for its call",
+				"wait for the reply before the JOB is saved as done",
+				r.hit,
+				done,
+			)
 		}
 		if !done.Transactional && (done.Call != nil || r.loss.missing.Transactional) {
-			return r.advise(why, "before "+words(done)+", save that the work has begun. Look for such work from time to time, and finish it. Make each step safe to repeat", done, r.hit)
+			return r.advise(
+				why,
+				"before "+words(
+					done,
+				)+", save that the work has begun. Look for such work from time to time, and finish it. Make each step safe to repeat",
+				done,
+				r.hit,
+			)
 		}
-		return r.advise(why, "save in the same transaction that "+missing+" is pending (an outbox). Retry it from there until it succeeds. Make it safe to repeat, as with an idempotency key", done, r.hit)
+		return r.advise(
+			why,
+			"save in the same transaction that "+missing+" is pending (an outbox). Retry it from there until it succeeds. Make it safe to repeat, as with an idempotency key",
+			done,
+			r.hit,
+		)
 	},
 	Page: Page{
 		Summary: "Two systems must both change, and an interruption leaves only one changed",
@@ -64,8 +87,12 @@ https://github.com/aprin-labs/archimedes/issues/1441`,
 // promise returns the change from which the missing work should have followed. If a client has its success, that is the last
 // transaction of its request. What the program has saved since is only on the way.
 func (r *run) promise() *change {
-	request := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID })
-	if request == nil || !succeeded(request) || request.Reply.Sequence > r.loss.done.Reply.Sequence || !r.loss.done.Transactional {
+	request := last(
+		r.History.Operations,
+		func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID },
+	)
+	if request == nil || !succeeded(request) || request.Reply.Sequence > r.loss.done.Reply.Sequence ||
+		!r.loss.done.Transactional {
 		return r.loss.done
 	}
 	return cmp.Or(last(r.changes, func(c *change) bool {

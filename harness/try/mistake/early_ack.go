@@ -26,8 +26,11 @@ var earlyAck = Mistake{
 			return r.advise("the message is acknowledged before the work is done, so nothing brings it back",
 				"acknowledge it only afterwards, and make the work safe to repeat", ack)
 		default:
-			return r.advise("the queue forgets the job when it hands it out, so nothing brings it back",
-				"leave it in the store until it is done, and queue it again if its worker is gone. Make the work safe to repeat", ack)
+			return r.advise(
+				"the queue forgets the job when it hands it out, so nothing brings it back",
+				"leave it in the store until it is done, and queue it again if its worker is gone. Make the work safe to repeat",
+				ack,
+			)
 		}
 	},
 	Page: Page{
@@ -74,7 +77,8 @@ func (r *run) acknowledgement() *history.Operation {
 			return ack
 		}
 		isKept := slices.ContainsFunc(r.remaining(), func(c *change) bool { return c.To == taken.To })
-		if (!isKept || taken == r.hit && taken.Handling != "") && !r.History.Any(func(op *history.Operation) bool { return op.ID > r.hit.ID && op.TakesJob() }) {
+		if (!isKept || taken == r.hit && taken.Handling != "") &&
+			!r.History.Any(func(op *history.Operation) bool { return op.ID > r.hit.ID && op.TakesJob() }) {
 			return taken
 		}
 		return nil
@@ -83,7 +87,10 @@ func (r *run) acknowledgement() *history.Operation {
 		return op.Kind == history.PeerCall && op.MayChange() && op.To == r.programOf(r.hit) && op.ID < r.hit.ID
 	})
 	if request == nil || !succeeded(request) || request.Reply.Sequence > r.step.After ||
-		slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID > request.ID && r.precedesFault(c) && c.Call == nil }) {
+		slices.ContainsFunc(
+			r.changes,
+			func(c *change) bool { return c.ID > request.ID && r.precedesFault(c) && c.Call == nil },
+		) {
 		return nil
 	}
 	return request

@@ -16,7 +16,10 @@ var expiredLease = Mistake{
 			if r.repeat.again.Call != nil {
 				fix = "renew the lock while the request runs, or let it last longer than the timeouts of all its calls together"
 			}
-			return r.advise("the lock expired, the repeated request took it, and the first one went on", fix, append(r.pair(), lock)...)
+			return r.advise(
+				"the lock expired, the repeated request took it, and the first one went on",
+				fix,
+				append(r.pair(), lock)...)
 		}
 		claim := r.lease()
 		if claim == nil {
@@ -26,7 +29,10 @@ var expiredLease = Mistake{
 		if r.repeat.again.Call != nil {
 			fix = "renew the lease while the JOB runs, and check that it is still held before each call and write"
 		}
-		return r.advise("the lease expired, a second worker took the JOB, and the first one went on", fix, append(r.pair(), claim.statement(""))...)
+		return r.advise(
+			"the lease expired, a second worker took the JOB, and the first one went on",
+			fix,
+			append(r.pair(), claim.statement(""))...)
 	},
 	Page: Page{
 		Summary: "A slow worker goes on after another one has taken over its job",
@@ -66,11 +72,16 @@ func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
 	}
 	isInVain := func(op *history.Operation) bool { return op.Reply.Idle || op.Reply.ErrorCode != "" }
 	for _, op := range slices.Backward(r.History.Operations) {
-		if op.WorkerID != r.hit.WorkerID || op.ID >= r.hit.ID || op.Kind != history.Query || isInVain(op) || !plan.IsChange(op) && op.Access != history.Locks {
+		if op.WorkerID != r.hit.WorkerID || op.ID >= r.hit.ID || op.Kind != history.Query || isInVain(op) ||
+			!plan.IsChange(op) && op.Access != history.Locks {
 			continue
 		}
-		attempts := filter(r.meanwhile(), func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() })
-		if len(attempts) > 0 && isInVain(attempts[0]) && r.repeat.again.Reply.Time-attempts[0].Reply.Time > step.FirstStretch {
+		attempts := filter(
+			r.meanwhile(),
+			func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() },
+		)
+		if len(attempts) > 0 && isInVain(attempts[0]) &&
+			r.repeat.again.Reply.Time-attempts[0].Reply.Time > step.FirstStretch {
 			return op, slices.ContainsFunc(attempts, func(other *history.Operation) bool { return !isInVain(other) })
 		}
 	}
@@ -83,9 +94,11 @@ func (r *run) lease() *change {
 		return nil
 	}
 	return first(r.changes, func(claim *change) bool {
-		return claim.WorkerID == r.hit.WorkerID && r.precedesFault(claim) && claim.Call == nil && !claim.makes(r.harm) &&
+		return claim.WorkerID == r.hit.WorkerID && r.precedesFault(claim) && claim.Call == nil &&
+			!claim.makes(r.harm) &&
 			slices.ContainsFunc(r.changes, func(c *change) bool {
-				return c.Worker != claim.Worker && countLike(claim, []*change{c}) > 0 && c.Reply.Time-claim.Reply.Time > step.FirstStretch
+				return c.Worker != claim.Worker && countLike(claim, []*change{c}) > 0 &&
+					c.Reply.Time-claim.Reply.Time > step.FirstStretch
 			})
 	})
 }

@@ -34,16 +34,24 @@ const (
 )
 
 func (r *run) findLoss() *loss {
-	if r.hit == nil || r.wasHeld() || r.hit.Fault == history.PostponedFault || r.hit.Sending > 0 || r.harm.Kind == judge.WontStart ||
-		r.harm.Shape == judge.Elsewhere || r.Test == judge.BuyerLeaves || r.overtaking() != nil || r.refusesInOutage() ||
+	if r.hit == nil || r.wasHeld() || r.hit.Fault == history.PostponedFault || r.hit.Sending > 0 ||
+		r.harm.Kind == judge.WontStart ||
+		r.harm.Shape == judge.Elsewhere ||
+		r.Test == judge.BuyerLeaves ||
+		r.overtaking() != nil ||
+		r.refusesInOutage() ||
 		r.harm.Kind == judge.Twice && r.harm.Expectation.Count > 0 {
 		return nil
 	}
 	l, remaining := &loss{}, r.remaining()
 	l.done = last(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) && !(c.Call != nil && r.isNeverRetried() && r.harm.Kind == judge.Stuck)
+		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) &&
+			!(c.Call != nil && r.isNeverRetried() && r.harm.Kind == judge.Stuck)
 	})
-	missing := filter(remaining, func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() })
+	missing := filter(
+		remaining,
+		func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() },
+	)
 	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
 	l.missing = append(slices.Concat(r.makers(remaining), missing, altered), nil)[0]
 	switch {
@@ -79,7 +87,11 @@ func (c *change) hasShapeOf(other *change) bool { return c.Shape == other.Shape 
 // sharesWrite reports whether two changes have a statement or a call in common, apart from a COMMIT.
 func (c *change) sharesWrite(other *change) bool {
 	return c.hasShapeOf(other) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, func(like *history.Operation) bool { return op.Shape() == like.Shape() })
+		return len(op.Writes) > 0 &&
+			slices.ContainsFunc(
+				other.statements,
+				func(like *history.Operation) bool { return op.Shape() == like.Shape() },
+			)
 	})
 }
 
@@ -99,7 +111,11 @@ func (r *run) isOfAttempt(c *change) bool {
 	if request != nil {
 		return c.ID > request.ID
 	}
-	return r.Seeded || c.TakesJob() || c.Call != nil || !slices.ContainsFunc(plan.ChangesOf(r.Start, nil), func(other plan.Change) bool { return other.Shape == c.Shape })
+	return r.Seeded || c.TakesJob() || c.Call != nil ||
+		!slices.ContainsFunc(
+			plan.ChangesOf(r.Start, nil),
+			func(other plan.Change) bool { return other.Shape == c.Shape },
+		)
 }
 
 // hasRecovered reports whether the operation that has failed has succeeded at a later attempt.
@@ -109,7 +125,8 @@ func (r *run) hasRecovered() bool {
 	})
 	if usual == nil { // a read, or a call to another program
 		return r.History.Any(func(op *history.Operation) bool {
-			return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command && op.Replied() && op.Fault == ""
+			return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command && op.Replied() &&
+				op.Fault == ""
 		})
 	}
 	isLike := func(c *change) bool {
@@ -121,15 +138,20 @@ func (r *run) hasRecovered() bool {
 func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation) {
 	request := r.openRequest()
 	later := filter(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && (request == nil || c.Reply.Sequence < request.Reply.Sequence)
+		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() &&
+			(request == nil || c.Reply.Sequence < request.Reply.Sequence)
 	})
 	unusual := first(later, func(c *change) bool { return !slices.ContainsFunc(r.usual, c.hasShapeOf) })
 	next := first(later, func(c *change) bool {
-		return slices.ContainsFunc(remaining, func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) })
+		return slices.ContainsFunc(
+			remaining,
+			func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) },
+		)
 	})
 	switch {
 	case r.harm.Shape == judge.Failed || r.harm.Shape == judge.Undone || r.harm.Topic == judge.AboutParking:
-		return givesUp, cmp.Or(last(later, func(c *change) bool { return c.makes(r.harm) }), unusual).statement(r.harm.Table)
+		return givesUp, cmp.Or(last(later, func(c *change) bool { return c.makes(r.harm) }), unusual).
+			statement(r.harm.Table)
 	case unusual != nil && unusual.Handling == history.Publishes: // a dead letter
 		return givesUp, unusual.Operation
 	case unusual != nil && unusual.Call != nil && strings.HasSuffix(r.harm.Name, ":instead"):
@@ -160,7 +182,8 @@ func (r *run) originalOf(op *history.Operation) *history.Operation {
 		return nil
 	}
 	return first(r.History.Operations, func(earlier *history.Operation) bool {
-		return earlier.ID < op.ID && earlier.Call != nil && earlier.Call.Accepted && earlier.Command == op.Command && earlier.Call.Body == op.Call.Body
+		return earlier.ID < op.ID && earlier.Call != nil && earlier.Call.Accepted && earlier.Command == op.Command &&
+			earlier.Call.Body == op.Call.Body
 	})
 }
 
@@ -176,6 +199,7 @@ func (r *run) isHalfDone() bool {
 func (r *run) isOneStore(done, next *change) bool {
 	return done.Kind == history.Query && done.To == next.To && done.Handling == "" &&
 		!r.Baseline.Any(func(op *history.Operation) bool {
-			return op.Worker == next.Worker && op.ID >= r.Point && op.ID < next.ID && op.Kind != history.Query && op.MayChange()
+			return op.Worker == next.Worker && op.ID >= r.Point && op.ID < next.ID && op.Kind != history.Query &&
+				op.MayChange()
 		})
 }

@@ -16,8 +16,13 @@ var lostUpdate = Mistake{
 		if shown == nil {
 			return nil
 		}
-		return r.advise("both read the same value of "+r.harm.Name+", and the second write overwrites the first",
-			lockFix(shown[1], "change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write"), shown...)
+		return r.advise(
+			"both read the same value of "+r.harm.Name+", and the second write overwrites the first",
+			lockFix(
+				shown[1],
+				"change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write",
+			),
+			shown...)
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
 		write, other, column := r.undoneIn(m)
@@ -25,8 +30,16 @@ var lostUpdate = Mistake{
 			return nil
 		}
 		read := r.readBefore(m.held, write.Writes...)
-		return r.advise("one side reads "+column+", the other changes it, and the first then saves a value that rests on the old one",
-			lockFix(read, "save only the columns that you change, and a number as set n = n - 1. Or read the row with select … for update, in one transaction with the write"), write, read, other)
+		return r.advise(
+			"one side reads "+column+", the other changes it, and the first then saves a value that rests on the old one",
+			lockFix(
+				read,
+				"save only the columns that you change, and a number as set n = n - 1. Or read the row with select … for update, in one transaction with the write",
+			),
+			write,
+			read,
+			other,
+		)
 	},
 	Page: Page{
 		Summary: "Two workers read the same value, and one overwrites the other's change",
@@ -60,14 +73,24 @@ func (r *run) overwrite() []*history.Operation {
 	}
 	group, _, _ := strings.Cut(r.harm.Subject, "[")
 	writes := filter(r.changes, func(c *change) bool {
-		return !r.precedesFault(c) && (slices.Contains(c.statement(r.harm.Table).Writes, r.harm.Table) || c.makes(r.harm))
+		return !r.precedesFault(c) &&
+			(slices.Contains(c.statement(r.harm.Table).Writes, r.harm.Table) || c.makes(r.harm))
 	})
 	for i, second := range writes {
 		write := second.statement(r.harm.Table)
-		earlier := last(writes[:i], func(c *change) bool { return c.makes(r.harm) && sessionOf(c.Operation) != sessionOf(write) })
+		earlier := last(
+			writes[:i],
+			func(c *change) bool { return c.makes(r.harm) && sessionOf(c.Operation) != sessionOf(write) },
+		)
 		read := r.readBefore(write, r.harm.Table)
-		if earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence && second.setsValue(group, r.harm.Field) {
-			return []*history.Operation{write, read, earlier.statement(r.harm.Table), r.readBefore(earlier.statement(r.harm.Table), r.harm.Table)}
+		if earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence &&
+			second.setsValue(group, r.harm.Field) {
+			return []*history.Operation{
+				write,
+				read,
+				earlier.statement(r.harm.Table),
+				r.readBefore(earlier.statement(r.harm.Table), r.harm.Table),
+			}
 		}
 	}
 	return nil
@@ -79,9 +102,10 @@ func (c *change) setsValue(group, field string) bool {
 	column, _, isPart := strings.Cut(field, ".")
 	return len(c.effects) == 0 || isPart || slices.ContainsFunc(c.effects, func(e history.Effect) bool {
 		value := valueIn(e.After, column)
-		return judge.GroupOf(e) == group && (value == valueIn(e.Before, column) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-			text, _ := op.Request.Content()
-			return strings.Contains(text, value)
-		}))
+		return judge.GroupOf(e) == group &&
+			(value == valueIn(e.Before, column) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
+				text, _ := op.Request.Content()
+				return strings.Contains(text, value)
+			}))
 	})
 }

@@ -23,7 +23,10 @@ func (r *run) meeting() (m meeting) {
 			continue
 		}
 		m.held = first(r.History.Operations, func(op *history.Operation) bool { return op.Request.Sequence == s.Event })
-		m.meanwhile = filter(r.changes, func(c *change) bool { return c.Reply.Sequence > s.Event && c.Reply.Sequence <= s.After })
+		m.meanwhile = filter(
+			r.changes,
+			func(c *change) bool { return c.Reply.Sequence > s.Event && c.Reply.Sequence <= s.After },
+		)
 		m.after = filter(r.changes, func(c *change) bool { return c.Reply.Sequence > s.After })
 	}
 	return m
@@ -33,26 +36,37 @@ func (r *run) meeting() (m meeting) {
 // its hold. The other side misses what the held one has not yet committed.
 func (r *run) staleReadIn(m meeting) (read, write *history.Operation) {
 	isRead := func(op, of *history.Operation) bool {
-		return op.Kind == history.Query && (op.Access == history.Reads || op.Access == history.Locks) && op.To == of.To &&
+		return op.Kind == history.Query && (op.Access == history.Reads || op.Access == history.Locks) &&
+			op.To == of.To &&
 			(slices.ContainsFunc(of.Writes, op.Mentions) || of.Item != "" && op.Item == of.Item)
 	}
 	look := func(changes []*change, isInTime func(*history.Operation) bool) {
 		for _, c := range changes {
 			for _, op := range c.statements {
-				found := last(r.History.Operations, func(other *history.Operation) bool { return isInTime(other) && isRead(other, op) })
+				found := last(
+					r.History.Operations,
+					func(other *history.Operation) bool { return isInTime(other) && isRead(other, op) },
+				)
 				if found != nil && (read == nil || found.ID > read.ID) {
 					read, write = found, op
 				}
 			}
 		}
 	}
-	if own := first(m.after, func(c *change) bool { return c.Operation == m.held }); own != nil && len(own.statements) > 1 {
+	if own := first(
+		m.after,
+		func(c *change) bool { return c.Operation == m.held },
+	); own != nil &&
+		len(own.statements) > 1 {
 		look([]*change{own}, func(op *history.Operation) bool {
 			return op.ID > m.held.ID && op.Replied() && op.Reply.Sequence < own.Reply.Sequence
 		})
 	}
 	if read == nil {
-		look(m.meanwhile, func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID })
+		look(
+			m.meanwhile,
+			func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID },
+		)
 	}
 	return read, write
 }
@@ -69,10 +83,12 @@ func (r *run) undoneIn(m meeting) (write, other *history.Operation, column strin
 					return h.Subject == judge.GroupOf(theirs) && strings.Split(h.Field, ".")[0] == name
 				})
 				later := first(m.after, func(c *change) bool {
-					return isHarmed && c.WorkerID == m.held.WorkerID && slices.ContainsFunc(c.effects, func(own history.Effect) bool {
-						return own.Object == theirs.Object && own.ID == theirs.ID && (valueIn(own.After, name) == valueIn(theirs.Before, name) && !isNumber ||
-							isNumber && valueIn(own.After, name) != valueIn(own.Before, name) && c.setsValue(judge.GroupOf(own), name))
-					})
+					return isHarmed && c.WorkerID == m.held.WorkerID &&
+						slices.ContainsFunc(c.effects, func(own history.Effect) bool {
+							return own.Object == theirs.Object && own.ID == theirs.ID &&
+								(valueIn(own.After, name) == valueIn(theirs.Before, name) && !isNumber ||
+									isNumber && valueIn(own.After, name) != valueIn(own.Before, name) && c.setsValue(judge.GroupOf(own), name))
+						})
 				})
 				if later != nil {
 					return later.statement(theirs.Object), earlier.statement(theirs.Object), theirs.Object + "." + name

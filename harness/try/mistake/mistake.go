@@ -85,7 +85,8 @@ func (m Mistake) diagnose(r *run) *Diagnosis {
 	switch {
 	case r.Test == judge.Meeting && m.inMeeting != nil:
 		return m.inMeeting(r, r.meeting())
-	case r.Test == judge.Meeting, r.Test == judge.NextJob != (m.Name == poisonJob.Name): // the operations of two jobs would mislead it
+	case r.Test == judge.Meeting,
+		r.Test == judge.NextJob != (m.Name == poisonJob.Name): // the operations of two jobs would mislead it
 		return nil
 	case r.Test.IsAboutSubscription() != (m.Name == uncheckedSubscription.Name || m.Name == orphanedSubscription.Name): // nothing has gone wrong on the way
 		return nil

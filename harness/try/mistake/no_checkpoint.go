@@ -11,8 +11,12 @@ var noCheckpoint = Mistake{
 		if !r.startsOver() {
 			return nil
 		}
-		return r.advise("the worker does not save that "+words(r.pair()[1])+" was made, so after an error or a restart it starts over",
-			"save each call as done right after it, and skip those that are done. Keep its row locked from that check until it is saved", r.pair()...)
+		return r.advise(
+			"the worker does not save that "+words(
+				r.pair()[1],
+			)+" was made, so after an error or a restart it starts over",
+			"save each call as done right after it, and skip those that are done. Keep its row locked from that check until it is saved",
+			r.pair()...)
 	},
 	Page: Page{
 		Summary: "A batch does not save its progress, and starts over",

@@ -20,19 +20,33 @@ var noDeduplication = Mistake{
 		}
 		// The check belongs before the first thing that is doubled, which may be far from the worst.
 		shown := append(r.pair(), resent)
-		if c := first(r.changes, func(c *change) bool { return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c) }); c != nil {
+		if c := first(
+			r.changes,
+			func(c *change) bool { return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c) },
+		); c != nil {
 			shown = slices.Insert(shown, 0, c.statement(""))
 		}
 		switch {
 		case resent.TakesJob():
-			return r.advise("the same job can come from a queue twice, and the worker takes it for a new one", "take an id from the job's content, such as that of its order. Save it "+fix, shown...)
+			return r.advise(
+				"the same job can come from a queue twice, and the worker takes it for a new one",
+				"take an id from the job's content, such as that of its order. Save it "+fix,
+				shown...)
 		case resent.Webhook != nil:
-			return r.advise(resent.Worker+" can send an event again, and the worker takes that for a new one", "save the event's id "+fix, shown...)
+			return r.advise(
+				resent.Worker+" can send an event again, and the worker takes that for a new one",
+				"save the event's id "+fix,
+				shown...)
 		case resent.Sending == 0:
-			return r.advise(resent.Worker+" calls again, and "+resent.To+" does not recognise the repeat", "send the JOB's id with the call. In "+resent.To+", save it "+fix, shown...)
+			return r.advise(
+				resent.Worker+" calls again, and "+resent.To+" does not recognise the repeat",
+				"send the JOB's id with the call. In "+resent.To+", save it "+fix,
+				shown...)
 		}
-		return r.advise("clients send a request again, and the worker does not recognise the repeat",
-			"take an id that each copy has, such as an idempotency key or an event's id. Save it "+fix+", and reply with success", shown...)
+		return r.advise(
+			"clients send a request again, and the worker does not recognise the repeat",
+			"take an id that each copy has, such as an idempotency key or an event's id. Save it "+fix+", and reply with success",
+			shown...)
 	},
 	Page: Page{
 		Summary: "A message or request arrives again, and is taken for a new one",
@@ -73,9 +87,10 @@ func (r *run) ignoresCopy() bool {
 		return false
 	}
 	if r.repeat.overlaps {
-		return r.repeat.resent.Kind == history.PeerCall && r.Test == judge.OneJob && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool {
-			return op.Kind == history.Query && op.Access == history.Reads || op.Observed
-		})
+		return r.repeat.resent.Kind == history.PeerCall && r.Test == judge.OneJob &&
+			!slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool {
+				return op.Kind == history.Query && op.Access == history.Reads || op.Observed
+			})
 	}
 	return r.isSequel() && !r.isBlind() && !r.startsOver()
 }

@@ -15,11 +15,19 @@ var orphanedJob = Mistake{
 			return nil
 		}
 		if claim.TakesJob() {
-			return r.advise("the queue keeps the job as taken, and nothing gives it to another worker",
-				"take jobs back that a worker has had for too long, as XAUTOCLAIM does in a Redis stream. First make each step safe to repeat", claim.Operation, r.hit)
+			return r.advise(
+				"the queue keeps the job as taken, and nothing gives it to another worker",
+				"take jobs back that a worker has had for too long, as XAUTOCLAIM does in a Redis stream. First make each step safe to repeat",
+				claim.Operation,
+				r.hit,
+			)
 		}
-		return r.advise("the JOB is marked as begun, and nothing picks it up if its work is interrupted",
-			"look for JOBs that stay in this state too long, and take them up again. First make each step safe to repeat", claim.statement(r.harm.Table), r.hit)
+		return r.advise(
+			"the JOB is marked as begun, and nothing picks it up if its work is interrupted",
+			"look for JOBs that stay in this state too long, and take them up again. First make each step safe to repeat",
+			claim.statement(r.harm.Table),
+			r.hit,
+		)
 	},
 	Page: Page{
 		Summary: "A job is marked as begun, and nobody picks it up after a crash",
@@ -55,7 +63,10 @@ func (r *run) claim() *change {
 	if !r.isHalfDone() {
 		return nil
 	}
-	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) })
+	own := filter(
+		r.changes,
+		func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) },
+	)
 	for _, harm := range filter(r.Harms, func(harm judge.Harm) bool { return harm.Kind == judge.Stuck }) {
 		movesOn := slices.ContainsFunc(r.remaining(), func(c *change) bool {
 			return c.makes(harm) || slices.Contains(c.statement(harm.Table).Writes, harm.Table)

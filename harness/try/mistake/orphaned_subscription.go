@@ -11,19 +11,37 @@ var orphanedSubscription = Mistake{
 	Name:           "orphaned-subscription",
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
-		bill := last(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService })
+		bill := last(
+			r.History.Operations,
+			func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService },
+		)
 		if r.Test != judge.Billed {
 			return nil
 		} else if r.harm.Kind == judge.Twice {
-			second := last(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && op.Call.Subscription != nil })
-			return r.advise("the worker starts a subscription for a customer who has one",
-				"keep one Stripe customer for each account, and list its subscriptions first. If one runs, change that, and start no other", second, bill)
+			second := last(
+				r.History.Operations,
+				func(op *history.Operation) bool { return op.Call != nil && op.Call.Subscription != nil },
+			)
+			return r.advise(
+				"the worker starts a subscription for a customer who has one",
+				"keep one Stripe customer for each account, and list its subscriptions first. If one runs, change that, and start no other",
+				second,
+				bill,
+			)
 		}
 		removal := last(r.changes, func(c *change) bool {
-			return c.ID < bill.ID && slices.ContainsFunc(c.effects, func(e history.Effect) bool { return e.Object == r.harm.Table && e.Before != nil })
+			return c.ID < bill.ID &&
+				slices.ContainsFunc(
+					c.effects,
+					func(e history.Effect) bool { return e.Object == r.harm.Table && e.Before != nil },
+				)
 		})
-		return r.advise("the worker forgets a subscription, but does not cancel it at Stripe",
-			"cancel the subscription at Stripe first, and remove it from your data only after that. Take a 404 for a success: it has ended already", removal.statement(r.harm.Table), bill)
+		return r.advise(
+			"the worker forgets a subscription, but does not cancel it at Stripe",
+			"cancel the subscription at Stripe first, and remove it from your data only after that. Take a 404 for a success: it has ended already",
+			removal.statement(r.harm.Table),
+			bill,
+		)
 	},
 	Page: Page{
 		Summary: "Stripe goes on billing for a subscription that nobody uses",

@@ -8,12 +8,19 @@ import (
 var poisonJob = Mistake{
 	Name: "poison-job",
 	check: func(r *run) *Diagnosis {
-		retry := last(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected })
-		if r.harm.Shape != judge.Blocks || retry == nil || retry.Request.Sequence <= r.History.Marked(history.NextMark).After {
+		retry := last(
+			r.History.Operations,
+			func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected },
+		)
+		if r.harm.Shape != judge.Blocks || retry == nil ||
+			retry.Request.Sequence <= r.History.Marked(history.NextMark).After {
 			return nil
 		}
-		return r.advise(retry.Server+" refuses one JOB for good. The worker tries that for ever, and never gets to the next",
-			"after a refusal that is final, or after some attempts, save the JOB as failed and go on. While one waits for its retry, do the others", retry)
+		return r.advise(
+			retry.Server+" refuses one JOB for good. The worker tries that for ever, and never gets to the next",
+			"after a refusal that is final, or after some attempts, save the JOB as failed and go on. While one waits for its retry, do the others",
+			retry,
+		)
 	},
 	Page: Page{
 		Summary: "One job that can never succeed blocks all later ones",

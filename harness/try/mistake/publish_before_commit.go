@@ -15,18 +15,28 @@ var publishBeforeCommit = Mistake{
 			return nil
 		}
 		if shown := r.overtaking(); shown != nil {
-			return r.advise("the job is queued before its transaction commits, so a quick worker finds nothing",
-				"queue it after the commit. For a crash between the two, also queue unfinished rows again from time to time", shown...)
+			return r.advise(
+				"the job is queued before its transaction commits, so a quick worker finds nothing",
+				"queue it after the commit. For a crash between the two, also queue unfinished rows again from time to time",
+				shown...)
 		}
-		if !r.wasHeld() || !r.wasDone() || r.hit.Call == nil || r.Test != judge.AnyOrder || len(r.remaining()) == 0 || r.overwrite() != nil {
+		if !r.wasHeld() || !r.wasDone() || r.hit.Call == nil || r.Test != judge.AnyOrder || len(r.remaining()) == 0 ||
+			r.overwrite() != nil {
 			return nil
 		}
-		webhook := first(r.meanwhile(), func(op *history.Operation) bool { return op.Kind == history.PeerCall && succeeded(op) })
+		webhook := first(
+			r.meanwhile(),
+			func(op *history.Operation) bool { return op.Kind == history.PeerCall && succeeded(op) },
+		)
 		if webhook == nil {
 			return nil
 		}
-		return r.advise("the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
-			"commit all that the webhook needs before the call, and don't overwrite its work afterwards. Or reply with a 5xx to one that is too early", r.hit, webhook)
+		return r.advise(
+			"the webhook comes before the worker has saved what it is about, and is acknowledged all the same",
+			"commit all that the webhook needs before the call, and don't overwrite its work afterwards. Or reply with a 5xx to one that is too early",
+			r.hit,
+			webhook,
+		)
 	},
 	Page: Page{
 		Summary: "A job or webhook arrives before the row that it needs is committed",
@@ -64,7 +74,9 @@ https://github.com/ansible/awx/issues/2336`,
 func (r *run) overtaking() []*history.Operation {
 	for _, commit := range filter(r.changes, func(c *change) bool { return len(c.statements) > 1 }) {
 		message := last(r.changes, func(c *change) bool {
-			return c.WorkerID == commit.WorkerID && c.Kind == history.Query && c.To != commit.To && c.ID > commit.statements[0].ID && c.ID < commit.ID
+			return c.WorkerID == commit.WorkerID && c.Kind == history.Query && c.To != commit.To &&
+				c.ID > commit.statements[0].ID &&
+				c.ID < commit.ID
 		})
 		if message == nil {
 			continue
@@ -73,8 +85,12 @@ func (r *run) overtaking() []*history.Operation {
 			return op.TakesJob() && op.To == message.To && op.Reply.Sequence > message.Request.Sequence
 		})
 		if lookup := first(r.History.Operations, func(op *history.Operation) bool {
-			return taken != nil && op.WorkerID == taken.WorkerID && op.To == commit.To && op.Request.Sequence > taken.Reply.Sequence && op.Replied() &&
-				op.Reply.Sequence < commit.Reply.Sequence && sessionOf(op) != sessionOf(commit.Operation) && slices.Contains(commit.statement(op.Object).Writes, op.Object)
+			return taken != nil && op.WorkerID == taken.WorkerID && op.To == commit.To &&
+				op.Request.Sequence > taken.Reply.Sequence &&
+				op.Replied() &&
+				op.Reply.Sequence < commit.Reply.Sequence &&
+				sessionOf(op) != sessionOf(commit.Operation) &&
+				slices.Contains(commit.statement(op.Object).Writes, op.Object)
 		}); lookup != nil {
 			return []*history.Operation{message.Operation, lookup, commit.Operation}
 		}

@@ -23,8 +23,12 @@ type repeat struct {
 
 func (r *run) findRepeat() *repeat {
 	makers, usual := r.makers(r.changes), len(r.makers(r.usual))
-	if r.hit == nil && !r.History.Any(r.isCopy) || r.harm.Shape != judge.General && (r.harm.Shape != judge.Varies || r.gotError()) || r.harm.Expectation.Replays || len(makers) < 2 ||
-		r.harm.Kind != judge.Twice && (r.harm.Kind != judge.Wrong || len(makers) <= usual || r.Test != judge.OneJob || !r.addsUp(makers)) {
+	if r.hit == nil && !r.History.Any(r.isCopy) ||
+		r.harm.Shape != judge.General && (r.harm.Shape != judge.Varies || r.gotError()) ||
+		r.harm.Expectation.Replays ||
+		len(makers) < 2 ||
+		r.harm.Kind != judge.Twice &&
+			(r.harm.Kind != judge.Wrong || len(makers) <= usual || r.Test != judge.OneJob || !r.addsUp(makers)) {
 		return nil
 	}
 	p := &repeat{extra: len(makers) - usual, overlaps: r.overlaps()}
@@ -48,8 +52,12 @@ func (r *run) findRepeat() *repeat {
 		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
 	})
 	// A second message may only follow from a second request.
-	p.resent = cmp.Or(last(copies, func(op *history.Operation) bool { return op.Kind == history.PeerCall }), last(copies, (*history.Operation).TakesJob))
-	if p.resent == nil && r.Test == judge.OneJob && r.hit != nil { // a read of a stream does not say whether it has found anything
+	p.resent = cmp.Or(
+		last(copies, func(op *history.Operation) bool { return op.Kind == history.PeerCall }),
+		last(copies, (*history.Operation).TakesJob),
+	)
+	if p.resent == nil && r.Test == judge.OneJob &&
+		r.hit != nil { // a read of a stream does not say whether it has found anything
 		p.resent = last(r.History.Operations, func(op *history.Operation) bool {
 			return op.Pops && op.TakesJob() && op.ID > r.hit.ID && op.ID < p.again.ID && op.WorkerID == p.again.WorkerID
 		})
@@ -63,9 +71,12 @@ func (r *run) leadsTo(resent *history.Operation, p *repeat) bool {
 		return r.programOf(resent) == r.programOf(p.again.Operation)
 	}
 	isInside := p.again.ID > resent.ID && p.again.Reply.Sequence < resent.Reply.Sequence
-	return isInside || resent.To == r.programOf(p.again.Operation) || slices.ContainsFunc(r.changes, func(c *change) bool {
-		return plan.IsServing(c.Operation, resent) && c.ID < p.again.ID && countLike(c, r.changes) > countLike(c, r.usual) && p.first.Worker == p.again.Worker
-	})
+	return isInside || resent.To == r.programOf(p.again.Operation) ||
+		slices.ContainsFunc(r.changes, func(c *change) bool {
+			return plan.IsServing(c.Operation, resent) && c.ID < p.again.ID &&
+				countLike(c, r.changes) > countLike(c, r.usual) &&
+				p.first.Worker == p.again.Worker
+		})
 }
 
 // addsUp reports whether the harmed value was changed once more in the same way.
@@ -84,14 +95,22 @@ func (r *run) isCopy(op *history.Operation) bool {
 		}
 		return other.To == op.To && other.Command == op.Command && other.TakesJob() == op.TakesJob()
 	}
-	if op.Webhook == nil && op.Sending == 0 && !op.TakesJob() && !(op.IsRouted() && op.MayChange() && !r.Restart.Any(isSame)) {
+	if op.Webhook == nil && op.Sending == 0 && !op.TakesJob() &&
+		!(op.IsRouted() && op.MayChange() && !r.Restart.Any(isSame)) {
 		return false
 	}
 	usual := 1
 	if op.Webhook == nil && op.Sending == 0 {
-		usual = max(1, len(map[bool]history.History{false: r.Baseline, true: r.Two}[r.Test == judge.Race].Where(isSame).Operations))
+		usual = max(
+			1,
+			len(
+				map[bool]history.History{false: r.Baseline, true: r.Two}[r.Test == judge.Race].Where(isSame).Operations,
+			),
+		)
 	}
-	return len(filter(r.History.Operations, func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) })) > usual
+	return len(
+		filter(r.History.Operations, func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) }),
+	) > usual
 }
 
 // overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was held.
@@ -101,10 +120,12 @@ func (r *run) overlaps() bool {
 	}
 	meanwhile := r.meanwhile()
 	hasGivenUp := r.wasDone() && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
-		return op.WorkerID == r.hit.WorkerID && r.hit.Call != nil && (op.Kind == history.Exit || op.Command == r.hit.Command)
+		return op.WorkerID == r.hit.WorkerID && r.hit.Call != nil &&
+			(op.Kind == history.Exit || op.Command == r.hit.Command)
 	})
 	return !hasGivenUp && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
-		return r.programOf(op) == r.programOf(r.hit) || r.programOf(op) != op.Worker && !r.isSender(op) || op.Kind == history.PeerCall
+		return r.programOf(op) == r.programOf(r.hit) || r.programOf(op) != op.Worker && !r.isSender(op) ||
+			op.Kind == history.PeerCall
 	})
 }
 
@@ -130,11 +151,13 @@ func (r *run) ofTwoJobs() bool {
 // needsKey reports whether a call was repeated, and a stable idempotency key is the remedy.
 func (r *run) needsKey() bool {
 	p := r.repeat
-	if p == nil || p.again.Call == nil || slices.Contains(r.Keyless, r.harm.Subject) || r.ofTwoJobs() || p.again.Verb == http.MethodPut {
+	if p == nil || p.again.Call == nil || slices.Contains(r.Keyless, r.harm.Subject) || r.ofTwoJobs() ||
+		p.again.Verb == http.MethodPut {
 		return false
 	}
 	key := p.first.Call.Key
-	followsDouble := (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) })
+	followsDouble := (p.resent != nil || p.overlaps) &&
+		slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) })
 	if key != "" { // it may well be built from the id of an order, which is there twice
 		return key != p.again.Call.Key && !followsDouble
 	}
@@ -156,7 +179,9 @@ func (r *run) takesKeys() bool {
 // wasInFlight reports whether the fault came after the first call, and before the program could note that anywhere.
 func (r *run) wasInFlight() bool {
 	p := r.repeat
-	if p.overlaps || r.hit == nil || r.step.Kind == "terminate" && r.hit.Fault == "" && len(r.remaining()) <= 1 || r.hit.WorkerID != p.first.WorkerID || r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
+	if p.overlaps || r.hit == nil || r.step.Kind == "terminate" && r.hit.Fault == "" && len(r.remaining()) <= 1 ||
+		r.hit.WorkerID != p.first.WorkerID ||
+		r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
 		return false
 	}
 	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) })
@@ -171,7 +196,9 @@ func (r *run) isSequel() bool {
 // mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was
 // repeated for another reason.
 func (r *run) mark() *change {
-	if !r.isSequel() || r.repeat.again.Call != nil || r.repeat.resent != nil || r.hit == nil || r.hit.WorkerID != r.repeat.first.WorkerID || r.retriesCommit() {
+	if !r.isSequel() || r.repeat.again.Call != nil || r.repeat.resent != nil || r.hit == nil ||
+		r.hit.WorkerID != r.repeat.first.WorkerID ||
+		r.retriesCommit() {
 		return nil
 	}
 	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
@@ -184,19 +211,26 @@ func (r *run) mark() *change {
 	isLookedAt := func(c *change) bool {
 		return r.History.Any(func(op *history.Operation) bool {
 			return op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID && op.Verb != "insert" &&
-				slices.ContainsFunc(c.statement("").Writes, func(table string) bool { return table != r.harm.Table && op.Mentions(table) })
+				slices.ContainsFunc(
+					c.statement("").Writes,
+					func(table string) bool { return table != r.harm.Table && op.Mentions(table) },
+				)
 		})
 	}
 	if len(later) == 1 {
 		return later[0]
 	}
-	return cmp.Or(last(later, isLookedAt), last(later, func(c *change) bool { return c.statement("").Verb != "insert" }))
+	return cmp.Or(
+		last(later, isLookedAt),
+		last(later, func(c *change) bool { return c.statement("").Verb != "insert" }),
+	)
 }
 
 // retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading anything.
 func (r *run) retriesCommit() bool {
 	p := r.repeat
-	return r.gotError() && r.hit == p.first.Operation && p.again.WorkerID == r.hit.WorkerID && (p.resent == nil || p.resent.ID < r.hit.ID) &&
+	return r.gotError() && r.hit == p.first.Operation && p.again.WorkerID == r.hit.WorkerID &&
+		(p.resent == nil || p.resent.ID < r.hit.ID) &&
 		!slices.ContainsFunc(r.remaining(), func(c *change) bool {
 			read := r.readBefore(p.again.statements[0], c.statement("").Writes...)
 			return read != nil && read.ID > r.hit.ID

@@ -65,7 +65,10 @@ func newRun(facts Run, harm judge.Harm) *run {
 
 // findMoment allows for what a program does between the hit operation and its end.
 func (r *run) findMoment() {
-	exit := first(r.History.Of(r.hit.WorkerID).Operations, func(op *history.Operation) bool { return op.Kind == history.Exit })
+	exit := first(
+		r.History.Of(r.hit.WorkerID).Operations,
+		func(op *history.Operation) bool { return op.Kind == history.Exit },
+	)
 	if exit != nil && (r.step.Kind == "kill" || r.step.Kind == "terminate" || r.step.Kind == "delay") {
 		r.moment = exit.Reply.Sequence
 	}
@@ -75,7 +78,8 @@ func (r *run) findMoment() {
 // openRequest returns the request that the hit program was serving at the fault, if it has replied to that; or nil.
 func (r *run) openRequest() *history.Operation {
 	return last(r.History.Operations, func(op *history.Operation) bool {
-		return op.Kind == history.PeerCall && op.ID < r.hit.ID && op.Reply.Sequence > r.step.After && op.To == r.programOf(r.hit)
+		return op.Kind == history.PeerCall && op.ID < r.hit.ID && op.Reply.Sequence > r.step.After &&
+			op.To == r.programOf(r.hit)
 	})
 }
 
@@ -111,7 +115,10 @@ func (r *run) changesOf(h history.History) (all []*change) {
 			continue
 		}
 		if shapes[e.ID] != "" && (e.Kind == history.Query || e.Call != nil && (e.Call.Accepted || e.Call.Replayed)) {
-			all = append(all, &change{plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}, open[session], effects[e.ID]})
+			all = append(
+				all,
+				&change{plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}, open[session], effects[e.ID]},
+			)
 		}
 		delete(open, session)
 	}
@@ -154,11 +161,13 @@ func (c *change) makes(harm judge.Harm) bool {
 	group, _, _ := strings.Cut(harm.Subject, "[")
 	column, _, _ := strings.Cut(harm.Field, ".")
 	if len(c.effects) == 0 {
-		return c.Handling == history.Publishes && c.To+"."+c.Object == group || slices.Contains(c.statement(harm.Table).Writes, harm.Table)
+		return c.Handling == history.Publishes && c.To+"."+c.Object == group ||
+			slices.Contains(c.statement(harm.Table).Writes, harm.Table)
 	}
 	return slices.ContainsFunc(c.effects, func(e history.Effect) bool {
 		isNew, isChanged := e.Before == nil, valueIn(e.Before, column) != valueIn(e.After, column)
-		return judge.GroupOf(e) == group && (e.Kind == history.KeyEffect || column == "" && isNew || column != "" && isChanged)
+		return judge.GroupOf(e) == group &&
+			(e.Kind == history.KeyEffect || column == "" && isNew || column != "" && isChanged)
 	})
 }
 
@@ -219,11 +228,16 @@ func succeeded(request *history.Operation) bool {
 // readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
 	reads := filter(r.History.Operations, func(read *history.Operation) bool {
-		return read.WorkerID == op.WorkerID && read.ID < op.ID && (read.Access == history.Reads || read.Access == history.Locks) && read.Kind == history.Query &&
+		return read.WorkerID == op.WorkerID && read.ID < op.ID &&
+			(read.Access == history.Reads || read.Access == history.Locks) &&
+			read.Kind == history.Query &&
 			(slices.ContainsFunc(tables, func(table string) bool { return read.Mentions(table) }) || read.Item != "" && read.Item == op.Item)
 	})
 	// With a pool, the read may have had another connection.
-	return cmp.Or(last(reads, func(read *history.Operation) bool { return read.Session == op.Session && op.Reply.InTransaction }), last(reads, func(*history.Operation) bool { return true }))
+	return cmp.Or(
+		last(reads, func(read *history.Operation) bool { return read.Session == op.Session && op.Reply.InTransaction }),
+		last(reads, func(*history.Operation) bool { return true }),
+	)
 }
 
 func filter[T any](all []T, match func(T) bool) []T {
@@ -239,9 +253,14 @@ func last[T any](all []*T, match func(*T) bool) *T {
 
 // hasStableKey reports whether a call has the same idempotency key at both dates.
 func (r *run) hasStableKey(call *history.Operation) bool {
-	return len(call.Names) > 0 && slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
-		return op.Call.Key != "" && slices.ContainsFunc(r.Later.Calls(call.Names[0]), func(later *history.Operation) bool { return later.Call.Key == op.Call.Key })
-	})
+	return len(call.Names) > 0 &&
+		slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
+			return op.Call.Key != "" &&
+				slices.ContainsFunc(
+					r.Later.Calls(call.Names[0]),
+					func(later *history.Operation) bool { return later.Call.Key == op.Call.Key },
+				)
+		})
 }
 
 // lockFix returns a Fix that asks for a lock. If the read has one already, that is released too early.

@@ -12,15 +12,31 @@ var splitTransaction = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
-			return r.advise(words(r.pair()[1])+" and "+laterWords(mark.statement(""), r.pair()[1])+" are committed separately, so after an interruption the first is made again",
-				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet", r.pair()...)
+			return r.advise(
+				words(
+					r.pair()[1],
+				)+" and "+laterWords(
+					mark.statement(""),
+					r.pair()[1],
+				)+" are committed separately, so after an interruption the first is made again",
+				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",
+				r.pair()...)
 		}
 		if !r.isHalfDone() && !r.failsHalfDone() || r.claim() != nil || !r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
 		done := r.loss.done.statement("")
-		return r.advise(words(done)+" is committed by itself, so after an interruption "+laterWords(r.loss.missing.statement(r.harm.Table), done)+" is never made",
-			"make both in one transaction, on one connection", done, r.hit)
+		return r.advise(
+			words(
+				done,
+			)+" is committed by itself, so after an interruption "+laterWords(
+				r.loss.missing.statement(r.harm.Table),
+				done,
+			)+" is never made",
+			"make both in one transaction, on one connection",
+			done,
+			r.hit,
+		)
 	},
 	Page: Page{
 		Summary: "Two writes that belong together are committed separately",
@@ -49,7 +65,8 @@ https://github.com/FOSSBilling/FOSSBilling/issues/2887`,
 // failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.
 func (r *run) failsHalfDone() bool {
 	l := r.loss
-	return r.reacts(givesUp) && l.done != nil && l.missing != nil && r.isOneStore(l.done, l.missing) && l.done.Transactional &&
+	return r.reacts(givesUp) && l.done != nil && l.missing != nil && r.isOneStore(l.done, l.missing) &&
+		l.done.Transactional &&
 		slices.ContainsFunc(r.hit.Writes, func(table string) bool {
 			return table != r.harm.Table && slices.Contains(l.done.statement(table).Writes, table)
 		})

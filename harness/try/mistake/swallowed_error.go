@@ -11,12 +11,18 @@ var swallowedError = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if r.staysInTransaction() {
-			return r.advise("this error undoes only its statement, and the worker goes on in the same transaction", "roll back before you try again", r.hit)
+			return r.advise(
+				"this error undoes only its statement, and the worker goes on in the same transaction",
+				"roll back before you try again",
+				r.hit,
+			)
 		}
 		if !r.reacts(goesOn) || r.acknowledgement() != nil {
 			return nil
 		}
-		why, fix := words(r.hit)+" ends with an error, and the worker goes on as after a success", "pass the error on, so that the JOB is repeated"
+		why, fix := words(
+			r.hit,
+		)+" ends with an error, and the worker goes on as after a success", "pass the error on, so that the JOB is repeated"
 		switch done := r.loss.done; {
 		case r.hit.IsBatch && r.step.Kind == "fail":
 			why, fix = "a request with several messages succeeds even if one of them fails", "look at the list of failed messages in the reply, and send those again"
@@ -27,7 +33,8 @@ var swallowedError = Mistake{
 		case done != nil && !done.TakesJob(): // a repeat of the whole job could skip the step, or double the earlier ones
 			fix = "keep this step as pending in a store, and retry it until it succeeds"
 		}
-		if r.hit.Kind == history.ServiceCall && r.hit.MayChange() && !slices.ContainsFunc(r.Keyless, r.hit.Has) && !r.hasStableKey(r.hit) {
+		if r.hit.Kind == history.ServiceCall && r.hit.MayChange() && !slices.ContainsFunc(r.Keyless, r.hit.Has) &&
+			!r.hasStableKey(r.hit) {
 			fix += ". Send the same idempotency key each time"
 		}
 		return r.advise(why, fix, r.hit, r.loss.sign)
@@ -70,7 +77,8 @@ https://github.com/webrenew/unicon/issues/42`,
 
 // staysInTransaction reports whether a program has committed a transaction in which a statement has failed.
 func (r *run) staysInTransaction() bool {
-	return r.gotError() && r.hit.Kind == history.Query && r.harm.Call == nil && slices.ContainsFunc(r.changes, func(c *change) bool {
-		return sessionOf(c.Operation) == sessionOf(r.hit) && c.statements[0].ID < r.hit.ID && c.ID > r.hit.ID
-	})
+	return r.gotError() && r.hit.Kind == history.Query && r.harm.Call == nil &&
+		slices.ContainsFunc(r.changes, func(c *change) bool {
+			return sessionOf(c.Operation) == sessionOf(r.hit) && c.statements[0].ID < r.hit.ID && c.ID > r.hit.ID
+		})
 }

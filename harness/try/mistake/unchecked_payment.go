@@ -11,40 +11,75 @@ import (
 var uncheckedPayment = Mistake{
 	Name: "unchecked-payment",
 	check: func(r *run) *Diagnosis {
-		payment := first(r.History.Operations, func(op *history.Operation) bool { return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer) })
+		payment := first(
+			r.History.Operations,
+			func(op *history.Operation) bool { return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer) },
+		)
 		// A program that repeats a call to an unknown service after a 402 does not take it for a success, nor for a payment.
-		if payment == nil || !slices.ContainsFunc(r.Known.Charging, payment.Has) && len(r.History.Calls(payment.Names[0])) > len(r.Baseline.Calls(payment.Names[0])) {
+		if payment == nil ||
+			!slices.ContainsFunc(r.Known.Charging, payment.Has) &&
+				len(r.History.Calls(payment.Names[0])) > len(r.Baseline.Calls(payment.Names[0])) {
 			return nil
 		}
 		result := last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)
-		if earlier := first(r.makers(r.changes), func(c *change) bool { return c.ID < payment.ID }); earlier != nil && len(r.makers(r.usual)) == 1 {
+		if earlier := first(
+			r.makers(r.changes),
+			func(c *change) bool { return c.ID < payment.ID },
+		); earlier != nil &&
+			len(r.makers(r.usual)) == 1 {
 			result = earlier.statement(r.harm.Table)
 		}
 		// A program that does something new after the decline has noticed it.
 		hasNoticed := slices.ContainsFunc(r.changes, func(c *change) bool {
-			return c.ID > payment.ID && !c.makes(r.harm) && !slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
+			return c.ID > payment.ID && !c.makes(r.harm) &&
+				!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
 		})
 		switch isUnpaid, givenUp := payment.Call.Declined && r.harm.Shape == judge.Unpaid, r.givenUp(payment); {
 		case givenUp != nil && r.Test == judge.SecondCard:
-			return r.advise("the worker takes a declined card for the end of the payment, but the buyer can try another one",
-				"give the JOB up only when its session has expired or its intent is cancelled. Let a payment count after a decline too", givenUp, payment)
+			return r.advise(
+				"the worker takes a declined card for the end of the payment, but the buyer can try another one",
+				"give the JOB up only when its session has expired or its intent is cancelled. Let a payment count after a decline too",
+				givenUp,
+				payment,
+			)
 		case givenUp != nil:
-			return r.advise("the worker gives the JOB up by its own clock, while the buyer can still pay, or has paid",
-				"first expire the session or cancel the intent at "+payment.Server+". Give the JOB up only if that succeeds", givenUp, payment)
+			return r.advise(
+				"the worker gives the JOB up by its own clock, while the buyer can still pay, or has paid",
+				"first expire the session or cancel the intent at "+payment.Server+". Give the JOB up only if that succeeds",
+				givenUp,
+				payment,
+			)
 		case isUnpaid && hasNoticed && !payment.Call.ByBuyer && (result == nil || result.ID < payment.ID):
-			return r.advise("the worker notices the decline, but does not undo what it has saved before the payment",
-				"give it back in the transaction that saves the decline, or save it only after the payment has succeeded", result, payment)
+			return r.advise(
+				"the worker notices the decline, but does not undo what it has saved before the payment",
+				"give it back in the transaction that saves the decline, or save it only after the payment has succeeded",
+				result,
+				payment,
+			)
 		case isUnpaid && result != nil && result.ID < payment.ID:
-			return r.advise("this is saved before the payment, and stays when that fails", "save it only after the payment has succeeded", result, payment)
+			return r.advise(
+				"this is saved before the payment, and stays when that fails",
+				"save it only after the payment has succeeded",
+				result,
+				payment,
+			)
 		case isUnpaid && payment.Call.ByBuyer:
-			return r.advise("the worker takes the buyer's return, or any event, as proof of a payment",
-				"get the session or the intent from "+payment.Server+", and go on only if its status says that it is paid", result, payment)
+			return r.advise(
+				"the worker takes the buyer's return, or any event, as proof of a payment",
+				"get the session or the intent from "+payment.Server+", and go on only if its status says that it is paid",
+				result,
+				payment,
+			)
 		case isUnpaid && !hasNoticed && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
 		case r.hit == payment && r.Test != judge.LatePayment && payment.Call.Accepted && r.harm.Kind != judge.Twice:
-			return r.advise("the worker learns of the payment only if the buyer comes back",
-				"do the same work for the webhook checkout.session.completed, under a lock, so that it is done once", result, payment)
+			return r.advise(
+				"the worker learns of the payment only if the buyer comes back",
+				"do the same work for the webhook checkout.session.completed, under a lock, so that it is done once",
+				result,
+				payment,
+			)
 		}
 		return nil
 	},
@@ -82,7 +117,11 @@ func (r *run) givenUp(payment *history.Operation) *history.Operation {
 		return nil
 	}
 	return first(r.makers(r.changes), func(c *change) bool {
-		isForWebhook := slices.ContainsFunc(plan.Deliveries(r.History), func(d *history.Operation) bool { return plan.IsServing(c.Operation, d) })
-		return isForWebhook != isLate && !slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
+		isForWebhook := slices.ContainsFunc(
+			plan.Deliveries(r.History),
+			func(d *history.Operation) bool { return plan.IsServing(c.Operation, d) },
+		)
+		return isForWebhook != isLate &&
+			!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
 	}).statement(r.harm.Table)
 }

@@ -14,11 +14,25 @@ var uncheckedSubscription = Mistake{
 		})
 		switch r.Test {
 		case judge.Ended:
-			return r.advise("the subscription ends at Stripe, and the worker saves nothing about that", fix, ending, last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table))
+			return r.advise(
+				"the subscription ends at Stripe, and the worker saves nothing about that",
+				fix,
+				ending,
+				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+			)
 		case judge.Recovered:
-			return r.advise("the worker takes the plan away when a payment fails, and does not give it back when the retry is paid", fix, last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table))
+			return r.advise(
+				"the worker takes the plan away when a payment fails, and does not give it back when the retry is paid",
+				fix,
+				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+			)
 		case judge.Resubscribed:
-			return r.advise("the worker takes the end of any subscription for the end of the customer's plan", fix, last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table), ending)
+			return r.advise(
+				"the worker takes the end of any subscription for the end of the customer's plan",
+				fix,
+				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+				ending,
+			)
 		}
 		return nil
 	},

@@ -14,37 +14,62 @@ var unknownAsFailure = Mistake{
 	check: func(r *run) *Diagnosis {
 		switch {
 		case r.refusesInOutage():
-			return r.advise("while "+r.hit.Server+" is down, the worker answers the repeat with a 4xx, and so the client won't ask again",
-				"reply with a 5xx whenever "+r.hit.Server+" fails, also in a check such as the login", r.hit)
+			return r.advise(
+				"while "+r.hit.Server+" is down, the worker answers the repeat with a 4xx, and so the client won't ask again",
+				"reply with a 5xx whenever "+r.hit.Server+" fails, also in a check such as the login",
+				r.hit,
+			)
 		case r.reacts(isRefused):
 			refused := r.loss.sign
 			fix := "after this refusal, ask " + refused.Server + " whether the result is there, and go on if it is"
-			return r.advise(refused.Server+" has done it, so it refuses the repeat, and the worker takes that for a failure", fix,
+			return r.advise(
+				refused.Server+" has done it, so it refuses the repeat, and the worker takes that for a failure",
+				fix,
 				append(filter(r.History.Operations, func(op *history.Operation) bool {
 					return op == refused || op.Command == refused.Command && op.Reply.ErrorCode != ""
 				}), r.originalOf(refused))...)
 		case r.reacts(stops) && r.harm.Shape == judge.Refused && r.loss.missing == nil && r.loss.done != nil:
-			return r.advise("the work is done, but the repeat of the request is refused, so the client takes it for failed",
-				"recognise the repeat, and give it the reply of the first request", r.loss.done.statement(r.harm.Table), r.hit)
+			return r.advise(
+				"the work is done, but the repeat of the request is refused, so the client takes it for failed",
+				"recognise the repeat, and give it the reply of the first request",
+				r.loss.done.statement(r.harm.Table),
+				r.hit,
+			)
 		case !r.reacts(givesUp) || !r.wasDone() || !r.gotError() || r.failsHalfDone():
 			return nil
 		case r.harm.Shape == judge.Refused:
-			return r.advise("the worker takes an unknown outcome for a refusal, and so the client won't ask again",
-				"reply with a 5xx unless it is certain that nothing was done, and make the request safe to repeat", r.hit, r.loss.sign)
+			return r.advise(
+				"the worker takes an unknown outcome for a refusal, and so the client won't ask again",
+				"reply with a 5xx unless it is certain that nothing was done, and make the request safe to repeat",
+				r.hit,
+				r.loss.sign,
+			)
 		case r.harm.Shape == judge.Undone:
 			return r.advise("after an error the worker undoes its call, but the JOB ends as after a success",
 				"repeat the call with the same idempotency key and keep it, or let the JOB fail", r.loss.sign, r.hit)
 		case r.Test == judge.KeptError:
-			return r.advise(r.hit.Server+" has done it, but keeps the 500 under its key, and the worker takes that for a failure",
-				"after a 500, ask "+r.hit.Server+" what it has done, or park the JOB in a state of its own", r.hit, r.loss.sign)
+			return r.advise(
+				r.hit.Server+" has done it, but keeps the 500 under its key, and the worker takes that for a failure",
+				"after a 500, ask "+r.hit.Server+" what it has done, or park the JOB in a state of its own",
+				r.hit,
+				r.loss.sign,
+			)
 		case r.harm.Topic == judge.AboutParking: // the new state may well mean "unknown"
 			return nil
 		case slices.ContainsFunc(r.Keyless, r.hit.Has):
-			return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
-				"save an unknown outcome as a state of its own. If twice is better than never, go on trying", r.hit, r.loss.sign)
+			return r.advise(
+				words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
+				"save an unknown outcome as a state of its own. If twice is better than never, go on trying",
+				r.hit,
+				r.loss.sign,
+			)
 		}
-		return r.advise(words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
-			"find out whether it has succeeded, for example by a repeat with the same idempotency key. Until then, keep the JOB in a state of its own", r.hit, r.loss.sign)
+		return r.advise(
+			words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
+			"find out whether it has succeeded, for example by a repeat with the same idempotency key. Until then, keep the JOB in a state of its own",
+			r.hit,
+			r.loss.sign,
+		)
 	},
 	Page: Page{
 		Summary: "A call has succeeded, but its unclear outcome is taken for a failure",
@@ -83,7 +108,8 @@ https://github.com/Techiebutler/freeframe/issues/252`,
 // refusesInOutage reports whether a request that is done in part gets a 4xx before the store that has failed has replied to anything.
 func (r *run) refusesInOutage() bool {
 	refusal := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && !succeeded(op) })
-	return r.harm.Shape == judge.Refused && r.gotError() && r.hit.Kind == history.Query && refusal != nil && refusal.ID > r.hit.ID &&
+	return r.harm.Shape == judge.Refused && r.gotError() && r.hit.Kind == history.Query && refusal != nil &&
+		refusal.ID > r.hit.ID &&
 		slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "outage" }) &&
 		!r.History.Any(func(op *history.Operation) bool {
 			return op.To == r.hit.To && op.Replied() && plan.IsServing(op, refusal)

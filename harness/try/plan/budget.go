@@ -33,7 +33,12 @@ func inTurn(all []Planned) []Planned {
 		return p.turn - int(p.stake)
 	}
 	slices.SortStableFunc(all, func(a, b Planned) int {
-		return cmp.Or(a.dullness/dull-b.dullness/dull, CompareBools(a.stake == otherData, b.stake == otherData), turn(a)-turn(b), int(b.stake-a.stake))
+		return cmp.Or(
+			a.dullness/dull-b.dullness/dull,
+			CompareBools(a.stake == otherData, b.stake == otherData),
+			turn(a)-turn(b),
+			int(b.stake-a.stake),
+		)
 	})
 	hasResult := slices.ContainsFunc(all, func(p Planned) bool { return p.stake > otherData })
 	rounds := map[*JobRequest]int{}
@@ -76,7 +81,8 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 			// The write of a transaction only lasts with its commit.
 			goesOn := p.IsCall() || p.Place == inTransaction && direction > 0
 			for at := i + direction; goesOn && at >= 0 && at < len(points); at += direction {
-				if other := &points[at]; other.Place != atStoreRead && other.WorkerID == p.WorkerID && other.JobRequest == p.JobRequest &&
+				if other := &points[at]; other.Place != atStoreRead && other.WorkerID == p.WorkerID &&
+					other.JobRequest == p.JobRequest &&
 					(p.IsCall() || other.To == p.To) {
 					other.stake, goesOn = max(other.stake, own), other.Place != AtWrite
 				}
@@ -122,7 +128,8 @@ func (f Fault) isRedundant(p Point, points []Point) bool {
 		return len(earlier) > 0 && earlier[0].To == p.To && earlier[0].Verb == p.Verb
 	}
 	// Such as the lines of a log.
-	return p.Verb == "insert" && len(slices.DeleteFunc(earlier, func(o Point) bool { return o.Command != p.Command })) >= maxPointsPerShape
+	return p.Verb == "insert" &&
+		len(slices.DeleteFunc(earlier, func(o Point) bool { return o.Command != p.Command })) >= maxPointsPerShape
 }
 
 // FailedFirst moves the faults with these keys to the front, and returns how many it has found. Their ranks stay, so

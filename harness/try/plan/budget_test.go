@@ -25,7 +25,18 @@ func TestEachRequestHasItsTurnAndWindowsComeFirst(t *testing.T) {
 	}) {
 		got = append(got, p.FaultName)
 	}
-	if want := []string{"window", "capture 1", "login 1", "refund 1", "refund 2", "upkeep", "login 2"}; !slices.Equal(got, want) {
+	if want := []string{
+		"window",
+		"capture 1",
+		"login 1",
+		"refund 1",
+		"refund 2",
+		"upkeep",
+		"login 2",
+	}; !slices.Equal(
+		got,
+		want,
+	) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -58,7 +69,11 @@ func TestMoneyIsAtStakeFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 func TestWhatTheBaselineCallsForComesFirstAndALogLast(t *testing.T) {
 	t.Parallel()
 	at := func(name string, risk stake, turn int) Planned {
-		return Planned{Fault: Fault{FaultName: name, isCalledFor: name == SenderSlow}, Point: Point{stake: risk}, turn: turn}
+		return Planned{
+			Fault: Fault{FaultName: name, isCalledFor: name == SenderSlow},
+			Point: Point{stake: risk},
+			turn:  turn,
+		}
 	}
 	var got []string
 	for _, p := range inTurn([]Planned{
@@ -66,7 +81,17 @@ func TestWhatTheBaselineCallsForComesFirstAndALogLast(t *testing.T) {
 	}) {
 		got = append(got, fmt.Sprint(p.FaultName, " ", p.Tier == Last))
 	}
-	if want := []string{"sender-slow false", "charge 1 false", "charge 2 false", "mail false", "charge 3 false", "log true"}; !slices.Equal(got, want) {
+	if want := []string{
+		"sender-slow false",
+		"charge 1 false",
+		"charge 2 false",
+		"mail false",
+		"charge 3 false",
+		"log true",
+	}; !slices.Equal(
+		got,
+		want,
+	) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -48,7 +48,10 @@ func kill(down time.Duration) func(*Script, Point) {
 		if start := s.startOf(p.Worker); !s.Job.Requests {
 			s.Add("start", &start)
 		}
-		if later := s.later; slices.ContainsFunc(later, func(each scenario.Step) bool { return each.Kind == history.StripeStep }) {
+		if later := s.later; slices.ContainsFunc(
+			later,
+			func(each scenario.Step) bool { return each.Kind == history.StripeStep },
+		) {
 			s.later = nil // the events must come again before Stripe goes on
 			s.settle(&step.Settle{Briefly: true})
 			s.later = later

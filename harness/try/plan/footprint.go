@@ -49,12 +49,15 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 	}
 	for _, op := range pl.Job.UnderTest(pl.Baseline()).Operations {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.ID == op.ID && !p.Routine })
-		if op.Reply.Sequence < pl.clientBegins(pl.Baseline()) || !isPoint && anyway[op.Shape()] && (op.Reply.Idle || op.MayChange()) || !match(op) {
+		if op.Reply.Sequence < pl.clientBegins(pl.Baseline()) ||
+			!isPoint && anyway[op.Shape()] && (op.Reply.Idle || op.MayChange()) ||
+			!match(op) {
 			continue
 		}
 		f.operations = append(f.operations, op)
 		for _, each := range thingsOf(op) {
-			f.writes[each] = f.writes[each] || op.MayChange() && (op.Call != nil || op.Access == history.Changes || len(op.Writes) > 0)
+			f.writes[each] = f.writes[each] ||
+				op.MayChange() && (op.Call != nil || op.Access == history.Changes || len(op.Writes) > 0)
 		}
 	}
 	for _, e := range pl.Baseline().Effects { // a function or a trigger may write tables that no statement names
@@ -109,9 +112,11 @@ func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
 		session := fmt.Sprint(p.WorkerID, p.To, p.Session)
 		last, isOpen := open[session]
 		hasRead := isOpen && pl.Baseline().Of(p.WorkerID).Any(func(op *history.Operation) bool {
-			return op.Session == p.Session && op.ID > last.ID && op.ID < p.ID && op.Access == history.Reads && isShared(op)
+			return op.Session == p.Session && op.ID > last.ID && op.ID < p.ID && op.Access == history.Reads &&
+				isShared(op)
 		})
-		mayWrite := isShared(p.Operation) || p.Transactional && len(p.Writes) == 0 && (p.Verb == "select" || p.Verb == "call") // of a function
+		mayWrite := isShared(p.Operation) ||
+			p.Transactional && len(p.Writes) == 0 && (p.Verb == "select" || p.Verb == "call") // of a function
 		switch {
 		case len(shared) == 0 || p.Routine || p.Observed || p.isRead() || p.TakesJob():
 			continue

@@ -108,7 +108,10 @@ func JobOf(s *scenario.Scenario) (Job, error) {
 				}
 				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
 				if each.Kind == "run" { // its next run does what is left
-					j.Workers = slices.DeleteFunc(j.Workers, func(other *step.Start) bool { return sameCommand(other, worker) })
+					j.Workers = slices.DeleteFunc(
+						j.Workers,
+						func(other *step.Start) bool { return sameCommand(other, worker) },
+					)
 				}
 				j.Workers = append(j.Workers, worker)
 				w.Add("start", worker)
@@ -220,7 +223,8 @@ func (j Job) Follower() int {
 
 // Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
 func (j Job) Named() Job {
-	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) || slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name) {
+	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) ||
+		slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name) {
 		j.As = JobProgram + "-" + j.Name
 	}
 	return j
@@ -238,7 +242,10 @@ func (j Job) Predecessor() string {
 
 // Prepares reports whether a worker runs the command of a job that comes before this one.
 func (j Job) Prepares(worker string) bool {
-	return slices.ContainsFunc(j.After, func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) })
+	return slices.ContainsFunc(
+		j.After,
+		func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) },
+	)
 }
 
 // The marks in a script.

@@ -25,7 +25,11 @@ const (
 
 // storeReads returns one read of each table or key that the job causes. That is the first that finds something, if there is one: to take
 // an error for "not found" matters only there.
-func (pl *Plan) storeReads(baseline history.History, reads []*history.Operation, without judge.Experiments) (chosen []Change) {
+func (pl *Plan) storeReads(
+	baseline history.History,
+	reads []*history.Operation,
+	without judge.Experiments,
+) (chosen []Change) {
 	anyway, begins := map[string]int{}, pl.clientBegins(baseline)
 	for _, op := range without.Start.Operations {
 		if pl.Job.IsAdded() {
@@ -81,7 +85,10 @@ func (pl *Plan) LeftOut() (lines []string) {
 		lines = append(lines, why+": "+strings.Join(sortedKeys(labels[why]), ", "))
 	}
 	if len(pl.strangers) > 0 {
-		lines = append(lines, "it shares no table, key or object with this job: a race with "+strings.Join(pl.strangers, ", "))
+		lines = append(
+			lines,
+			"it shares no table, key or object with this job: a race with "+strings.Join(pl.strangers, ", "),
+		)
 	}
 	return lines
 }

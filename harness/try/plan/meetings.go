@@ -17,10 +17,24 @@ import (
 var (
 	meetsJob = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting,
 		Words: "is slow here with JOB, and OTHER is done meanwhile", shows: "pays for an order that was just cancelled"}
-	timeMeetsJob = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting, NeedsClock: true,
-		Words: "is slow here, long after JOB, and OTHER is done meanwhile", shows: "a sweep expires an order that was just paid"}
-	jobMeetsTime = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting, NeedsClock: true,
-		Words: "is slow here with OTHER, and what comes long after JOB is done meanwhile", shows: "pays for an order that has just expired"}
+	timeMeetsJob = Fault{
+		FaultName:  Race,
+		at:         atMeeting,
+		Phase:      history.Request,
+		Test:       judge.Meeting,
+		NeedsClock: true,
+		Words:      "is slow here, long after JOB, and OTHER is done meanwhile",
+		shows:      "a sweep expires an order that was just paid",
+	}
+	jobMeetsTime = Fault{
+		FaultName:  Race,
+		at:         atMeeting,
+		Phase:      history.Request,
+		Test:       judge.Meeting,
+		NeedsClock: true,
+		Words:      "is slow here with OTHER, and what comes long after JOB is done meanwhile",
+		shows:      "pays for an order that has just expired",
+	}
 )
 
 // Beside is between the names of two jobs in Planned.Pair.
@@ -39,14 +53,18 @@ func (pl *Plan) Meet(others []*Plan) {
 		switch {
 		case pl.Job.IsStripes() || other.Job.IsStripes() && (!isSibling || !other.Job.Meets || other.Job.events[len(other.Job.events)-1] == 0):
 		case !isSibling && !pl.isFollowedBy(other):
-			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) && len(pl.sharedWith(other)) > 0 {
+			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) &&
+				len(pl.sharedWith(other)) > 0 {
 				pl.Unmet = append(pl.Unmet, pl.pairWith(other)+", as they do not follow the same job")
 			}
 		case len(pl.sharedWith(other)) > 0:
 			if pl.rivals = append(pl.rivals, other); pl.Experiments.Rivals == nil {
 				pl.Experiments.Rivals = map[string]judge.OtherJob{}
 			}
-			pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{Job: other.Experiments.Job, Senders: other.Job.Senders}
+			pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{
+				Job:     other.Experiments.Job,
+				Senders: other.Job.Senders,
+			}
 		case isSibling:
 			pl.strangers = append(pl.strangers, other.Job.Name)
 		}
@@ -60,7 +78,8 @@ func (pl *Plan) sharedWith(other *Plan) []thing {
 	if pl.isFollowedBy(other) {
 		match = func(op *history.Operation) bool {
 			return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
-				return len(p.pauses) > 0 && !p.Routine && p.WorkerID == op.WorkerID && (p.Request.Time-op.Request.Time).Abs() < step.FirstStretch
+				return len(p.pauses) > 0 && !p.Routine && p.WorkerID == op.WorkerID &&
+					(p.Request.Time-op.Request.Time).Abs() < step.FirstStretch
 			})
 		}
 	}
@@ -89,13 +108,29 @@ func (pl *Plan) pairWith(rival *Plan) string {
 // meetings returns the faults in which two jobs meet.
 func (pl *Plan) meetings() (all []Planned) {
 	add := func(f Fault, of *Plan, p Point, names [2]string, pair string, orders []judge.Experiment, steps func(*Script)) {
-		f.Words, f.steps = strings.NewReplacer("JOB", names[0], "OTHER", names[1]).Replace(f.Words), func(s *Script, _ Point) { steps(s) }
+		f.Words, f.steps = strings.NewReplacer("JOB", names[0], "OTHER", names[1]).
+			Replace(f.Words),
+			func(s *Script, _ Point) { steps(s) }
 		p.stake, p.dullness = aResult, 0
 		if of != pl { // its ID must not be taken for one of this baseline
 			p = of.asRival(p)
 			p.ID = -p.ID
 		}
-		all = append(all, Planned{Fault: f, Point: p, of: of, meetsStripe: slices.ContainsFunc(pl.rivals, func(r *Plan) bool { return r.Job.IsStripes() && r.Job.Name == orders[0].With }), Pair: NameFrom(pair, "-"), orders: orders, turn: len(all) / 2})
+		all = append(
+			all,
+			Planned{
+				Fault: f,
+				Point: p,
+				of:    of,
+				meetsStripe: slices.ContainsFunc(
+					pl.rivals,
+					func(r *Plan) bool { return r.Job.IsStripes() && r.Job.Name == orders[0].With },
+				),
+				Pair:   NameFrom(pair, "-"),
+				orders: orders,
+				turn:   len(all) / 2,
+			},
+		)
 	}
 	for _, rival := range pl.rivals {
 		shared, pair := pl.sharedWith(rival), pl.pairWith(rival)
@@ -117,7 +152,15 @@ func (pl *Plan) meetings() (all []Planned) {
 				if isLate && held.startOfTask(p).ID == p.ID || pl.isFollowedBy(rival) && (rivalFirst || !isLate) {
 					continue
 				}
-				add(f, held, p, names, pair, pl.ordersFor(order, p), func(s *Script) { pl.writeMeeting(s, order, p, false) })
+				add(
+					f,
+					held,
+					p,
+					names,
+					pair,
+					pl.ordersFor(order, p),
+					func(s *Script) { pl.writeMeeting(s, order, p, false) },
+				)
 			}
 		}
 		late := slices.IndexFunc(pl.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 })
@@ -126,9 +169,17 @@ func (pl *Plan) meetings() (all []Planned) {
 		}
 		order, sweep := judge.Experiment{With: rival.Job.Name}, pl.holdsFor(shared)[late]
 		for _, p := range slices.DeleteFunc(rival.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 }) {
-			add(jobMeetsTime, rival, p, [2]string{pl.Job.Name, rival.Job.Name}, pair, pl.ordersFor(order, sweep), func(s *Script) {
-				holdBoth(s, pl.startOfTask(sweep), rival.Job.Named(), rival.asRival(p))
-			})
+			add(
+				jobMeetsTime,
+				rival,
+				p,
+				[2]string{pl.Job.Name, rival.Job.Name},
+				pair,
+				pl.ordersFor(order, sweep),
+				func(s *Script) {
+					holdBoth(s, pl.startOfTask(sweep), rival.Job.Named(), rival.asRival(p))
+				},
+			)
 			all[len(all)-1].pauses = sweep.pauses
 		}
 	}
@@ -156,7 +207,10 @@ func (pl *Plan) asRival(p Point) Point {
 func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 	held, comes := pl.sides(order)
 	other, waited := order, order
-	other.RivalFirst, waited.At = !order.RivalFirst, held.firstLike(p, func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) })
+	other.RivalFirst, waited.At = !order.RivalFirst, held.firstLike(
+		p,
+		func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) },
+	)
 	orders := []judge.Experiment{order, other}
 	if pl.isFollowedBy(comes) {
 		orders[1] = waited
@@ -183,7 +237,10 @@ func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []jud
 		return nil
 	}
 	order.Deferred, order.Alone = true, true
-	order.At = pl.firstLike(all[at], func(a, b Point) bool { return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID })
+	order.At = pl.firstLike(
+		all[at],
+		func(a, b Point) bool { return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID },
+	)
 	if beside := order; hasSecond {
 		beside.Alone = false
 		return []judge.Experiment{order, beside}
@@ -192,12 +249,14 @@ func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []jud
 }
 
 func (pl *Plan) isInBackground(p Point) bool {
-	return !p.Routine && !p.Observed && !p.isServed() && !p.isCalled() && p.Worker != JobProgram && p.Place&(atCall|AtBatch|atPeer|AtRead|AtWrite|inTransaction|atStoreRead) != 0
+	return !p.Routine && !p.Observed && !p.isServed() && !p.isCalled() && p.Worker != JobProgram &&
+		p.Place&(atCall|AtBatch|atPeer|AtRead|AtWrite|inTransaction|atStoreRead) != 0
 }
 
 // precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.
 func (pl *Plan) precedesRequest(p Point) bool {
-	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.changes })
+	return p.JobRequest != nil && pl.isInBackground(p) &&
+		slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.changes })
 }
 
 // startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has seen nothing yet.
@@ -213,19 +272,34 @@ func (pl *Plan) startOfTask(p Point) Point {
 		if op.ID >= p.ID {
 			continue
 		}
-		if _, isServed := CauseOf(op, pl.Requests); isServed || op.TakesJob() || op.Reply.Sequence < pl.clientBegins(baseline) || first.Request.Time-op.Request.Time > 2*step.FirstStretch {
+		if _, isServed := CauseOf(
+			op,
+			pl.Requests,
+		); isServed || op.TakesJob() || op.Reply.Sequence < pl.clientBegins(baseline) ||
+			first.Request.Time-op.Request.Time > 2*step.FirstStretch {
 			break
 		}
-		isWork := op.Call != nil && len(op.Names) > 0 || op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
-		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed && !(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats[op.Shape()] && op.MayChange())) {
+		isWork := op.Call != nil && len(op.Names) > 0 ||
+			op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
+		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed &&
+			!(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats[op.Shape()] && op.MayChange())) {
 			first = op
 		}
 	}
 	start := pl.pointAt(baseline, first)
 	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
-	if len(p.pauses) > 0 && p.Incarnation == 1 { // a poll before that time has the same number, as long as it finds nothing
+	if len(p.pauses) > 0 &&
+		p.Incarnation == 1 { // a poll before that time has the same number, as long as it finds nothing
 		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
-		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second })))
+		start.since, start.nth = idled, max(
+			1,
+			len(
+				slices.DeleteFunc(
+					counted,
+					func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second },
+				),
+			),
+		)
 	}
 	return start
 }

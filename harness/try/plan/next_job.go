@@ -27,7 +27,9 @@ func addNextJob(s *Script) {
 // withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind.
 func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
-		return !pl.hasNextJob() || p.Test != judge.OneJob || p.Phase == "" || p.IsRival() || p.Routine || p.Place == atRequest || len(p.pauses) > 0
+		return !pl.hasNextJob() || p.Test != judge.OneJob || p.Phase == "" || p.IsRival() || p.Routine ||
+			p.Place == atRequest ||
+			len(p.pauses) > 0
 	})
 	// A program that is started again forgets what the fault has done to it, so the other faults show more.
 	slices.SortStableFunc(all, func(a, b Planned) int { return CompareBools(a.restarts(), b.restarts()) })
@@ -81,7 +83,11 @@ func (pl *Plan) wordOf(p Point) (best string) {
 
 // mayBeRejected selects the first call of each name.
 func mayBeRejected(pl *Plan, p Point) bool {
-	return p.word != "" && !p.Routine && !p.Call.ByBuyer && !slices.ContainsFunc(pl.Points, func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine })
+	return p.word != "" && !p.Routine && !p.Call.ByBuyer &&
+		!slices.ContainsFunc(
+			pl.Points,
+			func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine },
+		)
 }
 
 func reject(s *Script, p Point) {

@@ -23,7 +23,10 @@ func (pl *Plan) Outline() (lines []string) {
 
 // outlined returns the job's points program by program, as the order between programs may vary.
 func (pl *Plan) outlined() []Point {
-	points := slices.DeleteFunc(slices.Concat(pl.Points, pl.reads, pl.senderPoints()), func(p Point) bool { return p.Routine })
+	points := slices.DeleteFunc(
+		slices.Concat(pl.Points, pl.reads, pl.senderPoints()),
+		func(p Point) bool { return p.Routine },
+	)
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
 }
@@ -99,7 +102,9 @@ func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSame
 		e.Baseline, e.Later = h, pl.Baseline()
 		others, at := changesIn(New(pl.Job, pl.Loaded, e))
 		changed = slices.DeleteFunc(changed, func(i int) bool {
-			return len(at) == 0 || isPermutation(lines, earlier) && !slices.ContainsFunc(at, func(other int) bool { return others[other] == lines[i] })
+			return len(at) == 0 ||
+				isPermutation(lines, earlier) &&
+					!slices.ContainsFunc(at, func(other int) bool { return others[other] == lines[i] })
 		})
 	}
 	for _, i := range changed {

@@ -13,10 +13,22 @@ import (
 // after it, or overlap it. So it meets the edit as another job would: see meetings.go.
 
 var (
-	taskMeetsRequest = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting,
-		Words: "is slow here in the background, and gets REQUEST meanwhile", shows: "a task and an edit both save the whole row"}
-	requestMeetsTask = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting,
-		Words: "is slow here with REQUEST, and a task of an earlier request is done meanwhile", shows: "an edit undoes what the task has saved"}
+	taskMeetsRequest = Fault{
+		FaultName: Race,
+		at:        atMeeting,
+		Phase:     history.Request,
+		Test:      judge.Meeting,
+		Words:     "is slow here in the background, and gets REQUEST meanwhile",
+		shows:     "a task and an edit both save the whole row",
+	}
+	requestMeetsTask = Fault{
+		FaultName: Race,
+		at:        atMeeting,
+		Phase:     history.Request,
+		Test:      judge.Meeting,
+		Words:     "is slow here with REQUEST, and a task of an earlier request is done meanwhile",
+		shows:     "an edit undoes what the task has saved",
+	}
 )
 
 // ownMeetings returns the faults in which a request meets the background work that an earlier one may have caused.
@@ -26,14 +38,29 @@ func (pl *Plan) ownMeetings() (all []Planned) {
 		isTask := func(p Point) bool { return p.JobRequest != nil && pl.isInBackground(p) && len(p.pauses) == 0 }
 		shared := pl.footprintOf(r.spans).sharedWith(pl.footprintOf(func(op *history.Operation) bool {
 			_, isServed := CauseOf(op, pl.Requests)
-			return !isServed && slices.ContainsFunc(pl.Points, func(p Point) bool { return isTask(p) && p.WorkerID == op.WorkerID })
+			return !isServed &&
+				slices.ContainsFunc(pl.Points, func(p Point) bool { return isTask(p) && p.WorkerID == op.WorkerID })
 		}))
 		holds := pl.holdsFor(shared)
-		tasks := slices.DeleteFunc(slices.Clone(holds), func(p Point) bool { return !isTask(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p) })
+		tasks := slices.DeleteFunc(
+			slices.Clone(holds),
+			func(p Point) bool { return !isTask(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p) },
+		)
 		add := func(f Fault, p, task Point, steps func(*Script)) {
-			f.Words, f.steps = strings.Replace(f.Words, "REQUEST", LabelOf(r.Operation), 1), func(s *Script, _ Point) { steps(s) }
-			orders := slices.Concat([]judge.Experiment{{}, {At: task.ID, Waits: r.Sending}}, pl.deferrals(task, judge.Experiment{}, false))
-			if planned := (Planned{Fault: f, Point: p, of: pl, orders: orders}); !slices.ContainsFunc(all, func(other Planned) bool { return other.Key() == planned.Key() }) {
+			f.Words, f.steps = strings.Replace(
+				f.Words,
+				"REQUEST",
+				LabelOf(r.Operation),
+				1,
+			), func(s *Script, _ Point) { steps(s) }
+			orders := slices.Concat(
+				[]judge.Experiment{{}, {At: task.ID, Waits: r.Sending}},
+				pl.deferrals(task, judge.Experiment{}, false),
+			)
+			if planned := (Planned{Fault: f, Point: p, of: pl, orders: orders}); !slices.ContainsFunc(
+				all,
+				func(other Planned) bool { return other.Key() == planned.Key() },
+			) {
 				all = append(all, planned)
 			}
 		}
@@ -42,7 +69,12 @@ func (pl *Plan) ownMeetings() (all []Planned) {
 		}
 		for _, p := range slices.DeleteFunc(holds, func(p Point) bool { return len(tasks) == 0 || !p.InRequest || p.JobRequest != r }) {
 			if start := pl.startOfTask(tasks[0]); start.Worker != p.Worker || start.Event != p.Event {
-				add(requestMeetsTask, p, tasks[0], func(s *Script) { holdTwo(s, pl.before(r, start), pl.without(p, start)) })
+				add(
+					requestMeetsTask,
+					p,
+					tasks[0],
+					func(s *Script) { holdTwo(s, pl.before(r, start), pl.without(p, start)) },
+				)
 			}
 		}
 	}

@@ -33,7 +33,11 @@ func Purchase(h history.History) *history.Operation {
 
 // deliveryOf returns the webhook that has led to an operation, or nil: the one that its worker is handling, or else the last one
 // since the job's request.
-func deliveryOf(op *history.Operation, request *JobRequest, deliveries []*history.Operation) (cause *history.Operation, isHandled bool) {
+func deliveryOf(
+	op *history.Operation,
+	request *JobRequest,
+	deliveries []*history.Operation,
+) (cause *history.Operation, isHandled bool) {
 	for _, each := range deliveries {
 		if IsServing(op, each) {
 			return each, true
@@ -48,7 +52,14 @@ func deliveryOf(op *history.Operation, request *JobRequest, deliveries []*histor
 func (pl *Plan) paymentPoints() (points []Point) {
 	own := AfterPreparation(pl.Baseline())
 	if op := Purchase(own); op != nil {
-		p := Point{Operation: op, Place: atBuyer, Event: op.Names[0], Origin: op.Worker, stake: money, offerLasts: offerLasts(own, op)}
+		p := Point{
+			Operation:  op,
+			Place:      atBuyer,
+			Event:      op.Names[0],
+			Origin:     op.Worker,
+			stake:      money,
+			offerLasts: offerLasts(own, op),
+		}
 		if p.reach(pl); len(pl.Job.After) > 0 {
 			p.since = prepared
 		}
@@ -58,7 +69,14 @@ func (pl *Plan) paymentPoints() (points []Point) {
 		points = append(points, Point{Operation: all[0], Place: atWebhooks, stake: money})
 	}
 	if len(pl.Baseline().Subscriptions()) > 0 {
-		points = append(points, Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}}, Place: atSubscription, stake: money})
+		points = append(
+			points,
+			Point{
+				Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}},
+				Place:     atSubscription,
+				stake:     money,
+			},
+		)
 	}
 	return points
 }
@@ -66,8 +84,12 @@ func (pl *Plan) paymentPoints() (points []Point) {
 // takesMoney selects the first of the calls that charge or reserve. At an unknown service, any call with an amount may.
 func takesMoney(pl *Plan, p Point) bool {
 	// A PUT or PATCH that the second job sends to the same URL only sets a value, such as a limit.
-	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) && len(pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command }).Operations) > 1
-	return p.nth <= 1 && !p.Routine && (slices.Contains(pl.Experiments.Known.Charging, p.Event) || !IsReadyMade(p.To) && !setsValue && pl.model().HasAmounts(p.Event))
+	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) &&
+		len(
+			pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command }).Operations,
+		) > 1
+	return p.nth <= 1 && !p.Routine &&
+		(slices.Contains(pl.Experiments.Known.Charging, p.Event) || !IsReadyMade(p.To) && !setsValue && pl.model().HasAmounts(p.Event))
 }
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
@@ -79,7 +101,10 @@ func hearsOfExpiry(pl *Plan, p Point) bool {
 func paysInShop(_ *Plan, p Point) bool { return p.Observed }
 
 func sendsWebhook(pl *Plan, p Point) bool {
-	return slices.ContainsFunc(Deliveries(pl.Baseline()), func(op *history.Operation) bool { return op.Webhook.Cause == p.ID })
+	return slices.ContainsFunc(
+		Deliveries(pl.Baseline()),
+		func(op *history.Operation) bool { return op.Webhook.Cause == p.ID },
+	)
 }
 
 func hasSeveralWebhooks(pl *Plan, _ Point) bool {
@@ -135,7 +160,10 @@ func payLate(s *Script, p Point) {
 func offerLasts(h history.History, purchase *history.Operation) time.Duration {
 	for _, op := range h.Calls(purchase.To) {
 		if at := core.DateOf(fmt.Sprint(op.Call.Fields["expires_at"])); op.Call.ID == purchase.Call.ID && !at.IsZero() {
-			return max(time.Minute, min(buyerTime, at.Sub(h.Start.Add(purchase.Request.Time)).Truncate(time.Minute)-time.Minute))
+			return max(
+				time.Minute,
+				min(buyerTime, at.Sub(h.Start.Add(purchase.Request.Time)).Truncate(time.Minute)-time.Minute),
+			)
 		}
 	}
 	return buyerTime

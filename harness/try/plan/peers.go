@@ -31,7 +31,8 @@ func peerCallsOf(workers history.History, without judge.Experiments, work []Chan
 
 // IsServing reports whether a program begins an operation while it has a call.
 func IsServing(op, call *history.Operation) bool {
-	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence && op.Request.Sequence < call.Reply.Sequence
+	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence &&
+		op.Request.Sequence < call.Reply.Sequence
 }
 
 // originOf returns the first in the chain of calls that has led to an operation, or else the operation itself.
@@ -56,7 +57,8 @@ func routeEventOf(h history.History, op *history.Operation) (name string, counte
 	}
 	name = scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
 	for _, other := range h.Of(op.WorkerID).Operations {
-		if other.Kind == history.PeerCall && other.ID <= op.ID && len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
+		if other.Kind == history.PeerCall && other.ID <= op.ID &&
+			len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
 			counted = append(counted, other)
 		}
 	}

@@ -44,11 +44,21 @@ type Plan struct {
 // New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more
 // than the points is wanted.
 func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
-	pl := &Plan{Job: job, Loaded: loaded, Experiments: e, reasons: map[int]string{}, Heartbeats: job.HeartbeatsIn(e.Start, e.Restart)}
+	pl := &Plan{
+		Job:         job,
+		Loaded:      loaded,
+		Experiments: e,
+		reasons:     map[int]string{},
+		Heartbeats:  job.HeartbeatsIn(e.Start, e.Restart),
+	}
 	pl.findPoints(e.Baseline, e)
 	pl.Job.TakesOneAtATime, pl.Job.exiting, pl.Job.events = pl.TakesOneAtATime(), nil, pl.eventsByAct()
 	for _, worker := range job.Workers {
-		if exitsByItself(pl, Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(worker), Incarnation: 1}}}) && !job.Once {
+		if exitsByItself(
+			pl,
+			Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(worker), Incarnation: 1}}},
+		) &&
+			!job.Once {
 			pl.Job.exiting = append(pl.Job.exiting, NameOf(worker))
 		}
 	}
@@ -82,9 +92,10 @@ func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 // UnderTest returns a run without the programs that add the job, and without what the services do by themselves.
 func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
-		return op.Webhook == nil && (op.Call == nil || !op.Call.ByService) && !slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
-		})
+		return op.Webhook == nil && (op.Call == nil || !op.Call.ByService) &&
+			!slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+				return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
+			})
 	})
 }
 

@@ -231,10 +231,12 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	workers := pl.Job.UnderTest(baseline)
 	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
-	changes = append(changes, peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
-		excess, comesAnyway := routine[each.Shape]
-		return comesAnyway && excess >= 0
-	}))...)
+	changes = append(
+		changes,
+		peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
+			excess, comesAnyway := routine[each.Shape]
+			return comesAnyway && excess >= 0
+		}))...)
 	for _, op := range reads {
 		if op.Kind == history.ServiceCall && len(op.Names) > 0 && !pl.isUpkeep(op, without) {
 			changes = append(changes, Change{Operation: op})
@@ -256,10 +258,16 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		excess, comesAnyway := routine[each.Shape]
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
 		// Each timer is overdue after the month that one of Stripe's jobs takes.
-		isOverdue := pl.Job.IsStripes() && !slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return IsServing(each.Operation, d) })
-		cleansUp := isOverdue && polls[each.Operation.Shape()] && !slices.ContainsFunc(changes, func(c Change) bool { // it finds nothing that an event has left
-			return c.ID < each.ID && c.Reply.Sequence >= begins && slices.ContainsFunc(c.Writes, func(table string) bool { return slices.Contains(each.Writes, table) })
-		})
+		isOverdue := pl.Job.IsStripes() &&
+			!slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return IsServing(each.Operation, d) })
+		cleansUp := isOverdue && polls[each.Operation.Shape()] &&
+			!slices.ContainsFunc(changes, func(c Change) bool { // it finds nothing that an event has left
+				return c.ID < each.ID && c.Reply.Sequence >= begins &&
+					slices.ContainsFunc(
+						c.Writes,
+						func(table string) bool { return slices.Contains(each.Writes, table) },
+					)
+			})
 		isRoutine := comesAnyway && (excess >= 0 || isOverdue) || beforeJob || cleansUp
 		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
 			pl.reasons[each.ID] = comesWithoutJob
@@ -282,7 +290,12 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		} else if isRoutine && p.Place == AtWrite {
 			p.Place = atRoutine
 		}
-		if d, _ := deliveryOf(p.Operation, nil, deliveries); d != nil && pl.Job.IsStripes() { // the same write for another type of event is no loop
+		if d, _ := deliveryOf(
+			p.Operation,
+			nil,
+			deliveries,
+		); d != nil &&
+			pl.Job.IsStripes() { // the same write for another type of event is no loop
 			each.Shape += d.Webhook.Type
 		}
 		all, shapes = append(all, p), append(shapes, each.Shape)
@@ -369,7 +382,8 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			p.received = &earlier[at]
 		}
 		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
-			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since && read.Reply.Sequence < p.Request.Sequence
+			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since &&
+				read.Reply.Sequence < p.Request.Sequence
 		})
 		next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
 		p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) &&
@@ -394,9 +408,13 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			}
 		}
 		if arrival := p.arrival(); arrival != nil {
-			p.mayHaveLock = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }) ||
+			p.mayHaveLock = slices.ContainsFunc(
+				earlier,
+				func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID },
+			) ||
 				slices.ContainsFunc(reads, func(read *history.Operation) bool {
-					return read.WorkerID == p.WorkerID && read.Access == history.Locks && read.ID > arrival.ID && read.ID < p.ID
+					return read.WorkerID == p.WorkerID && read.Access == history.Locks && read.ID > arrival.ID &&
+						read.ID < p.ID
 				})
 		}
 		if p.JobRequest != nil && !p.isRead() {
@@ -404,7 +422,10 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
 		}
 		p.isAfterSuccess = p.JobRequest != nil && !p.InRequest && p.Place == AtWrite &&
-			!slices.ContainsFunc(points[:i], func(o Point) bool { return o.JobRequest == p.JobRequest && o.isAfterSuccess })
+			!slices.ContainsFunc(
+				points[:i],
+				func(o Point) bool { return o.JobRequest == p.JobRequest && o.isAfterSuccess },
+			)
 		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() &&
 			(p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != "")
 	}
@@ -523,9 +544,13 @@ func (pl *Plan) queuePoints() (points []Point) {
 		at := slices.IndexFunc(workers.Operations, func(op *history.Operation) bool {
 			return op.To == e.Place && op.Object == e.Object && op.Handling == history.Receives
 		})
-		if first[queue] != content && at >= 0 && !slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place }) &&
+		if first[queue] != content && at >= 0 &&
+			!slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place }) &&
 			pl.Baseline().Any(func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }) {
-			points = append(points, Point{Operation: workers.Operations[at], Place: atQueue, Origin: workers.Operations[at].Worker})
+			points = append(
+				points,
+				Point{Operation: workers.Operations[at], Place: atQueue, Origin: workers.Operations[at].Worker},
+			)
 		}
 	}
 	return points
@@ -550,7 +575,11 @@ func (pl *Plan) senderChanges() []Change {
 
 // eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that count
 // for that name. A bare verb, such as set, could mean something else at another store. So with several, it names its store.
-func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (name string, nth int, counted []*history.Operation) {
+func eventOf(
+	h history.History,
+	op *history.Operation,
+	hasSeveralStores bool,
+) (name string, nth int, counted []*history.Operation) {
 	if op.Kind == history.PeerCall {
 		name, counted = routeEventOf(h, op)
 		return name, len(counted), counted
@@ -562,7 +591,11 @@ func eventOf(h history.History, op *history.Operation, hasSeveralStores bool) (n
 	}
 	if len(op.Names) > 0 {
 		name = op.Names[0]
-		return name, op.At(history.Reply).Nth(name), replied(func(other *history.Operation) bool { return other.Has(name) })
+		return name, op.At(history.Reply).
+				Nth(name),
+			replied(
+				func(other *history.Operation) bool { return other.Has(name) },
+			)
 	}
 	commands := op.Commands()
 	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
@@ -591,7 +624,9 @@ func (p *Point) reach(pl *Plan) (why string) {
 	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
 		comes = p.Reply.Sequence
 	}
-	p.before = len(slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes })) - 1
+	p.before = len(
+		slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes }),
+	) - 1
 	if p.before < len(steps) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {

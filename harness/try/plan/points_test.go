@@ -14,9 +14,18 @@ import (
 func queries(statements string) (h history.History) {
 	for i, each := range strings.Split(statements, "; ") {
 		verb, object, _ := strings.Cut(strings.TrimRight(each, "…?"), " ")
-		op := &history.Operation{ID: i + 1, Kind: history.Query, Command: history.Command{Verb: verb, Object: object}, Access: history.Changes}
+		op := &history.Operation{
+			ID:      i + 1,
+			Kind:    history.Query,
+			Command: history.Command{Verb: verb, Object: object},
+			Access:  history.Changes,
+		}
 		op.Request.Sequence = 2*i + 1
-		op.Reply = history.Message{Sequence: 2*i + 2, InTransaction: strings.HasSuffix(each, "…"), Idle: strings.HasSuffix(each, "?")}
+		op.Reply = history.Message{
+			Sequence:      2*i + 2,
+			InTransaction: strings.HasSuffix(each, "…"),
+			Idle:          strings.HasSuffix(each, "?"),
+		}
 		switch verb {
 		case "select":
 			op.Access = history.Reads
@@ -90,7 +99,11 @@ func TestHowAJobIsAdded(t *testing.T) {
 
 func TestUpkeep(t *testing.T) {
 	read := func(path string, at time.Duration) *history.Operation {
-		return &history.Operation{Kind: history.ServiceCall, Command: history.Command{Verb: "GET", Object: path}, Request: history.Message{Time: at}}
+		return &history.Operation{
+			Kind:    history.ServiceCall,
+			Command: history.Command{Verb: "GET", Object: path},
+			Request: history.Message{Time: at},
+		}
 	}
 	pl := Plan{Job: NewJob(Unnamed, []string{"./enqueue"}, []string{"worker"})}
 	without := judge.Experiments{}

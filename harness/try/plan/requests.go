@@ -80,7 +80,8 @@ func (pl *Plan) requestPoints() (points []Point) {
 		route := LabelOf(r.Operation) + r.Sent.Document
 		p.dullness = seen[route]
 		seen[route]++
-		if p.dullness < maxPointsPerShape || r.Sent.IsEvent || pl.overtaker(r) != nil { // each event may be of another type
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent ||
+			pl.overtaker(r) != nil { // each event may be of another type
 			points = append(points, p)
 		}
 	}
@@ -117,7 +118,8 @@ func mayFollowReply(pl *Plan, p Point) bool {
 
 // isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.
 func isSentOnce(_ *Plan, p Point) bool {
-	return p.Sent.IsEvent && p.JobRequest.changes && !strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+	return p.Sent.IsEvent && p.JobRequest.changes &&
+		!strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
 }
 
 // overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that goes
@@ -166,7 +168,10 @@ func usesReply(next *history.Sent, first *history.Operation) bool {
 		}
 	}
 	known, used := wordsOf(first.Sent), wordsOf(next)
-	return slices.ContainsFunc(brought, func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) })
+	return slices.ContainsFunc(
+		brought,
+		func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) },
+	)
 }
 
 // valuesIn returns the texts and numbers of a plain JSON value, without its keys.

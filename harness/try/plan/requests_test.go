@@ -21,8 +21,18 @@ func TestWhichRequestsAreSwapped(t *testing.T) {
 		"another GraphQL operation":   {"200 OK\n\n", history.Sent{Document: "mutation { refund }"}, false},
 	} {
 		route := history.Command{Verb: "POST", Object: "/events"}
-		first := &history.Operation{Command: route, Sending: 1, Sent: &history.Sent{Body: "do=pay&ref=a7"}, Reply: history.Message{Text: c.reply}}
-		pl := &Plan{Requests: []*JobRequest{{Operation: first, changes: true}, {Operation: &history.Operation{Command: route, Sending: 2, Sent: &c.second}}}}
+		first := &history.Operation{
+			Command: route,
+			Sending: 1,
+			Sent:    &history.Sent{Body: "do=pay&ref=a7"},
+			Reply:   history.Message{Text: c.reply},
+		}
+		pl := &Plan{
+			Requests: []*JobRequest{
+				{Operation: first, changes: true},
+				{Operation: &history.Operation{Command: route, Sending: 2, Sent: &c.second}},
+			},
+		}
 		if got := hasLaterRequest(pl, Point{Operation: first, JobRequest: pl.Requests[0]}); got != c.want {
 			t.Errorf("%s: swapped is %t, want %t", name, got, c.want)
 		}

@@ -20,8 +20,19 @@ func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 	own := AfterPreparation(baseline)
 	add := func(name string, after Job, meets bool, acts ...stripe.Act) Job {
 		next := Job{
-			Name: cmp.Or(j.Prefix("-"), scenario.StripeName+"-") + name, Noun: "job", Database: j.Database, Acts: acts, Meets: meets,
-			Workers: j.Workers, Servers: j.Servers, Requests: j.Requests, IsInChain: j.IsInChain, After: append(slices.Clone(after.After), after.Named()),
+			Name: cmp.Or(
+				j.Prefix("-"),
+				scenario.StripeName+"-",
+			) + name,
+			Noun:      "job",
+			Database:  j.Database,
+			Acts:      acts,
+			Meets:     meets,
+			Workers:   j.Workers,
+			Servers:   j.Servers,
+			Requests:  j.Requests,
+			IsInChain: j.IsInChain,
+			After:     append(slices.Clone(after.After), after.Named()),
 		}
 		all = append(all, next)
 		return next
@@ -90,7 +101,10 @@ func (s *Script) OpenUnpaid() {
 
 // ownActs returns the steps of the baseline that are the job's acts.
 func (pl *Plan) ownActs() []history.Step {
-	all := slices.DeleteFunc(slices.Clone(pl.Baseline().Steps), func(s history.Step) bool { return s.Kind != history.StripeStep })
+	all := slices.DeleteFunc(
+		slices.Clone(pl.Baseline().Steps),
+		func(s history.Step) bool { return s.Kind != history.StripeStep },
+	)
 	return all[max(0, len(all)-len(pl.Job.Acts)):]
 }
 
@@ -98,7 +112,9 @@ func (pl *Plan) ownActs() []history.Step {
 func (pl *Plan) eventsByAct() []int {
 	counts, acts := make([]int, len(pl.Job.Acts)), pl.ownActs()
 	for _, op := range Deliveries(pl.Baseline()) {
-		if before := len(slices.DeleteFunc(slices.Clone(acts), func(s history.Step) bool { return s.After >= op.Request.Sequence })); before > 0 {
+		if before := len(
+			slices.DeleteFunc(slices.Clone(acts), func(s history.Step) bool { return s.After >= op.Request.Sequence }),
+		); before > 0 {
 			counts[before-1]++
 		}
 	}
@@ -127,7 +143,8 @@ func (pl *Plan) Events() map[string]bool {
 	for i, d := range deliveries {
 		types[d.Webhook.Type] = types[d.Webhook.Type] || slices.ContainsFunc(changes, func(c Change) bool {
 			_, isForClient := CauseOf(c.Operation, pl.Requests)
-			follows := c.ID > d.ID && (i+1 == len(deliveries) || c.ID < deliveries[i+1].ID) && c.Request.Time-d.Request.Time < step.FirstStretch
+			follows := c.ID > d.ID && (i+1 == len(deliveries) || c.ID < deliveries[i+1].ID) &&
+				c.Request.Time-d.Request.Time < step.FirstStretch
 			return IsServing(c.Operation, d) || follows && !isForClient && !anyway[c.Shape]
 		})
 	}
@@ -136,18 +153,39 @@ func (pl *Plan) Events() map[string]bool {
 
 // These runs have no fault. They show where Stripe and the programs disagree about a subscription.
 var (
-	billsAfterJob = Fault{FaultName: Stripe, at: atSubscription, only: mayLeaveSubscription, Test: judge.Billed, NeedsClock: true,
-		Words: "has done the job, and the period of a subscription ends", shows: "deletes the account, and Stripe goes on billing",
-		steps: func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod) }}
-	endsByCancellation = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Ended, NeedsClock: true,
-		Words: "has a customer who cancels in the portal, until the subscription ends", shows: "the customer keeps the plan",
-		steps: func(s *Script, _ Point) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) }}
+	billsAfterJob = Fault{
+		FaultName:  Stripe,
+		at:         atSubscription,
+		only:       mayLeaveSubscription,
+		Test:       judge.Billed,
+		NeedsClock: true,
+		Words:      "has done the job, and the period of a subscription ends",
+		shows:      "deletes the account, and Stripe goes on billing",
+		steps:      func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod) },
+	}
+	endsByCancellation = Fault{
+		FaultName:  Stripe,
+		at:         atSubscription,
+		only:       subscribes,
+		Test:       judge.Ended,
+		NeedsClock: true,
+		Words:      "has a customer who cancels in the portal, until the subscription ends",
+		shows:      "the customer keeps the plan",
+		steps:      func(s *Script, _ Point) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) },
+	}
 	endsByDecline = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Ended, NeedsClock: true,
 		Words: "has a customer whose card fails, until the subscription ends", shows: "the customer keeps the plan",
 		steps: func(s *Script, _ Point) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) }}
-	endsBesideNew = Fault{FaultName: Stripe, at: atSubscription, only: maySubscribeAgain, Test: judge.Resubscribed, NeedsClock: true,
-		Words: "has a customer who cancels, and subscribes again before the old subscription ends", shows: "the old one takes the new plan away",
-		steps: subscribeAgain}
+	endsBesideNew = Fault{
+		FaultName:  Stripe,
+		at:         atSubscription,
+		only:       maySubscribeAgain,
+		Test:       judge.Resubscribed,
+		NeedsClock: true,
+		Words:      "has a customer who cancels, and subscribes again before the old subscription ends",
+		shows:      "the old one takes the new plan away",
+		steps:      subscribeAgain,
+	}
 	// The first renewal is paid at once. So a trial is over by the mark.
 	recovers = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Recovered, NeedsClock: true,
 		Words: "has a customer whose card fails once, and then pays", shows: "the customer does not get the plan back",

@@ -34,14 +34,16 @@ func (p Planned) MayRunWarm() bool {
 	case p.Routine, p.FaultName == Deployment, p.FaultName == BrokerRestart:
 		return false
 	}
-	return p.Phase == history.Reply || !p.Blocking && p.Handling != history.Receives // a worker that waits has sent that request
+	return p.Phase == history.Reply ||
+		!p.Blocking && p.Handling != history.Receives // a worker that waits has sent that request
 }
 
 // WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
 func WayTo(point *history.Operation, h history.History, heartbeats map[string]bool) map[string]int {
 	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
-		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) && !heartbeats[op.Shape()] {
+		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) &&
+			!heartbeats[op.Shape()] {
 			way[stepOf(op)]++
 		}
 	}
@@ -58,7 +60,10 @@ func stepOf(op *history.Operation) string {
 
 // Way is WayTo for the point of a meeting, which may be in the baseline of the other job.
 func (p Planned) Way() map[string]int {
-	at := slices.IndexFunc(p.of.Baseline().Operations, func(op *history.Operation) bool { return op.ID == max(p.ID, -p.ID) })
+	at := slices.IndexFunc(
+		p.of.Baseline().Operations,
+		func(op *history.Operation) bool { return op.ID == max(p.ID, -p.ID) },
+	)
 	return WayTo(p.of.Baseline().Operations[at], p.of.Baseline(), p.of.Heartbeats)
 }
 

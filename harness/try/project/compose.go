@@ -44,7 +44,17 @@ type Application struct {
 }
 
 // mailImages are the usual images of mail catchers.
-var mailImages = []string{"mailcatcher", "mailcrab", "maildev", "mailhog", "mailpit", "papercut-smtp", "postfix", "smtp", "smtp4dev"}
+var mailImages = []string{
+	"mailcatcher",
+	"mailcrab",
+	"maildev",
+	"mailhog",
+	"mailpit",
+	"papercut-smtp",
+	"postfix",
+	"smtp",
+	"smtp4dev",
+}
 
 // Read decides what becomes of each service.
 func (c Compose) Read() (*Application, error) {
@@ -84,7 +94,10 @@ func (c Compose) Read() (*Application, error) {
 		case slices.Contains(mailImages, repository):
 			becomes = "lostreply's mail server"
 		default:
-			a.Workers, lacks = append(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name}), service.Unsupported
+			a.Workers, lacks = append(
+				a.Workers,
+				Program{Name: nameOf(service.Name), Service: service.Name},
+			), service.Unsupported
 			becomes = "a program, " + fromImage(service)
 			before := ", at localhost:"
 			for _, port := range slices.Sorted(maps.Keys(service.Published)) {
@@ -105,8 +118,12 @@ func (c Compose) Read() (*Application, error) {
 func (a *Application) Check() (err error) {
 	for _, service := range a.project.Services {
 		_, isSetup := a.system.Programs.Get(nameOf(service.Name))
-		if service.Err != nil && (isSetup || slices.Contains(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name})) {
-			err = errors.Join(err, fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err))
+		if service.Err != nil &&
+			(isSetup || slices.Contains(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name})) {
+			err = errors.Join(
+				err,
+				fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err),
+			)
 		}
 	}
 	return err
@@ -131,7 +148,10 @@ func (a *Application) hosts() (hosts []string) {
 // whyOff is empty for a service that runs.
 func (c Compose) whyOff(project *compose.Project, service *compose.Service) string {
 	isOn := func(profile string) bool {
-		return slices.ContainsFunc(slices.Concat(c.Profiles, project.Profiles), func(on string) bool { return on == profile || on == "*" })
+		return slices.ContainsFunc(
+			slices.Concat(c.Profiles, project.Profiles),
+			func(on string) bool { return on == profile || on == "*" },
+		)
 	}
 	switch {
 	case slices.Contains(c.Without, service.Name):
@@ -143,9 +163,11 @@ func (c Compose) whyOff(project *compose.Project, service *compose.Service) stri
 }
 
 func (c Compose) isSetup(project *compose.Project, service *compose.Service) bool {
-	return slices.Contains(c.Setup, service.Name) || slices.ContainsFunc(project.Services, func(other *compose.Service) bool {
-		return other.Awaits[service.Name] == compose.Completed && (c.whyOff(project, other) == "" || slices.Contains(c.Without, other.Name))
-	})
+	return slices.Contains(c.Setup, service.Name) ||
+		slices.ContainsFunc(project.Services, func(other *compose.Service) bool {
+			return other.Awaits[service.Name] == compose.Completed &&
+				(c.whyOff(project, other) == "" || slices.Contains(c.Without, other.Name))
+		})
 }
 
 func fromImage(service *compose.Service) string {
@@ -171,7 +193,8 @@ func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 		}
 	}
 	for _, kind := range all.Kinds {
-		if !kind.SharesPorts && len(service.Ports) > 0 && !slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
+		if !kind.SharesPorts && len(service.Ports) > 0 &&
+			!slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
 			return kind, false
 		}
 	}
@@ -196,7 +219,12 @@ func nameOf(service string) string {
 }
 
 // addStore puts lostreply's own server in place of a service. It returns the words for the plan.
-func (a *Application) addStore(c Compose, service *compose.Service, kind *store.Kind, repository, tag string) (becomes string, lacks []string) {
+func (a *Application) addStore(
+	c Compose,
+	service *compose.Service,
+	kind *store.Kind,
+	repository, tag string,
+) (becomes string, lacks []string) {
 	becomes = "lostreply's " + kind.Name
 	if kind.FromImage != nil {
 		var version string
@@ -224,7 +252,13 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 		case ".sql":
 			database.Schema = append(database.Schema, text(script))
 		case ".sh":
-			program, programName := scenario.Program{Command: []yaml.Text{text("bash"), text(script)}}, fmt.Sprint(name, "_init_", len(database.Setup)+1)
+			program, programName := scenario.Program{
+				Command: []yaml.Text{text("bash"), text(script)},
+			}, fmt.Sprint(
+				name,
+				"_init_",
+				len(database.Setup)+1,
+			)
 			for _, variable := range sortedKeys(service.Env) {
 				program.Env.Set(variable, text(fmt.Sprintf("${compose.%s.%s}", service.Name, variable)))
 			}
@@ -246,12 +280,18 @@ func (a *Application) addStore(c Compose, service *compose.Service, kind *store.
 
 // placesOf returns the addresses of a service that must lead to a store. It may listen on the usual ports, or on those that
 // the file names.
-func (c Compose) placesOf(project *compose.Project, service *compose.Service, kind *store.Kind, usual []uint16) (places scenario.Places) {
+func (c Compose) placesOf(
+	project *compose.Project,
+	service *compose.Service,
+	kind *store.Kind,
+	usual []uint16,
+) (places scenario.Places) {
 	// At its usual ports, the only store of a kind has every host name.
 	hasTwin := kind.Key == "" && len(c.serversOf(project, kind)) > 1
 	add := func(host string, ports []uint16) {
 		for _, port := range ports {
-			if place := (scenario.Place{Host: host, Port: port}); (hasTwin || !slices.Contains(kind.Ports, port)) && !slices.Contains(places, place) {
+			if place := (scenario.Place{Host: host, Port: port}); (hasTwin || !slices.Contains(kind.Ports, port)) &&
+				!slices.Contains(places, place) {
 				places = append(places, place)
 			}
 		}
@@ -297,7 +337,11 @@ func portsOf(service *compose.Service) (ports []uint16) {
 	}
 	for i, word := range words[:max(len(words)-1, 0)] {
 		var port uint16
-		if _, err := fmt.Sscan(words[i+1], &port); err == nil && port != 0 && (word == "-p" || strings.HasSuffix(strings.ToLower(word), "port")) {
+		if _, err := fmt.Sscan(
+			words[i+1],
+			&port,
+		); err == nil && port != 0 &&
+			(word == "-p" || strings.HasSuffix(strings.ToLower(word), "port")) {
 			ports = append(ports, port)
 		}
 	}
@@ -312,7 +356,10 @@ func initScripts(service *compose.Service, kind *store.Kind) (scripts []string) 
 	byName := map[string]string{}
 	for _, mount := range service.Mounts {
 		if path.Dir(mount.Target) == initFolder {
-			byName[path.Base(mount.Target)] = cmp.Or(mount.Bind, "the content of "+path.Base(mount.Target)+" in the Compose file")
+			byName[path.Base(mount.Target)] = cmp.Or(
+				mount.Bind,
+				"the content of "+path.Base(mount.Target)+" in the Compose file",
+			)
 		}
 		if entries, _ := os.ReadDir(mount.Bind); mount.Target == initFolder {
 			for _, entry := range entries {
@@ -321,7 +368,8 @@ func initScripts(service *compose.Service, kind *store.Kind) (scripts []string) 
 		}
 	}
 	for _, name := range sortedKeys(byName) {
-		isRun := strings.HasSuffix(name, ".sh") || kind.SQL && strings.Contains(name, ".sql") || !kind.SQL && strings.HasSuffix(name, ".js")
+		isRun := strings.HasSuffix(name, ".sh") || kind.SQL && strings.Contains(name, ".sql") ||
+			!kind.SQL && strings.HasSuffix(name, ".js")
 		if file, err := relativeTo(".", byName[name]); err == nil && isRun {
 			scripts = append(scripts, file)
 		}

@@ -97,7 +97,10 @@ func TestWhereADatabaseIs(t *testing.T) {
 
 func TestTheNameThatInitScriptsKnow(t *testing.T) {
 	for variables, want := range map[string]string{"POSTGRES_USER: ann, POSTGRES_DB: shop": "shop", "POSTGRES_USER: ann": "ann", "": ""} {
-		application, err := readServices(t, "a: {image: postgres, volumes: ['.:/docker-entrypoint-initdb.d'], environment: {"+variables+"}}")
+		application, err := readServices(
+			t,
+			"a: {image: postgres, volumes: ['.:/docker-entrypoint-initdb.d'], environment: {"+variables+"}}",
+		)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -46,7 +46,10 @@ func OpenFolder(path string, job *scenario.Scenario, shared, keepsSystem bool) (
 	}
 	text, err := os.ReadFile(f.SystemFile())
 	if err == nil && !keepsSystem && !strings.HasPrefix(string(text), generatedHeader) {
-		return nil, fmt.Errorf("%s has a system.yaml of your own: name another folder with --out, or delete this file", path)
+		return nil, fmt.Errorf(
+			"%s has a system.yaml of your own: name another folder with --out, or delete this file",
+			path,
+		)
 	}
 	f.oldSystem = text
 	return f, os.MkdirAll(path, 0o755)

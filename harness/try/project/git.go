@@ -54,7 +54,11 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 		c.Files = differing(commit)
 	}
 	if err != nil && base != "" {
-		return Changes{}, NeedsInputf("--base %s: %v\nGive a branch or a commit that this clone has. To get one:  git fetch origin main", base, err)
+		return Changes{}, NeedsInputf(
+			"--base %s: %v\nGive a branch or a commit that this clone has. To get one:  git fetch origin main",
+			base,
+			err,
+		)
 	} else if err != nil || commit == "" {
 		return Changes{}, nil
 	}
@@ -100,7 +104,8 @@ func (c Changes) areNamedIn(file string) bool {
 
 // git returns what a command prints, without the last line's end. Its error has git's message.
 func git(ctx context.Context, folder string, arguments ...string) (string, error) {
-	output, err := exec.CommandContext(ctx, "git", append([]string{"--no-optional-locks", "-C", folder}, arguments...)...).Output()
+	output, err := exec.CommandContext(ctx, "git", append([]string{"--no-optional-locks", "-C", folder}, arguments...)...).
+		Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		return "", errors.New("git: " + strings.TrimSpace(string(failed.Stderr)))
 	}

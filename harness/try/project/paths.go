@@ -88,7 +88,9 @@ func takes(call scenario.Call, request history.Command) bool {
 
 // requestsOf returns the calls that change something.
 func requestsOf(h history.History) []*history.Operation {
-	return h.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.RequestCall }).Operations
+	return h.Where(
+		func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.RequestCall },
+	).Operations
 }
 
 // pairsOf finds the nearest calls of the baseline for each path that only the other run has.
@@ -156,7 +158,11 @@ func aroundID(one, other string, inOne, inOther given) (before, after string, fo
 		for _, to := range slices.Backward(words[i:]) {
 			before, after = one[:from[0]], one[to[1]:]
 			rest, begins := strings.CutPrefix(other, before)
-			if id, ends := strings.CutSuffix(rest, after); begins && ends && inOne.has(one[from[0]:to[1]]) && inOther.has(id) {
+			if id, ends := strings.CutSuffix(
+				rest,
+				after,
+			); begins && ends && inOne.has(one[from[0]:to[1]]) &&
+				inOther.has(id) {
 				return before, after, true
 			}
 		}

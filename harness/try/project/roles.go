@@ -46,7 +46,14 @@ func TakesMoney(op *history.Operation) bool { return slices.ContainsFunc(known()
 // Knowledge returns what is known about the system's calls and stores without an experiment.
 func (s *System) Knowledge(baseline history.History) core.Knowledge {
 	system := s.Loaded()
-	k := core.Knowledge{Declared: core.Roles{}, Given: known().Roles, Undoing: known().Undoing, Charging: known().Charging, Reserving: known().Reserving, Listing: known().Listing}
+	k := core.Knowledge{
+		Declared:  core.Roles{},
+		Given:     known().Roles,
+		Undoing:   known().Undoing,
+		Charging:  known().Charging,
+		Reserving: known().Reserving,
+		Listing:   known().Listing,
+	}
 	for _, each := range system.Roles.Entries {
 		k.Declared[each.Name] = core.Role(each.Value.Value)
 	}
@@ -66,7 +73,11 @@ func (s *System) Knowledge(baseline history.History) core.Knowledge {
 		if s.Scenario == nil && service.OpenAPI.Value == "" && !slices.ContainsFunc(baseline.Calls(name), hasKnownKey) {
 			k.UnknownKeys = append(k.UnknownKeys, name)
 		}
-		if s.Scenario == nil && !s.ExactlyOnce && !slices.ContainsFunc(baseline.Calls(name), func(op *history.Operation) bool { return knownKeyAt(op.Server) != "" }) {
+		if s.Scenario == nil && !s.ExactlyOnce &&
+			!slices.ContainsFunc(
+				baseline.Calls(name),
+				func(op *history.Operation) bool { return knownKeyAt(op.Server) != "" },
+			) {
 			k.MayBeKeyless = append(k.MayBeKeyless, name)
 		}
 	}
@@ -101,8 +112,11 @@ func ParseRoles(arguments []string) (core.Roles, error) {
 	for _, each := range arguments {
 		at := strings.LastIndex(each, "=")
 		if at < 1 || !slices.Contains(scenario.RoleNames(), each[at+1:]) {
-			return nil, NeedsInputf("--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s", each,
-				strings.Join(scenario.RoleNames(), ", "))
+			return nil, NeedsInputf(
+				"--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s",
+				each,
+				strings.Join(scenario.RoleNames(), ", "),
+			)
 		}
 		roles[each[:at]] = core.Role(each[at+1:])
 	}
@@ -187,6 +201,8 @@ func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, 
 	var block bytes.Buffer
 	encoder := plainyaml.NewEncoder(&block)
 	encoder.SetIndent(2)
-	err := encoder.Encode(&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}})
+	err := encoder.Encode(
+		&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}},
+	)
 	return []byte(strings.Join(lines[:from], "") + block.String() + strings.Join(lines[to:], "")), err
 }

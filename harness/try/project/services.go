@@ -23,10 +23,16 @@ import (
 // AddCalls adds the stores, services and calls that a run has used, and that system.yaml does not list yet. With
 // hasTables, the setup has made tables in the main database, which shows that this is of the right kind. IsLearning
 // is true for one of a job's first runs without a fault.
-func (s *System) AddCalls(h history.History, refused []route.RefusedConnection, hasTables, isLearning bool, say func(string, ...any)) error {
+func (s *System) AddCalls(
+	h history.History,
+	refused []route.RefusedConnection,
+	hasTables, isLearning bool,
+	say func(string, ...any),
+) error {
 	var warnings []string
 	err := s.change(func() error {
-		s.isMainUsed = s.isMainUsed || hasTables || h.Any(func(op *history.Operation) bool { return op.To == plan.MainDatabase })
+		s.isMainUsed = s.isMainUsed || hasTables ||
+			h.Any(func(op *history.Operation) bool { return op.To == plan.MainDatabase })
 		for _, call := range refused {
 			place := scenario.Place{Host: call.Host, Port: call.Port}
 			switch {
@@ -140,7 +146,8 @@ func (s *System) addDescribed(argument string) error {
 // answerFor returns the key of the --answer that fits a request; empty if none does. The longest wins.
 func (s *System) answerFor(request history.Command) (best string) {
 	for _, key := range sortedKeys(s.Answers) {
-		fits := core.Matches(key, request.Label()) || core.Matches(key, request.Verb+" "+plan.PathPattern(request.Object))
+		fits := core.Matches(key, request.Label()) ||
+			core.Matches(key, request.Verb+" "+plan.PathPattern(request.Object))
 		if fits && (key == request.Label() || best != request.Label() && len(key) > len(best)) {
 			best = key
 		}
@@ -173,7 +180,10 @@ func (s *System) Resume(earlier *scenario.System, used []string) error {
 func (s *System) giveAnswer(call *scenario.Call, request history.Command) {
 	body := s.AnswerTo(request)
 	if file, isFile := strings.CutPrefix(body, "@"); isFile {
-		call.File.Value, _ = relativeTo(s.Folder.path, file) // it fails without a working directory, as NewSystem would have
+		call.File.Value, _ = relativeTo(
+			s.Folder.path,
+			file,
+		) // it fails without a working directory, as NewSystem would have
 	} else if body != "" {
 		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
 		if !LooksLikeJSON(body) {
@@ -223,7 +233,10 @@ func (s *System) addCallAt(name string, request history.Command, path string) {
 			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
 		}
 	}
-	base := strings.TrimLeft(fakes.CallNameFor(strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")), "_")
+	base := strings.TrimLeft(
+		fakes.CallNameFor(strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")),
+		"_",
+	)
 	if base == "NAME" || base == "" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
 		base = strings.ToLower(request.Verb)
 	}
@@ -257,7 +270,14 @@ func (s *System) addRefs(h history.History) {
 				continue
 			}
 			readField, writeField := sharedField(read, write)
-			if r, w := findCall(service, read.Command), findCall(service, write.Command); readField != "" && r >= 0 && w >= 0 {
+			if r, w := findCall(
+				service,
+				read.Command,
+			), findCall(
+				service,
+				write.Command,
+			); readField != "" && r >= 0 &&
+				w >= 0 {
 				calls := service.Calls.Entries
 				calls[r].Value.Ref = cmp.Or(calls[r].Value.Ref, readField)
 				calls[w].Value.Ref = cmp.Or(calls[w].Value.Ref, writeField)

@@ -98,7 +98,12 @@ func ParseJobs(arguments []string) (jobs yaml.Map[scenario.Strings], after map[s
 		name, part := plan.Unnamed, each
 		if match := namedJob.FindStringSubmatch(each); match != nil {
 			if name, part = match[1], match[3]; match[2] != "" && after[name] != "" && after[name] != match[2] {
-				return jobs, nil, NeedsInputf("job %s can follow only one job: keep %s or %s, and let that follow the other", name, after[name], match[2])
+				return jobs, nil, NeedsInputf(
+					"job %s can follow only one job: keep %s or %s, and let that follow the other",
+					name,
+					after[name],
+					match[2],
+				)
 			} else if match[2] != "" {
 				after[name] = match[2]
 			}
@@ -118,9 +123,18 @@ func (o Spec) CheckChains() error {
 		for chain := []string{name}; o.After[chain[len(chain)-1]] != ""; {
 			before := o.After[chain[len(chain)-1]]
 			if _, exists := o.Jobs.Get(before); !exists {
-				return NeedsInputf("--job '%s after %s: …': %s", chain[len(chain)-1], before, yaml.Unknown("job", before, o.Jobs.Names()))
+				return NeedsInputf(
+					"--job '%s after %s: …': %s",
+					chain[len(chain)-1],
+					before,
+					yaml.Unknown("job", before, o.Jobs.Names()),
+				)
 			} else if slices.Contains(chain, before) {
-				return NeedsInputf("the jobs follow each other in a circle: %s after %s. Remove one `after`", strings.Join(chain, " after "), before)
+				return NeedsInputf(
+					"the jobs follow each other in a circle: %s after %s. Remove one `after`",
+					strings.Join(chain, " after "),
+					before,
+				)
 			}
 			chain = append(chain, before)
 		}

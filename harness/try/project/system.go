@@ -190,7 +190,8 @@ func (s *System) keep(earlier *scenario.System) {
 // KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a pager's.
 // This try may end before that fault, and the saved tests need them. A call that was a point, and is unknown now, is gone.
 func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
-	if s.Earlier == nil || s.Earlier.Try == nil || s.Given == nil || yaml.Print(yaml.Encode(s.Earlier.Try)) != yaml.Print(yaml.Encode(s.Given)) {
+	if s.Earlier == nil || s.Earlier.Try == nil || s.Given == nil ||
+		yaml.Print(yaml.Encode(s.Earlier.Try)) != yaml.Print(yaml.Encode(s.Given)) {
 		return nil
 	}
 	return s.change(func() error {
@@ -201,8 +202,10 @@ func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
 					service.Host = old.Value.Host
 				}
 				method, paths := call.Value.Method()
-				if len(paths) == 0 || wasPoint(old.Name+"."+call.Name) || slices.Contains(service.Calls.Names(), call.Name) ||
-					findCall(service, history.Command{Verb: method, Object: paths[0]}) >= 0 || !isKnown && slices.ContainsFunc(service.Host, s.isTaken) {
+				if len(paths) == 0 || wasPoint(old.Name+"."+call.Name) ||
+					slices.Contains(service.Calls.Names(), call.Name) ||
+					findCall(service, history.Command{Verb: method, Object: paths[0]}) >= 0 ||
+					!isKnown && slices.ContainsFunc(service.Host, s.isTaken) {
 					continue
 				}
 				service.Calls.Set(call.Name, call.Value)
@@ -228,7 +231,9 @@ func (s *System) isTaken(place scenario.Place) bool {
 type serviceEntry = yaml.Entry[scenario.Service]
 
 // inService matches a job that runs a command in the image of a service.
-var inService = regexp.MustCompile(`(?s)^(?:docker|podman)[ -]compose +(?:exec|run)(?: +(?:-[Tit]+|--rm))* +(\w\S*) +(.+)`)
+var inService = regexp.MustCompile(
+	`(?s)^(?:docker|podman)[ -]compose +(?:exec|run)(?: +(?:-[Tit]+|--rm))* +(\w\S*) +(.+)`,
+)
 
 // simpleCommand matches a command that needs no shell.
 var simpleCommand = regexp.MustCompile(`^[\w@%+:,./-]+( +[\w@%+=:,./-]+)*$`)
@@ -263,7 +268,10 @@ func (s *System) change(edit func() error) error {
 	if err := edit(); err != nil {
 		return err
 	}
-	text := generatedHeader + "\n# It keeps what you write under `accept` and `roles`. Without a command, it repeats what is under `try`.\n" + withPlaceholders(s.described, s.secrets)
+	text := generatedHeader + "\n# It keeps what you write under `accept` and `roles`. Without a command, it repeats what is under `try`.\n" + withPlaceholders(
+		s.described,
+		s.secrets,
+	)
 	if text == s.text {
 		return nil
 	}

@@ -79,7 +79,8 @@ type findingDetail struct {
 }
 
 func (p Part) isDamaged() bool {
-	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions) || len(p.Asked) != len(p.Report.Questions)
+	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions) ||
+		len(p.Asked) != len(p.Report.Questions)
 }
 
 const shardFile = "shard-%v-of-%v.json"
@@ -95,7 +96,9 @@ func RemoveShard(folder string, number, of int) error {
 }
 
 func (o Output) saveShard(parts []Part) error {
-	text, err := json.Marshal(shard{o.Shard, o.Shards, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject))), parts})
+	text, err := json.Marshal(
+		shard{o.Shard, o.Shards, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject))), parts},
+	)
 	if err != nil {
 		return err
 	}
@@ -110,7 +113,8 @@ func readShards(folder string) (all []shard, err error) {
 		}
 		var each shard
 		text, err := input.ReadFile(path)
-		if err == nil && (json.Unmarshal(text, &each) != nil || len(each.Parts) == 0 || slices.ContainsFunc(each.Parts, Part.isDamaged)) {
+		if err == nil &&
+			(json.Unmarshal(text, &each) != nil || len(each.Parts) == 0 || slices.ContainsFunc(each.Parts, Part.isDamaged)) {
 			err = fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)
@@ -120,7 +124,10 @@ func readShards(folder string) (all []shard, err error) {
 		return nil, err
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has no result of a shard: collect there what `try --shard I/N --out DIR` writes", folder)
+		return nil, fmt.Errorf(
+			"%s has no result of a shard: collect there what `try --shard I/N --out DIR` writes",
+			folder,
+		)
 	}
 	slices.SortFunc(all, func(a, b shard) int { return a.Number - b.Number })
 	var missing []string
@@ -129,8 +136,13 @@ func readShards(folder string) (all []shard, err error) {
 			return nil, fmt.Errorf("%s has the shards of more than one try: delete the older ones", folder)
 		}
 		if each.Subject != all[0].Subject {
-			return nil, fmt.Errorf("shards %d and %d in %s differ in their flags, their commit or the version of lostreply: "+
-				"run the older one again", all[0].Number, each.Number, folder)
+			return nil, fmt.Errorf(
+				"shards %d and %d in %s differ in their flags, their commit or the version of lostreply: "+
+					"run the older one again",
+				all[0].Number,
+				each.Number,
+				folder,
+			)
 		}
 	}
 	for number := 1; number <= all[0].Of; number++ {
@@ -139,7 +151,11 @@ func readShards(folder string) (all []shard, err error) {
 		}
 	}
 	if len(missing) > 0 {
-		return nil, fmt.Errorf("%s lacks the result of --shard %s, so there is no verdict", folder, strings.Join(missing, " and "))
+		return nil, fmt.Errorf(
+			"%s lacks the result of --shard %s, so there is no verdict",
+			folder,
+			strings.Join(missing, " and "),
+		)
 	}
 	return all, nil
 }
@@ -162,7 +178,10 @@ func Join(folder string) (Report, error) {
 			if addCell(&page, cell) {
 				joined.Status = max(joined.Status, verdict.Inconclusive)
 				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
-					"%s, %s: no shard has tried it, as their runs without a fault differ", strings.Replace(cell.Point, ": ", ", ", 1), cell.Words))
+					"%s, %s: no shard has tried it, as their runs without a fault differ",
+					strings.Replace(cell.Point, ": ", ", ", 1),
+					cell.Words,
+				))
 			}
 		}
 	}
@@ -187,8 +206,13 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
 			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
 				// One handler gets the events of all Stripe's jobs, and those of the job that they follow.
-				isSameHandler := detail.IsStripes && f.Mistake != "" && other.Mistake == f.Mistake && other.cause.Kind == f.cause.Kind &&
-					!strings.Contains(other.cause.Route, plan.Beside) && slices.ContainsFunc(f.subjects, func(each string) bool { return slices.Contains(other.subjects, each) })
+				isSameHandler := detail.IsStripes && f.Mistake != "" && other.Mistake == f.Mistake &&
+					other.cause.Kind == f.cause.Kind &&
+					!strings.Contains(other.cause.Route, plan.Beside) &&
+					slices.ContainsFunc(
+						f.subjects,
+						func(each string) bool { return slices.Contains(other.subjects, each) },
+					)
 				return isSameHandler || verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
 			})
 			if at < 0 {
@@ -222,12 +246,15 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				joined.Questions[at].add(s)
 			}
 		}
-		page.Project, page.Command, page.Faults = each.Page.Project, each.Page.Command, append(page.Faults, each.Page.Faults...)
+		page.Project, page.Command, page.Faults = each.Page.Project, each.Page.Command, append(
+			page.Faults,
+			each.Page.Faults...)
 	}
 	for i := len(joined.Findings) - 1; i >= 0; i-- {
 		f := joined.Findings[i]
 		if at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
-			return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) && judge.Compare(other.difference, f.difference) <= 0
+			return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) &&
+				judge.Compare(other.difference, f.difference) <= 0
 		}); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
 			joined.Findings = slices.Delete(joined.Findings, i, i+1)

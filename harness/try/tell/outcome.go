@@ -66,7 +66,10 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		f.Job = plan.PairText(o.Pair)
 	}
 	for _, each := range o.Serial {
-		if order := r.Describe(each.Order) + ": "; each.Text != "" && order != ": " && !slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order) }) {
+		if order := r.Describe(
+			each.Order,
+		) + ": "; each.Text != "" && order != ": " &&
+			!slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order) }) {
 			f.Serial = append(f.Serial, order+hide(each.Text))
 		}
 	}
@@ -108,6 +111,11 @@ func repeatsOf(f verdict.Finding) string {
 
 // Comment returns the first lines of a finding's test. They may have secrets.
 func Comment(f verdict.Finding) string {
-	return fmt.Sprintf("# %s: %s. %s.\n# To accept it instead:  lostreply accept %s\n",
-		f.Harm.Headline(), f.Harm.Text, cmp.Or(repeatsOf(f), "This test fails whenever the worker has this bug"), f.Name)
+	return fmt.Sprintf(
+		"# %s: %s. %s.\n# To accept it instead:  lostreply accept %s\n",
+		f.Harm.Headline(),
+		f.Harm.Text,
+		cmp.Or(repeatsOf(f), "This test fails whenever the worker has this bug"),
+		f.Name,
+	)
 }

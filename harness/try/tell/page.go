@@ -75,7 +75,12 @@ func (r *teller) triedCell(o *outcome) report.TrialFault {
 }
 
 func (r *teller) cellOf(p plan.Planned) report.TrialFault {
-	return report.TrialFault{Point: r.Job.Prefix(": ") + r.System.Conceal(p.Where()), Kind: p.FaultName, Words: p.Words, Outcome: report.NotTried}
+	return report.TrialFault{
+		Point:   r.Job.Prefix(": ") + r.System.Conceal(p.Where()),
+		Kind:    p.FaultName,
+		Words:   p.Words,
+		Outcome: report.NotTried,
+	}
 }
 
 // Ends returns what else a reader should know about how the finding's runs end, each with its heading.
@@ -115,11 +120,19 @@ func (r *Report) Verdict() string {
 		return fmt.Sprintf("With %s, there are %d findings: %s.", Faults(r.Tried), len(r.Findings),
 			strings.Join(headlines, ", "))
 	case len(r.Questions) > 0:
-		return fmt.Sprintf("With %s, there is no finding so far. The verdict depends on %s.", Faults(r.Tried), Questions(len(r.Questions)))
+		return fmt.Sprintf(
+			"With %s, there is no finding so far. The verdict depends on %s.",
+			Faults(r.Tried),
+			Questions(len(r.Questions)),
+		)
 	case r.Judged == 0:
 		return "There is no verdict, as no fault was judged."
 	case !r.isComplete():
-		return fmt.Sprintf("There is no verdict: nothing was found with %d of %d faults, but see below.", r.Judged, r.Planned+r.BeyondLimit)
+		return fmt.Sprintf(
+			"There is no verdict: nothing was found with %d of %d faults, but see below.",
+			r.Judged,
+			r.Planned+r.BeyondLimit,
+		)
 	case len(r.Known) > 0:
 		return fmt.Sprintf("Nothing new was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
 	case r.BeyondLimit > 0:
@@ -164,7 +177,10 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 		}
 	}
 	result.tidy(r.System.Conceal)
-	p := Part{Report: result, Page: report.Trial{Project: r.Loaded().Name.Value, Command: r.System.Conceal(o.CommandLine), Faults: cells}}
+	p := Part{
+		Report: result,
+		Page:   report.Trial{Project: r.Loaded().Name.Value, Command: r.System.Conceal(o.CommandLine), Faults: cells},
+	}
 	for _, f := range result.Findings {
 		f.drawn.Headline, f.drawn.Summary, f.drawn.Mistake = f.Headline, f.Title(), f.Mistake
 		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
@@ -229,7 +245,10 @@ func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
 	if !slices.Contains(page.Points, cell.Point) {
 		page.Points = append(page.Points, cell.Point)
 	}
-	if slices.ContainsFunc(page.Faults, func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }) {
+	if slices.ContainsFunc(
+		page.Faults,
+		func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words },
+	) {
 		return false
 	}
 	page.Faults = append(page.Faults, cell)
@@ -245,7 +264,13 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		page.Findings = append(page.Findings, f.drawn)
 	}
 	for _, q := range r.Questions {
-		drawn := report.TrialQuestion{Summary: q.Summary, Mistake: q.Mistake, Advice: q.Lines(lostreply), Run: q.run, Answers: q.Commands(JudgeCommand(lostreply, folder))}
+		drawn := report.TrialQuestion{
+			Summary: q.Summary,
+			Mistake: q.Mistake,
+			Advice:  q.Lines(lostreply),
+			Run:     q.run,
+			Answers: q.Commands(JudgeCommand(lostreply, folder)),
+		}
 		drawn.Sentence, drawn.Conditions = q.Conditions()
 		page.Questions = append(page.Questions, drawn)
 	}
@@ -264,7 +289,11 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 	}
 	r.Picture = filepath.Join(folder, pageFile)
 	// The page has the ids and times of its runs, so it is never the same twice.
-	if ignored, err := os.OpenFile(filepath.Join(folder, ".gitignore"), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644); err == nil {
+	if ignored, err := os.OpenFile(
+		filepath.Join(folder, ".gitignore"),
+		os.O_WRONLY|os.O_CREATE|os.O_EXCL,
+		0o644,
+	); err == nil {
 		_, _ = fmt.Fprintln(ignored, "/"+pageFile) // without it, git only shows one more file
 		_ = ignored.Close()
 	}

@@ -54,7 +54,12 @@ func (q Question) Roles(isBug bool) core.Roles {
 	choice, subjects := 1, q.Subjects
 	if isBug {
 		choice = 0
-		if others := slices.DeleteFunc(slices.Clone(subjects), func(s Subject) bool { return s.Answers[1].Likely }); len(others) > 0 {
+		if others := slices.DeleteFunc(
+			slices.Clone(subjects),
+			func(s Subject) bool { return s.Answers[1].Likely },
+		); len(
+			others,
+		) > 0 {
 			subjects = others
 		} else {
 			subjects = subjects[:1]
@@ -104,7 +109,11 @@ func (q Question) Commands(judge string) [][2]string {
 		return [][2]string{yes, {"No, " + q.Subjects[0].Answers[1].If, no}}
 	}
 	first := q.Subjects[0]
-	return [][2]string{yes, {"No, none is true", no}, {"To answer for only one", judge + " --role " + report.ShellWord(first.Name+"="+string(first.Answers[0].Role))}}
+	return [][2]string{
+		yes,
+		{"No, none is true", no},
+		{"To answer for only one", judge + " --role " + report.ShellWord(first.Name+"="+string(first.Answers[0].Role))},
+	}
 }
 
 // SubjectsOf returns the subjects of a question, with hide applied to their texts.
@@ -134,8 +143,20 @@ func (r *teller) question(q verdict.Question) Question {
 		summary = Unfinished + ": " + summary
 	}
 	return Question{
-		Name: q.Name, Advice: r.adviceOf(o), Headline: told[0].Headline(), Summary: summary, Story: at.story, Where: at.Where,
-		Subjects: SubjectsOf(q, r.System.Conceal), Faults: q.Faults, run: run, cause: q.Cause, NeedsTime: told[0].Topic == judge.AboutTime,
+		Name:     q.Name,
+		Advice:   r.adviceOf(o),
+		Headline: told[0].Headline(),
+		Summary:  summary,
+		Story:    at.story,
+		Where:    at.Where,
+		Subjects: SubjectsOf(
+			q,
+			r.System.Conceal,
+		),
+		Faults:    q.Faults,
+		run:       run,
+		cause:     q.Cause,
+		NeedsTime: told[0].Topic == judge.AboutTime,
 	}
 }
 

@@ -111,15 +111,35 @@ type teller struct {
 }
 
 // Tell returns the result of one job. The files are those of the findings' tests.
-func (o Output) Tell(v verdict.Verdict, pl *plan.Plan, system *project.System, remarks Remarks, files []string, locate Locate) Part {
+func (o Output) Tell(
+	v verdict.Verdict,
+	pl *plan.Plan,
+	system *project.System,
+	remarks Remarks,
+	files []string,
+	locate Locate,
+) Part {
 	t := &teller{Plan: pl, Model: v.Model(), System: system, locate: locate}
 	baseline := &outcome{}
 	baseline.History = pl.Baseline()
 	t.baselineStory = t.forStory(baseline, nil).Story()
 	r := Report{
-		Status: v.Status(), Planned: remarks.Planned, BeyondLimit: remarks.BeyondLimit, Findings: []Finding{},
-		Compared: t.Model.Compared(), SetAside: t.Model.SetAside(), Excused: excusedIn(v.Outcomes()), LeftOut: pl.LeftOut(), Inconclusive: v.Doubts(),
-		Known: knownIn(v, system), Notes: slices.Clone(remarks.Notes), NotTested: slices.Clone(remarks.NotTested), WorkDir: o.WorkDir,
+		Status:       v.Status(),
+		Planned:      remarks.Planned,
+		BeyondLimit:  remarks.BeyondLimit,
+		Findings:     []Finding{},
+		Compared:     t.Model.Compared(),
+		SetAside:     t.Model.SetAside(),
+		Excused:      excusedIn(v.Outcomes()),
+		LeftOut:      pl.LeftOut(),
+		Inconclusive: v.Doubts(),
+		Known: knownIn(
+			v,
+			system,
+		),
+		Notes:     slices.Clone(remarks.Notes),
+		NotTested: slices.Clone(remarks.NotTested),
+		WorkDir:   o.WorkDir,
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
@@ -177,7 +197,10 @@ func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
 	for _, o := range v.Outcomes() {
 		for _, each := range o.Accepted {
 			if known, _ := system.Loaded().Accept.Get(each.Name); !told[each.Name] {
-				lines, told[each.Name] = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason)), true
+				lines, told[each.Name] = append(
+					lines,
+					fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason),
+				), true
 			}
 		}
 	}
@@ -207,7 +230,19 @@ func CompareFindings(a, b Finding) int {
 
 // Lists returns the lists of texts.
 func (r *Report) Lists() []*[]string {
-	return []*[]string{&r.Known, &r.Compared, &r.SetAside, &r.Excused, &r.LeftOut, &r.MadeUp, &r.Notes, &r.NotTested, &r.Inconclusive, &r.Unused, &r.Gone}
+	return []*[]string{
+		&r.Known,
+		&r.Compared,
+		&r.SetAside,
+		&r.Excused,
+		&r.LeftOut,
+		&r.MadeUp,
+		&r.Notes,
+		&r.NotTested,
+		&r.Inconclusive,
+		&r.Unused,
+		&r.Gone,
+	}
 }
 
 // tidy removes secrets and repeats from the lists.

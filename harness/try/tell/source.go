@@ -40,7 +40,9 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 	for i, line := range lines {
 		senders[i] = sendersOf(line, o.History, effects)
 	}
-	suspected := o.History.Where(func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) }).Operations
+	suspected := o.History.Where(
+		func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) },
+	).Operations
 	known, minified := r.locate(o.Outcome, append(slices.Concat(senders...), suspected...))
 	hidden := func(s *history.Source) history.Location {
 		return history.Location{File: r.System.Conceal(s.File), Line: s.Line}
@@ -54,7 +56,10 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 		}
 	}
 	if result.story = story.Text(lines); len(known) == 0 && minified != "" {
-		result.story = append(result.story, "(no lines of your code: "+r.System.Conceal(minified)+" is minified. Build it with source maps)")
+		result.story = append(
+			result.story,
+			"(no lines of your code: "+r.System.Conceal(minified)+" is minified. Build it with source maps)",
+		)
 	}
 	result.StoryLocations = story.Locations(result.story, lines)
 	if main := mainSource(known, suspects); main != nil {
@@ -159,13 +164,17 @@ func writersOf(e history.Effect, h history.History) []*history.Operation {
 		case "update":
 			return e.Before != nil && e.After != nil
 		case "insert":
-			return e.Before == nil || e.After != nil && strings.Contains(strings.ToLower(op.Request.Text), " update ") // on a conflict
+			return e.Before == nil ||
+				e.After != nil && strings.Contains(strings.ToLower(op.Request.Text), " update ") // on a conflict
 		}
 		return true
 	})
 	if columns, _ := e.After.(map[string]any); len(columns) > 0 && e.Before != nil {
 		first := slices.Min(slices.Collect(maps.Keys(columns)))
-		writers = narrowed(writers, func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) })
+		writers = narrowed(
+			writers,
+			func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) },
+		)
 	}
 	return writers
 }

@@ -25,7 +25,8 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 		work[each.ID] = each.Incarnation <= 2 // later starts show only what is new
 	}
 	for _, op := range h.Operations {
-		work[op.ID] = work[op.ID] || op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected) || op.Worker == plan.JobProgram && o.Place == plan.AtSender
+		work[op.ID] = work[op.ID] || op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected) ||
+			op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
 	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Model.Restart.Heartbeats()) {
 		work[each.ID] = true
@@ -37,8 +38,11 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 	hasQueue := h.Any(func(op *history.Operation) bool { return op.Pops })
 	for _, op := range h.Operations {
 		// The other commands of a queue library only keep its books.
-		isUpkeep := hasQueue && op.Kind == history.Query && !op.Transactional && op.Object == "" && op.Story+op.PushesTo == "" && !op.Pops
-		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || op.Pops && op.Blocking && op.TakesJob() || slices.ContainsFunc(harms, func(d judge.Harm) bool { return isAbout(op, d) })
+		isUpkeep := hasQueue && op.Kind == history.Query && !op.Transactional && op.Object == "" &&
+			op.Story+op.PushesTo == "" &&
+			!op.Pops
+		work[op.ID] = work[op.ID] && !isUpkeep || op.Shown || op.Pops && op.Blocking && op.TakesJob() ||
+			slices.ContainsFunc(harms, func(d judge.Harm) bool { return isAbout(op, d) })
 	}
 	h.Effects = r.tellingEffects(o, harms)
 	for _, e := range h.Effects {
@@ -47,7 +51,8 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 	result.History = h.Where(func(op *history.Operation) bool {
 		switch {
 		case op.Kind == history.Exit && r.System.Scenario == nil && slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-			return w.WorkerID == op.WorkerID && (w.Program == plan.JobProgram || strings.HasPrefix(w.Program, plan.ProgramOfJob("")))
+			return w.WorkerID == op.WorkerID &&
+				(w.Program == plan.JobProgram || strings.HasPrefix(w.Program, plan.ProgramOfJob("")))
 		}):
 			return false // a client may fail after a fault
 		case op.Kind != history.Exit || op.Incarnation == 1:
@@ -60,7 +65,10 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 		isPoll := op.Access == history.Reads && len(op.Writes) > 0 // see History.WithKnownReads
 		isEmpty := isPoll || plan.IsChange(op) && !work[op.ID]
 		if op.Webhook != nil { // most programs ignore most types
-			isEmpty = !slices.ContainsFunc([]history.History{h, r.Baseline()}, func(run history.History) bool { return handles(run, op.Webhook.Type) })
+			isEmpty = !slices.ContainsFunc(
+				[]history.History{h, r.Baseline()},
+				func(run history.History) bool { return handles(run, op.Webhook.Type) },
+			)
 		} else if op.Kind == history.PeerCall {
 			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[op.Shape()] &&
 				!h.Any(func(other *history.Operation) bool { return work[other.ID] && plan.IsServing(other, op) })
@@ -96,7 +104,8 @@ func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect
 		group := judge.GroupOf(e)
 		return column != "" && r.Model.IsState(group, column) || slices.ContainsFunc(harms, func(d judge.Harm) bool {
 			subject, _, _ := strings.Cut(d.Subject, "[")
-			return subject == group && (d.Field == column || e.Kind == history.KeyEffect) || column != "" && d.Money && r.Model.HoldsAmounts(group, column)
+			return subject == group && (d.Field == column || e.Kind == history.KeyEffect) ||
+				column != "" && d.Money && r.Model.HoldsAmounts(group, column)
 		})
 	})
 }
@@ -142,11 +151,18 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence
 	for _, e := range result.History.Events() {
-		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || e.Call != nil && e.Call.Rejected || slices.Contains(o.Diagnosis.Operations, e.ID) || e.Webhook != nil && o.Test.MustNotMatter() ||
+		needed[e.Sequence] = e.Fault != "" && e.Fault != history.OutageFault || e.Call != nil && e.Call.Rejected ||
+			slices.Contains(o.Diagnosis.Operations, e.ID) ||
+			e.Webhook != nil && o.Test.MustNotMatter() ||
 			e.Sending > 0 && o.JobRequest != nil && (e.Sending == o.JobRequest.Sending || len(e.Names) == 0) ||
-			slices.ContainsFunc(result.History.Effects, func(effect history.Effect) bool { return effect.Operation == e.ID }) ||
+			slices.ContainsFunc(
+				result.History.Effects,
+				func(effect history.Effect) bool { return effect.Operation == e.ID },
+			) ||
 			slices.ContainsFunc(harms, func(d judge.Harm) bool {
-				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls || isAbout(e.Operation, d)
+				return e.Has(d.Subject) && e.Call != nil && e.Call.Accepted &&
+					len(r.Baseline().Calls(d.Subject)) <= fewCalls ||
+					isAbout(e.Operation, d)
 			})
 	}
 	for _, call := range result.History.Operations { // and the calls between programs that lead to those
@@ -160,8 +176,14 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	lines := result.Story()
 	for i, each := range lines {
 		followsFault := i+1 < len(lines) && lines[i+1].Fault && !each.TimePasses && each.Step == ""
-		isRepeated := slices.ContainsFunc(lines[i:], func(later story.Line) bool { return later.Again && later.What == each.What })
-		lines[i].Needed = each.Fault || each.Step == history.MarkStep || each.Step == history.StripeStep || followsFault || isRepeated || each.Main && each.Receiver.Worker == "" ||
+		isRepeated := slices.ContainsFunc(
+			lines[i:],
+			func(later story.Line) bool { return later.Again && later.What == each.What },
+		)
+		lines[i].Needed = each.Fault || each.Step == history.MarkStep || each.Step == history.StripeStep ||
+			followsFault ||
+			isRepeated ||
+			each.Main && each.Receiver.Worker == "" ||
 			slices.ContainsFunc(each.Events, func(sequence int) bool { return needed[sequence] })
 		lines[i].Main = lines[i].Needed
 	}

@@ -26,7 +26,8 @@ type Cause struct {
 // and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
 	m, _ := mistake.Named(a.Mistake)
-	return a == b && (strings.Contains(a.Route, plan.Beside) || a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
+	return a == b &&
+		(strings.Contains(a.Route, plan.Beside) || a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
 }
 
 // Blame is one cause of a run's harms. Most runs have only one.
@@ -46,8 +47,13 @@ func Leading(harms []judge.Harm) judge.Harm {
 // mistake. All else that differs is put down to the leading harm's cause.
 func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 	run := mistake.Run{
-		TestRun: o.TestRun(), Experiments: &d.Experiments, Point: o.Fault.Operation, Heartbeats: d.Job.Heartbeats, TimedOut: o.TimedOut,
-		Keyless: slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless), WithoutKey: d.Job.WithoutKey,
+		TestRun:     o.TestRun(),
+		Experiments: &d.Experiments,
+		Point:       o.Fault.Operation,
+		Heartbeats:  d.Job.Heartbeats,
+		TimedOut:    o.TimedOut,
+		Keyless:     slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless),
+		WithoutKey:  d.Job.WithoutKey,
 		// Neither `accept` nor an answer may change the name of what is left.
 		Harms: slices.DeleteFunc(slices.Clone(o.Harms), func(each judge.Harm) bool {
 			return each.Rule != "" && each.Rule != core.Accepted
@@ -67,7 +73,10 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || harm.Kind == judge.Wrong && o.Fault.Kind == plan.ReadFails {
 			b.Cause.Kind = harm.Kind // a default in place of a failed read has a catch of its own
 		}
-		at := slices.IndexFunc(blames, func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" })
+		at := slices.IndexFunc(
+			blames,
+			func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" },
+		)
 		if at < 0 {
 			at, blames = len(blames), append(blames, b)
 		}

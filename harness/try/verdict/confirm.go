@@ -71,7 +71,10 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	switch at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == run.Key && o.Doubt == "" }); {
 	case at < 0: // another finding has replaced it
 	case instead.Doubt != "" && len(all[at].Blames) > 1:
-		all[at].Blames = slices.DeleteFunc(slices.Clone(all[at].Blames), func(b Blame) bool { return b.Cause == run.Cause })
+		all[at].Blames = slices.DeleteFunc(
+			slices.Clone(all[at].Blames),
+			func(b Blame) bool { return b.Cause == run.Cause },
+		)
 		d.unconfirmed = append(d.unconfirmed, run.Fault.Title+": "+instead.Doubt)
 	default:
 		all[at] = instead
@@ -86,7 +89,14 @@ func (d *decider) confirm(test Test) Confirmation {
 	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
 	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries != harm.IsWording()); c.Tries++ {
 		again := o
-		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s", c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), strings.TrimPrefix(o.Key, coldPrefix))
+		again.Key = fmt.Sprintf(
+			"repeat %d for %s %s (%t) of %s",
+			c.Tries,
+			harm.Subject,
+			harm.Kind,
+			IsUnfinished(harm),
+			strings.TrimPrefix(o.Key, coldPrefix),
+		)
 		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
 		second := d.judgeRepeat(o, again, harm)
 		if d.lacks != nil && d.HasNoWeeks && d.lacks.TakesWeeks() {
@@ -127,7 +137,12 @@ func (d *decider) confirm(test Test) Confirmation {
 		}
 	}
 	if c.Shown == 1 && c.instead == nil {
-		o.Doubt = fmt.Sprintf("1 of %d runs ended with %s (%s). It may depend on timing", c.Tries, harm.Headline(), harm.Text)
+		o.Doubt = fmt.Sprintf(
+			"1 of %d runs ended with %s (%s). It may depend on timing",
+			c.Tries,
+			harm.Headline(),
+			harm.Text,
+		)
 		c.instead = &o
 	}
 	return c
@@ -201,7 +216,10 @@ func (d *decider) noteOnDelay(o Outcome) string {
 	if o.WorksLate {
 		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Experiments.Noun)
 	}
-	return fmt.Sprintf("after some faults, the %s looked unfinished at first, but the worker has taken it up with more time", d.Experiments.Noun)
+	return fmt.Sprintf(
+		"after some faults, the %s looked unfinished at first, but the worker has taken it up with more time",
+		d.Experiments.Noun,
+	)
 }
 
 // endOfDay returns a time of a run that is later than the end of its step settle, unless that is thorough.

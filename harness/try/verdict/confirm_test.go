@@ -23,7 +23,9 @@ func TestOnlyALateCleanupOfAMissingRowIsLeftOut(t *testing.T) {
 		"a job that was stuck": {judge.Harm{Kind: judge.Stuck, Subject: "main.jobs"}, "jobs", 720 * time.Hour, false},
 	} {
 		h := history.History{Start: time.Unix(1e9, 0)}
-		h.Effects = []history.Effect{{Place: "main", Kind: history.RowEffect, Object: c.table, Before: "row", Committed: h.Start.Add(c.age)}}
+		h.Effects = []history.Effect{
+			{Place: "main", Kind: history.RowEffect, Object: c.table, Before: "row", Committed: h.Start.Add(c.age)},
+		}
 		if got := len(withoutCleanup(h, c.harm).Effects) == 0; got != c.isLeftOut {
 			t.Errorf("%s: the deletion is left out: %v, want %v", name, got, c.isLeftOut)
 		}

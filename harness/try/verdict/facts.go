@@ -72,8 +72,17 @@ type Fault struct {
 // FaultOf returns the facts about a planned fault.
 func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
-		Key: p.Key(), Kind: p.FaultName, Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point), Order: p.Rank,
-		Title: pl.Job.Prefix(", ") + p.Where() + ", " + p.Words, Judged: pl.RunOf(p), Event: p.Event, Origin: p.Origin, Routine: p.Routine,
+		Key:   p.Key(),
+		Kind:  p.FaultName,
+		Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point),
+		Order: p.Rank,
+		Title: pl.Job.Prefix(
+			", ",
+		) + p.Where() + ", " + p.Words,
+		Judged:  pl.RunOf(p),
+		Event:   p.Event,
+		Origin:  p.Origin,
+		Routine: p.Routine,
 	}
 	if f.Pair, f.Follows = p.Pair, p.Follows; p.Test == judge.Meeting {
 		f.Way = p.Way()
@@ -148,6 +157,7 @@ func (w Wish) IsFirstRun() bool { return w.Key == w.Fault }
 
 // TakesWeeks reports whether its run may go on for 32 virtual days.
 func (w Wish) TakesWeeks() bool {
-	return w.Repeat != nil && (IsUnfinished(w.Repeat.Harm) || w.Repeat.Run.HadMoreTime && w.Repeat.Run.Fault.Kind != plan.Slow) ||
+	return w.Repeat != nil &&
+		(IsUnfinished(w.Repeat.Harm) || w.Repeat.Run.HadMoreTime && w.Repeat.Run.Fault.Kind != plan.Slow) ||
 		w.Experiment != nil && w.Experiment.Lasts > 0
 }

@@ -41,7 +41,13 @@ func (d *decider) testOf(o Outcome, harm judge.Harm) Test {
 				checks = append(checks, e)
 			}
 		}
-		return Test{Name: d.nameOf(o.Cause, harm), Run: o, Harm: harm, Checks: checks, AfterSecondJob: d.model.SecondJob(checks)}
+		return Test{
+			Name:           d.nameOf(o.Cause, harm),
+			Run:            o,
+			Harm:           harm,
+			Checks:         checks,
+			AfterSecondJob: d.model.SecondJob(checks),
+		}
 	})
 	return test
 }
@@ -57,7 +63,11 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 			found = slices.DeleteFunc(found, func(f Finding) bool {
 				isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
 				if isSame {
-					joined.Runs, joined.Subjects = append(f.Runs, joined.Runs...), append(f.Subjects, joined.Subjects...)
+					joined.Runs, joined.Subjects = append(
+						f.Runs,
+						joined.Runs...), append(
+						f.Subjects,
+						joined.Subjects...)
 				}
 				return isSame
 			})
@@ -89,11 +99,13 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 // mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
 // whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
-	if first.Route == second.Route && strings.Contains(first.Route, plan.Beside) { // whichever is held, they need one lock
+	if first.Route == second.Route &&
+		strings.Contains(first.Route, plan.Beside) { // whichever is held, they need one lock
 		return first.Mistake != "" && second.Mistake == ""
 	}
 	isMended := first.Mistake != "" && second.Mistake == "" || mistake.Mends(first.Mistake, second.Mistake)
-	return isMended && first.Route == second.Route && (second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
+	return isMended && first.Route == second.Route &&
+		(second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
 		!slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })
 }
 
@@ -154,7 +166,11 @@ func (d *decider) ask(asked []Question, o Outcome, open []judge.Harm) []Question
 		return asked
 	}
 	first := Leading(open)
-	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] })
+	o.Blame, _ = cached(
+		d,
+		fmt.Sprint("cause of ", o.Key, first.Name),
+		func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] },
+	)
 	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Harm{first}, Run: o}
 	at := slices.IndexFunc(asked, func(other Question) bool {
 		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key

@@ -59,10 +59,22 @@ func (o Outcome) TestRun() judge.TestRun {
 // judgeAll returns the outcome of each fault that has all its runs.
 func (d *decider) judgeAll() (outcomes []Outcome) {
 	for _, f := range slices.SortedStableFunc(slices.Values(d.Faults), func(a, b Fault) int { return plan.CompareBools(a.Follows != "", b.Follows != "") }) {
-		if at := slices.IndexFunc(outcomes, func(o Outcome) bool { return o.Fault.Key == f.Follows }); at >= 0 && (!outcomes[at].Passes || len(outcomes[at].Accepted) > 0) {
-			outcomes = append(outcomes, Outcome{Fault: f, Key: f.Key, Judgement: judge.Judgement{NotTested: "a new job after a fault that does not pass by itself"}})
+		if at := slices.IndexFunc(
+			outcomes,
+			func(o Outcome) bool { return o.Fault.Key == f.Follows },
+		); at >= 0 &&
+			(!outcomes[at].Passes || len(outcomes[at].Accepted) > 0) {
+			outcomes = append(
+				outcomes,
+				Outcome{
+					Fault:     f,
+					Key:       f.Key,
+					Judgement: judge.Judgement{NotTested: "a new job after a fault that does not pass by itself"},
+				},
+			)
 			continue
-		} else if at < 0 && slices.ContainsFunc(d.Faults, func(other Fault) bool { return other.Key == f.Follows }) {
+		} else if at < 0 &&
+			slices.ContainsFunc(d.Faults, func(other Fault) bool { return other.Key == f.Follows }) {
 			continue // it waits for that fault
 		}
 		first := Wish{Key: f.Key, Fault: f.Key}
@@ -75,7 +87,8 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 			for i := before; i < len(d.wishes); i++ {
 				d.wishes[i].CanWait = f.Kind == ""
 			}
-			if isFinal && o.IsWarm() && (o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
+			if isFinal && o.IsWarm() &&
+				(o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
 				d.wish(coldRun(f))
 				break
 			}
@@ -154,7 +167,9 @@ func (d *decider) whyImpossible(o Outcome) string {
 	}
 	switch {
 	case f.Pair != "" && o.Problem == "" && !o.hasMet():
-		return plan.PairText(f.Pair) + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
+		return plan.PairText(
+			f.Pair,
+		) + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
 	case f.Pair != "" && o.WasHeld && stoppedAt == "breakpoint":
 		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches by then"
 	case f.Pair != "" && stoppedAt == "breakpoint" && o.History.Skipped(math.MaxInt) > 0:
@@ -164,11 +179,14 @@ func (d *decider) whyImpossible(o Outcome) string {
 	case f.Judged.Test == judge.Meeting && stoppedAt == "breakpoint" && f.Pair == "":
 		return "a race of a request with the task at " + f.Event + ", which needs that request"
 	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):
-		if o.History.Any(func(op *history.Operation) bool { return op.Sending > d.Job.Requests }) { // the job has made another one
+		if o.History.Any(
+			func(op *history.Operation) bool { return op.Sending > d.Job.Requests },
+		) { // the job has made another one
 			return f.NextRequest + " before its turn, as it depends on what came before"
 		}
 	case o.Problem == "" && f.Kind == plan.Reordered:
-		if first := o.Hit(); first != nil && !o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
+		if first := o.Hit(); first != nil &&
+			!o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
 			return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first reply"
 		}
 	case o.Problem == "":
@@ -200,7 +218,9 @@ func (o Outcome) hasMet() bool {
 	}
 	held := o.History.Where(func(op *history.Operation) bool { return op.Request.Sequence == release.Event }).Operations[0]
 	return o.History.Any(func(op *history.Operation) bool {
-		return op != held && max(op.Request.Sequence, op.Reply.Sequence) > release.Event && op.Request.Sequence <= release.After && (op.Kind == history.Query || op.Kind == history.ServiceCall) &&
+		return op != held && max(op.Request.Sequence, op.Reply.Sequence) > release.Event &&
+			op.Request.Sequence <= release.After &&
+			(op.Kind == history.Query || op.Kind == history.ServiceCall) &&
 			(op.Worker == held.Worker || !o.History.Any(func(call *history.Operation) bool {
 				return call.Sending > 0 && call.To == held.Worker && call.ID > held.ID && call.Request.Sequence <= release.After && (!call.Replied() || call.Reply.Sequence > release.After)
 			}))
@@ -212,9 +232,13 @@ const cannotStartSecond = "a second worker, which can't start beside the first"
 // secondFailed reports whether the second worker has ended with an error before it has changed anything.
 func (d *decider) secondFailed(o Outcome) bool {
 	second := history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
-	return slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }) &&
+	return slices.ContainsFunc(
+		o.History.Workers,
+		func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() },
+	) &&
 		!o.History.Of(second).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) && !d.Job.Heartbeats[op.Shape()]
+			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) &&
+				!d.Job.Heartbeats[op.Shape()]
 		})
 }
 

@@ -27,15 +27,20 @@ func (o Outcome) hasTwin(heartbeats map[string]bool) bool {
 	}
 	held, next := ops[at], slices.IndexFunc(steps, func(s history.Step) bool { return s.Kind != "wait" })
 	return next >= 0 && slices.ContainsFunc(ops[at+1:], func(op *history.Operation) bool {
-		return op.Request.Sequence <= steps[next].After && op.WorkerID == held.WorkerID && op.To == held.To && plan.LabelOf(op) == plan.LabelOf(held) &&
-			!op.Reply.Idle && !heartbeats[op.Shape()]
+		return op.Request.Sequence <= steps[next].After && op.WorkerID == held.WorkerID && op.To == held.To &&
+			plan.LabelOf(op) == plan.LabelOf(held) &&
+			!op.Reply.Idle &&
+			!heartbeats[op.Shape()]
 	})
 }
 
 // firstThatFails runs a race again that has passed, up to maxTries in all. If none of those fails, it returns the given outcome.
 func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 	for n := 2; n <= maxTries; n++ {
-		again, isFinal := d.outcomeOf(o.Fault, Wish{Key: fmt.Sprint("run ", n, " of ", o.Fault.Key), Fault: o.Fault.Key})
+		again, isFinal := d.outcomeOf(
+			o.Fault,
+			Wish{Key: fmt.Sprint("run ", n, " of ", o.Fault.Key), Fault: o.Fault.Key},
+		)
 		if !isFinal || again.Doubt == "" && len(again.Open()) > 0 {
 			return again, isFinal
 		}
@@ -46,8 +51,15 @@ func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 // hasTakenBoth reports whether the first worker of a race has taken the other job too, with a free thread or by a prefetch. The second
 // worker then had nothing to do, and a mutex in the first may have kept the two jobs apart. A worker that gets requests can't stand aside.
 func (d *decider) hasTakenBoth(o Outcome) bool {
-	h, first, second := o.History, history.WorkerID{Worker: o.Fault.Origin, Incarnation: 1}, history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
-	if o.Fault.Kind != plan.Race || o.NotTested != "" || !slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second }) ||
+	h, first, second := o.History, history.WorkerID{
+		Worker:      o.Fault.Origin,
+		Incarnation: 1,
+	}, history.WorkerID{
+		Worker:      plan.SecondOf(o.Fault.Origin),
+		Incarnation: 1,
+	}
+	if o.Fault.Kind != plan.Race || o.NotTested != "" ||
+		!slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second }) ||
 		h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == first.Worker }) {
 		return false
 	}
@@ -57,7 +69,8 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 	}
 	held, release := o.HeldFor()
 	work := h.Where(func(op *history.Operation) bool {
-		return op.Request.Sequence <= release.After && plan.IsChange(op) && !op.Has(history.CommitName) && !anyway[op.Shape()]
+		return op.Request.Sequence <= release.After && plan.IsChange(op) && !op.Has(history.CommitName) &&
+			!anyway[op.Shape()]
 	})
 	return len(work.Of(second).Operations) == 0 && work.Of(first).Any(func(op *history.Operation) bool {
 		isAgain := seen[op.Shape()]
@@ -68,7 +81,10 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 
 // withPause runs a race again in which the held worker can't take the other job. If that passes too, it returns the given outcome.
 func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
-	again, isFinal := d.outcomeOf(o.Fault, Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}})
+	again, isFinal := d.outcomeOf(
+		o.Fault,
+		Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}},
+	)
 	if !isFinal || !again.Passes {
 		return again, isFinal
 	}

@@ -108,9 +108,15 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
 	v.told = d.questionsOf(v.outcomes)
-	v.questions = slices.DeleteFunc(slices.Clone(v.told), func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) })
+	v.questions = slices.DeleteFunc(
+		slices.Clone(v.told),
+		func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) },
+	)
 	for _, group := range d.model.Uneven() {
-		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore")
+		v.doubts = append(
+			v.doubts,
+			group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore",
+		)
 	}
 	isRefuted := false // by the core, whatever has become of that run since
 	for _, o := range v.outcomes {
@@ -118,13 +124,23 @@ func Decide(facts Facts, cache *Cache) Verdict {
 			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
 		}
 		isRefuted = isRefuted || !o.Passes && len(o.Harms) > 0
-		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 && !slices.Contains([]judge.Test{judge.Decline, judge.Meeting, judge.NextJob, judge.LatePayment}, o.Fault.Judged.Test) && !o.Fault.Judged.Test.IsAboutSubscription() && v.passing == nil && len(v.findings)+len(d.wishes) == 0 {
+		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 &&
+			!slices.Contains(
+				[]judge.Test{judge.Decline, judge.Meeting, judge.NextJob, judge.LatePayment},
+				o.Fault.Judged.Test,
+			) &&
+			!o.Fault.Judged.Test.IsAboutSubscription() &&
+			v.passing == nil &&
+			len(v.findings)+len(d.wishes) == 0 {
 			v.passing = new(d.testOf(o, judge.Harm{}))
 		}
 	}
 	v.wishes = d.wishes
 	slices.SortStableFunc(v.wishes, func(a, b Wish) int {
-		return cmp.Or(plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()), plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()))
+		return cmp.Or(
+			plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()),
+			plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()),
+		)
 	})
 
 	switch {

@@ -32,7 +32,8 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 			return append(h.Where(func(op *history.Operation) bool { return op.ID == id }).Operations, nil)[0]
 		}
 		wanted, held := operation(d.Experiments.Baseline, f.Operation), operation(warm.History, warm.Held)
-		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || wanted == nil && f.Way == nil || held == nil || len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
+		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || wanted == nil && f.Way == nil || held == nil ||
+			len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
@@ -127,7 +128,10 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		return c
 	}
 	for _, f := range found {
-		at := slices.IndexFunc(f.Runs, func(o Outcome) bool { return o.Cause == f.Run.Cause && (!o.IsWarm() || confirmationOf(o).Tries > 0) })
+		at := slices.IndexFunc(
+			f.Runs,
+			func(o Outcome) bool { return o.Cause == f.Run.Cause && (!o.IsWarm() || confirmationOf(o).Tries > 0) },
+		)
 		if at > 0 {
 			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
 			f.Test, f.Confirmation = d.testOf(f.Runs[0], f.Runs[0].Caused[0]), confirmationOf(f.Runs[0])
@@ -135,7 +139,15 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		if at >= 0 {
 			proven = append(proven, f)
 		} else {
-			d.unconfirmed = append(d.unconfirmed, fmt.Sprintf("%s: %s (%s) in a warm run, which no cold run has confirmed yet", f.Run.Fault.Title, f.Harm.Headline(), f.Harm.Text))
+			d.unconfirmed = append(
+				d.unconfirmed,
+				fmt.Sprintf(
+					"%s: %s (%s) in a warm run, which no cold run has confirmed yet",
+					f.Run.Fault.Title,
+					f.Harm.Headline(),
+					f.Harm.Text,
+				),
+			)
 		}
 	}
 	return proven

@@ -123,7 +123,8 @@ func (b *Builder) compileExpected(ctx context.Context, program Program) {
 	for _, mutation := range known.expected {
 		edited, err := Apply(program.Root, mutation)
 		folder := b.folderOf(known.hash, edited)
-		if err == nil && !slices.Contains(folders, folder) && !cache.Touch(folder) && carrier.add(filepath.Base(folder), edited) {
+		if err == nil && !slices.Contains(folders, folder) && !cache.Touch(folder) &&
+			carrier.add(filepath.Base(folder), edited) {
 			folders = append(folders, folder)
 		}
 	}
@@ -192,7 +193,10 @@ func compile(ctx context.Context, program Program, edited map[string][]byte, fol
 	}
 	for _, folder := range folders {
 		next := filepath.Join(tempDir, filepath.Base(folder))
-		if err := errors.Join(os.Mkdir(next, 0o755), os.Link(binary, filepath.Join(next, filepath.Base(binary)))); err != nil {
+		if err := errors.Join(
+			os.Mkdir(next, 0o755),
+			os.Link(binary, filepath.Join(next, filepath.Base(binary))),
+		); err != nil {
 			return err
 		}
 		if err := os.Rename(next, folder); err != nil && !cache.Touch(folder) { // another process may have been faster
@@ -219,7 +223,12 @@ func goCommand(ctx context.Context, program Program, arguments ...string) ([]byt
 	command := exec.CommandContext(ctx, "go", arguments...)
 	command.Dir = program.Root
 	// The compiler is a quarter faster with less garbage collection. A later value wins, such as the user's.
-	command.Env = slices.Concat([]string{"GOGC=400"}, os.Environ(), []string{"PWD=" + program.Root}, strings.Split(program.Settings, "\n"))
+	command.Env = slices.Concat(
+		[]string{"GOGC=400"},
+		os.Environ(),
+		[]string{"PWD=" + program.Root},
+		strings.Split(program.Settings, "\n"),
+	)
 	var output, stderr bytes.Buffer
 	command.Stdout, command.Stderr = &output, &stderr
 	err := runTool(command)

@@ -49,7 +49,12 @@ func rewrite(t *testing.T, root, file, old, new string) {
 }
 
 // says builds and runs a program with a new Builder. built reports a cache miss.
-func says(t *testing.T, cache string, program build.Program, mutation *scenario.Mutation) (text, binary string, built bool) {
+func says(
+	t *testing.T,
+	cache string,
+	program build.Program,
+	mutation *scenario.Mutation,
+) (text, binary string, built bool) {
 	t.Helper()
 	builder := build.Builder{CacheDir: cache}
 	binary, err := builder.Build(t.Context(), program, mutation, func() { built = true })

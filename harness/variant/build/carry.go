@@ -77,7 +77,13 @@ func (c *carrier) add(name string, edited map[string][]byte) bool {
 func (c *carrier) files() (map[string][]byte, error) {
 	files := maps.Clone(c.added)
 	for folder, name := range c.packages {
-		files[filepath.Join(folder, "lostreply_mutation.go")] = fmt.Appendf(nil, selector, name, len(c.names[0]), strings.Join(c.names, " "))
+		files[filepath.Join(folder, "lostreply_mutation.go")] = fmt.Appendf(
+			nil,
+			selector,
+			name,
+			len(c.names[0]),
+			strings.Join(c.names, " "),
+		)
 	}
 	for path, jumps := range c.jumps {
 		content, err := os.ReadFile(path)
@@ -115,7 +121,8 @@ func copiesOf(name, path string, edited []byte) (c copies, ok bool) {
 		}
 		from, wasFunction := old.(*ast.FuncDecl)
 		to, isFunction := changed.(*ast.FuncDecl)
-		if !wasFunction || !isFunction || before.text(original, from.Pos(), from.Body.Pos()) != after.text(edited, to.Pos(), to.Body.Pos()) {
+		if !wasFunction || !isFunction ||
+			before.text(original, from.Pos(), from.Body.Pos()) != after.text(edited, to.Pos(), to.Body.Pos()) {
 			return copies{}, false
 		}
 		newName := "mutated" + name + "_" + to.Name.Name

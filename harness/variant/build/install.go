@@ -115,7 +115,15 @@ func npmInstall(ctx context.Context, folder string, packages map[string]string) 
 	}
 	ctx, cancel := realtime.WithDeadline(ctx, installTimeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, npm, "install", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error")
+	command := exec.CommandContext(
+		ctx,
+		npm,
+		"install",
+		"--no-audit",
+		"--no-fund",
+		"--ignore-scripts",
+		"--loglevel=error",
+	)
 	command.Dir = folder
 	var buffer bytes.Buffer
 	command.Stdout, command.Stderr = &buffer, &buffer

@@ -119,7 +119,11 @@ func (s *Server) grantOwnerSQL() string {
 }
 
 func (s *Server) createFrom(ctx context.Context, template, name string) error {
-	statement := "CREATE DATABASE " + quoteIdentifier(name) + " TEMPLATE " + quoteIdentifier(template) + " OWNER " + owner
+	statement := "CREATE DATABASE " + quoteIdentifier(
+		name,
+	) + " TEMPLATE " + quoteIdentifier(
+		template,
+	) + " OWNER " + owner
 	if s.binaries.major >= 15 { // older versions always copy files
 		statement += " STRATEGY file_copy"
 	}

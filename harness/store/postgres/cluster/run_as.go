@@ -35,10 +35,15 @@ func chooseIdentity() (identity, error) {
 			continue
 		}
 		if group, err := strconv.ParseUint(account.Gid, 10, 32); err == nil {
-			return identity{account: &syscall.Credential{Uid: uid, Gid: uint32(group)}, mapped: !isRoot || isOnlyUser()}, nil
+			return identity{
+				account: &syscall.Credential{Uid: uid, Gid: uint32(group)},
+				mapped:  !isRoot || isOnlyUser(),
+			}, nil
 		}
 	}
-	return identity{}, errors.New("PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)")
+	return identity{}, errors.New(
+		"PostgreSQL runs only as a non-root user, and this machine has none: add one (useradd)",
+	)
 }
 
 // isOnlyUser reports whether this user namespace has no other user, as in some containers of ordinary users.
@@ -54,8 +59,12 @@ func (id identity) applyTo(attributes *syscall.SysProcAttr) {
 	case id.account == nil:
 	case id.mapped:
 		attributes.Unshareflags = unix.CLONE_NEWUSER
-		attributes.UidMappings = []syscall.SysProcIDMap{{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1}}
-		attributes.GidMappings = []syscall.SysProcIDMap{{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1}}
+		attributes.UidMappings = []syscall.SysProcIDMap{
+			{ContainerID: int(id.account.Uid), HostID: os.Geteuid(), Size: 1},
+		}
+		attributes.GidMappings = []syscall.SysProcIDMap{
+			{ContainerID: int(id.account.Gid), HostID: os.Getegid(), Size: 1},
+		}
 	default:
 		attributes.Credential, attributes.AmbientCaps = id.account, []uintptr{unix.CAP_DAC_OVERRIDE}
 	}

@@ -26,8 +26,12 @@ func TestDescribedColumnsAreRemembered(t *testing.T) {
 		c.server = &network.CountingConn{Conn: nowhere{}}
 		for _, roundTrip := range [][2][]byte{first, {all("B_s______\x01_\x01", "E_____", "S"),
 			all("2", "D_\x01___\x04\x00\x00\x00\x2a", "CSELECT 1_", "ZI")}} {
-			_ = c.forwardRequests(&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[0]), To: c.server}})
-			_ = c.forwardReplies(&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[1]), To: c.client}})
+			_ = c.forwardRequests(
+				&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[0]), To: c.server}},
+			)
+			_ = c.forwardReplies(
+				&messageStream{Stream: network.Stream{From: bytes.NewReader(roundTrip[1]), To: c.client}},
+			)
 		}
 		events := gate.History().Final(strings.Clone).Events()
 		if got := events[len(events)-1].Text; got != "balance\n42\nSELECT 1" {

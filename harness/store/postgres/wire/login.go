@@ -147,7 +147,10 @@ func (c *connection) admit(client *pgproto3.Backend, startup *pgproto3.StartupMe
 	user, database := startup.Parameters["user"], databaseOf(startup)
 	switch {
 	case !ok || subtle.ConstantTimeCompare([]byte(sent.Password), []byte(config.Password)) != 1:
-		return fatalError("28P01", "wrong password: the worker's own is in DATABASE_URL, PGPASSWORD and ${DATABASE.password}")
+		return fatalError(
+			"28P01",
+			"wrong password: the worker's own is in DATABASE_URL, PGPASSWORD and ${DATABASE.password}",
+		)
 	case !config.Login.AnyUser && user != config.Login.User:
 		return fatalError("28000", fmt.Sprintf("log in as the role %s, not as %s", config.Login.User, user))
 	case database != config.Login.Database:

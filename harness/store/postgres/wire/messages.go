@@ -53,7 +53,9 @@ func parseFrame(data []byte) (frame, bool, error) {
 	const maxLength = 1<<30 - 1 // PostgreSQL's MaxAllocSize
 	length := binary.BigEndian.Uint32(data[1:headerSize])
 	if length < 4 || length > maxLength {
-		return frame{}, false, protocolError{fmt.Sprintf("a message %q that claims to be %d bytes long", data[0], length)}
+		return frame{}, false, protocolError{
+			fmt.Sprintf("a message %q that claims to be %d bytes long", data[0], length),
+		}
 	}
 	if len(data) <= int(length) {
 		return frame{}, false, nil

@@ -64,7 +64,9 @@ func (a *analyzer) analyze(text string) *batch {
 func (a *analyzer) statementOf(sql Statement) *statement {
 	commits := sql.Command == "COMMIT" || sql.Command == "COMMIT PREPARED"
 	stmt := &statement{
-		Statement: sql, endsTransaction: commits || sql.Verb == "rollback", ignored: a.ignore[sqltext.Normalized(sql.Text)],
+		Statement:       sql,
+		endsTransaction: commits || sql.Verb == "rollback",
+		ignored:         a.ignore[sqltext.Normalized(sql.Text)],
 	}
 	if commits {
 		stmt.matches = append(stmt.matches, NamedEvent{Name: history.CommitName})
