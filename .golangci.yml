@@ -2,7 +2,8 @@
 version: "2"
 linters:
   default: none
-  enable: [depguard, forbidigo, gochecknoinits, govet, misspell, revive, staticcheck, unused]
+  enable: [depguard, forbidigo, funlen, gochecknoinits, gocognit, gocyclo, govet, misspell, nestif, nolintlint, revive,
+           staticcheck, unused]
   settings:
     depguard: # Imports go down the layers. Within a layer, Go's ban on cycles keeps the order.
       rules:
@@ -46,6 +47,12 @@ linters:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
           msg: wait for an event or a condition, with realtime.WithDeadline or realtime.Until
+    # These four keep functions plain. One that is older than they are has a nolint comment: split it when you change it.
+    funlen: {lines: 100, statements: 60}
+    gocognit: {min-complexity: 30}
+    gocyclo: {min-complexity: 30}
+    nestif: {min-complexity: 6}
+    nolintlint: {require-explanation: true, require-specific: true}
     misspell: {ignore-rules: [wrok]} # a deliberate typo
     revive:
       rules:
@@ -56,8 +63,10 @@ linters:
     staticcheck: {checks: [all, -QF*, -ST1000, -ST1003, -ST1016, -ST1020, -ST1021, -ST1022]}
   exclusions:
     rules:
-      - {linters: [forbidigo], path: ^(harness/realtime|dispatcher|examples)/}
-      - {linters: [depguard, revive], path: _test\.go$}
+      - {linters: [forbidigo], path: ^(harness/realtime|harness/selftest/generated/shop|dispatcher|examples)/}
+      - {linters: [depguard, funlen, revive], path: _test\.go$} # a table of cases may be long
 formatters:
-  enable: [gofmt]
+  enable: [gofmt, golines] # .ci/lint fmt runs them
+  settings:
+    golines: {max-len: 120, tab-len: 4, reformat-tags: false}
 issues: {max-issues-per-linter: 0, max-same-issues: 0}

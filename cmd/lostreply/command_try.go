@@ -280,10 +280,13 @@ func (c conclusion) print(result tell.Report) error {
 }
 
 // subject returns the options that say what to try: programs with their job, or a scenario.
+//
+//nolint:gocognit // split it when you change it
 func (c *tryCommand) subject() (o try.Options, err error) {
 	if file := compose.Find(); len(c.Commands) == 0 && file != "" {
 		c.Commands = []string{file}
 	}
+	//nolint:nestif // split it when you change it
 	if len(c.Commands) != 1 || !isYAML(c.Commands[0]) || isCompose(c.Commands[0]) {
 		if c.Variant != "" {
 			return o, errors.New("--variant is for a scenario, such as: try scenarios/paid.yaml --variant " + c.Variant)

@@ -158,6 +158,8 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 
 // Expectations returns what a saved scenario checks: the subject of a finding, the calls, and the results in the stores
 // that this run has left too. The finding may be the zero value.
+//
+//nolint:gocyclo // split it when you change it
 func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)
@@ -223,6 +225,8 @@ func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 
 // Books says how a table and a service disagree at the end of a run about an amount that both have in the baseline:
 // "refunds.amount adds up to 20, but Stripe has refunded 10". It is empty if they agree. Both are in the table's unit.
+//
+//nolint:gocognit // split it when you change it
 func (b *Model) Books(run TestRun, finding Harm) string {
 	sum := func(end map[string][]*core.Fact, group, name string) (total float64) {
 		for _, r := range filter(end[group], func(f *core.Fact) bool { return !f.IsTransient() && f.Final()[core.UndoneField] == "" }) {

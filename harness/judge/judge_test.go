@@ -27,6 +27,8 @@ import (
 //	request STATUS [ROUTE] is a request of the job's sender; "again STATUS" is a copy of the last one
 //	rival STATUS [ROUTE]   is the request of a second job's sender
 //	step KIND TEXT         is a step of the scenario
+//
+//nolint:gocognit // split it when you change it
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
 	h := history.History{Start: core.DateOf(date).Add(time.Hour)}

@@ -50,6 +50,8 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 }
 
 // judgeOrders compares a meeting with one order after the other, until it passes without an accepted bug.
+//
+//nolint:gocognit // split it when you change it
 func (b *Model) judgeOrders(run TestRun) Judgement {
 	if run.Orders[0].With != "" {
 		if b = b.ofPair(run.Orders[0], run.Orders[1]); b == nil {

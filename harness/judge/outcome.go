@@ -109,6 +109,8 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 // findOutcome returns the index of the harm that says what has become of the job, or -1. That is a new state. If work is left,
 // and no state says that the job is done, it may also be a new word in a row that the job has added, a new place, or any new
 // value in the job's row.
+//
+//nolint:gocyclo // split it when you change it
 func (c *comparison) findOutcome() int {
 	isWordIn := func(f *core.Fact, name string) bool {
 		return !c.IsGenerated(f.Group, name) && core.IsWord(f.Final()[name])

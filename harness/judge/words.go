@@ -168,6 +168,8 @@ func (c *comparison) wordLeftover(e *entry) core.Role {
 }
 
 // wordField describes a field in a store that ends with another value.
+//
+//nolint:gocyclo // split it when you change it
 func (c *comparison) wordField(e *entry) core.Role {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
 	wanted, value, isGenerated := want.Final()[name], got.Final()[name], c.IsGenerated(want.Group, name)

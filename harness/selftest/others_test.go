@@ -15,6 +15,8 @@ import (
 )
 
 // Another user of the machine must not be able to use a run's ports or sockets.
+//
+//nolint:gocognit // split it when you change it
 func TestOtherUsersHaveNoAccess(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{"private", "shared"} {

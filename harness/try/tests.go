@@ -25,6 +25,8 @@ import (
 //   - A second job follows. If all jobs have the same key, that is lost, or refused until the key expires.
 //
 // A key that contains the hour needs no guard: see startOfRuns.
+//
+//nolint:gocyclo // split it when you change it
 func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	o, d, run := pl.WithKey(test.Run.Fault.Key), test.Harm, test.Run
 	o.Variant = run.Variant

@@ -147,6 +147,8 @@ func wordsOf(text string) []string {
 func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(text, ",", " "))) }
 
 // Alike reports whether a field ends in two facts as it might in two runs without a fault.
+//
+//nolint:gocyclo // split it when you change it
 func (m *Model) Alike(want, got *Fact, name string) bool {
 	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
 	isNumber := isNumber(a)

@@ -21,6 +21,7 @@ type repeat struct {
 	overlaps bool
 }
 
+//nolint:gocyclo // split it when you change it
 func (r *run) findRepeat() *repeat {
 	makers, usual := r.makers(r.changes), len(r.makers(r.usual))
 	if r.hit == nil && !r.History.Any(r.isCopy) ||

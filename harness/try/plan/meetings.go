@@ -106,6 +106,8 @@ func (pl *Plan) pairWith(rival *Plan) string {
 }
 
 // meetings returns the faults in which two jobs meet.
+//
+//nolint:gocognit // split it when you change it
 func (pl *Plan) meetings() (all []Planned) {
 	add := func(f Fault, of *Plan, p Point, names [2]string, pair string, orders []judge.Experiment, steps func(*Script)) {
 		f.Words, f.steps = strings.NewReplacer("JOB", names[0], "OTHER", names[1]).

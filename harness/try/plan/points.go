@@ -227,6 +227,8 @@ func pollsOf(idle history.History) map[string]bool {
 }
 
 // findPoints finds the requests and the points of the baseline, in order.
+//
+//nolint:gocognit,gocyclo // split it when you change it
 func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) {
 	workers := pl.Job.UnderTest(baseline)
 	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
@@ -359,6 +361,8 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 }
 
 // relate fills in what each point has to do with the others of its worker, with reads, and with requests.
+//
+//nolint:gocognit,gocyclo // split it when you change it
 func relate(points []Point, reads []*history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
 	for i := range points {
 		p := &points[i]
@@ -453,6 +457,8 @@ func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 
 // choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first
 // ones and the last two.
+//
+//nolint:gocyclo // split it when you change it
 func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	total, seen := map[string]int{}, map[string]int{}
 	for i, p := range all {

@@ -23,6 +23,8 @@ import (
 // AddCalls adds the stores, services and calls that a run has used, and that system.yaml does not list yet. With
 // hasTables, the setup has made tables in the main database, which shows that this is of the right kind. IsLearning
 // is true for one of a job's first runs without a fault.
+//
+//nolint:gocognit // split it when you change it
 func (s *System) AddCalls(
 	h history.History,
 	refused []route.RefusedConnection,

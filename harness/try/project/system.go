@@ -52,6 +52,8 @@ type System struct {
 }
 
 // NewSystem describes the programs. Their services are not known yet, so it has all that are ready made.
+//
+//nolint:funlen,gocognit,gocyclo // split it when you change it
 func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	s := &System{Spec: o, Folder: f, isFixed: isRepeat || o.Scenario != nil, usedAnswers: map[string]bool{}}
 	if o.Scenario != nil {

@@ -190,6 +190,8 @@ func Join(folder string) (Report, error) {
 }
 
 // merge makes one report and one page from the results of several jobs or shards. The page has no rows yet.
+//
+//nolint:gocognit // split it when you change it
 func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {

@@ -18,6 +18,8 @@ import (
 
 // forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as idle,
 // and not removed, because a step may refer to one. Of the exits of later starts, only one stays, if it is the finding.
+//
+//nolint:gocognit,gocyclo // split it when you change it
 func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 	result, h := report.Result{}, o.marked()
 	work, showsExit := map[int]bool{}, len(harms) > 0 && harms[0].Kind == judge.WontStart
@@ -147,6 +149,8 @@ const fewCalls = 3
 
 // storyOf tells a run from the first line that is needed. These are the fault, the request that it hits, each change of
 // the job's state, and each operation that does harm.
+//
+//nolint:gocognit,gocyclo // split it when you change it
 func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	result := r.forStory(o, harms)
 	needed := map[int]bool{} // by the events' sequence

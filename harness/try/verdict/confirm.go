@@ -85,6 +85,8 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 const maxTries = 5
 
 // confirm looks at the runs of a test as it will be saved.
+//
+//nolint:gocognit,gocyclo // split it when you change it
 func (d *decider) confirm(test Test) Confirmation {
 	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
 	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries != harm.IsWording()); c.Tries++ {

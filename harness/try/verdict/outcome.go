@@ -57,6 +57,8 @@ func (o Outcome) TestRun() judge.TestRun {
 }
 
 // judgeAll returns the outcome of each fault that has all its runs.
+//
+//nolint:gocognit // split it when you change it
 func (d *decider) judgeAll() (outcomes []Outcome) {
 	for _, f := range slices.SortedStableFunc(slices.Values(d.Faults), func(a, b Fault) int { return plan.CompareBools(a.Follows != "", b.Follows != "") }) {
 		if at := slices.IndexFunc(
@@ -160,6 +162,8 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 func (o Outcome) id() string { return o.Key + o.Cause.Mistake }
 
 // whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
+//
+//nolint:gocyclo // split it when you change it
 func (d *decider) whyImpossible(o Outcome) string {
 	f, steps, stoppedAt := o.Fault, o.History.Steps, ""
 	if len(steps) > 0 {

@@ -17,6 +17,7 @@ func FuzzRoundTrips(f *testing.F) {
 		roundTrips := newRoundTrips(newAnalyzer(events, []string{"select 1"}))
 		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(replies))
 		for len(asked)+len(told) > 0 {
+			//nolint:nestif // split it when you change it
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {
 				if roundTrips.onRequest(asked[0]) == askGate {
 					roundTrips.request(choice&4 == 0)
