@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/source"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
 	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
 )
@@ -32,17 +34,23 @@ func (l *Last) Record() (Recording, error) {
 	}
 	r := Recording{scenario.SystemFile: system}
 	for i, s := range l.saved {
-		entries, err := os.ReadDir(s.path)
-		if err != nil {
-			return nil, err
-		}
-		for _, each := range entries {
-			if r[fmt.Sprint(i, "/", each.Name())], err = s.export(each.Name()); err != nil {
+		for _, name := range s.files() {
+			if r[fmt.Sprint(i, "/", name)], err = s.export(name); err != nil {
 				return nil, fmt.Errorf("read the last try: %w", err)
 			}
 		}
 	}
 	return r, nil
+}
+
+// files returns the names of its index, its runs and its located runs.
+func (s *saved) files() []string {
+	names := []string{indexFile}
+	for _, key := range s.index.Runs {
+		names = append(names, project.Checksum(key))
+	}
+	located, _ := fs.Glob(os.DirFS(s.path), locatedPrefix+"*") // the pattern is valid
+	return append(names, located...)
 }
 
 // export returns the JSON in one of its files.
