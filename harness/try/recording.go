@@ -55,20 +55,25 @@ func (s *saved) files() []string {
 
 // export returns the JSON in one of its files.
 func (s *saved) export(name string) (text json.RawMessage, err error) {
-	if !strings.HasPrefix(name, locatedPrefix) {
-		err = s.read(name, &text)
-		return text, err
-	}
-	var run source.Run
-	if err := s.read(name, &run); err != nil {
-		return nil, err
-	}
-	for _, each := range run.Lines {
-		if each != nil {
-			each.Text = ""
+	switch {
+	case name == indexFile:
+		index := s.index
+		index.Stamp = stamp{} // it describes this machine
+		return json.Marshal(index)
+	case strings.HasPrefix(name, locatedPrefix):
+		var run source.Run
+		if err := s.read(name, &run); err != nil {
+			return nil, err
 		}
+		for _, each := range run.Lines {
+			if each != nil {
+				each.Text = ""
+			}
+		}
+		return json.Marshal(run)
 	}
-	return json.Marshal(run)
+	err = s.read(name, &text)
+	return text, err
 }
 
 // WithoutRuns returns what the plan and the dry run need. Its Replay has no verdict on any fault.
