@@ -208,6 +208,26 @@ func (q *queue) advance(ctx context.Context) {
 	}
 }
 
+// positionsOf returns where each fault of a job is in the order of all jobs' faults, from 1, by its key.
+func (q *queue) positionsOf(job *trial) map[string]int {
+	var all []wish
+	for _, j := range q.trials {
+		counts := map[plan.Tier]int{}
+		for _, p := range j.chosen {
+			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, place: counts[p.Tier]})
+			counts[p.Tier]++
+		}
+	}
+	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.place-b.place) })
+	positions := map[string]int{}
+	for i, w := range all {
+		if w.of == job {
+			positions[w.Key] = i + 1
+		}
+	}
+	return positions
+}
+
 // begin begins a run. It returns false if that must wait for a batch.
 func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	j := w.of

@@ -379,6 +379,7 @@ func (s *session) report(q *queue) (tell.Report, error) {
 	var parts []tell.Part
 	enough := q.enoughTime()
 	for _, j := range trials {
+		j.remarks.Positions = q.positionsOf(j)
 		part, err := j.conclude(enough)
 		if err != nil {
 			return tell.Report{}, j.ofJob(err)

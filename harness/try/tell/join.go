@@ -227,6 +227,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				other, *known = *known, f
 			}
 			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)
+			known.FirstFault = earlier(known.FirstFault, other.FirstFault)
 			for _, harm := range append([]string{strings.ToLower(other.Headline) + ": " + other.Summary}, other.Also...) {
 				if !slices.Contains(known.Also, harm) && harm != strings.ToLower(known.Headline)+": "+known.Summary {
 					known.Also = append(known.Also, harm)
@@ -259,6 +260,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				judge.Compare(other.difference, f.difference) <= 0
 		}); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
+			joined.Findings[at].FirstFault = earlier(joined.Findings[at].FirstFault, f.FirstFault)
 			joined.Findings = slices.Delete(joined.Findings, i, i+1)
 		}
 	}

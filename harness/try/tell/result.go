@@ -39,6 +39,8 @@ type Finding struct {
 	Advice
 	Faults int    `json:"faults"` // how many faults end like this; 0 if it needs none
 	File   string `json:"file"`   // the scenario that shows it
+	// FirstFault is the first of those faults; the zero value if it needs none.
+	FirstFault Turn `json:"first_fault,omitzero"`
 	Where
 
 	cause      verdict.Cause
@@ -46,6 +48,19 @@ type Finding struct {
 	difference judge.Harm
 	rank       int // of the run that tells it: see verdict.Fault.Order
 	drawn      report.TrialFinding
+}
+
+// Turn says when a fault is tried.
+type Turn struct {
+	Position int    `json:"position"` // in the order of the faults of all jobs, from 1
+	Kind     string `json:"kind"`
+}
+
+func earlier(a, b Turn) Turn {
+	if b.Position < a.Position {
+		return b
+	}
+	return a
 }
 
 // Report is the result of a try.
@@ -98,6 +113,15 @@ type Report struct {
 type Remarks struct {
 	Notes, NotTested     []string
 	Planned, BeyondLimit int
+	// Positions has Turn.Position for the key of each fault.
+	Positions map[string]int `json:"-"`
+}
+
+// firstFaultOf returns Finding.FirstFault.
+func (r Remarks) firstFaultOf(f verdict.Finding) Turn {
+	position := func(o verdict.Outcome) int { return r.Positions[o.Fault.Key] }
+	first := slices.MinFunc(f.Runs, func(a, b verdict.Outcome) int { return position(a) - position(b) })
+	return Turn{position(first), first.Fault.Kind}
 }
 
 // teller has what it takes to word the verdict on one job.
@@ -143,6 +167,7 @@ func (o Output) Tell(
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
+		r.Findings[i].FirstFault = remarks.firstFaultOf(each)
 		if each.Tries > 0 && each.Shown == each.Tries && !each.FailsACheck {
 			r.NotTested = append(r.NotTested, each.Name+" by its saved scenario, whose checks don't show it")
 		}
