@@ -1,0 +1,26 @@
+package main
+
+import "net/http"
+
+func routeRequest() { routeOrder("POST /order", orderAndPay) }
+
+// orderAndPay commits the order before the charge. So a repeat or the sweep finds it after a crash, and sends the
+// same key.
+func orderAndPay(r *http.Request) (reply, error) {
+	o, isNew := orderIn(r), false
+	err := db.atomically(func(tx database) (err error) {
+		isNew, err = place(tx, &o, pending)
+		return err
+	})
+	if err != nil {
+		return reply{}, err
+	}
+	if bug("keys-in-memory") {
+		idsByRef.Store(o.ref, o.id)
+	}
+	if bug("repeat-is-refused") && !isNew {
+		return reply{status: http.StatusBadRequest, text: "the order has failed"}, nil
+	}
+	now, err := settle(o.id)
+	return replyOnPayment(now), err
+}

@@ -1,0 +1,146 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// statementTimeout is longer than each lease, so that it does not stop a worker whose lease has expired.
+const statementTimeout = 10 * time.Minute
+
+// database runs statements, either each by itself or all in one transaction.
+type database struct {
+	via interface {
+		Exec(context.Context, string, ...any) (pgconn.CommandTag, error)
+		QueryRow(context.Context, string, ...any) pgx.Row
+	}
+	hooks *[]func() // see afterCommit
+}
+
+// db commits each statement by itself.
+var db database
+
+func openDatabase() error {
+	config, err := pgxpool.ParseConfig(os.Getenv("DATABASE_URL"))
+	if err != nil {
+		return err
+	}
+	config.MaxConns = 16 // whoever holds a lock needs a second connection for the log, while others wait for that lock
+	db.via, err = pgxpool.NewWithConfig(context.Background(), config)
+	return err
+}
+
+func migrate() error {
+	schema, err := os.ReadFile("schema.sql")
+	if err != nil {
+		return err
+	}
+	_, err = db.via.Exec(context.Background(), string(schema))
+	return err
+}
+
+func withTimeout(do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), statementTimeout)
+	defer cancel()
+	return do(ctx)
+}
+
+// change runs a statement, and reports whether it has changed a row.
+func (d database) change(sql string, arguments ...any) (hasChanged bool, err error) {
+	err = withTimeout(func(ctx context.Context) error {
+		tag, err := d.via.Exec(ctx, spell(sql), arguments...)
+		hasChanged = tag.RowsAffected() > 0
+		return err
+	})
+	return hasChanged, err
+}
+
+func (d database) exec(sql string, arguments ...any) error {
+	_, err := d.change(sql, arguments...)
+	return err
+}
+
+// query is a statement that returns at most one row.
+type query struct {
+	database
+	sql       string
+	arguments []any
+}
+
+func (d database) query(sql string, arguments ...any) query { return query{d, sql, arguments} }
+
+// find runs the query, and reports whether it has found a row.
+func (q query) find(into ...any) (found bool, err error) {
+	if err = q.get(into...); errors.Is(err, pgx.ErrNoRows) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// get is find for a row that must be there.
+func (q query) get(into ...any) error {
+	return withTimeout(func(ctx context.Context) error {
+		return q.via.QueryRow(ctx, spell(q.sql), q.arguments...).Scan(into...)
+	})
+}
+
+// atomically calls a function in a transaction. If d is one already, it takes that.
+func (d database) atomically(do func(tx database) error) error {
+	pool, isPool := d.via.(*pgxpool.Pool)
+	if !isPool {
+		return do(d)
+	}
+	var tx pgx.Tx
+	err := withTimeout(func(ctx context.Context) (err error) {
+		tx, err = pool.Begin(ctx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	var hooks []func()
+	if err := do(database{tx, &hooks}); err != nil {
+		return errors.Join(err, withTimeout(tx.Rollback))
+	}
+	if err := withTimeout(tx.Commit); err != nil {
+		return err
+	}
+	for _, hook := range hooks {
+		hook()
+	}
+	return nil
+}
+
+// afterCommit lets a transaction call a function when it has heard that it is committed.
+func (d database) afterCommit(hook func()) { *d.hooks = append(*d.hooks, hook) }
+
+var redisPool = &redis.Pool{
+	MaxIdle: 4,
+	Dial: func() (redis.Conn, error) {
+		return redis.DialURL(os.Getenv("REDIS_URL"), redis.DialReadTimeout(30*time.Second))
+	},
+}
+
+// command sends a command to Redis. It takes a new connection for a second attempt, as an idle one may be broken.
+// So each command must be safe to repeat.
+func command(name string, arguments ...any) (any, error) {
+	conn := redisPool.Get()
+	reply, err := conn.Do(name, arguments...)
+	isBroken := conn.Err() != nil
+	_ = conn.Close() // this only returns it to the pool
+	if !isBroken {
+		return reply, err
+	}
+	if conn, err = redisPool.Dial(); err != nil {
+		return nil, err
+	}
+	defer conn.Close()
+	return conn.Do(name, arguments...)
+}

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// statusError is a reply of a service with a status of 400 or more.
+type statusError int
+
+func (s statusError) Error() string { return fmt.Sprint("status ", int(s)) }
+
+const (
+	errInvalid  = statusError(http.StatusBadRequest)
+	errDeclined = statusError(http.StatusPaymentRequired)
+	errInternal = statusError(http.StatusInternalServerError)
+	errTooMany  = statusError(http.StatusTooManyRequests)
+	errDown     = statusError(http.StatusServiceUnavailable)
+)
+
+// isRefusal reports whether a call has done nothing, and never will.
+func isRefusal(err error) bool { return errors.Is(err, errInvalid) || errors.Is(err, errDeclined) }
+
+// Without connections that stay open, no call fails because of an earlier one.
+var transport = &http.Transport{DisableKeepAlives: true}
+
+// call sends a request to a service. With a form it is a POST. The key and into may be empty.
+func call(address string, form url.Values, key string, into any) error {
+	method, body := http.MethodGet, io.Reader(nil)
+	if form != nil {
+		method, body = http.MethodPost, strings.NewReader(form.Encode())
+	}
+	request, err := http.NewRequest(method, address, body)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	request.Header.Set("Authorization", "Bearer sk_test_1")
+	if key != "" {
+		request.Header.Set("Idempotency-Key", key)
+	}
+	client := http.Client{Transport: transport, Timeout: 20 * time.Second}
+	if bug("no-timeout") {
+		client.Timeout = 0
+	}
+	reply, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer reply.Body.Close()
+	if reply.StatusCode >= http.StatusBadRequest {
+		return statusError(reply.StatusCode)
+	}
+	if into == nil {
+		return nil
+	}
+	return json.NewDecoder(reply.Body).Decode(into)
+}
+
+const stripeAPI = "https://api.stripe.com/v1/"
+
+// chargeAtStripe charges the saved card for something, and returns the id of the payment.
+func chargeAtStripe(purpose string, cents int, email, key string) (id string, err error) {
+	kind, form := "payment_intents", url.Values{
+		"amount": {fmt.Sprint(cents)}, "currency": {"eur"}, "receipt_email": {email}, "metadata[purpose]": {purpose},
+	}
+	if habit("charges-api") {
+		kind = "charges"
+		form.Set("source", "tok_visa")
+	} else {
+		form.Set("payment_method", "pm_card_visa")
+		form.Set("confirm", "true")
+	}
+	var made struct{ ID string }
+	if err = call(stripeAPI+kind, form, key, &made); errors.Is(err, errInternal) {
+		return findPayment(kind, purpose)
+	}
+	return made.ID, err
+}
+
+// findPayment asks whether a call that got a 500 has taken the money. Stripe repeats that 500 until it forgets the
+// key, and would then charge again.
+func findPayment(kind, purpose string) (id string, err error) {
+	var found struct{ Data []struct{ ID, Status string } }
+	search := url.Values{"query": {"metadata['purpose']:'" + purpose + "'"}}
+	if err := call(stripeAPI+kind+"/search?"+search.Encode(), nil, "", &found); err != nil {
+		return "", fmt.Errorf("search: %v", err) // not wrapped, as a refused search says nothing about the payment
+	}
+	for _, each := range found.Data {
+		if each.Status == "succeeded" {
+			return each.ID, nil
+		}
+	}
+	return "", errInternal
+}
+
+func keyOf(o order) string {
+	switch {
+	case bug("no-key"):
+		return ""
+	case bug("random-key"):
+		return rand.Text()
+	case bug("key-of-the-minute"):
+		return fmt.Sprint("order-", o.id, "-", time.Now().Unix()/60)
+	case bug("constant-key"):
+		return "order-{id}"
+	}
+	return fmt.Sprint("order-", o.id)
+}
+
+// charge makes one attempt to get an order's money.
+func charge(o order) (id string, err error) {
+	purpose, key := fmt.Sprint("order-", o.id), keyOf(o)
+	id, err = chargeAtStripe(purpose, o.cents, o.email, key)
+	if habit("quick-retry") && err != nil && !isRefusal(err) {
+		time.Sleep(time.Second)
+		id, err = chargeAtStripe(purpose, o.cents, o.email, key)
+	}
+	if bug("second-provider") && err != nil && !isRefusal(err) {
+		form := url.Values{"amount": {fmt.Sprint(o.cents)}, "currency": {"eur"}, "reference": {purpose}}
+		return "adyen", call("https://checkout-test.adyen.com/v71/payments", form, key, nil)
+	}
+	return id, err
+}
