@@ -1,0 +1,32 @@
+package generated
+
+// checkout sends the buyer to Stripe's page, and hears of the payment by a webhook.
+var checkout = design{
+	name: "checkout",
+	ways: []way{
+		{name: "page-and-webhook"},
+		{name: "webhook-only"},
+		{name: "order-on-payment", hasNoUniqueRef: true, savesOnlyPaid: true},
+	},
+	data: []datum{ofOrder("payment_page text", Note)},
+	arguments: func(Program) []string {
+		return list("./shop run", "--job", "./shop job checkout ${n}", "--webhook", "localhost:3000/webhook")
+	},
+	bugs: []bug{
+		{name: "page-believes-url", mistakes: list("unchecked-payment"), ways: pageFulfils},
+		{name: "webhook-error-ignored", mistakes: list("swallowed-error"), ways: list("webhook-only")},
+		{name: "session-not-locked", mistakes: list("check-then-act"), ways: list("order-on-payment")},
+		{name: "late-decline-wins", mistakes: list("assumed-order"), ways: savesFirst},
+		{name: "books-each-event", mistakes: list("no-deduplication"), ways: list("webhook-only"), needs: "ledger"},
+		{name: "webhook-answered-first", mistakes: list("early-ack"), ways: list("webhook-only")},
+		{name: "no-webhook", mistakes: list("unchecked-payment"), ways: pageFulfils},
+		{name: "decline-is-final", mistakes: list("unchecked-payment"), ways: savesFirst},
+		{name: "each-event-is-paid", mistakes: list("unchecked-payment")},
+	},
+}
+
+// In these ways, the success page books the payment too; and the order is saved before the buyer pays.
+var (
+	pageFulfils = list("page-and-webhook", "order-on-payment")
+	savesFirst  = list("page-and-webhook", "webhook-only")
+)

@@ -1,0 +1,87 @@
+package generated
+
+// habit is something that real applications do, and that does no harm. The shop asks for it by habit("NAME").
+type habit struct {
+	name string
+	// designs are those that it fits; empty for all. It needs another habit, unless that is empty.
+	designs []string
+	needs   string
+	// data and sql are what it adds to the schema.
+	data []datum
+	sql  string
+}
+
+// These designs charge a saved card, poll the table of orders, and always get their jobs as requests.
+var (
+	charging = []string{"worker", "request", "outbox", "pay-cancel"}
+	polling  = []string{"worker", "request", "pay-cancel"}
+	serving  = []string{"request", "checkout", "outbox", "pay-cancel"}
+)
+
+var habits = []habit{
+	// Further results of a payment.
+	{name: "ledger", data: []datum{table("ledger", Paid, "order_id int", "cents int")}},
+	{name: "revenue", data: []datum{table("revenue", Paid, "cents int")}, sql: firstRevenue},
+	{name: "receipt", data: []datum{receipts}},
+	{name: "copies", needs: "receipt"}, // two colleagues get the receipt too
+
+	// Notes in the order.
+	{name: "counter", designs: charging, data: []datum{ofOrder("attempts int not null default 0", Note)}},
+	{name: "last-error", designs: charging, data: []datum{ofOrder("last_error text", Note)}},
+	{name: "duration", designs: charging, data: []datum{ofOrder("took_ms int", Note)}},
+	{name: "paid-by", data: []datum{ofOrder("paid_by text", Note)}},
+	{name: "paid-at", data: []datum{ofOrder("paid_at timestamptz", Note)}},
+	{name: "raw-reply", data: []datum{ofOrder("gateway_reply jsonb", Note)}},
+	{name: "invoice-number", data: []datum{ofOrder("invoice_no int", Note)}, sql: "create sequence numbers;"},
+	{name: "public-id", data: []datum{ofOrder("public_id uuid not null default gen_random_uuid()", Note)}},
+	{name: "updated-at", data: []datum{ofOrder("updated_at timestamptz not null default now()", Note)}, sql: touch},
+	{name: "revision", data: []datum{ofOrder("revision int not null default 1", Note)}, sql: countUpdates},
+
+	// Notes elsewhere.
+	{name: "log", data: []datum{attemptLog}},
+	{name: "audit", data: []datum{table("order_history", Note, "order_id int", "entered state_type")}, sql: audit},
+	{name: "access-log", designs: serving, data: []datum{table("access_log", Note, "url text")}},
+	{name: "stats", data: []datum{other("stats", Note)}},
+	{name: "log-file"},
+	{name: "alerts"}, // a failed call is reported to Sentry
+
+	// Work without a job.
+	{name: "heartbeat", data: []datum{table("heartbeats", Note, "worker text unique", "seen_at timestamptz")}},
+	{name: "start-row", data: []datum{table("boots", Note, "worker text")}},
+	{name: "dashboard", data: []datum{table("dashboard", Note, "paid_orders int")}, sql: firstDashboard},
+	{name: "rent", designs: charging}, // the shop pays its own rent each hour, with the same call
+	{name: "purge", needs: "log"},
+	{name: "health-check"},
+
+	// Other ways to do the same.
+	{name: "numbers"}, // an order's status is a number
+	{name: "view", designs: polling, data: []datum{other("unpaid_orders", Result)}, sql: view},
+	{name: "settings", designs: charging, data: []datum{table("settings", Result, "currency text")}, sql: firstSettings},
+	{name: "rates", designs: charging}, // it asks for exchange rates, and can do without them
+	{name: "quick-retry", designs: charging},
+	{name: "charges-api", designs: charging},
+}
+
+var (
+	receipts   = table("receipts", Paid, "order_id int", "recipient text", "delivery text not null default 'due'")
+	attemptLog = table("attempt_log", Note, "buyer text", "outcome text", "logged_at timestamptz default now()")
+)
+
+const (
+	firstRevenue   = `insert into revenue (cents) values (0);`
+	firstDashboard = `insert into dashboard (paid_orders) values (0);`
+	firstSettings  = `insert into settings (currency) values ('eur');`
+	view           = `create view unpaid_orders as select * from orders where charge_id is null;`
+
+	touch = `create function f1() returns trigger language plpgsql as $$
+  begin new.updated_at = now(); return new; end $$;
+create trigger t1 before update on orders for each row execute function f1();`
+
+	countUpdates = `create function f2() returns trigger language plpgsql as $$
+  begin new.revision = old.revision + 1; return new; end $$;
+create trigger t2 before update on orders for each row execute function f2();`
+
+	audit = `create function f3() returns trigger language plpgsql as $$
+  begin insert into order_history (order_id, entered) values (new.id, new.status); return new; end $$;
+create trigger t3 after update of status on orders for each row execute function f3();`
+)

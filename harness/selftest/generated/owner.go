@@ -1,0 +1,107 @@
+package generated
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Answers returns the flags with which the program's owner would answer some questions. The owner knows what each
+// name is worth, but not whether there is a bug. It fails if a question is about something that the program lacks.
+func (p Program) Answers(questions []Question) (flags []string, _ error) {
+	for _, q := range questions {
+		if q.NeedsTime { // `judge` settles it without an answer
+			continue
+		}
+		answer, err := p.answer(q)
+		if err != nil {
+			return nil, err
+		}
+		flags = append(flags, answer...)
+	}
+	return flags, nil
+}
+
+// answer says yes or no. If only some subjects matter, either would be a lie, so it gives each its role.
+func (p Program) answer(q Question) ([]string, error) {
+	var roles []string
+	mattering := 0
+	for _, s := range q.Subjects {
+		matters, err := p.matters(s)
+		if err != nil {
+			return nil, err
+		}
+		chosen := s.Answers[1]
+		if matters {
+			chosen = s.Answers[0]
+			mattering++
+		}
+		roles = append(roles, "--role="+s.Name+"="+chosen.Role)
+		for _, name := range slices.Sorted(maps.Keys(chosen.Also)) {
+			roles = append(roles, "--role="+name+"="+chosen.Also[name])
+		}
+	}
+	switch mattering {
+	case 0:
+		return list("--no=" + q.Name), nil
+	case len(q.Subjects):
+		return list("--yes=" + q.Name), nil
+	}
+	return roles, nil
+}
+
+// matters reports whether a difference does harm. The parts after a colon are those of docs/RULES.md.
+func (p Program) matters(s Subject) (bool, error) {
+	name, aspect, _ := strings.Cut(s.Name, ":")
+	if isHarmlessAspect(aspect) {
+		return false, nil
+	}
+	worth, isKnown := p.worthOf(name)
+	switch {
+	case !isKnown:
+		return false, fmt.Errorf("the owner does not know %s: give it a worth in package generated", s.Name)
+	case aspect == "rejected" && strings.HasPrefix(s.Text, mailServer):
+		// The order is rightly paid although its receipt is refused.
+		return strings.HasPrefix(name, p.spell("receipts")), nil
+	case aspect == "rejected", aspect == "unpaid":
+		return worth == Paid, nil
+	}
+	return worth != Note, nil
+}
+
+const mailServer = "mail.example.com"
+
+// isHarmlessAspect reports whether the owner says no to such a question, whatever it is about.
+func isHarmlessAspect(aspect string) bool {
+	switch aspect {
+	case "key": // each service that gets a key honours it
+		return true
+	case "in-flight": // the others can't avoid a repeat
+		return true
+	case "order": // the client waits for each reply
+		return true
+	case "unreached": // the buyer gets an error, and can try again
+		return true
+	}
+	return strings.HasPrefix(aspect, "instead-of-") // the second provider does take the money
+}
+
+// services has the worth of all calls to each service. An unused session at Stripe is harmless, but `try` knows that.
+var services = map[string]Worth{"stripe": Paid, "adyen": Paid, "smtp": Paid, "sentry": Note, "rates": Note}
+
+// worthOf looks a name up, such as orders.status, stats[calls], stripe.pay or /order.
+func (p Program) worthOf(name string) (_ Worth, isKnown bool) {
+	if strings.HasPrefix(name, "/") { // what a client is told
+		return Result, true
+	}
+	parts := strings.FieldsFunc(name, func(r rune) bool { return r == '.' || r == '[' })
+	for ; len(parts) > 0; parts = parts[:len(parts)-1] {
+		if worth, isKnown := p.Names[strings.Join(parts, ".")]; isKnown {
+			return worth, true
+		}
+	}
+	service, _, _ := strings.Cut(name, ".")
+	worth, isKnown := services[service]
+	return worth, isKnown
+}

@@ -1,0 +1,111 @@
+package generated
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"lostreply/harness/realtime"
+)
+
+const (
+	// testsFolder is where lostreply saves the answers. unanswered is a copy of it from before the first.
+	testsFolder = "lostreply-tests"
+	unanswered  = "unanswered"
+	// maxRounds is how often the owner answers. An answer can bring a new question, but not for ever.
+	maxRounds = 10
+)
+
+// project runs lostreply in the folder of one program.
+type project struct {
+	lostreply, folder string
+	// log gets each command with all that it prints.
+	log io.Writer
+	try Try
+}
+
+// tryAnew tries the program. The copy that it keeps is for judgeAgain.
+func (p *project) tryAnew(ctx context.Context, flags []string) error {
+	if err := p.run(ctx, slices.Concat(list("try"), p.try.Program.Arguments(), flags)); err != nil {
+		return err
+	}
+	return os.CopyFS(filepath.Join(p.folder, unanswered), os.DirFS(filepath.Join(p.folder, testsFolder)))
+}
+
+// judgeAgain takes the answers back, and judges the runs that lostreply has in its cache.
+func (p *project) judgeAgain(ctx context.Context) error {
+	tests, before := filepath.Join(p.folder, testsFolder), filepath.Join(p.folder, unanswered)
+	if _, err := os.Stat(before); err != nil {
+		return errors.New("its try has left nothing to judge: score it with --fresh")
+	}
+	if err := errors.Join(os.RemoveAll(tests), os.CopyFS(tests, os.DirFS(before))); err != nil {
+		return err
+	}
+	return p.run(ctx, list("judge"))
+}
+
+// answerAll answers until no question is left, or until the answers change nothing.
+func (p *project) answerAll(ctx context.Context) error {
+	var before []string
+	for round := range maxRounds {
+		questions := p.try.Reports[len(p.try.Reports)-1].Questions
+		answers, err := p.try.Program.Answers(questions)
+		if err != nil || len(questions) == 0 || round > 0 && slices.Equal(answers, before) {
+			return err
+		}
+		if err := p.run(ctx, append(list("judge"), answers...)); err != nil {
+			return err
+		}
+		before = answers
+	}
+	return nil
+}
+
+// run runs a command of lostreply, and keeps its report.
+func (p *project) run(ctx context.Context, arguments []string) error {
+	var output, progress bytes.Buffer
+	command := exec.CommandContext(ctx, p.lostreply, append(arguments, "--json")...)
+	command.Dir, command.Stdout, command.Stderr = p.folder, &output, io.MultiWriter(p.log, &progress)
+	// The folder may lie in a repository, whose changes are none of the program's.
+	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(p.folder))
+	// Ctrl-C reaches it only through the context, so that no interrupted try is taken for a finished one.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so it stops its servers
+	fmt.Fprintf(p.log, "$ lostreply %s\n", shellWords(arguments))
+	began := realtime.Now()
+	err := command.Run()
+	p.try.Took += realtime.Since(began)
+	if command.ProcessState == nil {
+		return err
+	}
+	report := Report{Exit: command.ProcessState.ExitCode()}
+	if json.Unmarshal(output.Bytes(), &report) != nil {
+		lines := strings.Split(strings.TrimSpace(progress.String()), "\n")
+		return fmt.Errorf("%s exits with %d: %s", arguments[0], report.Exit, lines[len(lines)-1])
+	}
+	p.try.Reports = append(p.try.Reports, report)
+	var readable bytes.Buffer
+	err = json.Indent(&readable, output.Bytes(), "", "  ")
+	fmt.Fprintf(p.log, "%sexit status %d\n\n", &readable, report.Exit)
+	return err
+}
+
+func shellWords(words []string) string {
+	var quoted []string
+	for _, each := range words {
+		if strings.ContainsAny(each, " $*[") {
+			each = "'" + strings.ReplaceAll(each, "'", `'\''`) + "'"
+		}
+		quoted = append(quoted, each)
+	}
+	return strings.Join(quoted, " ")
+}
