@@ -1,0 +1,83 @@
+package generated
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var (
+	broken  = Program{Seed: 7, Design: "worker", Way: "lease", Bug: "no-key", Mistakes: list("no-idempotency-key")}
+	correct = broken.Correct()
+
+	named    = Finding{"pay-no-idempotency-key", "no-idempotency-key", Fault{2, "killed"}}
+	misnamed = Finding{"pay-blind-retry", "blind-retry", Fault{14, "lost-reply"}}
+	unnamed  = Finding{"flag-lost", "", Fault{1, "no-return"}}
+
+	passes = Report{Judged: 30}
+	asks   = Report{Exit: 4, Judged: 30, Questions: []Question{{Name: "a"}, {Name: "b"}}}
+)
+
+func finds(findings ...Finding) Report { return Report{Exit: 1, Judged: 30, Findings: findings} }
+
+func tryOf(p Program, reports ...Report) Try {
+	return Try{Program: p, Reports: reports, Took: 20 * time.Second}
+}
+
+func TestOutcomes(t *testing.T) {
+	for name, c := range map[string]struct {
+		try       Try
+		ofCorrect []Finding
+		want      Outcome
+	}{
+		"a pass":                       {tryOf(correct, passes), nil, Right},
+		"a pass after answers":         {tryOf(correct, asks, passes), nil, Right},
+		"an accusation":                {tryOf(correct, finds(named)), nil, FalseFinding},
+		"one after answers":            {tryOf(correct, asks, finds(named)), nil, FalseFinding},
+		"one that an answer undoes":    {tryOf(correct, finds(named), passes), nil, FalseFinding},
+		"an inconclusive run":          {tryOf(correct, Report{Exit: 3}), nil, NoVerdict},
+		"a question that stays":        {tryOf(correct, asks, asks), nil, NoVerdict},
+		"no report":                    {Try{Program: broken, Problem: "it fails"}, nil, NoVerdict},
+		"a failed answer":              {Try{Program: broken, Reports: []Report{passes}, Problem: "?"}, nil, NoVerdict},
+		"the mistake":                  {tryOf(broken, finds(named)), nil, Right},
+		"the mistake after answers":    {tryOf(broken, asks, finds(named)), nil, Right},
+		"the mistake and another":      {tryOf(broken, finds(misnamed, named)), nil, Right},
+		"another mistake":              {tryOf(broken, finds(misnamed)), nil, WrongMistake},
+		"no mistake":                   {tryOf(broken, finds(unnamed)), nil, WrongMistake},
+		"nothing":                      {tryOf(broken, passes), nil, SilentPass},
+		"nothing after answers":        {tryOf(broken, asks, passes), nil, Missed},
+		"only the correct one's guilt": {tryOf(broken, finds(unnamed)), []Finding{unnamed}, SilentPass},
+	} {
+		if got := ScoreOf(c.try, c.ofCorrect).Outcome; got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestLineAndSummary(t *testing.T) {
+	var scores []Score
+	var got string
+	for i, each := range []Try{
+		tryOf(correct, passes),
+		tryOf(correct, asks, finds(unnamed)),
+		tryOf(broken, finds(misnamed, named)),
+		tryOf(broken, asks, finds(misnamed)),
+		tryOf(broken, passes),
+	} {
+		each.Program.Seed = i + 1
+		scores = append(scores, ScoreOf(each, nil))
+		got += scores[i].String() + "\n"
+	}
+	want, err := os.ReadFile("testdata/summary.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), got+Summary(scores)); diff != "" {
+		t.Error(diff)
+	}
+	if AreRight(scores) || !AreRight(scores[:1]) {
+		t.Error("only the first try is right")
+	}
+}
