@@ -24,11 +24,11 @@ func startHabits() {
 		every(10*time.Minute, payRent)
 	}
 	if habit("heartbeat") {
-		execEvery(15*time.Second, `insert into heartbeats (worker, seen_at) values ($1, now())
+		execEvery(30*time.Second, `insert into heartbeats (worker, seen_at) values ($1, now())
 			on conflict (worker) do update set seen_at = now()`, workerName)
 	}
 	if habit("health-check") {
-		execEvery(30*time.Second, `select 1`)
+		execEvery(time.Minute, `select 1`)
 	}
 	if habit("purge") {
 		execEvery(time.Hour, `delete from attempt_log where logged_at < now() - interval '6 hours'`)

@@ -1,4 +1,4 @@
-// Command shop is each of the generated programs. The file variant.json in its folder says which: see package generated.
+// Command shop is each of the generated programs. The file variant.json says which: see package generated.
 //
 //	shop migrate      runs schema.sql
 //	shop serve        answers requests
@@ -17,6 +17,8 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"runtime"
+	"runtime/debug"
 	"sync"
 	"syscall"
 	"time"
@@ -45,6 +47,10 @@ var (
 )
 
 func main() {
+	// Each thread and each wake costs time on the virtual clock, and Go would collect garbage after each jump.
+	runtime.GOMAXPROCS(1)
+	debug.SetGCPercent(-1)
+	debug.SetMemoryLimit(256 << 20)
 	log.SetFlags(0)
 	if err := run(os.Args[1:]); err != nil {
 		log.Fatal(err)

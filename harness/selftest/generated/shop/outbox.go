@@ -10,7 +10,7 @@ import (
 )
 
 // waitSeconds is how long a worker waits for a message in one command.
-const waitSeconds = 10
+const waitSeconds = 25
 
 var errPending = errors.New("the order is still pending")
 

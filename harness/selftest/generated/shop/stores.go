@@ -124,7 +124,7 @@ func (d database) afterCommit(hook func()) { *d.hooks = append(*d.hooks, hook) }
 var redisPool = &redis.Pool{
 	MaxIdle: 4,
 	Dial: func() (redis.Conn, error) {
-		return redis.Dial("tcp", "redis:6379", redis.DialReadTimeout(30*time.Second))
+		return redis.Dial("tcp", "redis:6379", redis.DialReadTimeout(time.Minute))
 	},
 }
 
