@@ -42,7 +42,7 @@ func namesOf() map[string][]string {
 
 func TestEachMistakeHasABugOrAReason(t *testing.T) {
 	reasons := map[string]string{
-		"unchecked-subscription": "no design has a subscription, whose months would cost more than a whole try does now",
+		"unchecked-subscription": "no design has a subscription",
 		"orphaned-subscription":  "no design has a subscription, or an account to delete",
 	}
 	var covered []string
@@ -72,13 +72,14 @@ func TestShopAndListsHaveTheSameNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	calls := regexp.MustCompile(`\b(bug|habit|way)\("(.*?)"\)`)
 	names, asked := namesOf(), map[string]bool{}
 	for _, file := range files {
 		code, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, call := range regexp.MustCompile(`\b(bug|habit|way)\("(.*?)"\)`).FindAllStringSubmatch(string(code), -1) {
+		for _, call := range calls.FindAllStringSubmatch(string(code), -1) {
 			if asked[call[2]] = true; !slices.Contains(names[call[1]], call[2]) {
 				t.Errorf("%s has %s, which is in no list", file, call[0])
 			}

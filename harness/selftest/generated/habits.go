@@ -56,7 +56,7 @@ var habits = []habit{
 	// Other ways to do the same.
 	{name: "numbers"}, // an order's status is a number
 	{name: "view", designs: polling, data: []datum{other("unpaid_orders", Result)}, sql: view},
-	{name: "settings", designs: charging, data: []datum{table("settings", Result, "currency text")}, sql: firstSettings},
+	{name: "settings", designs: charging, data: []datum{settings}, sql: firstSettings},
 	{name: "rates", designs: charging}, // it asks for exchange rates, and can do without them
 	{name: "quick-retry", designs: charging},
 	{name: "charges-api", designs: charging},
@@ -64,6 +64,7 @@ var habits = []habit{
 
 var (
 	receipts   = table("receipts", Paid, "order_id int", "recipient text", "delivery text not null default 'due'")
+	settings   = table("settings", Result, "currency text")
 	attemptLog = table("attempt_log", Note, "buyer text", "outcome text", "logged_at timestamptz default now()")
 )
 
