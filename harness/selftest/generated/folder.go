@@ -28,6 +28,14 @@ type Options struct {
 	Again, Fresh bool
 }
 
+// logFile is the file in a program's folder that gets all that lostreply prints.
+func (o Options) logFile() string {
+	if o.Again {
+		return "output-again.txt"
+	}
+	return "output.txt"
+}
+
 // Scorer scores programs in a folder. It is safe for concurrent use, with different seeds.
 type Scorer struct {
 	options Options
@@ -198,14 +206,14 @@ func (s *Scorer) Score(ctx context.Context, p Program) (Score, error) {
 
 // run tries a program or judges its old runs again, answers the questions, and saves the result.
 func (s *Scorer) run(ctx context.Context, p Program, old saved) (saved, error) {
-	folder, logFile := s.path(p.Name()), "output.txt"
+	folder := s.path(p.Name())
 	result := saved{Flags: s.options.Flags, Lostreply: s.lostreplySum, Shop: s.shopSum}
 	if s.options.Again {
-		logFile, result.Flags, result.Shop = "output-again.txt", old.Flags, old.Shop
+		result.Flags, result.Shop = old.Flags, old.Shop
 	} else if err := p.write(folder, s.path("shop")); err != nil {
 		return result, err
 	}
-	log, err := os.Create(filepath.Join(folder, logFile))
+	log, err := os.Create(filepath.Join(folder, s.options.logFile()))
 	if err != nil {
 		return result, err
 	}
