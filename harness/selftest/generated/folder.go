@@ -128,7 +128,8 @@ func checksum(file string) (string, error) {
 	return fmt.Sprintf("%x", sha256.Sum256(content)), err
 }
 
-// checkSaved keeps results of different binaries, flags or programs out of one summary.
+// checkSaved keeps the results of another lostreply, or of other flags or programs, out of a summary. Those of an
+// older shop count, so that a mend of one design costs only its seeds: see [Scorer.HasOlderShop].
 func (s *Scorer) checkSaved(p Program) error {
 	old, exists, err := s.read(p)
 	folder := s.path(p.Name())
@@ -197,11 +198,11 @@ func (s *Scorer) Score(ctx context.Context, p Program) (Score, error) {
 		return Score{}, err
 	}
 	result.Program = p
-	var ofCorrect []Finding
+	var twin Try
 	if correct, exists, _ := s.read(p.Correct()); p.Bug != "" && exists && correct.Lostreply == result.Lostreply {
-		ofCorrect = ScoreOf(correct.Try, nil).Findings
+		twin = correct.Try
 	}
-	return ScoreOf(result.Try, ofCorrect), nil
+	return ScoreOf(result.Try, twin), nil
 }
 
 // run tries a program or judges its old runs again, answers the questions, and saves the result.

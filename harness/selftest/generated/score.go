@@ -26,9 +26,9 @@ const (
 	Right Outcome = "right"
 	// FalseFinding is a correct program with a finding, before or after the answers.
 	FalseFinding Outcome = "FALSE FINDING"
-	// SilentPass is a bug without a finding or a question.
+	// SilentPass is a bug that gets no finding, and no question that the correct program does not get.
 	SilentPass Outcome = "SILENT PASS"
-	// Missed is a bug that had questions, and has no finding after their answers.
+	// Missed is a bug that had a question of its own, and has no finding after the answers.
 	Missed Outcome = "MISSED"
 	// WrongMistake is a bug whose findings name another mistake, or none.
 	WrongMistake Outcome = "WRONG MISTAKE"
@@ -42,8 +42,10 @@ type Score struct {
 	Outcome Outcome
 	// Findings are those of the bug after all answers, or the false ones of a correct program.
 	Findings []Finding
-	// IsAtOnce is true if there was such a finding before any answer.
+	// IsAtOnce is true if one of those was there before any answer.
 	IsAtOnce bool
+	// LacksTwin is true for a broken program if the correct one has no result. A false finding then counts for the bug.
+	LacksTwin bool
 	// Questions counts those that were answered, and Faults those that had a verdict.
 	Questions, Faults int
 	// Why says why there is no verdict.
@@ -51,9 +53,9 @@ type Score struct {
 	Took time.Duration
 }
 
-// ScoreOf scores a try. A finding that the same program has without its bug does not show that bug. So for a broken
-// program, pass the findings of the correct one, if they are known.
-func ScoreOf(t Try, ofCorrect []Finding) Score {
+// ScoreOf scores a try. For a broken program, twin is the try of the same program without its bug, or the zero value.
+// What that is told or asked too says nothing about the bug.
+func ScoreOf(t, twin Try) Score {
 	s := Score{Program: t.Program, Took: t.Took, Why: t.Problem}
 	if len(t.Reports) == 0 {
 		s.Outcome = NoVerdict
@@ -63,20 +65,47 @@ func ScoreOf(t Try, ofCorrect []Finding) Score {
 	for _, answered := range t.Reports[:len(t.Reports)-1] {
 		s.Questions += len(answered.Questions)
 	}
-	s.Faults, s.Findings = last.Judged, without(last.Findings, ofCorrect)
-	s.IsAtOnce = len(without(first.Findings, ofCorrect)) > 0
-	if t.Program.Bug == "" && len(s.Findings) == 0 { // an answer does not undo an accusation
-		s.Findings = first.Findings
+	s.Findings = t.allFindings() // an answer does not undo an accusation
+	if t.Program.Bug != "" {
+		s.Findings, s.LacksTwin = without(last.Findings, twin.allFindings()), len(twin.Reports) == 0
 	}
-	s.Why = cmp.Or(s.Why, whyNoVerdict(last))
-	s.Outcome = s.outcome()
+	for i, f := range s.Findings {
+		if at := slices.IndexFunc(first.Findings, f.hasNameOf); at >= 0 {
+			// The answers change the order of the faults, but the user has waited for them in the first one.
+			s.Findings[i].FirstFault, s.IsAtOnce = first.Findings[at].FirstFault, true
+		}
+	}
+	isNew := func(subject string) bool { return !slices.Contains(twin.subjects(), subject) }
+	s.Faults, s.Why = last.Judged, cmp.Or(s.Why, whyNoVerdict(last))
+	s.Outcome = s.outcome(slices.ContainsFunc(t.subjects(), isNew))
 	return s
 }
 
+// allFindings returns each finding that any report has, once.
+func (t Try) allFindings() (all []Finding) {
+	for _, r := range t.Reports {
+		all = append(all, without(r.Findings, all)...)
+	}
+	return all
+}
+
+// subjects returns the names about which any report asks.
+func (t Try) subjects() (names []string) {
+	for _, r := range t.Reports {
+		for _, q := range r.Questions {
+			for _, each := range q.Subjects {
+				names = append(names, each.Name)
+			}
+		}
+	}
+	return names
+}
+
+func (f Finding) hasNameOf(other Finding) bool { return f.Name == other.Name }
+
 func without(findings, known []Finding) []Finding {
-	return slices.DeleteFunc(slices.Clone(findings), func(f Finding) bool {
-		return slices.ContainsFunc(known, func(other Finding) bool { return other.Name == f.Name })
-	})
+	isKnown := func(f Finding) bool { return slices.ContainsFunc(known, f.hasNameOf) }
+	return slices.DeleteFunc(slices.Clone(findings), isKnown)
 }
 
 // whyNoVerdict returns an empty text if the last report of a try is a verdict.
@@ -91,7 +120,7 @@ func whyNoVerdict(r Report) string {
 	return fmt.Sprintf("exit status %d: %s", r.Exit, reasons[0])
 }
 
-func (s Score) outcome() Outcome {
+func (s Score) outcome(asksMoreThanTwin bool) Outcome {
 	isBroken := s.Program.Bug != ""
 	namesMistake := func(f Finding) bool { return slices.Contains(s.Program.Mistakes, f.Mistake) }
 	switch {
@@ -103,7 +132,7 @@ func (s Score) outcome() Outcome {
 		return Right
 	case len(s.Findings) > 0:
 		return WrongMistake
-	case s.Questions > 0:
+	case asksMoreThanTwin:
 		return Missed
 	}
 	return SilentPass

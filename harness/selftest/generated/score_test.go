@@ -17,8 +17,12 @@ var (
 	unnamed  = Finding{"flag-lost", "", Fault{1, "no-return"}}
 
 	passes = Report{Judged: 30}
-	asks   = Report{Exit: 4, Judged: 30, Questions: []Question{{Name: "a"}, {Name: "b"}}}
+	asks   = Report{Exit: 4, Judged: 30, Questions: []Question{about("orders.attempts"), about("attempt_log")}}
+	// asksMore has a question that only the bug leads to.
+	asksMore = Report{Exit: 4, Judged: 30, Questions: []Question{about("orders.attempts"), about("revenue.cents")}}
 )
+
+func about(name string) Question { return Question{Name: name, Subjects: []Subject{{Name: name}}} }
 
 func finds(findings ...Finding) Report { return Report{Exit: 1, Judged: 30, Findings: findings} }
 
@@ -29,7 +33,7 @@ func tryOf(p Program, reports ...Report) Try {
 func TestOutcomes(t *testing.T) {
 	for name, c := range map[string]struct {
 		try       Try
-		ofCorrect []Finding
+		ofCorrect []Report
 		want      Outcome
 	}{
 		"a pass":                       {tryOf(correct, passes), nil, Right},
@@ -47,12 +51,26 @@ func TestOutcomes(t *testing.T) {
 		"another mistake":              {tryOf(broken, finds(misnamed)), nil, WrongMistake},
 		"no mistake":                   {tryOf(broken, finds(unnamed)), nil, WrongMistake},
 		"nothing":                      {tryOf(broken, passes), nil, SilentPass},
-		"nothing after answers":        {tryOf(broken, asks, passes), nil, Missed},
-		"only the correct one's guilt": {tryOf(broken, finds(unnamed)), []Finding{unnamed}, SilentPass},
+		"nothing after answers":        {tryOf(broken, asksMore, passes), []Report{asks, passes}, Missed},
+		"only questions about habits":  {tryOf(broken, asks, passes), []Report{asks, passes}, SilentPass},
+		"an accusation in between":     {tryOf(correct, asks, finds(named), passes), nil, FalseFinding},
+		"only the correct one's guilt": {tryOf(broken, finds(unnamed)), []Report{finds(unnamed), passes}, SilentPass},
 	} {
-		if got := ScoreOf(c.try, c.ofCorrect).Outcome; got != c.want {
+		if got := ScoreOf(c.try, tryOf(correct, c.ofCorrect...)).Outcome; got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+func TestBeforeAnyAnswer(t *testing.T) {
+	if ScoreOf(tryOf(broken, finds(unnamed), finds(named)), Try{}).IsAtOnce {
+		t.Error("a finding that an answer removes counts as one of the bug")
+	}
+	sooner := misnamed
+	sooner.FirstFault.Position = 3
+	s := ScoreOf(tryOf(broken, finds(misnamed), finds(sooner)), Try{})
+	if !s.IsAtOnce || s.firstFault() != misnamed.FirstFault {
+		t.Errorf("got %s, want the fault of the first report", s)
 	}
 }
 
@@ -67,7 +85,7 @@ func TestLineAndSummary(t *testing.T) {
 		tryOf(broken, passes),
 	} {
 		each.Program.Seed = i + 1
-		scores = append(scores, ScoreOf(each, nil))
+		scores = append(scores, ScoreOf(each, tryOf(correct, passes)))
 		got += scores[i].String() + "\n"
 	}
 	want, err := os.ReadFile("testdata/summary.txt")

@@ -70,6 +70,7 @@ func rowsOfBroken(all []Score) []string {
 		rowWithSeeds("  wrong or no mistake", where(all, has(WrongMistake))),
 		rowWithSeeds("  no verdict", where(all, has(NoVerdict))),
 		row("  questions", questionsIn(all)),
+		rowWithSeeds("  not compared with the correct one", where(all, func(s Score) bool { return s.LacksTwin })),
 		row("bugs with a finding", len(found)),
 		row("  before any answer", len(where(found, func(s Score) bool { return s.IsAtOnce }))),
 		rowWithSeeds("  only after an answer", where(found, func(s Score) bool { return !s.IsAtOnce })),
