@@ -105,148 +105,473 @@ const (
 var Faults = []Fault{
 	{FaultName: SenderSlow, at: AtSender, only: commitsAfterPush, steps: holdSender, isCalledFor: true,
 		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction"},
-	{FaultName: SenderSlow, at: AtWrite, only: commitsAfterPush, Phase: history.Request, steps: holdCommit, isCalledFor: true,
-		Words: "commits only after the workers have seen its message", shows: "queues a job inside a transaction"},
-	{FaultName: Killed, at: atCall | AtBatch | atPeer, Phase: history.Reply, steps: kill(downtime), window: isBeforeCommit, forStripe: true,
-		Words: "is killed before the reply arrives", shows: "calls again without a key"},
+	{
+		FaultName:   SenderSlow,
+		at:          AtWrite,
+		only:        commitsAfterPush,
+		Phase:       history.Request,
+		steps:       holdCommit,
+		isCalledFor: true,
+		Words:       "commits only after the workers have seen its message",
+		shows:       "queues a job inside a transaction",
+	},
+	{
+		FaultName: Killed,
+		at:        atCall | AtBatch | atPeer,
+		Phase:     history.Reply,
+		steps:     kill(downtime),
+		window:    isBeforeCommit,
+		forStripe: true,
+		Words:     "is killed before the reply arrives",
+		shows:     "calls again without a key",
+	},
 	{FaultName: Repeated, at: atRequest, only: isRepeatable, Phase: history.Reply, steps: resend,
 		Words: "gets the request again", shows: "handles a webhook twice"},
 	{FaultName: Repeated, at: atWebhooks, steps: repeatWebhooks, forStripe: true,
 		Words: "gets each event of the service again", shows: "handles a webhook twice"},
-	{FaultName: NoReturn, at: atBuyer, only: opensPage, Phase: history.Reply, steps: leave,
-		Test: judge.BuyerLeaves, Words: "has a buyer who pays, and never comes back", shows: "only the success page makes the order"},
-	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: keepsBuyerWaiting, Phase: history.Request, steps: meanwhile(step.Overtake),
-		Test: judge.AnyOrder, Words: "is slow with a webhook here, and the buyer comes back", shows: "both make the order"},
-	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayMissRival, Phase: history.Request, steps: meanwhile(step.Repeat),
-		Words: "is slow with a webhook here, and gets it again", shows: "checks, then acts, without a lock"},
+	{
+		FaultName: NoReturn,
+		at:        atBuyer,
+		only:      opensPage,
+		Phase:     history.Reply,
+		steps:     leave,
+		Test:      judge.BuyerLeaves,
+		Words:     "has a buyer who pays, and never comes back",
+		shows:     "only the success page makes the order",
+	},
+	{
+		FaultName: Overlap,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      keepsBuyerWaiting,
+		Phase:     history.Request,
+		steps:     meanwhile(step.Overtake),
+		Test:      judge.AnyOrder,
+		Words:     "is slow with a webhook here, and the buyer comes back",
+		shows:     "both make the order",
+	},
+	{
+		FaultName: DoubleClick,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayMissRival,
+		Phase:     history.Request,
+		steps:     meanwhile(step.Repeat),
+		Words:     "is slow with a webhook here, and gets it again",
+		shows:     "checks, then acts, without a lock",
+	},
 	{FaultName: Reordered, at: atRequest, only: hasLaterEvent, Phase: history.Request, steps: postpone,
 		Test: judge.AnyOrder, Words: "gets the next webhook first", shows: "an old event overwrites a newer one"},
 	{FaultName: Batch, at: AtBatch, Phase: history.Request, steps: refuse,
 		Words: "gets an error in the course of a batch", shows: "the batch starts over"},
 	{FaultName: Missed, at: atRequest, only: isSentOnce, Phase: history.Request, steps: sever,
 		Test: judge.Missed, Words: "can't be reached for a webhook", shows: "relies on a sender that tries only once"},
-	{FaultName: OutOfOrder, at: atQueue, steps: reverseMessages,
-		Test: judge.AnyOrder, Words: "gets the messages of one job in the other order", shows: "an old event overwrites a newer one"},
-	{FaultName: LockTimeout, at: inTransaction, only: mayTimeOut, Phase: history.Request, steps: failWithLockTimeout,
-		told: true, Words: "is told that it has waited too long for a lock", shows: "goes on in a transaction that is half done"},
-	{FaultName: slowCallee, at: atCall | AtWrite, only: isCalled, Phase: history.Request, steps: outliveCaller, NeedsClock: true,
-		Words: "is so slow here that its caller stops waiting", shows: "the repeat overtakes the first call"},
+	{
+		FaultName: OutOfOrder,
+		at:        atQueue,
+		steps:     reverseMessages,
+		Test:      judge.AnyOrder,
+		Words:     "gets the messages of one job in the other order",
+		shows:     "an old event overwrites a newer one",
+	},
+	{
+		FaultName: LockTimeout,
+		at:        inTransaction,
+		only:      mayTimeOut,
+		Phase:     history.Request,
+		steps:     failWithLockTimeout,
+		told:      true,
+		Words:     "is told that it has waited too long for a lock",
+		shows:     "goes on in a transaction that is half done",
+	},
+	{
+		FaultName:  slowCallee,
+		at:         atCall | AtWrite,
+		only:       isCalled,
+		Phase:      history.Request,
+		steps:      outliveCaller,
+		NeedsClock: true,
+		Words:      "is so slow here that its caller stops waiting",
+		shows:      "the repeat overtakes the first call",
+	},
 	{FaultName: LostReply, at: atCall | atPeer, Phase: history.Reply, steps: sever,
 		Words: "never gets the reply", shows: "retries with a new key"},
-	{FaultName: Killed, at: AtWrite | atRoutine, Phase: history.Reply, steps: kill(0), window: holdsWork, forStripe: true,
-		Words: "is killed before it hears that this is saved", shows: "nothing picks the job up"},
+	{
+		FaultName: Killed,
+		at:        AtWrite | atRoutine,
+		Phase:     history.Reply,
+		steps:     kill(0),
+		window:    holdsWork,
+		forStripe: true,
+		Words:     "is killed before it hears that this is saved",
+		shows:     "nothing picks the job up",
+	},
 	{FaultName: LostReply, at: AtWrite, Phase: history.Reply, steps: sever,
 		Words: "loses its connection, and does not hear that this is saved", shows: "saves it again"},
 	{FaultName: Killed, at: AtWrite, only: followsUnheldWrite, Phase: history.Request, steps: kill(0), forStripe: true,
 		Words: "is killed before this is saved", shows: "marks it as sent in SQLite, and then sends it"},
-	{FaultName: Overlap, at: atCall | atPeer | AtWrite | inTransaction, only: mayOverlap, Phase: history.Request, steps: SendNext,
-		Test: judge.Overlap, Words: "is slow here, and gets the next request", shows: "a webhook and the buyer's return both make the order"},
-	meetsJob, taskMeetsRequest, requestMeetsTask, timeMeetsJob, jobMeetsTime,
-	{FaultName: DoubleClick, at: atCall | atPeer | AtWrite | inTransaction, only: mayBeClickedTwice, Phase: history.Request,
-		steps: resend, Words: "is slow here, and gets the same request again", shows: "checks, then acts, without a lock"},
-	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRace, prefers: isCommit, Phase: history.Request,
-		steps: raceSecondJob,
-		Test:  judge.Race, Words: "is slow here, and another job is done meanwhile", shows: "reads a balance, then writes it"},
+	{
+		FaultName: Overlap,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayOverlap,
+		Phase:     history.Request,
+		steps:     SendNext,
+		Test:      judge.Overlap,
+		Words:     "is slow here, and gets the next request",
+		shows:     "a webhook and the buyer's return both make the order",
+	},
+	meetsJob,
+	taskMeetsRequest,
+	requestMeetsTask,
+	timeMeetsJob,
+	jobMeetsTime,
+	{
+		FaultName: DoubleClick,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayBeClickedTwice,
+		Phase:     history.Request,
+		steps:     resend,
+		Words:     "is slow here, and gets the same request again",
+		shows:     "checks, then acts, without a lock",
+	},
+	{
+		FaultName: Race,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayRace,
+		prefers:   isCommit,
+		Phase:     history.Request,
+		steps:     raceSecondJob,
+		Test:      judge.Race,
+		Words:     "is slow here, and another job is done meanwhile",
+		shows:     "reads a balance, then writes it",
+	},
 	{FaultName: Unavailable, at: atCall | atPeer | AtRead, only: takesErrors, Phase: history.Request, steps: refuse,
 		Words: "gets 503, or 451 for a mail", shows: "ignores the error"},
 	{FaultName: Silence, at: atCall | atPeer | AtRead, Phase: history.Reply, steps: blackhole, NeedsClock: true,
 		Words: "waits for a reply that never comes", shows: "has no timeout, and hangs"},
-	{FaultName: Deadlock, at: AtWrite | inTransaction, only: mayDeadlock, Phase: history.Request, steps: failWithDeadlock,
-		told: true, Words: "is told that this is a deadlock", shows: "repeats the whole job, with its calls"},
-	{FaultName: Reordered, at: atWebhooks, only: hasSeveralWebhooks, steps: withholdWebhooks(0, step.Reverse), forStripe: true,
-		Test: judge.AnyOrder, Words: "gets the events of the service in reverse order", shows: "an old state wins"},
-	{FaultName: LateWebhook, at: atWebhooks, steps: withholdWebhooks(time.Hour, step.SendAll), NeedsClock: true,
-		Test: judge.AnyOrder, Words: "gets the events of the service an hour late", shows: "has given the order up by then"},
-	billsAfterJob, endsByCancellation, endsByDecline, endsBesideNew, recovers,
-	{FaultName: UnpaidReturn, at: atBuyer, only: opensPage, steps: decline,
-		Test: judge.Decline, Words: "has a buyer who comes back without having paid", shows: "the success page believes its URL"},
-	{FaultName: UnpaidReturn, at: atBuyer, only: hearsOfExpiry, steps: letExpire, NeedsClock: true,
-		Test: judge.Decline, Words: "has a buyer who never pays, until the session expires", shows: "takes each event for a success"},
+	{
+		FaultName: Deadlock,
+		at:        AtWrite | inTransaction,
+		only:      mayDeadlock,
+		Phase:     history.Request,
+		steps:     failWithDeadlock,
+		told:      true,
+		Words:     "is told that this is a deadlock",
+		shows:     "repeats the whole job, with its calls",
+	},
+	{
+		FaultName: Reordered,
+		at:        atWebhooks,
+		only:      hasSeveralWebhooks,
+		steps:     withholdWebhooks(0, step.Reverse),
+		forStripe: true,
+		Test:      judge.AnyOrder,
+		Words:     "gets the events of the service in reverse order",
+		shows:     "an old state wins",
+	},
+	{
+		FaultName:  LateWebhook,
+		at:         atWebhooks,
+		steps:      withholdWebhooks(time.Hour, step.SendAll),
+		NeedsClock: true,
+		Test:       judge.AnyOrder,
+		Words:      "gets the events of the service an hour late",
+		shows:      "has given the order up by then",
+	},
+	billsAfterJob,
+	endsByCancellation,
+	endsByDecline,
+	endsBesideNew,
+	recovers,
+	{
+		FaultName: UnpaidReturn,
+		at:        atBuyer,
+		only:      opensPage,
+		steps:     decline,
+		Test:      judge.Decline,
+		Words:     "has a buyer who comes back without having paid",
+		shows:     "the success page believes its URL",
+	},
+	{
+		FaultName:  UnpaidReturn,
+		at:         atBuyer,
+		only:       hearsOfExpiry,
+		steps:      letExpire,
+		NeedsClock: true,
+		Test:       judge.Decline,
+		Words:      "has a buyer who never pays, until the session expires",
+		shows:      "takes each event for a success",
+	},
 	{FaultName: Declined, at: atBuyer, only: paysInShop, steps: decline,
 		Test: judge.Decline, Words: "has a buyer whose card is declined", shows: "takes each event for a success"},
-	{FaultName: LatePayment, at: atBuyer, only: opensPage, Phase: history.Request, steps: payLate, NeedsClock: true,
-		Test: judge.LatePayment, Words: "has a buyer who stays on the payment page for hours", shows: "has cancelled the order by then"},
+	{
+		FaultName:  LatePayment,
+		at:         atBuyer,
+		only:       opensPage,
+		Phase:      history.Request,
+		steps:      payLate,
+		NeedsClock: true,
+		Test:       judge.LatePayment,
+		Words:      "has a buyer who stays on the payment page for hours",
+		shows:      "has cancelled the order by then",
+	},
 	{FaultName: LatePayment, at: atBuyer, only: paysInShop, steps: payLate, NeedsClock: true,
 		Test: judge.LatePayment, Words: "has a buyer who pays hours later", shows: "has cancelled the order by then"},
-	{FaultName: SecondCard, at: atBuyer, only: hearsOfDecline, steps: paySecondCard(false),
-		Test: judge.SecondCard, Words: "has a buyer who pays with a second card", shows: "gives the order up at the decline"},
-	{FaultName: SecondCard, at: atBuyer, only: hearsOfDecline, steps: paySecondCard(true),
-		Test: judge.AnyOrder, Words: "has a buyer who pays with a second card, and hears of the first one last", shows: "the decline overwrites the payment"},
-	{FaultName: EarlyWebhook, at: atCall, only: sendsWebhook, Phase: history.Reply, steps: awaitWebhooks, NeedsClock: true,
-		Test: judge.AnyOrder, Words: "gets the events of this call before its reply", shows: "finds no order yet, and drops the webhook"},
+	{
+		FaultName: SecondCard,
+		at:        atBuyer,
+		only:      hearsOfDecline,
+		steps:     paySecondCard(false),
+		Test:      judge.SecondCard,
+		Words:     "has a buyer who pays with a second card",
+		shows:     "gives the order up at the decline",
+	},
+	{
+		FaultName: SecondCard,
+		at:        atBuyer,
+		only:      hearsOfDecline,
+		steps:     paySecondCard(true),
+		Test:      judge.AnyOrder,
+		Words:     "has a buyer who pays with a second card, and hears of the first one last",
+		shows:     "the decline overwrites the payment",
+	},
+	{
+		FaultName:  EarlyWebhook,
+		at:         atCall,
+		only:       sendsWebhook,
+		Phase:      history.Reply,
+		steps:      awaitWebhooks,
+		NeedsClock: true,
+		Test:       judge.AnyOrder,
+		Words:      "gets the events of this call before its reply",
+		shows:      "finds no order yet, and drops the webhook",
+	},
 	{FaultName: Redelivered, at: AtWrite, only: isAcknowledgement, Phase: history.Reply, steps: redeliver,
 		Words: "gets a message again after it has acknowledged it", shows: "takes each message for a new one"},
-	{FaultName: Reordered, at: atRequest, only: hasLaterRequest, Phase: history.Request, steps: postpone,
-		Test: judge.Swapped, Words: "gets the next request to this route first", shows: "drops a refund that comes before its payment"},
-	{FaultName: SenderKilled, at: AtSender, only: leavesHalf, steps: killSender,
-		Test: judge.KilledSender, Words: "is killed halfway, and not run again", shows: "commits, and never queues the job"},
-	{FaultName: EarlyWebhook, at: atCall, only: precedesWebhook, Phase: history.Reply, steps: SendNext,
-		Test: judge.AnyOrder, Words: "gets the next webhook before the reply", shows: "finds no order yet, and drops the webhook"},
+	{
+		FaultName: Reordered,
+		at:        atRequest,
+		only:      hasLaterRequest,
+		Phase:     history.Request,
+		steps:     postpone,
+		Test:      judge.Swapped,
+		Words:     "gets the next request to this route first",
+		shows:     "drops a refund that comes before its payment",
+	},
+	{
+		FaultName: SenderKilled,
+		at:        AtSender,
+		only:      leavesHalf,
+		steps:     killSender,
+		Test:      judge.KilledSender,
+		Words:     "is killed halfway, and not run again",
+		shows:     "commits, and never queues the job",
+	},
+	{
+		FaultName: EarlyWebhook,
+		at:        atCall,
+		only:      precedesWebhook,
+		Phase:     history.Reply,
+		steps:     SendNext,
+		Test:      judge.AnyOrder,
+		Words:     "gets the next webhook before the reply",
+		shows:     "finds no order yet, and drops the webhook",
+	},
 	{FaultName: SlowConnect, at: atCall, only: exitsByItself, Phase: history.Request, steps: delay,
 		Words: "needs 3 s to connect", shows: "exits without waiting"},
 	{FaultName: Killed, at: atStartUp, steps: killStartUp,
 		Test: judge.NoJob, Words: "is killed while it starts", shows: "a migration that can't be repeated"},
-	{FaultName: Redelivered, at: AtWrite | inTransaction, only: checksMessage, Phase: history.Request, steps: outliveDelivery,
-		NeedsClock: true, Words: "is slow here, until a second worker has the same message",
-		shows: "looks whether it is done, without a lock"},
-	{FaultName: Rebalance, at: atCall | atPeer | AtWrite | inTransaction, only: mayLosePartition, Phase: history.Request, steps: rebalance,
-		Words: "is slow here, and a rebalance gives its messages to a second worker", shows: "goes on with a batch that is no longer its own"},
-	{FaultName: OneFails, at: AtWrite, only: isBatch, Phase: history.Request, steps: failOneOfBatch,
-		Words: "is told that one message of its batch has failed", shows: "looks only at the status of the whole request"},
-	{FaultName: OneFails, at: atCall | atPeer | AtWrite, only: mayBeInBatch, Phase: history.Request, steps: sever, twoAtOnce: true,
-		Test: judge.Race, Words: "gets two messages at once, and loses its connection here for the first",
-		shows: "acknowledges the second, and with it the first"},
-	{FaultName: BrokerRestart, at: AtWrite, only: mayBeForgotten, Phase: history.Request, steps: restartBroker, NeedsClock: true,
-		Words: "is about to get its message when the broker restarts", shows: "a queue or a message that is not durable"},
-	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: raceSecondJob,
-		Test: judge.Race, Words: "has just taken its job when a second worker gets another one", shows: "works on more than it has taken"},
-	{FaultName: Race, at: AtWrite, only: mayRaceAfterTaking, Phase: history.Reply, steps: addSecondJob, oneWorker: true,
-		Test: judge.Race, Words: "has just taken its job when another one comes", shows: "checks one job, and books all that wait"},
+	{
+		FaultName:  Redelivered,
+		at:         AtWrite | inTransaction,
+		only:       checksMessage,
+		Phase:      history.Request,
+		steps:      outliveDelivery,
+		NeedsClock: true,
+		Words:      "is slow here, until a second worker has the same message",
+		shows:      "looks whether it is done, without a lock",
+	},
+	{
+		FaultName: Rebalance,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayLosePartition,
+		Phase:     history.Request,
+		steps:     rebalance,
+		Words:     "is slow here, and a rebalance gives its messages to a second worker",
+		shows:     "goes on with a batch that is no longer its own",
+	},
+	{
+		FaultName: OneFails,
+		at:        AtWrite,
+		only:      isBatch,
+		Phase:     history.Request,
+		steps:     failOneOfBatch,
+		Words:     "is told that one message of its batch has failed",
+		shows:     "looks only at the status of the whole request",
+	},
+	{
+		FaultName: OneFails,
+		at:        atCall | atPeer | AtWrite,
+		only:      mayBeInBatch,
+		Phase:     history.Request,
+		steps:     sever,
+		twoAtOnce: true,
+		Test:      judge.Race,
+		Words:     "gets two messages at once, and loses its connection here for the first",
+		shows:     "acknowledges the second, and with it the first",
+	},
+	{
+		FaultName:  BrokerRestart,
+		at:         AtWrite,
+		only:       mayBeForgotten,
+		Phase:      history.Request,
+		steps:      restartBroker,
+		NeedsClock: true,
+		Words:      "is about to get its message when the broker restarts",
+		shows:      "a queue or a message that is not durable",
+	},
+	{
+		FaultName: Race,
+		at:        AtWrite,
+		only:      mayRaceAfterTaking,
+		Phase:     history.Reply,
+		steps:     raceSecondJob,
+		Test:      judge.Race,
+		Words:     "has just taken its job when a second worker gets another one",
+		shows:     "works on more than it has taken",
+	},
+	{
+		FaultName: Race,
+		at:        AtWrite,
+		only:      mayRaceAfterTaking,
+		Phase:     history.Reply,
+		steps:     addSecondJob,
+		oneWorker: true,
+		Test:      judge.Race,
+		Words:     "has just taken its job when another one comes",
+		shows:     "checks one job, and books all that wait",
+	},
 	{FaultName: SecondWorker, at: atCall | atPeer, only: allowsSecond, Phase: history.Request, steps: overtake,
 		Words: "is slow here, and a second worker starts", shows: "both take the job"},
 	{FaultName: Declined, at: atCall, only: takesMoney, Phase: history.Request, steps: decline,
 		Test: judge.Decline, Words: "gets 402, as the card is declined", shows: "the order counts as paid"},
-	{FaultName: RateLimit, at: atCall, only: speaksHTTP, Phase: history.Request, steps: fail(http.StatusTooManyRequests),
-		told: true, Words: "gets 429 with Retry-After", shows: "gives up at once"},
-	{FaultName: KilledAfterReply, at: AtWrite, only: mayFollowReply, Phase: history.Request, steps: kill(0), window: isAfterSuccess, forStripe: true,
-		Words: "is killed before this is saved, perhaps after it has replied", shows: `says "accepted", and saves later`},
+	{
+		FaultName: RateLimit,
+		at:        atCall,
+		only:      speaksHTTP,
+		Phase:     history.Request,
+		steps:     fail(http.StatusTooManyRequests),
+		told:      true,
+		Words:     "gets 429 with Retry-After",
+		shows:     "gives up at once",
+	},
+	{
+		FaultName: KilledAfterReply,
+		at:        AtWrite,
+		only:      mayFollowReply,
+		Phase:     history.Request,
+		steps:     kill(0),
+		window:    isAfterSuccess,
+		forStripe: true,
+		Words:     "is killed before this is saved, perhaps after it has replied",
+		shows:     `says "accepted", and saves later`,
+	},
 	{FaultName: Killed, at: atCall | atPeer, only: differsFromKillBefore, Phase: history.Request, steps: kill(0),
 		Words: "is killed before this arrives", shows: "a queue in memory"},
 	{FaultName: ReadFails, at: atStoreRead, Phase: history.Request, steps: failRead,
 		told: true, Words: "gets an error instead of the result", shows: `takes the error for "not found"`},
-	{FaultName: ErrorAfter, at: atCall | atPeer, only: speaksHTTP, Phase: history.Reply, steps: fail(http.StatusGatewayTimeout),
-		Words: "gets 504, although the call is done", shows: `takes "unknown" for "failed"`},
-	{FaultName: ErrorAfter, at: atCall, only: keepsErrors, Phase: history.Reply, steps: fail(http.StatusInternalServerError),
-		Test: judge.KeptError, Words: "gets 500, although the call is done, and again for the same key",
-		shows: "marks it failed, or takes a new key"},
+	{
+		FaultName: ErrorAfter,
+		at:        atCall | atPeer,
+		only:      speaksHTTP,
+		Phase:     history.Reply,
+		steps:     fail(http.StatusGatewayTimeout),
+		Words:     "gets 504, although the call is done",
+		shows:     `takes "unknown" for "failed"`,
+	},
+	{
+		FaultName: ErrorAfter,
+		at:        atCall,
+		only:      keepsErrors,
+		Phase:     history.Reply,
+		steps:     fail(http.StatusInternalServerError),
+		Test:      judge.KeptError,
+		Words:     "gets 500, although the call is done, and again for the same key",
+		shows:     "marks it failed, or takes a new key",
+	},
 	{FaultName: Frozen, at: atCall | AtWrite, only: mayFreeze, Phase: history.Reply, steps: freeze, NeedsClock: true,
 		Words: "is frozen here until its lease has expired", shows: "goes on with a job that is no longer its own"},
-	{FaultName: Slow, at: atCall | atPeer | AtRead, only: followsClaim, Phase: history.Reply, steps: outliveLease, NeedsClock: true,
-		Words: "waits so long for the reply that its lease expires", shows: "both workers do the job"},
-	{FaultName: slowRequest, at: AtWrite | inTransaction, only: mayLoseLock, Phase: history.Request, steps: outliveLock, NeedsClock: true,
-		Words: "is slow here for 20 s, and gets the same request again", shows: "relies on a lock that expires"},
-	{FaultName: LostThenDown, at: atCall, Phase: history.Reply, steps: severInOutage, NeedsClock: true,
-		Words: "never gets the reply, and the service is down for minutes", shows: "marks it failed, although it happened"},
+	{
+		FaultName:  Slow,
+		at:         atCall | atPeer | AtRead,
+		only:       followsClaim,
+		Phase:      history.Reply,
+		steps:      outliveLease,
+		NeedsClock: true,
+		Words:      "waits so long for the reply that its lease expires",
+		shows:      "both workers do the job",
+	},
+	{
+		FaultName:  slowRequest,
+		at:         AtWrite | inTransaction,
+		only:       mayLoseLock,
+		Phase:      history.Request,
+		steps:      outliveLock,
+		NeedsClock: true,
+		Words:      "is slow here for 20 s, and gets the same request again",
+		shows:      "relies on a lock that expires",
+	},
+	{
+		FaultName:  LostThenDown,
+		at:         atCall,
+		Phase:      history.Reply,
+		steps:      severInOutage,
+		NeedsClock: true,
+		Words:      "never gets the reply, and the service is down for minutes",
+		shows:      "marks it failed, although it happened",
+	},
 	{FaultName: SecondWorker, at: AtWrite | atRoutine | inTransaction, only: allowsSecond, Phase: history.Request,
 		steps: overtake, Words: "is slow here, and a second worker starts", shows: "a claim that both can win"},
 	{FaultName: Deployment, at: atCall, only: keepsRunning, Phase: history.Request, steps: terminate, NeedsClock: true,
 		Words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job"},
 	{FaultName: storeDown, at: AtWrite, Phase: history.Request, steps: severInOutage, NeedsClock: true,
 		Words: "finds the store down for minutes", shows: "drops the job, or never connects again"},
-	{FaultName: readOnly, at: AtWrite | inTransaction, only: mayBeReadOnly, Phase: history.Request, steps: failReadOnly,
-		NeedsClock: true, Words: "finds the store read-only for minutes", shows: "calls at each attempt, and saves none"},
+	{
+		FaultName:  readOnly,
+		at:         AtWrite | inTransaction,
+		only:       mayBeReadOnly,
+		Phase:      history.Request,
+		steps:      failReadOnly,
+		NeedsClock: true,
+		Words:      "finds the store read-only for minutes",
+		shows:      "calls at each attempt, and saves none",
+	},
 	{FaultName: CutOff, at: atCall | atPeer, Phase: history.Request, steps: sever,
 		Words: "loses its connection before this arrives", shows: "never repeats the call"},
 	{FaultName: CutOff, at: AtWrite, Phase: history.Request, steps: sever,
 		Words: "loses its connection before this is saved", shows: "takes it for saved"},
-	{FaultName: Race, at: atCall | atPeer | AtWrite | inTransaction, only: mayRaceAlone, Phase: history.Request, steps: addSecondJob, oneWorker: true,
-		Test: judge.Race, Words: "is slow here, and gets another job meanwhile", shows: "marks all jobs as done, also the new one"},
+	{
+		FaultName: Race,
+		at:        atCall | atPeer | AtWrite | inTransaction,
+		only:      mayRaceAlone,
+		Phase:     history.Request,
+		steps:     addSecondJob,
+		oneWorker: true,
+		Test:      judge.Race,
+		Words:     "is slow here, and gets another job meanwhile",
+		shows:     "marks all jobs as done, also the new one",
+	},
 	{FaultName: HangUp, at: atCall | atPeer, only: keepsClientWaiting, Phase: history.Reply, steps: hangUp,
 		Words: "is about to get the reply when its client goes away", shows: "a cancelled context leaves half"},
 	{FaultName: HangUp, at: AtWrite, only: followsChangeForClient, Phase: history.Request, steps: hangUp,
 		Words: "is about to save this when its client goes away", shows: "a cancelled context leaves half"},
-	{FaultName: Refused, at: atCall, only: mayBeRejected, steps: reject, Test: judge.NextJob,
-		Words: "is refused for good, with 400 or 554, and then gets another job", shows: "one bad job blocks all others"},
+	{
+		FaultName: Refused,
+		at:        atCall,
+		only:      mayBeRejected,
+		steps:     reject,
+		Test:      judge.NextJob,
+		Words:     "is refused for good, with 400 or 554, and then gets another job",
+		shows:     "one bad job blocks all others",
+	},
 	nextJob,
 	{FaultName: LateCommit, at: atJob, steps: commitLate,
 		Test: judge.Race, Words: "gets two jobs that commit in reverse order", shows: "remembers the highest id"},
@@ -329,7 +654,9 @@ func mayLosePartition(_ *Plan, p Point) bool {
 func isBatch(_ *Plan, p Point) bool { return p.IsBatch }
 
 func mayBeInBatch(pl *Plan, p Point) bool {
-	return p.received != nil && p.Handling != history.Acknowledges && p.Handling != history.Receives && !pl.Job.Requests && pl.hasRival()
+	return p.received != nil && p.Handling != history.Acknowledges && p.Handling != history.Receives &&
+		!pl.Job.Requests &&
+		pl.hasRival()
 }
 
 func mayBeForgotten(_ *Plan, p Point) bool { return p.Handling == history.Receives && p.store.Forgets }
@@ -360,7 +687,8 @@ func mayBeReadOnly(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.stor
 func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Acknowledges }
 
 func mayDeadlock(pl *Plan, p Point) bool {
-	return isLastWrite(pl, p) && p.store.Deadlock != "" && (p.store.SQL || p.Place == inTransaction) // otherwise the server tries again
+	return isLastWrite(pl, p) && p.store.Deadlock != "" &&
+		(p.store.SQL || p.Place == inTransaction) // otherwise the server tries again
 }
 
 func mayTimeOut(pl *Plan, p Point) bool { return isLastWrite(pl, p) && p.store.LockTimeout != "" }
@@ -395,7 +723,12 @@ func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Baseline().A
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
 func (pl *Plan) hasTwoJobs() bool {
 	count := func(h history.History) int { // each job has its own messages, even if it is the same again
-		return len(slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.MessageEffect }))
+		return len(
+			slices.DeleteFunc(
+				slices.Clone(h.Effects),
+				func(e history.Effect) bool { return e.Kind == history.MessageEffect },
+			),
+		)
 	}
 	return pl.RanTwoJobs() && count(pl.Experiments.Two) > count(pl.Baseline())
 }
@@ -403,7 +736,10 @@ func (pl *Plan) hasTwoJobs() bool {
 // jobPoint returns the point atJob, if two jobs can be added in transactions, and leave more than one. Its nth is the
 // COMMIT with which the --job command adds the job: its last one.
 func (pl *Plan) jobPoint() (p Point, ok bool) {
-	p = Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}}, Place: atJob}
+	p = Point{
+		Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}},
+		Place:     atJob,
+	}
 	p.Origin = p.Worker
 	for _, op := range pl.Baseline().Operations {
 		if op.Worker == JobProgram && op.Has(history.CommitName) && IsChange(op) {
@@ -413,7 +749,8 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database)) // a file has one writer at a time
 	inTransactions := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded ||
 		p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	return p, inTransactions && len(pl.Job.After) == 0 && pl.RanTwoJobs() && len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
+	return p, inTransactions && len(pl.Job.After) == 0 && pl.RanTwoJobs() &&
+		len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
 }
 
 // Planned is a fault at one point.
@@ -447,12 +784,24 @@ type Variant struct {
 
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
-	s.twoAtOnce = p.twoAtOnce || p.Test == judge.Race && p.FaultName == Race && !p.oneWorker && !p.Paused && s.Job.TakesOneAtATime
+	s.twoAtOnce = p.twoAtOnce ||
+		p.Test == judge.Race && p.FaultName == Race && !p.oneWorker && !p.Paused && s.Job.TakesOneAtATime
 	s.variant, s.ForTwo = p.Variant, p.Test == judge.Race
 	if p.Phase != "" && p.Test != judge.Meeting {
 		s.HoldAt(p.Point, phase)
 	}
 	p.steps(s, p.Point)
+}
+
+// IsOf reports whether it comes from a row of Faults.
+func (p Planned) IsOf(row Fault) bool {
+	switch {
+	case p.FaultName != row.FaultName || p.shows != row.shows:
+		return false
+	case row.at == atMeeting, row.at == atOther: // the plan fills in their words
+		return true
+	}
+	return p.at == row.at && p.Words == row.Words
 }
 
 // String returns a text such as "worker, at POST /charges: is killed before the reply arrives".
@@ -497,7 +846,8 @@ func (pl *Plan) WithoutFault() []Planned {
 	if pl.RanTwoJobs() && pl.Job.IsMarked() {
 		all = append(all, NoFault)
 	}
-	if len(all) > 1 && pl.Job.HasTwin() && pl.Baseline().Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.Key != "" }) {
+	if len(all) > 1 && pl.Job.HasTwin() &&
+		pl.Baseline().Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.Key != "" }) {
 		all = append(all, Twins)
 	}
 	return all
@@ -512,15 +862,26 @@ func (pl *Plan) WithKey(key string) Planned {
 // placeFaults returns each fault at each point where it applies, in the order of inTurn. The kinds begin at different
 // points, so the first faults differ as much as they can.
 func (pl *Plan) placeFaults() (all []Planned) {
-	points := slices.Concat(pl.Points, pl.reads, pl.requestPoints(), pl.senderPoints(), pl.queuePoints(), pl.paymentPoints())
-	points = slices.DeleteFunc(points, func(p Point) bool { return p.Replied() && p.Reply.Sequence <= pl.Baseline().Marked(prepared).After })
+	points := slices.Concat(
+		pl.Points,
+		pl.reads,
+		pl.requestPoints(),
+		pl.senderPoints(),
+		pl.queuePoints(),
+		pl.paymentPoints(),
+	)
+	points = slices.DeleteFunc(
+		points,
+		func(p Point) bool { return p.Replied() && p.Reply.Sequence <= pl.Baseline().Marked(prepared).After },
+	)
 	for i, p := range points {
 		if p.Place == atCall {
 			points[i].word = pl.wordOf(p)
 		}
 	}
 	// A sender that queues its job before the commit has the fault SenderSlow instead.
-	if p, ok := pl.jobPoint(); ok && !slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender }) {
+	if p, ok := pl.jobPoint(); ok &&
+		!slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender }) {
 		points = append(points, p)
 	}
 	weigh(points, pl.stakeAt)
@@ -531,7 +892,8 @@ func (pl *Plan) placeFaults() (all []Planned) {
 			continue
 		}
 		own := slices.DeleteFunc(slices.Clone(points), func(p Point) bool {
-			return f.at&p.Place == 0 || p.Observed && p.Place != atBuyer || f.only != nil && !f.only(pl, p) || p.BeforeJob && f.needsJob()
+			return f.at&p.Place == 0 || p.Observed && p.Place != atBuyer || f.only != nil && !f.only(pl, p) ||
+				p.BeforeJob && f.needsJob()
 		})
 		if len(own) == 0 {
 			continue
@@ -548,11 +910,23 @@ func (pl *Plan) placeFaults() (all []Planned) {
 				own[i].dullness += dull
 			}
 		}
-		slices.SortStableFunc(own, func(a, b Point) int { return cmp.Or(a.dullness/dull-b.dullness/dull, int(b.stake-a.stake)) })
+		slices.SortStableFunc(
+			own,
+			func(a, b Point) int { return cmp.Or(a.dullness/dull-b.dullness/dull, int(b.stake-a.stake)) },
+		)
 		for i, p := range own {
-			all = append(all, Planned{Fault: f, Point: p, of: pl, turn: i, hasTwin: slices.ContainsFunc(points, func(other Point) bool {
-				return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
-			})})
+			all = append(
+				all,
+				Planned{
+					Fault: f,
+					Point: p,
+					of:    pl,
+					turn:  i,
+					hasTwin: slices.ContainsFunc(points, func(other Point) bool {
+						return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
+					}),
+				},
+			)
 		}
 	}
 	all = inTurn(slices.Concat(all, pl.meetings(), pl.ownMeetings()))
@@ -567,6 +941,9 @@ var Twins = Planned{Fault: Fault{
 
 // IsRival reports whether a fault lets a second worker or request do the same work at the same time.
 func (f Fault) IsRival() bool {
-	return slices.Contains([]string{SecondWorker, Frozen, Slow, slowCallee, slowRequest, DoubleClick, Overlap, Race, Rebalance}, f.FaultName) ||
+	return slices.Contains(
+		[]string{SecondWorker, Frozen, Slow, slowCallee, slowRequest, DoubleClick, Overlap, Race, Rebalance},
+		f.FaultName,
+	) ||
 		f.FaultName == Redelivered && f.Phase == history.Request
 }
