@@ -16,17 +16,21 @@ import (
 	"testing"
 
 	"lostreply/harness/selftest/recorded"
+	"lostreply/harness/store/all"
 	"lostreply/harness/testinput"
 	"lostreply/harness/try"
+	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
 
 const (
 	benchmark  = "testdata/bench"
+	recordings = "recorded/testdata"
 	savedTests = "lostreply-tests"
 )
 
 // TestBenchmark runs try on small programs whose right verdict is known: see testdata/bench/README.md.
+// With -short, it runs those in the file testdata/bench/short.
 func TestBenchmark(t *testing.T) {
 	if !testinput.CI() {
 		t.Skip("it takes LOSTREPLY_TEST=ci, or long for all cases")
@@ -39,118 +43,237 @@ func TestBenchmark(t *testing.T) {
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("no case in %s: %v", benchmark, err)
 	}
+	covered, isWhole := coverage{}, testinput.Long()
 	for _, each := range cases {
-		c := benchCase{each}
-		if c.Keys["quick"] == "" && !testinput.Long() {
+		c := benchCase{each, covered}
+		if !c.isChosen() {
 			continue
 		}
+		hasRun := false // -run may leave it out
 		t.Run(c.Name(), func(t *testing.T) {
-			if c.Keys["missed"] != "" {
-				t.Skip("a known miss: " + c.Keys["missed"])
-			}
+			hasRun = true
 			if !testinput.Long() { // a whole try keeps all cores busy
 				t.Parallel()
 			}
 			testinput.Need(t, "curl", "psql", "python3-psycopg")
-			c.expect(t, c.Keys["finds"], "FIXED=0")
-			if c.Keys["fixed"] != "" {
-				c.expect(t, "NOTHING", c.Keys["fixed"])
+			for _, fixed := range c.Programs() {
+				t.Run(strings.TrimSuffix(c.File(fixed), ".json.zst"), func(t *testing.T) {
+					recorded.Expect(
+						t,
+						c.Miss("TestBenchmark", fixed),
+						func(t testing.TB) { c.copyFor(t, fixed).try(t) },
+					)
+				})
 			}
 		})
+		isWhole = isWhole && hasRun
+	}
+	if isWhole && len(covered.missing()) > 0 {
+		t.Errorf("no case has had these faults or stores, so add one to %s/short: %q", benchmark, covered.missing())
 	}
 }
 
-var warm = flag.Bool("warm", false, "force warm runs in the benchmark, and compare each verdict with that of the cold recording")
+var warm = flag.Bool("warm", false,
+	"force warm runs in the benchmark, and compare each verdict with that of the cold recording")
 
-type benchCase struct{ recorded.Case }
+type benchCase struct {
+	recorded.Case
+	covered coverage
+}
 
-// headline matches the first line of a finding.
-var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
+func (c benchCase) isChosen() bool {
+	switch {
+	case !testinput.Long():
+		return c.Keys["quick"] != ""
+	case testing.Short():
+		return c.IsShort
+	}
+	return true
+}
 
-// otherOutcomes matches what --repeat prints if some runs fail otherwise than the first, or pass.
-var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=([2-9]|10) `)
+// benchCopy is a copy of a case, in which its broken or its fixed program is tried.
+type benchCopy struct {
+	benchCase
+	project string
+	fixed   bool
+}
 
-// expect runs try in a copy of the case, and compares its verdict.
-func (c benchCase) expect(t *testing.T, finds, variable string) {
+func (c benchCase) copyFor(t testing.TB, fixed bool) benchCopy {
 	t.Helper()
 	project := filepath.Join(t.TempDir(), filepath.Base(c.Folder))
-	if err := os.Chmod(filepath.Dir(filepath.Dir(project)), 0o755); err != nil { // a program may run as another user
+	err := errors.Join(
+		os.Chmod(filepath.Dir(filepath.Dir(project)), 0o755), // a program may run as another user
+		os.CopyFS(project, os.DirFS(c.Folder)),
+		os.RemoveAll(filepath.Join(project, "scenarios")),
+	)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.CopyFS(project, os.DirFS(c.Folder)); err != nil {
-		t.Fatal(err)
+	return benchCopy{c, project, fixed}
+}
+
+// lostreply runs lostreply in the copy. The arguments are as in a shell.
+func (c benchCopy) lostreply(t testing.TB, arguments string) (output string, status int) {
+	t.Helper()
+	variable := "FIXED=0"
+	if c.fixed {
+		variable = c.Keys["fixed"]
 	}
-	if err := os.RemoveAll(filepath.Join(project, "scenarios")); err != nil {
-		t.Fatal(err)
-	}
-	lostreply := func(arguments string) (output string, status int) {
-		command := exec.Command("bash", "-c", c.Keys["before"]+"\nexec lostreply "+arguments)
-		command.Dir, command.Env = project, append(os.Environ(), "NO_COLOR=1", variable)
-		text, _ := command.CombinedOutput() // the status says it all
-		t.Logf("%s lostreply %s\n%s", variable, arguments, text)
-		return string(text), command.ProcessState.ExitCode()
-	}
-	before, arguments := filesIn(t, project), "try "+c.Keys["try"]
+	command := exec.Command("bash", "-c", c.Keys["before"]+"\nexec lostreply "+arguments)
+	command.Dir, command.Env = c.project, append(os.Environ(), "NO_COLOR=1", variable)
+	text, _ := command.CombinedOutput() // the status says it all
+	t.Logf("%s lostreply %s\n%s", variable, arguments, text)
+	return string(text), command.ProcessState.ExitCode()
+}
+
+func (c benchCopy) arguments() string {
+	arguments := "try " + c.Keys["try"]
 	if !strings.HasPrefix(c.Name(), "together/") && !strings.Contains(arguments, "--skip") {
 		arguments += " --skip refused" // see the benchmark's README
 	}
 	if !testinput.Long() {
 		arguments += " " + c.Keys["quick"]
+	} else if testing.Short() {
+		arguments += " " + c.ShortArguments
 	}
-	output, status := lostreply(arguments + map[bool]string{false: " --cold", true: " --warm"}[*warm])
-	if *update && !*warm && testinput.Long() && c.Keys["asks"] == "" {
-		file := filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0"))
-		if err := recorded.Write(file, filepath.Join(project, savedTests), c.Keys["job"]); err != nil {
-			t.Fatal(err)
+	if *warm {
+		return arguments + " --warm"
+	}
+	return arguments + " --cold"
+}
+
+// try runs try, and checks its verdict and its files. With -update, it records the runs, whatever their verdict.
+func (c benchCopy) try(t testing.TB) {
+	before := filesIn(t, c.project)
+	output, status := c.lostreply(t, c.arguments())
+	if testinput.Long() && c.Keys["asks"] == "" {
+		c.useRuns(t)
+	}
+	if err := c.checkVerdict(output, status); err != nil {
+		t.Error(err)
+		return
+	}
+	c.checkFiles(t, before)
+	if status == 1 && testinput.Long() && !*warm { // saved tests are cold anyway
+		c.checkSavedTests(t, strings.Contains(output, "others go on"))
+	}
+}
+
+// hasAllFaults reports whether it gets all the faults of its recording.
+func (c benchCopy) hasAllFaults() bool {
+	return testinput.Long() && (!testing.Short() || c.ShortArguments == "")
+}
+
+// useRuns notes what the try has covered. It also records that, or compares it with its recording.
+func (c benchCopy) useRuns(t testing.TB) {
+	recording, folder := filepath.Join(recordings, c.File(c.fixed)), filepath.Join(c.project, savedTests)
+	last, err := try.LastIn(folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	facts, err := last.Facts(c.Keys["job"])
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.covered.add(facts)
+	switch {
+	case *warm && c.hasAllFaults():
+		compareWithCold(t, recording, facts)
+	case *update && !*warm:
+		if c.hasAllFaults() {
+			err = recorded.Write(recording, facts)
+		}
+		if c.IsShort && !c.fixed {
+			err = errors.Join(err, recorded.WriteBaselines(filepath.Join(recordings, c.BaselinesFile()), folder))
 		}
 	}
-	if *warm && testinput.Long() && c.Keys["asks"] == "" {
-		compareWithCold(t, filepath.Join("recorded", "testdata", c.File(variable != "FIXED=0")), filepath.Join(project, savedTests), c.Keys["job"])
+	if err != nil {
+		t.Fatal(err)
 	}
-	headlines := headline.FindAllString(output, -1)
-	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool { return strings.HasPrefix(each, "UNSURE") })
+}
+
+// coverage has the kinds of faults that were judged, and the kinds of stores that a job has used.
+type coverage map[string]bool
+
+func (c coverage) add(facts verdict.Facts) {
+	for _, o := range verdict.Decide(facts, nil).Outcomes() {
+		c[o.Fault.Kind] = c[o.Fault.Kind] || o.IsJudged()
+	}
+	for _, op := range facts.Experiments.Baseline.Operations {
+		c[op.Server] = true
+	}
+}
+
+// missing returns the kinds of faults and of stores that it lacks.
+func (c coverage) missing() []string {
+	kinds := plan.Kinds()
+	for _, store := range all.Kinds {
+		kinds = append(kinds, store.Name)
+	}
+	return slices.DeleteFunc(kinds, func(kind string) bool { return c[kind] })
+}
+
+// headline matches the first line of a finding or a question.
+var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
+
+// checkVerdict compares what try has printed, and its exit status, with the file `case`.
+func (c benchCopy) checkVerdict(output string, status int) error {
+	finds, headlines := c.Finds(c.fixed), headline.FindAllString(output, -1)
+	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool {
+		return strings.HasPrefix(each, "UNSURE")
+	})
 	least, most := 1, len(findings)
 	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
 	switch {
 	case status == 4 && len(headlines) > 0 && c.Keys["unsure"] != "":
-		if finds != "NOTHING" && !strings.Contains(output, c.Keys["says"]) {
-			t.Fatalf("no question says %q", c.Keys["says"])
+		if finds != recorded.Nothing && !strings.Contains(output, c.Keys["says"]) {
+			return fmt.Errorf("no question says %q", c.Keys["says"])
 		}
 	case c.Keys["asks"] != "":
 		if status != 2 || !strings.Contains(output, c.Keys["asks"]) {
-			t.Fatalf("exit status %d, want 2 and %s", status, c.Keys["asks"])
+			return fmt.Errorf("exit status %d, want 2 and %s", status, c.Keys["asks"])
 		}
-	case finds == "NOTHING":
+	case finds == recorded.Nothing:
 		if status != 0 {
-			t.Fatalf("exit status %d for a correct program", status)
+			return fmt.Errorf("exit status %d for a correct program", status)
 		}
 	case status != 1 || !slices.ContainsFunc(findings, regexp.MustCompile(finds).MatchString):
-		t.Fatalf("exit status %d, want 1 and %s", status, finds)
+		return fmt.Errorf("exit status %d, want 1 and %s", status, finds)
 	case !strings.Contains(output, c.Keys["says"]):
-		t.Fatalf("no finding says %q", c.Keys["says"])
-	case testinput.Long() && (len(findings) < least || len(findings) > most):
-		t.Fatalf("%d findings, want %d to %d", len(findings), least, most)
+		return fmt.Errorf("no finding says %q", c.Keys["says"])
+	case c.hasAllFaults() && (len(findings) < least || len(findings) > most):
+		return fmt.Errorf("%d findings, want %d to %d", len(findings), least, most)
 	}
-	after := filesIn(t, project)
+	return nil
+}
+
+// checkFiles checks that try has written only into its own folder, and no secret.
+func (c benchCopy) checkFiles(t testing.TB, before map[string][]byte) {
+	after := filesIn(t, c.project)
 	for name, content := range after {
 		if !strings.HasPrefix(name, savedTests) {
 			continue
 		}
-		if delete(after, name); c.Keys["secret"] != "" && bytes.Contains(content, []byte(c.Keys["secret"])) {
+		delete(after, name)
+		if c.Keys["secret"] != "" && bytes.Contains(content, []byte(c.Keys["secret"])) {
 			t.Errorf("%s has a secret", name)
 		}
 	}
 	if !maps.EqualFunc(before, after, bytes.Equal) {
 		t.Error("try has changed the project's files")
 	}
-	if status != 1 || !testinput.Long() || *warm { // saved tests are cold anyway
-		return
-	}
+}
+
+// otherOutcomes matches what --repeat prints if some runs fail otherwise than the first, or pass.
+var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=([2-9]|10) `)
+
+// checkSavedTests checks that the tests of the findings fail, and that they pass with the program of the twin.
+func (c benchCopy) checkSavedTests(t testing.TB, hasRace bool) {
 	again := savedTests
-	if strings.Contains(output, "others go on") { // a race must not show by chance
+	if hasRace { // it must not show by chance
 		again = "run --repeat 10 " + savedTests
 	}
-	if output, status := lostreply(again); status != 1 {
+	if output, status := c.lostreply(t, again); status != 1 {
 		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
 	} else if otherOutcomes.MatchString(output) {
 		t.Error("a saved race does not end alike in ten runs")
@@ -159,24 +282,19 @@ func (c benchCase) expect(t *testing.T, finds, variable string) {
 		return
 	}
 	for name, content := range filesIn(t, c.Folder+"-fixed") {
-		if err := os.WriteFile(filepath.Join(project, name), content, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(c.project, name), content, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, status := lostreply(savedTests); status != 0 {
+	if _, status := c.lostreply(t, savedTests); status != 0 {
 		t.Errorf("with the twin's program, the saved scenarios end with exit status %d", status)
 	}
 }
 
-// compareWithCold checks that the try in a folder has the status of a recording, and that no warm run has passed whose cold one has not.
-func compareWithCold(t *testing.T, recording, folder, job string) {
+// compareWithCold checks that a try has the status of a recording, and that no warm run has passed whose cold one has not.
+func compareWithCold(t testing.TB, recording string, facts verdict.Facts) {
 	t.Helper()
 	recordedFacts, err := recorded.Read(recording)
-	last, lastErr := try.LastIn(folder)
-	if err = errors.Join(err, lastErr); err != nil {
-		t.Fatal(err)
-	}
-	facts, err := last.Facts(job)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +311,7 @@ func compareWithCold(t *testing.T, recording, folder, job string) {
 	}
 }
 
-func filesIn(t *testing.T, folder string) map[string][]byte {
+func filesIn(t testing.TB, folder string) map[string][]byte {
 	t.Helper()
 	files, root := map[string][]byte{}, os.DirFS(folder)
 	if err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {

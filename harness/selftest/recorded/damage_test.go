@@ -46,7 +46,7 @@ func TestNoDamagePasses(t *testing.T) {
 			t.Logf("%5d %s", counts[fate], fate)
 		}
 	})
-	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts, _ verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, finds string, all verdict.Facts, _ verdict.Verdict) {
 		if finds != "NOTHING" {
 			return
 		}
@@ -99,6 +99,7 @@ func outlineOf(e history.Effect) string {
 	return e.Place + digits.ReplaceAllString(fmt.Sprint(e.Object, " ", e.After), "#")
 }
 
+//nolint:gocognit,gocyclo // split it when you change it
 func damagesOf(e judge.Experiments) (all []damage) {
 	h, without := e.Baseline, e.Start
 	if e.Seeded {
@@ -124,7 +125,8 @@ func damagesOf(e judge.Experiments) (all []damage) {
 		isEqual := func(other history.Effect) bool { return reflect.DeepEqual(other.After, effect.After) }
 		// Among the background's rows, the job's are the further ones that are the same at another date.
 		isOfJob := count(without, isAlike)+count(e.Restart, isAlike) == 0 ||
-			count(h, isAlike) > count(without, isAlike) && count(e.Two, isAlike) > count(h, isAlike) && count(without, isEqual) == 0 && count(e.Later, isEqual) > 0
+			count(h, isAlike) > count(without, isAlike) && count(e.Two, isAlike) > count(h, isAlike) && count(without, isEqual) == 0 &&
+				count(e.Later, isEqual) > 0
 		if h.Effects[own[len(own)-1]].After == nil || isRead {
 			continue // nothing is left of it
 		}
@@ -146,23 +148,31 @@ func damagesOf(e judge.Experiments) (all []damage) {
 		}
 		isOnTarget := func(other history.Effect) bool { return targetOf(other) == targetOf(effect) }
 		before := effect
-		if before.After = effect.Before; effect.Before != nil && slices.IndexFunc(h.Effects, isOnTarget) == i && effect.ID != "" &&
-			count(without, isOnTarget) == 0 && outlineOf(before) != outlineOf(h.Effects[own[len(own)-1]]) {
+		if before.After = effect.Before; effect.Before != nil && slices.IndexFunc(h.Effects, isOnTarget) == i &&
+			effect.ID != "" &&
+			count(without, isOnTarget) == 0 &&
+			outlineOf(before) != outlineOf(h.Effects[own[len(own)-1]]) {
 			add("left as it was", effect, slices.DeleteFunc(slices.Clone(h.Effects), isOnTarget))
 		}
 		for _, name := range slices.Sorted(maps.Keys(fieldsIn(effect.After))) {
 			move := moveOf(effect, name)
 			isSameStep := func(other history.Effect) bool {
 				step := moveOf(other, name)
-				return other.Object == effect.Object && step != nil && step(fieldsIn(effect.After)[name], 1) == move(fieldsIn(effect.After)[name], 1)
+				return other.Object == effect.Object && step != nil &&
+					step(fieldsIn(effect.After)[name], 1) == move(fieldsIn(effect.After)[name], 1)
 			}
-			if move == nil || count(h, isSameStep) <= count(without, isSameStep)+count(e.Restart, isSameStep) || count(e.Later, isSameStep) == 0 {
+			if move == nil || count(h, isSameStep) <= count(without, isSameStep)+count(e.Restart, isSameStep) ||
+				count(e.Later, isSameStep) == 0 {
 				continue // it moves anyway, or is set from the clock
 			}
 			for what, times := range map[string]int{"doubled": 1, "dropped": -1} {
 				effects := slices.Clone(h.Effects)
 				for _, at := range own {
-					effects[at].After = withField(effects[at].After, name, move(fieldsIn(effects[at].After)[name], times))
+					effects[at].After = withField(
+						effects[at].After,
+						name,
+						move(fieldsIn(effects[at].After)[name], times),
+					)
 				}
 				if times > 0 {
 					effects = slices.Insert(effects, i, effect)
@@ -199,7 +209,11 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 		return nil
 	}
 	from, fromErr := strconv.ParseFloat(before, 64)
-	if to, err := strconv.ParseFloat(after, 64); err == nil && fromErr == nil && to < 1e9 { // a greater one is a Unix time
+	if to, err := strconv.ParseFloat(
+		after,
+		64,
+	); err == nil && fromErr == nil &&
+		to < 1e9 { // a greater one is a Unix time
 		return func(value any, times int) string {
 			number, _ := strconv.ParseFloat(fmt.Sprint(value), 64)
 			return strconv.FormatFloat(number+float64(times)*(to-from), 'f', -1, 64)
@@ -207,7 +221,11 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 	}
 	for _, layout := range []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999-07", "2006-01-02 15:04:05.999999", time.DateOnly} {
 		from, fromErr := time.Parse(layout, before)
-		if to, err := time.Parse(layout, after); err == nil && fromErr == nil && to.Sub(from) >= time.Hour && to.Sub(e.Committed).Abs() > time.Minute {
+		if to, err := time.Parse(
+			layout,
+			after,
+		); err == nil && fromErr == nil && to.Sub(from) >= time.Hour &&
+			to.Sub(e.Committed).Abs() > time.Minute {
 			return func(value any, times int) string {
 				date, _ := time.Parse(layout, fmt.Sprint(value))
 				if from.AddDate(0, 1, 0).Equal(to) {
@@ -223,7 +241,7 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 // An end is a set: in which order its rows, keys and calls came must not matter.
 func TestShufflingChangesNoVerdict(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
 		random := rand.New(rand.NewPCG(1, 0))
 		for _, key := range slices.Sorted(maps.Keys(all.Runs)) {
 			run, places := all.Runs[key], map[string]int{}
@@ -238,15 +256,21 @@ func TestShufflingChangesNoVerdict(t *testing.T) {
 			for _, e := range run.History.Effects {
 				places[target(e)] = random.Int()
 			}
-			run.History.Effects = slices.SortedStableFunc(slices.Values(run.History.Effects), func(a, b history.Effect) int {
-				return cmp.Compare(places[target(a)], places[target(b)])
-			})
+			run.History.Effects = slices.SortedStableFunc(
+				slices.Values(run.History.Effects),
+				func(a, b history.Effect) int {
+					return cmp.Compare(places[target(a)], places[target(b)])
+				},
+			)
 			all.Runs[key] = run
 		}
 		after := verdict.Decide(all, nil)
 		fates := func(v verdict.Verdict) (each []string) {
 			for _, o := range v.Outcomes() {
-				each = append(each, fmt.Sprint(o.Fault.Title, ": harm ", len(o.Proven()) > 0, ", open ", len(o.Open()) > 0))
+				each = append(
+					each,
+					fmt.Sprint(o.Fault.Title, ": harm ", len(o.Proven()) > 0, ", open ", len(o.Open()) > 0),
+				)
 			}
 			return each
 		}
@@ -259,7 +283,8 @@ func TestShufflingChangesNoVerdict(t *testing.T) {
 
 func isIgnored(model *judge.Model, e history.Effect) bool {
 	return slices.ContainsFunc(model.Usual.All, func(f *core.Fact) bool {
-		return strings.HasPrefix(f.Group, judge.GroupOf(e)) && slices.ContainsFunc(append(f.Changed(), ""), func(name string) bool { return model.Ignores(f, name) })
+		return strings.HasPrefix(f.Group, judge.GroupOf(e)) &&
+			slices.ContainsFunc(append(f.Changed(), ""), func(name string) bool { return model.Ignores(f, name) })
 	})
 }
 
@@ -267,18 +292,27 @@ const swapped = "another id in "
 
 // swapsOf returns the baseline with an id replaced in one of its places: a reply, a call such as a mail, or a foreign key. The ids are the keys
 // of new rows that are other ones in the renumbered run. A place counts if it has that row's key in both runs.
+//
+//nolint:gocognit // split it when you change it
 func swapsOf(e judge.Experiments) (all []damage) {
 	h, again := e.Baseline, e.Renumbered
 	if len(h.Effects) != len(again.Effects) {
 		return nil
 	}
 	comesAnyway := func(effect history.Effect) bool {
-		return slices.ContainsFunc(e.Restart.Effects, func(other history.Effect) bool { return other.Object == effect.Object })
+		return slices.ContainsFunc(
+			e.Restart.Effects,
+			func(other history.Effect) bool { return other.Object == effect.Object },
+		)
 	}
 	for i, row := range h.Effects {
 		id, other := row.ID, again.Effects[i].ID
-		if row.Kind != history.RowEffect || row.Before != nil || id == other || id == "" || row.Object != again.Effects[i].Object ||
-			slices.ContainsFunc(h.Effects, func(e history.Effect) bool { return targetOf(e) == targetOf(row) && e.After == nil }) ||
+		if row.Kind != history.RowEffect || row.Before != nil || id == other || id == "" ||
+			row.Object != again.Effects[i].Object ||
+			slices.ContainsFunc(
+				h.Effects,
+				func(e history.Effect) bool { return targetOf(e) == targetOf(row) && e.After == nil },
+			) ||
 			comesAnyway(row) {
 			continue
 		}
@@ -286,7 +320,11 @@ func swapsOf(e judge.Experiments) (all []damage) {
 			return regexp.MustCompile(`(^|[\s"/=:])` + regexp.QuoteMeta(id) + `($|[\s",}])`)
 		}
 		swap := func(text, there string) (string, bool) {
-			return has(id).ReplaceAllString(text, "${1}9"+id+"${2}"), has(id).MatchString(text) && has(other).MatchString(there) && !has(id).MatchString(there)
+			return has(
+					id,
+				).ReplaceAllString(text, "${1}9"+id+"${2}"),
+				has(id).MatchString(text) && has(other).MatchString(there) &&
+					!has(id).MatchString(there)
 		}
 		for at, effect := range h.Effects {
 			isLast := !slices.ContainsFunc(h.Effects[at+1:], func(later history.Effect) bool {
@@ -298,7 +336,10 @@ func swapsOf(e judge.Experiments) (all []damage) {
 			}
 			for _, name := range slices.Sorted(maps.Keys(fields)) {
 				value, refers := swap(fmt.Sprint(fields[name]), fmt.Sprint(theirs[name]))
-				if _, isNested := fields[name].(map[string]any); !refers || isNested || !isLast || comesAnyway(effect) || targetOf(effect) == targetOf(row) || effect.Kind != history.RowEffect && where == "a row" {
+				if _, isNested := fields[name].(map[string]any); !refers || isNested || !isLast ||
+					comesAnyway(effect) ||
+					targetOf(effect) == targetOf(row) ||
+					effect.Kind != history.RowEffect && where == "a row" {
 					continue
 				}
 				run := h

@@ -16,7 +16,7 @@ import (
 // Each broken case gets the mistake of its label, and no finding or question names one that the program does not have.
 func TestMistakes(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
+	forEach(t, func(t testing.TB, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
 		if finds == "NOTHING" {
 			return
 		}
@@ -29,7 +29,8 @@ func TestMistakes(t *testing.T) {
 			told = append(told, q.Run)
 		}
 		for _, o := range told {
-			if got := o.Cause.Mistake; got != "" && got != want && !slices.Contains(strings.Fields(c.Keys["also"]), got) {
+			if got := o.Cause.Mistake; got != "" && got != want &&
+				!slices.Contains(strings.Fields(c.Keys["also"]), got) {
 				t.Errorf("%s is no mistake of this case, but is named for %s: %s", got, o.Fault.Title, o.Caused[0].Text)
 			}
 		}
@@ -77,7 +78,7 @@ func TestPages(t *testing.T) {
 // differences after the same faults.
 func TestAccept(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, finds string, all verdict.Facts, before verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, finds string, all verdict.Facts, before verdict.Verdict) {
 		if finds == "NOTHING" {
 			return
 		}
@@ -107,7 +108,7 @@ func TestAccept(t *testing.T) {
 // TestWithoutWeeks takes the runs of 32 days from each try, as --time may. What they had to decide must then be a question.
 func TestWithoutWeeks(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
 		count := len(all.Runs)
 		maps.DeleteFunc(all.Runs, func(key string, _ verdict.Observation) bool {
 			return strings.HasPrefix(key, "repeat") && strings.Contains(key, "(true)")

@@ -1,7 +1,5 @@
-// Package recorded keeps the histories of the benchmark, so that the judge can be tested in seconds and without a
-// server. This command records them anew, which takes about an hour; -run TestBenchmark/traps records only some:
-//
-//	LOSTREPLY_TEST=long go test -timeout 4h ./harness/selftest -run TestBenchmark -update
+// Package recorded keeps the runs of the benchmark and of whole applications, so that the plan, the judge and the
+// output can be tested in seconds and without a server. README.md says how to record them anew.
 package recorded
 
 import (
@@ -15,7 +13,6 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"lostreply/harness/history"
-	"lostreply/harness/try"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
@@ -25,17 +22,25 @@ import (
 type Case struct {
 	Folder string
 	Keys   map[string]string
+	// IsShort is true if the short benchmark has it. There, try also gets ShortArguments, such as "--only race".
+	IsShort        bool
+	ShortArguments string
 }
 
 // Cases reads all cases below a folder.
 func Cases(benchmark string) (all []Case, err error) {
 	files, _ := filepath.Glob(filepath.Join(benchmark, "*", "*", "case")) // the pattern is valid
+	short, err := readShort(filepath.Join(benchmark, "short"))
+	if err != nil {
+		return nil, err
+	}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
-		c := Case{filepath.Dir(file), map[string]string{}}
+		c := Case{Folder: filepath.Dir(file), Keys: map[string]string{}}
+		c.ShortArguments, c.IsShort = short[c.Name()]
 		for line := range strings.Lines(string(text)) {
 			key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 			c.Keys[key] = value
@@ -45,26 +50,56 @@ func Cases(benchmark string) (all []Case, err error) {
 	return all, nil
 }
 
+// readShort returns the further arguments of each case in the short benchmark, by its name.
+func readShort(file string) (map[string]string, error) {
+	text, err := os.ReadFile(file)
+	short := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		name, arguments, _ := strings.Cut(strings.TrimSpace(line), " ")
+		short[name] = arguments
+	}
+	return short, err
+}
+
 // Name is the case's folder below the benchmark, such as traps/big-table.
 func (c Case) Name() string {
 	return filepath.Base(filepath.Dir(c.Folder)) + "/" + filepath.Base(c.Folder)
 }
 
-// File is the name of the recording of the broken program, or of the fixed one.
-func (c Case) File(fixed bool) string {
-	return filepath.Base(c.Folder) + map[bool]string{true: "+fixed"}[fixed] + ".json.zst"
+// Programs has false for its program, and true if that has a fixed version.
+func (c Case) Programs() []bool {
+	if c.Keys["fixed"] == "" {
+		return []bool{false}
+	}
+	return []bool{false, true}
 }
 
-// Write saves the facts of a job of the last try in a folder, or of its first job, with each run that was made. It leaves out what a verdict does not read.
-func Write(file, folder, job string) error {
-	last, err := try.LastIn(folder)
-	if err != nil {
-		return err
+// Nothing is what try finds in a correct program.
+const Nothing = "NOTHING"
+
+// Finds returns the pattern for a headline of its broken or its fixed program, or Nothing.
+func (c Case) Finds(fixed bool) string {
+	if fixed {
+		return Nothing
 	}
-	all, err := last.Facts(job)
-	if err != nil {
-		return err
+	return c.Keys["finds"]
+}
+
+// File is the name of the recording of the broken program, or of the fixed one.
+func (c Case) File(fixed bool) string {
+	if fixed {
+		return filepath.Base(c.Folder) + "+fixed.json.zst"
 	}
+	return filepath.Base(c.Folder) + ".json.zst"
+}
+
+// BaselinesFile is the name of the recording from which its faults are planned. Only a short case has one.
+func (c Case) BaselinesFile() string {
+	return filepath.Join("plans", filepath.Base(c.Folder)+tryExtension)
+}
+
+// Write saves the facts of a job, with each run that was made. It leaves out what a verdict does not read.
+func Write(file string, all verdict.Facts) error {
 	whole := all.Runs
 	differs := map[string]bool{}
 	for _, o := range verdict.Decide(all, nil).Outcomes() {
@@ -122,7 +157,10 @@ func Edit(all *verdict.Facts, change func(history.History) history.History) {
 func trimmed(h history.History, withReads bool) history.History {
 	h.Workers = slices.Clone(h.Workers)
 	last := map[history.WorkerID]history.Command{}
-	h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool { return e.Kind == history.FileEffect })
+	h.Effects = slices.DeleteFunc(
+		slices.Clone(h.Effects),
+		func(e history.Effect) bool { return e.Kind == history.FileEffect },
+	)
 	for i := range h.Workers {
 		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
 	}
@@ -131,12 +169,15 @@ func trimmed(h history.History, withReads bool) history.History {
 		isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool {
 			return s.Event != 0 && (s.Event == op.Reply.Sequence || s.Event == op.Request.Sequence)
 		})
-		isNew := withReads && (op.Object != "" && last[op.WorkerID] != op.Command || (op.Object != "" || op.Verb == "select") && !op.Reply.Idle)
+		isNew := withReads &&
+			(op.Object != "" && last[op.WorkerID] != op.Command || (op.Object != "" || op.Verb == "select") && !op.Reply.Idle)
 		if op.Object != "" {
 			last[op.WorkerID] = op.Command
 		}
 		return op.Kind != history.Query || op.Fault != "" || isHeld || isNew || op.MayChange() && !op.Reply.Idle ||
-			requests.Any(func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) })
+			requests.Any(
+				func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) },
+			)
 	}).Edit(func(op *history.Operation) {
 		if op.Reply.Detail, op.Request.Detail = "", ""; op.Sending == 0 {
 			op.Reply.Text = ""

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"regexp"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -18,11 +17,6 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-func TestMain(m *testing.M) {
-	debug.SetGCPercent(400) // all recordings stay in memory, so each collection is slow and finds little
-	m.Run()
-}
-
 // recording is what a file has, and its verdict.
 type recording struct {
 	all     verdict.Facts
@@ -32,35 +26,49 @@ type recording struct {
 // recordings has a function for each file that reads it only once.
 var recordings sync.Map
 
-// forEach runs a test for the broken and the fixed program of each case. Finds is as in the file `case`.
-func forEach(t *testing.T, test func(t *testing.T, c Case, finds string, all verdict.Facts, v verdict.Verdict)) {
+// recordingOf returns the runs of a case's broken or fixed program. The caller may add and remove runs.
+func recordingOf(t testing.TB, c Case, fixed bool) recording {
+	t.Helper()
+	read, _ := recordings.LoadOrStore(c.File(fixed), sync.OnceValues(func() (recording, error) {
+		all, err := Read(filepath.Join("testdata", c.File(fixed)))
+		if err != nil {
+			return recording{}, err
+		}
+		return recording{all, verdict.Decide(all, nil)}, nil
+	}))
+	r, err := read.(func() (recording, error))()
+	if err != nil {
+		t.Fatalf("%v\nRecord it: see README.md", err)
+	}
+	r.all.Runs = maps.Clone(r.all.Runs)
+	return r
+}
+
+// allCases returns the cases of the benchmark.
+func allCases(t testing.TB) []Case {
+	t.Helper()
 	cases, err := Cases("../testdata/bench")
 	if err != nil || len(cases) == 0 {
 		t.Fatalf("no case: %v", err)
 	}
-	for _, c := range cases {
-		for _, fixed := range []bool{false, true} {
-			if c.Keys["asks"] != "" || fixed && c.Keys["fixed"] == "" { // try stops before it judges, or there is no such program
+	return cases
+}
+
+// caseTest is a test of one program. Finds is as in the file `case`.
+type caseTest func(t testing.TB, c Case, finds string, all verdict.Facts, v verdict.Verdict)
+
+// forEach runs a test for the broken and the fixed program of each case.
+func forEach(t *testing.T, test caseTest) {
+	name := t.Name()
+	for _, c := range allCases(t) {
+		for _, fixed := range c.Programs() {
+			if c.Keys["asks"] != "" { // try stops before it judges
 				continue
 			}
 			t.Run(strings.TrimSuffix(c.File(fixed), ".json.zst"), func(t *testing.T) {
-				if c.Keys["missed"] != "" {
-					t.Skip("a known miss: " + c.Keys["missed"])
-				}
 				t.Parallel()
-				read, _ := recordings.LoadOrStore(c.File(fixed), sync.OnceValues(func() (recording, error) {
-					all, err := Read(filepath.Join("testdata", c.File(fixed)))
-					if err != nil {
-						return recording{}, err
-					}
-					return recording{all, verdict.Decide(all, nil)}, nil
-				}))
-				r, err := read.(func() (recording, error))()
-				if err != nil {
-					t.Fatalf("%v\nRecord it: see the top of recorded.go", err)
-				}
-				r.all.Runs = maps.Clone(r.all.Runs)
-				test(t, c, map[bool]string{false: c.Keys["finds"], true: "NOTHING"}[fixed], r.all, r.verdict)
+				r := recordingOf(t, c, fixed)
+				Expect(t, c.Miss(name, fixed), func(t testing.TB) { test(t, c, c.Finds(fixed), r.all, r.verdict) })
 			})
 		}
 	}
@@ -74,7 +82,10 @@ func describe(v verdict.Verdict) string {
 	}
 	for _, q := range v.Questions() {
 		for _, d := range q.Subjects {
-			lines = append(lines, fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.Name, d.Text, q.Run.Fault.Title))
+			lines = append(
+				lines,
+				fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.Name, d.Text, q.Run.Fault.Title),
+			)
 		}
 	}
 	for _, w := range v.Wishes() {
@@ -85,14 +96,14 @@ func describe(v verdict.Verdict) string {
 
 func TestVerdicts(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
+	forEach(t, func(t testing.TB, c Case, finds string, _ verdict.Facts, v verdict.Verdict) {
 		t.Log(describe(v))
 		isFound := slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool {
 			return regexp.MustCompile(finds).MatchString(f.Harm.Headline())
 		})
 		switch status := v.Status().Exit(); {
 		case len(v.Wishes()) > 0:
-			t.Error("the verdict needs a run that is not recorded: see the top of recorded.go")
+			t.Fatal("the verdict needs a run that is not recorded: see README.md") // no known miss covers that
 		case status == 4 && c.Keys["unsure"] != "":
 		case finds == "NOTHING" && status != 0:
 			t.Errorf("exit status %d for a correct program", status)
@@ -108,9 +119,11 @@ func TestVerdicts(t *testing.T) {
 }
 
 // Yes must lead to a finding, and no must end all questions.
+//
+//nolint:gocognit // split it when you change it
 func TestAnswers(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, asked verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, asked verdict.Verdict) {
 		if asked.Status() != verdict.Unsure {
 			return // there is nothing to answer
 		}
@@ -196,11 +209,17 @@ func (r renamer) history(h history.History) history.History {
 	for i := range h.Effects {
 		switch e := &h.Effects[i]; e.Kind {
 		case history.CallEffect:
-			if h.Any(func(op *history.Operation) bool { return op.ID == e.Operation && op.Call != nil && op.Call.ByService }) {
+			if h.Any(
+				func(op *history.Operation) bool { return op.ID == e.Operation && op.Call != nil && op.Call.ByService },
+			) {
 				continue // the fake names the fields of its own bill, and no program does
 			}
 			call := e.After.(map[string]any)
-			e.After = map[string]any{"path": r.name(fmt.Sprint(call["path"])), "fields": r.keys(call["fields"]), "body": call["body"]}
+			e.After = map[string]any{
+				"path":   r.name(fmt.Sprint(call["path"])),
+				"fields": r.keys(call["fields"]),
+				"body":   call["body"],
+			}
 		case history.MessageEffect:
 			e.Object = r.name(e.Object)
 		default:
@@ -218,7 +237,7 @@ func (r renamer) history(h history.History) history.History {
 // A name never makes a difference disappear.
 func TestNamesHideNothing(t *testing.T) {
 	t.Parallel()
-	forEach(t, func(t *testing.T, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
+	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
 		if before.Status() == verdict.Passed {
 			return // there is nothing to hide
 		}
@@ -226,12 +245,17 @@ func TestNamesHideNothing(t *testing.T) {
 			r := renamer{rand.New(rand.NewPCG(seed, 0)), map[string]string{}}
 			Edit(&all, r.history)
 			known := &all.Experiments.Known
-			hasRoles := len(known.Declared) > 0 || slices.ContainsFunc(before.Model().SetAside(), func(line string) bool { return strings.Contains(line, "role") })
+			hasRoles := len(known.Declared) > 0 ||
+				slices.ContainsFunc(
+					before.Model().SetAside(),
+					func(line string) bool { return strings.Contains(line, "role") },
+				)
 			if seed == 1 { // as if each path were that of a search
 				known.MayRead = known.UnknownKeys
 			}
 			after := verdict.Decide(all, nil)
-			if len(after.Findings())+len(after.Questions())+len(after.Wishes()) == 0 || seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
+			if len(after.Findings())+len(after.Questions())+len(after.Wishes()) == 0 ||
+				seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
 				t.Errorf("before:\n%s\nwith the names %v:\n%s", describe(before), r.names, describe(after))
 			}
 		}
@@ -244,8 +268,12 @@ func TestRules(t *testing.T) {
 	cases, err := Cases("../testdata/bench")
 	for _, rule := range core.Rules {
 		at := slices.IndexFunc(cases, func(c Case) bool { return c.Name() == rule.Broken })
-		if err != nil || at < 0 || cases[at].Keys["finds"] == "NOTHING" || cases[at].Keys["missed"] != "" {
-			t.Errorf("the rule %s needs a broken program in the benchmark, which TestVerdicts then judges (%v)", rule.Name, err)
+		if err != nil || at < 0 || cases[at].Keys["finds"] == "NOTHING" || len(cases[at].Misses()) > 0 {
+			t.Errorf(
+				"the rule %s needs a broken program in the benchmark, which TestVerdicts then judges (%v)",
+				rule.Name,
+				err,
+			)
 		}
 	}
 }
@@ -257,7 +285,10 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := slices.DeleteFunc(slices.Collect(maps.Keys(all.Runs)), func(key string) bool { return !strings.HasPrefix(key, "run 5 of race") })
+	keys := slices.DeleteFunc(
+		slices.Collect(maps.Keys(all.Runs)),
+		func(key string) bool { return !strings.HasPrefix(key, "run 5 of race") },
+	)
 	if len(keys) == 0 {
 		t.Fatalf("no race has run five times: %q", slices.Sorted(maps.Keys(all.Runs)))
 	}
@@ -269,7 +300,10 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 		all.Runs[v.Wishes()[0].Key] = verdict.Observation{History: all.Experiments.Two, Complete: true}
 		v = verdict.Decide(all, nil)
 	}
-	if !slices.ContainsFunc(v.Outcomes(), func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 }) {
+	if !slices.ContainsFunc(
+		v.Outcomes(),
+		func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 },
+	) {
 		t.Errorf("the fifth run has lost a write, but does not count:\n%s", describe(v))
 	}
 }

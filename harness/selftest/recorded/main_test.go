@@ -1,0 +1,86 @@
+package recorded
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"testing"
+
+	"github.com/aymanbagabas/go-udiff"
+
+	"lostreply/harness/try"
+	"lostreply/harness/try/tell"
+)
+
+var (
+	update = flag.Bool("update", false, "write the golden files")
+	record = flag.String("record", "", "first save the last try of this application in examples/applications/new")
+)
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // all recordings stay in memory, so each collection is slow and finds little
+	flag.Parse()
+	status, err := runAlone(m)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		status = 1
+	}
+	os.Exit(status)
+}
+
+// runAlone runs the tests with a cache of their own, and without this machine's variables. A replay would take their
+// values for secrets, and hide each word that looks like one.
+func runAlone(m *testing.M) (status int, _ error) {
+	if *record != "" {
+		folder := filepath.Join("../../../examples/applications/new", *record, tell.DefaultFolder)
+		if err := WriteTry(applicationFile(*record, tryExtension), folder); err != nil {
+			return 0, err
+		}
+	}
+	temporary, err := os.MkdirTemp("", "lostreply-recorded-")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(temporary)
+	os.Clearenv()
+	for _, name := range []string{"XDG_CACHE_HOME", "TMPDIR"} {
+		if err := os.Setenv(name, temporary); err != nil {
+			return 0, err
+		}
+	}
+	return m.Run(), nil
+}
+
+// replayIn puts a recorded try into the folder of a project, and begins to replay it.
+func replayIn(t *testing.T, project, file string) *try.Replay {
+	t.Helper()
+	r, err := ReadTry(file)
+	if err != nil {
+		t.Fatalf("%v\nRecord it: see README.md", err)
+	}
+	last, err := r.Restore(filepath.Join(project, tell.DefaultFolder))
+	if err != nil {
+		t.Fatal(err)
+	}
+	replay, err := last.Replay()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return replay
+}
+
+// expectGolden compares a text with a file. With -update, it writes the file.
+func expectGolden(t *testing.T, file, text string) {
+	t.Helper()
+	if *update {
+		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	golden, _ := os.ReadFile(file) // if it is missing, all lines are new
+	if diff := udiff.Unified(file, "today", string(golden), text); diff != "" {
+		t.Errorf("%s\nIf that is better, run: go test ./harness/selftest/recorded -update", diff)
+	}
+}

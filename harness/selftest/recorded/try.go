@@ -1,0 +1,130 @@
+package recorded
+
+import (
+	"archive/tar"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/klauspost/compress/zstd"
+
+	"lostreply/harness/try"
+)
+
+// A recording of a whole try is an archive, so `tar --zstd -xf` and jq can look into it.
+const tryExtension = ".tar.zst"
+
+// window is how far back the compression looks, in bytes. The runs of a job are nearly the same, and each may have
+// some megabytes.
+const window = 128 << 20
+
+// WriteTry saves the last try in a folder, with all its jobs and runs.
+func WriteTry(file, folder string) error {
+	r, err := lastTry(folder)
+	if err != nil {
+		return err
+	}
+	return pack(file, r)
+}
+
+// WriteBaselines is WriteTry without the runs that have a fault.
+func WriteBaselines(file, folder string) error {
+	r, err := lastTry(folder)
+	if err == nil {
+		r, err = r.WithoutRuns()
+	}
+	if err != nil {
+		return err
+	}
+	return pack(file, r)
+}
+
+// lastTry returns the last try in a folder, without the paths of this machine. Programs name them in their errors.
+func lastTry(folder string) (try.Recording, error) {
+	last, err := try.LastIn(folder)
+	if err != nil {
+		return nil, err
+	}
+	r, recordErr := last.Record()
+	project, projectErr := filepath.Abs(filepath.Dir(folder))
+	home, homeErr := os.UserHomeDir()
+	if err := errors.Join(recordErr, projectErr, homeErr); err != nil {
+		return nil, err
+	}
+	paths := [][2]string{{project, "/project"}, {cloneOf(project) + "/", "/lostreply/"}, {home + "/", "~/"}}
+	for name := range r {
+		for _, each := range paths {
+			if each[0] != "/" {
+				r[name] = bytes.ReplaceAll(r[name], []byte(each[0]), []byte(each[1]))
+			}
+		}
+	}
+	return r, nil
+}
+
+// cloneOf returns the clone of lostreply that has a folder. It is empty if there is none.
+func cloneOf(folder string) string {
+	for ; folder != "/"; folder = filepath.Dir(folder) {
+		if _, err := os.Stat(filepath.Join(folder, "run.sh")); err == nil {
+			return folder
+		}
+	}
+	return ""
+}
+
+func pack(file string, r try.Recording) error {
+	var packed bytes.Buffer
+	packer, err := zstd.NewWriter(
+		&packed,
+		zstd.WithEncoderLevel(zstd.SpeedBestCompression),
+		zstd.WithWindowSize(window),
+	)
+	if err != nil {
+		return err
+	}
+	archive := tar.NewWriter(packer)
+	for _, name := range slices.Sorted(maps.Keys(r)) {
+		if err := archive.WriteHeader(&tar.Header{Name: name, Mode: 0o644, Size: int64(len(r[name]))}); err != nil {
+			return err
+		}
+		if _, err := archive.Write(r[name]); err != nil {
+			return err
+		}
+	}
+	if err := errors.Join(archive.Close(), packer.Close(), os.MkdirAll(filepath.Dir(file), 0o755)); err != nil {
+		return err
+	}
+	return os.WriteFile(file, packed.Bytes(), 0o644)
+}
+
+// ReadTry reads what WriteTry or WriteBaselines has saved.
+func ReadTry(file string) (try.Recording, error) {
+	packed, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	unpacker, err := zstd.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	defer unpacker.Close()
+	r, archive := try.Recording{}, tar.NewReader(unpacker)
+	for {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			return r, nil
+		}
+		if err == nil {
+			r[header.Name] = make([]byte, header.Size)
+			_, err = io.ReadFull(archive, r[header.Name])
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", file, err)
+		}
+	}
+}

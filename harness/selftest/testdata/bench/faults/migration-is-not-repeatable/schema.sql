@@ -1,0 +1,1 @@
+create table migrations (version int primary key);
