@@ -299,7 +299,10 @@ func (a *Account) createRefund(c call) (object, *Error) {
 		}
 		charge = a.chargeOf(intent)
 	} else if charge == nil {
-		charge = a.get("charge", a.newID("charge"))
+		return nil, invalid(
+			"",
+			"One of the following params should be provided for this request: payment_intent or charge.",
+		)
 	}
 	return a.refund(charge, c.params)
 }

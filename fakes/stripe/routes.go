@@ -15,61 +15,57 @@ type call struct {
 }
 
 // route is what a call does.
-type route struct {
-	do func(*Account, call) (object, *Error)
-	// onlySets is true if a repeat of the call does nothing new, unless its object has changed meanwhile.
-	onlySets bool
-}
+type route func(*Account, call) (object, *Error)
 
 // routes are keyed by the method, the kind, and * for an id. harness/scenario/services/stripe.yaml gives the calls their names.
 var routes = map[string]route{
-	"POST customer":                     {do: (*Account).createCustomer},
-	"POST customer *":                   {(*Account).updateCustomer, true},
-	"DELETE customer *":                 {do: (*Account).deleteCustomer},
-	"GET customer * payment_methods":    {do: (*Account).listCards},
-	"POST payment_method * attach":      {(*Account).attachCard, true},
-	"POST payment_method * detach":      {do: (*Account).detachCard},
-	"POST payment_method *":             {(*Account).update, true},
-	"POST setup_intent":                 {do: (*Account).createSetup},
-	"POST setup_intent * confirm":       {do: (*Account).confirmSetup},
-	"POST product":                      {do: (*Account).createProduct},
-	"POST product *":                    {(*Account).update, true},
-	"POST price":                        {do: (*Account).createPrice},
-	"POST price *":                      {(*Account).update, true},
-	"POST plan":                         {do: (*Account).createPlan},
-	"GET plan *":                        {do: (*Account).readPlan},
-	"POST payment_intent":               {do: (*Account).createIntent},
-	"POST payment_intent *":             {(*Account).updateIntent, true},
-	"POST payment_intent * confirm":     {do: (*Account).confirmIntent},
-	"POST payment_intent * capture":     {do: (*Account).captureIntent},
-	"POST payment_intent * cancel":      {do: (*Account).cancelIntent},
-	"POST charge":                       {do: (*Account).createCharge},
-	"POST charge *":                     {(*Account).update, true},
-	"POST charge * capture":             {do: (*Account).captureCharge},
-	"POST charge * refunds":             {do: (*Account).createRefund},
-	"POST refund":                       {do: (*Account).createRefund},
-	"POST refund *":                     {(*Account).update, true},
-	"POST checkout.session":             {do: (*Account).createSession},
-	"POST checkout.session * expire":    {do: (*Account).expireSession},
-	"GET checkout.session * line_items": {do: (*Account).listLineItems},
-	"POST billing_portal.session":       {do: (*Account).createPortal},
-	"POST subscription":                 {do: (*Account).createSubscription},
-	"POST subscription *":               {(*Account).updateSubscription, true},
-	"DELETE subscription *":             {do: (*Account).cancelSubscription},
-	"POST subscription_item":            {do: (*Account).changeItem},
-	"POST subscription_item *":          {(*Account).changeItem, true},
-	"DELETE subscription_item *":        {do: (*Account).deleteItem},
-	"POST invoiceitem":                  {do: (*Account).createInvoiceItem},
-	"POST invoice":                      {do: (*Account).createInvoice},
-	"POST invoice *":                    {(*Account).update, true},
-	"POST invoice * finalize":           {do: (*Account).finalizeInvoice},
-	"POST invoice * send":               {do: (*Account).sendInvoice},
-	"POST invoice * pay":                {do: (*Account).payInvoice},
-	"POST invoice * void":               {do: (*Account).voidInvoice},
-	"GET invoice * lines":               {do: (*Account).listLines},
-	"GET invoice upcoming":              {do: (*Account).previewInvoice},
-	"POST invoice create_preview":       {do: (*Account).previewInvoice},
-	"POST webhook_endpoint *":           {(*Account).update, true},
+	"POST customer":                     (*Account).createCustomer,
+	"POST customer *":                   (*Account).updateCustomer,
+	"DELETE customer *":                 (*Account).deleteCustomer,
+	"GET customer * payment_methods":    (*Account).listCards,
+	"POST payment_method * attach":      (*Account).attachCard,
+	"POST payment_method * detach":      (*Account).detachCard,
+	"POST payment_method *":             (*Account).update,
+	"POST setup_intent":                 (*Account).createSetup,
+	"POST setup_intent * confirm":       (*Account).confirmSetup,
+	"POST product":                      (*Account).createProduct,
+	"POST product *":                    (*Account).update,
+	"POST price":                        (*Account).createPrice,
+	"POST price *":                      (*Account).update,
+	"POST plan":                         (*Account).createPlan,
+	"GET plan *":                        (*Account).readPlan,
+	"POST payment_intent":               (*Account).createIntent,
+	"POST payment_intent *":             (*Account).updateIntent,
+	"POST payment_intent * confirm":     (*Account).confirmIntent,
+	"POST payment_intent * capture":     (*Account).captureIntent,
+	"POST payment_intent * cancel":      (*Account).cancelIntent,
+	"POST charge":                       (*Account).createCharge,
+	"POST charge *":                     (*Account).update,
+	"POST charge * capture":             (*Account).captureCharge,
+	"POST charge * refunds":             (*Account).createRefund,
+	"POST refund":                       (*Account).createRefund,
+	"POST refund *":                     (*Account).update,
+	"POST checkout.session":             (*Account).createSession,
+	"POST checkout.session * expire":    (*Account).expireSession,
+	"GET checkout.session * line_items": (*Account).listLineItems,
+	"POST billing_portal.session":       (*Account).createPortal,
+	"POST subscription":                 (*Account).createSubscription,
+	"POST subscription *":               (*Account).updateSubscription,
+	"DELETE subscription *":             (*Account).cancelSubscription,
+	"POST subscription_item":            (*Account).changeItem,
+	"POST subscription_item *":          (*Account).changeItem,
+	"DELETE subscription_item *":        (*Account).deleteItem,
+	"POST invoiceitem":                  (*Account).createInvoiceItem,
+	"POST invoice":                      (*Account).createInvoice,
+	"POST invoice *":                    (*Account).update,
+	"POST invoice * finalize":           (*Account).finalizeInvoice,
+	"POST invoice * send":               (*Account).sendInvoice,
+	"POST invoice * pay":                (*Account).payInvoice,
+	"POST invoice * void":               (*Account).voidInvoice,
+	"GET invoice * lines":               (*Account).listLines,
+	"GET invoice upcoming":              (*Account).previewInvoice,
+	"POST invoice create_preview":       (*Account).previewInvoice,
+	"POST webhook_endpoint *":           (*Account).update,
 }
 
 // namespaces are the first parts of paths that name no kind by themselves, as in /v1/checkout/sessions.
@@ -87,7 +83,7 @@ func find(method, path string) (route, call) {
 	parts = append(parts, "", "", "")
 	c := call{kind: strings.TrimSuffix(parts[0], "s"), id: parts[1], action: parts[2], path: path}
 	if strings.HasPrefix(path, portalPath) {
-		return route{do: (*Account).readPortal}, call{id: strings.TrimPrefix(path, portalPath)}
+		return (*Account).readPortal, call{id: strings.TrimPrefix(path, portalPath)}
 	}
 	if r, found := routes[strings.TrimSpace(method+" "+c.kind+" "+c.id)]; found {
 		c.id = ""
@@ -97,16 +93,16 @@ func find(method, path string) (route, call) {
 	}
 	switch {
 	case method == http.MethodDelete:
-		return route{do: (*Account).delete}, c
+		return (*Account).delete, c
 	case method != http.MethodGet && c.id == "":
-		return route{do: (*Account).create}, c
+		return (*Account).create, c
 	case method != http.MethodGet:
-		return route{do: (*Account).update}, c
+		return (*Account).update, c
 	case c.id == "search" || c.id == "" && c.kind != parts[0] || c.action != "":
-		return route{do: (*Account).list}, c
+		return (*Account).list, c
 	}
 	c.id = cmp.Or(c.id, prefixes[c.kind]+"_own") // there is only one, as at /v1/account
-	return route{do: (*Account).read}, c
+	return (*Account).read, c
 }
 
 func (a *Account) create(c call) (object, *Error) {

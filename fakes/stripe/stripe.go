@@ -31,7 +31,7 @@ type Account struct {
 	aliases map[string]string // see amend
 	counts  map[string]int    // of the ids, by their prefix
 	skipped int
-	updates map[string]bool // the requests so far that only set something
+	updates map[string]bool // the requests so far that are about one object
 
 	version    string // of the last call that has named one
 	key        string // of the current call
@@ -88,7 +88,7 @@ type Reply struct {
 	ID string
 	// IsGuess is true if it shows an object from before the run, or a list with a filter that is not known here.
 	IsGuess bool
-	// IsRepeat is true if the same request has come before, and this one has only set what was set already.
+	// IsRepeat is true if the same request has come before, and this one has left its object as it was.
 	IsRepeat bool
 	// Location is the URL to which a page redirects; empty for the API.
 	Location string
@@ -104,8 +104,8 @@ func (a *Account) Do(now time.Time, request Request) (Reply, *Error) {
 	defer func() { a.key, a.declines = "", false }()
 	route, c := find(request.Method, request.Path)
 	c.params, c.version = typedParams(request.Fields), request.Version
-	before, events := a.fingerprint(c.id, route), len(a.events)
-	result, err := route.do(a, c)
+	before := a.fingerprint(request.Method, c)
+	result, err := route(a, c)
 	if err != nil {
 		for name, value := range err.details {
 			if o, isObject := value.(object); isObject && o["object"] != nil {
@@ -115,8 +115,8 @@ func (a *Account) Do(now time.Time, request Request) (Reply, *Error) {
 		return Reply{}, err
 	}
 	text := fmt.Sprint(request.Method, request.Path, c.params)
-	isRepeat := route.onlySets && a.updates[text] && before == a.fingerprint(c.id, route) && events == len(a.events)
-	if route.onlySets {
+	isRepeat := before != "" && a.updates[text] && before == a.fingerprint(request.Method, c)
+	if before != "" {
 		a.updates[text] = true
 	}
 	if request.Method != http.MethodGet {
@@ -134,12 +134,18 @@ func (a *Account) Do(now time.Time, request Request) (Reply, *Error) {
 	}, nil
 }
 
-// fingerprint is the same as long as a call that only sets something has not changed its object.
-func (a *Account) fingerprint(id string, r route) string {
-	if o := a.find(id); o != nil && r.onlySets {
-		return fmt.Sprint(a.view(o))
+// fingerprint is the same as long as a POST has not changed its object, and has made no other one and no event. It is
+// empty for any other call, and for an action of which nothing is known here.
+func (a *Account) fingerprint(method string, c call) string {
+	isUnknown := c.action != "" && routes[method+" "+c.kind+" * "+c.action] == nil
+	if method != http.MethodPost || c.id == "" || isUnknown {
+		return ""
 	}
-	return ""
+	var view any
+	if o := a.find(c.id); o != nil {
+		view = a.view(o)
+	}
+	return fmt.Sprint(view, len(a.ids), len(a.events))
 }
 
 // amend gives an object the fields that a user wants in a reply. A new object may get another id.

@@ -136,6 +136,20 @@ func TestPayments(t *testing.T) {
 			= http=400 error.payment_intent.status=succeeded
 			POST payment_intents/pi_1/cancel
 			= http=400`,
+		"a refund must name what it refunds": `
+			POST payment_intents {amount: 900, confirm: true}
+			POST refunds {amount: 900}
+			= http=400`,
+		"a repeat that leaves its object as it was is nothing new": `
+			POST coupons/summer {name: Sale}
+			POST coupons/summer {name: Sale}
+			= isRepeat=true
+			POST coupons/summer {name: Other}
+			POST coupons/summer {name: Sale}
+			= isRepeat=false
+			POST payouts/po_1/reverse
+			POST payouts/po_1/reverse
+			= isRepeat=false`,
 		"refunds add up to the charge": `
 			POST payment_intents {amount: 900, confirm: true}
 			POST refunds {payment_intent: pi_1, amount: 500}
