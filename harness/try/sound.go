@@ -2,6 +2,7 @@ package try
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
@@ -128,7 +129,7 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 			t.remarks.NotTested = append(t.remarks.NotTested, line)
 		}
 	}
-	if purchase != nil && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
+	if purchase != nil && !onlySavesCard(purchase) && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
 		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[op.Shape()]
 	}) {
 		return project.NeedsInputf(
@@ -163,6 +164,13 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 		break
 	}
 	return nil
+}
+
+// onlySavesCard reports whether a buyer enters a card for later, as for a setup intent. Only Stripe need keep that.
+func onlySavesCard(purchase *history.Operation) bool {
+	var offer struct{ Amount *int }
+	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
+	return err == nil && offer.Amount != nil && *offer.Amount == 0 && purchase.Call.Subscription == nil
 }
 
 // undelivered returns the attempts for the events that never get a 2xx.

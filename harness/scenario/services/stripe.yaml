@@ -23,6 +23,8 @@ calls:
   transfer: {post: /v1/transfers, says: [transfers, transferred]}
   payout: {post: /v1/payouts, says: [makes a payout, paid out]}
   setup_intent: {post: /v1/setup_intents}
+  customer_session: {post: /v1/customer_sessions}
+  ephemeral_key: {post: /v1/ephemeral_keys}
   invoice: {post: /v1/invoices}
   preview: {post: /v1/invoices/create_preview, reads: true}
   pay_invoice: {post: "/v1/invoices/{id}/pay", says: [charges, charged]}

@@ -32,6 +32,8 @@ roles:
   stripe.checkout: at-least-once
   stripe.payment_intent: at-least-once
   stripe.setup_intent: at-least-once
+  stripe.customer_session: at-least-once
+  stripe.ephemeral_key: at-least-once
   stripe.portal: at-least-once
   # No program makes these charges. They are judged by themselves: see docs/STRIPE.md.
   stripe.bill: ignore
