@@ -72,6 +72,8 @@ func (c command) run(ctx context.Context) error {
 		return fmt.Errorf("--jobs %d: expected 1 or more", c.Jobs)
 	case c.Again && len(c.Flags) > 0:
 		return errors.New("--again runs no try, so it takes no flags for one: leave them out, or use --fresh")
+	case c.List && len(c.Flags) > 0:
+		return fmt.Errorf("%s: join seeds with commas, such as 1,3. --list takes no flags for try", c.Flags[0])
 	case c.List:
 		list(seeds)
 		return nil
