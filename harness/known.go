@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -104,15 +105,19 @@ func mayFail(s *scenario.Scenario, c *step.Check, line check.Line) bool {
 		return true
 	}
 	_, table, _ := strings.Cut(subject, ".")
-	direction := map[bool]string{true: ": fewer", false: ": more"}[got < c.Count.Min]
+	direction := "more"
+	if got < c.Count.Min {
+		direction = "fewer"
+	}
+	covers := func(summary string) bool {
+		accepted := core.ParseSummary(summary)
+		name, found, _ := strings.Cut(accepted.Name, ":")
+		isOff := accepted.Direction == direction || found == core.Unpaid || found == core.Twice
+		return (name == subject || name == table) && isOff || name == subject+"."+core.UndoneField
+	}
 	return slices.ContainsFunc(s.System.Accept.Entries, func(known yaml.Entry[scenario.Acceptance]) bool {
 		return slices.ContainsFunc(known.Value.After.Entries, func(fault yaml.Entry[[]string]) bool {
-			return slices.ContainsFunc(fault.Value, func(summary string) bool {
-				isAbout := strings.HasPrefix(summary, subject+":") || strings.HasPrefix(summary, table+":")
-				return isAbout &&
-					(strings.HasSuffix(summary, direction) || strings.Contains(summary, ":unpaid:") || strings.Contains(summary, ":twice:")) ||
-					strings.HasPrefix(summary, subject+".(undone)")
-			})
+			return slices.ContainsFunc(fault.Value, covers)
 		})
 	})
 }

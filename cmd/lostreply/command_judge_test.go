@@ -9,12 +9,11 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
-	"lostreply/harness/propose"
 	"lostreply/harness/try/tell"
 )
 
 func TestAsk(t *testing.T) {
-	answers := propose.Answers(judge.Harm{})
+	answers := judge.Answers(judge.Harm{})
 	questions := []tell.Question{
 		{Subjects: []tell.Subject{{Name: "a.x", Answers: answers}, {Name: "a.y", Answers: answers}}},
 		{Subjects: []tell.Subject{{Name: "b", Answers: answers}}},

@@ -174,10 +174,32 @@ func (op *Operation) IsRouted() bool {
 
 // Mentions reports whether a query has the name of a table or a column anywhere, such as in a join.
 func (op *Operation) Mentions(name string) bool {
+	return op.Object == name || op.Transactional && slices.Contains(op.names(), name)
+}
+
+// HasConditionOn reports whether a query has the name of a column after a WHERE, and before any RETURNING.
+func (op *Operation) HasConditionOn(column string) bool {
+	isInCondition := false
+	for _, word := range op.names() {
+		switch {
+		case strings.EqualFold(word, "where"):
+			isInCondition = true
+		case strings.EqualFold(word, "returning"):
+			isInCondition = false
+		case isInCondition && word == column:
+			return true
+		}
+	}
+	return false
+}
+
+// names returns the names and keywords in the text of a request.
+func (op *Operation) names() []string {
 	text, _ := op.Request.Content()
-	return op.Object == name || op.Transactional && slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
-		return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r)
-	}), name)
+	return strings.FieldsFunc(
+		text,
+		func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) },
+	)
 }
 
 // TakesJob reports whether a program gets a job or a message from a queue with it.

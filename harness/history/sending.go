@@ -89,3 +89,9 @@ func (h History) RefusedRepeat(s Sending) *Operation {
 	}
 	return nil
 }
+
+// IsServing reports whether a program begins an operation while it has a call.
+func IsServing(op, call *Operation) bool {
+	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence &&
+		op.Request.Sequence < call.Reply.Sequence
+}

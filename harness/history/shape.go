@@ -83,6 +83,9 @@ func (h History) Heartbeats() map[string]bool {
 // MarkStep is the kind of the step that names a moment.
 const MarkStep = "mark"
 
+// PreparedMark is the mark at which the jobs before this one are done.
+const PreparedMark = "prepared"
+
 // NextMark is the mark at which a second job comes, after a fault.
 const NextMark = "next"
 

@@ -18,17 +18,20 @@ type Lab func(Experiment) history.History
 type Experiment struct {
 	// Refuse is a call that its service refuses for good. That shows what a job looks like that has failed.
 	Refuse string
-	// Jobs are the numbers of the jobs, if there are two. Each is done before the next comes. With Apart, the workers are
-	// started again between them.
+	// Jobs are the numbers of the jobs, unless there is only job 1. Each is done before the next comes. With Apart, the
+	// workers are started again between them. With Next, the second comes some minutes later, as after a fault.
 	Jobs  []int
 	Apart bool
+	Next  bool `json:",omitempty"`
+	// Punctual lets the job's subscription renew twice, and each time the card pays.
+	Punctual bool `json:",omitempty"`
 	// Withheld are requests that never arrive. If Order is given, the others arrive in that order.
 	Withheld, Order []Request
 	// Swap is the number of a request that arrives after the next one.
 	Swap int
 	// Late is the number of a request whose copy arrives after the Downtime.
 	Late int
-	// Delay is how much later than the baseline it begins.
+	// Delay is how much later than the baseline it begins, or with Next, how much later the second job comes.
 	Delay time.Duration
 	// With is another job, which comes when this one is done. With RivalFirst, this one comes when that is done.
 	With       string `json:",omitempty"`
@@ -53,19 +56,14 @@ type Request struct {
 
 // String is the same for equal experiments.
 func (e Experiment) String() string {
-	text := fmt.Sprint(
-		"refuse ",
-		e.Refuse,
-		" jobs ",
-		e.Jobs,
-		e.Apart,
-		" without ",
-		e.Withheld,
-		" order ",
-		e.Order,
-		" swap ",
-		e.Swap,
-	)
+	text := fmt.Sprint("refuse ", e.Refuse, " jobs ", e.Jobs, e.Apart, " without ", e.Withheld, " order ", e.Order)
+	text += fmt.Sprint(" swap ", e.Swap)
+	if e.Next {
+		text += " next"
+	}
+	if e.Punctual {
+		text += " punctual"
+	}
 	if e.Late > 0 {
 		text += fmt.Sprint(" late ", e.Late)
 	}
@@ -98,9 +96,12 @@ func (e Experiment) String() string {
 const maxOrders = 12
 
 // Judge compares a run with the allowed end that it is nearest to.
-func (b *Model) Judge(run TestRun) Judgement {
+func (b *Model) Judge(run TestRun) Judgement { return b.withAsks(run, b.judgeByTest(run)) }
+
+// judgeByTest is Judge, but it tries no answer.
+func (b *Model) judgeByTest(run TestRun) Judgement {
 	end := b.EndOf(run.History)
-	checked := core.Run{End: end, Accepted: run.Accepted}
+	checked := b.toCheck(run, end)
 	switch run.Test {
 	case Alone:
 		return b.tell(run, b.CheckTwice(checked), nil)
@@ -109,7 +110,7 @@ func (b *Model) Judge(run TestRun) Judgement {
 	case NoJob:
 		return b.compare(run, end, b.Empty, "")
 	case NextJob:
-		return b.tell(run, b.CheckNext(checked, b.two), (*comparison).judgeNext)
+		return b.judgeNextJob(run, checked)
 	case Meeting:
 		return b.judgeOrders(run)
 	case Decline:
@@ -148,92 +149,129 @@ const noExperiment = "a run without a fault that it must be compared with has no
 
 // judgeByEnds compares a run with one allowed end after the other, until it passes without an accepted bug.
 func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
-	var nearest *Judgement
-	obstacle, doubt := map[Test]core.Obstacle{KeptError: core.StoredError}[run.Test], ""
+	var search nearest
+	obstacle := map[Test]core.Obstacle{KeptError: core.StoredError}[run.Test]
 	for ends := b.allowedEnds(run, end); len(ends) > 0; ends = ends[1:] {
-		allowed := ends[0]()
+		allowed := ends[0].end()
 		if len(allowed.History.Workers) == 0 {
-			doubt = noExperiment
+			search.doubt = noExperiment
 			continue
 		}
 		j := b.compare(run, end, allowed, obstacle)
-		if j.Passes && !slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted }) {
+		if j.isClean() {
 			return j
 		}
-		// A call may say something else at another hour. The job without a fault at that hour tells.
-		if at := slices.IndexFunc(j.Findings(), Harm.IsWording); nearest == nil && at >= 0 && run.Test == OneJob {
-			calls := run.History.Calls(j.Findings()[at].Subject)
-			if delay := (calls[len(calls)-1].Request.Time - j.Findings()[at].Call.Request.Time).Truncate(
-				time.Minute,
-			); delay > 0 {
-				ends = append(ends, func() *core.End { return b.EndOf(b.lab(Experiment{Delay: delay})) })
+		// A call may say something else at another hour, and a number may be another one on the next day. The job
+		// without a fault at that time tells, and then counts in place of this end.
+		if like := ends[0].like; like != nil && like.Delay == 0 && j.delay > 0 {
+			later := *like
+			later.Delay = j.delay
+			if allowed = b.endOf(later); len(allowed.History.Workers) == 0 {
+				search.doubt = noExperiment
+			} else if j = b.compare(run, end, allowed, obstacle); j.isClean() {
+				return j
 			}
 		}
-		// Findings are told against the first end, as that is the one which was meant.
-		if nearest == nil ||
-			len(j.Findings()) == 0 && (len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
-			nearest = &j
-		}
+		search.add(j)
 	}
 	if j := b.judgeAbandoned(run, end); j.Passes {
 		return j
 	}
-	if doubt != "" && (nearest == nil || !nearest.Passes) {
-		return Judgement{Doubt: doubt}
-	}
-	return *nearest
+	return search.result()
 }
 
-// allowedEnds returns the runs without a fault that may have the same replies as a run, the one that was meant first. Most
-// judgements need only that.
-func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []func() *core.End) {
-	known := func(e *core.End) { ends = append(ends, func() *core.End { return e }) }
+// isClean reports whether it passes without an accepted bug.
+func (j Judgement) isClean() bool {
+	return j.Passes && !slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted })
+}
+
+// nearest chooses among the judgements of a run by each allowed end.
+type nearest struct {
+	best  *Judgement
+	doubt string // why some end is not known
+}
+
+// add prefers a judgement that passes, and then one with only questions, and few of them. Findings are told against
+// the first end, as that is the one which was meant.
+func (n *nearest) add(j Judgement) {
+	isBetter := func(old *Judgement) bool {
+		switch {
+		case old.Passes:
+			return false
+		case len(j.Findings()) > 0: // unless the run is just like this end, and both have a charge for nothing
+			return len(old.Findings()) > 0 && len(j.Open()) == 1 && j.Open()[0].Shape == Unearned
+		}
+		return len(old.Findings()) > 0 || len(j.Questions()) < len(old.Questions())
+	}
+	if n.best == nil || isBetter(n.best) {
+		n.best = &j
+	}
+}
+
+func (n *nearest) result() Judgement {
+	if n.best == nil || n.doubt != "" && !n.best.Passes {
+		return Judgement{Doubt: n.doubt}
+	}
+	return *n.best
+}
+
+// allowance is an end that a run may have.
+type allowance struct {
+	// end makes the run, if that is needed.
+	end func() *core.End
+	// like is an experiment with that end; nil if there is none.
+	like *Experiment
+}
+
+func (b *Model) allowing(e Experiment) allowance {
+	return allowance{func() *core.End { return b.endOf(e) }, &e}
+}
+
+func known(end *core.End, like *Experiment) allowance {
+	return allowance{func() *core.End { return end }, like}
+}
+
+// endOf returns the end of an experiment. It has no workers if that has no result.
+func (b *Model) endOf(e Experiment) *core.End {
+	switch e.String() {
+	case Experiment{}.String():
+		return b.Usual
+	case Experiment{Refuse: b.payment}.String():
+		if b.Refused != nil {
+			return b.Refused
+		}
+	}
+	return b.EndOf(b.lab(e))
+}
+
+// allowedEnds returns the runs without a fault that may have the same replies as a run, the one that was meant first.
+// Most judgements need only that.
+func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []allowance) {
 	add := func(e Experiment) {
 		e.Lasts = run.Lasted
-		ends = append(ends, func() *core.End { return b.EndOf(b.lab(e)) })
+		ends = append(ends, b.allowing(e))
 	}
 	requests := b.requestsOf(run.History)
 	choices := b.choices(requests)
-	// A request that has worked, and whose repeats fail for that reason, can never succeed. So to have no effects is no way out for it.
-	if slices.ContainsFunc(requests, func(s sending) bool {
-		refused := run.History.RefusedRepeat(s.copies)
-		return refused != nil && slices.ContainsFunc(end.Facts(), func(f *core.Fact) bool {
-			return f.IsTransient() && f.Place == refused.To && len(end.Lasting(f.Group)) < len(b.Usual.Lasting(f.Group))
-		})
-	}) {
+	if b.hasDiscardedItsWork(end, requests) {
 		choices = choices[:1]
 	}
 	for _, withheld := range choices {
 		switch {
-		case run.Test != Race && len(withheld) == 0:
-			if run.Lasted > 0 { // a job that was done late may not have aged yet, so the baseline's end is allowed too
-				add(Experiment{})
-			}
-			known(b.Usual)
-		case run.Test != Race:
-			add(Experiment{Withheld: withheld})
-		case len(requests) == 0:
-			known(b.two)
-			add(Experiment{Jobs: []int{2, 1}})
-			add(Experiment{Jobs: []int{1, 2}})
+		case run.Test == Race || run.Test == NextJob:
+			ends = append(ends, b.endsOfTwo(run, requests, withheld)...)
+		case len(withheld) == 0 && run.Lasted > 0: // a job that was done late may not have aged yet
+			add(Experiment{})
+			ends = append(ends, known(b.Usual, nil))
 		default:
-			if len(withheld) == 0 {
-				known(b.two)
-			}
-			all := orders(filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) }), nil)
-			for _, order := range all[:min(len(all), maxOrders)] {
-				add(Experiment{Jobs: []int{1, 2}, Withheld: withheld, Order: order})
-			}
-			// A worker may do the jobs after both clients have their replies, and in the other order.
-			add(Experiment{Jobs: []int{2, 1}, Withheld: withheld})
-			if len(all) > maxOrders {
-				known(&core.End{})
-			}
+			add(Experiment{Withheld: withheld})
 		}
 	}
-	isUndoing := func(op *history.Operation) bool { return slices.ContainsFunc(b.Known.Undoing, op.Has) }
-	if payment := b.purchase(); payment != nil && run.Test != Race && run.History.Any(isUndoing) {
+	if payment := b.refundedPayment(run.History); payment != nil && payment.Call.Call.ByBuyer && run.Test != Race {
 		add(Experiment{Refuse: payment.Group})
+	}
+	if run.Test == OneJob && b.mayEndAsRefused(requests) {
+		ends = append(ends, known(b.Refused, nil))
 	}
 	for _, e := range run.Orders {
 		add(e)
@@ -242,9 +280,87 @@ func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []func() *core.End
 	case Overlap:
 		add(Experiment{Swap: run.Request})
 	case KilledSender:
-		known(b.Idle)
+		ends = append(ends, known(b.Idle, nil))
 	}
 	return ends
+}
+
+// endsOfTwo returns the ends of two jobs without some requests.
+func (b *Model) endsOfTwo(run TestRun, requests []sending, withheld []Request) (ends []allowance) {
+	add := func(e Experiment) {
+		e.Lasts, e.Withheld = run.Lasted, withheld
+		ends = append(ends, b.allowing(e))
+	}
+	if run.Test == NextJob { // a server that fails for ever has no excuse in that
+		next := run.History.Marked(history.NextMark).After
+		withheld = filter(withheld, func(r Request) bool {
+			return slices.ContainsFunc(requests, func(s sending) bool {
+				return s.Worker == r.Worker && s.copies[0].Request.Sequence <= next
+			})
+		})
+	}
+	if len(withheld) == 0 {
+		ends = append(ends, known(b.two, nil))
+	}
+	var all [][]Request
+	switch {
+	case run.Test == NextJob:
+		add(Experiment{Jobs: []int{1, 2}, Next: true})
+	case len(requests) > 0:
+		all = orders(filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) }), nil)
+	}
+	for _, order := range all[:min(len(all), maxOrders)] {
+		add(Experiment{Jobs: []int{1, 2}, Order: order})
+	}
+	// A worker may do the jobs after both clients have their replies, and in the other order.
+	add(Experiment{Jobs: []int{2, 1}})
+	if len(all) > maxOrders {
+		ends = append(ends, known(&core.End{}, nil))
+	} else if run.Test == Race && len(requests) == 0 {
+		add(Experiment{Jobs: []int{1, 2}})
+	}
+	return ends
+}
+
+// hasDiscardedItsWork reports whether a request has worked, its repeats fail for that reason, and its result is
+// removed. It can never succeed. So to have no effects is no way out for it.
+func (b *Model) hasDiscardedItsWork(end *core.End, requests []sending) bool {
+	return slices.ContainsFunc(requests, func(s sending) bool {
+		refused := end.History.RefusedRepeat(s.copies)
+		return refused != nil && slices.ContainsFunc(end.Facts(), func(f *core.Fact) bool {
+			return f.IsTransient() && f.Place == refused.To && len(end.Lasting(f.Group)) < len(b.Usual.Lasting(f.Group))
+		})
+	})
+}
+
+// refundedPayment returns the baseline's payment if a run gives money back, and the baseline does not; or nil.
+func (b *Model) refundedPayment(h history.History) *core.Fact {
+	undoes := func(op *history.Operation) bool { return slices.ContainsFunc(b.Known.Undoing, op.Has) }
+	if !h.Any(undoes) {
+		return nil
+	}
+	return cmp.Or(b.purchase(), firstOf(b.ChargesIn(b.Usual), func(*core.Fact) bool { return !b.Baseline.Any(undoes) }))
+}
+
+// mayEndAsRefused reports whether a client is told of a refusal, and a refused payment only takes the job back to an
+// earlier state. A shop may open the basket again, so that the buyer can try once more.
+// It may not keep the stock that it has taken.
+func (b *Model) mayEndAsRefused(requests []sending) bool {
+	isRefused := func(s sending) bool { return s.told == history.Refused && !s.isRead() }
+	keepsResult := func(f *core.Fact) bool {
+		isChanged := func(name string) bool { return f.Final()[name] != f.States[0][name] && b.IsResult(f, name) }
+		if f.Added {
+			return f.IsRecord() && !f.IsTransient() && b.IsResult(f, "")
+		}
+		return slices.ContainsFunc(f.Fields(), isChanged)
+	}
+	if b.Refused == nil || !slices.ContainsFunc(requests, isRefused) ||
+		slices.ContainsFunc(b.Refused.Own(), keepsResult) {
+		return false
+	}
+	return !slices.ContainsFunc(b.Compare(core.Run{End: b.Refused}, b.Usual).Differences, func(d core.Difference) bool {
+		return d.Fact().IsRecord() && !d.Lacks && b.IsResult(d.Fact(), d.Field)
+	})
 }
 
 // requestsOf returns the requests of the programs that add the job.

@@ -11,6 +11,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // callsOf returns the calls of an end that can be compared.
@@ -21,82 +22,62 @@ func (b *Model) callsOf(e *core.End) []*core.Fact {
 }
 
 // wordCall describes a call that is missing, is too much, or has other values.
-func (c *comparison) wordCall(e *entry) core.Role {
+func (c *comparison) wordCall(e *entry) propose.Severity {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
 	switch f := e.d.Fact(); {
 	case f.Final()[core.ReplayField] != "":
-		e.Kind, e.Topic, e.Subject, e.Text = Twice, AboutKey, strings.TrimSuffix(
-			f.Group,
-			":key",
-		), fmt.Sprintf(
-			"%s gets %s again, with the same key",
-			f.Call.Server,
-			f.Call.Label(),
-		)
-		e.Money, e.Expectation = c.HasAmounts(
-			e.Subject,
-		), Expectation{
-			Group:   e.Subject,
-			Count:   len(c.Allowed.Groups[e.Subject]) + len(c.Allowed.Groups[f.Group]),
-			Replays: true,
-		}
-		return c.Known.Of("", e.Name)
+		e.Kind, e.Topic, e.Subject = Twice, AboutKey, strings.TrimSuffix(f.Group, ":key")
+		e.Text = fmt.Sprintf("%s gets %s again, with the same key", f.Call.Server, f.Call.Label())
+		allowed := len(c.Allowed.Groups[e.Subject]) + len(c.Allowed.Groups[f.Group])
+		e.Money, e.Expectation = c.HasAmounts(e.Subject), Expectation{Group: e.Subject, Count: allowed, Replays: true}
+		return c.byAnswer(e)
 	case want == nil:
 		return c.wordExtraCall(e)
 	case got == nil:
-		c.wordCalls(e, Lost, want)
-		if other := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return c.replaces(want, f) }); other != nil {
-			e.Topic, e.Name, e.Text = AboutInstead, other.Group+":instead-of-"+want.Group, fmt.Sprintf(
-				"%s gets the %s instead of %s",
-				other.Call.Server,
-				nounOf(want),
-				want.Call.Server,
-			)
-			return c.Known.Of("", e.Name)
-		}
-		e.Topic, e.Follows = AboutCall, countNew(
-			c.End,
-			want.Group,
-		) == countNew(
-			c.Allowed,
-			want.Group,
-		) // the one that is too much tells it
-		return c.roleOfFact(want)
+		return c.wordMissingCall(e)
 	case name == core.UndoneField:
 		c.wordCalls(e, Lost, want)
-		undo := cmp.Or(
-			firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) }),
-			got,
-		)
+		undo := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) })
+		undo = cmp.Or(undo, got)
 		e.Shape, e.Field, e.Name, e.Expectation = Undone, "", want.Group, Expectation{Group: undo.Group}
 		e.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
-		return core.Result
+		return c.IfItMatters(undo)
 	case name == core.LastField:
 		e.Field, e.Text = "", fmt.Sprintf("%s gets another %s last", want.Call.Server, want.Call.Label())
 		e.Follows = len(c.Groups[want.Group]) > len(c.Allowed.Groups[want.Group])
-		return c.roleOfFact(want)
+		return c.severityOf(want, "")
 	}
+	return c.wordCallField(e)
+}
+
+// wordMissingCall describes a call of the allowed end that has no partner.
+func (c *comparison) wordMissingCall(e *entry) propose.Severity {
+	want := e.d.Want
+	c.wordCalls(e, Lost, want)
+	if other := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return c.replaces(want, f) }); other != nil {
+		e.Topic, e.Name = AboutInstead, other.Group+":instead-of-"+want.Group
+		e.Text = fmt.Sprintf("%s gets the %s instead of %s", other.Call.Server, nounOf(want), want.Call.Server)
+		return c.byAnswer(e)
+	}
+	e.Topic = AboutCall
+	e.Follows = countNew(c.End, want.Group) == countNew(c.Allowed, want.Group) // the one that is too much tells it
+	return c.severityOf(want, "")
+}
+
+// wordCallField describes a call that says something else.
+func (c *comparison) wordCallField(e *entry) propose.Severity {
+	want, got, name := e.d.Want, e.d.Got, e.d.Field
 	wanted, value := want.Final()[name], got.Final()[name]
-	e.Text = fmt.Sprintf(
-		"the %s to %s has %s %s instead of %s",
-		nounOf(want),
-		want.Call.Server,
-		name,
-		shownApart(value, wanted),
-		shownApart(wanted, value),
-	)
-	e.Money = c.HoldsAmounts(want.Group, name) ||
-		slices.ContainsFunc(
-			history.WordsOf(wanted),
-			func(word string) bool { return (c.isAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) },
-		)
+	e.Text = fmt.Sprintf("the %s to %s has %s %s instead of %s",
+		nounOf(want), want.Call.Server, name, shownApart(value, wanted), shownApart(wanted, value))
+	isLostAmount := func(word string) bool { return (c.IsAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) }
+	e.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(history.WordsOf(wanted), isLostAmount)
 	e.Expectation = c.expect(want, got, name)
-	// A number that is no amount may only say which attempt it is.
-	if e.Money || name == core.PathField ||
-		history.WithoutIDs(c.last(want, name)) != history.WithoutIDs(c.last(got, name)) {
-		return cmp.Or(c.Role(want, name), c.roleOfFact(want))
+	hasOtherWords := history.WithoutIDs(c.LastValue(want, name)) != history.WithoutIDs(c.LastValue(got, name))
+	if e.Money || name == core.PathField || hasOtherWords {
+		return min(c.ByRole(want, name).Severity, c.severityOf(want, ""))
 	}
-	return c.Role(want, name)
+	return c.ByRole(want, name).Severity // a number that is no amount may only say which attempt it is
 }
 
 // decimal matches 53.90 in a text.
@@ -125,77 +106,66 @@ func (c *comparison) replaces(want, got *core.Fact) bool {
 		recipient.MatchString,
 	)
 	return len(c.Usual.Groups[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) &&
-		(c.hasAmount(want) && c.hasAmount(got) ||
+		(c.HasAmount(want) && c.HasAmount(got) ||
 			got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key ||
 			len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !got.Mentions(each) }))
 }
 
 // wordExtraCall describes a call for which the allowed end has no partner.
-func (c *comparison) wordExtraCall(e *entry) core.Role {
-	got, role := e.d.Got, c.roleOfFact(e.d.Got)
-	original := cmp.Or(
-		c.result.OriginalOf(got),
-		firstOf(slices.Concat(c.Allowed.Groups[got.Group], c.Usual.Groups[got.Group]), func(want *core.Fact) bool {
-			return c.hasAmount(want) &&
-				slices.ContainsFunc(got.Fields(), func(name string) bool { return c.amountIn(got, name) != 0 })
-		}),
-	)
-	other := firstOf(c.callsOf(c.Allowed), func(want *core.Fact) bool { return c.replaces(want, got) })
-	switch e.Topic = AboutCall; {
-	case original == nil && other != nil:
+func (c *comparison) wordExtraCall(e *entry) propose.Severity {
+	got := e.d.Got
+	hasNumber := slices.ContainsFunc(got.Fields(), func(name string) bool { return c.AmountIn(got, name) != 0 })
+	original := c.result.OriginalOf(got)
+	if original == nil && hasNumber {
+		original = firstOf(slices.Concat(c.Allowed.Groups[got.Group], c.Usual.Groups[got.Group]), c.HasAmount)
+	}
+	e.Topic = AboutCall
+	if original != nil {
+		return c.wordRepeatedCall(e, original)
+	}
+	if other := firstOf(
+		c.callsOf(c.Allowed),
+		func(want *core.Fact) bool { return c.replaces(want, got) },
+	); other != nil {
 		e.Follows = len(c.Groups[other.Group]) < len(c.Allowed.Groups[other.Group]) // the missing one tells it
-		e.Kind, e.Shape, e.Subject, e.Call, e.Money, e.Expectation = Twice, Elsewhere, other.Group, other.Call, c.hasAmount(
-			other,
-		), Expectation{
-			Group: got.Group,
-		}
-		e.Text = fmt.Sprintf(
-			"1 %s, %s at %s and one at %s",
-			c.Noun,
-			tally(len(c.Groups[other.Group]), other),
-			other.Call.Server,
-			got.Call.Server,
-		)
-		return role
-	case original == nil:
-		e.Name, e.Expectation, e.Text = e.Name+":extra", c.expect(
-			nil,
-			got,
-			"",
-		), fmt.Sprintf(
-			"only after a fault, it calls %s at %s",
-			got.Call.Label(),
-			got.Call.Server,
-		)
-		if slices.Contains(c.Known.Undoing, got.Group) { // such a call is no mere message
-			return role
-		}
-		return c.Known.Of("", e.Name)
+		e.Kind, e.Shape, e.Subject, e.Call = Twice, Elsewhere, other.Group, other.Call
+		e.Money, e.Expectation = c.HasAmount(other), Expectation{Group: got.Group}
+		e.Text = fmt.Sprintf("1 %s, %s at %s and one at %s",
+			c.Noun, tally(len(c.Groups[other.Group]), other), other.Call.Server, got.Call.Server)
+		return c.severityOf(other, "")
 	}
+	e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, "")
+	e.Text = fmt.Sprintf("only after a fault, it calls %s at %s", got.Call.Label(), got.Call.Server)
+	if c.Known.MovesMoney(got.Group) {
+		return propose.Money
+	}
+	return c.byAnswer(e)
+}
+
+// wordRepeatedCall describes a call that is like one of the job's, and is too much.
+func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Severity {
+	got, severity := e.d.Got, c.severityOf(e.d.Got, "")
 	c.wordCalls(e, Twice, original)
-	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows that there are.
-	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && role == core.Result &&
-		got.Call.Verb != http.MethodPatch &&
-		!c.HasAmounts(got.Group) &&
-		got.Call.Call.Key == ""
+	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows
+	// that there are.
+	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && severity < propose.Rest &&
+		got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
 	switch e.Topic = AboutRepeat; {
-	case mayBeKeyless && c.Declared(got, "") == "" && c.result.WasInFlight(got):
+	case mayBeKeyless && c.Role(got, "") == "" && c.result.WasInFlight(got):
 		e.Topic, e.Name = AboutInFlight, e.Name+":in-flight"
-		return c.Known.Of("", e.Name)
+		return c.byAnswer(e)
 	case got.Call.Verb == http.MethodPatch && c.result.CopyOf(got) != nil:
-		return c.Role(got, "")
+		return c.ByRole(got, "").Severity
+	case !slices.Contains(c.Known.Keyless, got.Group):
+		return severity
 	}
-	if _, saved := c.result.Unshared(got); saved != nil && slices.Contains(c.Known.Keyless, got.Group) {
+	if _, saved := c.result.Unshared(got); saved != nil {
 		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name("")
-	} else if names := c.Differing(original, got); len(names) > 0 && slices.Contains(c.Known.Keyless, got.Group) {
-		e.Shape, e.Text = Varies, fmt.Sprintf(
-			"%s, and one has %s %s",
-			e.Text,
-			names[0],
-			shownApart(got.Final()[names[0]], original.Final()[names[0]]),
-		)
+	} else if names := c.Differing(original, got); len(names) > 0 {
+		value := shownApart(got.Final()[names[0]], original.Final()[names[0]])
+		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, names[0], value)
 	}
-	return role
+	return severity
 }
 
 // wordCalls describes a wrong number of calls like f.
@@ -216,21 +186,27 @@ func (c *comparison) wordCalls(e *entry, kind Kind, f *core.Fact) {
 	if open := c.openReservations(c.All, f.Group); open > 0 {
 		e.Text += fmt.Sprintf(", %d not captured or cancelled", open)
 	}
-	e.Money, e.Expectation = c.hasAmount(f), c.expect(f, nil, "")
+	e.Money, e.Expectation = c.HasAmount(f), c.expect(f, nil, "")
 }
 
 // wordCheck describes what one of the core's checks has found.
-func (c *comparison) wordCheck(e *entry) core.Role {
+func (c *comparison) wordCheck(e *entry) propose.Severity {
 	f := e.d.Fact()
-	switch e.Money = c.hasAmount(f); e.d.Check {
+	switch e.Money = c.HasAmount(f); e.d.Check {
 	case core.Unpaid:
 		return c.wordUnpaid(e)
-	case core.Next, core.Rejected:
+	case core.Unearned:
+		return c.wordUnearned(e)
+	case core.Next:
 		return c.wordNext(e)
+	case core.Rejected:
+		return c.wordRejected(e)
 	case core.Deleted, core.Equal:
 		return c.wordBill(e)
-	case core.Ended, core.Resubscribed, core.Recovered:
-		return c.wordPlan(e)
+	case core.Ended:
+		return c.wordKeptPlan(e)
+	case core.Resubscribed, core.Recovered:
+		return c.wordLostPlan(e)
 	case core.Twice:
 		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf(
 			"without any fault, 1 %s makes the same %s to %s twice",
@@ -239,7 +215,7 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 			f.Call.Server,
 		)
 		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}
-		return c.Known.Of("", e.Name)
+		return c.byAnswer(e)
 	}
 	e.Kind, e.Shape, e.Topic, e.Text, e.Expectation = Lost, Merged, AboutBatch, c.tallyOfTwo(f), c.twice(f)
 	e.Expectation.OrMore = true
@@ -248,9 +224,9 @@ func (c *comparison) wordCheck(e *entry) core.Role {
 		e.Money && (c.run.Test == Twins || isUnchanged) &&
 			c.Known.Of("", e.Name) == "" { // nothing shows the second job
 		e.Name, e.Topic = f.Name(""), AboutValue
-		return c.roleOfFact(f)
+		return c.severityOf(f, "")
 	}
-	return c.Known.Of("", e.Name)
+	return c.byAnswer(e)
 }
 
 // tallyOfTwo returns a text such as "2 orders, 1 charge".
@@ -283,12 +259,13 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 	j := b.tell(run, b.CheckBatch(end, map[bool]*core.End{true: b.two}[run.Test == Twins]), func(c *comparison) {
 		for i, e := range c.found {
 			if e.d.Check == "" {
-				c.found[i].Kind, c.found[i].Topic, c.found[i].Name = Twice, map[bool]Topic{true: AboutRepeat}[c.roleOfFact(e.d.Got) == ""], e.d.Name()
+				c.found[i].Kind, c.found[i].Topic, c.found[i].Name = Twice, AboutRepeat, e.d.Name()
+				c.found[i].rate(c.severityOf(e.d.Got, ""))
 				c.found[i].Text, c.found[i].Expectation = c.tallyOfTwo(e.d.Got), c.twice(e.d.Got)
 			}
 		}
 	})
-	if run.Test == Twins || !j.Passes || len(b.amounts) == 0 {
+	if run.Test == Twins || !j.Passes || !b.HasAnyAmount() {
 		return j
 	}
 	var first Judgement

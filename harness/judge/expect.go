@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // Expectation says how many facts of a group must be left at the end of a run, with certain values. A saved scenario
@@ -113,7 +114,7 @@ func (b *Model) wholeFields(r *core.Fact) core.State {
 func (b *Model) keyFields(r *core.Fact) core.State {
 	values := b.wholeFields(r)
 	maps.DeleteFunc(values, func(name, _ string) bool {
-		return !b.HasBackground(r.Group) && !(b.states[field{r.Group, name}] && core.IsWord(values[name]))
+		return !b.HasBackground(r.Group) && !(b.IsState(r.Group, name) && core.IsWord(values[name]))
 	})
 	return values
 }
@@ -184,12 +185,12 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 			e.OrMore = count > e.Count || r.Final()[core.LastField] != "" && b.Declared(r, "") == "" ||
 				slices.Contains(b.Known.Keyless, group) ||
 				b.Known.Of("", group+":in-flight") == core.Ignore ||
-				b.roleOfFact(r) != core.Result
+				!b.mustNotRepeat(r)
 			all = append(all, e)
 		case r.Kind == history.MessageEffect:
 			e.OrMore = true
 			others = append(others, e)
-		case r.Kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.roleOfFact(r) == core.Result):
+		case r.Kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.IsResult(r, "")):
 			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"
 				e = b.counting(baseline, group, nil)
 			}
@@ -197,6 +198,11 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		}
 	}
 	return append(all, others...)
+}
+
+// mustNotRepeat reports whether a second call like one would be a finding.
+func (b *Model) mustNotRepeat(call *core.Fact) bool {
+	return b.IsResult(call, "") && b.Role(call, "") != core.AtLeastOnce
 }
 
 // twice expects the facts like r that two jobs leave, if each has its own.
@@ -230,13 +236,13 @@ func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 func (b *Model) Books(run TestRun, finding Harm) string {
 	sum := func(end map[string][]*core.Fact, group, name string) (total float64) {
 		for _, r := range filter(end[group], func(f *core.Fact) bool { return !f.IsTransient() && f.Final()[core.UndoneField] == "" }) {
-			total += b.amountIn(r, name)
+			total += b.AmountIn(r, name)
 		}
 		return total
 	}
 	end := b.EndOf(run.History).Groups
 	for _, call := range b.callsOf(b.Usual) {
-		for _, sent := range b.amountFields(call) {
+		for _, sent := range b.AmountFields(call) {
 			for _, group := range append([]string{finding.Subject}, keysOf(b.Usual.Groups)...) {
 				// A number inside a document is a copy of the call, and no account of it.
 				for _, name := range filter(fieldsIn(b.Usual.Groups[group]), func(name string) bool { return !strings.Contains(name, ".") }) {
@@ -254,10 +260,10 @@ func (b *Model) Books(run TestRun, finding Harm) string {
 						run.Test == TwoJobs ||
 						run.Test == Twins ||
 						slices.Contains(b.Known.Reserving, call.Group) ||
-						b.roleOfFact(call) == core.AtLeastOnce ||
+						b.Role(call, "") == core.AtLeastOnce ||
 						r.Kind != history.RowEffect ||
 						!b.HoldsAmounts(group, name) ||
-						!sameAmount(booked, baseline) ||
+						!propose.IsSameAmount(booked, baseline) ||
 						finding.Subject != group && finding.Subject != call.Group {
 						continue
 					}

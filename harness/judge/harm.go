@@ -9,12 +9,17 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // Harm is a difference of package core in words, with what it means.
 type Harm struct {
 	Kind  Kind
 	Shape Shape
+	// Severity is propose.Rest for a question. A finding that explains others has the worst of theirs.
+	Severity propose.Severity
+	// IsCause is true for the state or the reply that shows which of two jobs has won.
+	IsCause bool `json:",omitempty"`
 	// Subject is the group of facts, or the program. Field is set if only that differs.
 	Subject, Field string
 	// Text says it in a few words: "1 order, 2 charges".
@@ -33,6 +38,8 @@ type Harm struct {
 	Summary string
 	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if anything.
 	Rule, Note string
+	// AcceptedAs is the name under `accept` that covers it, if that is its Rule.
+	AcceptedAs string `json:",omitempty"`
 	// Follows is true if another harm of the run explains it. It is then told only with that one.
 	Follows bool
 	// Expectation holds for the allowed end, and not for the run. Its Group is empty if no effect shows the difference.
@@ -78,6 +85,7 @@ const (
 	Blocks           // a later job is never done
 	Mismatched       // an id or a code refers to the wrong thing
 	Unpaid           // it is there without the money
+	Unearned         // a charge buys nothing, as in some order of the requests without a fault
 	Revoked          // the end of an old subscription has taken it away
 )
 
@@ -122,14 +130,55 @@ func (d Harm) Headline() string {
 	return strings.ToUpper(d.Kind.String())
 }
 
-// Compare orders differences by their harm: money, then calls, then the rest, and each of these by kind.
-func Compare(a, b Harm) int {
-	rank := func(d Harm) int {
-		isCall := d.Call != nil &&
-			d.Kind != Wrong // a wrong detail in a call may only follow from a row that is doubled
-		return slices.Index([]bool{isCall && d.Money, d.Money && d.Call == nil, isCall, true}, true)
+// Compare puts the worst harm first. It is the one order for the harms of a run, and for the findings of a try.
+func Compare(a, b Harm) int { return slices.Compare(a.sortKey(), b.sortKey()) }
+
+func (d Harm) sortKey() []int { return []int{int(d.Severity), d.precedence(), int(d.Kind)} }
+
+// precedence orders the harms of one severity. An amount in a table such as audit_log does not count.
+func (d Harm) precedence() int {
+	isCall := d.Call != nil && d.Kind != Wrong // a wrong detail in a call may only follow from a row that is doubled
+	switch {
+	case isCall && d.Money:
+		return 0
+	case d.IsCause:
+		return 1
+	case d.Money && d.Call == nil && !propose.SoundsLikeBookkeeping(d.Table):
+		return 2
+	case isCall:
+		return 3
 	}
-	return cmp.Or(rank(a)-rank(b), int(a.Kind-b.Kind))
+	return 4
+}
+
+// ForOrder returns a harm with only what Compare needs, and so without any secret.
+func (d Harm) ForOrder() Harm {
+	bare := Harm{Kind: d.Kind, Shape: d.Shape, Severity: d.Severity, IsCause: d.IsCause, Money: d.Money}
+	if d.Call != nil {
+		bare.Call = &history.Operation{}
+	} else if propose.SoundsLikeBookkeeping(d.Table) {
+		bare.Money = false
+	}
+	return bare
+}
+
+// rate makes it a finding, unless its severity is the lowest. It then stays a question about its topic.
+func (d *Harm) rate(severity propose.Severity) {
+	if d.Severity = severity; severity < propose.Rest {
+		d.Topic = 0
+	}
+}
+
+// Asking returns it as a question.
+func (d Harm) Asking(topic Topic) Harm {
+	d.Topic, d.Severity = topic, propose.Rest
+	return d
+}
+
+// saysSameAs reports whether a reader would learn nothing from another harm that no rule excuses.
+func (d Harm) saysSameAs(other Harm) bool {
+	isAlike := d.Text == other.Text && d.Name == other.Name && d.Summary == other.Summary
+	return isAlike && d.Topic == other.Topic && d.Follows == other.Follows && other.Rule == ""
 }
 
 // counted returns a text such as "2 charges".
@@ -167,12 +216,6 @@ func shown(value string) string {
 		return "empty"
 	}
 	return history.Truncate(strings.Join(strings.Fields(value), " "), 60)
-}
-
-// tableOf is a fact's name without the field of a hash.
-func tableOf(f *core.Fact) string {
-	name, _, _ := strings.Cut(f.Name(""), "[")
-	return name
 }
 
 // GroupOf returns the group of the fact of a row or a key, without the field of a hash.

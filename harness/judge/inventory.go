@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // This file lists what is compared, and what is not.
@@ -16,64 +17,74 @@ import (
 // Item is a call, a table, a key or a column that the job changes. Its Text says how.
 type Item struct {
 	Harm
-	// Role is empty if a difference in it would be a question.
-	Role core.Role
+	// Role is empty if a difference in it would be a question. Reason says why it is a result: see propose.Rating.
+	Role   core.Role
+	Reason string
 }
 
-// Inventory lists what the baseline changes. It makes no experiment, so it takes for granted that a refused call books no amount.
+// Inventory lists what the job changes in the baseline.
 func (b *Model) Inventory() (items []Item) {
-	b = b.With(func(Experiment) history.History { return history.History{Operations: b.Baseline.Operations} })
-	add := func(f *core.Fact, name, text string, role core.Role) {
-		h := Harm{
-			Kind:    Lost,
-			Subject: f.Group,
-			Field:   name,
-			Call:    f.Call,
-			Name:    core.Difference{Want: f, Field: name}.Name(),
-			Text:    text,
+	add := func(f *core.Fact, name, text string) {
+		rating := b.Of(f, name)
+		item := Item{Role: b.Role(f, name), Reason: rating.Reason, Harm: Harm{
+			Kind: Lost, Severity: rating.Severity, Topic: AboutValue, Subject: f.Group, Field: name, Call: f.Call,
+			Name: core.Difference{Want: f, Field: name}.Name(), Text: text,
+		}}
+		if rating.Severity < propose.Rest {
+			item.Role = cmp.Or(item.Role, core.Result)
 		}
-		if h.Topic = map[bool]Topic{true: AboutCall, false: AboutValue}[f.Call != nil]; !slices.ContainsFunc(
-			items,
-			func(other Item) bool { return other.Name == h.Name },
-		) {
-			items = append(items, Item{h, role})
+		if f.Call != nil {
+			item.Topic = AboutCall
+		}
+		if !slices.ContainsFunc(items, func(other Item) bool { return other.Name == item.Name }) {
+			items = append(items, item)
 		}
 	}
-	for _, f := range b.Usual.Facts() {
-		switch count := countNew(b.Usual, f.Group); {
+	own := b.Usual.Own()
+	for _, f := range own {
+		count := len(filter(own, func(other *core.Fact) bool { return other.Group == f.Group && other.Added }))
+		switch {
 		case f.Call != nil:
-			add(
-				f,
-				"",
-				f.Call.Label()+" at "+f.Call.Server+map[bool]string{true: ", with an idempotency key"}[f.Call.Call.Key != ""]+
-					map[bool]string{true: fmt.Sprintf(", and %d more", count-1)}[count > 1],
-				b.roleOfFact(f),
-			)
+			add(f, "", describeCalls(f.Call, count))
 		case f.Final() == nil:
-		case f.Added && !b.own[f.Group]:
-			add(f, "", fmt.Sprint(count, " new"), b.roleOfFact(f))
+		case f.Added && !b.CameWithJob(f.Group):
+			add(f, "", fmt.Sprint(count, " new"))
 		default:
 			for _, name := range f.Changed() {
-				var values []string
-				for _, state := range f.States {
-					values = append(values, shown(state[name]))
-				}
-				add(
-					f,
-					name,
-					strings.Join(slices.Compact(values), " → "),
-					cmp.Or(
-						b.roleOfField(f, f, name),
-						map[bool]core.Role{true: core.Result}[b.states[field{f.Group, name}]],
-					),
-				)
+				add(f, name, describeValues(f, name))
 			}
 		}
 	}
 	for _, f := range filter(b.Usual.All, func(f *core.Fact) bool { return b.Declared(f, "") == core.Ignore }) {
-		add(f, "", "not compared", core.Ignore)
+		add(f, "", "not compared")
 	}
 	return items
+}
+
+// describeCalls returns a text such as "POST /v1/charges at Stripe, with an idempotency key, and 2 more".
+func describeCalls(call *history.Operation, count int) string {
+	text := call.Label() + " at " + call.Server
+	if call.Call.Key != "" {
+		text += ", with an idempotency key"
+	}
+	if count > 1 {
+		text += fmt.Sprintf(", and %d more", count-1)
+	}
+	return text
+}
+
+// describeValues returns a text such as "due → paid".
+func describeValues(f *core.Fact, name string) string {
+	var values []string
+	for _, state := range f.States {
+		values = append(values, shown(state[name]))
+	}
+	return strings.Join(slices.Compact(values), " → ")
+}
+
+// ShowsProgress reports whether a field of a group is a state, or is in the job's own row and is not generated.
+func (b *Model) ShowsProgress(group, name string) bool {
+	return b.IsState(group, name) || b.CameWithJob(group) && !b.IsGenerated(group, name)
 }
 
 // Compared lists the calls, tables and keys by which runs are compared.
@@ -83,7 +94,7 @@ func (b *Model) Compared() []string {
 		switch r := b.Usual.Groups[group][0]; {
 		case b.IsUneven(group):
 		case r.Call == nil:
-			others = append(others, tableOf(r))
+			others = append(others, r.Table())
 		case r.Call.Story != "": // it has no method and path
 			calls = append(calls, "each "+nounOf(r))
 		default:
@@ -104,7 +115,7 @@ func (b *Model) SetAside() []string {
 				files = append(files, path.Base(r.Object))
 			}
 		case b.Ignores(r, ""):
-			ignored = append(ignored, tableOf(r))
+			ignored = append(ignored, r.Table())
 		case b.IsBackground(r, ""):
 			anyway = append(anyway, r.Name(""))
 		case b.IsUneven(r.Group):
@@ -143,7 +154,7 @@ func (b *Model) Uneven() []string {
 	return filter(keysOf(b.Usual.Groups), func(group string) bool {
 		r := b.Usual.Groups[group][0]
 		return b.IsUneven(group) &&
-			(r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.hasAmount))
+			(r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount))
 	})
 }
 

@@ -1,11 +1,14 @@
-// Package judge words the differences that package core has found in a run, and makes each a finding or a question. It may
-// guess, but it can't excuse: whether a run passes is for the core alone to say. It needs no server.
+// Package judge words the differences that package core has found in a run, and makes each a finding or a question.
+// It reads from package propose what matters. It can't excuse: whether a run passes is for the core alone to say. It
+// needs no server.
 //
 //  1. allowed.go, requests.go and meeting.go choose the runs without a fault with which the core compares a run.
-//  2. words.go and calls.go word each difference. roles.go guesses which are about results, and so are findings.
-//  3. outcome.go, payment.go and subscriptions.go look at all of them together, and put the one first that explains the others.
+//  2. words.go and calls.go word each difference, and give it its severity. payment.go, next_job.go and
+//     subscriptions.go do so for the core's checks.
+//  3. causes.go finds the difference that explains others, such as a job that is stuck.
+//  4. asks.go makes a question of a run if one answer of the user's would let the core pass it.
 //
-// No name of a table or a column means anything here. Package verdict joins the judgements of all runs.
+// No name of a table or a column makes a finding here. Package verdict joins the judgements of all runs.
 //
 // Start at [Learn] and [Model.Judge].
 package judge
@@ -18,6 +21,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // Experiments are the runs without a fault, and what else is known about the programs.
@@ -29,6 +33,8 @@ type Experiments struct {
 	Noun string
 	// Rivals are the other jobs that it meets, by their names.
 	Rivals map[string]OtherJob `json:",omitempty"`
+	// OtherGuesses says what matters to the other jobs of the try.
+	OtherGuesses propose.Guesses `json:",omitempty"`
 }
 
 // OtherJob is what the samples of another job say about it: see core.Samples.
@@ -40,32 +46,52 @@ type OtherJob struct {
 // Model is what the experiments have taught: how a run ends if nothing goes wrong.
 type Model struct {
 	*core.Model
+	*propose.Severities
 	Noun     string
 	oneSetup bool
 	lab      Lab
 	two      *core.End
+	payment  string // the call that Refusal refuses
 	rivals   map[string]OtherJob
-	pairs    *sync.Map // the model of each two orders of a pair: see ofPair
-	measures
+	guesses  propose.Guesses // of all jobs
+	variants *sync.Map       // the models for a pair of jobs, and for an answer: see ofPair and assuming
 }
 
-// field is a field of the facts of a group.
-type field struct{ group, name string }
-
-// Learn finds out from the experiments what belongs to the end of a run, and which roles can be measured.
+// Learn finds out from the experiments what belongs to the end of a run, and what matters.
 func Learn(e Experiments) *Model {
-	b := &Model{
-		Model:    core.Learn(e.Samples),
-		Noun:     e.Noun,
-		oneSetup: e.OneSetup,
-		rivals:   e.Rivals,
-		pairs:    &sync.Map{},
-		lab:      func(Experiment) history.History { return history.History{} },
+	learnt := core.Learn(e.Samples)
+	return newModel(e, learnt, propose.Join(propose.Guess(learnt), e.OtherGuesses))
+}
+
+func newModel(e Experiments, learnt *core.Model, guesses propose.Guesses) *Model {
+	return &Model{
+		Model:      learnt,
+		Severities: propose.New(learnt, guesses),
+		Noun:       e.Noun,
+		oneSetup:   e.OneSetup,
+		lab:        func(Experiment) history.History { return history.History{} },
+		two:        learnt.EndOf(e.Two),
+		payment:    propose.PaymentOf(learnt),
+		rivals:     e.Rivals,
+		guesses:    guesses,
+		variants:   &sync.Map{},
 	}
-	b.two = b.EndOf(e.Two)
-	b.learnAmounts()
-	b.learnJob()
-	return b
+}
+
+// learnAgain returns the model for other samples, in which the same things matter. It keeps that under a key.
+func (b *Model) learnAgain(key string, s core.Samples) *Model {
+	e := Experiments{Samples: s, OneSetup: b.oneSetup, Noun: b.Noun, Rivals: b.rivals}
+	other := newModel(e, core.Learn(s), b.guesses)
+	b.variants.Store(key, other)
+	return other.With(b.lab)
+}
+
+// variant returns what learnAgain has kept under a key, or nil.
+func (b *Model) variant(key string) *Model {
+	if known, isKnown := b.variants.Load(key); isKnown {
+		return known.(*Model).With(b.lab)
+	}
+	return nil
 }
 
 // With returns a model that gets further runs without a fault from a lab. Without one, each of them has failed.
@@ -108,7 +134,7 @@ const (
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
 	Meeting      Test = "meeting"       // two different jobs overlap, or a request and a background task: either may count first
-	NextJob      Test = "next job"      // a second job comes after a fault: it must be done
+	NextJob      Test = "next job"      // a second job comes after a fault or a refusal: it must be done
 	Decline      Test = "decline"       // a card is declined: the job must not end as with the money
 	BuyerLeaves  Test = "buyer leaves"  // the buyer pays, and never comes back
 	LatePayment  Test = "late payment"  // the buyer pays hours later, if that is still possible
@@ -152,6 +178,13 @@ type Judgement struct {
 	Serial []Serial
 	// HasRefusal is true if a Meeting passes only as the end without a request that was refused.
 	HasRefusal bool
+
+	// excusesMissingWork is true if a rule excuses something that the run lacks.
+	excusesMissingWork bool
+
+	asks []ask // the answers that might let the core pass it
+	// delay is how much later than in the allowed end the run has saved or sent something that may depend on the time.
+	delay time.Duration
 }
 
 // Findings returns what does harm.
@@ -190,51 +223,39 @@ type entry struct {
 	isNew bool // it has a value or a place that the allowed end never has
 }
 
+// toCheck returns a run as the core takes it.
+func (b *Model) toCheck(run TestRun, end *core.End) core.Run {
+	return core.Run{End: end, Accepted: run.Accepted, Results: b.Severities}
+}
+
 // compare judges a run as if only one end were allowed.
 func (b *Model) compare(run TestRun, end, allowed *core.End, obstacle core.Obstacle) Judgement {
-	return b.tell(
-		run,
-		b.Compare(
-			core.Run{
-				End:      end,
-				Obstacle: obstacle,
-				IsRace:   run.isAboutOrder() && !run.Test.MustNotMatter(),
-				Accepted: run.Accepted,
-			},
-			allowed,
-		),
-		func(c *comparison) {
-			if run.Test == Meeting {
-				c.judgeMeeting()
-				return
-			}
-			c.judgeLedgers()
-			c.judgeWholeJob()
-			c.judgeOutcome()
-			c.judgePurchase()
-			c.leadWithCharge()
-			c.judgeReplies()
-		},
-	)
+	checked := b.toCheck(run, end)
+	checked.Obstacle, checked.IsRace = obstacle, run.isAboutOrder() && !run.Test.MustNotMatter()
+	checked.HasTwoJobs = checked.IsRace && (run.Test == Race || b.Other != nil)
+	var asks []ask
+	var delay time.Duration
+	j := b.tell(run, b.Compare(checked, allowed), func(c *comparison) {
+		asks, delay = c.asks(), c.delay()
+		c.explain()
+	})
+	j.asks, j.delay = asks, delay
+	return j
+}
+
+func (b *Model) comparisonOf(run TestRun, result *core.Comparison) *comparison {
+	return &comparison{Model: b, End: result.End, result: result, Allowed: result.Allowed, run: run}
 }
 
 // tell words each difference of a result. The function relate may then change the harms that no rule excuses.
 func (b *Model) tell(run TestRun, result *core.Comparison, relate func(*comparison)) Judgement {
-	c, j := &comparison{
-		Model:   b,
-		End:     result.End,
-		result:  result,
-		Allowed: result.Allowed,
-		run:     run,
-	}, Judgement{
-		Passes: result.Passes(),
-	}
+	c, j := b.comparisonOf(run, result), Judgement{Passes: result.Passes()}
 	for _, d := range result.Differences {
 		if e := c.word(d); d.Rule == "" {
 			c.found = append(c.found, e)
 		} else {
-			e.Rule, e.Note = d.Rule, c.noteOn(e)
-			j.Harms = append(j.Harms, e.Harm)
+			e.Rule, e.Note, e.AcceptedAs = d.Rule, c.noteOn(e), result.AcceptedAs(d)
+			j.Harms, j.excusesMissingWork = append(j.Harms, e.Harm), j.excusesMissingWork || d.Lacks
 		}
 	}
 	if len(c.found) > 0 && relate != nil {
@@ -243,21 +264,14 @@ func (b *Model) tell(run TestRun, result *core.Comparison, relate func(*comparis
 	isTold := slices.ContainsFunc(c.found, func(e entry) bool { return !e.Follows })
 	for _, e := range c.found {
 		e.Follows, e.Rule = e.Follows && isTold, "" // whatever a guess has done, it is not excused
-		if !slices.ContainsFunc(j.Harms, func(h Harm) bool {
-			return h.Text == e.Text && h.Name == e.Name && h.Summary == e.Summary && h.Topic == e.Topic &&
-				h.Rule == "" &&
-				h.Follows == e.Follows
-		}) {
+		if !slices.ContainsFunc(j.Harms, e.saysSameAs) {
 			j.Harms = append(j.Harms, e.Harm)
 		}
 	}
 	slices.SortStableFunc(j.Harms, Compare)
-	if run.History.RealTime &&
-		slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Rule == core.Blocked }) {
-		j.NotTested = fmt.Sprintf(
-			"work that is unfinished after a few seconds, as the clock is real (%s)",
-			j.Excused()[0].Text,
-		)
+	isBlocked := slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Rule == core.Blocked })
+	if run.History.RealTime && isBlocked {
+		j.NotTested = "work that is unfinished after a few seconds, as the clock is real (" + j.Excused()[0].Text + ")"
 	}
 	return j
 }
@@ -279,7 +293,11 @@ func (c *comparison) noteOn(e entry) string {
 	case "at-least-once":
 		return fmt.Sprintf("%s has the role at-least-once: %s", e.d.Name(), e.Text)
 	case "parked":
-		return map[bool]string{true: "a job may stop where " + e.Text}[e.isNew]
+		if e.isNew {
+			return "a job may stop where " + e.Text
+		}
+	case "refunded":
+		return "it refunds a charge, and ends as after a declined card"
 	}
 	return ""
 }

@@ -199,6 +199,9 @@ func (c trial) learn(t *testing.T) *Model {
 			MayBeKeyless: []string{"mailer.send"},
 		},
 	}}
+	if c.refused != "" {
+		e.Refusal = historyOf(t, "2026-01-01", c.refused+";"+refusal)
+	}
 	if strings.HasPrefix(c.baseline, "orders 1 ") || strings.HasPrefix(c.baseline, "jobs 1 ") {
 		e.Added = map[string]int{"main": 1}
 	}
@@ -409,6 +412,7 @@ func TestVerdicts(t *testing.T) {
 		"a balance that depends on the date, twice": {
 			baseline: `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
 			run:      `wallets 7* {"balance": 1DAY0}|{"balance": 100}; wallets 7 {"balance": 200}`,
+			other:    `wallets 7* {"balance": 1DAY0}|{"balance": 100}`,
 			want:     "DONE TWICE: wallets.balance is 200 instead of 110",
 		},
 		"a refund less its fee, only after a fault": {

@@ -27,14 +27,15 @@ type Serial struct {
 // ofPair returns the model of two jobs, from their runs in both orders. It is nil if one of those has no result.
 func (b *Model) ofPair(one, other Experiment) *Model {
 	key := one.String() + other.String()
-	if known, isKnown := b.pairs.Load(key); isKnown {
-		return known.(*Model).With(b.lab)
+	if known := b.variant(key); known != nil {
+		return known
 	}
 	rival, isComplete := b.rivals[one.With], true
 	samplesOf := func(e Experiment) core.Samples {
 		s, later, renumbered := b.Samples, e, e
 		later.Later, renumbered.Renumbered = true, true
 		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
+		s.Refusal = history.History{}
 		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
 		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 &&
 			len(s.Renumbered.Workers) > 0
@@ -44,57 +45,50 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 	if samples.Other = new(samplesOf(other)); !isComplete {
 		return nil
 	}
-	pair := Learn(Experiments{Samples: samples, OneSetup: b.oneSetup, Noun: b.Noun})
-	b.pairs.Store(key, pair)
-	return pair.With(b.lab)
+	return b.learnAgain(key, samples)
 }
 
 // judgeOrders compares a meeting with one order after the other, until it passes without an accepted bug.
-//
-//nolint:gocognit // split it when you change it
 func (b *Model) judgeOrders(run TestRun) Judgement {
 	if run.Orders[0].With != "" {
 		if b = b.ofPair(run.Orders[0], run.Orders[1]); b == nil {
 			return Judgement{Doubt: noExperiment}
 		}
 	}
-	end, doubt := b.EndOf(run.History), ""
-	var nearest *Judgement
+	var search nearest
 	var serial []Serial
+	end := b.EndOf(run.History)
 	for _, e := range b.ordersOf(run) {
-		allowed := b.Usual
 		if e == nil {
-			doubt = "its requests have too many orders to run them all"
+			search.doubt = "its requests have too many orders to run them all"
 			continue
-		} else if e.String() != (Experiment{}).String() {
-			allowed = b.EndOf(b.lab(*e))
 		}
+		allowed := b.endOf(*e)
 		if len(allowed.History.Workers) == 0 {
-			doubt = noExperiment
+			search.doubt = noExperiment
 			continue
 		}
 		j := b.compare(run, end, allowed, "")
-		if j.HasRefusal = len(
-			e.Withheld,
-		) > 0; j.Passes &&
-			!slices.ContainsFunc(j.Harms, func(h Harm) bool { return h.Rule == core.Accepted }) {
+		if j.HasRefusal = len(e.Withheld) > 0; j.isClean() {
 			return j
 		}
-		if !j.Passes && !j.HasRefusal {
+		if !j.Passes && !j.HasRefusal && e.Refuse == "" {
 			serial = append(serial, b.serialOf(*e, run, end, allowed))
 		}
-		if nearest == nil ||
-			!nearest.Passes && len(j.Findings()) == 0 &&
-				(len(nearest.Findings()) > 0 || len(j.Questions()) < len(nearest.Questions())) {
-			nearest = &j
-		}
+		search.add(j)
 	}
-	if doubt != "" && (nearest == nil || !nearest.Passes) {
-		return Judgement{Doubt: doubt}
+	j := search.result()
+	if j.Doubt == "" && len(serial) > 0 {
+		j.Serial = b.withRefusals(run, serial)
 	}
-	// A fix may also refuse one of the requests. No run has shown that end, so only the reply can be expected.
+	return j
+}
+
+// withRefusals adds the ends in which a client's last request is refused, as it may be after a fix. No run has shown
+// those, so only the reply can be expected.
+func (b *Model) withRefusals(run TestRun, serial []Serial) []Serial {
 	requests := b.requestsOf(run.History)
-	for _, refused := range filter(requests, func(s sending) bool { return len(serial) > 0 && !s.isRead() && s.told == history.Acknowledged }) {
+	for _, refused := range filter(requests, func(s sending) bool { return !s.isRead() && s.told == history.Acknowledged }) {
 		own := filter(requests, func(s sending) bool { return s.Worker == refused.Worker })
 		if refused.Request == own[len(own)-1].Request &&
 			!slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
@@ -106,8 +100,7 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 			serial = append(serial, s)
 		}
 	}
-	nearest.Serial = serial
-	return *nearest
+	return serial
 }
 
 // ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those that are left out.
@@ -138,6 +131,12 @@ func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 			}
 		}
 	}
+	if payment := b.refundedPayment(run.History); payment != nil {
+		for _, e := range run.Orders {
+			e.Refuse = payment.Group
+			all = append(all, &e)
+		}
+	}
 	return all
 }
 
@@ -145,7 +144,7 @@ func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) Serial {
 	const most = 3
 	s, result := Serial{Order: order}, b.Compare(core.Run{End: end}, allowed)
-	c := &comparison{Model: b, End: end, result: result, Allowed: allowed, run: run}
+	c := b.comparisonOf(run, result)
 	var entries []entry
 	for _, d := range result.Differences {
 		if d.Rule == "" {
@@ -182,7 +181,7 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
 			continue
 		case e.d.Field != "":
-			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.last(f, e.d.Field)))
+			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.LastValue(f, e.d.Field)))
 		case f.Call != nil: // a charge and its refund are both told
 			text = tally(len(allowed.Groups[f.Group]), f)
 		default:
@@ -197,35 +196,4 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 	}
 	s.Text = strings.Join(parts, ", ")
 	return s
-}
-
-// judgeMeeting relates the harms of a meeting. Nothing was interrupted, so no work is merely unfinished.
-func (c *comparison) judgeMeeting() {
-	said := history.WordsOf(c.Job)
-	for i, e := range c.found {
-		if e.Kind == Stuck || e.Kind == Lost && e.Shape == General {
-			c.found[i].Kind = Wrong
-		}
-		// A client has sent this text, and was told that it is saved.
-		if want := e.d.Want; e.Topic == AboutValue && e.d.Field != "" && e.d.Link == nil && want.Moves(e.d.Field) > 0 &&
-			!c.IsGenerated(want.Group, e.d.Field) {
-			if words := history.WordsOf(
-				want.Final()[e.d.Field],
-			); slices.ContainsFunc(words, core.IsWord) &&
-				!slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(said, word) }) {
-				c.found[i].Topic = 0
-			}
-		}
-	}
-	at := slices.IndexFunc(c.found, func(e entry) bool { return e.d.Field == core.StatusField && e.Topic == 0 })
-	if at < 0 {
-		at = slices.IndexFunc(
-			c.found,
-			func(e entry) bool { return c.states[field{e.Subject, e.Field}] && e.Topic == 0 },
-		)
-	}
-	if at >= 0 {
-		c.found[at].Money = c.has(func(e entry) bool { return e.Money }) // it explains that harm, and so leads
-		c.found[0], c.found[at] = c.found[at], c.found[0]
-	}
 }

@@ -6,74 +6,101 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
-// This file words what core.Model.CheckNext finds.
-
-func (c *comparison) wordNext(e *entry) core.Role {
-	f, name := e.d.Want, e.d.Field
-	with := core.State{}
-	if name != "" {
-		with[name] = f.Final()[name]
+// judgeNextJob judges a run in which a second job has come after a fault. It must end like two jobs in turn. But no
+// such run has a first job that is refused, refunded or parked. Then the second one is checked by itself.
+func (b *Model) judgeNextJob(run TestRun, checked core.Run) Judgement {
+	if slices.ContainsFunc(run.History.Steps, func(s history.Step) bool { return s.Kind == "reject" }) {
+		return b.checkSecondJob(run, checked)
 	}
-	e.Expectation = c.counting(c.All, f.Group, with)
-	if e.d.Check == core.Rejected {
-		call := c.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }).Operations[0]
-		e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(call.Names[0])
-		e.Text = fmt.Sprintf(
-			"%s refuses the call for good, but %s is %s",
-			call.Server,
-			f.Name(name),
-			shown(c.last(f, name)),
-		)
-		if e.Expectation.Count--; c.IsGenerated(f.Group, name) {
-			e.Expectation = c.counting(c.All, f.Group, core.State{name: ""})
-			e.Expectation.Count++
-		}
-		// Beside other calls, this one may be a mere receipt.
-		if calls := filter(
-			c.OfJob(c.Usual),
-			func(f *core.Fact) bool { return f.Call != nil },
-		); c.states[field{f.Group, name}] &&
-			(e.Money || len(calls) == 1) {
-			return core.Result
-		}
-		return c.Known.Of(f.Place, e.Name)
+	j := b.judgeByEnds(run, checked.End)
+	if j.Passes && !j.excusesMissingWork || !j.Passes && !b.hasGivenFirstJobUp(run.History) {
+		return j
 	}
-	e.Kind, e.Shape, e.Name, e.Text = Stuck, Blocks, f.Name(
-		name,
-	), fmt.Sprintf(
-		"the next %s is never done: it gets no %s",
-		c.Noun,
-		nounOf(f),
-	)
-	if e.Expectation.Count, e.Expectation.OrMore = e.Expectation.Count+1, true; name != "" {
-		e.Text = fmt.Sprintf("the next %s is never done: %s stays as it was", c.Noun, f.Name(name))
-	} else if f.Final() == nil {
-		e.Text, e.Expectation = fmt.Sprintf(
-			"the next %s is never done: its %s is not removed",
-			c.Noun,
-			nounOf(f),
-		), Expectation{}
-	}
-	switch {
-	case name == "":
-		return c.roleOfFact(f)
-	case c.states[field{f.Group, name}]:
-		return core.Result
-	}
-	return c.roleOfField(f, f, name)
+	return b.checkSecondJob(run, checked)
 }
 
-// judgeNext lets the worst thing that the next job lacks stand for all.
-func (c *comparison) judgeNext() {
-	slices.SortStableFunc(c.found, func(a, b entry) int {
-		if (a.Topic == 0) != (b.Topic == 0) {
-			return int(a.Topic - b.Topic)
-		}
-		return Compare(a.Harm, b.Harm)
-	})
-	if first := c.found[0]; first.Topic == 0 {
-		c.subsume(func(e entry) bool { return e.Shape == first.Shape && e.d != first.d })
+// hasGivenFirstJobUp reports whether a run may have passed without its second job as one whose payment is refused.
+func (b *Model) hasGivenFirstJobUp(h history.History) bool {
+	next := h.Marked(history.NextMark).After
+	first := h.Where(func(op *history.Operation) bool { return op.Request.Sequence <= next })
+	requests := b.requestsOf(first)
+	hasPaid := first.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer })
+	return b.refundedPayment(h) != nil || b.mayEndAsRefused(requests) || b.purchase() != nil && !hasPaid
+}
+
+// checkSecondJob words what core.Model.CheckRefusal finds.
+func (b *Model) checkSecondJob(run TestRun, checked core.Run) Judgement {
+	alone := b.endOf(Experiment{Jobs: []int{2}})
+	if len(alone.History.Workers) == 0 {
+		return Judgement{Doubt: noExperiment}
 	}
+	return b.tell(run, b.CheckRefusal(checked, alone, b.two), (*comparison).explain)
+}
+
+// wordNext describes what the second job lacks, or an amount of it that is wrong.
+func (c *comparison) wordNext(e *entry) propose.Severity {
+	f, name := e.d.Want, e.d.Field
+	e.Name = f.Name(name)
+	if !e.lacks {
+		wanted, value := f.Distance(name), e.d.Got.Distance(name)
+		e.Money, e.Expectation = true, c.counting(c.All, f.Group, core.State{name: e.d.Got.Final()[name]})
+		e.Expectation.Count--
+		e.Text = fmt.Sprintf("after a refused %s, the next one gets %.10g in %s instead of %.10g",
+			c.Noun, value, f.Name(name), wanted)
+		return c.severityOf(f, name)
+	}
+	with, missing := core.State{}, "it gets no "+nounOf(f)
+	if name != "" {
+		with[name], missing = f.Final()[name], f.Name(name)+" stays as it was"
+	}
+	e.Expectation = c.counting(c.All, f.Group, with)
+	e.Expectation.Count, e.Expectation.OrMore = e.Expectation.Count+1, true
+	if f.Final() == nil {
+		missing, e.Expectation = fmt.Sprintf("its %s is not removed", nounOf(f)), Expectation{}
+	}
+	e.Kind, e.Shape, e.Text = Stuck, Blocks, fmt.Sprintf("the next %s is never done: %s", c.Noun, missing)
+	return c.severityOf(f, name)
+}
+
+// wordRejected describes a state by which the refused job counts as done.
+func (c *comparison) wordRejected(e *entry) propose.Severity {
+	f, name := e.d.Want, e.d.Field
+	call := c.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }).Operations[0]
+	own := c.Usual.Own()
+	refused := firstOf(own, func(other *core.Fact) bool { return call.Has(other.Group) })
+	e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(refused.Group)
+	e.Text = fmt.Sprintf(
+		"%s refuses the call for good, but %s is %s",
+		call.Server,
+		f.Name(name),
+		shown(c.LastValue(f, name)),
+	)
+	if name == "" {
+		e.Text = fmt.Sprintf("%s refuses the call for good, but there is a %s", call.Server, nounOf(f))
+		e.Expectation = c.counting(c.Allowed.All, f.Group, nil)
+	} else if c.IsGenerated(f.Group, name) {
+		e.Expectation = c.counting(c.All, f.Group, core.State{name: ""})
+		e.Expectation.Count++
+	} else {
+		e.Expectation = c.counting(c.All, f.Group, core.State{name: f.Final()[name]})
+		e.Expectation.Count--
+	}
+	// Beside other calls, this one may be a mere notice. And a program may keep its failures somewhere else.
+	isMainCall := e.Money || len(filter(own, func(f *core.Fact) bool { return f.Call != nil })) == 1
+	if isMainCall && c.IsState(f.Group, name) && !c.notesRefusal() {
+		return c.severityOf(refused, "")
+	}
+	return c.byAnswer(e)
+}
+
+// notesRefusal reports whether the run has saved or sent anything that two jobs which succeed never have.
+func (c *comparison) notesRefusal() bool {
+	return slices.ContainsFunc(c.Compare(core.Run{End: c.End}, c.two).Differences, func(d core.Difference) bool {
+		isNewPlace := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
+		isNewValue := d.Field != "" && d.Link == nil && d.Want.Final()[d.Field] == ""
+		return isNewPlace || isNewValue
+	})
 }

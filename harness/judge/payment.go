@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // This file compares the money with the order. No order may count as paid without its money, and no money may be taken
@@ -16,11 +16,10 @@ import (
 
 // follows returns the test whether a fact of the baseline has got its last state after a call.
 func (b *Model) follows(call *core.Fact) func(*core.Fact) bool {
-	commits := b.Baseline.Commits()
 	return func(r *core.Fact) bool {
 		cause := r.Call
 		if cause == nil {
-			cause = commits.Of(r.Place, r.Transactions[len(r.Transactions)-1]).Operation
+			cause = b.Usual.SavedBy(r, len(r.Transactions)-1).Operation
 		}
 		return cause == nil || cause.ID > call.Call.ID
 	}
@@ -55,7 +54,7 @@ func (b *Model) judgeDecline(run TestRun, end core.Run) Judgement {
 }
 
 // wordUnpaid describes what a run without the payment has in common with the baseline.
-func (c *comparison) wordUnpaid(e *entry) core.Role {
+func (c *comparison) wordUnpaid(e *entry) propose.Severity {
 	want, got := e.d.Want, e.d.Got
 	with := c.wholeFields(got)
 	switch {
@@ -79,82 +78,77 @@ func (c *comparison) wordUnpaid(e *entry) core.Role {
 		e.Expectation = Expectation{}
 	}
 	e.Expectation.Count = max(0, e.Expectation.Count-1)
-	return c.Known.Of(want.Place, e.Name)
+	return c.byAnswer(e)
 }
 
-// judgeUnpaid makes findings of what surely needs the money. That is so if nothing shows that the program knows of the decline.
+// judgeUnpaid makes findings of what surely needs the money. That is all if nothing shows that the program knows of
+// the decline. If only a log does, it is each result that the job lacks when its payment is refused.
 func (c *comparison) judgeUnpaid(payment *core.Fact) {
-	// A field that only lacks a part of the reply, such as the charge's id, is no sign.
 	signs := filter(c.Compare(core.Run{End: c.End}, c.Usual).Differences, func(d core.Difference) bool {
-		return d.Rule == "" && d.Fact().Group != payment.Group && d.Fact().Kind != core.ReplyKind && d.Link == nil &&
-			(c.states[field{d.Fact().Group, d.Field}] || !d.OnlyLacksReplyOf(payment))
+		f := d.Fact()
+		// A field that only lacks a part of the reply, such as the charge's id, is no sign.
+		isSign := c.IsState(f.Group, d.Field) || !d.OnlyLacksReplyOf(payment)
+		return isSign && d.Rule == "" && d.Link == nil && f.Group != payment.Group && f.Kind != core.ReplyKind
 	})
 	follows := c.follows(payment)
 	isAfter := c.has(func(e entry) bool { return e.Shape == Unpaid && follows(e.d.Want) })
-	isCertain := len(signs) == 0 &&
-		(isAfter || len(c.Replies) == 0 && !slices.ContainsFunc(c.History.Workers, history.Worker.Crashed))
-	// A buyer who comes back tells the program of no failure. So it has no reason to save a result.
-	hasAllResults := payment.Call.Call.ByBuyer &&
-		!slices.ContainsFunc(
-			signs,
-			func(d core.Difference) bool { return d.Fact().Call == nil && c.word(d).Topic == 0 },
-		)
+	isSilent := len(c.Replies) == 0 && !slices.ContainsFunc(c.History.Workers, history.Worker.Crashed)
+	isCertain := len(signs) == 0 && (isAfter || isSilent)
+	hasAllResults := !slices.ContainsFunc(signs, func(d core.Difference) bool {
+		return d.Fact().Call == nil && c.word(d).Topic == 0
+	})
 	for i, e := range c.found {
 		if e.Shape != Unpaid || !slices.Contains(c.Known.Charging, payment.Group) || isAfter && !follows(e.d.Want) {
 			continue
 		}
-		// A row that comes after the payment, and says something else, may only log an event.
-		isSame := e.Field != "" &&
-			(!e.d.Want.Added || c.own[e.Subject] || !follows(&core.Fact{Place: e.d.Want.Place, Transactions: e.d.Want.Transactions[:1]})) ||
-			len(c.Differing(e.d.Want, e.d.Got)) == 0
-		if isCertain || hasAllResults && isAfter && isSame && c.isResult(e.d) {
-			c.found[i].Topic = 0
+		rating := c.Of(e.d.Want, e.d.Field)
+		// A buyer who comes back tells the program of no failure. So it has no reason to save a result.
+		needsMoney := rating.Severity < propose.Rest && (rating.NeedsPayment || payment.Call.Call.ByBuyer)
+		if isCertain || hasAllResults && isAfter && needsMoney && c.isAsIfPaid(e, follows) {
+			c.found[i].rate(propose.Money)
 		}
 	}
-	// What has come after the payment is the better story.
-	slices.SortStableFunc(c.found, func(a, b entry) int {
-		rank := func(e entry) int {
-			return slices.Index(
-				[]bool{e.Shape != Unpaid || follows(e.d.Want) && c.isResult(e.d), follows(e.d.Want), true},
-				true,
-			)
+	rank := func(e entry) int { // what has come after the payment is the better story
+		switch {
+		case e.Shape != Unpaid || follows(e.d.Want) && c.IsResult(e.d.Want, e.d.Field):
+			return 0
+		case follows(e.d.Want):
+			return 1
 		}
-		return rank(a) - rank(b)
+		return 2
+	}
+	slices.SortStableFunc(c.found, func(a, b entry) int { return rank(a) - rank(b) })
+}
+
+// isAsIfPaid is false for a row that comes after the payment, and says something else. That may only log an event.
+func (c *comparison) isAsIfPaid(e entry, follows func(*core.Fact) bool) bool {
+	want := e.d.Want
+	isAddedLater := want.Added && !c.CameWithJob(e.Subject) &&
+		follows(&core.Fact{Place: want.Place, Transactions: want.Transactions[:1]})
+	return e.Field != "" && !isAddedLater || len(c.Differing(want, e.d.Got)) == 0
+}
+
+// wordUnearned describes a charge that has bought nothing. It takes the words of the first thing that is missing.
+func (c *comparison) wordUnearned(e *entry) propose.Severity {
+	good, paid := e.d.Want, "charged, but "
+	if e.d.Charge.Call.Call.ByBuyer {
+		paid = "the buyer has paid, but "
+	}
+	missing := filter(c.result.Differences, func(d core.Difference) bool {
+		return d.Check == "" && d.Link == nil && d.Want != nil && d.Want.Group == good.Group
 	})
-}
-
-func (c *comparison) isResult(d core.Difference) bool {
-	if d.Field != "" {
-		return c.states[field{d.Want.Group, d.Field}] || c.roleOfField(d.Want, d.Got, d.Field) == core.Result
+	if e.Money = true; len(missing) == 0 { // the allowed end has such a charge too
+		e.Kind, e.Shape, e.lacks = Wrong, Unearned, false
+		e.Text = paid + "that buys nothing in " + good.Table()
+		return propose.Money
 	}
-	return c.roleOfFact(d.Want) == core.Result
-}
-
-// judgePurchase makes a finding of a buyer's payment from which nothing follows. Each table that is missing might be a mere
-// log, but not all of them.
-func (c *comparison) judgePurchase() {
-	payment := c.purchase()
-	if payment == nil || len(c.Allowed.Groups[payment.Group]) != 1 || !c.has(func(e entry) bool { return e.lacks }) {
-		return
+	at := slices.IndexFunc(missing, func(d core.Difference) bool { return c.IsResult(d.Want, d.Field) })
+	like := c.word(missing[max(0, at)])
+	e.Kind, e.Text, e.Field, e.Expectation = Lost, paid+like.Text, like.Field, like.Expectation
+	if like.Kind == Wrong {
+		e.Kind, e.lacks = Wrong, false
 	}
-	if countNew(c.End, payment.Group) == 0 {
-		c.judgeUnreached(payment)
-		return
-	}
-	follows := c.follows(payment)
-	kept := filter(c.SameAsPaid(c.End, payment), func(d core.Difference) bool { return follows(d.Want) })
-	for i, e := range c.found {
-		if c.run.Test == BuyerLeaves && e.d.Want != nil && c.states[field{e.Subject, e.Field}] &&
-			c.Role(e.d.Want, e.Field) == "" &&
-			slices.ContainsFunc(kept, c.isResult) {
-			c.found[i].Topic = AboutValue // it may only say that the buyer has seen the receipt
-		} else if e.lacks && e.Call == nil &&
-			!e.Follows &&
-			(e.Topic == 0 || e.Topic == AboutValue && len(kept) == 0 && !c.hasDeclaredParts) {
-			c.found[i].Kind, c.found[i].Shape, c.found[i].Topic, c.found[i].Money = Lost, General, 0, true
-			c.found[i].Text = "the buyer has paid, but " + e.Text
-		}
-	}
+	return propose.Money
 }
 
 // judgeAbandoned compares a run whose buyer has no answer, and never gets to the payment page, with one whose buyer gets there and does not
@@ -166,51 +160,10 @@ func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 		run.History.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer }) {
 		return Judgement{}
 	}
-	if unpaid := b.lab(Experiment{Refuse: payment.Group}); len(unpaid.Workers) > 0 {
-		return b.compare(run, end, b.EndOf(unpaid), core.Abandoned)
+	if unpaid := b.endOf(Experiment{Refuse: payment.Group}); len(unpaid.History.Workers) > 0 {
+		return b.compare(run, end, unpaid, core.Abandoned)
 	}
 	return Judgement{}
-}
-
-// judgeUnreached asks about a run whose buyer never got to the payment page. Nothing is paid, so nothing may be lost: that depends
-// on what the last page says.
-func (c *comparison) judgeUnreached(payment *core.Fact) {
-	at := slices.IndexFunc(
-		c.found,
-		func(e entry) bool { return e.d.Want != nil && e.d.Got == nil && e.Subject == payment.Group },
-	)
-	if at < 0 || c.History.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer }) ||
-		c.Known.Of("", payment.Group+":unreached") != "" {
-		return
-	}
-	c.subsume(func(e entry) bool { return e.lacks && !c.result.IsHalfSaved(e.d) || e.d.Fact().Kind == core.ReplyKind })
-	e := &c.found[at]
-	e.Follows, e.Name, e.Topic, e.Shape, e.Text = false, payment.Group+":unreached", AboutUnreached, Unreached, "the buyer never gets to the payment page, and pays nothing"
-}
-
-// leadWithCharge makes a missing row the worst harm if a card was charged for it. It adds no finding to a run that has lost nothing.
-func (c *comparison) leadWithCharge() {
-	charge := firstOf(c.callsOf(c.End), func(f *core.Fact) bool {
-		return slices.Contains(c.Known.Charging, f.Group) && !slices.Contains(c.Known.Reserving, f.Group) &&
-			countNew(c.End, f.Group) >= max(1, countNew(c.Allowed, f.Group))
-	})
-	// A job that is only stuck may still be finished. But a client that has its reply does not come again.
-	if charge == nil || !c.has(func(e entry) bool {
-		return isLacking(e) && (e.Kind == Lost && e.Shape == General || len(c.Replies) > 0 && e.Shape != Midway)
-	}) {
-		return
-	}
-	for i, e := range c.found {
-		if want := e.d.Want; e.Kind == Lost && e.d.Got == nil && want.Kind == history.RowEffect &&
-			(e.Topic == 0 || c.hasAmount(want) && c.follows(charge)(want)) {
-			c.found[i].Money, c.found[i].Follows, c.found[i].Topic = true, false, 0
-			if !strings.HasPrefix(e.Text, "the buyer") {
-				c.found[i].Text = "charged, but " + e.Text
-			}
-			c.found[0], c.found[i] = c.found[i], c.found[0]
-			return
-		}
-	}
 }
 
 // judgeLeaving judges a run whose buyer pays, and never comes back. If the job goes on with a request that changes something,

@@ -19,7 +19,7 @@ func requestName(op *history.Operation, what string) string {
 // askInstead returns a judgement in which each finding and question depends on one question about a request.
 func askInstead(j Judgement, name string, topic Topic, when string) Judgement {
 	hasFinding := len(j.Findings()) > 0
-	j.Harms = slices.Clone(j.Harms)
+	j.Harms, j.asks = slices.Clone(j.Harms), nil
 	for i, d := range j.Harms {
 		if d.Rule != "" || d.Follows {
 			continue
@@ -27,8 +27,8 @@ func askInstead(j Judgement, name string, topic Topic, when string) Judgement {
 		if !hasFinding {
 			d.Implies = [2]core.Roles{{d.Name: core.Result}}
 		}
-		d.Name, d.Topic, d.Text = name, topic, when+", "+d.Text
-		j.Harms[i] = d
+		d.Name, d.Text = name, when+", "+d.Text
+		j.Harms[i] = d.Asking(topic)
 	}
 	return j
 }

@@ -49,7 +49,7 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 	t.Parallel()
 	const (
 		ping    = `POST mailer.send {"to": "ann"};`
-		order   = `carts 1 {"by": "ann"}; items 1 {"is": "tea"};`
+		order   = `carts SEQ {"by": "ann"}; items 1 {"cart": SEQ};`
 		fees    = `wallets 7* {"cents": 997}|{"cents": 1000}; wallets 7 {"cents": 982};`
 		topUp   = `wallets 7 {"cents": 5982};`
 		attempt = `payments 1 {"state": "pending"};`
@@ -99,9 +99,9 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 			trial{baseline: charge + fee, roles: core.Roles{"wallets": core.Ignore, "wallets.balance": core.Result}}, "", charge, "LOST wallets.balance",
 		},
 
-		"a success, and nothing":   {trial{baseline: "request 201;" + order}, "", "request 201", "LOST carts, LOST items"},
+		"a success, and nothing":   {trial{baseline: "request 201;" + order}, "", "request 201", "LOST carts, items?"},
 		"a success, and a part":    {trial{baseline: "request 201;" + order}, "", `request 201; carts 1 {"by": "ann"}`, "items?"},
-		"everything twice":         {trial{baseline: order}, "", order + strings.ReplaceAll(order, " 1 ", " 2 "), "DONE TWICE carts, DONE TWICE items"},
+		"everything twice":         {trial{baseline: order}, "", order + `carts 2 {"by": "ann"}; items 2 {"cart": 2}`, "DONE TWICE carts, items?"},
 		"no success, and nothing":  {trial{baseline: "request 201;" + order}, "", "request 500", ""},
 		"200 for 303, and nothing": {trial{baseline: "request 303 POST /pay;" + charge}, "", "request 200 POST /pay", "/pay:200?"},
 		"200 for 303, and a charge": {
@@ -206,6 +206,36 @@ func TestDates(t *testing.T) {
 		}
 		if got := fates(model.Judge(TestRun{History: run(start, 0, Downtime)})); got != c.twice {
 			t.Errorf("%s, twice: got %q, want %q", name, got, c.twice)
+		}
+	}
+}
+
+// After a fault, a second job comes. The first has passed by itself.
+func TestNextJob(t *testing.T) {
+	t.Parallel()
+	const (
+		first  = "request 200 POST /pay;" + charge
+		next   = "step mark next;"
+		second = `POST stripe.charge {"amount": 5300};`
+		both   = first + next + "rival 200 POST /pay;" + second
+	)
+	for name, c := range map[string]struct{ run, want string }{
+		"both are done":           {both, ""},
+		"the server stays broken": {first + next + "rival 500 POST /pay", "STUCK stripe.charge"},
+		"the second pays for both": {
+			first + next + `rival 200 POST /pay; POST stripe.charge {"amount": 10200}`, "WRONG stripe.charge.amount",
+		},
+	} {
+		model := trial{baseline: first, two: both}.learn(t).With(func(e Experiment) history.History {
+			if len(e.Withheld) > 0 {
+				return historyOf(t, "2026-01-01", first+next+"rival 0 POST /pay")
+			}
+			return historyOf(t, "2026-01-01", both)
+		})
+		if got := fates(
+			model.Judge(TestRun{History: historyOf(t, "2026-05-05", c.run), Test: NextJob}),
+		); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

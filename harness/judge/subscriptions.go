@@ -6,6 +6,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // This file words what the checks in core/subscriptions.go find.
@@ -17,7 +18,11 @@ func (b *Model) judgeSubscription(run TestRun, end core.Run) Judgement {
 	case run.Test == Ended:
 		return b.tell(run, b.CheckEnded(end), (*comparison).leadWithPlan)
 	case run.Test == Recovered:
-		return b.tell(run, b.CheckRecovered(end), (*comparison).leadWithPlan)
+		punctual := b.endOf(Experiment{Punctual: true})
+		if len(punctual.History.Workers) == 0 {
+			return Judgement{Doubt: noExperiment}
+		}
+		return b.tell(run, b.CheckRecovered(end, punctual), (*comparison).leadWithPlan)
 	case len(all) <= len(b.Baseline.Subscriptions()):
 		return Judgement{
 			NotTested: "a customer who subscribes again, as the job starts no second subscription for the same ${n} (if it also signs up, make that a job before it)",
@@ -27,93 +32,84 @@ func (b *Model) judgeSubscription(run TestRun, end core.Run) Judgement {
 }
 
 // wordBill describes a charge that the service should not have made.
-func (c *comparison) wordBill(e *entry) core.Role {
+func (c *comparison) wordBill(e *entry) propose.Severity {
 	bill := e.d.Got
-	same := func(other *core.Fact, names ...string) bool {
-		return !slices.ContainsFunc(names, func(name string) bool { return bill.Final()[name] != other.Final()[name] })
-	}
-	e.Subject, e.Call, e.Money, e.Topic, e.Expectation = bill.Group, bill.Call, true, AboutBill, c.counting(
-		c.All,
-		bill.Group,
-		nil,
-	)
+	e.Subject, e.Call, e.Money, e.Topic = bill.Group, bill.Call, true, AboutBill
+	e.Expectation = c.counting(c.All, bill.Group, nil)
 	e.Expectation.Count--
-	isCertain := len(
-		core.Holding(c.Usual, bill.Final()["customer"]),
-	)+len(
-		core.Holding(c.Usual, bill.Final()["subscription"]),
-	) == 0
-	if e.d.Check == core.Equal {
+	holders := func(end *core.End, name string) int { return len(core.Holding(end, bill.Final()[name])) }
+	isCertain := holders(c.Usual, "customer")+holders(c.Usual, "subscription") == 0
+	keepsCustomer := !isCertain && holders(c.Usual, "customer") == holders(c.Idle, "customer")
+	switch {
+	case e.d.Check == core.Equal:
 		e.Kind, e.Text = Twice, bill.Call.Server+" bills one customer for two equal subscriptions"
 		isCertain = slices.ContainsFunc(c.All, func(other *core.Fact) bool {
-			return other.Group == bill.Group && core.IsBilledTwice(bill, other) && same(other, "prices", "metadata")
+			same := func(name string) bool { return bill.Final()[name] == other.Final()[name] }
+			return other.Group == bill.Group && core.IsBilledTwice(bill, other) && same("prices") && same("metadata")
 		})
-	} else {
-		e.Text = fmt.Sprintf(
-			"%s goes on billing a customer whom the %s has removed from %s",
-			bill.Call.Server,
-			c.Noun,
-			e.d.Want.Name(""),
-		)
-		if len(
-			core.Holding(c.Usual, bill.Final()["customer"]),
-		) == len(
-			core.Holding(c.Idle, bill.Final()["customer"]),
-		) &&
-			!isCertain {
-			e.Text = fmt.Sprintf(
-				"%s goes on billing for a subscription that the %s has removed from %s",
-				bill.Call.Server,
-				c.Noun,
-				e.d.Want.Name(""),
-			)
-		}
+	case keepsCustomer && holders(c.Usual, "subscription") < holders(c.Idle, "subscription"):
+		e.Text = fmt.Sprintf("%s goes on billing for a subscription that the %s has removed from %s",
+			bill.Call.Server, c.Noun, e.d.Want.Name(""))
+	default:
+		e.Text = fmt.Sprintf("%s goes on billing a customer whom the %s has removed from %s",
+			bill.Call.Server, c.Noun, e.d.Want.Name(""))
 	}
-	if isCertain {
-		return core.Result
+	if isCertain || c.byAnswer(e) < propose.Rest {
+		return propose.Money
 	}
-	return c.Known.Of(e.d.Fact().Place, e.Name)
+	return propose.Rest
 }
 
-// wordPlan describes a value that stays although its subscription has ended, or that is gone although a new one goes on.
-func (c *comparison) wordPlan(e *entry) core.Role {
-	want, got, name := e.d.Want, e.d.Got, e.d.Field
-	with := core.State{name: want.Final()[name]}
-	if c.IsGenerated(want.Group, name) {
-		with[name] = "*" + history.WithoutIDs(with[name])[:1] + "*"
-	}
-	if e.Expectation = c.counting(c.All, want.Group, with); e.d.Check == core.Ended {
-		e.Topic, e.Text = AboutEnding, fmt.Sprintf(
-			"the subscription has ended, but %s is still %s",
-			want.Name(name),
-			shown(c.last(want, name)),
-		)
-		e.Expectation.Count = max(0, e.Expectation.Count-1)
-		return c.Known.Of(want.Place, e.Name)
-	}
-	value := got.Final()[name]
-	e.Kind, e.Shape, e.Topic, e.Expectation.Count, e.Expectation.OrMore = Lost, Revoked, AboutPlan, 1, true
-	if e.Text = fmt.Sprintf(
-		"the new subscription is paid, but %s is %s",
+// wordKeptPlan describes a value that stays although its subscription has ended.
+func (c *comparison) wordKeptPlan(e *entry) propose.Severity {
+	want, name := e.d.Want, e.d.Field
+	e.Topic, e.Expectation = AboutEnding, c.countingPlans(want, name)
+	e.Expectation.Count = max(0, e.Expectation.Count-1)
+	e.Text = fmt.Sprintf(
+		"the subscription has ended, but %s is still %s",
 		want.Name(name),
-		shown(value),
-	); got.Final() == nil {
-		e.Text = fmt.Sprintf("the new subscription is paid, but its %s is removed", nounOf(want))
+		shown(c.LastValue(want, name)),
+	)
+	return c.byAnswer(e)
+}
+
+// countingPlans expects as many records with a value like that of one as the run has.
+func (c *comparison) countingPlans(like *core.Fact, name string) Expectation {
+	value := like.Final()[name]
+	if c.IsGenerated(like.Group, name) && value != "" {
+		value = "*" + history.WithoutIDs(value)[:1] + "*"
 	}
+	return c.counting(c.All, like.Group, core.State{name: value})
+}
+
+// wordLostPlan describes what a customer has less of, although a retry or a new subscription is paid.
+func (c *comparison) wordLostPlan(e *entry) propose.Severity {
+	want, got, name := e.d.Want, e.d.Got, e.d.Field
+	paid, verb := "the new subscription is paid", "is"
 	if e.d.Check == core.Recovered {
-		e.Text = fmt.Sprintf("the renewal is paid in the end, but %s stays %s", want.Name(name), shown(value))
-		return core.Result
-	} else if value != "" && c.IsGenerated(want.Group, name) { // no saved test can say which date is right
-		e.Expectation, e.Text = Expectation{}, fmt.Sprintf(
-			"the new subscription is paid, but %s moves back",
-			want.Name(name),
-		)
+		paid, verb = "the renewal is paid in the end", "stays"
 	}
-	// It is as before the first subscription, or has the status of the old one.
-	if value == "" || value == want.States[0][name] && c.states[field{want.Group, name}] || value == "canceled" {
-		return core.Result
+	e.Kind, e.Shape, e.Topic, e.Expectation = Lost, Revoked, AboutPlan, c.countingPlans(want, name)
+	e.Expectation.Count, e.Expectation.OrMore = 1, true
+	switch {
+	case got == nil:
+		e.Text, e.Expectation = "there is no further "+nounOf(want), c.counting(c.Allowed.All, want.Group, nil)
+	case got.Final() == nil:
+		e.Text = fmt.Sprintf("its %s is removed", nounOf(want))
+	case got.Final()[name] != "" && c.IsGenerated(want.Group, name): // no saved test can say which date is right
+		e.Text, e.Expectation = want.Name(name)+" falls behind", Expectation{}
+	default:
+		e.Text = fmt.Sprintf("%s %s %s", want.Name(name), verb, shown(got.Final()[name]))
 	}
-	return c.Known.Of(want.Place, e.Name)
+	e.Text = paid + ", but " + e.Text
+	// Any other word may only note that a payment has failed.
+	isGranted := slices.ContainsFunc(c.Usual.Own(), func(f *core.Fact) bool {
+		return f.Group == want.Group && (f.Added && (name == "" || f.Final()[name] != "") || f.Moves(name) > 0)
+	})
+	if isGranted {
+		return min(c.severityOf(want, name), c.byAnswer(e))
+	}
+	return c.byAnswer(e)
 }
 
 // leadWithPlan lets the value stand for all that most likely gives the customer the plan: a word that the job has changed, or the
@@ -129,7 +125,7 @@ func (c *comparison) leadWithPlan() {
 					e.Topic == 0 && core.IsWord(value),
 					e.Topic == 0,
 					isStatus && !f.Added,
-					c.states[field{f.Group, e.Field}],
+					c.IsState(f.Group, e.Field),
 					isStatus,
 					core.IsWord(value),
 					true,

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -10,99 +9,159 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
-// word returns the harm of a difference. It is a finding if its subject has a role, and otherwise a question.
+// word returns the harm of a difference. Each function that it calls words the entry, and returns its severity.
 func (c *comparison) word(d core.Difference) entry {
 	f := d.Fact()
-	e := entry{
-		Harm{
-			Kind:    Wrong,
-			Subject: f.Group,
-			Field:   d.Field,
-			Call:    f.Call,
-			Name:    d.Name(),
-			Table:   tableOf(f),
-			Summary: d.Summary(),
-			Topic:   AboutValue,
-		},
-		d,
-		d.Lacks,
-		false,
-	}
-	var role core.Role
+	e := entry{d: d, lacks: d.Lacks, Harm: Harm{
+		Kind: Wrong, Topic: AboutValue, Subject: f.Group, Field: d.Field, Call: f.Call,
+		Name: d.Name(), Table: f.Table(), Summary: d.Summary(),
+	}}
+	var severity propose.Severity
 	switch {
 	case f.Kind == core.ProgramKind:
-		role, e.Table = core.Result, ""
-		if e.Kind, e.Text = WontStart, "every later start fails with an error"; f.Final()[core.ValueField] == core.Hangs {
-			e.Kind, e.Shape, e.Text = Stuck, Hangs, fmt.Sprintf("the %s hangs and never exits", f.Object)
-		}
+		severity = c.wordProgram(&e)
 	case d.Check != "":
-		role = c.wordCheck(&e)
+		severity = c.wordCheck(&e)
 	case d.Link != nil:
-		role = c.wordLink(&e)
+		severity = c.wordLink(&e)
 	case f.Kind == core.ReplyKind:
-		role = c.wordReply(&e)
+		severity = c.wordReply(&e)
 	case f.Call != nil:
-		role = c.wordCall(&e)
+		severity = c.wordCall(&e)
+	default:
+		severity = c.wordRecord(&e)
+	}
+	if c.DaysLate(d) != 0 && !d.IsBeyond() { // on that day, it may be right
+		severity = propose.Rest
+	}
+	e.rate(severity)
+	if d.Check == "" {
+		c.wordForTest(&e)
+		c.wordForClient(&e)
+	}
+	return e
+}
+
+// severityOf returns the severity of a field, or of the fact itself if the name is empty.
+func (b *Model) severityOf(f *core.Fact, name string) propose.Severity { return b.Of(f, name).Severity }
+
+// byAnswer returns the severity of what only the user can know. It is a question until its name has a role.
+func (c *comparison) byAnswer(e *entry) propose.Severity {
+	if f := e.d.Fact(); c.Known.Of(f.Place, e.Name) != "" {
+		return c.IfItMatters(f)
+	}
+	return propose.Rest
+}
+
+// wordProgram describes a program that fails at every start, or that no longer exits.
+func (c *comparison) wordProgram(e *entry) propose.Severity {
+	e.Kind, e.Table, e.Text = WontStart, "", "every later start fails with an error"
+	if f := e.d.Fact(); f.Final()[core.ValueField] == core.Hangs {
+		e.Kind, e.Shape, e.Text = Stuck, Hangs, fmt.Sprintf("the %s hangs and never exits", f.Object)
+	}
+	return propose.Result
+}
+
+// wordRecord describes a difference in a store.
+func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
+	switch d, f := e.d, e.d.Fact(); {
 	case d.Field == core.CountField:
-		e.Kind, e.Subject, e.Field = map[bool]Kind{true: Twice, false: Lost}[d.IsHigher()], strings.TrimSuffix(
-			f.Group,
-			" "+f.ID,
-		), f.ID
-		e.Text, role = fmt.Sprintf(
-			"%s changes %s times instead of %s",
-			f.Object,
-			d.Got.Final()[d.Field],
-			f.Final()[d.Field],
-		), c.Role(
-			f,
-			"",
-		)
-		if e.lacks, e.Expectation = e.Kind == Lost, c.counting(c.Allowed.All, e.Subject, nil); f.ID != "" {
-			e.Expectation = c.expect(
-				nil,
-				firstOf(c.All, func(got *core.Fact) bool { return got.Group == e.Subject }),
-				f.ID,
-			)
-		} else if f.Kind == history.RowEffect {
-			e.Text = fmt.Sprintf("%s rows in %s instead of %s", d.Got.Final()[d.Field], f.Object, f.Final()[d.Field])
-		}
+		return c.wordChanges(e)
 	case d.Field != "":
-		role = c.wordField(&e)
+		severity = c.wordField(e)
 	case d.Got == nil:
-		c.wordCount(&e, Lost)
-		role = c.roleOfFact(f)
+		c.wordCount(e, Lost)
+		severity = c.severityOf(f, "")
 	case d.Want == nil:
-		role = c.wordExtra(&e)
+		severity = c.wordExtra(e)
 	case d.Got.Final() == nil:
-		e.Kind, e.Text, role = Lost, fmt.Sprintf("1 %s is removed", nounOf(f)), c.roleOfFact(d.Got)
+		e.Kind, e.Text = Lost, fmt.Sprintf("1 %s is removed", nounOf(f))
+		severity = c.severityOf(d.Got, "")
 	case f.Added:
-		e.Kind, e.Text, e.Expectation, role = Stuck, fmt.Sprintf(
+		e.Kind, e.Text, e.Expectation = Stuck, fmt.Sprintf(
 			"1 %s is never removed",
 			nounOf(f),
 		), Expectation{
 			Group: f.Group,
-		}, c.Role(
-			f,
-			"",
-		)
+		}
+		severity = c.ByRole(f, "").Severity
 	default:
-		e.Kind, e.Text, e.Expectation, role = Lost, fmt.Sprintf(
-			"1 %s is not removed",
-			nounOf(f),
-		), c.expect(
-			nil,
-			d.Got,
-			"",
-		), c.roleOfFact(
-			f,
-		)
+		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, "")
+		severity = c.severityOf(f, "")
 	}
-	if role != "" {
-		e.Topic = 0
+	if c.wordSum(e) {
+		return propose.Result
 	}
-	return e
+	return severity
+}
+
+// wordChanges describes what the background changes too, and the job more or less often than it should.
+func (c *comparison) wordChanges(e *entry) propose.Severity {
+	f, got, wanted := e.d.Fact(), e.d.Got.Final()[core.CountField], e.d.Want.Final()[core.CountField]
+	e.Kind, e.Subject, e.Field = Lost, strings.TrimSuffix(f.Group, " "+f.ID), f.ID
+	if e.d.IsHigher() {
+		e.Kind = Twice
+	}
+	e.lacks, e.Expectation = e.Kind == Lost, c.counting(c.Allowed.All, e.Subject, nil)
+	e.Text = fmt.Sprintf("%s changes %s times instead of %s", f.Object, got, wanted)
+	if f.ID != "" {
+		changed := firstOf(c.All, func(other *core.Fact) bool { return other.Group == e.Subject })
+		e.Expectation = c.expect(nil, changed, f.ID)
+	} else if f.Kind == history.RowEffect {
+		e.Text = fmt.Sprintf("%s rows in %s instead of %s", got, f.Object, wanted)
+	}
+	return c.ByRole(f, "").Severity
+}
+
+// wordForTest adds what follows from the kind of run.
+func (c *comparison) wordForTest(e *entry) {
+	switch {
+	case c.run.Test == Meeting:
+		if e.Kind == Stuck || e.Kind == Lost && e.Shape == General { // nothing was interrupted
+			e.Kind = Wrong
+		}
+		e.IsCause = e.d.Field == core.StatusField || c.IsState(e.Subject, e.Field)
+	case c.run.Test == NextJob && e.lacks && !c.IsMarked(e.d.Fact()): // the first job has passed by itself
+		e.Kind, e.Shape, e.Text = Stuck, Blocks, fmt.Sprintf("the next %s is never done: %s", c.Noun, e.Text)
+	}
+}
+
+// wordForClient relates a harm to a request that has failed.
+func (c *comparison) wordForClient(e *entry) {
+	want := e.d.Want
+	isLeftOver := want == nil || !want.Added && len(want.States) == 1
+	if c.run.Test == Meeting || e.Shape == Refused || e.d.Fact().Kind == core.ProgramKind {
+		return
+	}
+	for _, reply := range c.Replies {
+		if isLeftOver && c.isRefusedAndWithheld(reply) {
+			if calls, isCount := strings.CutPrefix(e.Text, "1 "+c.Noun+", "); isCount && e.Kind == Twice {
+				e.Text = "there are " + calls // of two jobs, only the other one counts
+			}
+			e.Kind, e.Shape = Lost, Refused
+			e.Text = fmt.Sprintf("the client is told %s, but %s", reply.Last().StatusText(), e.Text)
+			return
+		}
+		if e.d.Got != nil {
+			continue
+		}
+		refused := c.History.RefusedRepeat(reply.Copies)
+		if refused != nil && want.Place == refused.To &&
+			slices.ContainsFunc(c.Groups[want.Group], (*core.Fact).IsTransient) {
+			e.Shape = Discarded
+			e.Text = fmt.Sprintf("%s can never succeed, and its %s is deleted", reply.Copies[0].Label(), nounOf(want))
+			e.rate(propose.Outside)
+		}
+	}
+}
+
+// isRefusedAndWithheld reports whether a client is told that a change is refused, and the allowed end is without it.
+func (c *comparison) isRefusedAndWithheld(reply *core.Fact) bool {
+	hasArrived := func(f *core.Fact) bool { return f.Group == reply.Group && f.ID == reply.ID && f.Last().Status > 0 }
+	return c.Told(reply) == history.Refused && !reply.IsRead() && !slices.ContainsFunc(c.Allowed.Replies, hasArrived)
 }
 
 // wordCount describes a wrong number of facts in a store.
@@ -117,7 +176,7 @@ func (c *comparison) wordCount(e *entry, kind Kind) {
 	case wanted == 0:
 		e.Text = "it leaves " + tally(got, f)
 	}
-	e.Kind, e.Money, e.Expectation = kind, c.hasAmount(f), c.expect(f, nil, "")
+	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, "")
 }
 
 // countNew counts the facts of a group that a run has added for good.
@@ -128,116 +187,111 @@ func countNew(e *core.End, group string) int {
 }
 
 // wordExtra describes a fact in a store for which the allowed end has no partner.
-func (c *comparison) wordExtra(e *entry) core.Role {
+func (c *comparison) wordExtra(e *entry) propose.Severity {
 	f := e.d.Got
 	c.wordCount(e, Twice)
-	switch allowed := len(c.Allowed.Lasting(f.Group)); {
+	switch {
 	case e.lacks:
 		return c.wordLeftover(e)
-	case allowed+len(c.Usual.Lasting(f.Group)) == 0:
+	case len(c.Allowed.Lasting(f.Group))+len(c.Usual.Lasting(f.Group)) == 0:
 		if e.Kind, e.isNew = Wrong, true; f.Final()[history.DeadField] != "" {
 			e.Text = "its message is dead, in " + f.Object
 		}
 	case c.result.OriginalOf(f) != nil:
-		if count := countNew(
-			c.End,
-			f.Group,
-		); count > countNew(c.Allowed, f.Group) &&
-			count <= countNew(c.Usual, f.Group) {
+		count := countNew(c.End, f.Group)
+		if count > countNew(c.Allowed, f.Group) && count <= countNew(c.Usual, f.Group) {
 			e.Kind = Wrong // it is left over from half a job
 		}
-		// The program takes care to add it only once: two jobs in turn do.
-		isOnce := c.run.Test == Race && allowed == len(c.Usual.Lasting(f.Group)) && c.result.CopyOf(f) != nil
-		return cmp.Or(c.roleOfFact(f), map[bool]core.Role{true: core.Result}[isOnce])
+		if c.run.Test == Race && c.result.CopyOf(f) != nil {
+			return c.severityOf(f, propose.Copy)
+		}
+		return c.severityOf(f, "")
 	}
-	return c.givenToFact(f) // it says something else than the job's facts do, as a line about an error would
+	return c.ByRole(f, "").Severity // it says something else than the job's facts do, as a line about an error would
 }
 
 // wordLeftover describes a fact that the allowed end removes, such as a job in a queue.
-func (c *comparison) wordLeftover(e *entry) core.Role {
-	f, role := e.d.Got, c.givenToFact(e.d.Got)
+func (c *comparison) wordLeftover(e *entry) propose.Severity {
+	f := e.d.Got
 	e.Kind, e.Money, e.Text, e.Expectation = Stuck, false, "the job stays in "+f.Object, c.expect(nil, f, "")
 	if !maps.Equal(f.Final(), f.States[0]) {
 		e.Shape = Midway
 	}
-	if role == "" && !c.own[f.Group] && f.Kind != history.MessageEffect {
+	if !c.IsResult(f, "") {
 		e.Text = fmt.Sprintf("1 %s is never removed", nounOf(f))
-		return ""
 	}
-	return core.Result
+	return c.severityOf(f, "")
 }
 
 // wordField describes a field in a store that ends with another value.
-//
-//nolint:gocyclo // split it when you change it
-func (c *comparison) wordField(e *entry) core.Role {
+func (c *comparison) wordField(e *entry) propose.Severity {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
-	wanted, value, isGenerated := want.Final()[name], got.Final()[name], c.IsGenerated(want.Group, name)
-	e.Text = fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(c.last(want, name)))
-	e.Money, e.Expectation = c.HoldsAmounts(want.Group, name) || c.isAmountField(got, name), c.expect(want, got, name)
-	role, isState, passed := c.roleOfField(
-		want,
-		got,
-		name,
-	), c.states[field{want.Group, name}], c.GoesThrough(
-		want,
-		got,
-		name,
-	)
+	value := got.Final()[name]
+	e.Money, e.Expectation = c.HoldsAmounts(want.Group, name) || c.IsAmountField(got, name), c.expect(want, got, name)
+	isShared := c.run.Test == Race && want.Added && history.HasDigit(value) && !c.IsGenerated(want.Group, name) &&
+		holders(c.End, want.Group, name, value) > 1 && holders(c.Allowed, want.Group, name, value) == 1
+	if isShared {
+		return c.wordShared(e)
+	}
+	e.Text = c.fieldText(want, got, name)
+	c.findKindOfField(e)
+	return c.severityOf(want, name)
+}
+
+// wordShared describes a value that two records have, although each should have its own.
+func (c *comparison) wordShared(e *entry) propose.Severity {
+	got, name := e.d.Got, e.d.Field
+	e.Shape, e.Text = Shared, fmt.Sprintf("%s have the same %s, %s", tally(2, got), name, shown(got.Final()[name]))
+	e.Expectation = Expectation{Group: got.Group, With: core.State{name: got.Final()[name]}, Count: 1}
+	return min(c.severityOf(got, name), c.severityOf(got, ""))
+}
+
+// fieldText says how a field differs: "orders.status is due instead of paid".
+func (c *comparison) fieldText(want, got *core.Fact, name string) string {
+	wanted, value := want.Final()[name], got.Final()[name]
 	_, isNumber := core.Number(wanted)
-	isDate := !core.DateOf(wanted).IsZero()
 	switch {
 	case c.IsBackground(want, name): // its value is not the real one, but has only the job's steps
-		e.Text = fmt.Sprintf(
-			"the %s moves %s by %.10g instead of %.10g",
-			c.Noun,
-			want.Name(name),
-			got.Distance(name),
-			want.Distance(name),
-		)
-	case isGenerated && value != "" && wanted != "":
-		if e.Text = fmt.Sprintf(
-			"%s is %s instead of %s",
-			want.Name(name),
-			shown(value),
-			shown(wanted),
-		); !want.Added &&
-			got.Moves(name) == 0 {
-			e.Text = want.Name(name) + " stays as it was"
-		} else if !isDate &&
-			!isNumber {
-			e.Text = fmt.Sprintf("%s is %s instead of a text like %s", want.Name(name), shown(value), shown(wanted))
-		}
-	case c.run.Test == Race && want.Added && history.HasDigit(value) && holders(c.End, want.Group, name, value) > 1 && holders(c.Allowed, want.Group, name, value) == 1:
-		e.Shape, e.Text = Shared, fmt.Sprintf("%s have the same %s, %s", tally(2, got), name, shown(value))
-		e.Expectation = Expectation{Group: got.Group, With: core.State{name: value}, Count: 1}
-		return cmp.Or(c.Role(got, name), c.roleOfFact(got))
+		return fmt.Sprintf("the %s moves %s by %.10g instead of %.10g",
+			c.Noun, want.Name(name), got.Distance(name), want.Distance(name))
+	case !c.IsGenerated(want.Group, name) || value == "" || wanted == "":
+		return fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(c.LastValue(want, name)))
+	case !want.Added && got.Moves(name) == 0:
+		return want.Name(name) + " stays as it was"
+	case core.DateOf(wanted).IsZero() && !isNumber:
+		return fmt.Sprintf("%s is %s instead of a text like %s", want.Name(name), shown(value), shown(wanted))
 	}
-	// In the job's own row, a date may be that of the next attempt.
-	if isDate && (c.MovesByStep(want.Group, name) || !isGenerated && want.Moves(name) > 0) && !c.own[want.Group] &&
-		got.Moves(name) != want.Moves(name) {
-		role = cmp.Or(role, core.Result)
-	}
+	return fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(wanted))
+}
+
+// findKindOfField says whether a field has moved too far, has stayed behind, or has a value of its own.
+func (c *comparison) findKindOfField(e *entry) {
+	want, got, name := e.d.Want, e.d.Got, e.d.Field
+	wanted, value := want.Final()[name], got.Final()[name]
+	isState, isGenerated := c.IsState(want.Group, name), c.IsGenerated(want.Group, name)
+	isEarlier := c.GoesThrough(want, got, name)
+	isLongerList := isGenerated && got.Moves(name) > want.Moves(name) && len(value) > len(wanted) &&
+		strings.Contains(value, ",")
+	isOverwritten := isState && core.IsWord(wanted) && wanted != want.States[0][name] &&
+		slices.ContainsFunc(got.States, func(s core.State) bool { return s[name] == wanted })
+	isOfJob := c.CameWithJob(want.Group) || want.Added || len(want.States) > 2
 	switch {
-	case e.d.IsBeyond() || isGenerated && got.Moves(name) > want.Moves(name) && len(value) > len(wanted) && strings.Contains(value, ","):
+	case e.d.IsBeyond() || isLongerList:
 		e.Kind = Twice
-	case c.run.isAboutOrder() || isState && core.IsWord(wanted) && wanted != want.States[0][name] && slices.ContainsFunc(got.States, func(s core.State) bool { return s[name] == wanted }):
-		e.lacks = false // a state that was reached, and then overwritten, has not stayed behind
-	case passed && isState && (c.own[want.Group] || want.Added || len(want.States) > 2):
-		e.Kind, e.lacks, e.Text = Stuck, true, fmt.Sprintf("%s stays %s", want.Name(name), shown(c.last(got, name)))
+	case c.run.isAboutOrder() || isOverwritten:
+		e.lacks = false
+	case isEarlier && isState && isOfJob:
+		e.Kind, e.lacks = Stuck, true
+		e.Text = fmt.Sprintf("%s stays %s", want.Name(name), shown(c.LastValue(got, name)))
 		if value != want.States[0][name] && (!isGenerated || got.Moves(name) > 0) {
 			e.Shape = Midway
 		}
-	case passed:
+	case isEarlier:
 		e.Kind = Lost
 	default:
-		e.isNew = !isNumber && (!isGenerated || value == "" || wanted == "") || isState
+		_, isNumber := core.Number(wanted)
+		e.isNew = isState || !isNumber && (!isGenerated || value == "" || wanted == "")
 	}
-	// The job's state is a result if it is not reached, or is another word. A number may be a count beside the state.
-	if isState && (passed || core.IsWord(value) && !isGenerated) {
-		return cmp.Or(role, core.Result)
-	}
-	return role
 }
 
 // holders counts the facts of a group that end with a value.
@@ -246,14 +300,11 @@ func holders(e *core.End, group, name, value string) int {
 }
 
 // wordLink describes a generated value that refers to the wrong thing, or that two facts share although each should have its own.
-func (c *comparison) wordLink(e *entry) core.Role {
+func (c *comparison) wordLink(e *entry) propose.Severity {
 	got, other, name := e.d.Got, e.d.Link, e.d.Field
-	role := c.Role(got, name)
 	switch e.Shape = Mismatched; {
 	case other != got && other.Group == got.Group && other.Final()[name] == got.Final()[name]:
-		e.Shape, e.Text = Shared, fmt.Sprintf("%s have the same %s, %s", tally(2, got), name, shown(got.Final()[name]))
-		e.Expectation = Expectation{Group: got.Group, With: core.State{name: got.Final()[name]}, Count: 1}
-		return cmp.Or(role, c.roleOfFact(got))
+		return c.wordShared(e)
 	case got.Kind == core.ReplyKind:
 		e.Subject, e.Table, e.Text = got.Last().To, "", fmt.Sprintf(
 			"the reply to %s names another %s than the run has left",
@@ -268,11 +319,11 @@ func (c *comparison) wordLink(e *entry) core.Role {
 		e.Text = fmt.Sprintf("%s is not that of the %s", got.Name(name), nounOf(other))
 	}
 	e.Expectation = c.expect(nil, got, name)
-	return role
+	return c.ByRole(got, name).Severity // two ids may be equal by chance in all runs without a fault
 }
 
 // wordReply describes a reply that the allowed end contradicts.
-func (c *comparison) wordReply(e *entry) core.Role {
+func (c *comparison) wordReply(e *entry) propose.Severity {
 	want, got := e.d.Want, e.d.Got
 	label, status := got.Last().Label(), got.Last().Meaning()
 	e.Subject, e.Field, e.Table = got.Last().To, "", ""
@@ -284,10 +335,10 @@ func (c *comparison) wordReply(e *entry) core.Role {
 			label,
 			failed.Status,
 		)
-		return core.Result
+		return propose.Outside
 	case want == nil:
 		e.Topic, e.Text = AboutCall, "only after a fault, the client sends "+label
-		return c.Known.Of("", e.Name)
+		return c.byAnswer(e)
 	case c.Told(got) == history.Refused && got.Group != want.Group:
 		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
 			"%s gets %s, where %s should get %s",
@@ -296,147 +347,29 @@ func (c *comparison) wordReply(e *entry) core.Role {
 			want.Last().Label(),
 			want.Last().StatusText(),
 		)
-		return core.Result
+		return propose.Outside
 	case c.Told(got) == history.Refused:
 		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
 			"the client is told %s, but %s is done",
 			got.Last().StatusText(),
 			label,
 		)
-		return core.Result
+		return propose.Outside
 	case c.Told(want) == history.Refused && c.run.Test == Meeting:
 		e.Text = fmt.Sprintf("both succeed; one after the other, %s is told %s", label, want.Last().StatusText())
-		return core.Result
+		return propose.Outside
 	case c.Told(want) == history.Refused && c.run.Test == Race:
 		e.Kind, e.Text = Twice, fmt.Sprintf(
 			"both clients succeed with %s; one after the other, one is told %s",
 			label,
 			want.Last().StatusText(),
 		)
-		return core.Result
+		return propose.Outside
 	}
-	e.Name, e.Topic, e.Text = fmt.Sprint(
-		got.Object,
-		":",
-		status,
-	), AboutStatus, fmt.Sprintf(
-		"%s gets %d instead of %s",
-		label,
-		status,
-		want.Last().StatusText(),
-	)
+	e.Name, e.Topic = fmt.Sprint(got.Object, ":", status), AboutStatus
+	e.Text = fmt.Sprintf("%s gets %d instead of %s", label, status, want.Last().StatusText())
 	if want.Last().Status == 0 {
 		e.Text = fmt.Sprintf("%s gets %d, although it has no effect", label, status)
 	}
-	return c.Known.Of("", e.Name)
-}
-
-// last returns the last value of a field for a message. A generated one is only "set".
-func (b *Model) last(f *core.Fact, name string) string {
-	if value := f.Final()[name]; value == "" || !b.IsGenerated(f.Group, name) {
-		return value
-	}
-	return "set"
-}
-
-// judgeLedgers looks at tables whose rows may be entries of accounts. If their sums are right, it asks whether only those matter.
-func (c *comparison) judgeLedgers() {
-	for i := range c.found {
-		e, f := &c.found[i], cmp.Or(c.found[i].d.Got, c.found[i].d.Want)
-		if !f.Added || f.Kind != history.RowEffect || e.d.Link != nil || e.Follows {
-			continue
-		}
-		column := c.SummedIn(f)
-		if want, sum := c.SumOf(c.Allowed, f, column), c.SumOf(c.End, f, column); column != "" && want != sum {
-			c.wordSum(e, f, column, want, sum)
-		}
-		for _, amount := range filter(keysOf(f.Final()), func(name string) bool {
-			return name == column || column == "" && c.Role(f, name) == "" && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
-		}) {
-			if implies, isLedger := c.readAsLedger(
-				c.Allowed.Lasting(f.Group),
-				c.Lasting(f.Group),
-				amount,
-			); isLedger &&
-				(column == "" || len(implies[1]) > 0) {
-				c.subsume(func(other entry) bool { return other.Subject == f.Group })
-				e.Kind, e.Field, e.Name, e.Topic, e.Implies, e.Follows, e.lacks, e.isNew = Wrong, amount, f.Name(
-					amount,
-				), AboutSum, implies, false, false, false
-				e.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(""), amount)
-				for _, name := range keysOf(implies[1]) {
-					e.Text += ", if " + name + " names no account"
-					if column != "" {
-						e.Implies[0][name] = core.Result
-					}
-				}
-				break
-			}
-		}
-	}
-}
-
-// wordSum describes the account of a row, which has the wrong sum.
-func (c *comparison) wordSum(e *entry, f *core.Fact, column string, want, got float64) {
-	account := c.wholeFields(f)
-	maps.DeleteFunc(account, func(name, value string) bool { return name == column || value == f.ID })
-	e.Kind, e.Field, e.Name, e.Topic, e.Money, e.lacks = Wrong, column, f.Name(column), 0, true, got == 0
-	e.Text = fmt.Sprintf("%s adds up to %.10g instead of %.10g", f.Name(column), got, want)
-	for i, name := range keysOf(account) {
-		e.Text += map[bool]string{true: ", for ", false: ", "}[i == 0] + name + " " + shown(account[name])
-	}
-	if got == 0 {
-		e.Kind = Lost
-	} else if want*(got-want) > 0 {
-		e.Kind = Twice
-	}
-	e.Expectation = Expectation{Group: f.Group, With: account, Summed: column}
-	e.Expectation.Sum = e.Expectation.SumOf(c.Allowed.All)
-}
-
-// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It returns the
-// roles for each answer: the columns that name no account must be ignored if only sums matter.
-func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (implies [2]core.Roles, isLedger bool) {
-	// ends counts where entries begin and end in a column. For a running balance, all but the first and the last cancel out.
-	ends := func(facts []*core.Fact, name string, sign float64) map[string]int {
-		open := map[string]int{}
-		for _, f := range facts {
-			open[core.NumberText(f.Distance(name))]++
-			open[core.NumberText(f.Distance(name)+sign*f.Distance(amount))]--
-		}
-		maps.DeleteFunc(open, func(_ string, count int) bool { return count == 0 })
-		return open
-	}
-	total := func(facts []*core.Fact) string { return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts) }
-	if len(got) == 0 || total(wanted) != total(got) || total(c.Usual.All) == "0" {
-		return implies, false
-	}
-	implies, known := [2]core.Roles{{}, {}}, slices.Concat(wanted, c.Usual.Groups[got[0].Group])
-	isLedger = slices.ContainsFunc(got, func(f *core.Fact) bool {
-		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil &&
-			slices.ContainsFunc(
-				got,
-				func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) },
-			)
-	})
-	for _, f := range got {
-		for _, name := range filter(keysOf(f.Final()), func(name string) bool { return name != amount && c.Declared(f, name) == "" }) {
-			_, isNumber := core.Number(f.Final()[name])
-			isNew := !slices.ContainsFunc(known, func(like *core.Fact) bool { return c.Alike(like, f, name) })
-			if isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID && len(got) > 1 &&
-				len(ends(got, name, 1)) > 0 &&
-				slices.ContainsFunc([]float64{-1, 1}, func(sign float64) bool {
-					return len(ends(got, name, sign)) == 2 &&
-						maps.Equal(ends(wanted, name, sign), ends(got, name, sign))
-				}) {
-				implies[0][f.Name(name)], implies[1][f.Name(name)], isLedger = core.Result, core.Ignore, true
-			} else if isNew &&
-				isNumber { // it may be the id of another account
-				return implies, false
-			} else if isNew {
-				implies[1][f.Name(name)] = core.Ignore
-			}
-		}
-	}
-	return implies, isLedger
+	return c.byAnswer(e)
 }

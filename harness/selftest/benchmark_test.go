@@ -128,7 +128,8 @@ func (c benchCopy) lostreply(t testing.TB, arguments string) (output string, sta
 
 func (c benchCopy) arguments() string {
 	arguments := "try " + c.Keys["try"]
-	if !strings.HasPrefix(c.Name(), "together/") && !strings.Contains(arguments, "--skip") {
+	selectsItself := strings.Contains(arguments, "--skip") || strings.Contains(arguments, "--only refused")
+	if !strings.HasPrefix(c.Name(), "together/") && !selectsItself {
 		arguments += " --skip refused" // see the benchmark's README
 	}
 	if !testinput.Long() {

@@ -14,7 +14,6 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
-	"lostreply/harness/propose"
 	"lostreply/harness/realtime"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
@@ -78,16 +77,14 @@ func (t *learner) firstRunOf(baseline *observation) firstRun {
 // previewsOf returns the preview of each job. It looks only at their baselines, and at the run without a job.
 func previewsOf(jobs []learnt) (previews []tell.Preview) {
 	jobs = slices.Clone(jobs)
-	for i, job := range jobs {
-		e := job.lessons.Experiments
-		e.Later, e.Two, e.Renumbered = e.Baseline, history.History{}, history.History{}
-		e.Known = job.system.Knowledge(e.Baseline)
-		previews = append(previews, job.preview(e))
+	for i := range jobs {
+		e := &jobs[i].lessons.Experiments
+		e.Later, e.Renumbered, e.Refusal = e.Baseline, history.History{}, history.History{}
 		e.Two = e.Baseline // a try will make that run, and then plan races
-		jobs[i].lessons.Experiments = e
 	}
 	var written []string
 	for i, pl := range plansOf(jobs) {
+		previews = append(previews, jobs[i].preview(pl.Experiments))
 		previews[i].Meets, written = pl.Pairs(), append(written, pl.Writes()...)
 		jobs[i].estimate(&previews[i], pl, jobs[i].lessons.FirstRun.Took, jobs[i].startCost)
 	}
@@ -195,8 +192,8 @@ func (t learnt) preview(e judge.Experiments) tell.Preview {
 		}
 	}
 	for _, each := range judge.Learn(e).Inventory() {
-		item := tell.Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role}
-		for _, answer := range propose.Answers(each.Harm) {
+		item := tell.Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role, Reason: each.Reason}
+		for _, answer := range judge.Answers(each.Harm) {
 			if answer.Likely && item.Role == "" {
 				item.Likely = answer.Role
 			}

@@ -10,23 +10,26 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
 )
 
 // experiment makes a cold run without a fault that the judge asks for.
 func (t *runner) experiment(ctx context.Context, pl *plan.Plan, e judge.Experiment) (*observation, error) {
 	if e.Refuse == scenario.CallName(scenario.StripeName, scenario.BillCall) {
 		return t.runValue(ctx, (*plan.Script).OpenUnpaid, nil)
-	} else if e.Refuse != "" {
-		return t.runValue(ctx, func(s *plan.Script) { s.Open(1) }, refuseForGood(e.Refuse))
 	}
 	if known := knownResult(pl, e); known != nil {
 		return known, nil
 	}
 	return t.runValue(ctx, stepsOf(pl, e), func(s *scenario.Scenario) {
-		s.Clock.Slower = e.Later
+		if s.Clock.Slower = e.Later; e.Refuse != "" {
+			refuseForGood(s, e.Refuse)
+		}
 		if e.Later && pl.Experiments.OneSetup {
 			s.Clock.Pause = pl.Baseline().Start.Sub(pl.Experiments.Later.Start).Abs()
 		} else if e.Later && !t.date.IsZero() {
@@ -42,7 +45,7 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 			return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
 		})
 	switch {
-	case e.With != "" || e.At != 0:
+	case e.With != "" || e.At != 0 || e.Refuse != "":
 	case len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests): // only a client's requests can be withheld
 		return &observation{}
 	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0 && len(pl.Job.After) == 0:
@@ -56,23 +59,30 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *observation {
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
 // weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
-	return pl.Job.Requests && e.Refuse+e.With == "" && e.At == 0 && !e.Apart && e.Lasts+e.Delay == 0 &&
-		knownResult(pl, e) == nil
+	needsOwnStart := e.Apart || e.Next || len(e.Jobs) == 1 || e.With != "" || e.At != 0
+	needsOwnTime := e.Punctual || e.Lasts+e.Delay > 0
+	return pl.Job.Requests && e.Refuse == "" && !needsOwnStart && !needsOwnTime && knownResult(pl, e) == nil
 }
 
 func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 	return func(s *plan.Script) {
 		s.Steps = append(s.Steps, inTurns(e).step())
-		s.Thorough, s.Until, s.ForTwo = e.Lasts > 0, e.Lasts, e.Jobs != nil && !e.Apart
+		s.Thorough, s.Until, s.ForTwo = e.Lasts > 0, e.Lasts, len(e.Jobs) == 2 && !e.Apart && !e.Next
 		if e.Renumbered {
 			s.BeforeJob = []scenario.Step{probe(skipIDs).step()}
+		}
+		if e.Delay > 0 && !e.Next {
+			s.Add("advance", &step.Advance{By: e.Delay, Pause: true})
 		}
 		switch {
 		case e.With != "" || e.At != 0:
 			pl.WriteOrder(s, e)
-		case e.Delay > 0:
-			s.Add("advance", &step.Advance{By: e.Delay, Pause: true})
-			s.Open(1)
+		case e.Next:
+			s.OpenWithNextJob(e.Delay)
+		case e.Punctual:
+			s.OpenPunctual()
+		case len(e.Jobs) == 1:
+			s.Open(e.Jobs[0])
 		case e.Late > 0:
 			plan.SendLate(s, pl.RequestPoint(pl.Requests[e.Late-1]))
 		case e.Swap > 0:
@@ -94,19 +104,33 @@ func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 	}
 }
 
-func refuseForGood(call string) func(*scenario.Scenario) {
+// refuseForGood lets a service refuse each call with a name.
+func refuseForGood(s *scenario.Scenario, call string) {
 	answer := &scenario.Answer{Status: http.StatusBadRequest}
 	if plan.ServiceOf(call) == scenario.MailName {
 		answer.Status = 550 // RFC 5321, section 4.2.2
 	}
-	return func(s *scenario.Scenario) {
-		var entries []scenario.ScriptEntry
-		for i := range fixture.MaxRefusals {
-			entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
-		}
-		s.Services.Entries = slices.Clone(s.Services.Entries)
-		s.Services.Set(call, entries)
+	var entries []scenario.ScriptEntry
+	for i := range fixture.MaxRefusals {
+		entries = append(entries, scenario.ScriptEntry{Request: i + 1, Accept: new(false), Answer: answer})
 	}
+	s.Services.Entries = slices.Clone(s.Services.Entries)
+	s.Services.Set(call, entries)
+}
+
+// learnRefusal adds the run in which the job's payment is refused, if it has one. Without a result, nothing is known
+// to depend on the money.
+func (t *runner) learnRefusal(ctx context.Context, pl *plan.Plan, e *judge.Experiments) error {
+	payment := propose.PaymentOf(core.Learn(e.Samples))
+	if payment == "" {
+		return nil
+	}
+	t.options.Stage("running the job with a refused payment")
+	r, err := t.grant(ctx, pl, verdict.Wish{Experiment: &judge.Experiment{Refuse: payment}})
+	if r.Complete {
+		e.Refusal = r.History
+	}
+	return err
 }
 
 // inTurns makes the clients withhold some requests, and send each of the others when the one before it has its reply.

@@ -164,6 +164,9 @@ func (t *learner) finish(ctx context.Context, l *lessons) error {
 		e.Known = t.system.Knowledge(e.Baseline)
 		err = t.distrust(e, pl.Points, t.without)
 	}
+	if err == nil {
+		err = t.learnRefusal(ctx, pl, &e)
+	}
 	l.Experiments, l.Remarks, l.Doubts = e, t.remarks, t.doubts
 	return err
 }

@@ -71,6 +71,7 @@ type savedIndex struct {
 	Answered  []string // the keys of the answers that a call has got
 	Unused    []string
 	Questions []tell.Question
+	Includes  map[string][]string // tell.Finding.Includes, by the name of each finding
 }
 
 type savedJob struct {
@@ -390,6 +391,9 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 	_, system, err := l.open()
 	if err != nil {
 		return result, err
+	}
+	for _, name := range slices.Clone(names) {
+		names = slices.Concat(names, l.saved[0].index.Includes[name])
 	}
 	var existing []string
 	result.Covers = map[string][]string{}

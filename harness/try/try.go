@@ -30,7 +30,9 @@ import (
 	"sync"
 	"time"
 
+	"lostreply/harness/judge/core"
 	"lostreply/harness/prepare"
+	"lostreply/harness/propose"
 	"lostreply/harness/realtime"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
@@ -321,11 +323,13 @@ func (t *runner) following(before learnt) *learner {
 // plansOf returns the plan of each job. Those that have all their experiments meet each other.
 func plansOf(jobs []learnt) (plans []*plan.Plan) {
 	var meeting []*plan.Plan
-	for _, t := range jobs {
+	guesses := guessesOf(jobs)
+	for i, t := range jobs {
 		e := t.lessons.Experiments
 		if e.Known, e.Rivals = t.system.Knowledge(e.Baseline), nil; t.stage != complete {
 			e.Later = e.Baseline // that may only change the order of the faults
 		}
+		e.OtherGuesses = propose.Join(slices.Concat(guesses[:i], guesses[i+1:])...)
 		if plans = append(plans, plan.New(t.job, t.system.Loaded, e)); t.stage == complete {
 			meeting = append(meeting, plans[len(plans)-1])
 		}
@@ -336,6 +340,18 @@ func plansOf(jobs []learnt) (plans []*plan.Plan) {
 		}))
 	}
 	return plans
+}
+
+// guessesOf returns what matters to each job. That is not known until it has all its experiments.
+func guessesOf(jobs []learnt) []propose.Guesses {
+	all := make([]propose.Guesses, len(jobs))
+	for i, t := range jobs {
+		if s := t.lessons.Experiments.Samples; t.stage == complete && len(jobs) > 1 {
+			s.Known = t.system.Knowledge(s.Baseline)
+			all[i] = propose.Guess(core.Learn(s))
+		}
+	}
+	return all
 }
 
 // open returns the system that all jobs share. It returns the folder even with an error, if it has opened that.
@@ -389,7 +405,10 @@ func (s *session) report(q *queue) (tell.Report, error) {
 	err := checkUse(trials, parts)
 	result, writeErr := s.options.Publish(parts)
 	index := &first.saved.index
-	index.Questions, index.Locatable = result.Questions, s.locatable()
+	index.Questions, index.Locatable, index.Includes = result.Questions, s.locatable(), map[string][]string{}
+	for _, f := range result.Findings {
+		index.Includes[f.Name] = f.Includes
+	}
 	if !s.isRepeat && s.options.Scenario == nil && !first.isCutShort {
 		err = errors.Join(err, s.system.Folder.KeepOrder())
 		_, s.stamp.System = systemIn(s.options.Folder)

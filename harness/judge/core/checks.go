@@ -15,6 +15,7 @@ const (
 	Batch    = "batch"
 	Next     = "next"
 	Rejected = "rejected"
+	Unearned = "unearned"
 
 	Deleted      = "deleted"
 	Equal        = "equal"

@@ -22,8 +22,14 @@ type Difference struct {
 	Lacks bool
 	// Check is the name of the check that has found it, if there is no allowed end: see checks.go.
 	Check string
+	// Charge is set for the check Unearned. It has bought nothing, and Want is the first thing that it should have.
+	Charge *Fact
 	// Rule is the name of the rule that excuses it; empty if none does.
 	Rule string
+	// Which tells a call from others of its name, as a mail's subject does. Times counts the run's differences that
+	// are like it, or how often a number has moved too much.
+	Which string
+	Times int
 }
 
 // Fact returns the fact that it is about.
@@ -36,30 +42,6 @@ func (d Difference) Name() string {
 		return d.Fact().Name(column) + ":" + d.Check
 	}
 	return d.Fact().Name(strings.TrimPrefix(column, CountField))
-}
-
-// Summary says what differs, and in which direction: "smtp.send: fewer", "accounts.credits: higher".
-func (d Difference) Summary() string {
-	direction := "other words"
-	switch {
-	case d.Got == nil:
-		direction = "fewer"
-	case d.Want == nil || d.Field == "" && d.Want.Final() == nil:
-		direction = "more"
-	case d.Field == "":
-		direction = "fewer"
-	case d.Link != nil:
-		direction = "other id"
-	case d.IsHigher():
-		direction = "higher"
-	case Difference{Want: d.Got, Got: d.Want, Field: d.Field}.IsHigher():
-		direction = "lower"
-	case d.Lacks:
-		direction = "unfinished"
-	case history.WithoutIDs(d.Want.Final()[d.Field]) == history.WithoutIDs(d.Got.Final()[d.Field]):
-		direction = "other numbers"
-	}
-	return d.Name() + ": " + direction
 }
 
 // IsHigher reports whether the run has a greater number or a later date.
@@ -107,7 +89,9 @@ func (m *Model) Compare(run Run, allowed *End) *Comparison {
 		}
 	}
 	all = append(all, c.compareReplies(p)...)
-	return c.judged(slices.Concat(all, p.conflicts(all), c.compareExpiries(p), c.comparePrograms()))
+	return c.judged(
+		slices.Concat(all, p.conflicts(all), c.compareExpiries(p), c.comparePrograms(), c.checkCharges(all)),
+	)
 }
 
 // CopyOf returns the fact of the allowed end that one of the run is equal to, or nil.

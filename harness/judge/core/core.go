@@ -8,7 +8,8 @@
 //  2. values.go learns which values differ between runs without a fault, and says when two of those are alike.
 //  3. compare.go pairs the facts of two ends. symbols.go checks that each id refers to the same thing in both, and
 //     replies.go what the clients were told.
-//  4. Each rule_*.go excuses one kind of difference. checks.go, next_job.go and subscriptions.go judge the runs for which no allowed end can exist.
+//  4. Each rule_*.go excuses one kind of difference. purchase.go finds a charge that buys nothing.
+//  5. checks.go, refusal.go and subscriptions.go judge the runs for which no allowed end can exist.
 package core
 
 import (
@@ -27,6 +28,9 @@ type Samples struct {
 	// Baseline is a run with the job. Later is the same at another date. In Renumbered, each sequence of ids starts
 	// elsewhere. Two has twice the work. The last two may be empty.
 	Baseline, Later, Renumbered, Two history.History
+	// Refusal is the job, but the service refuses its payment for good: see Model.Payment. It is empty if the job has
+	// no payment, and in a dry run.
+	Refusal history.History `json:",omitzero"`
 	// Before is the baseline of the job that this one follows; empty if it follows none. The runs with the job have that one too.
 	Before history.History `json:",omitzero"`
 	// Other is set if Baseline has two different jobs. It has the samples with these in the other order.
@@ -49,14 +53,18 @@ type Model struct {
 	// Usual is the end of Baseline, Again that of Later, and Empty that of Start. Idle is the end without the job: that of
 	// Before, or else Empty.
 	Usual, Again, Empty, Idle *End
-	renumbered                *End
+	// Refused is the end of Refusal, or nil.
+	Refused    *End
+	renumbered *End
 
 	background background
 	expiring   map[string]bool // groups whose rows are deleted when they are old
+	jobGroups  map[string]bool // see CameWithJob
 	generated  map[field]*variety
 	notID      map[field]bool // fields that differ from the key of their row in some sample
 	links      map[place][]place
 	repeated   map[place]bool // two facts of one job have the same word there. If two jobs do, it may only name their worker
+	purchases  []purchase
 	heartbeats func() map[string]bool
 	roles      sync.Map // by field
 }
@@ -76,28 +84,21 @@ func Learn(s Samples) *Model {
 	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
 	m.learnBackground()
 	m.learnExpiring()
-	m.Usual, m.Again, m.renumbered, m.Empty = m.EndOf(
-		s.Baseline,
-	), m.EndOf(
-		s.Later,
-	), m.EndOf(
-		s.Renumbered,
-	), m.EndOf(
-		s.Start,
-	)
+	m.Usual, m.Again = m.EndOf(s.Baseline), m.EndOf(s.Later)
+	m.renumbered, m.Empty = m.EndOf(s.Renumbered), m.EndOf(s.Start)
+	if len(s.Refusal.Workers) > 0 {
+		m.Refused = m.EndOf(s.Refusal)
+	}
+	m.learnPurchases()
 	if m.Idle = m.Empty; len(s.Before.Workers) > 0 {
 		m.Idle = m.EndOf(s.Before)
 	}
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
 		maps.Copy(m.background.own, other.background.own)
-		m.Usual, m.Again, m.renumbered = m.Usual.with(
-			other.Usual,
-		), m.Again.with(
-			other.Again,
-		), m.renumbered.with(
-			other.renumbered,
-		)
+		m.Usual, m.Again = m.Usual.with(other.Usual), m.Again.with(other.Again)
+		m.renumbered = m.renumbered.with(other.renumbered)
+		m.purchases = append(m.purchases, other.purchases...)
 	}
 	for _, f := range slices.Concat(m.Usual.All, m.renumbered.All, Facts(s.Two)) {
 		for name, value := range f.Final() {
@@ -106,6 +107,7 @@ func Learn(s Samples) *Model {
 	}
 	m.learnValues(m.Usual, m.Again, m.renumbered)
 	m.learnLinks(m.Usual, m.Again, m.renumbered)
+	m.learnJobGroups()
 	return m
 }
 
@@ -116,8 +118,22 @@ type Run struct {
 	Obstacle Obstacle
 	// IsRace is true if the fault only lets two requests overlap. Neither must then get a 5xx.
 	IsRace bool
-	// Accepted has the names under `accept` that cover a difference after this run's fault, by Difference.Summary.
+	// HasTwoJobs is true if two jobs have met, and nothing has interrupted them.
+	HasTwoJobs bool
+	// Accepted has the names under `accept` for this run's fault, by the Difference.Summary that each covers.
 	Accepted map[string]string
+	// Results is nil if the run is only compared, and gets no check.
+	Results Results
+}
+
+// Results says which facts matter. It is a guess, so it only directs the checks, and no rule reads it.
+type Results interface {
+	// IsResult reports whether a field matters, or the fact itself if the name is empty.
+	IsResult(f *Fact, field string) bool
+	// IsState reports whether a field of a group says how far a job is.
+	IsState(group, field string) bool
+	// HoldsAmounts reports whether the baseline has an amount in a field of a group.
+	HoldsAmounts(group, field string) bool
 }
 
 // Comparison is a run beside one allowed end.
@@ -151,6 +167,7 @@ var Rules = []Rule{
 	inFlight,
 	sameMessage,
 	compensated,
+	refunded,
 	blocked,
 	varyingCount,
 	accepted,
@@ -160,6 +177,7 @@ var Rules = []Rule{
 // as they were found.
 func (c Comparison) judged(differences []Difference) *Comparison {
 	c.Differences = differences
+	c.countAlike()
 	result := c
 	result.Differences = slices.Clone(differences)
 	for i, d := range differences {

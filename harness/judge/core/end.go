@@ -17,6 +17,28 @@ type End struct {
 	Groups map[string][]*Fact
 	// Replies has what each request of a client has got: see replies.go.
 	Replies []*Fact
+
+	commits func() history.Commits
+}
+
+// SavedBy returns the commit that has given one of its records the state with an index. It is the zero value if that
+// is not known.
+func (e *End) SavedBy(f *Fact, state int) history.Commit {
+	if state >= len(f.Transactions) {
+		return history.Commit{}
+	}
+	return e.commits().Of(f.Place, f.Transactions[state])
+}
+
+// Own returns its facts as the job itself has left them, without what the jobs before it have done.
+func (e *End) Own() (own []*Fact) {
+	prepared := e.History.Marked(history.PreparedMark)
+	for _, f := range e.Facts() {
+		if rest := f.Since(prepared); rest != nil {
+			own = append(own, rest)
+		}
+	}
+	return own
 }
 
 // The fields that a fact has only in an end.
@@ -30,7 +52,7 @@ const (
 
 // EndOf returns the end of a run.
 func (m *Model) EndOf(h history.History) *End {
-	e, commits := &End{History: h, All: Facts(h), Groups: map[string][]*Fact{}}, sync.OnceValue(h.Commits)
+	e := &End{History: h, All: Facts(h), Groups: map[string][]*Fact{}, commits: sync.OnceValue(h.Commits)}
 	lastAt := map[string]*Fact{}
 	for _, f := range e.All {
 		if f.Kind == history.FileEffect && m.Declared(f, "") != Result || m.IsBackground(f, "") || m.Ignores(f, "") {
@@ -40,10 +62,8 @@ func (m *Model) EndOf(h history.History) *End {
 			f.HasExpired() { // a day later, a run that has lost such a row would look like one that has not
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
-		if f = m.withoutNoise(
-			f,
-			commits,
-		); f.Added || f.Final() == nil ||
+		f = m.withoutNoise(f, e.commits)
+		if f.Added || f.Final() == nil ||
 			slices.ContainsFunc(f.States, func(s State) bool { return !maps.Equal(s, f.States[0]) }) {
 			e.Groups[f.Group] = append(e.Groups[f.Group], f)
 		}
@@ -93,6 +113,23 @@ func (e *End) Facts() (all []*Fact) {
 // OfJob returns the facts of an end that a run without the job lacks.
 func (m *Model) OfJob(e *End) []*Fact { return m.beyond(e, m.Idle) }
 
+// CameWithJob reports whether a group has a record with which the job was added, as a table of jobs does. It is false
+// for all groups if the job is a request.
+func (m *Model) CameWithJob(group string) bool { return m.jobGroups[group] }
+
+func (m *Model) learnJobGroups() {
+	m.jobGroups = map[string]bool{}
+	for _, f := range filter(m.OfJob(m.Usual), func(f *Fact) bool { return f.Call == nil && m.Added != nil }) {
+		firstChange := 1
+		if f.Added {
+			firstChange = 0
+		}
+		if firstChange < len(f.Transactions) && f.Transactions[firstChange] <= m.Added[f.Place] {
+			m.jobGroups[f.Group] = true
+		}
+	}
+}
+
 func (m *Model) beyond(e, without *End) []*Fact {
 	own, _ := Unmatched(e.Facts(), without.Facts(), func(a, b *Fact) bool { return !m.Seeded && m.Equal(a, b) })
 	return own
@@ -105,6 +142,7 @@ func (e *End) with(other *End) *End {
 		slices.Concat(e.All, other.All),
 		groupsOf(slices.Concat(e.Facts(), other.Facts())),
 		slices.Concat(e.Replies, other.Replies),
+		e.commits,
 	}
 }
 

@@ -63,6 +63,17 @@ func (f *Fact) Name(field string) string {
 	return name + "." + field
 }
 
+// Table is its name without the field of a hash: balances for balances[ann].
+func (f *Fact) Table() string {
+	name, _, _ := strings.Cut(f.Name(""), "[")
+	return name
+}
+
+// IsRecord reports whether it is a row, a key or an object in a store.
+func (f *Fact) IsRecord() bool {
+	return f.Kind == history.RowEffect || f.Kind == history.KeyEffect || f.Kind == history.ObjectEffect
+}
+
 // IsTransient reports whether the run has added and removed the fact, like a job that passed through a queue.
 func (f *Fact) IsTransient() bool { return f.Added && f.Final() == nil }
 
@@ -77,6 +88,44 @@ func (f *Fact) Moves(field string) (count int) {
 		}
 	}
 	return count
+}
+
+// LastMove returns the index of the state with which a field has got its last value.
+func (f *Fact) LastMove(field string) int {
+	at := len(f.States) - 1
+	for at > 0 && f.States[at-1] != nil && f.States[at-1][field] == f.Final()[field] {
+		at--
+	}
+	return at
+}
+
+// Since returns the fact as if the run had begun at a mark, or nil if nothing has happened to it since. An order that
+// was added before the mark and is paid after it becomes a row that existed before. The zero mark is the start.
+func (f *Fact) Since(mark history.Step) *Fact {
+	if mark.Kind == "" {
+		return f
+	}
+	before := 0 // how many of its states
+	for before < len(f.States) && f.isBefore(before, mark) {
+		before++
+	}
+	if before == len(f.States) {
+		return nil
+	}
+	rest, from := *f, before
+	if rest.Added = before == 0 || f.States[before-1] == nil; !rest.Added {
+		from--
+	}
+	rest.States, rest.Dates, rest.Transactions = f.States[from:], f.Dates[from:], f.Transactions[from:]
+	return &rest
+}
+
+// isBefore reports whether a fact has got its ith state before a mark.
+func (f *Fact) isBefore(i int, mark history.Step) bool {
+	if f.Call != nil {
+		return f.Call.Reply.Sequence <= mark.After
+	}
+	return i >= len(f.Transactions) || f.Transactions[i] <= mark.Transactions[f.Place]
 }
 
 // Changed returns the fields that have got another value.

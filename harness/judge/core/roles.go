@@ -42,6 +42,11 @@ type Knowledge struct {
 	MayBeKeyless []string
 }
 
+// MovesMoney reports whether a call is known to take money, to reserve it, or to give it back.
+func (k Knowledge) MovesMoney(call string) bool {
+	return slices.Contains(k.Charging, call) || slices.Contains(k.Undoing, call)
+}
+
 // Of returns the role of the first name that has one. For each name, the longest pattern wins.
 func (all Roles) Of(place string, names ...string) Role {
 	for _, name := range names {

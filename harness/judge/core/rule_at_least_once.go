@@ -1,6 +1,9 @@
 package core
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 var atLeastOnce = Rule{
 	Name:    "at-least-once",
@@ -22,7 +25,11 @@ var atLeastOnce = Rule{
 
 // IsBeyond reports whether a number or a date has moved more often than in the allowed end, and further the same way.
 func (d Difference) IsBeyond() bool {
-	step := d.Want.Distance(d.Field)
-	return d.Link == nil && d.Got.Moves(d.Field) > d.Want.Moves(d.Field) &&
-		(step*(d.Got.Distance(d.Field)-step) > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher())
+	if d.Link != nil || d.Got.Moves(d.Field) <= d.Want.Moves(d.Field) {
+		return false
+	}
+	excess := d.Got.Distance(d.Field) - d.Want.Distance(d.Field)
+	// An earlier job may have moved it the other way, as an order takes from the stock what a cancellation gives back.
+	way := cmp.Or(d.Want.Distance(d.Field), d.Want.stepTo(d.Want.LastMove(d.Field), d.Field))
+	return way*excess > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher()
 }

@@ -29,13 +29,22 @@ func (m *Model) markUndone(e *End) {
 			})
 			return f.Place == undo.Place && f.Group != undo.Group && f.Final()[UndoneField] == "" && !isPart
 		})
-		// A refund names the intent, and not the session that the buyer has paid.
-		if target := cmp.Or(
-			first(earlier, func(f *Fact) bool { return undo.Mentions(f.ID) }),
-			first(earlier, func(f *Fact) bool { return f.Call.Call.ByBuyer }),
-			first(earlier, func(f *Fact) bool { return slices.Contains(m.Known.Charging, f.Group) }),
-		); target != nil {
+		if target := targetOf(undo, earlier); target != nil {
 			undo.Final()[UndoneField], target.Final()[UndoneField] = "true", "true"
 		}
 	}
+}
+
+// targetOf returns the call that another one undoes, or nil. The refund of a charge from before the run undoes none.
+func targetOf(undo *Fact, calls []*Fact) *Fact {
+	reply := undo.With(stateOf(undo.Call.Call.Reply)) // a refund of ch_1 names its intent pi_1 there
+	isNamed := func(f *Fact) bool { return undo.Mentions(f.ID) }
+	isNamedInReply := func(f *Fact) bool { return reply.Mentions(f.ID) }
+	// A session that the buyer has paid, or an invoice, has another id than its payment.
+	hasSameAmount := func(f *Fact) bool {
+		paid := cmp.Or(f.Final()["amount"], stateOf(f.Call.Call.Reply)["amount_paid"])
+		return paid != "" && paid == reply.Final()["amount"] &&
+			(f.Call.Call.ByBuyer || f.Final()["amount"] == "")
+	}
+	return cmp.Or(first(calls, isNamed), first(calls, isNamedInReply), first(calls, hasSameAmount))
 }

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -17,14 +18,8 @@ func (m *Model) CheckBills(run Run) *Comparison {
 	bills := filter(run.All, func(f *Fact) bool { return f.Call != nil && f.Call.Call.ByService })
 	for i, bill := range bills {
 		for _, id := range []string{bill.Final()["customer"], bill.Final()["subscription"]} {
-			if gone, _ := Unmatched(
-				Holding(m.Idle, id),
-				Holding(m.Usual, id),
-				func(a, b *Fact) bool { return a.Group == b.Group },
-			); len(
-				gone,
-			) > 0 {
-				all = append(all, Difference{Want: gone[0], Got: bill, Check: Deleted})
+			if gone := cmp.Or(m.forgotten(id), m.removedOwner(id)); gone != nil {
+				all = append(all, Difference{Want: gone, Got: bill, Check: Deleted})
 			}
 		}
 		if slices.ContainsFunc(bills[:i], func(other *Fact) bool { return IsBilledTwice(bill, other) }) {
@@ -32,6 +27,42 @@ func (m *Model) CheckBills(run Run) *Comparison {
 		}
 	}
 	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
+}
+
+// forgotten returns a record that has had an id before the job, and no longer has it; or nil.
+func (m *Model) forgotten(id string) *Fact {
+	isLike := func(a, b *Fact) bool { return a.Group == b.Group }
+	if gone, _ := Unmatched(Holding(m.Idle, id), Holding(m.Usual, id), isLike); len(gone) > 0 {
+		return gone[0]
+	}
+	return nil
+}
+
+// removedOwner returns a row that the job has removed, and that belongs to a record with an id; or nil. Suppose that
+// the table customers has (cus_1, ann). Then the user ann belongs to it, and so does a row that was there before the
+// subscription, and has changed with it.
+func (m *Model) removedOwner(id string) *Fact {
+	holders := Holding(m.Usual, id)
+	start := slices.IndexFunc(m.Baseline.Operations, func(op *history.Operation) bool {
+		return op.Call != nil && op.Call.Subscription != nil
+	})
+	if len(holders) == 0 || start < 0 {
+		return nil
+	}
+	isAfterStart := func(f *Fact, state int) bool {
+		saved := m.Usual.SavedBy(f, state).Operation
+		return saved != nil && saved.ID > m.Baseline.Operations[start].ID
+	}
+	prepared := m.Baseline.Marked(history.PreparedMark)
+	return first(m.Usual.Facts(), func(f *Fact) bool {
+		own := f.Since(prepared)
+		if f.Kind != history.RowEffect || f.Final() != nil || own == nil || own.Added {
+			return false
+		}
+		isNamed := !isNumber(f.ID) && slices.ContainsFunc(holders, func(h *Fact) bool { return h.Mentions(f.ID) })
+		lastChange := len(f.States) - 2
+		return isNamed || !isAfterStart(f, 0) && isAfterStart(f, lastChange)
+	})
 }
 
 // Holding returns the records that have an id at an end.
@@ -89,40 +120,76 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
 }
 
-// CheckResubscribed judges a run in which an old subscription has ended beside a new one. Whatever the job saves for a subscription, and
-// some record has had just before that end, some record must still have. A date must not have moved back.
+// CheckResubscribed judges a run in which an old subscription has ended beside a new one. It compares the end with the
+// state just before that. Whatever the job saves for a subscription, and some record has had then, some record must
+// still have.
 func (m *Model) CheckResubscribed(run Run) *Comparison {
 	var all []Difference
 	mark := run.History.Marked(history.EndingMark)
 	for _, d := range m.plans() {
+		group, name := d.Want.Group, d.Field
 		has := func(s State) bool {
-			return s[d.Field] == d.Want.Final()[d.Field] || s[d.Field] != "" && m.IsGenerated(d.Want.Group, d.Field)
+			return s[name] == d.Want.Final()[name] || s[name] != "" && m.IsGenerated(group, name)
 		}
-		had := first(run.Groups[d.Want.Group], func(f *Fact) bool { return has(f.stateAt(mark)) })
+		// A number may have been added to, as credits are for each subscription.
+		hasMoved := func(f *Fact) bool { return !f.Added && isNumber(f.stateAt(mark)[name]) && f.Moves(name) > 0 }
+		had := cmp.Or(
+			first(run.Groups[group], func(f *Fact) bool { return has(f.stateAt(mark)) }),
+			first(run.Groups[group], hasMoved),
+		)
+		if had == nil {
+			continue
+		}
+		before := had.With(had.States[0], had.stateAt(mark))
 		keeps := func(f *Fact) bool {
-			return has(f.Final()) && !DateOf(f.Final()[d.Field]).Before(DateOf(had.stateAt(mark)[d.Field]))
+			// Each subscription may add its seats to a sum, and take them away when it ends.
+			hasOnePlan := hasMoved(f) && !m.IsGenerated(group, name) && !m.hasLess(d.Want, f, name)
+			return (f == had || has(f.Final())) && (hasOnePlan || !m.hasLess(before, f, name))
 		}
-		if had != nil && !slices.ContainsFunc(run.Groups[d.Want.Group], keeps) &&
-			had.With(had.stateAt(mark), had.Final()).shift(d.Field) <= 0 {
-			all = append(all, Difference{Want: d.Want, Got: had, Field: d.Field, Check: Resubscribed})
+		if !slices.ContainsFunc(run.Groups[group], keeps) {
+			all = append(all, Difference{Want: d.Want, Got: had, Field: name, Check: Resubscribed})
 		}
 	}
 	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
 }
 
-// CheckRecovered judges a run in which a renewal has failed, and its retry is paid. It finds a word that was different before that, and
-// is now as without a subscription, or is Stripe's status for an unpaid one.
-func (m *Model) CheckRecovered(run Run) *Comparison {
+// CheckRecovered judges a run in which a renewal has failed, and its retry is paid. It compares that with a run in
+// which this renewal is paid at once. Only what the customer may have less of counts, and no further row or call.
+func (m *Model) CheckRecovered(run Run, punctual *End) *Comparison {
 	var all []Difference
 	mark := run.History.Marked(history.EndingMark)
-	for _, f := range filter(run.Facts(), func(f *Fact) bool { return f.Call == nil && f.Final() != nil }) {
-		before := f.stateAt(mark)
-		for _, name := range keysOf(before) {
-			if now := f.Final()[name]; IsWord(before[name]) && now != before[name] &&
-				(now == "past_due" || !f.Added && now == f.States[0][name]) {
-				all = append(all, Difference{Want: f.With(f.States[0], before), Got: f, Field: name, Check: Recovered})
-			}
+	for _, d := range m.Compare(Run{End: run.End}, punctual).Differences {
+		if d.Want == nil || d.Link != nil || !d.Want.IsRecord() {
+			continue
+		}
+		count := func(e *End) int {
+			return len(filter(e.Groups[d.Want.Group], func(f *Fact) bool { return f.Final() != nil }))
+		}
+		isMissing := d.Field == "" && (count(run.End) < count(punctual) || !d.Want.Added && d.Want.Final() != nil)
+		// A row that is added since may be the note of another event.
+		isLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field) &&
+			(d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
+		if isMissing || isLess {
+			all = append(all, Difference{Want: d.Want, Got: d.Got, Field: d.Field, Check: Recovered})
 		}
 	}
-	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
+	return Comparison{Model: m, Run: run, Allowed: punctual}.judged(all)
+}
+
+// hasLess reports whether a customer may be worse off with a field of one record than with that of another. A number
+// is lower, a date is earlier, or anything else is gone or is another word.
+func (m *Model) hasLess(want, got *Fact, name string) bool {
+	wanted, value := want.Final()[name], got.Final()[name]
+	isLower := Difference{Want: got, Got: want, Field: name}.IsHigher()
+	switch {
+	case wanted == value:
+		return false
+	case wanted == "" || value == "":
+		return true
+	case !DateOf(wanted).IsZero():
+		return isLower && !want.IsStamp(name)
+	case isNumber(wanted):
+		return isLower
+	}
+	return !m.IsGenerated(want.Group, name)
 }

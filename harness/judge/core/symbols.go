@@ -76,6 +76,17 @@ func (m *Model) learnLinks(samples ...*End) {
 	}
 }
 
+// IsReferredTo reports whether the id of a new row is in a reply, a call or another table, in each sample.
+func (m *Model) IsReferredTo(f *Fact) bool {
+	for at := range m.symbolsOf(f) {
+		isElsewhere := func(other place) bool { return other.group != at.group }
+		if m.isID(f, at.name) && slices.ContainsFunc(m.links[at], isElsewhere) {
+			return true
+		}
+	}
+	return false
+}
+
 // pairing gives the facts of an allowed end their partners in a run.
 type pairing struct {
 	*Model

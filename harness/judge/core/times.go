@@ -118,3 +118,16 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 	}
 	return later.Abs() <= delay.Abs()+day // a date that is set from the clock can only be as much later as its write is
 }
+
+// DaysLate returns how many days of the calendar later the run has saved or sent a number that depends on the date. It
+// is 0 for any other difference.
+func (m *Model) DaysLate(d Difference) int {
+	if d.Field == "" || d.Link != nil || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
+		return 0
+	}
+	want, got := d.Want.courseOf(d.Field).lead, d.Got.courseOf(d.Field).lead
+	if want.from.IsZero() || got.from.IsZero() || !want.to.IsZero() { // the last is a Unix time
+		return 0
+	}
+	return int(got.from.Truncate(day).Sub(want.from.Truncate(day)) / day)
+}

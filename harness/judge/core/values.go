@@ -33,6 +33,14 @@ type variety struct {
 // IsGenerated reports whether a field of a group differs between the samples.
 func (m *Model) IsGenerated(group, name string) bool { return m.generated[field{group, name}] != nil }
 
+// LastValue returns the last value of a field for a message. A generated one is only "set".
+func (m *Model) LastValue(f *Fact, name string) string {
+	if value := f.Final()[name]; value == "" || !m.IsGenerated(f.Group, name) {
+		return value
+	}
+	return "set"
+}
+
 // MovesByStep reports whether the job always moves a generated number or date equally far, such as by a month.
 func (m *Model) MovesByStep(group, name string) bool {
 	return m.IsGenerated(group, name) && m.generated[field{group, name}].byStep
@@ -167,12 +175,13 @@ func (m *Model) Alike(want, got *Fact, name string) bool {
 		return v.hasAlikeDates(want.courseOf(name), got.courseOf(name), moves-wanted)
 	case isNumber && v.byStep:
 		return want.shift(name) == got.shift(name)
-	case isNumber && !v.isNumbered:
-		// A prorated amount is another one on another day. But on the same day, two runs without a fault agree.
-		written := want.courseOf(name).lead.from.Truncate(day)
-		isSameDay := !written.IsZero() && written.Equal(got.courseOf(name).lead.from.Truncate(day))
+	case isNumber && v.isDated:
+		// It follows the date, as a prorated amount does, or a duration that the job measures. Only a run without a
+		// fault on the same day can tell which value is right.
+		return false
+	case isNumber && !v.isNumbered: // it is drawn by chance
 		hasOtherMoves := float64(moves-wanted)*(math.Abs(got.Distance(name))-math.Abs(want.Distance(name))) > 0
-		return history.HasDigit(b) && !hasOtherMoves && !(v.isDated && (isSameDay || m.Declared(want, name) == Result))
+		return history.HasDigit(b) && !hasOtherMoves
 	}
 	if !v.mayBeBare && v.hasGenerated(a) && !v.hasGenerated(b) { // a link has lost its code
 		return false

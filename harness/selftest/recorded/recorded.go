@@ -13,7 +13,6 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"lostreply/harness/history"
-	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
 )
@@ -142,7 +141,9 @@ func Read(file string) (all verdict.Facts, err error) {
 // Edit replaces each history of a try.
 func Edit(all *verdict.Facts, change func(history.History) history.History) {
 	e := &all.Experiments
-	for _, h := range []*history.History{&e.Start, &e.Restart, &e.Baseline, &e.Later, &e.Renumbered, &e.Two} {
+	for _, h := range []*history.History{
+		&e.Start, &e.Restart, &e.Baseline, &e.Later, &e.Renumbered, &e.Two, &e.Refusal,
+	} {
 		*h = change(*h)
 	}
 	all.Runs = maps.Clone(all.Runs)
@@ -176,7 +177,9 @@ func trimmed(h history.History, withReads bool) history.History {
 		}
 		return op.Kind != history.Query || op.Fault != "" || isHeld || isNew || op.MayChange() && !op.Reply.Idle ||
 			requests.Any(
-				func(request *history.Operation) bool { return len(request.Names) == 0 && plan.IsServing(op, request) },
+				func(request *history.Operation) bool {
+					return len(request.Names) == 0 && history.IsServing(op, request)
+				},
 			)
 	}).Edit(func(op *history.Operation) {
 		if op.Reply.Detail, op.Request.Detail = "", ""; op.Sending == 0 {

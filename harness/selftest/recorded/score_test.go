@@ -65,7 +65,7 @@ func TestScore(t *testing.T) {
 			}
 		}
 	}
-	text := fmt.Sprintf("%d cases, of which %d get only selected faults. Only the folder together gets `refused`.\n"+
+	text := fmt.Sprintf("%d cases, of which %d get only selected faults. Few get `refused`.\n"+
 		"%s\n%s\n%d get no verdict, as try stops with advice or their runs prove nothing.\n%s",
 		len(cases), s.withSelectedFaults, s.ofBroken(), s.ofCorrect(), s.unjudged, misses)
 	t.Log("\n" + text)

@@ -88,22 +88,25 @@ func (r *run) hasOtherOrder() bool {
 	return r.hit != nil || len(usual) == 0 || !slices.Equal(got[:min(len(got), len(usual))], usual)
 }
 
-// skipsLateCommit reports whether a job was committed after a later one was done, and the workers have changed nothing since.
+// skipsLateCommit reports whether a job was committed after a later one was done, and no worker has begun a job since.
 func (r *run) skipsLateCommit() bool {
 	at := slices.IndexFunc(r.History.Steps, func(s history.Step) bool {
 		return s.Kind == "sql" && s.Text == "commit" || s.Kind == "release" && r.hit != nil && r.isSender(r.hit)
 	})
-	work := last(r.changes, func(c *change) bool { return !r.isSender(c.Operation) })
-	return r.Test == judge.Race && r.harm.Kind != judge.Twice && r.harm.Shape != judge.Merged && at >= 0 &&
-		work != nil &&
-		work.Reply.Sequence <= r.History.Steps[at].After
+	if r.Test != judge.Race || r.harm.Kind == judge.Twice || r.harm.Shape == judge.Merged || at < 0 {
+		return false
+	}
+	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats[c.Shape] }
+	firstStep := first(r.usual, isWork)
+	begun := last(r.changes, func(c *change) bool { return firstStep != nil && countLike(firstStep, []*change{c}) > 0 })
+	return begun != nil && begun.Reply.Sequence <= r.History.Steps[at].After
 }
 
 // endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.
 func (r *run) endsWithOldEvent() bool {
 	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
 	firstSent := func(c *change) int { // the position of the first attempt for its event; -1 if it serves none
-		served := last(deliveries, func(d *history.Operation) bool { return plan.IsServing(c.statement(""), d) })
+		served := last(deliveries, func(d *history.Operation) bool { return history.IsServing(c.statement(""), d) })
 		return slices.IndexFunc(
 			deliveries,
 			func(d *history.Operation) bool { return served != nil && d.Webhook.ID == served.Webhook.ID },

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"lostreply/harness/history"
-	"lostreply/harness/try/plan"
 )
 
 var dualWrite = Mistake{
@@ -96,6 +95,6 @@ func (r *run) promise() *change {
 		return r.loss.done
 	}
 	return cmp.Or(last(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && c.Transactional && plan.IsServing(c.Operation, request)
+		return c.WorkerID == r.hit.WorkerID && c.Transactional && history.IsServing(c.Operation, request)
 	}), r.loss.done)
 }

@@ -33,14 +33,21 @@ const (
 	isRefused                 // it repeats a call, which the other side refuses because it is done
 )
 
+// mayHaveLoss reports whether a crash or an error has hit a program, and no other story explains the harm.
+func (r *run) mayHaveLoss() bool {
+	switch {
+	case r.hit == nil, r.wasHeld(), r.hit.Fault == history.PostponedFault, r.hit.Sending > 0:
+		return false
+	case r.harm.Kind == judge.WontStart, r.harm.Kind == judge.Twice && r.harm.Expectation.Count > 0:
+		return false
+	case r.harm.Shape == judge.Elsewhere, r.Test == judge.BuyerLeaves:
+		return false
+	}
+	return r.overtaking() == nil && !r.refusesInOutage()
+}
+
 func (r *run) findLoss() *loss {
-	if r.hit == nil || r.wasHeld() || r.hit.Fault == history.PostponedFault || r.hit.Sending > 0 ||
-		r.harm.Kind == judge.WontStart ||
-		r.harm.Shape == judge.Elsewhere ||
-		r.Test == judge.BuyerLeaves ||
-		r.overtaking() != nil ||
-		r.refusesInOutage() ||
-		r.harm.Kind == judge.Twice && r.harm.Expectation.Count > 0 {
+	if !r.mayHaveLoss() {
 		return nil
 	}
 	l, remaining := &loss{}, r.remaining()
@@ -54,6 +61,10 @@ func (r *run) findLoss() *loss {
 	)
 	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
 	l.missing = append(slices.Concat(r.makers(remaining), missing, altered), nil)[0]
+	isUndone := func(c *change) bool { return !slices.ContainsFunc(r.changes, c.sharesWrite) }
+	if r.harm.Shape == judge.Refused && !slices.ContainsFunc(remaining, isUndone) { // the harm is that it is done
+		l.missing = nil
+	}
 	switch {
 	case r.refusedRepeat() != nil:
 		l.reaction, l.sign = isRefused, r.refusedRepeat()
@@ -138,7 +149,7 @@ func (r *run) hasRecovered() bool {
 func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation) {
 	request := r.openRequest()
 	later := filter(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() &&
+		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && !r.Heartbeats[c.Shape] &&
 			(request == nil || c.Reply.Sequence < request.Reply.Sequence)
 	})
 	unusual := first(later, func(c *change) bool { return !slices.ContainsFunc(r.usual, c.hasShapeOf) })

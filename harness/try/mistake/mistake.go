@@ -56,6 +56,13 @@ func Mends(name, other string) bool {
 	return slices.Contains(m.mends, other)
 }
 
+// IsSame reports whether two names stand for one mistake, if they are found at one statement. A write that rests on an
+// old read is a lost update in one run, and check-then-act in another, and one lock mends both.
+func IsSame(name, other string) bool {
+	needsLock := func(name string) bool { return name == lostUpdate.Name || name == checkThenAct.Name }
+	return name != "" && (name == other || needsLock(name) && needsLock(other))
+}
+
 // Diagnosis is a mistake as one run shows it. The zero value stands for none.
 type Diagnosis struct {
 	Mistake  string

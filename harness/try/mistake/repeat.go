@@ -7,7 +7,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/try/plan"
 )
 
 // repeat is work that was done again.
@@ -74,7 +73,7 @@ func (r *run) leadsTo(resent *history.Operation, p *repeat) bool {
 	isInside := p.again.ID > resent.ID && p.again.Reply.Sequence < resent.Reply.Sequence
 	return isInside || resent.To == r.programOf(p.again.Operation) ||
 		slices.ContainsFunc(r.changes, func(c *change) bool {
-			return plan.IsServing(c.Operation, resent) && c.ID < p.again.ID &&
+			return history.IsServing(c.Operation, resent) && c.ID < p.again.ID &&
 				countLike(c, r.changes) > countLike(c, r.usual) &&
 				p.first.Worker == p.again.Worker
 		})
@@ -191,7 +190,7 @@ func (r *run) wasInFlight() bool {
 
 // isSequel reports whether the work was done again after the first attempt had ended, and no key is the remedy.
 func (r *run) isSequel() bool {
-	return r.repeat != nil && !r.repeat.overlaps && !r.needsKey() && !r.ofTwoJobs()
+	return r.repeat != nil && !r.repeat.overlaps && !r.needsKey() && !r.ofTwoJobs() && r.transactionAround() == nil
 }
 
 // mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was

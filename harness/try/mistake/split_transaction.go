@@ -11,6 +11,13 @@ var splitTransaction = Mistake{
 	mends:          []string{"check-then-act", "expired-lease", "blind-retry"},
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
+		if around := r.transactionAround(); around != nil {
+			return r.advise(
+				words(r.pair()[1])+" has a connection of its own, so it stays when "+
+					laterWords(around.statement(""), r.pair()[1])+" is rolled back, and is made again",
+				"make it on the connection of the transaction that is open at that time",
+				append(r.pair(), around.statement(""))...)
+		}
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
 			return r.advise(
 				words(
@@ -60,6 +67,23 @@ with db.transaction():
 FOSSBilling renewed an order before it marked the invoice's item as done, so cron could renew it again.
 https://github.com/FOSSBilling/FOSSBilling/issues/2887`,
 	},
+}
+
+// transactionAround returns a transaction of the baseline that is open while the repeated write is committed on another
+// connection, if the run has committed it no more often than it should; or nil.
+func (r *run) transactionAround() *change {
+	if r.repeat == nil || r.repeat.overlaps || r.hit == nil || r.repeat.again.Call != nil {
+		return nil
+	}
+	inner := first(r.makers(r.usual), r.repeat.first.sharesWrite)
+	if inner == nil {
+		return nil
+	}
+	return first(r.usual, func(outer *change) bool {
+		isOpen := outer.WorkerID == inner.WorkerID && outer.To == inner.To &&
+			outer.statement("").ID < inner.statements[0].ID && inner.ID < outer.ID
+		return isOpen && countLike(outer, r.changes) <= countLike(outer, r.usual)
+	})
 }
 
 // failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.

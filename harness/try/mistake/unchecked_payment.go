@@ -119,7 +119,7 @@ func (r *run) givenUp(payment *history.Operation) *history.Operation {
 	return first(r.makers(r.changes), func(c *change) bool {
 		isForWebhook := slices.ContainsFunc(
 			plan.Deliveries(r.History),
-			func(d *history.Operation) bool { return plan.IsServing(c.Operation, d) },
+			func(d *history.Operation) bool { return history.IsServing(c.Operation, d) },
 		)
 		return isForWebhook != isLate &&
 			!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })

@@ -5,7 +5,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/try/plan"
 )
 
 var unknownAsFailure = Mistake{
@@ -112,6 +111,6 @@ func (r *run) refusesInOutage() bool {
 		refusal.ID > r.hit.ID &&
 		slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "outage" }) &&
 		!r.History.Any(func(op *history.Operation) bool {
-			return op.To == r.hit.To && op.Replied() && plan.IsServing(op, refusal)
+			return op.To == r.hit.To && op.Replied() && history.IsServing(op, refusal)
 		})
 }

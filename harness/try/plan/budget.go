@@ -3,6 +3,8 @@ package plan
 import (
 	"cmp"
 	"slices"
+
+	"lostreply/harness/propose"
 )
 
 // Tier orders the faults of several jobs: all of a lower tier come first.
@@ -100,12 +102,15 @@ func weigh(points []Point, ofPoint func(Point) stake) {
 
 // stakeAt returns what the operation of a point changes itself.
 func (pl *Plan) stakeAt(p Point) stake {
+	model := pl.model()
+	isResult := func(table string) bool { return model.OfGroup(p.To+"."+table) < propose.Rest }
+	booksMoney := func(table string) bool { return isResult(table) && model.HasAmounts(p.To+"."+table) }
+	hasJob := func(table string) bool { return model.CameWithJob(p.To + "." + table) }
+	movesJob := p.takesJob || p.endsPolling || p.Handling != "" || slices.ContainsFunc(p.Writes, hasJob)
 	switch {
-	case p.IsCall() && pl.model().HasAmounts(p.Event),
-		slices.ContainsFunc(p.Writes, func(table string) bool { return pl.model().HasAmounts(p.To + "." + table) }):
+	case p.IsCall() && model.OfGroup(p.Event) == propose.Money, slices.ContainsFunc(p.Writes, booksMoney):
 		return money
-	case p.IsCall() || p.takesJob || p.endsPolling || p.Handling != "" ||
-		slices.ContainsFunc(p.Writes, func(table string) bool { return pl.model().MayBeResult(p.To + "." + table) }):
+	case p.IsCall(), movesJob, slices.ContainsFunc(p.Writes, isResult):
 		return aResult
 	}
 	return otherData

@@ -250,9 +250,9 @@ func (j Job) Prepares(worker string) bool {
 
 // The marks in a script.
 const (
-	prepared = "prepared" // the jobs before this one are done
-	idled    = "idled"    // time is about to pass
-	joined   = "joined"   // another job comes
+	prepared = history.PreparedMark
+	idled    = "idled"  // time is about to pass
+	joined   = "joined" // another job comes
 )
 
 // AfterPreparation returns a run without the operations up to the end of the jobs that come before this one.

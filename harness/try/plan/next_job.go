@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -22,6 +23,15 @@ func addNextJob(s *Script) {
 	s.mark(history.NextMark)
 	s.AddJob(2)
 	s.letFinish(s.Job)
+}
+
+// OpenWithNextJob gives the workers two jobs as the fault next-job does, but without a fault, and with a further pause.
+func (s *Script) OpenWithNextJob(pause time.Duration) {
+	if s.Open(1); pause > 0 {
+		s.Rest()
+		s.pause(pause)
+	}
+	addNextJob(s)
 }
 
 // withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind.

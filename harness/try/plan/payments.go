@@ -39,7 +39,7 @@ func deliveryOf(
 	deliveries []*history.Operation,
 ) (cause *history.Operation, isHandled bool) {
 	for _, each := range deliveries {
-		if IsServing(op, each) {
+		if history.IsServing(op, each) {
 			return each, true
 		}
 		if request != nil && each.ID > request.ID && each.ID < op.ID {

@@ -22,23 +22,17 @@ func peerCallsOf(workers history.History, without judge.Experiments, work []Chan
 	}
 	for _, op := range workers.Operations {
 		if op.IsRouted() && op.Replied() && len(op.Names) > 0 && (!polls[op.Shape()] ||
-			slices.ContainsFunc(work, func(each Change) bool { return IsServing(each.Operation, op) })) {
+			slices.ContainsFunc(work, func(each Change) bool { return history.IsServing(each.Operation, op) })) {
 			calls = append(calls, Change{Operation: op})
 		}
 	}
 	return calls
 }
 
-// IsServing reports whether a program begins an operation while it has a call.
-func IsServing(op, call *history.Operation) bool {
-	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence &&
-		op.Request.Sequence < call.Reply.Sequence
-}
-
 // originOf returns the first in the chain of calls that has led to an operation, or else the operation itself.
 func originOf(op *history.Operation, points []Point) *history.Operation {
 	for _, p := range slices.Backward(points) {
-		if p.Kind == history.PeerCall && IsServing(op, p.Operation) {
+		if p.Kind == history.PeerCall && history.IsServing(op, p.Operation) {
 			return originOf(p.Operation, points)
 		}
 	}

@@ -261,7 +261,10 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
 		// Each timer is overdue after the month that one of Stripe's jobs takes.
 		isOverdue := pl.Job.IsStripes() &&
-			!slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return IsServing(each.Operation, d) })
+			!slices.ContainsFunc(
+				deliveries,
+				func(d *history.Operation) bool { return history.IsServing(each.Operation, d) },
+			)
 		cleansUp := isOverdue && polls[each.Operation.Shape()] &&
 			!slices.ContainsFunc(changes, func(c Change) bool { // it finds nothing that an event has left
 				return c.ID < each.ID && c.Reply.Sequence >= begins &&

@@ -145,7 +145,7 @@ func (pl *Plan) Events() map[string]bool {
 			_, isForClient := CauseOf(c.Operation, pl.Requests)
 			follows := c.ID > d.ID && (i+1 == len(deliveries) || c.ID < deliveries[i+1].ID) &&
 				c.Request.Time-d.Request.Time < step.FirstStretch
-			return IsServing(c.Operation, d) || follows && !isForClient && !anyway[c.Shape]
+			return history.IsServing(c.Operation, d) || follows && !isForClient && !anyway[c.Shape]
 		})
 	}
 	return types
@@ -191,6 +191,12 @@ var (
 		Words: "has a customer whose card fails once, and then pays", shows: "the customer does not get the plan back",
 		steps: func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod); s.end(stripe.FailRenewal, stripe.PayRetry) }}
 )
+
+// OpenPunctual is the run `recovers`, but the card pays at once.
+func (s *Script) OpenPunctual() {
+	s.openAndAct(stripe.EndPeriod)
+	s.end(stripe.EndPeriod)
+}
 
 // subscribes selects a job that starts a subscription, and hears of it. If the customer has another one, the plan may rightly stay.
 func subscribes(pl *Plan, _ Point) bool {

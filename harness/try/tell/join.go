@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/input"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
+	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
@@ -74,6 +75,7 @@ type findingDetail struct {
 	First     int        // the rank of its first fault
 	Cause     verdict.Cause
 	Subjects  []string
+	Points    []string
 	IsStripes bool // its job is one of Stripe's
 	Drawn     report.TrialFinding
 }
@@ -190,8 +192,6 @@ func Join(folder string) (Report, error) {
 }
 
 // merge makes one report and one page from the results of several jobs or shards. The page has no rows yet.
-//
-//nolint:gocognit // split it when you change it
 func merge(parts []Part) (joined Report, page report.Trial) {
 	joined.Findings = []Finding{}
 	for _, each := range parts {
@@ -205,33 +205,12 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 		}
 		for i, f := range r.Findings {
 			detail := each.Details[i]
-			f.difference, f.rank, f.cause, f.subjects, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Subjects, detail.Drawn
-			at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
-				// One handler gets the events of all Stripe's jobs, and those of the job that they follow.
-				isSameHandler := detail.IsStripes && f.Mistake != "" && other.Mistake == f.Mistake &&
-					other.cause.Kind == f.cause.Kind &&
-					!strings.Contains(other.cause.Route, plan.Beside) &&
-					slices.ContainsFunc(
-						f.subjects,
-						func(each string) bool { return slices.Contains(other.subjects, each) },
-					)
-				return isSameHandler || verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
-			})
-			if at < 0 {
+			f.difference, f.rank, f.cause, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Drawn
+			f.subjects, f.points, f.isStripes = detail.Subjects, detail.Points, detail.IsStripes
+			if at := slices.IndexFunc(joined.Findings, f.isSameAs); at >= 0 {
+				joined.Findings[at] = joined.Findings[at].with(f)
+			} else {
 				joined.Findings = append(joined.Findings, f)
-				continue
-			}
-			known := &joined.Findings[at]
-			faults, other := f.Faults+known.Faults, f
-			if CompareFindings(f, *known) < 0 && f.cause == known.cause { // one run would have told this one
-				other, *known = *known, f
-			}
-			known.Faults, known.subjects = faults, slices.Concat(known.subjects, other.subjects)
-			known.FirstFault = earlier(known.FirstFault, other.FirstFault)
-			for _, harm := range append([]string{strings.ToLower(other.Headline) + ": " + other.Summary}, other.Also...) {
-				if !slices.Contains(known.Also, harm) && harm != strings.ToLower(known.Headline)+": "+known.Summary {
-					known.Also = append(known.Also, harm)
-				}
 			}
 		}
 		for i, q := range r.Questions {
@@ -260,6 +239,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				judge.Compare(other.difference, f.difference) <= 0
 		}); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
+			joined.Findings[at].Includes = joined.Findings[at].including(f)
 			joined.Findings[at].FirstFault = earlier(joined.Findings[at].FirstFault, f.FirstFault)
 			joined.Findings = slices.Delete(joined.Findings, i, i+1)
 		}
@@ -267,4 +247,47 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	slices.SortStableFunc(joined.Findings, CompareFindings)
 	joined.tidy(func(text string) string { return text })
 	return joined, page
+}
+
+// isSameAs reports whether another finding has the same mistake at the same point. It may be of another shard, another
+// request or another job.
+func (f Finding) isSameAs(other Finding) bool {
+	overlap := func(one, other []string) bool {
+		return slices.ContainsFunc(one, func(each string) bool { return slices.Contains(other, each) })
+	}
+	isPair := strings.Contains(f.cause.Route+other.cause.Route, plan.Beside)
+	harmsSame := f.cause.Kind == other.cause.Kind && overlap(f.subjects, other.subjects)
+	switch {
+	case f.cause.Route == other.cause.Route:
+		return verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
+	case f.isStripes && !isPair: // one handler gets the events of all Stripe's jobs, and of the job that they follow
+		return f.Mistake != "" && f.Mistake == other.Mistake && harmsSame
+	}
+	return mistake.IsSame(f.Mistake, other.Mistake) && overlap(f.points, other.points) && (harmsSame || isPair)
+}
+
+// with returns one finding for two that are the same. The one with the worse harm tells it, but one of Stripe's jobs
+// does not take that from the user's.
+func (f Finding) with(other Finding) Finding {
+	if CompareFindings(other, f) < 0 && (f.isStripes || !other.isStripes) {
+		f, other = other, f
+	}
+	f.Faults, f.FirstFault = f.Faults+other.Faults, earlier(f.FirstFault, other.FirstFault)
+	f.subjects, f.points = slices.Concat(f.subjects, other.subjects), slices.Concat(f.points, other.points)
+	f.Includes = f.including(other)
+	harmOf := func(f Finding) string { return strings.ToLower(f.Headline) + ": " + f.Summary }
+	for _, harm := range append([]string{harmOf(other)}, other.Also...) {
+		if !slices.Contains(f.Also, harm) && harm != harmOf(f) {
+			f.Also = append(f.Also, harm)
+		}
+	}
+	return f
+}
+
+// including returns Includes with another finding.
+func (f Finding) including(other Finding) []string {
+	names := slices.Compact(
+		slices.Sorted(slices.Values(slices.Concat(f.Includes, other.Includes, []string{other.Name}))),
+	)
+	return slices.DeleteFunc(names, func(name string) bool { return name == f.Name })
 }

@@ -58,7 +58,7 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	f := Finding{
 		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Advice: r.adviceOf(o),
 		Story: at.story, Where: at.Where, Repeats: repeatsOf(found), File: file,
-		cause: o.Cause, subjects: found.Subjects, difference: d, rank: found.Run.Fault.Order,
+		cause: o.Cause, subjects: found.Subjects, points: found.Points(), difference: d, rank: found.Run.Fault.Order,
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
 	f.drawn.Run.Source = at.excerpt

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
@@ -184,13 +183,14 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 	for _, f := range result.Findings {
 		f.drawn.Headline, f.drawn.Summary, f.drawn.Mistake = f.Headline, f.Title(), f.Mistake
 		f.drawn.Again = o.Rerun.CommandFor(report.Result{File: f.File, Scenario: f.Name})
-		rank := judge.Harm{Kind: f.difference.Kind, Shape: f.difference.Shape, Money: f.difference.Money}
-		if f.difference.Call != nil {
-			rank.Call = &history.Operation{}
+		detail := findingDetail{
+			Rank: f.difference.ForOrder(), First: f.rank, Cause: f.cause, Drawn: f.drawn, IsStripes: r.Job.IsStripes(),
 		}
-		detail := findingDetail{Rank: rank, First: f.rank, Cause: f.cause, Drawn: f.drawn, IsStripes: r.Job.IsStripes()}
 		for _, subject := range f.subjects {
 			detail.Subjects = append(detail.Subjects, project.Checksum(subject)) // it may have a secret
+		}
+		for _, point := range f.points {
+			detail.Points = append(detail.Points, project.Checksum(point))
 		}
 		p.Details = append(p.Details, detail)
 	}

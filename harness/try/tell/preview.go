@@ -43,6 +43,8 @@ type Item struct {
 	// Role is empty if try would have to ask. Likely is then a guess from the name, or empty.
 	Role   core.Role `json:"role,omitempty"`
 	Likely core.Role `json:"likely,omitempty"`
+	// Reason says why it has its role: "gets the job's amount".
+	Reason string `json:"reason,omitempty"`
 }
 
 // DryRun returns all that a dry run prints.

@@ -6,7 +6,6 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
-	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
@@ -42,7 +41,7 @@ type Subject struct {
 	Name string `json:"name"` // accounts.credits
 	Text string `json:"text"` // accounts.credits is 98, and not 99
 	// Answers has first the one that makes it a finding.
-	Answers [2]propose.Answer `json:"answers"`
+	Answers [2]judge.Answer `json:"answers"`
 }
 
 // Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
@@ -122,7 +121,7 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 		if d.Topic == judge.AboutTime && q.Subjects[0].Topic != judge.AboutTime { // the answer would give it a role
 			continue
 		}
-		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: propose.Answers(d)}
+		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: judge.Answers(d)}
 		for i, implied := range d.Implies {
 			s.Answers[i].Also = core.Roles{}
 			for name, role := range implied {

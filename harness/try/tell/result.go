@@ -41,10 +41,14 @@ type Finding struct {
 	File   string `json:"file"`   // the scenario that shows it
 	// FirstFault is the first of those faults; the zero value if it needs none.
 	FirstFault Turn `json:"first_fault,omitzero"`
+	// Includes has the names under which other jobs or requests have met the same mistake. Each has its own test.
+	Includes []string `json:"includes,omitempty"`
 	Where
 
 	cause      verdict.Cause
 	subjects   []string // all that it harms
+	points     []string // see verdict.Finding.Points
+	isStripes  bool     // its job is one of Stripe's
 	difference judge.Harm
 	rank       int // of the run that tells it: see verdict.Fault.Order
 	drawn      report.TrialFinding

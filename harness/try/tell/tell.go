@@ -73,7 +73,7 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 			)
 		} else if op.Kind == history.PeerCall {
 			isEmpty = op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[op.Shape()] &&
-				!h.Any(func(other *history.Operation) bool { return work[other.ID] && plan.IsServing(other, op) })
+				!h.Any(func(other *history.Operation) bool { return work[other.ID] && history.IsServing(other, op) })
 		}
 		if isEmpty && op.Fault == "" {
 			op.Request.Idle, op.Reply.Idle = true, true
@@ -104,11 +104,12 @@ func handles(h history.History, eventType string) bool {
 func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect {
 	return story.Telling(o.marked(), func(e history.Effect, column string) bool {
 		group := judge.GroupOf(e)
-		return column != "" && r.Model.IsState(group, column) || slices.ContainsFunc(harms, func(d judge.Harm) bool {
-			subject, _, _ := strings.Cut(d.Subject, "[")
-			return subject == group && (d.Field == column || e.Kind == history.KeyEffect) ||
-				column != "" && d.Money && r.Model.HoldsAmounts(group, column)
-		})
+		return column != "" && r.Model.ShowsProgress(group, column) ||
+			slices.ContainsFunc(harms, func(d judge.Harm) bool {
+				subject, _, _ := strings.Cut(d.Subject, "[")
+				return subject == group && (d.Field == column || e.Kind == history.KeyEffect) ||
+					column != "" && d.Money && r.Model.HoldsAmounts(group, column)
+			})
 	})
 }
 
@@ -172,7 +173,7 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 	for _, call := range result.History.Operations { // and the calls between programs that lead to those
 		if call.IsRouted() && call.Sending == 0 && result.History.Any(func(op *history.Operation) bool {
 			return (needed[op.Request.Sequence] || needed[op.Reply.Sequence]) &&
-				(plan.IsServing(op, call) || !call.Replied() && op.Worker == call.To && op.ID > call.ID)
+				(history.IsServing(op, call) || !call.Replied() && op.Worker == call.To && op.ID > call.ID)
 		}) {
 			needed[call.Request.Sequence] = true
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
 )
 
 // Known is a finding that the user accepts.
@@ -17,17 +18,24 @@ type Known struct {
 // Trigger says what sort of fault a run has had, and at which store, service or program: "crash at stripe", "error at main".
 // It names no statement, so it survives a refactoring.
 func (o Outcome) Trigger() string {
-	sort := "timing"
-	for _, s := range slices.Backward(o.History.Steps) {
-		sort = cmp.Or(
-			map[string]string{"kill": "crash", "terminate": "crash", "fail": "error", "sever": "error", "blackhole": "error", "decline": "decline", "reject": "refusal"}[s.Kind],
-			sort,
-		)
-	}
 	if o.Fault.Kind == "" {
 		return "no fault"
 	}
+	sort := "timing"
+	for _, s := range slices.Backward(o.History.Steps) {
+		sort = cmp.Or(sortsOfSteps[s.Kind], sort)
+	}
+	if o.Fault.Kind == plan.HangUp { // its step kills the client, and no program under test
+		sort = plan.HangUp
+	}
 	return sort + " at " + cmp.Or(o.Fault.To, "the job")
+}
+
+// sortsOfSteps has the sort of fault that each step makes.
+var sortsOfSteps = map[string]string{
+	"kill": "crash", "terminate": "crash",
+	"fail": "error", "sever": "error", "blackhole": "error",
+	"decline": "decline", "reject": "refusal",
 }
 
 // acceptedAfter returns core.Run.Accepted for a run.

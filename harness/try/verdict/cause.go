@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -95,7 +96,7 @@ func (o Outcome) has(c Cause) bool {
 func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
 	if strings.Contains(c.Route, plan.Beside) { // either job may be the one that is held, with another harm
-		return plan.NameFrom(c.Route+cmp.Or(c.Mistake, plan.Race), "-")
+		return d.unaccepted(plan.NameFrom(c.Route+cmp.Or(c.Mistake, plan.Race), "-"))
 	}
 	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
 		column, _, _ := strings.Cut(harm.Field, ".")
@@ -109,7 +110,17 @@ func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	} else if m, _ := mistake.Named(c.Mistake); m.LosesOrRepeats && c.Kind == judge.Twice {
 		subject += "-twice"
 	}
-	return plan.NameFrom(subject+"-"+cmp.Or(c.Mistake, harm.Kind.String()), "-")
+	return d.unaccepted(plan.NameFrom(subject+"-"+cmp.Or(c.Mistake, harm.Kind.String()), "-"))
+}
+
+// unaccepted numbers a name that the user has accepted for other differences. The test of the new finding would
+// otherwise count as known to fail.
+func (d *decider) unaccepted(name string) string {
+	free := name
+	for number := 2; len(d.Known[free].After) > 0; number++ {
+		free = fmt.Sprint(name, "-", number)
+	}
+	return free
 }
 
 // Hit returns the operation that got the fault; nil if none did.

@@ -131,7 +131,7 @@ func (d *decider) confirm(test Test) Confirmation {
 		o.Harms = slices.Clone(o.Harms)
 		for i, each := range o.Harms {
 			if each.IsWording() && each.Subject == harm.Subject && d.Experiments.Known.Of("", each.Name) == "" {
-				o.Harms[i].Topic, c.instead = judge.AboutChance, &o
+				o.Harms[i], c.instead = each.Asking(judge.AboutChance), &o
 			}
 		}
 		if o.Blames = nil; len(o.Findings()) > 0 {
@@ -159,7 +159,7 @@ func (d *decider) withoutWeeks(o Outcome, c Confirmation) Confirmation {
 	o.Harms, o.Blames = slices.Clone(o.Harms), nil
 	for i, each := range o.Harms {
 		if each.Topic == 0 && IsUnfinished(each) {
-			o.Harms[i].Topic = judge.AboutTime
+			o.Harms[i] = each.Asking(judge.AboutTime)
 		}
 	}
 	if len(o.Findings()) > 0 {

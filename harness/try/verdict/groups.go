@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lostreply/harness/judge"
-	"lostreply/harness/propose"
 	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/plan"
 )
@@ -20,6 +19,19 @@ type Finding struct {
 	// Subjects are all that they harm.
 	Subjects []string
 	Confirmation
+}
+
+// Points returns the shapes of the statements and calls that show its mistake, in any of its runs. It has no COMMIT, as
+// all of those look alike.
+func (f Finding) Points() (shapes []string) {
+	for _, o := range f.Runs {
+		for _, op := range o.History.Operations {
+			if slices.Contains(o.Diagnosis.Operations, op.ID) && o.Cause == f.Run.Cause && op.Object != "" {
+				shapes = append(shapes, op.Shape())
+			}
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(shapes)))
 }
 
 // Test is what a scenario needs to make a run again, and to check for its harm.
@@ -135,7 +147,7 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 	for _, isHarmless := range []bool{false, true} {
 		for _, o := range all {
 			asked = d.ask(asked, o, slices.DeleteFunc(o.Questions(), func(each judge.Harm) bool {
-				return propose.Answers(each)[1].Likely != isHarmless
+				return judge.Answers(each)[1].Likely != isHarmless
 			}))
 		}
 	}

@@ -144,7 +144,7 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 	o.Judgement = d.model.Judge(run)
 	for _, h := range o.Excused() {
 		if h.Rule == core.Accepted {
-			o.Accepted = append(o.Accepted, Accepted{run.Accepted[h.Summary], h})
+			o.Accepted = append(o.Accepted, Accepted{h.AcceptedAs, h})
 		}
 	}
 	if open := o.Open(); len(open) > 0 && (open[0].Topic == 0 || open[0].Topic == judge.AboutInFlight) {

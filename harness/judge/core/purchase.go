@@ -1,0 +1,172 @@
+package core
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// Suppose that Ann and Bob have one voucher in their carts. The shop charges Bob, then sees that Ann has used it, and
+// saves no order for him. Some order of their requests ends in the same way, so the comparison finds no difference.
+// But money that is taken for nothing is never right. This file finds such a charge.
+
+// purchase is a charge of a run without a fault, with all that is saved after it.
+type purchase struct {
+	charge *Fact
+	goods  []good
+}
+
+// good is a record that a job adds, or the last value of a field that it changes.
+type good struct {
+	fact *Fact
+	name string // of the field; empty for a new record
+	// savedBy is its commit; nil if that is not known.
+	savedBy *history.Operation
+}
+
+// Payment returns the call of the baseline that a run should refuse, to show what depends on the money; or nil. That
+// is the last one that charges, as those before it only reserve. Without one, it is the first that hasAmount selects.
+func (m *Model) Payment(hasAmount func(*Fact) bool) *Fact {
+	calls := filter(m.Usual.Own(), func(f *Fact) bool { return f.Call != nil })
+	slices.SortFunc(calls, func(a, b *Fact) int { return a.Call.ID - b.Call.ID })
+	for _, f := range slices.Backward(calls) {
+		if slices.Contains(m.Known.Charging, f.Group) {
+			return f
+		}
+	}
+	return first(calls, hasAmount)
+}
+
+// ChargesIn returns the calls with which the job of an end has taken money, and has kept it. A buyer's payment only
+// reserves it if the baseline has another charge later, as a capture is.
+func (m *Model) ChargesIn(e *End) []*Fact {
+	takes := func(f *Fact) bool {
+		return f.Call != nil && slices.Contains(m.Known.Charging, f.Group) &&
+			!slices.Contains(m.Known.Reserving, f.Group)
+	}
+	isCapturedLater := slices.ContainsFunc(
+		m.Usual.Own(),
+		func(f *Fact) bool { return takes(f) && !f.Call.Call.ByBuyer },
+	)
+	return filter(e.Own(), func(f *Fact) bool {
+		return takes(f) && f.Final()[UndoneField] == "" && !(f.Call.Call.ByBuyer && isCapturedLater)
+	})
+}
+
+func (m *Model) learnPurchases() {
+	for _, charge := range m.ChargesIn(m.Usual) {
+		m.purchases = append(m.purchases, purchase{charge, m.savedAfter(charge)})
+	}
+}
+
+// savedAfter returns what the baseline saves in its stores after a call, in the order in which it touches them.
+func (m *Model) savedAfter(call *Fact) (all []good) {
+	own := m.Usual.Own()
+	order := func(f *Fact) int {
+		return slices.IndexFunc(m.Usual.All, func(other *Fact) bool { return other.Group == f.Group })
+	}
+	slices.SortStableFunc(own, func(a, b *Fact) int { return order(a) - order(b) })
+	for _, f := range filter(own, func(f *Fact) bool { return f.IsRecord() && f.Final() != nil }) {
+		for _, name := range slices.Concat([]string{""}, f.Changed()) {
+			isNew := name == "" && f.Added || name != "" && f.Final()[name] != f.States[0][name]
+			if g := (good{f, name, m.Usual.savedAt(f, name)}); isNew && g.comesAfter(call) {
+				all = append(all, g)
+			}
+		}
+	}
+	return all
+}
+
+// savedAt returns the commit that has added a record, or has given a field its last value; nil if that is not known.
+func (e *End) savedAt(f *Fact, name string) *history.Operation {
+	if name == "" {
+		return e.SavedBy(f, 0).Operation
+	}
+	return e.SavedBy(f, f.LastMove(name)).Operation
+}
+
+// comesAfter is true too if the commit is not known, unless the job may have brought the record itself.
+func (g good) comesAfter(call *Fact) bool {
+	if g.savedBy == nil {
+		return g.name != "" || g.fact.Kind != history.RowEffect
+	}
+	return g.savedBy.Reply.Sequence > call.Call.Request.Sequence
+}
+
+// holdersIn returns the records of an end that have it too. A word or a state must be the same. Any other value may be
+// another job's, so it only must have changed.
+func (g good) holdersIn(e *End) []*Fact {
+	value := g.fact.Final()[g.name]
+	return filter(e.Own(), func(f *Fact) bool {
+		switch {
+		case f.Group != g.fact.Group || f.Final() == nil:
+			return false
+		case g.name == "":
+			return f.Added
+		case IsWord(value) || g.fact.Added && isNumber(value):
+			return f.Final()[g.name] == value
+		}
+		return f.Final()[g.name] != f.States[0][g.name]
+	})
+}
+
+func (g good) countIn(e *End) int { return len(g.holdersIn(e)) }
+
+// checkCharges returns a difference for a charge that has bought nothing. One that is too much is a difference anyway.
+//
+// The allowed end may have such a charge too. That is right if it lacks a request: a sender that gives up on its
+// webhook leaves the order unpaid, and no program can help that. It is wrong if two jobs have had all their requests.
+func (c *Comparison) checkCharges(known []Difference) []Difference {
+	if c.Results == nil || len(c.purchases) == 0 {
+		return nil
+	}
+	charges := c.ChargesIn(c.End)
+	if len(charges) > len(c.ChargesIn(c.Allowed)) {
+		return nil
+	}
+	hasAllRequests := !slices.ContainsFunc(c.Allowed.Replies, func(f *Fact) bool { return f.Last().Status == 0 })
+	for _, charge := range charges {
+		goods := c.goodsFor(charge)
+		isEarned := slices.ContainsFunc(goods, func(g good) bool {
+			holders := g.holdersIn(c.End)
+			return len(holders) >= len(charges) || slices.ContainsFunc(holders, func(f *Fact) bool {
+				saved := c.savedAt(f, g.name)
+				return saved == nil || saved.Reply.Sequence > charge.Call.Request.Sequence
+			})
+		})
+		differs := slices.ContainsFunc(known, func(d Difference) bool {
+			return d.Want != nil &&
+				slices.ContainsFunc(goods, func(g good) bool { return g.fact.Group == d.Want.Group })
+		})
+		if len(goods) > 0 && !isEarned && !c.isGivenBack(charge) && (differs || c.HasTwoJobs && hasAllRequests) {
+			return []Difference{{Want: goods[0].fact, Lacks: true, Check: Unearned, Charge: charge}}
+		}
+	}
+	return nil
+}
+
+// goodsFor returns the results that a charge like this one buys without a fault. If none is known for a buyer's
+// payment, each record that it leads to may be one, and only all of them together must not be missing.
+func (c *Comparison) goodsFor(charge *Fact) []good {
+	var all []good
+	for _, each := range c.purchases {
+		if c.Equal(each.charge, charge) {
+			all = append(all, each.goods...)
+		}
+	}
+	all = filter(all, func(g good) bool { return !c.IsUneven(g.fact.Group) })
+	isField := func(g good) bool { return g.name != "" }
+	all = slices.Concat(slices.DeleteFunc(slices.Clone(all), isField), filter(all, isField)) // a new order says most
+	results := filter(all, func(g good) bool { return c.Results.IsResult(g.fact, g.name) })
+	if len(results) > 0 || !charge.Call.Call.ByBuyer {
+		return results
+	}
+	return filter(all, func(g good) bool { return c.Refused == nil || g.countIn(c.Refused) == 0 })
+}
+
+// isGivenBack reports whether some refund comes after a charge. The comparison says whether that is the right one.
+func (c *Comparison) isGivenBack(charge *Fact) bool {
+	return slices.ContainsFunc(c.Facts(), func(f *Fact) bool {
+		return f.Call != nil && f.Call.ID > charge.Call.ID && slices.Contains(c.Known.Undoing, f.Group)
+	})
+}

@@ -1,0 +1,139 @@
+package judge
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
+)
+
+// Suppose that a worker debits 50, reverses that after an error, and debits 50 again. The table has three rows instead
+// of one, but the account is right. Only the user knows whether it is a ledger, in which only the sums matter.
+
+// entryOf returns the new row that a difference is about, or nil.
+func entryOf(d core.Difference) *core.Fact {
+	if f := cmp.Or(d.Got, d.Want); f.Added && f.Kind == history.RowEffect && d.Link == nil && d.Check == "" {
+		return f
+	}
+	return nil
+}
+
+// asksAboutSums returns an ask for each column that has the right sum in rows that differ.
+func (c *comparison) asksAboutSums() (all []ask) {
+	isSeen := map[string]bool{}
+	for _, e := range c.found {
+		f := entryOf(e.d)
+		if f == nil || isSeen[f.Group] {
+			continue
+		}
+		isSeen[f.Group] = true
+		declared := c.SummedIn(f)
+		for _, name := range keysOf(f.Final()) {
+			mayBeAmount := declared == "" && c.Role(f, name) == "" && !c.IsGenerated(f.Group, name) &&
+				f.Final()[name] != f.ID
+			if name != declared && !mayBeAmount {
+				continue
+			}
+			implies, isLedger := c.readAsLedger(c.Allowed.Lasting(f.Group), c.Lasting(f.Group), name)
+			if isLedger && (declared == "" || len(implies[1]) > 0) {
+				all = append(all, c.askAboutSum(e.Harm, f, name, implies))
+			}
+		}
+	}
+	return all
+}
+
+func (c *comparison) askAboutSum(h Harm, f *core.Fact, amount string, implies [2]core.Roles) ask {
+	h = h.Asking(AboutSum)
+	h.Kind, h.Field, h.Name, h.Implies = Wrong, amount, f.Name(amount), implies
+	h.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(""), amount)
+	for _, name := range keysOf(implies[1]) {
+		h.Text += ", if " + name + " names no account"
+		if c.SummedIn(f) != "" {
+			h.Implies[0][name] = core.Result
+		}
+	}
+	answer := core.Roles{h.Name: core.Sum}
+	maps.Copy(answer, implies[1])
+	return ask{h, answer}
+}
+
+// wordSum describes the account of a row, if the user has declared a ledger and the sum is wrong. It reports whether
+// that is so.
+func (c *comparison) wordSum(e *entry) bool {
+	f := entryOf(e.d)
+	if f == nil || c.SummedIn(f) == "" {
+		return false
+	}
+	column := c.SummedIn(f)
+	want, got := c.SumOf(c.Allowed, f, column), c.SumOf(c.End, f, column)
+	if want == got {
+		return false
+	}
+	account := c.wholeFields(f)
+	maps.DeleteFunc(account, func(name, value string) bool { return name == column || value == f.ID })
+	e.Kind, e.Field, e.Name, e.Money, e.lacks = Wrong, column, f.Name(column), true, got == 0
+	e.Text = fmt.Sprintf("%s adds up to %.10g instead of %.10g", f.Name(column), got, want)
+	separator := ", for "
+	for _, name := range keysOf(account) {
+		e.Text, separator = e.Text+separator+name+" "+shown(account[name]), ", "
+	}
+	if got == 0 {
+		e.Kind = Lost
+	} else if want*(got-want) > 0 {
+		e.Kind = Twice
+	}
+	e.Expectation = Expectation{Group: f.Group, With: account, Summed: column}
+	e.Expectation.Sum = e.Expectation.SumOf(c.Allowed.All)
+	return true
+}
+
+// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It returns the
+// roles for each answer: the columns that name no account must be ignored if only sums matter.
+func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (implies [2]core.Roles, isLedger bool) {
+	// ends counts where entries begin and end in a column. For a running balance, all but the first and the last cancel out.
+	ends := func(facts []*core.Fact, name string, sign float64) map[string]int {
+		open := map[string]int{}
+		for _, f := range facts {
+			open[core.NumberText(f.Distance(name))]++
+			open[core.NumberText(f.Distance(name)+sign*f.Distance(amount))]--
+		}
+		maps.DeleteFunc(open, func(_ string, count int) bool { return count == 0 })
+		return open
+	}
+	total := func(facts []*core.Fact) string { return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts) }
+	if len(got) == 0 || total(wanted) != total(got) || total(c.Usual.All) == "0" {
+		return implies, false
+	}
+	implies, known := [2]core.Roles{{}, {}}, slices.Concat(wanted, c.Usual.Groups[got[0].Group])
+	isLedger = slices.ContainsFunc(got, func(f *core.Fact) bool {
+		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil &&
+			slices.ContainsFunc(
+				got,
+				func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) },
+			)
+	})
+	for _, f := range got {
+		for _, name := range filter(keysOf(f.Final()), func(name string) bool { return name != amount && c.Declared(f, name) == "" }) {
+			_, isNumber := core.Number(f.Final()[name])
+			isNew := !slices.ContainsFunc(known, func(like *core.Fact) bool { return c.Alike(like, f, name) })
+			if isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID && len(got) > 1 &&
+				len(ends(got, name, 1)) > 0 &&
+				slices.ContainsFunc([]float64{-1, 1}, func(sign float64) bool {
+					return len(ends(got, name, sign)) == 2 &&
+						maps.Equal(ends(wanted, name, sign), ends(got, name, sign))
+				}) {
+				implies[0][f.Name(name)], implies[1][f.Name(name)], isLedger = core.Result, core.Ignore, true
+			} else if isNew &&
+				isNumber { // it may be the id of another account
+				return implies, false
+			} else if isNew {
+				implies[1][f.Name(name)] = core.Ignore
+			}
+		}
+	}
+	return implies, isLedger
+}
