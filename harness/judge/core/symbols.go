@@ -174,9 +174,11 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 		if theirs == "" || mine == "" && (got.Final()[at.name] == "" || got.Kind == ReplyKind) {
 			return // a missing value is a difference by itself, and the reply to a repeat may say less
 		}
-		hasIt := slices.Contains(wordsOf(got.Final()[at.name]), theirs) ||
-			slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
-		if isShared && !hasIt && (at != there || p.repeated[at]) ||
+		hasIt := func() bool { // this is slow, and most symbols are not shared
+			return slices.Contains(wordsOf(got.Final()[at.name]), theirs) ||
+				slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
+		}
+		if isShared && (at != there || p.repeated[at]) && !hasIt() ||
 			!isShared && at == there && mine == theirs && want.Added {
 			all = append(all, Difference{Want: want, Got: got, Field: at.name, Link: p.partners[other]})
 		}
