@@ -22,6 +22,8 @@ type good struct {
 	name string // of the field; empty for a new record
 	// savedBy is its commit; nil if that is not known.
 	savedBy *history.Operation
+	// isState is true if a number in it names a state, as 3 for paid. Any other number is then another state.
+	isState bool
 }
 
 // Payment returns the call of the baseline that a run should refuse, to show what depends on the money; or nil. That
@@ -69,7 +71,7 @@ func (m *Model) savedAfter(call *Fact) (all []good) {
 	for _, f := range filter(own, func(f *Fact) bool { return f.IsRecord() && f.Final() != nil }) {
 		for _, name := range slices.Concat([]string{""}, f.Changed()) {
 			isNew := name == "" && f.Added || name != "" && f.Final()[name] != f.States[0][name]
-			if g := (good{f, name, m.Usual.savedAt(f, name)}); isNew && g.comesAfter(call) {
+			if g := (good{fact: f, name: name, savedBy: m.Usual.savedAt(f, name)}); isNew && g.comesAfter(call) {
 				all = append(all, g)
 			}
 		}
@@ -103,7 +105,7 @@ func (g good) holdersIn(e *End) []*Fact {
 			return false
 		case g.name == "":
 			return f.Added
-		case IsWord(value) || g.fact.Added && isNumber(value):
+		case IsWord(value) || (g.fact.Added || g.isState) && isNumber(value):
 			return f.Final()[g.name] == value
 		}
 		return f.Final()[g.name] != f.States[0][g.name]

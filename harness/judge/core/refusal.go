@@ -176,6 +176,9 @@ func (c *Comparison) statesAfter(call *Fact) []good {
 			return op.Webhook != nil && history.IsServing(g.savedBy, op)
 		})
 	})
+	for i, g := range saved {
+		saved[i].isState = !c.IsGenerated(g.fact.Group, g.name)
+	}
 	slices.SortStableFunc(saved, func(a, b good) int { return a.savedBy.ID - b.savedBy.ID })
 	if known := filter(saved, func(g good) bool { return c.Results.IsState(g.fact.Group, g.name) }); len(known) > 0 {
 		return known
