@@ -53,7 +53,10 @@ func (c *comparison) leadWithWinner() {
 func (c *comparison) worst(match func(entry) bool) int {
 	at := -1
 	for i, e := range c.found {
-		if !e.Follows && e.Topic == 0 && match(e) && (at < 0 || Compare(e.Harm, c.found[at].Harm) < 0) {
+		if e.Follows || e.Topic != 0 || !match(e) {
+			continue
+		}
+		if at < 0 || Compare(e.Harm, c.found[at].Harm) < 0 {
 			at = i
 		}
 	}
@@ -77,7 +80,8 @@ func (c *comparison) failedJob() (int, func(entry) bool) {
 	}
 	c.found[at] = stop
 	return at, func(e entry) bool {
-		return e.Shape != Discarded && e.d.FollowsFrom(stop.d) && (e.lacks || e.Topic != 0 || e.isNew)
+		mayFollow := e.lacks || e.Topic != 0 || e.isNew
+		return mayFollow && e.Shape != Discarded && e.d.FollowsFrom(stop.d)
 	}
 }
 
@@ -90,7 +94,9 @@ func (c *comparison) stuckJob() (int, func(entry) bool) {
 			hasLeft := len(c.Replies) > 0 && c.found[at].Shape != Midway
 			return !hasLeft && !e.d.Charge.Call.Call.ByBuyer
 		}
-		return e.Shape == Blocks || e.lacks && !isStuck(e) && (len(c.Replies) == 0 || e.Call == nil)
+		isPromised := len(c.Replies) > 0 && e.Call != nil
+		isMissingWork := e.lacks && !isStuck(e) && !isPromised
+		return e.Shape == Blocks || isMissingWork
 	}
 }
 
@@ -132,10 +138,11 @@ func (c *comparison) findStop() (int, entry) {
 	isDone := call != nil && countNew(c.End, call.Group) > countNew(refused, call.Group)
 	lacksWork := c.has(isLacking) || c.run.Test == KeptError
 	inOutage := slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
+	givesUpEarly := lacksWork && !inOutage && (looksRefused || c.run.Told)
 	switch {
 	case c.Known.Of(got.Place, e.Name) != "":
 		e.rate(propose.Result)
-	case looksRefused && isDone, lacksWork && !inOutage && (looksRefused || c.run.Told):
+	case looksRefused && isDone, givesUpEarly:
 		e.Kind, e.Shape = Lost, Failed
 		if e.rate(propose.Result); call != nil {
 			e.Text, e.Money = tally(countNew(c.End, call.Group), call)+" arrived, and "+e.Text, c.HasAmount(call)

@@ -140,7 +140,9 @@ func (c *Comparison) checkCharges(known []Difference) []Difference {
 			return d.Want != nil &&
 				slices.ContainsFunc(goods, func(g good) bool { return g.fact.Group == d.Want.Group })
 		})
-		if len(goods) > 0 && !isEarned && !c.isGivenBack(charge) && (differs || c.HasTwoJobs && hasAllRequests) {
+		buysNothing := len(goods) > 0 && !isEarned && !c.isGivenBack(charge)
+		isAvoidable := differs || c.HasTwoJobs && hasAllRequests
+		if buysNothing && isAvoidable {
 			return []Difference{{Want: goods[0].fact, Lacks: true, Check: Unearned, Charge: charge}}
 		}
 	}
