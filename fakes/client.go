@@ -44,6 +44,8 @@ type Client struct {
 	last      *clientRequest   // that the worker has made
 	// postponed waits for the next request like it; nil if none does.
 	postponed *clientRequest
+	// stopTimeout ends the timeout of the last request. It is nil before the first.
+	stopTimeout func() bool
 }
 
 // Turn says whether a client's request may go out.
@@ -91,8 +93,8 @@ type Route struct {
 }
 
 const (
-	// clientTimeout is how long a client waits for a reply. Senders of webhooks wait between 5 and 30 s.
-	clientTimeout = 30 * time.Second
+	// clientTimeout is how long a client waits for a reply.
+	clientTimeout = history.ClientTimeout
 	// firstResendDelay is doubled for each further copy.
 	firstResendDelay = time.Second
 )
@@ -237,6 +239,25 @@ func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
 		first, c.postponed = c.postponed, nil
 	}
 	return first
+}
+
+// startTimeout calls giveUp when a request has waited for too long, unless stop or KeepWaiting is called first.
+func (c *Client) startTimeout(giveUp func()) (stop func() bool) {
+	stop = c.Time.After(clientTimeout, giveUp)
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.stopTimeout = stop
+	return stop
+}
+
+// KeepWaiting lets the last request wait for its reply, however long that takes. Its copies still give up.
+func (c *Client) KeepWaiting() {
+	c.mutex.Lock()
+	stop := c.stopTimeout
+	c.mutex.Unlock()
+	if stop != nil {
+		stop()
+	}
 }
 
 // ErrNothingSent is the error of Server.Resend if there is no request.

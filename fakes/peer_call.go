@@ -148,7 +148,7 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 	defer cancel()
 	stopTimeout := func() bool { return false }
 	if mayFail {
-		stopTimeout = gated.server.Client.Time.After(clientTimeout, func() {
+		stopTimeout = gated.server.Client.startTimeout(func() {
 			p.reclaim(true)
 			cancel()
 		})

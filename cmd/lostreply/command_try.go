@@ -44,9 +44,9 @@ type tryCommand struct {
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
 	DryRun      bool              `help:"Run the job once without a fault. Print its requests, calls and tables, and how long the faults will take."`
-	MaxFaults   int               `help:"Stop after N faults. The most harmful come first. Default: all." placeholder:"N"`
+	All         bool `help:"Make each fault at each point. By default, those that can touch a result are made, and one or two at each other point."`
+	MaxFaults   int               `help:"Stop after N faults. The most harmful come first." placeholder:"N"`
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
-	Always      *regexp.Regexp    `hidden:"" help:"Try the faults that match this even after --time. It serves to record applications."`
 	Base        string            `help:"The branch or commit that your change starts from. The points that differ from it come first, and --time must suffice for them. Default: origin/main, or the like." placeholder:"REF"`
 	Cold        bool              `help:"Start the programs anew for each fault. By default, those with a slow start live on, and the stores are rewound." xor:"starts"`
 	Warm        bool              `help:"Let the programs live on even if they start quickly." xor:"starts"`
@@ -106,7 +106,7 @@ func (c *tryCommand) Run(ctx context.Context) error {
 	options.ExactlyOnce, options.MaxFaults, options.ListFaults = c.ExactlyOnce, c.MaxFaults, c.Verbose
 	options.Only, options.Skip, options.Variant, options.Parallel = c.Only, c.Skip, c.Variant, c.Parallel
 	options.Time, options.Cold, options.Warm, options.Base, options.Fresh = c.Time, c.Cold, c.Warm, c.Base, c.Fresh
-	options.Always = c.Always
+	options.All = c.All
 	options.Folder, options.Shard, options.Shards = c.Out, shard, shards
 	options.CommandLine = commandName()
 	for _, word := range os.Args[1:] {
@@ -248,7 +248,7 @@ func withNarrator[T any](
 func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 	flags := *c
 	flags.Shard, flags.Out, flags.Verbose, flags.JSON, flags.Fresh = "", "", false, false, false
-	flags.Parallel, flags.Always = 0, nil
+	flags.Parallel = 0
 	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
 	return fmt.Sprintf("%#v %s %s", flags, version, commit)
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"lostreply/harness/history"
 )
@@ -71,6 +72,16 @@ type Breakpoint struct {
 	// recordOnResolve adds the event to the history when it is resolved, not when it arrives. A Scheduler sets it, so
 	// that the history has the order that the scenario chose.
 	recordOnResolve bool
+	hasHungUp       atomic.Pointer[func() bool] // see WatchWorker
+}
+
+// WatchWorker lets a protocol say how to tell whether the worker has closed the connection of the held event.
+func (b *Breakpoint) WatchWorker(hasHungUp func() bool) { b.hasHungUp.Store(&hasHungUp) }
+
+// IsGivenUp reports whether the worker no longer waits for the held event, as after a timeout.
+func (b *Breakpoint) IsGivenUp() bool {
+	hasHungUp := b.hasHungUp.Load()
+	return hasHungUp != nil && (*hasHungUp)()
 }
 
 // NewBreakpoint makes a breakpoint that no event has reached.

@@ -114,6 +114,8 @@ type Step struct {
 	After int `json:"after"`
 	// Event is the sequence number of the held event that the step acted on; 0 for none.
 	Event int `json:"event,omitempty"`
+	// GivenUp is true if the worker had stopped waiting for that event by then, as after a timeout.
+	GivenUp bool `json:"given_up,omitempty"`
 	// Time is when it began, counted from History.Start.
 	Time time.Duration `json:"time_ns,omitempty"`
 	// By is how much time it has let pass, if it is `advance`.
@@ -268,6 +270,9 @@ func (h History) Faults() []*Operation {
 	const long = 30 * time.Second
 	return h.Where(func(op *Operation) bool {
 		return op.Fault != "" || slices.ContainsFunc(h.Steps, func(s Step) bool {
+			if s.GivenUp && (s.Event == op.Request.Sequence || s.Event == op.Reply.Sequence) {
+				return true
+			}
 			if op.Call != nil && s.Event != 0 && s.Event == op.Request.Sequence && s.Time-op.Request.Time > long {
 				return h.Of(op.WorkerID).Any(func(again *Operation) bool {
 					return again.Request.Sequence > s.After && again.Call != nil && again.Command == op.Command &&

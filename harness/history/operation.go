@@ -49,6 +49,8 @@ type Operation struct {
 	// PushesTo is the list or the stream to which it adds an item. Pops is true if it asks for an item of the one named Item.
 	PushesTo string `json:"pushes_to,omitempty"`
 	Pops     bool   `json:"pops,omitempty"`
+	// LocksFor is set if it takes a lock that expires after this time, as SET with NX and PX does in Redis.
+	LocksFor time.Duration `json:"locks_for_ns,omitempty"`
 	// Handling says what it does with a message of a broker. It is empty for any other operation.
 	Handling Handling `json:"handling,omitempty"`
 	// IsBatch is true if it publishes several messages, and one of them can fail by itself: see OneOfBatch.
@@ -196,10 +198,12 @@ func (op *Operation) HasConditionOn(column string) bool {
 // names returns the names and keywords in the text of a request.
 func (op *Operation) names() []string {
 	text, _ := op.Request.Content()
-	return strings.FieldsFunc(
-		text,
-		func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) },
-	)
+	return NamesIn(text)
+}
+
+// NamesIn returns the names and keywords in a text of SQL.
+func NamesIn(sql string) []string {
+	return strings.FieldsFunc(sql, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
 // TakesJob reports whether a program gets a job or a message from a queue with it.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"time"
 )
 
 // Sending is one request of a worker to another program, with all its copies. Only a client's request has several: see
@@ -95,3 +96,7 @@ func IsServing(op, call *Operation) bool {
 	return call.To == op.Worker && op.Request.Sequence > call.Request.Sequence &&
 		op.Request.Sequence < call.Reply.Sequence
 }
+
+// ClientTimeout is how long lostreply waits for the reply to a client's request, or to a webhook. Real senders of
+// webhooks wait between 5 and 30 s.
+const ClientTimeout = 30 * time.Second

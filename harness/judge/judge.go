@@ -31,6 +31,8 @@ type Experiments struct {
 	OneSetup bool `json:",omitempty"`
 	// Noun is what messages call the job, such as "order".
 	Noun string
+	// Views has the names that occur in each view and function of the databases, by its own name.
+	Views map[string][]string `json:",omitempty"`
 	// Rivals are the other jobs that it meets, by their names.
 	Rivals map[string]OtherJob `json:",omitempty"`
 	// OtherGuesses says what matters to the other jobs of the try.

@@ -294,6 +294,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		Item:       req.Item,
 		PushesTo:   req.PushesTo,
 		Pops:       req.Pops,
+		LocksFor:   req.LocksFor,
 		Story:      req.Story,
 		Names:      c.listener.namesOf(req, server),
 		Access:     req.Access,
@@ -331,6 +332,7 @@ func (c *connection) arrive(
 		breakpoint.GiveUp(err)
 		return nil, decision, true, err
 	}
+	breakpoint.WatchWorker(network.SocketOf(c.client).HasHungUp)
 	defer network.SocketOf(s.From.(net.Conn)).Away()()
 	recorded, decision, _ = gate.Await(c.listener.ctx, breakpoint) // if the wait fails, the decision says so
 	return recorded, decision, true, nil

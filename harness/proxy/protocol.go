@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"time"
 	"regexp"
 	"strings"
 
@@ -45,9 +46,10 @@ type Request struct {
 	Item string
 	// Story is its text in a story, such as "queues a job in Redis". It is empty if the label is enough.
 	Story string
-	// PushesTo and Pops are as in history.Operation.
+	// PushesTo, Pops and LocksFor are as in history.Operation.
 	PushesTo string
 	Pops     bool
+	LocksFor time.Duration
 	// Aliases are further names, such as the commands of a transaction.
 	Aliases []string
 	// Peer says that it goes to another of the user's programs. Some such requests never get a reply.

@@ -22,6 +22,7 @@ type Outage struct {
 	Of       yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`
 	For      time.Duration `key:"for,required" min:"1" doc:"How long it lasts, unless 20 requests are refused before."`
 	ReadOnly bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
+	Unreachable bool `key:"unreachable" doc:"The service sends no 503: each connection to it breaks."`
 
 	kind *scenario.StoreKind // nil for a service
 }
@@ -39,6 +40,8 @@ func (s *Outage) StoryText() string {
 	}
 	if s.ReadOnly {
 		state = "read-only"
+	} else if s.Unreachable {
+		state = "out of reach"
 	}
 	return name + " is " + state + " for a while"
 }
@@ -72,7 +75,7 @@ func (s *Outage) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, err
 func (s *Outage) refuse(op *history.Operation) func(fault.Target) {
 	code := strconv.Itoa(Unavailable(s.Of.Value))
 	switch {
-	case s.kind == nil:
+	case s.kind == nil && !s.Unreachable:
 	case !s.ReadOnly:
 		return fault.Target.Sever
 	case op.Access == history.Changes || op.Access == history.Locks || len(op.Writes) > 0:

@@ -12,7 +12,10 @@ import (
 // Resend sends a worker's last HTTP request to another program once more, with the same headers and body. That is a
 // webhook that is delivered twice or, while the first one is being handled, a double click. The step does not wait, and
 // the worker never sees the reply.
-type Resend struct{ Target }
+type Resend struct {
+	Target
+	Patient bool `key:"patient" doc:"The first request goes on waiting for its reply, also after the 30 s at which it would give up."`
+}
 
 // Doc is the step's line in the reference.
 func (*Resend) Doc() string {
@@ -43,5 +46,11 @@ func (s *Resend) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	if err != nil {
 		return nil, err
 	}
-	return nil, fixture.Resend(worker)
+	if err := fixture.Resend(worker); err != nil {
+		return nil, err
+	}
+	if s.Patient {
+		fixture.KeepWaiting(worker)
+	}
+	return nil, nil
 }

@@ -90,6 +90,12 @@ type Sampler interface {
 	Sample(ctx context.Context, object string, nth int) (string, error)
 }
 
+// Definer is a Store in which a name can stand for a query.
+type Definer interface {
+	// Definitions returns the SQL of each view and each function that the user has made, by its name.
+	Definitions(ctx context.Context) (map[string]string, error)
+}
+
 // Sequences is a Store that numbers rows.
 type Sequences interface {
 	// SkipIDs moves the first sequence on by count, the second by twice that, and so on. So no two have the same ids by chance. It is called as Sessions.Exec is.

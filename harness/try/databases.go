@@ -32,6 +32,23 @@ func tablesOf(ctx context.Context, fx *fixture.Fixture) (tables []string, hasAny
 	return tables, err != nil || len(tables) > 0
 }
 
+// viewsIn returns judge.Experiments.Views. After an error, it has what is known: a pair of jobs may then be missed, and is
+// listed as sharing nothing.
+func viewsIn(ctx context.Context, fx *fixture.Fixture) map[string][]string {
+	views := map[string][]string{}
+	for _, each := range fx.System().Stores() {
+		database, hasViews := fx.Stores.Get(text(each.Name)).(store.Definer)
+		if !hasViews {
+			continue
+		}
+		definitions, _ := database.Definitions(ctx)
+		for name, sql := range definitions {
+			views[name] = slices.Compact(slices.Sorted(slices.Values(history.NamesIn(sql))))
+		}
+	}
+	return views
+}
+
 // findDatabase returns the first database that takes the SQL of a job, or else the first of all. It changes none.
 func findDatabase(ctx context.Context, j plan.Job, fx *fixture.Fixture) string {
 	names := fx.System().Databases.Names()

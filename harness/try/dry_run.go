@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -86,7 +85,7 @@ func previewsOf(jobs []learnt) (previews []tell.Preview) {
 	for i, pl := range plansOf(jobs) {
 		previews = append(previews, jobs[i].preview(pl.Experiments))
 		previews[i].Meets, written = pl.Pairs(), append(written, pl.Writes()...)
-		jobs[i].estimate(&previews[i], pl, jobs[i].lessons.FirstRun.Took, jobs[i].startCost)
+		jobs[i].estimate(&previews[i], pl)
 	}
 	if last := len(jobs) - 1; jobs[last].options.HasAllJobs() {
 		isWritten := func(table string) bool { return slices.Contains(written, table) }
@@ -165,7 +164,7 @@ func (t *learner) learnFromOneRun(ctx context.Context) (lessons, error) {
 		return lessons{}, err
 	}
 	h, e := baseline.History, t.experimentsOf(without, baseline)
-	heartbeats := t.job.HeartbeatsIn(e.Start, e.Restart)
+	heartbeats := t.job.HeartbeatsIn(e)
 	if err := cmp.Or(t.checkPayments(h, heartbeats), t.checkOutcome(h, without)); err != nil {
 		return lessons{}, err
 	}
@@ -218,22 +217,36 @@ func (t learnt) preview(e judge.Experiments) tell.Preview {
 	return p
 }
 
-// estimate counts the faults, and their time from that of one run and of its start.
-func (t *runner) estimate(p *tell.Preview, pl *plan.Plan, run, start time.Duration) {
+// estimate counts the faults, and the time that they take.
+func (t learnt) estimate(p *tell.Preview, pl *plan.Plan) {
 	const experiments = 8 // those without a fault, and the control runs
-	total, isWarm := experiments*run, !t.options.Cold && start >= slowStart && pl.WhyCold() == ""
-	for _, each := range pl.Applicable() {
-		if t.options.leavesOut(each) || t.options.MaxFaults > 0 && p.Faults == t.options.MaxFaults {
-			continue
-		}
-		p.Faults, total = p.Faults+1, total+run
+	all := slices.DeleteFunc(pl.Applicable(), t.options.leavesOut)
+	chosen := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Tier == plan.Extra && !t.options.All })
+	if limit := t.options.MaxFaults; limit > 0 {
+		chosen = chosen[:min(limit, len(chosen))]
+	}
+	learning := experiments * t.lessons.FirstRun.Took / time.Duration(t.runsAtOnce())
+	p.Faults, p.Seconds = len(chosen), tell.Seconds(learning+t.timeFor(pl, chosen))
+	p.AllFaults, p.AllSeconds = len(all), tell.Seconds(learning+t.timeFor(pl, all))
+}
+
+// timeFor estimates how long some faults take on this machine, from the time of one run and of its start.
+func (t learnt) timeFor(pl *plan.Plan, faults []plan.Planned) (total time.Duration) {
+	if len(faults) == 0 {
+		return 0
+	}
+	run, start := t.lessons.FirstRun.Took, t.startCost
+	isWarm := !t.options.Cold && start >= slowStart && pl.WhyCold() == ""
+	for _, each := range faults {
+		total += run
 		if isWarm && each.MayRunWarm() {
 			total -= min(start, run)
 		}
-		if each.FaultName == plan.Killed || each.FaultName == plan.KilledAfterReply ||
-			each.FaultName == plan.Deployment {
+		if each.Family == plan.Crash {
 			total += start / time.Duration(len(t.job.Workers))
 		}
 	}
-	p.Minutes = int(math.Ceil(total.Minutes() / float64(min(t.meter.parallel(), t.meter.cores))))
+	return total / time.Duration(t.runsAtOnce())
 }
+
+func (t *runner) runsAtOnce() int { return min(t.meter.parallel(), t.meter.cores) }

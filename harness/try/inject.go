@@ -87,7 +87,7 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 		switch {
 		case slices.Contains(j.saved.index.OutOfTime, p.Key()):
 		// The try was interrupted. But a fault that follows another had no run if that one was in question, and gets it after the answer.
-		case j.isRepeat && p.FaultName != "" && !j.saved.has(cmp.Or(p.Follows, p.Key())) && !j.saved.has(p.Key()):
+		case j.isRepeat && p.Name != "" && !j.saved.has(cmp.Or(p.Follows, p.Key())) && !j.saved.has(p.Key()):
 			j.facts.Untried++
 		default:
 			j.facts.Faults = append(j.facts.Faults, verdict.FaultOf(j.plan, p))
@@ -125,9 +125,6 @@ func (j *trial) decide(isTimeUp, hasNoWeeks bool) {
 	}
 	wishes, before := j.verdict.Wishes(), len(j.outOfTime)
 	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
-		if always := j.options.Always; always != nil && always.MatchString(f.Route+" "+f.Key) {
-			return false
-		}
 		// A warm run that has failed a guard is no run.
 		isLeft := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
 			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)
@@ -169,17 +166,19 @@ func (j *trial) waiting() (all []wish) {
 
 // withTimeLimit returns the remarks, with the faults that --time has left.
 func (j *trial) withTimeLimit() tell.Remarks {
-	remarks, left := j.remarks, slices.DeleteFunc(
-		slices.Clone(j.chosen),
-		func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) },
-	)
-	if remarks.Planned, remarks.BeyondLimit = remarks.Planned-len(left), remarks.BeyondLimit+len(left); len(left) > 0 {
-		remarks.NotTested = append(
-			remarks.NotTested,
-			tell.Faults(len(left))+" for which --time was too short: "+countKinds(left),
-		)
+	remarks, left := j.remarks, j.leftByTime()
+	remarks.Planned -= len(left)
+	remarks.BeyondLimit += len(left)
+	remarks.TimeForRest += j.timeFor(j.plan, left)
+	if len(left) > 0 {
+		remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" for which --time was too short: "+countKinds(left))
 	}
 	return remarks
+}
+
+// leftByTime returns the faults that --time has left, in their order.
+func (j *trial) leftByTime() []plan.Planned {
+	return slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) })
 }
 
 // grant makes a cold run that a verdict wishes for.
@@ -211,22 +210,25 @@ func (t *runner) grant(ctx context.Context, pl *plan.Plan, w verdict.Wish) (_ ve
 }
 
 // chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks, and returns lines for the user.
-func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Planned, _ tell.Remarks, lines []string) {
+func (t learnt) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Planned, _ tell.Remarks, lines []string) {
 	remarks.NotTested = slices.Concat(remarks.NotTested, pl.Unmet)
 	all := t.options.InShard(pl.Applicable())
-	leaveOut := func(why string, unwanted func(plan.Planned) bool) {
-		if left := slices.DeleteFunc(
-			slices.Clone(all),
-			func(p plan.Planned) bool { return !unwanted(p) },
-		); len(
-			left,
-		) > 0 {
+	take := func(matches func(plan.Planned) bool) (taken []plan.Planned) {
+		taken = slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return !matches(p) })
+		all = slices.DeleteFunc(all, matches)
+		return taken
+	}
+	leaveOut := func(why string, matches func(plan.Planned) bool) {
+		if left := take(matches); len(left) > 0 {
 			remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" "+why+": "+countKinds(left))
-			all = slices.DeleteFunc(all, unwanted)
 		}
 	}
-	leaveOut("that --only or --skip leave out", func(p plan.Planned) bool { return t.options.leavesOut(p) })
+	leaveOut("that --only or --skip leave out", t.options.leavesOut)
 	leaveOut("that need the virtual clock", func(p plan.Planned) bool { return p.NeedsClock && t.date.IsZero() })
+	extra := take(func(p plan.Planned) bool { // one that has done harm is tried until it no longer does
+		return p.Tier == plan.Extra && !t.options.All && !slices.Contains(t.saved.index.FailedBefore, p.Key())
+	})
+	remarks.Extra, remarks.TimeForRest = len(extra), t.timeFor(pl, extra)
 	say := func(format string, arguments ...any) {
 		if !t.isRepeat {
 			lines = append(lines, fmt.Sprintf(format, arguments...))
@@ -248,13 +250,14 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Pla
 				countKinds(all[limit:]),
 			),
 		)
+		remarks.TimeForRest += t.timeFor(pl, all[limit:])
 		all, remarks.BeyondLimit = all[:limit], len(all)-limit
 	} else {
 		say("trying %s, such as crashes and lost replies", tell.Faults(len(all)))
 	}
 	if t.options.ListFaults {
 		for _, each := range all {
-			say("  %s [%s]", each, each.FaultName)
+			say("  %s [%s]", each, each.Name)
 		}
 	}
 	remarks.Planned = len(all)
@@ -263,11 +266,11 @@ func (t *runner) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Pla
 
 // leavesOut applies Only and Skip. All that has to do with Stripe's own jobs is of the kind plan.Stripe too, and Only must name that.
 func (o Options) leavesOut(p plan.Planned) bool {
-	kind := p.FaultName
+	kind := p.Name
 	if p.IsOfStripe() {
 		kind = plan.Stripe
 	}
-	return slices.Contains(o.Skip, p.FaultName) || o.skips(kind)
+	return slices.Contains(o.Skip, p.Name) || o.skips(kind)
 }
 
 func (o Options) skips(kind string) bool {
@@ -279,7 +282,7 @@ func countKinds(all []plan.Planned) string {
 	var parts []string
 	for _, name := range plan.Kinds() {
 		if count := len(
-			slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.FaultName != name }),
+			slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Name != name }),
 		); count > 0 {
 			parts = append(parts, fmt.Sprint(count, " ", name))
 		}

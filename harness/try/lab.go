@@ -86,9 +86,7 @@ func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 		case e.Late > 0:
 			plan.SendLate(s, pl.RequestPoint(pl.Requests[e.Late-1]))
 		case e.Swap > 0:
-			first := pl.RequestPoint(pl.Requests[e.Swap-1])
-			s.HoldAt(first, string(history.Request))
-			plan.SendNext(s, first)
+			plan.Swap(s, pl.RequestPoint(pl.Requests[e.Swap-1]))
 		case e.Jobs == nil:
 			s.Open(1)
 		case e.Apart:

@@ -207,7 +207,7 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *observat
 }
 
 func (t *learner) experimentsOf(without idle, baseline *observation) judge.Experiments {
-	e := judge.Experiments{Noun: t.job.Noun, Samples: core.Samples{
+	e := judge.Experiments{Noun: t.job.Noun, Views: baseline.views, Samples: core.Samples{
 		Start:    without.start,
 		Restart:  without.restart,
 		Before:   t.before,
@@ -377,7 +377,7 @@ func (t *learner) findJob(ctx context.Context, without *idle) (*observation, err
 		return t.runBaseline(ctx, *without)
 	}
 	exits := without.exits()
-	hasWork := len(plan.ChangesOf(without.start, without.restart.Heartbeats())) > 0
+	hasWork := len(plan.ChangesOf(without.start, plan.Heartbeats{Shapes: without.restart.Heartbeats()})) > 0
 	var problem, noRow error
 	if len(without.unseen) > 0 {
 		polled, err := t.findPolled(ctx, without.unseen)
@@ -612,10 +612,20 @@ func (t *learner) checkBaseline(r *observation, without idle) error {
 	return nil
 }
 
+// heartbeatsIn returns what a first run with the job shows about timers.
+func (t *learner) heartbeatsIn(h history.History, without idle) plan.Heartbeats {
+	return t.job.HeartbeatsIn(judge.Experiments{Samples: core.Samples{
+		Start: without.start, Restart: without.restart, Baseline: h, Job: t.job.TextIn(h),
+	}})
+}
+
 // tookJob reports whether the workers have changed something more often than they do without the job.
 func (t *learner) tookJob(h history.History, without idle) bool {
-	heartbeats, anyway := without.restart.Heartbeats(), map[string]int{}
-	for _, each := range plan.ChangesOf(map[bool]history.History{false: without.start, true: without.restart}[len(t.job.After) > 0], heartbeats) {
+	heartbeats, anyway, withoutJob := t.heartbeatsIn(h, without), map[string]int{}, without.start
+	if len(t.job.After) > 0 { // the start is over when it comes
+		withoutJob = without.restart
+	}
+	for _, each := range plan.ChangesOf(withoutJob, heartbeats) {
 		anyway[each.Shape]++
 	}
 	return slices.ContainsFunc(

@@ -60,7 +60,7 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 		p := pl.WithKey(o.Fault.Key)
 		last := slices.MaxFunc(wanted, func(a, b *history.Operation) int { return a.ID - b.ID })
 		// Up to its fault, a run is the baseline. After it, the same request may come from another line, such as that of a sweep.
-		if p.Test == judge.Alone || last.ID <= o.Held && !p.IsRival() && !p.BeforeJob {
+		if p.Test == judge.Alone || last.ID <= o.Held && !p.Family.Overlaps() && !p.BeforeJob {
 			baseline := t.locatedBaseline(ctx)
 			if lines, hasAll := baseline.Match(o.History, wanted); hasAll {
 				return lines, baseline.Minified
@@ -69,7 +69,7 @@ func (t *runner) locate(ctx context.Context, pl *plan.Plan) tell.Locate {
 		// The limit is round, so that the stories of one run share the located one.
 		until := last.Request.Time.Round(time.Hour) + time.Hour
 		run := t.locatedRun(ctx, o.Key, until, o.WasHeld, func(s *plan.Script) {
-			if p.Variant = o.Variant; o.HadMoreTime && p.FaultName == plan.Slow {
+			if p.Variant = o.Variant; o.HadMoreTime && p.OutlivesLease {
 				call, release := o.HeldFor()
 				s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
 			} else if o.HadMoreTime {

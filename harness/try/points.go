@@ -54,6 +54,8 @@ func (t *runner) wasPoint(call string) bool {
 type changes struct {
 	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code on their stack.
 	Unsaved, Changed, Touched []int
+	// IsFirstTry is true if the points file lacks the job, both here and on the base branch.
+	IsFirstTry bool `json:",omitempty"`
 }
 
 // hasTriedBefore is false in a project's first try, where nothing counts as changed.
@@ -67,6 +69,7 @@ func (t *runner) outlineChanges(pl *plan.Plan) (c changes) {
 		}
 		return pl.ChangedSince(outlines[t.job.Name], t.system.Conceal, t.git.HasSameFiles)
 	}
+	c.IsFirstTry = t.readPoints()[t.job.Name] == nil && outlinesIn(t.git.Points)[t.job.Name] == nil
 	c.Unsaved = since(t.readPoints())
 	c.Changed = slices.Concat(c.Unsaved, since(outlinesIn(t.git.Points)))
 	return c
@@ -95,11 +98,9 @@ func (t *runner) touchedPoints(ctx context.Context, pl *plan.Plan) (ids []int) {
 	return ids
 }
 
-// leftAtChanges returns the faults at changed points that --time has left.
+// leftAtChanges returns the faults at changed points that --time has left. In a project's first try, all is new.
 func (j *trial) leftAtChanges() []plan.Planned {
-	return slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool {
-		return p.Tier != plan.AtChange || !slices.Contains(j.outOfTime, p.Key())
-	})
+	return slices.DeleteFunc(j.leftByTime(), func(p plan.Planned) bool { return p.Tier != plan.AtChange && !j.changes.IsFirstTry })
 }
 
 // doubtAboutChanges says that --time was too short for the changes of a job. Enough is a time that would do.
@@ -108,16 +109,12 @@ func (j *trial) doubtAboutChanges(enough time.Duration) []string {
 	if len(left) == 0 {
 		return nil
 	}
-	return []string{
-		fmt.Sprintf(
-			"%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). Give it --time %s",
-			j.job.Prefix(", "),
-			left[0].Where(),
-			tell.Faults(len(left)),
-			countKinds(left),
-			yaml.DurationText(enough),
-		),
+	advice := "Give it --time " + yaml.DurationText(enough)
+	if j.changes.IsFirstTry {
+		return []string{fmt.Sprintf("job %s: no try has finished yet, and --time has ended before its last faults. %s", j.job.Name, advice)}
 	}
+	return []string{fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). %s",
+		j.job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), advice)}
 }
 
 // savePoints writes the job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try
@@ -127,14 +124,15 @@ func (j *trial) savePoints() error {
 	maps.Copy(outlines, j.readPoints())
 	_, isSaved := outlines[j.job.Name]
 	isUntested := slices.ContainsFunc(j.plan.Applicable(), func(p plan.Planned) bool {
-		return slices.Contains(j.changes.Unsaved, p.ID) &&
+		return p.Tier != plan.Extra && slices.Contains(j.changes.Unsaved, p.OperationID()) &&
 			!slices.ContainsFunc(
 				j.verdict.Outcomes(),
 				func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID },
 			)
 	})
-	if j.isRepeat || j.options.Shards > 0 || isSaved && len(j.changes.Unsaved) == 0 || isUntested ||
-		len(j.changes.Unsaved) > 0 && (len(j.leftAtChanges()) > 0 || len(j.verdict.Wishes()) > 0) {
+	isNew := len(j.changes.Unsaved) > 0 || !isSaved
+	lacksFaults := isUntested || len(j.leftAtChanges()) > 0 || len(j.verdict.Wishes()) > 0
+	if j.isRepeat || j.options.Shards > 0 || !isNew || lacksFaults {
 		return nil
 	}
 	outlines[j.job.Name] = j.plan.Outline()

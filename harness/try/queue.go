@@ -66,7 +66,7 @@ func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.Takes
 
 // isAmongFirst reports whether the user waits for it more than for the rest.
 func (w wish) isAmongFirst() bool {
-	return w.isUrgent() || w.tier == plan.AtChange || w.tier != plan.Last && w.place < firstFaults
+	return w.isUrgent() || w.tier == plan.AtChange || w.tier <= plan.FirstOfRow && w.place < firstFaults
 }
 
 // made is the result of a wish.

@@ -61,6 +61,7 @@ type observation struct {
 	neverCalled []string            // see tell.Preview
 	hasTables   bool                // see tablesOf
 	tables      []string            // of the main database, as far as it can tell
+	views       map[string][]string // see judge.Experiments
 	files       []fixture.StoreFile // the embedded databases that the system lacks
 }
 
@@ -192,7 +193,7 @@ func (t *runner) observe(
 		}
 	},
 		StoreFailed: func(err error) { r.storeFailure = err },
-		End: func(_ context.Context, fx *fixture.Fixture) (err error) {
+		End: func(during context.Context, fx *fixture.Fixture) (err error) {
 			const longerThanTimeouts = 12 * time.Hour // and shorter than the time until the run kills its workers
 			r.Complete = true
 			if t.isLearning {
@@ -204,6 +205,7 @@ func (t *runner) observe(
 			)
 			if t.isLearning {
 				r.took, r.neverCalled = realtime.Since(began), fx.NeverCalled()
+				r.views = viewsIn(during, fx)
 				r.files, err = fx.Files.UnknownStores()
 			}
 			return err

@@ -73,7 +73,7 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(w.ErrorLines(), func(line string) bool { return !without.logs(line) })
 	})
-	changes := plan.ChangesOf(t.job.UnderTest(h), t.job.HeartbeatsIn(without.start, without.restart))
+	changes := plan.ChangesOf(t.job.UnderTest(h), t.heartbeatsIn(h, without))
 	requests := plan.RequestsOf(h)
 	for _, r := range requests {
 		if r.Sent.IsEvent && logsError && !slices.ContainsFunc(changes, func(each plan.Change) bool {
@@ -90,7 +90,7 @@ func (t *learner) checkRequests(baseline *observation, without idle) error {
 }
 
 // checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about payments.
-func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) error {
+func (t *learner) checkPayments(h history.History, heartbeats plan.Heartbeats) error {
 	deliveries, purchase, failed := plan.Deliveries(h), plan.Purchase(h), undelivered(h)
 	printed := func() string { return t.printed(h, func(w history.Worker) bool { return !t.isJob(w) }) }
 	sendsItsOwn := h.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
@@ -130,7 +130,7 @@ func (t *learner) checkPayments(h history.History, heartbeats map[string]bool) e
 		}
 	}
 	if purchase != nil && !onlySavesCard(purchase) && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
-		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats[op.Shape()]
+		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats.Has(op)
 	}) {
 		return project.NeedsInputf(
 			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+

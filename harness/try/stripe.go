@@ -49,6 +49,7 @@ func (s *session) learnStripesJobs(ctx context.Context, jobs []learnt, publish f
 				t.before = baselines[before].History
 			}
 			next := &learnt{t.runner, lessons{Experiments: t.experimentsOf(job.lessons.idle, baselines[at])}, complete}
+			next.lessons.FirstRun.Took = baselines[at].took
 			pl := plan.New(t.job, t.system.Loaded, next.lessons.Experiments)
 			if t.rejectsFollower(baselines[at], &all[i].lessons) {
 				continue

@@ -30,10 +30,10 @@ import (
 func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	o, d, run := pl.WithKey(test.Run.Fault.Key), test.Harm, test.Run
 	o.Variant = run.Variant
-	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.FaultName != plan.Race && !o.BeforeJob
+	guards = guards && d.Kind == judge.Twice && o.Phase != "" && o.Family != plan.Race && !o.BeforeJob
 	phase := string(o.Phase)
 	call, isCall := t.system.Loaded().Call(d.Subject)
-	bothPhases := guards && o.FaultName == plan.Killed && o.Phase == history.Reply &&
+	bothPhases := guards && o.Family == plan.Crash && o.Phase == history.Reply &&
 		!(isCall && call.Key == nil && plan.IsReadyMade(plan.ServiceOf(d.Subject)) && o.Event == d.Subject) // twice or never
 	if bothPhases {
 		phase = "${matrix.phase}"
@@ -59,10 +59,10 @@ func (t *runner) test(pl *plan.Plan, test verdict.Test, guards bool) *scenario.S
 	}
 	s := t.scenarioOf(func(s *plan.Script) {
 		s.Thorough = verdict.IsUnfinished(d)
-		if !s.Thorough && run.HadMoreTime && o.FaultName != plan.Slow { // the harm has come only with that time
+		if !s.Thorough && run.HadMoreTime && !o.OutlivesLease { // the harm has come only with that time
 			s.Thorough, s.Until = true, run.Lasted()
 		}
-		if o.FaultName == plan.Slow && d.Kind != 0 {
+		if o.OutlivesLease && d.Kind != 0 {
 			call, release := run.HeldFor()
 			s.SlowFor = (release.Time - call.Reply.Time).Truncate(time.Second)
 		}
@@ -196,7 +196,7 @@ func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
 func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
 	for _, o := range v.Outcomes() {
 		isLike := o.Fault.Key == fault.Key ||
-			fault.Kind == plan.Killed && o.Fault.Kind == plan.Killed && o.Fault.Operation <= fault.Operation
+			fault.Family == plan.Crash && o.Fault.Family == plan.Crash && o.Fault.Operation <= fault.Operation
 		for _, d := range o.Harms {
 			if isLike && (d.Rule == "" || d.Rule == core.Accepted) {
 				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))

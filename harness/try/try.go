@@ -24,7 +24,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -49,9 +48,8 @@ type Options struct {
 	// Time limits how long new faults are begun, from the end of the setup; 0 means no limit.
 	Time  time.Duration
 	began func() time.Time // returns the time of its first call, which comes with the first step of the first run
-	// Always selects faults that are tried even after Time. It may be nil. It is matched against verdict.Fault.Route
-	// and the key, as in "order-checkout- killed worker, at POST /v1/charges is killed before the reply arrives".
-	Always *regexp.Regexp `json:"-"`
+	// All adds the faults that are unlikely to show something new: see plan.Extra.
+	All bool
 	// Base is the branch or commit that a pull request starts from; empty for the usual one.
 	Base string
 	// Fresh makes all experiments, although the last try has them.
@@ -335,6 +333,7 @@ func plansOf(jobs []learnt) (plans []*plan.Plan) {
 		}
 	}
 	for i, pl := range meeting {
+		pl.After(meeting[:i])
 		pl.Meet(slices.DeleteFunc(slices.Clone(meeting), func(other *plan.Plan) bool {
 			return slices.Index(meeting, other) <= i && other.Job.Predecessor() != pl.Job.Name
 		}))

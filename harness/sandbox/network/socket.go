@@ -120,6 +120,19 @@ func (s *Socket) StandIn() (done func()) {
 	}
 }
 
+// HasHungUp reports whether the other side has closed the socket, or lostreply has. It reads nothing.
+func (s *Socket) HasHungUp() bool {
+	if s == nil {
+		return false
+	}
+	polled := []unix.PollFd{{Events: unix.POLLRDHUP}}
+	err := s.raw.Control(func(fd uintptr) {
+		polled[0].Fd = int32(fd)
+		_, _ = unix.Poll(polled, 0) // it does not wait, so no signal can interrupt it
+	})
+	return err != nil || polled[0].Revents != 0
+}
+
 // Pin says whether the socket is work even while a Read waits, because another goroutine handles what was read.
 func (s *Socket) Pin(pinned bool) { s.update(func() { s.pinned = pinned }) }
 

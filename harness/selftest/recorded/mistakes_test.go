@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"lostreply/harness/try/mistake"
-	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
 
@@ -123,7 +122,7 @@ func TestWithoutWeeks(t *testing.T) {
 			t.Errorf("it still wishes for weeks:\n%s", describe(v))
 		case v.Status() < verdict.Unsure:
 			t.Errorf("unfinished work raises no question:\n%s\nWith 32 days:\n%s", describe(v), describe(before))
-		case slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return verdict.IsUnfinished(f.Harm) && f.Run.Fault.Kind != plan.Slow }):
+		case slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return verdict.IsUnfinished(f.Harm) && !f.Run.Fault.OutlivesLease }):
 			t.Errorf("work that has had only a day is a finding:\n%s", describe(v))
 		}
 	})

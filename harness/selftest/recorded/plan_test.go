@@ -16,7 +16,7 @@ import (
 // TestPlans shows what today's code plans for the baselines of the short benchmark and of the applications.
 func TestPlans(t *testing.T) {
 	t.Parallel()
-	unused, isWhole := slices.Clone(plan.Faults), true
+	isUsed, isWhole := map[int]bool{}, true
 	check := func(name, file string, files fs.FS) {
 		hasRun := false // -run may leave it out
 		t.Run(name, func(t *testing.T) {
@@ -28,7 +28,7 @@ func TestPlans(t *testing.T) {
 			for _, pl := range replayIn(t, project, file).Plans() {
 				texts = append(texts, describePlan(pl))
 				for _, p := range pl.Applicable() {
-					unused = slices.DeleteFunc(unused, p.IsOf)
+					isUsed[p.Row()] = true
 				}
 			}
 			hasRun = true
@@ -47,21 +47,28 @@ func TestPlans(t *testing.T) {
 	if !isWhole {
 		return
 	}
-	for _, row := range unused {
-		t.Errorf("no plan has the fault %s, in which the program %s. Add a case for it to ../testdata/bench/short",
-			row.FaultName, row.Words)
+	for i, row := range plan.Faults {
+		if !isUsed[i] {
+			t.Errorf("no plan has the fault %s, in which the program %s. Add a case for it to ../testdata/bench/short",
+				row.Name, row.Words)
+		}
 	}
 }
 
 // describePlan lists the faults of a job in their order, and then what the plan leaves out.
 func describePlan(pl *plan.Plan) string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "JOB %s: %d faults\n", pl.Job.Name, len(pl.Applicable()))
+	all := pl.Applicable()
+	byDefault := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Tier == plan.Extra })
+	fmt.Fprintf(&text, "JOB %s: %d of %d faults\n", pl.Job.Name, len(byDefault), len(all))
 	for _, p := range pl.WithoutFault() {
 		fmt.Fprintf(&text, "%-18s %s\n", "(none)", p)
 	}
-	for _, p := range pl.Applicable() {
-		fmt.Fprintf(&text, "%-18s %s\n", p.FaultName, p)
+	for i, p := range all {
+		if i == 0 || p.Tier != all[i-1].Tier {
+			fmt.Fprintf(&text, "-- %s\n", p.Tier)
+		}
+		fmt.Fprintf(&text, "%-18s %s\n", p.Name, p)
 	}
 	for _, each := range pl.LeftOut() {
 		fmt.Fprintln(&text, "No fault, because", each)

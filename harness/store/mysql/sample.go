@@ -134,3 +134,18 @@ func (d *Database) SkipIDs(ctx context.Context, count int) error {
 	}
 	return err
 }
+
+const definitionsSQL = `SELECT table_name, view_definition FROM information_schema.views
+		WHERE table_schema NOT IN ('mysql', 'sys')
+	UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines
+		WHERE routine_schema NOT IN ('mysql', 'sys')`
+
+// Definitions returns the SQL of the views and routines: see store.Definer.
+func (d *Database) Definitions(ctx context.Context) (map[string]string, error) {
+	rows, err := d.texts(ctx, definitionsSQL)
+	all := map[string]string{}
+	for _, row := range rows {
+		all[row[0]] += row[1] + "\n"
+	}
+	return all, err
+}

@@ -83,3 +83,18 @@ func (d *Database) SkipIDs(ctx context.Context, count int) error {
 		lateral (select least(greatest(wanted, min_value), max_value)::bigint) m(next)`, count))
 	return err
 }
+
+const definitionsSQL = `SELECT viewname::text, definition FROM pg_views
+		WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
+	UNION ALL SELECT proname::text, pg_get_functiondef(p.oid) FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+		WHERE p.oid >= 16384 AND prokind IN ('f', 'p') AND lanname IN ('sql', 'plpgsql')`
+
+// Definitions returns the SQL of the views and functions: see store.Definer.
+func (d *Database) Definitions(ctx context.Context) (map[string]string, error) {
+	found, err := d.Query(ctx, definitionsSQL)
+	all := map[string]string{}
+	for _, row := range found.Rows {
+		all[fmt.Sprint(row[0])] += fmt.Sprintln(row[1]) // functions may share a name
+	}
+	return all, err
+}

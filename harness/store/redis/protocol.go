@@ -117,8 +117,10 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Access = history.Reads
 	case kind == pops:
 		req.Story, req.Polls = takesJob, true
-	case name == "setnx" || name == "set" && arguments.setsOnlyNew():
+	case name == "setnx":
 		req.Polls = true // it takes a lock if that is free
+	case name == "set":
+		req.Polls, req.LocksFor = arguments.parseSet()
 	case name == "lpush" || name == "rpush" || name == "xadd":
 		req.PushesTo = req.Item
 	case kind == blocks:
@@ -281,16 +283,26 @@ func isEmpty(data []byte) bool {
 	return slices.Contains([]string{"$-1\r\n", "*-1\r\n", "_\r\n", "*0\r\n"}, string(data[:min(len(data), 6)]))
 }
 
-// setsOnlyNew reads the words of a SET that follow its key. It reports whether the reply is null only if the key has been left as it was.
-func (w *wordReader) setsOnlyNew() (hasNX bool) {
+// parseSet reads the rest of a SET after its key. With NX, it takes a lock if that is free. LocksFor is then the time
+// after which the lock expires, or 0.
+func (w *wordReader) parseSet() (takesLock bool, locksFor time.Duration) {
+	units := map[string]time.Duration{"ex": time.Second, "px": time.Millisecond}
 	w.next() // the value
-	for option := w.next(); option != nil; option = w.next() {
-		if bytes.EqualFold(option, []byte("get")) { // the reply is the old value
-			return false
+	for word := w.next(); word != nil; word = w.next() {
+		switch option := strings.ToLower(string(word)); option {
+		case "get": // the reply is the old value
+			return false, 0
+		case "nx":
+			takesLock = true
+		case "ex", "px":
+			count, _ := strconv.Atoi(string(w.next())) // Redis refuses anything else
+			locksFor = time.Duration(count) * units[option]
 		}
-		hasNX = hasNX || bytes.EqualFold(option, []byte("nx"))
 	}
-	return hasNX
+	if !takesLock {
+		return false, 0
+	}
+	return true, locksFor
 }
 
 // beginsWithEmpty reports whether a value is a list whose first value is 0, null or an empty list.

@@ -96,7 +96,7 @@ func (r *run) skipsLateCommit() bool {
 	if r.Test != judge.Race || r.harm.Kind == judge.Twice || r.harm.Shape == judge.Merged || at < 0 {
 		return false
 	}
-	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats[c.Shape] }
+	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats.Has(c.Operation) }
 	firstStep := first(r.usual, isWork)
 	begun := last(r.changes, func(c *change) bool { return firstStep != nil && countLike(firstStep, []*change{c}) > 0 })
 	return begun != nil && begun.Reply.Sequence <= r.History.Steps[at].After

@@ -124,7 +124,7 @@ func (r *run) isOfAttempt(c *change) bool {
 	}
 	return r.Seeded || c.TakesJob() || c.Call != nil ||
 		!slices.ContainsFunc(
-			plan.ChangesOf(r.Start, nil),
+			plan.ChangesOf(r.Start, plan.Heartbeats{}),
 			func(other plan.Change) bool { return other.Shape == c.Shape },
 		)
 }
@@ -149,7 +149,7 @@ func (r *run) hasRecovered() bool {
 func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation) {
 	request := r.openRequest()
 	later := filter(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && !r.Heartbeats[c.Shape] &&
+		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && !r.Heartbeats.Has(c.Operation) &&
 			(request == nil || c.Reply.Sequence < request.Reply.Sequence)
 	})
 	unusual := first(later, func(c *change) bool { return !slices.ContainsFunc(r.usual, c.hasShapeOf) })

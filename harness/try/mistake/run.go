@@ -20,7 +20,7 @@ type Run struct {
 	*judge.Experiments
 	// Point is the ID in the baseline of the operation at which the run was disturbed; 0 if there is none.
 	Point      int
-	Heartbeats map[string]bool
+	Heartbeats plan.Heartbeats
 	// Keyless are the calls whose service is known to have no idempotency keys.
 	// Those in WithoutKey have no key in system.yaml, although their service may take one.
 	Keyless, WithoutKey []string

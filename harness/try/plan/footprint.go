@@ -14,6 +14,7 @@ import (
 type footprint struct {
 	writes     map[thing]bool
 	operations []*history.Operation
+	views      map[string][]string // see judge.Experiments
 }
 
 // thing is a table or a key of a store, or the id of an object at a service.
@@ -43,7 +44,7 @@ func thingsOf(op *history.Operation) (things []thing) {
 
 // footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of it.
 func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
-	f, anyway, commits := footprint{writes: map[thing]bool{}}, map[string]bool{}, pl.Baseline().Commits()
+	f, anyway, commits := footprint{writes: map[thing]bool{}, views: pl.Experiments.Views}, map[string]bool{}, pl.commits()
 	for _, op := range pl.Experiments.Restart.Operations {
 		anyway[op.Shape()] = true
 	}
@@ -72,11 +73,37 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 }
 
 func (f footprint) touches(t thing) bool {
-	return f.writes[t] || slices.ContainsFunc(f.operations, func(op *history.Operation) bool { return names(op, t) })
+	return f.writes[t] || slices.ContainsFunc(f.operations, touching(t, f.views))
 }
 
-func names(op *history.Operation, t thing) bool {
-	return op.To == t.place && (op.Kind == history.Query && op.Mentions(t.name) || slices.Contains(thingsOf(op), t))
+// touching returns a function that reports whether an operation uses a thing. A query may do so through a view or a function.
+func touching(t thing, views map[string][]string) func(*history.Operation) bool {
+	names := []string{t.name}
+	for i := 0; i < len(names); i++ { // a view may be made of views
+		for _, view := range sortedKeys(views) {
+			if slices.Contains(views[view], names[i]) && !slices.Contains(names, view) {
+				names = append(names, view)
+			}
+		}
+	}
+	return func(op *history.Operation) bool {
+		if op.To != t.place {
+			return false
+		}
+		return op.Kind == history.Query && slices.ContainsFunc(names, op.Mentions) || slices.Contains(thingsOf(op), t)
+	}
+}
+
+// tablesWrittenBy returns the tables that a statement writes. Its text does not show all that a `with`, a function or a trigger
+// writes. The server's log has them, but only for the statement that commits.
+func (pl *Plan) tablesWrittenBy(op *history.Operation) []string {
+	tables := slices.Clone(op.Writes)
+	for _, e := range pl.Baseline().Effects {
+		if e.Kind == history.RowEffect && pl.commits().Of(e.Place, e.Transaction).Operation == op {
+			tables = append(tables, e.Object)
+		}
+	}
+	return tables
 }
 
 // sharedWith returns what one of two footprints writes, and the other reads or writes.
@@ -104,8 +131,12 @@ func (pl *Plan) Writes() (names []string) {
 // holdsFor returns the points at which the job is held for a rival: each call, and each transaction's first write of something shared.
 // If the transaction then reads such a thing, its next such write or its commit is one too: the rival may make that read untrue.
 func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
+	var uses []func(*history.Operation) bool
+	for _, t := range shared {
+		uses = append(uses, touching(t, pl.Experiments.Views))
+	}
 	isShared := func(op *history.Operation) bool {
-		return slices.ContainsFunc(shared, func(t thing) bool { return names(op, t) })
+		return slices.ContainsFunc(uses, func(usesThing func(*history.Operation) bool) bool { return usesThing(op) })
 	}
 	open := map[string]Point{} // by session, the last hold in its transaction
 	for _, p := range slices.Concat(pl.Points, pl.later) {

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,22 +15,17 @@ import (
 const (
 	comesWithoutJob = "your programs also do this without the job"
 	isInLoop        = "it repeats an earlier point, as in a loop"
-	readsTableAgain = "another read of its table or key gets the fault"
+	isBehindRead    = "no breakpoint can tell it from the read before it, which finds nothing"
 	changesNothing  = "it changes nothing, or fails even without a fault"
 	onlyPrepares    = "it only prepares a connection, or begins or ends a transaction without a write"
-	isInTransaction = "it is in a transaction whose last write and commit get the faults"
 	isUnseen        = "it does not pass through lostreply"
 	getsOnlyKills   = "Stripe's own jobs get only a kill after each write or call"
 	hasNoFault      = "lostreply has no fault for it"
 )
 
-// storeReads returns one read of each table or key that the job causes. That is the first that finds something, if there is one: to take
-// an error for "not found" matters only there.
-func (pl *Plan) storeReads(
-	baseline history.History,
-	reads []*history.Operation,
-	without judge.Experiments,
-) (chosen []Change) {
+// storeReads returns the reads of stores that the job causes. Each table or key has one first read. That is the first that finds
+// something, if there is one: to take an error for "not found" matters most there.
+func (pl *Plan) storeReads(baseline history.History, reads []*history.Operation, without judge.Experiments) (first, further []Change) {
 	anyway, begins := map[string]int{}, pl.clientBegins(baseline)
 	for _, op := range without.Start.Operations {
 		if pl.Job.IsAdded() {
@@ -37,32 +33,76 @@ func (pl *Plan) storeReads(
 		}
 	}
 	for _, op := range reads {
-		store, _ := pl.Loaded().StoreOf(text(op.To))
-		shape, target := op.Shape(), op.To+" "+cmp.Or(op.Object, history.WithoutIDs(op.Item))
-		if statement, _ := op.Request.Content(); op.Transactional { // it may be the only read of another table
-			target += strings.Join(joinedTable.FindAllString(statement, -1), "")
+		anyway[op.Shape()]--
+		if !pl.mayFail(op) {
+			continue
 		}
-		at := slices.IndexFunc(chosen, func(other Change) bool { return other.Shape == target })
-		switch anyway[shape]--; {
-		case op.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" || op.Object+op.Item == "" || op.Observed || op.Blocking || op.Reply.ErrorCode != "":
-		case anyway[shape] >= 0 || op.Reply.Sequence < begins || pl.isUpkeep(op, without):
+		read := Change{op, targetOf(op)}
+		at := slices.IndexFunc(first, func(other Change) bool { return other.Shape == read.Shape })
+		switch {
+		case anyway[op.Shape()] >= 0 || op.Reply.Sequence < begins || pl.isUpkeep(op, without):
 			pl.reasons[op.ID] = comesWithoutJob
 		case at < 0:
-			chosen = append(chosen, Change{op, target})
-		case chosen[at].Reply.Idle && !op.Reply.Idle:
-			pl.reasons[chosen[at].ID], chosen[at].Operation = readsTableAgain, op
+			first = append(first, read)
+		case first[at].Reply.Idle && !op.Reply.Idle:
+			further = append(further, Change{first[at].Operation, first[at].Operation.Shape()})
+			first[at] = read
 		default:
-			pl.reasons[op.ID] = readsTableAgain
+			further = append(further, Change{op, op.Shape()})
 		}
 	}
-	return chosen
+	return first, further
+}
+
+// mayFail reports whether a step can give a read an error.
+func (pl *Plan) mayFail(read *history.Operation) bool {
+	store, _ := pl.Loaded().StoreOf(text(read.To))
+	if read.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" {
+		return false
+	}
+	return read.Object+read.Item != "" && !read.Observed && !read.Blocking && read.Reply.ErrorCode == ""
+}
+
+// targetOf returns what a query reads: its key, or its tables. An empty write is told from a read of its table.
+func targetOf(read *history.Operation) string {
+	target := fmt.Sprint(read.To, " ", cmp.Or(read.Object, history.WithoutIDs(read.Item)), read.Writes)
+	if statement, _ := read.Request.Content(); read.Transactional {
+		target += strings.Join(joinedTable.FindAllString(statement, -1), "")
+	}
+	return target
+}
+
+// dropHiddenReads keeps one of the reads that a breakpoint can't tell apart. A read that finds nothing gets no number, so its
+// request has the same as the next one.
+func (pl *Plan) dropHiddenReads() {
+	slices.SortStableFunc(pl.reads, func(a, b Point) int { return CompareBools(a.readsAgain, b.readsAgain) })
+	isTaken := map[string]bool{}
+	pl.reads = slices.DeleteFunc(pl.reads, func(p Point) bool {
+		address := fmt.Sprintln(p.WorkerID, p.Event, p.nth)
+		if isTaken[address] {
+			pl.reasons[p.ID] = isBehindRead
+			return true
+		}
+		isTaken[address] = true
+		return false
+	})
+}
+
+// noteTimersCharges says so if money moves, and no such call is known to be the job's. Otherwise a wrong guess would be silent.
+func (pl *Plan) noteTimersCharges() {
+	for _, name := range pl.Experiments.Known.Charging {
+		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.Event == name })
+		if !isPoint && slices.ContainsFunc(pl.Baseline().Calls(name), pl.Heartbeats.Has) {
+			pl.Unreached = append(pl.Unreached, "faults at "+name+", as your programs make the same calls without the job")
+		}
+	}
 }
 
 // LeftOut returns a line for each reason, with the operations of the baseline that get no fault for it.
 func (pl *Plan) LeftOut() (lines []string) {
 	hasFault, polls := map[int]bool{}, map[string]bool{}
 	for _, p := range pl.applicable() {
-		hasFault[p.ID] = true
+		hasFault[p.OperationID()] = true
 	}
 	for _, op := range pl.Experiments.Restart.Operations {
 		polls[op.Shape()] = true
@@ -104,8 +144,6 @@ func whyNoPoint(op *history.Operation, isPoll bool) string {
 		return comesWithoutJob
 	case op.MayChange() && op.Replied() && !IsChange(op):
 		return changesNothing
-	case op.MayChange() && op.Reply.InTransaction:
-		return isInTransaction
 	}
 	return hasNoFault
 }

@@ -15,27 +15,24 @@ import (
 // waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first job, so they share their serial runs.
 
 var (
-	meetsJob = Fault{FaultName: Race, at: atMeeting, Phase: history.Request, Test: judge.Meeting,
-		Words: "is slow here with JOB, and OTHER is done meanwhile", shows: "pays for an order that was just cancelled"}
-	timeMeetsJob = Fault{
-		FaultName:  Race,
-		at:         atMeeting,
-		Phase:      history.Request,
-		Test:       judge.Meeting,
-		NeedsClock: true,
-		Words:      "is slow here, long after JOB, and OTHER is done meanwhile",
-		shows:      "a sweep expires an order that was just paid",
-	}
-	jobMeetsTime = Fault{
-		FaultName:  Race,
-		at:         atMeeting,
-		Phase:      history.Request,
-		Test:       judge.Meeting,
-		NeedsClock: true,
-		Words:      "is slow here with OTHER, and what comes long after JOB is done meanwhile",
-		shows:      "pays for an order that has just expired",
-	}
+	meetsJob      = meeting("is slow here with JOB, and OTHER is done meanwhile", "pays for an order that was just cancelled")
+	meetsFollower = meeting("is slow here in the background of JOB, and OTHER comes already", "both start the same subscription")
+	timeMeetsJob  = meeting("is slow here, long after JOB, and OTHER is done meanwhile", "a sweep expires an order that was just paid")
+	jobMeetsTime  = meeting("is slow here with OTHER, and what comes long after JOB is done meanwhile", "pays for an order that has just expired")
 )
+
+// meeting returns a row in which two pieces of work meet. The plan fills in its steps, and the names in capitals.
+func meeting(words, shows string) Fault {
+	return Fault{Name: "race", at: atMeeting, Phase: history.Request, Words: words, shows: shows}
+}
+
+// meetingAt returns such a row at a point of a plan, with its steps.
+func meetingAt(f Fault, of *Plan, p Point, orders []judge.Experiment, write func(*Script)) Planned {
+	f.end = action{func(s *Script, _ Point) { write(s) }, Traits{Family: Race, Test: judge.Meeting, NeedsClock: len(p.pauses) > 0}}
+	p = of.weighedAs(p)
+	p.dullness = 0
+	return Planned{Fault: f.completed(), Point: p, of: of, orders: orders}
+}
 
 // Beside is between the names of two jobs in Planned.Pair.
 const Beside = "-beside-"
@@ -73,17 +70,34 @@ func (pl *Plan) Meet(others []*Plan) {
 
 func (pl *Plan) isFollowedBy(other *Plan) bool { return other.Job.Predecessor() == pl.Job.Name }
 
+// sharedWith returns what two jobs may race for. One that follows this job can only meet what this one leaves for later.
 func (pl *Plan) sharedWith(other *Plan) []thing {
 	match := everything
 	if pl.isFollowedBy(other) {
-		match = func(op *history.Operation) bool {
-			return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
-				return len(p.pauses) > 0 && !p.Routine && p.WorkerID == op.WorkerID &&
-					(p.Request.Time-op.Request.Time).Abs() < step.FirstStretch
-			})
-		}
+		match = func(op *history.Operation) bool { return pl.comesLate(op) || pl.isLeftForBackground(op) }
 	}
 	return pl.footprintOf(match).sharedWith(other.footprintOf(everything))
+}
+
+// comesLate reports whether an operation is part of the work that the job causes after some time.
+func (pl *Plan) comesLate(op *history.Operation) bool {
+	return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
+		return len(p.pauses) > 0 && !p.Routine && p.isCloseTo(op)
+	})
+}
+
+// isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last reply.
+func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
+	_, isServed := CauseOf(op, pl.Requests)
+	return !isServed && slices.ContainsFunc(pl.Points, func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) })
+}
+
+func (pl *Plan) outlastsClient(p Point) bool {
+	return p.JobRequest != nil && len(p.pauses) == 0 && pl.isInBackground(p) && !pl.precedesRequest(p)
+}
+
+func (p Point) isCloseTo(op *history.Operation) bool {
+	return p.WorkerID == op.WorkerID && (p.Request.Time-op.Request.Time).Abs() < step.FirstStretch
 }
 
 // Pairs returns a line for each job that it meets, such as "pay beside cancel, at orders".
@@ -99,93 +113,95 @@ func (pl *Plan) Pairs() (lines []string) {
 }
 
 func (pl *Plan) pairWith(rival *Plan) string {
-	if pl.isFollowedBy(rival) {
+	if pl.isFollowedBy(rival) && !slices.ContainsFunc(pl.Points, pl.outlastsClient) {
 		return rival.Job.Name + " beside time"
 	}
 	return pl.Job.Name + " beside " + rival.Job.Name
 }
 
 // meetings returns the faults in which two jobs meet.
-//
-//nolint:gocognit // split it when you change it
 func (pl *Plan) meetings() (all []Planned) {
-	add := func(f Fault, of *Plan, p Point, names [2]string, pair string, orders []judge.Experiment, steps func(*Script)) {
-		f.Words, f.steps = strings.NewReplacer("JOB", names[0], "OTHER", names[1]).
-			Replace(f.Words),
-			func(s *Script, _ Point) { steps(s) }
-		p.stake, p.dullness = aResult, 0
-		if of != pl { // its ID must not be taken for one of this baseline
-			p = of.asRival(p)
-			p.ID = -p.ID
-		}
-		all = append(
-			all,
-			Planned{
-				Fault: f,
-				Point: p,
-				of:    of,
-				meetsStripe: slices.ContainsFunc(
-					pl.rivals,
-					func(r *Plan) bool { return r.Job.IsStripes() && r.Job.Name == orders[0].With },
-				),
-				Pair:   NameFrom(pair, "-"),
-				orders: orders,
-				turn:   len(all) / 2,
-			},
-		)
-	}
 	for _, rival := range pl.rivals {
-		shared, pair := pl.sharedWith(rival), pl.pairWith(rival)
-		for _, rivalFirst := range []bool{false, true} {
-			order := judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}
-			held, comes := pl.sides(order)
-			names := [2]string{held.Job.Name, comes.Job.Name}
-			for _, p := range held.holdsFor(shared) {
-				if rival.Job.IsStripes() && (len(p.pauses) > 0 || held == rival && !rival.followsLastAct(p)) {
-					continue
-				}
-				isLate, f, pair := len(p.pauses) > 0, meetsJob, pair
-				if isLate {
-					f = timeMeetsJob
-				}
-				if isLate && !pl.isFollowedBy(rival) { // the held job is long over
-					pair = comes.Job.Name + " beside time after " + held.Job.Name
-				}
-				if isLate && held.startOfTask(p).ID == p.ID || pl.isFollowedBy(rival) && (rivalFirst || !isLate) {
-					continue
-				}
-				add(
-					f,
-					held,
-					p,
-					names,
-					pair,
-					pl.ordersFor(order, p),
-					func(s *Script) { pl.writeMeeting(s, order, p, false) },
-				)
-			}
-		}
-		late := slices.IndexFunc(pl.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 })
-		if late < 0 || !pl.isFollowedBy(rival) {
+		shared := pl.sharedWith(rival)
+		if pl.isFollowedBy(rival) {
+			all = slices.Concat(all, pl.meetingsWithFollower(rival, shared), pl.meetingsOfTime(rival, shared))
 			continue
 		}
-		order, sweep := judge.Experiment{With: rival.Job.Name}, pl.holdsFor(shared)[late]
-		for _, p := range slices.DeleteFunc(rival.holdsFor(shared), func(p Point) bool { return len(p.pauses) > 0 }) {
-			add(
-				jobMeetsTime,
-				rival,
-				p,
-				[2]string{pl.Job.Name, rival.Job.Name},
-				pair,
-				pl.ordersFor(order, sweep),
-				func(s *Script) {
-					holdBoth(s, pl.startOfTask(sweep), rival.Job.Named(), rival.asRival(p))
-				},
-			)
-			all[len(all)-1].pauses = sweep.pauses
+		for _, rivalFirst := range []bool{false, true} {
+			all = append(all, pl.meetingsInOrder(judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}, shared)...)
 		}
 	}
 	return all
+}
+
+// meetingsInOrder holds the first job of an order at each of its points, while the other one comes.
+func (pl *Plan) meetingsInOrder(order judge.Experiment, shared []thing) (all []Planned) {
+	held, comes := pl.sides(order)
+	for _, p := range held.holdsFor(shared) {
+		isLate := len(p.pauses) > 0
+		switch {
+		case held.Job.IsStripes() && !held.followsLastAct(p):
+		case !isLate:
+			all = append(all, pl.heldFor(meetsJob, order, p, pl.Job.Name+" beside "+order.With))
+		case !held.Job.IsStripes() && !comes.Job.IsStripes() && held.startOfTask(p).ID != p.ID:
+			all = append(all, pl.heldFor(timeMeetsJob, order, p, comes.Job.Name+" beside time after "+held.Job.Name))
+		}
+	}
+	return all
+}
+
+// meetingsWithFollower holds what the job has left for the background or for later, while the job comes that follows it.
+func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Planned) {
+	order := judge.Experiment{With: follower.Job.Name}
+	for _, p := range pl.holdsFor(shared) {
+		switch {
+		case pl.startOfTask(p).ID == p.ID: // the task has seen nothing yet
+		case len(p.pauses) > 0:
+			all = append(all, pl.heldFor(timeMeetsJob, order, p, follower.Job.Name+" beside time"))
+		case pl.outlastsClient(p):
+			all = append(all, pl.heldFor(meetsFollower, order, p, pl.Job.Name+" beside "+follower.Job.Name))
+		}
+	}
+	return all
+}
+
+// meetingsOfTime holds the job that follows this one, while the first work comes that this one has left for later.
+func (pl *Plan) meetingsOfTime(follower *Plan, shared []thing) (all []Planned) {
+	holds := pl.holdsFor(shared)
+	late := slices.IndexFunc(holds, func(p Point) bool { return len(p.pauses) > 0 })
+	if late < 0 {
+		return nil
+	}
+	order, sweep := judge.Experiment{With: follower.Job.Name}, holds[late]
+	for _, p := range follower.holdsFor(shared) {
+		if len(p.pauses) > 0 {
+			continue
+		}
+		write := func(s *Script) { holdBoth(s, pl.startOfTask(sweep), follower.Job.Named(), follower.asRival(p)) }
+		whenDue := p
+		whenDue.pauses = sweep.pauses
+		planned := meetingAt(jobMeetsTime, follower, whenDue, pl.ordersFor(order, sweep), write)
+		all = append(all, pl.asPair(planned, order, follower.Job.Name+" beside time"))
+	}
+	return all
+}
+
+// heldFor returns the meeting that holds the first job of an order at a point.
+func (pl *Plan) heldFor(f Fault, order judge.Experiment, p Point, pair string) Planned {
+	held, _ := pl.sides(order)
+	write := func(s *Script) { pl.writeMeeting(s, order, p, false) }
+	return pl.asPair(meetingAt(f, held, p, pl.ordersFor(order, p), write), order, pair)
+}
+
+// asPair fills in which jobs meet.
+func (pl *Plan) asPair(p Planned, order judge.Experiment, pair string) Planned {
+	first, second := pl.sides(order)
+	p.Words = strings.NewReplacer("JOB", first.Job.Name, "OTHER", second.Job.Name).Replace(p.Words)
+	p.Pair, p.meetsStripe = NameFrom(pair, "-"), first.Job.IsStripes() || second.Job.IsStripes()
+	if p.holdsRival = p.of != pl; p.holdsRival {
+		p.Point = p.of.asRival(p.Point)
+	}
+	return p
 }
 
 // sides returns the job that comes first in an order, and the other one.
@@ -214,9 +230,12 @@ func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 		func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) },
 	)
 	orders := []judge.Experiment{order, other}
-	if pl.isFollowedBy(comes) {
+	switch isLate := len(p.pauses) > 0; {
+	case pl.isFollowedBy(comes) && isLate:
 		orders[1] = waited
-	} else if len(p.pauses) > 0 {
+	case pl.isFollowedBy(comes): // it can't come first
+		orders[1] = order
+	case isLate:
 		orders = append(orders, waited)
 	}
 	return append(orders, held.deferrals(p, order, held.needsSecond(p, comes))...)
@@ -284,7 +303,7 @@ func (pl *Plan) startOfTask(p Point) Point {
 		isWork := op.Call != nil && len(op.Names) > 0 ||
 			op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
 		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed &&
-			!(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats[op.Shape()] && op.MayChange())) {
+			!(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats.Has(op) && op.MayChange())) {
 			first = op
 		}
 	}
@@ -354,14 +373,15 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	standAside(s, p)
 	if s.join(other); needsSecond {
-		glance(s)
+		s.glance()
 		startSecond(s, p)
 	}
 	if len(Deliveries(AfterPreparation(comes.Baseline()))) > 0 {
 		s.Add("advance", &step.Advance{By: webhookTime})
 	}
-	s.Add("wait", &step.Wait{Rest: true})
-	goOn(s, p)
+	s.letOthersGoOn()
+	stepBackIn(s, p)
+	release(s, p)
 }
 
 // holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a point.
@@ -423,11 +443,15 @@ func (pl *Plan) Describe(order judge.Experiment) string {
 		return ""
 	}
 	first, second := pl.sides(order)
-	if order.At != 0 && pl.isFollowedBy(second) {
-		return fmt.Sprintf("time, then %s", second.Job.Name)
-	} else if pl.isFollowedBy(second) {
-		return fmt.Sprintf("%s, then time", second.Job.Name)
-	} else if order.At != 0 && !order.Deferred {
+	isFollower, waits := pl.isFollowedBy(second), order.At != 0 && !order.Deferred
+	switch {
+	case isFollower && order.Deferred:
+		return fmt.Sprintf("%s, then the background work of %s", second.Job.Name, first.Job.Name)
+	case isFollower && waits:
+		return "time, then " + second.Job.Name
+	case isFollower && !slices.ContainsFunc(pl.Points, pl.outlastsClient):
+		return second.Job.Name + ", then time"
+	case waits:
 		return first.Job.Name + ", time, then " + second.Job.Name
 	}
 	return first.Job.Name + ", then " + second.Job.Name

@@ -13,8 +13,14 @@ import (
 // A worker may finish the job at hand after a fault, and never take another: it does not listen on its new connection, or it retries
 // one bad job for ever. Only a second job shows that.
 
-var nextJob = Fault{FaultName: NextJob, at: atOther, Test: judge.NextJob, NeedsClock: true,
-	Words: "has had another fault, and gets a new job some minutes later", shows: "never listens again"}
+var (
+	nextJob = Fault{
+		Name: "next-job", at: atOther, end: nextJobComes,
+		Words: "has had another fault, and gets a new job some minutes later", shows: "never listens again",
+	}
+	nextJobComes   = action{func(s *Script, _ Point) { addNextJob(s) }, Traits{Test: judge.NextJob, NeedsClock: true}}
+	refusedForGood = action{reject, Traits{Family: Refusal, Test: judge.NextJob}}
+)
 
 func (pl *Plan) hasNextJob() bool { return pl.Job.IsAdded() && pl.Job.IsMarked() && pl.hasTwoJobs() }
 
@@ -34,38 +40,45 @@ func (s *Script) OpenWithNextJob(pause time.Duration) {
 	addNextJob(s)
 }
 
-// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind.
+// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind. By
+// default, each store and service gets only the first.
 func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
+	if !pl.hasNextJob() {
+		return nil
+	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
-		return !pl.hasNextJob() || p.Test != judge.OneJob || p.Phase == "" || p.IsRival() || p.Routine ||
-			p.Place == atRequest ||
-			len(p.pauses) > 0
+		interruptsJob := p.Test == judge.OneJob && p.Phase != "" && !p.Family.Overlaps()
+		return !interruptsJob || p.Routine || p.Place == atRequest || len(p.pauses) > 0
 	})
-	// A program that is started again forgets what the fault has done to it, so the other faults show more.
-	slices.SortStableFunc(all, func(a, b Planned) int { return CompareBools(a.restarts(), b.restarts()) })
-	kinds, points := map[string]bool{}, map[int]bool{}
-	for _, needsBoth := range []bool{true, false} {
-		for _, first := range all {
-			if kinds[first.FaultName] && points[first.ID] || needsBoth && (kinds[first.FaultName] || points[first.ID]) {
-				continue
-			}
-			kinds[first.FaultName], points[first.ID] = true, true
-			p := first
-			p.Fault, p.Follows, p.Rank, p.Tier = nextJob, first.Key(), 1<<16+len(chosen), Last
-			p.at, p.Phase, p.Words = first.at, first.Phase, first.Words+", and later gets another job"
-			p.steps = func(s *Script, at Point) {
-				first.steps(s, at)
-				addNextJob(s)
-			}
-			chosen = append(chosen, p)
+	// A broken connection shows most. A program that is started again forgets what the fault has done to it.
+	slices.SortStableFunc(all, func(a, b Planned) int {
+		return cmp.Or(
+			CompareBools(a.Tier == Extra, b.Tier == Extra),
+			CompareBools(!a.breaksConnections(), !b.breaksConnections()),
+			CompareBools(a.Family == Crash, b.Family == Crash),
+		)
+	})
+	row := slices.IndexFunc(Faults, func(f Fault) bool { return f.at == atOther })
+	kinds, points, servers := map[string]bool{}, map[int]bool{}, map[string]bool{}
+	for _, first := range all {
+		if kinds[first.Name] && points[first.ID] {
+			continue
 		}
+		p := first
+		p.Name, p.shows, p.Words = nextJob.Name, nextJob.shows, first.Words+", and later gets another job"
+		p.meanwhile, p.end = first.actions(), nextJobComes
+		p.Fault, p.Follows, p.row, p.turn, p.Tier = p.completed(), first.Key(), row, len(all), Elsewhere
+		if servers[p.To] || first.Tier == Extra {
+			p.Tier = Extra
+		}
+		kinds[first.Name], points[first.ID], servers[p.To] = true, true, true
+		chosen = append(chosen, p)
 	}
 	return chosen
 }
 
-func (f Fault) restarts() bool {
-	return f.FaultName == Killed || f.FaultName == KilledAfterReply || f.FaultName == Deployment
-}
+// breaksConnections reports whether it is an outage, after which a worker must connect again.
+func (p Planned) breaksConnections() bool { return p.Family == Cut && len(p.meanwhile) > 0 }
 
 // wordOf returns a word that a call has for the first job in each run, and that the second job's calls lack; or "".
 func (pl *Plan) wordOf(p Point) (best string) {
@@ -93,11 +106,7 @@ func (pl *Plan) wordOf(p Point) (best string) {
 
 // mayBeRejected selects the first call of each name.
 func mayBeRejected(pl *Plan, p Point) bool {
-	return p.word != "" && !p.Routine && !p.Call.ByBuyer &&
-		!slices.ContainsFunc(
-			pl.Points,
-			func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine },
-		)
+	return p.word != "" && !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
 }
 
 func reject(s *Script, p Point) {

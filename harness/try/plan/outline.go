@@ -25,7 +25,7 @@ func (pl *Plan) Outline() (lines []string) {
 func (pl *Plan) outlined() []Point {
 	points := slices.DeleteFunc(
 		slices.Concat(pl.Points, pl.reads, pl.senderPoints()),
-		func(p Point) bool { return p.Routine },
+		func(p Point) bool { return p.Routine || p.readsAgain },
 	)
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
@@ -140,7 +140,7 @@ func changedLines(earlier, lines []string) (changed []int) {
 // hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as a whole.
 func (p Planned) hits(ids []int) bool {
 	switch {
-	case len(ids) == 0 || p.Follows != "" || p.FaultName == LostThenDown:
+	case len(ids) == 0 || p.Follows != "" || p.Tier == Extra:
 		return false
 	case p.at&atWholeJob != 0:
 		return true
@@ -149,7 +149,7 @@ func (p Planned) hits(ids []int) bool {
 			return other.JobRequest == p.JobRequest && slices.Contains(ids, other.ID)
 		})
 	}
-	return slices.Contains(ids, max(p.ID, -p.ID))
+	return slices.Contains(ids, p.ID)
 }
 
 // ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes what

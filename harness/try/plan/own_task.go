@@ -13,22 +13,8 @@ import (
 // after it, or overlap it. So it meets the edit as another job would: see meetings.go.
 
 var (
-	taskMeetsRequest = Fault{
-		FaultName: Race,
-		at:        atMeeting,
-		Phase:     history.Request,
-		Test:      judge.Meeting,
-		Words:     "is slow here in the background, and gets REQUEST meanwhile",
-		shows:     "a task and an edit both save the whole row",
-	}
-	requestMeetsTask = Fault{
-		FaultName: Race,
-		at:        atMeeting,
-		Phase:     history.Request,
-		Test:      judge.Meeting,
-		Words:     "is slow here with REQUEST, and a task of an earlier request is done meanwhile",
-		shows:     "an edit undoes what the task has saved",
-	}
+	taskMeetsRequest = meeting("is slow here in the background, and gets REQUEST meanwhile", "a task and an edit both save the whole row")
+	requestMeetsTask = meeting("is slow here with REQUEST, and a task of an earlier request is done meanwhile", "an edit undoes what the task has saved")
 )
 
 // ownMeetings returns the faults in which a request meets the background work that an earlier one may have caused.
@@ -47,22 +33,12 @@ func (pl *Plan) ownMeetings() (all []Planned) {
 			func(p Point) bool { return !isTask(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p) },
 		)
 		add := func(f Fault, p, task Point, steps func(*Script)) {
-			f.Words, f.steps = strings.Replace(
-				f.Words,
-				"REQUEST",
-				LabelOf(r.Operation),
-				1,
-			), func(s *Script, _ Point) { steps(s) }
+			f.Words = strings.Replace(f.Words, "REQUEST", LabelOf(r.Operation), 1)
 			orders := slices.Concat(
 				[]judge.Experiment{{}, {At: task.ID, Waits: r.Sending}},
 				pl.deferrals(task, judge.Experiment{}, false),
 			)
-			if planned := (Planned{Fault: f, Point: p, of: pl, orders: orders}); !slices.ContainsFunc(
-				all,
-				func(other Planned) bool { return other.Key() == planned.Key() },
-			) {
-				all = append(all, planned)
-			}
+			all = append(all, meetingAt(f, pl, p, orders, steps))
 		}
 		for _, task := range tasks {
 			add(taskMeetsRequest, task, task, func(s *Script) { holdTwo(s, pl.RequestPoint(r), pl.before(r, task)) })

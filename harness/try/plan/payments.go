@@ -8,12 +8,36 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
 
 // This file has the points and the steps of the faults around a payment: its buyer, its card and its webhooks.
+
+// What can happen to webhooks and to the buyer while a point is held.
+var (
+	webhooksCome     = action{advanceBy(webhookTime), Traits{Test: judge.AnyOrder, NeedsClock: true}}
+	lateWebhooksCome = action{sendWithheld, Traits{Family: Rival, Test: judge.AnyOrder, NeedsClock: true, needsOwnStart: true}}
+	copyOfWebhook    = action{toWebhooks(step.Repeat), Traits{Family: Rival}}
+	buyerReturns     = action{toWebhooks(step.Overtake), Traits{Family: Rival, Test: judge.AnyOrder}}
+	buyerLeaves      = action{leave, Traits{Family: HangUp, Test: judge.BuyerLeaves}}
+	hoursPass        = action{stayOnPage, Traits{Test: judge.LatePayment, NeedsClock: true}}
+	cardDeclined     = action{declineCall, Traits{Family: Decline, Test: judge.Decline}}
+)
+
+// These write the whole job, for a row without a phase.
+var (
+	webhooksRepeat       = action{write: repeatWebhooks}
+	webhooksReversed     = action{withholdWebhooks(0, step.Reverse), Traits{Test: judge.AnyOrder}}
+	webhooksLate         = action{withholdWebhooks(time.Hour, step.SendAll), Traits{Test: judge.AnyOrder, NeedsClock: true}}
+	buyerDeclined        = action{declineBuyer, Traits{Family: Decline, Test: judge.Decline}}
+	sessionExpires       = action{letExpire, Traits{Family: Decline, Test: judge.Decline, NeedsClock: true}}
+	buyerPaysLate        = action{payLate, Traits{Test: judge.LatePayment, NeedsClock: true}}
+	secondCard           = action{paySecondCard(false), Traits{Test: judge.SecondCard}}
+	secondCardHeardFirst = action{paySecondCard(true), Traits{Test: judge.AnyOrder}}
+)
 
 // webhookTime is enough for the events of a call to come, and shorter than timeouts are.
 const webhookTime = 3 * time.Second
@@ -28,7 +52,12 @@ func Deliveries(h history.History) []*history.Operation {
 
 // Purchase returns the call with which a buyer pays, or nil.
 func Purchase(h history.History) *history.Operation {
-	return append(h.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer && op.Call.Accepted }).Operations, nil)[0]
+	for _, op := range h.Operations {
+		if op.Call != nil && op.Call.ByBuyer && op.Call.Accepted {
+			return op
+		}
+	}
+	return nil
 }
 
 // deliveryOf returns the webhook that has led to an operation, or nil: the one that its worker is handling, or else the last one
@@ -57,7 +86,6 @@ func (pl *Plan) paymentPoints() (points []Point) {
 			Place:      atBuyer,
 			Event:      op.Names[0],
 			Origin:     op.Worker,
-			stake:      money,
 			offerLasts: offerLasts(own, op),
 		}
 		if p.reach(pl); len(pl.Job.After) > 0 {
@@ -66,30 +94,29 @@ func (pl *Plan) paymentPoints() (points []Point) {
 		points = append(points, p)
 	}
 	if all := Deliveries(own); len(all) > 0 {
-		points = append(points, Point{Operation: all[0], Place: atWebhooks, stake: money})
+		points = append(points, Point{Operation: all[0], Place: atWebhooks})
 	}
 	if len(pl.Baseline().Subscriptions()) > 0 {
-		points = append(
-			points,
-			Point{
-				Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(pl.Job.Workers[0])}},
-				Place:     atSubscription,
-				stake:     money,
-			},
-		)
+		points = append(points, pl.wholeJobPoint(atSubscription))
 	}
 	return points
 }
 
 // takesMoney selects the first of the calls that charge or reserve. At an unknown service, any call with an amount may.
 func takesMoney(pl *Plan, p Point) bool {
+	if p.Routine || !pl.isFirstOfItsName(p) {
+		return false
+	}
 	// A PUT or PATCH that the second job sends to the same URL only sets a value, such as a limit.
-	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) &&
-		len(
-			pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command }).Operations,
-		) > 1
-	return p.nth <= 1 && !p.Routine &&
-		(slices.Contains(pl.Experiments.Known.Charging, p.Event) || !IsReadyMade(p.To) && !setsValue && pl.model().HasAmounts(p.Event))
+	same := pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command })
+	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) && len(same.Operations) > 1
+	mayCharge := !IsReadyMade(p.To) && !setsValue && pl.model().HasAmounts(p.Event)
+	return mayCharge || slices.Contains(pl.Experiments.Known.Charging, p.Event)
+}
+
+// isFirstOfItsName reports whether the job has no earlier point with the same event.
+func (pl *Plan) isFirstOfItsName(p Point) bool {
+	return !slices.ContainsFunc(pl.Points, func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine })
 }
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
@@ -115,23 +142,59 @@ func hearsOfDecline(pl *Plan, p Point) bool {
 	return sendsWebhook(pl, p) && !strings.Contains(p.Call.Reply, `"amount":0,`) // a trial charges no card
 }
 
-func mayMissRival(_ *Plan, p Point) bool { return p.inDelivery && (p.mayBeStale() || p.IsCall()) }
+func isInWebhook(_ *Plan, p Point) bool { return p.inDelivery }
+
+func mayMissRival(pl *Plan, p Point) bool { return mayBeStale(pl, p) || p.IsCall() }
 
 func keepsBuyerWaiting(pl *Plan, p Point) bool {
 	page := Purchase(AfterPreparation(pl.Baseline()))
-	return mayMissRival(pl, p) && page != nil && p.Request.Sequence < page.Reply.Sequence && p.ID > page.ID
+	return p.inDelivery && page != nil && p.Request.Sequence < page.Reply.Sequence && p.ID > page.ID
 }
 
-func (s *Script) webhooks(action string) { s.Add("webhooks", &step.Webhooks{Action: action}) }
-
-func decline(s *Script, p Point) {
-	if p.Place == atBuyer {
-		s.openAfter("decline", &step.Decline{Call: text(p.Event)})
-		return
+// mayPrecedeWebhook selects a lasting write after which a late webhook could come between two transactions of a request.
+//
+// Suppose that the webhook and the buyer's request both book a payment, whichever comes first. In the baseline the webhook does, so
+// the request has no such write. But it will have the same one when the webhook is late.
+func mayPrecedeWebhook(pl *Plan, p Point) bool {
+	deliveries := Deliveries(AfterPreparation(pl.Baseline()))
+	if !p.inDelivery {
+		return p.InRequest && slices.ContainsFunc(deliveries, func(d *history.Operation) bool {
+			return d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
+		})
 	}
-	s.Add("decline", &step.Decline{Call: text(p.Event)})
-	release(s, p)
+	return slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.reaches && r.To == p.Worker })
 }
+
+// withoutWebhooks returns a point of a request with the number that it has if no webhook has come so far.
+func withoutWebhooks(pl *Plan, p Point) Point {
+	if p.inDelivery { // the request takes the webhook's place
+		return p
+	}
+	deliveries := Deliveries(AfterPreparation(pl.Baseline()))
+	return pl.renumbered(p, func(op *history.Operation) bool {
+		return slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return history.IsServing(op, d) })
+	})
+}
+
+// sendWithheld keeps the job's webhooks back from its beginning, and sends them now.
+func sendWithheld(s *Script, p Point) {
+	s.insertBeforeJob(0, "webhooks", &step.Webhooks{Action: step.Withhold})
+	toWebhooks(step.SendAll)(s, p)
+}
+
+func (s *Script) webhooks(do string) { s.Add("webhooks", &step.Webhooks{Action: do}) }
+
+// toWebhooks does something to the webhooks, and gives them the time to come.
+func toWebhooks(do string) func(*Script, Point) {
+	return func(s *Script, _ Point) {
+		s.webhooks(do)
+		s.Add("advance", &step.Advance{By: webhookTime})
+	}
+}
+
+func declineCall(s *Script, p Point) { s.Add("decline", &step.Decline{Call: text(p.Event)}) }
+
+func declineBuyer(s *Script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
 
 // passHours lets time pass at once, and then lets each worker do what has come due. One that exits runs again, as by cron.
 func (s *Script) passHours(length time.Duration) {
@@ -144,13 +207,11 @@ func (s *Script) passHours(length time.Duration) {
 	s.Rest()
 }
 
-// payLate keeps the buyer from paying for hours, or until just before the offer expires.
+// stayOnPage keeps the buyer from paying for hours, or until just before the offer expires.
+func stayOnPage(s *Script, p Point) { s.passHours(p.offerLasts) }
+
+// payLate is the same for a buyer who pays in the shop's own page.
 func payLate(s *Script, p Point) {
-	if !p.Observed {
-		s.passHours(p.offerLasts)
-		release(s, p)
-		return
-	}
 	s.openAfter(history.StripeStep, &step.Stripe{Action: step.BuyerWaits})
 	s.passHours(p.offerLasts)
 	s.Add(history.StripeStep, &step.Stripe{Action: step.BuyerPays})
@@ -180,25 +241,12 @@ func paySecondCard(isLate bool) func(*Script, Point) {
 }
 
 func letExpire(s *Script, p Point) {
-	decline(s, p)
+	declineBuyer(s, p)
 	s.Rest()
 	s.pause(24 * time.Hour)
 }
 
 func leave(s *Script, p Point) { s.Add("kill", &step.Kill{Target: target(p)}) }
-
-func awaitWebhooks(s *Script, p Point) {
-	s.Add("advance", &step.Advance{By: webhookTime})
-	release(s, p)
-}
-
-// meanwhile does something to the webhooks while one of them is held.
-func meanwhile(action string) func(*Script, Point) {
-	return func(s *Script, p Point) {
-		s.webhooks(action)
-		awaitWebhooks(s, p)
-	}
-}
 
 func repeatWebhooks(s *Script, _ Point) {
 	s.onEvents = step.Repeat
@@ -209,9 +257,9 @@ func repeatWebhooks(s *Script, _ Point) {
 }
 
 // withholdWebhooks lets the job end without its webhooks, and sends them after a delay.
-func withholdWebhooks(delay time.Duration, action string) func(*Script, Point) {
+func withholdWebhooks(delay time.Duration, do string) func(*Script, Point) {
 	return func(s *Script, _ Point) {
-		if s.onEvents = action; s.Job.IsStripes() {
+		if s.onEvents = do; s.Job.IsStripes() {
 			s.Open(1)
 			return
 		}
@@ -219,6 +267,6 @@ func withholdWebhooks(delay time.Duration, action string) func(*Script, Point) {
 		if s.Rest(); delay > 0 {
 			s.passHours(delay)
 		}
-		s.webhooks(action)
+		s.webhooks(do)
 	}
 }

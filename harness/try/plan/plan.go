@@ -6,7 +6,8 @@
 //   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do. next_job.go adds a job after a fault
 //   - stripe.go has the jobs that Stripe does by itself, and the runs that show where it and the programs disagree
 //   - left_out.go says why each other operation gets no fault
-//   - faults.go lists the faults, fault_steps.go has their steps, and budget.go says which come first
+//   - faults.go is the table of faults, and fault.go describes a row. actions.go has their steps, and where.go their conditions
+//   - heartbeats.go tells a timer's work from the job's, severity.go says what a point puts at risk, and order.go what comes first
 package plan
 
 import (
@@ -24,7 +25,7 @@ type Plan struct {
 	// Loaded returns the system as it is known now.
 	Loaded        func() *scenario.System
 	Experiments   judge.Experiments
-	Heartbeats    map[string]bool // the shapes of the requests that get no fault: see history.History.Heartbeats
+	Heartbeats    Heartbeats // they get no fault
 	baselineSteps []history.Step
 	Requests      []*JobRequest
 	Points        []Point
@@ -33,12 +34,19 @@ type Plan struct {
 	reads         []Point        // of stores
 	later         []Point        // in later runs of a program that exits. Only a meeting gets there
 	rivals        []*Plan        // see Meet
+	earlier       []*Plan        // see After
 	strangers     []string       // the names of the jobs that it would meet if they shared anything
 	reasons       map[int]string // why an operation is no point, by its ID
 	// Changed has the IDs of the points that differ from the saved outline. Touched has those whose code has changed.
 	Changed, Touched []int
-	applicable       func() []Planned
-	model            func() *judge.Model
+
+	// These are computed once, when they are first needed.
+	applicable func() []Planned
+	byKey      func() map[string]Planned
+	weighed    func() []Point
+	works      func() map[*JobRequest]string
+	commits    func() history.Commits
+	model      func() *judge.Model
 }
 
 // New returns the plan for a job. The experiments need only have the baseline and the run without a job, if no more
@@ -49,33 +57,23 @@ func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
 		Loaded:      loaded,
 		Experiments: e,
 		reasons:     map[int]string{},
-		Heartbeats:  job.HeartbeatsIn(e.Start, e.Restart),
+		Heartbeats:  job.HeartbeatsIn(e),
+		commits:     sync.OnceValue(e.Baseline.Commits),
 	}
 	pl.findPoints(e.Baseline, e)
 	pl.Job.TakesOneAtATime, pl.Job.exiting, pl.Job.events = pl.TakesOneAtATime(), nil, pl.eventsByAct()
 	for _, worker := range job.Workers {
-		if exitsByItself(
-			pl,
-			Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: NameOf(worker), Incarnation: 1}}},
-		) &&
-			!job.Once {
+		if !job.Once && pl.exitsByItself(history.WorkerID{Worker: NameOf(worker), Incarnation: 1}) {
 			pl.Job.exiting = append(pl.Job.exiting, NameOf(worker))
 		}
 	}
-	pl.applicable = sync.OnceValue(pl.placeFaults)
+	pl.applicable, pl.byKey = sync.OnceValue(pl.placeFaults), sync.OnceValue(pl.indexByKey)
+	pl.weighed, pl.works = sync.OnceValue(pl.allPoints), sync.OnceValue(pl.describeWorks)
 	pl.model = sync.OnceValue(func() *judge.Model {
 		e.Known.Declared = nil // an answer must not change which faults come first
 		return judge.Learn(e)
 	})
 	return pl
-}
-
-// HeartbeatsIn returns the shapes of the requests that get no fault, from the halves of a run without a job.
-func (j Job) HeartbeatsIn(start, restart history.History) map[string]bool {
-	if !j.IsAdded() && AllExit(start) { // a start is the job, with all that it does
-		return nil
-	}
-	return restart.Heartbeats()
 }
 
 // AllExit reports whether all workers of a run end by themselves, as cron jobs do.
@@ -116,11 +114,11 @@ func (pl *Plan) TakesOneAtATime() bool {
 
 // RunOf returns what the judge must know about a run with a fault, beside its history.
 func (pl *Plan) RunOf(p Planned) judge.TestRun {
-	run := judge.TestRun{Test: p.Test, Told: p.told, Orders: p.orders}
+	run := judge.TestRun{Test: p.Test, Told: p.isTold, Orders: p.orders}
 	if p.Test == judge.OneJob && pl.precedesRequest(p.Point) { // while it is held or down, the client goes on
 		run.Orders = pl.deferrals(p.Point, judge.Experiment{}, false)
 	}
-	if p.FaultName == SecondWorker && pl.Job.Once {
+	if p.hasTwoWorkers && pl.Job.Once { // its run is a second job
 		run.Test = judge.Race
 	}
 	if p.BeforeJob {

@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/propose"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -70,7 +71,8 @@ type Point struct {
 	Routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
-	stake    stake
+	// ownSeverity is that of what it changes itself, and severity that of all that a fault here puts at risk: see weigh.
+	ownSeverity, severity propose.Severity
 
 	store         *scenario.StoreKind // nil for a call
 	afterRead     bool                // since its last change, the worker has read something for the job
@@ -82,7 +84,10 @@ type Point struct {
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
 	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
-	// These mark the windows in which work exists only in memory: see inTurn.
+	readsAgain    bool                // another read of its table or key is a point too, and comes first
+	// lockLasts is a little more than the lock of its request lasts. It is 0 if no run shows that.
+	lockLasts time.Duration
+	// These mark the windows in which work exists only in memory.
 	isBeforeCall, isBeforeCommit, isAfterSuccess, endsPolling bool
 	// Origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
 	Origin string
@@ -121,6 +126,9 @@ func (p Point) isCalled() bool { return p.Origin != p.Worker }
 // IsCall reports whether it may change something at a service, or at another program.
 func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
 
+// isOperation reports whether it is a call, a write or a read of a worker.
+func (p Point) isOperation() bool { return p.Place&(atRequest|AtSender|atWholeJob) == 0 }
+
 func (p Point) isRead() bool { return p.Place&(AtRead|atStoreRead) != 0 }
 
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
@@ -143,7 +151,7 @@ type Change struct {
 }
 
 // ChangesOf returns the calls and writes of a run, without the heartbeats and their COMMITs.
-func ChangesOf(h history.History, heartbeats map[string]bool) (changes []Change) {
+func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 	type transaction struct {
 		shape string
 		beats bool // it has a heartbeat
@@ -157,10 +165,10 @@ func ChangesOf(h history.History, heartbeats map[string]bool) (changes []Change)
 		switch {
 		case !IsChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
 			continue
-		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats[shape]):
+		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats.Has(e.Operation)):
 			changes = append(changes, Change{e.Operation, earlier.shape + shape})
 		case e.Has(history.CommitName):
-		case heartbeats[shape]:
+		case heartbeats.Has(e.Operation):
 			earlier.beats = true
 		default:
 			changes, earlier.shape = append(changes, Change{e.Operation, shape}), earlier.shape+shape
@@ -206,6 +214,15 @@ func readsOf(baseline history.History, without judge.Experiments) []*history.Ope
 	}).Operations
 }
 
+// emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker learns from
+// them, so they count as reads: `insert … on conflict do nothing` asks whether a row is there.
+func emptyWritesOf(baseline history.History, without judge.Experiments) []*history.Operation {
+	polls := pollsOf(without.Restart)
+	return baseline.Where(func(op *history.Operation) bool {
+		return op.Reply.EmptyWrite && len(op.Writes) > 0 && !polls[op.Shape()]
+	}).Operations
+}
+
 // isUpkeep reports whether a late read comes on the first day without a job too, as a check for updates does.
 func (pl *Plan) isUpkeep(read *history.Operation, without judge.Experiments) bool {
 	isLateRead := func(op *history.Operation) bool {
@@ -244,7 +261,8 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 			changes = append(changes, Change{Operation: op})
 		}
 	}
-	changes = append(changes, pl.storeReads(baseline, reads, without)...)
+	firstReads, furtherReads := pl.storeReads(baseline, slices.Concat(reads, emptyWritesOf(workers, without)), without)
+	changes = slices.Concat(changes, firstReads, furtherReads)
 	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
 	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
 	var all []Point
@@ -287,6 +305,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		last = each.Request.Time
 		p := pl.pointAt(baseline, each.Operation)
 		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, polls[each.Shape]
+		p.readsAgain = slices.Contains(furtherReads, each)
 		if p.Kind != history.Query {
 			if !slices.Contains(wordings[p.Event], p.Shape()) && len(wordings[p.Event]) < maxCallsInLoop {
 				wordings[p.Event] = append(wordings[p.Event], p.Shape())
@@ -306,6 +325,9 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		all, shapes = append(all, p), append(shapes, each.Shape)
 	}
 	relate(all, reads, pl.Requests, deliveries)
+	for i := range all {
+		all[i].lockLasts = pl.lockLastsAt(all[i], all[:i])
+	}
 	for i := range all { // the reads of a store whose writes are only observed may be anywhere
 		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
 	}
@@ -316,6 +338,8 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 			pl.Points = append(pl.Points, p)
 		}
 	}
+	pl.dropHiddenReads()
+	pl.noteTimersCharges()
 }
 
 // clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
@@ -350,7 +374,7 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 		p.Place = atCall
 	case op.Kind == history.ServiceCall:
 		p.Place = AtRead
-	case op.Access == history.Reads || op.Access == history.Locks:
+	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
 		if p.Place = atStoreRead; op.Reply.Idle { // its request has had the next number
 			p.nth++
 		}
@@ -569,7 +593,7 @@ func (pl *Plan) queuePoints() (points []Point) {
 // migration.
 func (pl *Plan) senderChanges() []Change {
 	of := func(h history.History, worker string) []Change {
-		return ChangesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), nil)
+		return ChangesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), Heartbeats{})
 	}
 	var again []Change
 	if pl.RanTwoJobs() {

@@ -38,7 +38,7 @@ func queries(statements string) (h history.History) {
 }
 
 func TestChangesOf(t *testing.T) {
-	heartbeats := history.History.Heartbeats(queries("update workers"))
+	heartbeats := Heartbeats{Shapes: queries("update workers").Heartbeats()}
 	for run, want := range map[string]string{
 		"select orders; update orders":            "update orders",
 		"update orders?":                          "",
@@ -113,6 +113,35 @@ func TestUpkeep(t *testing.T) {
 	} {
 		if got := pl.isUpkeep(op, without); got != want {
 			t.Errorf("%s after %s: upkeep is %v", op.Label(), op.Request.Time, got)
+		}
+	}
+}
+
+func TestAChargeIsTheJobsIfItHasAValueThatNoTimerSends(t *testing.T) {
+	t.Parallel()
+	charge := func(customer string) *history.Operation {
+		return &history.Operation{
+			Kind: history.ServiceCall, Access: history.Changes, Command: history.Command{Verb: "POST", Object: "/charges"},
+			Call: &history.Call{Fields: map[string]any{"customer": customer}},
+		}
+	}
+	rent, order := charge("cus_R7"), charge("cus_P3")
+	var e judge.Experiments
+	e.Job, e.Restart.Operations = "insert into orders values ('cus_P3', 'cus_R7')", []*history.Operation{rent}
+	e.Baseline.Operations = []*history.Operation{rent, order}
+	heartbeats := NewJob(Unnamed, []string{e.Job}, []string{"worker"}).HeartbeatsIn(e)
+	if !heartbeats.Has(rent) || heartbeats.Has(order) {
+		t.Errorf("the rent is a timer's: %t, and the order's charge: %t", heartbeats.Has(rent), heartbeats.Has(order))
+	}
+}
+
+func TestAQueryTouchesATableThroughViews(t *testing.T) {
+	t.Parallel()
+	views := map[string][]string{"entries": {"payouts"}, "balances": {"entries"}, "names": {"users"}}
+	touchesPayouts := touching(thing{name: "payouts"}, views)
+	for query, want := range map[string]bool{"select payouts": true, "select balances": true, "select names": false} {
+		if got := touchesPayouts(queries(query).Operations[0]); got != want {
+			t.Errorf("%s touches payouts: %t, want %t", query, got, want)
 		}
 	}
 }

@@ -7,8 +7,11 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // MaxResends is how often the job's request is sent again after no reply or a 5xx.
@@ -73,6 +76,19 @@ func markRepeatable(requests []*JobRequest) {
 	}
 }
 
+// repeatLastResult also marks the last request that changes a result. After a payment, a page may yet count its views.
+func repeatLastResult(points []Point) {
+	var last *JobRequest
+	for _, p := range points {
+		if p.isOperation() && p.JobRequest != nil && p.ownSeverity < propose.Rest {
+			last = p.JobRequest
+		}
+	}
+	if last != nil {
+		last.repeatable = true
+	}
+}
+
 func (pl *Plan) requestPoints() (points []Point) {
 	seen := map[string]int{}
 	for _, r := range pl.Requests {
@@ -98,14 +114,49 @@ func (pl *Plan) RequestPoint(r *JobRequest) Point {
 
 func isRepeatable(_ *Plan, p Point) bool { return p.JobRequest.repeatable }
 
-// mayBeClickedTwice selects the points at which a rival can be missed, and the calls.
-func mayBeClickedTwice(_ *Plan, p Point) bool {
-	return p.InRequest && p.JobRequest.repeatable && (p.mayBeStale() || p.firstOfRequest || p.IsCall())
+func isInRepeatable(_ *Plan, p Point) bool { return p.InRequest && p.JobRequest.repeatable }
+
+// mayMissCopy selects the points at which a copy of the request can be missed, and the calls.
+func mayMissCopy(pl *Plan, p Point) bool { return mayMissRival(pl, p) || p.firstOfRequest }
+
+// mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something. That lock
+// may expire, or the copy may stop waiting for it.
+func mayLoseLock(pl *Plan, p Point) bool { return p.mayHaveLock && (isInRepeatable(pl, p) || p.inDelivery) }
+
+// lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires. A date in a
+// row may be the end of a lease, or something else. So it only makes the hold longer than it would be anyway.
+func (pl *Plan) lockLastsAt(p Point, earlier []Point) (lasts time.Duration) {
+	for _, each := range earlier {
+		if p.arrival() == nil || each.arrival() != p.arrival() {
+			continue
+		}
+		known := each.LocksFor
+		if lease := pl.leaseSavedBy(each.Operation); lease > patienceOfClients {
+			known = max(known, lease)
+		}
+		if known > 0 && known < TrueMinutes { // no request is that slow
+			lasts = max(lasts, known.Round(time.Second)+time.Second)
+		}
+	}
+	return lasts
 }
 
-// mayLoseLock selects those points of a double click at which the request may have a lock. That may expire, or its rival may stop waiting.
-func mayLoseLock(pl *Plan, p Point) bool {
-	return p.mayHaveLock && (mayBeClickedTwice(pl, p) || mayMissRival(pl, p))
+// leaseSavedBy returns how far in the future the dates are that an operation commits. Of those that a slow request can outlast, it
+// takes the last.
+func (pl *Plan) leaseSavedBy(op *history.Operation) (longest time.Duration) {
+	now := pl.Baseline().Start.Add(op.Reply.Time)
+	for _, e := range pl.Baseline().Effects {
+		row, isRow := e.After.(map[string]any)
+		if !isRow || pl.commits().Of(e.Place, e.Transaction).Operation != op {
+			continue
+		}
+		for _, value := range row {
+			if ahead := core.DateOf(fmt.Sprint(value)).Sub(now); ahead < TrueMinutes {
+				longest = max(longest, ahead)
+			}
+		}
+	}
+	return longest
 }
 
 // mayFollowReply selects the last write for a request. If that races with the reply, the baseline may not show it.
@@ -198,9 +249,9 @@ func precedesWebhook(pl *Plan, p Point) bool {
 		})
 }
 
-// mayOverlap selects the points at which a rival can be missed, if the next request does not depend on the run.
+// mayOverlap selects the points of a request, if the next request does not depend on the run.
 func mayOverlap(pl *Plan, p Point) bool {
-	if !p.InRequest || !p.mayBeStale() || p.JobRequest.Next == nil {
+	if !p.InRequest || p.JobRequest.Next == nil {
 		return false
 	}
 	next := p.JobRequest.Next
@@ -227,9 +278,9 @@ func (pl *Plan) RouteOf(p Point) string {
 
 func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.JobRequest.Sent.IsEvent }
 
-// followsChangeForClient selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
-func followsChangeForClient(pl *Plan, p Point) bool {
-	return keepsClientWaiting(pl, p) && slices.ContainsFunc(pl.Points, func(earlier Point) bool {
+// followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
+func followsLastingWrite(pl *Plan, p Point) bool {
+	return slices.ContainsFunc(pl.Points, func(earlier Point) bool {
 		return earlier.JobRequest == p.JobRequest && earlier.Place == AtWrite && earlier.ID < p.ID
 	})
 }

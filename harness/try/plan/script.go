@@ -232,8 +232,14 @@ func (s *Script) AddJob(n int) {
 
 // openAfter is Open(1), with a step that comes after the jobs before this one. Those may make the same calls.
 func (s *Script) openAfter(kind string, action scenario.Action) {
-	at := len(s.Steps)
-	if s.Open(1); len(s.Job.After) > 0 {
+	begins := len(s.Steps)
+	s.Open(1)
+	s.insertBeforeJob(begins, kind, action)
+}
+
+// insertBeforeJob inserts a step after the jobs before this one. If there are none, it gets the given index.
+func (s *Script) insertBeforeJob(at int, kind string, action scenario.Action) {
+	if len(s.Job.After) > 0 {
 		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
 	}
 	s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: kind, Action: action})

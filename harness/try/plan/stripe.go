@@ -63,7 +63,7 @@ func (j Job) IsStripes() bool { return len(j.Acts) > 0 }
 
 // IsOfStripe reports whether a fault needs one of Stripe's jobs, or looks for a disagreement with Stripe.
 func (p Planned) IsOfStripe() bool {
-	return p.FaultName == Stripe || p.meetsStripe || p.of != nil && p.of.Job.IsStripes()
+	return p.Test.IsAboutSubscription() || p.meetsStripe || p.of != nil && p.of.Job.IsStripes()
 }
 
 func (s *Script) act(act stripe.Act, withhold bool) {
@@ -154,43 +154,39 @@ func (pl *Plan) Events() map[string]bool {
 // These runs have no fault. They show where Stripe and the programs disagree about a subscription.
 var (
 	billsAfterJob = Fault{
-		FaultName:  Stripe,
-		at:         atSubscription,
-		only:       mayLeaveSubscription,
-		Test:       judge.Billed,
-		NeedsClock: true,
-		Words:      "has done the job, and the period of a subscription ends",
-		shows:      "deletes the account, and Stripe goes on billing",
-		steps:      func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod) },
+		Name: Stripe, at: atSubscription, needs: mayLeaveSubscription,
+		end:   lifeOfSubscription(judge.Billed, func(s *Script) { s.openAndAct(stripe.EndPeriod) }),
+		Words: "has done the job, and the period of a subscription ends", shows: "deletes the account, and Stripe goes on billing",
 	}
 	endsByCancellation = Fault{
-		FaultName:  Stripe,
-		at:         atSubscription,
-		only:       subscribes,
-		Test:       judge.Ended,
-		NeedsClock: true,
-		Words:      "has a customer who cancels in the portal, until the subscription ends",
-		shows:      "the customer keeps the plan",
-		steps:      func(s *Script, _ Point) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) },
+		Name: Stripe, at: atSubscription, needs: subscribes,
+		end:   lifeOfSubscription(judge.Ended, func(s *Script) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) }),
+		Words: "has a customer who cancels in the portal, until the subscription ends", shows: "the customer keeps the plan",
 	}
-	endsByDecline = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Ended, NeedsClock: true,
+	endsByDecline = Fault{
+		Name: Stripe, at: atSubscription, needs: subscribes,
+		end:   lifeOfSubscription(judge.Ended, func(s *Script) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) }),
 		Words: "has a customer whose card fails, until the subscription ends", shows: "the customer keeps the plan",
-		steps: func(s *Script, _ Point) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) }}
-	endsBesideNew = Fault{
-		FaultName:  Stripe,
-		at:         atSubscription,
-		only:       maySubscribeAgain,
-		Test:       judge.Resubscribed,
-		NeedsClock: true,
-		Words:      "has a customer who cancels, and subscribes again before the old subscription ends",
-		shows:      "the old one takes the new plan away",
-		steps:      subscribeAgain,
 	}
-	// The first renewal is paid at once. So a trial is over by the mark.
-	recovers = Fault{FaultName: Stripe, at: atSubscription, only: subscribes, Test: judge.Recovered, NeedsClock: true,
+	endsBesideNew = Fault{
+		Name: Stripe, at: atSubscription, needs: maySubscribeAgain,
+		end:   lifeOfSubscription(judge.Resubscribed, subscribeAgain),
+		Words: "has a customer who cancels, and subscribes again before the old subscription ends",
+		shows: "the old one takes the new plan away",
+	}
+	recovers = Fault{
+		Name: Stripe, at: atSubscription, needs: subscribes,
+		end: lifeOfSubscription(judge.Recovered, func(s *Script) {
+			s.openAndAct(stripe.EndPeriod) // this renewal is paid at once, so a trial is over by the mark
+			s.end(stripe.FailRenewal, stripe.PayRetry)
+		}),
 		Words: "has a customer whose card fails once, and then pays", shows: "the customer does not get the plan back",
-		steps: func(s *Script, _ Point) { s.openAndAct(stripe.EndPeriod); s.end(stripe.FailRenewal, stripe.PayRetry) }}
+	}
 )
+
+func lifeOfSubscription(test judge.Test, write func(*Script)) action {
+	return action{func(s *Script, _ Point) { write(s) }, Traits{Test: test, NeedsClock: true}}
+}
 
 // OpenPunctual is the run `recovers`, but the card pays at once.
 func (s *Script) OpenPunctual() {
@@ -234,7 +230,7 @@ func (s *Script) end(acts ...stripe.Act) {
 
 // subscribeAgain runs the job once more for the same customer, two days later. So the new subscription does not renew in the day after
 // the old one ends. Its events would give the plan back.
-func subscribeAgain(s *Script, _ Point) {
+func subscribeAgain(s *Script) {
 	s.openAndAct(stripe.Cancel)
 	s.Rest()
 	s.pause(48 * time.Hour)

@@ -25,13 +25,13 @@ func (pl *Plan) WhyCold() string {
 // MayRunWarm reports whether programs that run already can get the fault.
 func (p Planned) MayRunWarm() bool {
 	switch {
-	case p.Phase == "" || p.twoAtOnce: // it prepares something before they start
+	case p.Phase == "" || p.needsOwnStart: // it prepares something before they start
 		return false
 	case p.Test == judge.Meeting && len(p.pauses) > 0: // timers that run already come at other times
 		return false
 	case p.IsOfStripe(): // a month passes in each run
 		return false
-	case p.Routine, p.FaultName == Deployment, p.FaultName == BrokerRestart:
+	case p.Routine:
 		return false
 	}
 	return p.Phase == history.Reply ||
@@ -39,11 +39,11 @@ func (p Planned) MayRunWarm() bool {
 }
 
 // WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
-func WayTo(point *history.Operation, h history.History, heartbeats map[string]bool) map[string]int {
+func WayTo(point *history.Operation, h history.History, heartbeats Heartbeats) map[string]int {
 	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
 		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) &&
-			!heartbeats[op.Shape()] {
+			!heartbeats.Has(op) {
 			way[stepOf(op)]++
 		}
 	}
@@ -62,7 +62,7 @@ func stepOf(op *history.Operation) string {
 func (p Planned) Way() map[string]int {
 	at := slices.IndexFunc(
 		p.of.Baseline().Operations,
-		func(op *history.Operation) bool { return op.ID == max(p.ID, -p.ID) },
+		func(op *history.Operation) bool { return op.ID == p.ID },
 	)
 	return WayTo(p.of.Baseline().Operations[at], p.of.Baseline(), p.of.Heartbeats)
 }

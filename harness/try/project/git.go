@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"lostreply/harness/input"
 	"lostreply/harness/source"
@@ -25,6 +26,7 @@ type Changes struct {
 	HasSameFiles bool
 
 	tracked []string // sorted. All paths are absolute, and have no links
+	affected func() map[string]bool // see usersOf
 }
 
 // usualBases are tried in this order, if the user names none. On the base branch itself, only what is not committed differs.
@@ -35,7 +37,11 @@ var usualBases = []string{"origin/HEAD", "origin/main", "origin/master", "main",
 func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ error) {
 	top, err := git(ctx, ".", "rev-parse", "--show-toplevel")
 	commit := ""
-	for _, name := range map[bool][]string{false: {base}, true: usualBases}[base == ""] {
+	candidates := []string{base}
+	if base == "" {
+		candidates = usualBases
+	}
+	for _, name := range candidates {
 		if commit == "" && err == nil {
 			c.Base = name
 			commit, _ = git(ctx, top, "merge-base", "--end-of-options", name, "HEAD")
@@ -64,6 +70,8 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 	}
 	names, _ := git(ctx, top, "ls-files", "-z") // after an error, no stack is known, and each change counts
 	c.tracked = slices.Sorted(slices.Values(pathsIn(top, names)))
+	changed, tracked := c.Files, c.tracked
+	c.affected = sync.OnceValue(func() map[string]bool { return usersOf(changed, tracked) })
 	points, _ := filepath.Rel(top, filepath.Join(own, filepath.Base(f.PointsFile()))) // both are absolute
 	if text, err := git(ctx, top, "show", commit+":"+points); err == nil {
 		c.Points = []byte(text)
@@ -78,28 +86,68 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 // HasCode reports whether a source file has changed.
 func (c Changes) HasCode() bool { return slices.ContainsFunc(c.Files, source.IsCode) }
 
-// Touch reports whether a change is in a file of a stack, or in one that such a file names: a context manager or the builder of a key
-// is on no stack. If the stack is not known, or has a file that git does not track, such as a bundle, then any source file counts.
-// For the stack, see source.Run.StackOf.
+// Touch reports whether a change is in a file of a stack, or in one that such a file uses, also through others: a context manager or
+// the builder of a key is on no stack. If the stack is not known, or has a file that git does not track, such as a bundle, then any
+// source file counts. For the stack, see source.Run.StackOf.
 func (c Changes) Touch(stack []string) bool {
-	return c.HasCode() && len(stack) == 0 || slices.ContainsFunc(stack, func(file string) bool {
-		_, isTracked := slices.BinarySearch(c.tracked, realPath(file))
-		return slices.Contains(c.Files, realPath(file)) || !isTracked && c.HasCode() || c.areNamedIn(file)
+	if len(stack) == 0 {
+		return c.HasCode()
+	}
+	return slices.ContainsFunc(stack, func(file string) bool {
+		if _, isTracked := slices.BinarySearch(c.tracked, realPath(file)); !isTracked {
+			return c.HasCode()
+		}
+		return c.affected()[realPath(file)]
 	})
 }
 
-// areNamedIn reports whether a file has the name of a changed source file as a word. It need not be in an import: Rails loads
-// key_builder.rb where it meets KeyBuilder. The word may mean something else, which only costs faults.
-func (c Changes) areNamedIn(file string) bool {
-	text, _ := input.ReadFile(file) // one that can't be read is not tracked either
-	return slices.ContainsFunc(c.Files, func(changed string) bool {
-		name, _, _ := strings.Cut(filepath.Base(changed), ".")
-		if name == "index" || name == "__init__" {
-			name = filepath.Base(filepath.Dir(changed))
+// usersOf returns some files, and each source file that uses one of them, also through others.
+//
+// A file uses another if it has that one's name as a word. That need not be in an import: Rails loads key_builder.rb where it meets
+// KeyBuilder. The word may mean something else, which only costs faults.
+func usersOf(changed, tracked []string) map[string]bool {
+	filesWith := map[string][]string{}
+	for _, file := range tracked {
+		if !source.IsCode(file) {
+			continue
 		}
-		word := strings.NewReplacer("_", "_?", "-", "-?").Replace(regexp.QuoteMeta(name))
-		return source.IsCode(changed) && name != "" && regexp.MustCompile(`(?i)\b`+word+`\b`).Match(text)
-	})
+		text, _ := input.ReadFile(file) // one that is deleted uses nothing
+		for _, word := range wordsIn(string(text)) {
+			filesWith[word] = append(filesWith[word], file)
+		}
+	}
+	users := map[string]bool{}
+	for waiting := slices.Clone(changed); len(waiting) > 0; waiting = waiting[1:] {
+		file := waiting[0]
+		if !users[file] && source.IsCode(file) {
+			waiting = append(waiting, filesWith[moduleName(file)]...)
+		}
+		users[file] = true
+	}
+	return users
+}
+
+// moduleName returns the word by which other files name a file: keybuilder for key_builder.rb, and common for common/__init__.py.
+func moduleName(file string) string {
+	name, _, _ := strings.Cut(filepath.Base(file), ".")
+	if name == "index" || name == "__init__" {
+		name = filepath.Base(filepath.Dir(file))
+	}
+	return plainWord(name)
+}
+
+var (
+	nameInCode = regexp.MustCompile(`[\w-]+`)
+	separators = strings.NewReplacer("_", "", "-", "")
+)
+
+func plainWord(text string) string { return strings.ToLower(separators.Replace(text)) }
+
+func wordsIn(text string) (words []string) {
+	for _, each := range nameInCode.FindAllString(text, -1) {
+		words = append(words, plainWord(each))
+	}
+	return slices.Compact(slices.Sorted(slices.Values(words)))
 }
 
 // git returns what a command prints, without the last line's end. Its error has git's message.

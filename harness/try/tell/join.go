@@ -200,6 +200,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
+		joined.Extra, joined.SecondsForRest = joined.Extra+r.Extra, joined.SecondsForRest+r.SecondsForRest
 		for i, list := range joined.Lists() {
 			*list = append(*list, *r.Lists()[i]...)
 		}

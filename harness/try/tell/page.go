@@ -76,7 +76,7 @@ func (r *teller) triedCell(o *outcome) report.TrialFault {
 func (r *teller) cellOf(p plan.Planned) report.TrialFault {
 	return report.TrialFault{
 		Point:   r.Job.Prefix(": ") + r.System.Conceal(p.Where()),
-		Kind:    p.FaultName,
+		Kind:    p.Name,
 		Words:   p.Words,
 		Outcome: report.NotTried,
 	}

@@ -30,9 +30,11 @@ type Preview struct {
 	Followers []string `json:"followers,omitempty"`
 	// Unwritten are the tables that no job writes. Only the last job has them.
 	Unwritten []string `json:"unwritten,omitempty"`
-	// Faults and Minutes are estimates for a try on this machine. Each finding adds to the time.
-	Faults  int `json:"faults"`
-	Minutes int `json:"minutes"`
+	// Faults and Seconds are estimates for a try on this machine, and the other two for one with --all. Each finding adds to the time.
+	Faults     int `json:"faults"`
+	Seconds    int `json:"seconds"`
+	AllFaults  int `json:"all_faults"`
+	AllSeconds int `json:"all_seconds"`
 }
 
 // Item is something that a job calls or changes.
@@ -79,8 +81,8 @@ func (p Preview) print(table io.Writer) {
 	if p.Job == plan.Unnamed {
 		job = "the job"
 	}
-	fmt.Fprintf(table, "\nDRY RUN of %s: about %s, which take about %d min here, and longer with findings\n",
-		job, Faults(p.Faults), p.Minutes)
+	fmt.Fprintf(table, "\nDRY RUN of %s: about %s, which take about %s here. All %d take about %s (--all)\n",
+		job, Faults(p.Faults), lengthOf(p.Seconds), p.AllFaults, lengthOf(p.AllSeconds))
 	printList("Requests", p.Requests)
 	printList("Calls", withRoles(p.Calls))
 	printList("Tables and keys", withRoles(p.Tables))

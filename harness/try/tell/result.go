@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
@@ -82,6 +83,9 @@ type Report struct {
 	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than --max-faults or --time allow.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
+	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would take.
+	Extra          int `json:"extra,omitempty"`
+	SecondsForRest int `json:"seconds_for_rest,omitempty"`
 	// Findings has the worst first.
 	Findings []Finding `json:"findings"`
 	// Questions are the differences of which only the user can say whether they do harm.
@@ -116,7 +120,8 @@ type Report struct {
 // Remarks is what the stages before the verdict have to say: see Report.
 type Remarks struct {
 	Notes, NotTested     []string
-	Planned, BeyondLimit int
+	Planned, BeyondLimit, Extra int
+	TimeForRest time.Duration
 	// Positions has Turn.Position for the key of each fault.
 	Positions map[string]int `json:"-"`
 }
@@ -155,6 +160,8 @@ func (o Output) Tell(
 		Status:       v.Status(),
 		Planned:      remarks.Planned,
 		BeyondLimit:  remarks.BeyondLimit,
+		Extra: remarks.Extra,
+		SecondsForRest: Seconds(remarks.TimeForRest),
 		Findings:     []Finding{},
 		Compared:     t.Model.Compared(),
 		SetAside:     t.Model.SetAside(),
@@ -172,7 +179,7 @@ func (o Output) Tell(
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
 		r.Findings[i].FirstFault = remarks.firstFaultOf(each)
-		if each.Tries > 0 && each.Shown == each.Tries && !each.FailsACheck {
+		if each.Tries > 1 && each.Shown == each.Tries && !each.FailsACheck {
 			r.NotTested = append(r.NotTested, each.Name+" by its saved scenario, whose checks don't show it")
 		}
 	}

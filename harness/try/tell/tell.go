@@ -30,7 +30,8 @@ func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 		work[op.ID] = work[op.ID] || op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected) ||
 			op.Worker == plan.JobProgram && o.Place == plan.AtSender
 	}
-	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), r.Model.Restart.Heartbeats()) {
+	recurring := plan.Heartbeats{Shapes: r.Model.Restart.Heartbeats(), JobValues: r.Heartbeats.JobValues}
+	for _, each := range plan.ChangesOf(r.Job.UnderTest(h), recurring) {
 		work[each.ID] = true
 	}
 	polls := r.Model.Restart.Heartbeats()

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"lostreply/harness/try/verdict"
 )
@@ -93,21 +95,18 @@ func (r *Report) headline() string {
 	if len(r.Known) > 0 {
 		passed = "NOTHING NEW"
 	}
-	all := r.Tried + r.BeyondLimit
 	switch {
 	case r.Status == verdict.Unfinished:
 		return fmt.Sprintf("INTERRUPTED: nothing was found with %d of %d faults", r.Judged, r.Planned)
 	case r.Status == verdict.Unsure:
 		return fmt.Sprintf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s",
-			Faults(r.Judged), Questions(len(r.Questions)), r.Picture)
+			r.extent(), Questions(len(r.Questions)), r.Picture)
 	case r.Judged == 0:
 		return "NO VERDICT: no fault was judged"
 	case !r.isComplete():
-		return fmt.Sprintf("NO VERDICT: nothing was found with %d of %d faults, but see below", r.Judged, all)
-	case r.BeyondLimit > 0:
-		return fmt.Sprintf("%s with %d of %d faults", passed, r.Judged, all)
+		return fmt.Sprintf("NO VERDICT: nothing was found with %s, but see below", r.extent())
 	}
-	return passed + " with " + Faults(r.Judged)
+	return passed + " with " + r.extent()
 }
 
 // printGrounds prints what the verdict rests on, and what it leaves open.
@@ -183,4 +182,30 @@ func onceForEachReason(faults []string) (lines []string) {
 		times[why] = 0
 	}
 	return lines
+}
+
+// Seconds returns a length of time as reports have it.
+func Seconds(length time.Duration) int { return int(math.Ceil(length.Seconds())) }
+
+// lengthOf returns a rough length of time, such as "4 min" or "3 h".
+func lengthOf(seconds int) string {
+	minutes := max(1, (seconds+30)/60)
+	if minutes < 100 {
+		return fmt.Sprint(minutes, " min")
+	}
+	return fmt.Sprint((minutes+30)/60, " h")
+}
+
+// extent says how many faults were judged, and what the rest would take: "96 of 814 faults (--all takes about 3 h more)".
+func (r *Report) extent() string {
+	all := r.Planned + r.BeyondLimit + r.Extra - r.Impossible
+	switch {
+	case r.Judged == all:
+		return Faults(all)
+	case r.Extra > 0:
+		return fmt.Sprintf("%d of %d faults (--all takes about %s more)", r.Judged, all, lengthOf(r.SecondsForRest))
+	case r.BeyondLimit > 0:
+		return fmt.Sprintf("%d of %d faults (the rest take about %s)", r.Judged, all, lengthOf(r.SecondsForRest))
+	}
+	return fmt.Sprintf("%d of %d faults", r.Judged, all)
 }

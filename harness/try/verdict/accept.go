@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"lostreply/harness/judge"
-	"lostreply/harness/try/plan"
 )
 
 // Known is a finding that the user accepts.
@@ -21,21 +20,7 @@ func (o Outcome) Trigger() string {
 	if o.Fault.Kind == "" {
 		return "no fault"
 	}
-	sort := "timing"
-	for _, s := range slices.Backward(o.History.Steps) {
-		sort = cmp.Or(sortsOfSteps[s.Kind], sort)
-	}
-	if o.Fault.Kind == plan.HangUp { // its step kills the client, and no program under test
-		sort = plan.HangUp
-	}
-	return sort + " at " + cmp.Or(o.Fault.To, "the job")
-}
-
-// sortsOfSteps has the sort of fault that each step makes.
-var sortsOfSteps = map[string]string{
-	"kill": "crash", "terminate": "crash",
-	"fail": "error", "sever": "error", "blackhole": "error",
-	"decline": "decline", "reject": "refusal",
+	return o.Fault.Family.Trigger() + " at " + cmp.Or(o.Fault.To, "the job")
 }
 
 // acceptedAfter returns core.Run.Accepted for a run.

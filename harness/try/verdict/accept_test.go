@@ -3,17 +3,16 @@ package verdict
 import (
 	"testing"
 
-	"lostreply/harness/history"
 	"lostreply/harness/try/plan"
 )
 
 // Both faults have the step kill, but only one of them ends a program under test.
 func TestACrashDoesNotCoverAHangUp(t *testing.T) {
-	for kind, want := range map[string]string{plan.Killed: "crash at main", plan.HangUp: "hang-up at main"} {
-		o := Outcome{Fault: Fault{Kind: kind, To: "main"}}
-		o.History.Steps = []history.Step{{Kind: "kill"}}
-		if got := o.Trigger(); got != want {
-			t.Errorf("%s is accepted as %q, want %q", kind, got, want)
+	want := map[string]string{"killed": "crash at main", "hang-up": "hang-up at main"}
+	for _, row := range plan.Faults {
+		o := Outcome{Fault: Fault{Kind: row.Name, Traits: row.Traits, To: "main"}}
+		if got := o.Trigger(); want[row.Name] != "" && got != want[row.Name] {
+			t.Errorf("a program that %s is accepted as %q, want %q", row.Words, got, want[row.Name])
 		}
 	}
 }

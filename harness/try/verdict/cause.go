@@ -71,7 +71,7 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		}
 		if b.Cause.Mistake = b.Diagnosis.Mistake; o.Fault.Pair != "" {
 			b.Cause.Route = o.Fault.Pair + "-"
-		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || harm.Kind == judge.Wrong && o.Fault.Kind == plan.ReadFails {
+		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || harm.Kind == judge.Wrong && o.Fault.FailsRead {
 			b.Cause.Kind = harm.Kind // a default in place of a failed read has a catch of its own
 		}
 		at := slices.IndexFunc(
@@ -96,7 +96,7 @@ func (o Outcome) has(c Cause) bool {
 func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
 	if strings.Contains(c.Route, plan.Beside) { // either job may be the one that is held, with another harm
-		return d.unaccepted(plan.NameFrom(c.Route+cmp.Or(c.Mistake, plan.Race), "-"))
+		return d.unaccepted(plan.NameFrom(c.Route+cmp.Or(c.Mistake, string(plan.Race)), "-"))
 	}
 	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {
 		column, _, _ := strings.Cut(harm.Field, ".")

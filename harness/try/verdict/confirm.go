@@ -84,88 +84,110 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 // maxTries is how often a run is made in all, if its first repeat ends otherwise. Other words in a call must show that often.
 const maxTries = 5
 
-// confirm looks at the runs of a test as it will be saved.
-//
-//nolint:gocognit,gocyclo // split it when you change it
+// confirm looks at the repeats of a test as it will be saved. They confirm only the harm of its headline.
 func (d *decider) confirm(test Test) Confirmation {
 	o, harm, c := test.Run, test.Harm, Confirmation{Shown: 1, Tries: 1}
-	for ; c.Tries < maxTries && (c.Tries == 1 || c.Shown < c.Tries != harm.IsWording()); c.Tries++ {
+	if o.hadWeeks() { // it is a repeat itself, and a finding gets its weeks once
+		return c
+	}
+	for ; c.needsAnotherRun(harm); c.Tries++ {
 		again := o
-		again.Key = fmt.Sprintf(
-			"repeat %d for %s %s (%t) of %s",
-			c.Tries,
-			harm.Subject,
-			harm.Kind,
-			IsUnfinished(harm),
-			strings.TrimPrefix(o.Key, coldPrefix),
-		)
+		again.Key = fmt.Sprintf("repeat %d for %s %s (%t) of %s",
+			c.Tries, harm.Subject, harm.Kind, IsUnfinished(harm), strings.TrimPrefix(o.Key, coldPrefix))
 		again.Observation, _ = d.run(Wish{Key: again.Key, Repeat: &test})
 		second := d.judgeRepeat(o, again, harm)
-		if d.lacks != nil && d.HasNoWeeks && d.lacks.TakesWeeks() {
+		switch {
+		case d.lacks != nil && d.HasNoWeeks && d.lacks.TakesWeeks():
 			d.lacks = nil
-			return d.withoutWeeks(o, c)
-		} else if d.lacks != nil {
+			return d.withoutWeeks(o)
+		case d.lacks != nil:
 			return Confirmation{}
-		}
-		// Unfinished work is repeated with more time, in which the worker may finish it, or show why it does not. A slow
-		// call is repeated with time in which the worker may renew its lease.
-		knowsBetter := o.Fault.Kind == plan.Slow && !second.shows(harm) ||
-			IsUnfinished(harm) && (!second.shows(harm) || !second.has(o.Cause)) && d.differsByTime(second, o)
-		if knowsBetter && !o.HadMoreTime && second.Doubt == "" && second.NotTested == o.NotTested {
-			second.HadMoreTime = true
-			changes := plan.ChangesOf(second.History, d.Job.Heartbeats)
-			second.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > endOfDay(second.History)
-			if IsUnfinished(harm) && len(second.Findings()) == 0 {
-				second.Note = d.noteOnDelay(second)
-			}
-			return Confirmation{instead: &second}
-		}
-		if o.IsWarm() && (second.IsWarm() || !second.shows(harm) || !second.has(o.Cause)) {
-			return Confirmation{isOnlyWarm: !second.IsWarm(), isWipedOut: second.IsWarm()}
-		}
-		if second.shows(harm) {
+		case d.knowsBetter(second, o, harm):
+			return Confirmation{instead: new(d.withMoreTime(second, harm))}
+		case o.IsWarm() && second.IsWarm():
+			return Confirmation{isWipedOut: true}
+		case o.IsWarm() && !(second.shows(harm) && second.has(o.Cause)):
+			return Confirmation{isOnlyWarm: true}
+		case second.shows(harm):
 			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck
 		}
 	}
-	if harm.IsWording() && c.Shown < c.Tries { // it may be chosen by chance, with or without a fault
-		o.Harms = slices.Clone(o.Harms)
-		for i, each := range o.Harms {
-			if each.IsWording() && each.Subject == harm.Subject && d.Experiments.Known.Of("", each.Name) == "" {
-				o.Harms[i], c.instead = each.Asking(judge.AboutChance), &o
-			}
-		}
-		if o.Blames = nil; len(o.Findings()) > 0 {
-			o.Blames = d.blamesOf(o, o.Findings())
-		}
+	if harm.IsWording() && c.Shown < c.Tries { // the words may be chosen by chance, with or without a fault
+		c.instead = d.asking(o, judge.AboutChance, func(each judge.Harm) bool {
+			return each.IsWording() && each.Subject == harm.Subject && d.Experiments.Known.Of("", each.Name) == ""
+		})
 	}
 	if c.Shown == 1 && c.instead == nil {
-		o.Doubt = fmt.Sprintf(
-			"1 of %d runs ended with %s (%s). It may depend on timing",
-			c.Tries,
-			harm.Headline(),
-			harm.Text,
-		)
+		o.Doubt = fmt.Sprintf("1 of %d runs ended with %s (%s). It may depend on timing", c.Tries, harm.Headline(), harm.Text)
 		c.instead = &o
 	}
 	return c
 }
 
-// withoutWeeks ends the repeats of a run, which can't get more than a day. What has stayed unfinished is then a question, unless
-// the run has had its weeks already.
-func (d *decider) withoutWeeks(o Outcome, c Confirmation) Confirmation {
-	if o.HadMoreTime {
-		return c
+// needsAnotherRun reports whether the runs so far leave a doubt that a further one can settle.
+func (c Confirmation) needsAnotherRun(harm judge.Harm) bool {
+	isAlwaysShown := c.Shown == c.Tries
+	switch {
+	case c.Tries == 1:
+		return true
+	case c.Tries >= maxTries:
+		return false
+	case harm.IsWording():
+		return isAlwaysShown // other words may be chance, so one run without them settles it
+	}
+	return !isAlwaysShown // count how often it shows
+}
+
+// hadWeeks reports whether a run could go on for up to 32 days.
+func (o Outcome) hadWeeks() bool { return o.HadMoreTime && !o.Fault.OutlivesLease }
+
+// knowsBetter reports whether a repeat counts in place of the first run. Unfinished work is repeated with more time, in which the
+// worker may finish it, or show why it does not. A slow call is repeated with time in which the worker may renew its lease.
+func (d *decider) knowsBetter(repeat, first Outcome, harm judge.Harm) bool {
+	if first.HadMoreTime || repeat.Doubt != "" || repeat.NotTested != first.NotTested {
+		return false
+	}
+	if first.Fault.OutlivesLease && !repeat.shows(harm) {
+		return true
+	}
+	endsOtherwise := !repeat.shows(harm) || !repeat.has(first.Cause)
+	return IsUnfinished(harm) && endsOtherwise && d.differsByTime(repeat, first)
+}
+
+// withMoreTime marks a repeat that counts in place of a run with a harm.
+func (d *decider) withMoreTime(repeat Outcome, harm judge.Harm) Outcome {
+	changes := plan.ChangesOf(repeat.History, d.Job.Heartbeats)
+	repeat.HadMoreTime = true
+	repeat.WorksLate = len(changes) > 0 && changes[len(changes)-1].Reply.Time > endOfDay(repeat.History)
+	if IsUnfinished(harm) && len(repeat.Findings()) == 0 {
+		repeat.Note = d.noteOnDelay(repeat)
+	}
+	return repeat
+}
+
+// asking returns a run in which the harms that match are questions. It returns nil if none does.
+func (d *decider) asking(o Outcome, topic judge.Topic, matches func(judge.Harm) bool) *Outcome {
+	if !slices.ContainsFunc(o.Harms, matches) {
+		return nil
 	}
 	o.Harms, o.Blames = slices.Clone(o.Harms), nil
 	for i, each := range o.Harms {
-		if each.Topic == 0 && IsUnfinished(each) {
-			o.Harms[i] = each.Asking(judge.AboutTime)
+		if matches(each) {
+			o.Harms[i] = each.Asking(topic)
 		}
 	}
 	if len(o.Findings()) > 0 {
 		o.Blames = d.blamesOf(o, o.Findings())
 	}
-	return Confirmation{instead: &o}
+	return &o
+}
+
+// withoutWeeks ends the repeats of a run, which can't get more than a day. What has stayed unfinished is then a question.
+func (d *decider) withoutWeeks(o Outcome) Confirmation {
+	if o.HadMoreTime { // that of a slow call
+		return Confirmation{Shown: 1, Tries: 1}
+	}
+	return Confirmation{instead: d.asking(o, judge.AboutTime, func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) })}
 }
 
 // shows reports whether a run has a finding like d.

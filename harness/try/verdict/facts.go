@@ -29,7 +29,7 @@ type Facts struct {
 // Job is what the plan knows about the job.
 type Job struct {
 	Requests            int // how many the baseline has
-	Heartbeats          map[string]bool
+	Heartbeats          plan.Heartbeats
 	Keyless, WithoutKey []string `json:",omitempty"` // see mistake.Run
 }
 
@@ -50,6 +50,7 @@ func JobOf(pl *plan.Plan) Job {
 type Fault struct {
 	Key   string
 	Kind  string // empty for a run that is judged without any fault, such as that with two jobs
+	plan.Traits
 	Title string // worker, at POST /charges, is killed before the reply arrives
 	// Route begins the names of its findings. It has the job's name, and the request if the job has several.
 	Route string
@@ -73,7 +74,8 @@ type Fault struct {
 func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
 		Key:   p.Key(),
-		Kind:  p.FaultName,
+		Kind:  p.Name,
+		Traits: p.Traits,
 		Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point),
 		Order: p.Rank,
 		Title: pl.Job.Prefix(
@@ -88,14 +90,14 @@ func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 		f.Way = p.Way()
 	}
 	const last = 1 << 20
-	if p.IsRival() {
+	if p.Family.Overlaps() {
 		f.Order += last
 	}
-	if p.IsRival() && (p.NeedsClock || f.Kind == plan.Race) {
+	if p.Family == plan.Rival && p.NeedsClock || p.Family == plan.Race {
 		f.Order += last
 	}
 	if p.Operation != nil {
-		f.Operation, f.To = p.ID, p.To
+		f.Operation, f.To = p.OperationID(), p.To
 	}
 	if p.JobRequest != nil && p.JobRequest.Next != nil {
 		f.NextRequest = plan.LabelOf(p.JobRequest.Next.Operation)
@@ -157,7 +159,8 @@ func (w Wish) IsFirstRun() bool { return w.Key == w.Fault }
 
 // TakesWeeks reports whether its run may go on for 32 virtual days.
 func (w Wish) TakesWeeks() bool {
-	return w.Repeat != nil &&
-		(IsUnfinished(w.Repeat.Harm) || w.Repeat.Run.HadMoreTime && w.Repeat.Run.Fault.Kind != plan.Slow) ||
-		w.Experiment != nil && w.Experiment.Lasts > 0
+	if w.Repeat != nil {
+		return IsUnfinished(w.Repeat.Harm)
+	}
+	return w.Experiment != nil && w.Experiment.Lasts > 0
 }

@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -10,7 +9,6 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
-	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 )
 
@@ -57,58 +55,65 @@ func (o Outcome) TestRun() judge.TestRun {
 }
 
 // judgeAll returns the outcome of each fault that has all its runs.
-//
-//nolint:gocognit // split it when you change it
 func (d *decider) judgeAll() (outcomes []Outcome) {
-	for _, f := range slices.SortedStableFunc(slices.Values(d.Faults), func(a, b Fault) int { return plan.CompareBools(a.Follows != "", b.Follows != "") }) {
-		if at := slices.IndexFunc(
-			outcomes,
-			func(o Outcome) bool { return o.Fault.Key == f.Follows },
-		); at >= 0 &&
-			(!outcomes[at].Passes || len(outcomes[at].Accepted) > 0) {
-			outcomes = append(
-				outcomes,
-				Outcome{
-					Fault:     f,
-					Key:       f.Key,
-					Judgement: judge.Judgement{NotTested: "a new job after a fault that does not pass by itself"},
-				},
-			)
-			continue
-		} else if at < 0 &&
-			slices.ContainsFunc(d.Faults, func(other Fault) bool { return other.Key == f.Follows }) {
-			continue // it waits for that fault
-		}
-		first := Wish{Key: f.Key, Fault: f.Key}
-		if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
-			first = coldRun(f)
-		}
-		for _, w := range []Wish{first, {Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}}} {
-			before := len(d.wishes)
-			o, isFinal := d.outcomeOf(f, w)
-			for i := before; i < len(d.wishes); i++ {
-				d.wishes[i].CanWait = f.Kind == ""
-			}
-			if isFinal && o.IsWarm() &&
-				(o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal) { // it may be refused for an earlier run
-				d.wish(coldRun(f))
-				break
-			}
-			if isFinal && o.Passes && o.hasTwin(d.Job.Heartbeats) {
-				o, isFinal = d.firstThatFails(o)
-			}
-			if isFinal && o.Passes && d.hasTakenBoth(o) {
-				o, isFinal = d.withPause(o)
-			}
-			if isFinal {
-				outcomes = append(outcomes, o)
-			}
-			if !isFinal || !o.HasExpiredCopy {
-				break
-			}
+	nextJobsLast := func(a, b Fault) int { return plan.CompareBools(a.Follows != "", b.Follows != "") }
+	for _, f := range slices.SortedStableFunc(slices.Values(d.Faults), nextJobsLast) {
+		before := slices.IndexFunc(outcomes, func(o Outcome) bool { return o.Fault.Key == f.Follows })
+		switch {
+		case before >= 0 && (!outcomes[before].Passes || len(outcomes[before].Accepted) > 0):
+			skipped := judge.Judgement{NotTested: "a new job after a fault that does not pass by itself"}
+			outcomes = append(outcomes, Outcome{Fault: f, Key: f.Key, Judgement: skipped})
+		case before < 0 && slices.ContainsFunc(d.Faults, func(other Fault) bool { return other.Key == f.Follows }):
+			// It waits for that fault.
+		default:
+			outcomes = append(outcomes, d.outcomesOf(f)...)
 		}
 	}
 	return outcomes
+}
+
+// outcomesOf returns the outcome of a fault, if it has all its runs. A second one follows if a kill must also be tried
+// without its downtime.
+func (d *decider) outcomesOf(f Fault) []Outcome {
+	first := Wish{Key: f.Key, Fault: f.Key}
+	if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
+		first = coldRun(f)
+	}
+	o, isFinal := d.finalOutcome(f, first)
+	if !isFinal {
+		return nil
+	} else if !o.HasExpiredCopy {
+		return []Outcome{o}
+	}
+	prompt, isFinal := d.finalOutcome(f, Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}})
+	if !isFinal {
+		return []Outcome{o}
+	}
+	return []Outcome{o, prompt}
+}
+
+// finalOutcome judges a run of a fault. If its pass may have come by chance, it looks at further runs.
+func (d *decider) finalOutcome(f Fault, w Wish) (_ Outcome, isFinal bool) {
+	before := len(d.wishes)
+	o, isFinal := d.outcomeOf(f, w)
+	for i := before; i < len(d.wishes); i++ {
+		d.wishes[i].CanWait = f.Kind == ""
+	}
+	mayComeFromEarlierRun := o.Doubt+o.NotTested != "" || o.Passes && o.HasRefusal
+	if isFinal && o.IsWarm() && mayComeFromEarlierRun {
+		d.wish(coldRun(f))
+		return o, false
+	}
+	if isFinal && o.Passes && o.hasOutlastedWorker() {
+		return d.withBriefHold(o)
+	}
+	if isFinal && o.Passes && o.hasTwin(d.Job.Heartbeats) {
+		o, isFinal = d.firstThatFails(o)
+	}
+	if isFinal && o.Passes && d.hasTakenBoth(o) {
+		o, isFinal = d.withPause(o)
+	}
+	return o, isFinal
 }
 
 // outcomeOf judges one run of a fault.
@@ -161,57 +166,6 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 // id tells a run of one finding from the same run of another.
 func (o Outcome) id() string { return o.Key + o.Cause.Mistake }
 
-// whyImpossible says what is not tested, if a run has proved nothing because its fault can't happen to these programs.
-//
-//nolint:gocyclo // split it when you change it
-func (d *decider) whyImpossible(o Outcome) string {
-	f, steps, stoppedAt := o.Fault, o.History.Steps, ""
-	if len(steps) > 0 {
-		stoppedAt = steps[len(steps)-1].Kind
-	}
-	switch {
-	case f.Pair != "" && o.Problem == "" && !o.hasMet():
-		return plan.PairText(
-			f.Pair,
-		) + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
-	case f.Pair != "" && o.WasHeld && stoppedAt == "breakpoint":
-		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches by then"
-	case f.Pair != "" && stoppedAt == "breakpoint" && o.History.Skipped(math.MaxInt) > 0:
-		return plan.PairText(f.Pair) + " at " + f.Event + ", which it no longer reaches at the end of the period"
-	case stoppedAt == history.StripeStep && o.Problem != "" && f.Kind == plan.Stripe:
-		return "the life of the subscription (" + strings.Split(o.Problem, "\n")[0] + ")"
-	case f.Judged.Test == judge.Meeting && stoppedAt == "breakpoint" && f.Pair == "":
-		return "a race of a request with the task at " + f.Event + ", which needs that request"
-	case o.Problem == "" && (f.Kind == plan.Overlap || f.Kind == plan.EarlyWebhook) && slices.ContainsFunc(steps, func(s history.Step) bool { return s.Kind == "send" }):
-		if o.History.Any(
-			func(op *history.Operation) bool { return op.Sending > d.Job.Requests },
-		) { // the job has made another one
-			return f.NextRequest + " before its turn, as it depends on what came before"
-		}
-	case o.Problem == "" && f.Kind == plan.Reordered:
-		if first := o.Hit(); first != nil &&
-			!o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
-			return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first reply"
-		}
-	case o.Problem == "":
-	case f.Judged.Test == judge.Twins && len(o.History.Workers) == 0:
-		return "two jobs with equal amounts, which can't be added"
-	case f.Kind == plan.LateCommit && len(o.History.Workers) == 0: // the second job waits for a lock of the first
-		return "two jobs that commit in reverse order, which can't be added"
-	case f.Kind == plan.Race && o.WasHeld && stoppedAt == "sql":
-		return "a race with a second job, which can't be added while the first is done"
-	case stoppedAt == "broker" && strings.Contains(o.Problem, step.NoSuchMessages):
-		return f.Kind + " at " + f.To + ", " + step.NoSuchMessages
-	case stoppedAt == "webhooks" && !o.WasHeld:
-		return f.Kind + ", as the webhooks come only long after the job"
-	case f.Routine && !o.WasHeld:
-		return "faults at " + f.Event + ", which comes only in some runs"
-	case o.WasHeld && stoppedAt == "start" && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):
-		return cannotStartSecond
-	}
-	return ""
-}
-
 // hasMet reports whether any program has used a store or a service while one was held.
 func (o Outcome) hasMet() bool {
 	var release history.Step // the last one
@@ -242,7 +196,7 @@ func (d *decider) secondFailed(o Outcome) bool {
 	) &&
 		!o.History.Of(second).Any(func(op *history.Operation) bool {
 			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) &&
-				!d.Job.Heartbeats[op.Shape()]
+				!d.Job.Heartbeats.Has(op)
 		})
 }
 

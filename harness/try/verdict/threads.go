@@ -13,10 +13,10 @@ import (
 
 // hasTwin reports whether a race could as well have held another request: its worker has sent one like the held one, before
 // any further step.
-func (o Outcome) hasTwin(heartbeats map[string]bool) bool {
+func (o Outcome) hasTwin(heartbeats plan.Heartbeats) bool {
 	ops, steps := o.History.Operations, o.History.Steps
 	at := slices.IndexFunc(ops, func(op *history.Operation) bool { return op.ID == o.Held })
-	if o.Fault.Kind != plan.Race || at < 0 {
+	if o.Fault.Family != plan.Race || at < 0 {
 		return false
 	}
 	for i, s := range slices.Backward(steps) {
@@ -30,7 +30,7 @@ func (o Outcome) hasTwin(heartbeats map[string]bool) bool {
 		return op.Request.Sequence <= steps[next].After && op.WorkerID == held.WorkerID && op.To == held.To &&
 			plan.LabelOf(op) == plan.LabelOf(held) &&
 			!op.Reply.Idle &&
-			!heartbeats[op.Shape()]
+			!heartbeats.Has(op)
 	})
 }
 
@@ -58,7 +58,7 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 		Worker:      plan.SecondOf(o.Fault.Origin),
 		Incarnation: 1,
 	}
-	if o.Fault.Kind != plan.Race || o.NotTested != "" ||
+	if o.Fault.Family != plan.Race || o.NotTested != "" ||
 		!slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second }) ||
 		h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == first.Worker }) {
 		return false
@@ -89,4 +89,20 @@ func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 		return again, isFinal
 	}
 	return o, true
+}
+
+// hasOutlastedWorker reports whether a worker has given up while it was held for other work. Suppose that its Redis client waits for
+// 3 s, and the other job takes 5. The run has then had a lost reply, and no race. A fault that lets time pass on purpose means to do that.
+func (o Outcome) hasOutlastedWorker() bool {
+	return o.Fault.Family.Overlaps() && !o.Fault.NeedsClock &&
+		slices.ContainsFunc(o.History.Steps, func(s history.Step) bool { return s.GivenUp })
+}
+
+// withBriefHold runs such a race again, and releases the worker sooner. If it gives up again, the race is not tested.
+func (d *decider) withBriefHold(o Outcome) (_ Outcome, isFinal bool) {
+	again, isFinal := d.outcomeOf(o.Fault, Wish{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Brief: true}})
+	if isFinal && again.Passes && again.hasOutlastedWorker() {
+		again.NotTested = "a race at " + o.Fault.Event + ", as your program gives that up before the other work is done"
+	}
+	return again, isFinal
 }

@@ -225,6 +225,7 @@ func (c *connection) arrive(op history.Operation, phase history.Phase) (*history
 	if breakpoint == nil {
 		return recorded, decision, nil
 	}
+	breakpoint.WatchWorker(network.SocketOf(c.client).HasHungUp)
 	from := c.client
 	if phase == history.Reply {
 		from = c.server

@@ -1,0 +1,106 @@
+package verdict
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/step"
+	"lostreply/harness/try/plan"
+)
+
+// The plan only knows the runs without a fault. So a run may show that its fault can't happen to these programs: a second worker
+// may fail to start beside the first, as its port is taken. That is no doubt about the verdict, but it is listed as not tested.
+
+// whyImpossible says what is not tested after such a run. It is empty for any other.
+func (d *decider) whyImpossible(o Outcome) string {
+	if why := o.whyNoMeeting(); why != "" {
+		return why
+	} else if o.Problem == "" {
+		return d.whyNoOtherOrder(o)
+	}
+	return cmp.Or(o.whyNoSecondJob(), d.whyStopped(o))
+}
+
+// stoppedAt returns the kind of the last step that has begun.
+func (o Outcome) stoppedAt() string {
+	if len(o.History.Steps) == 0 {
+		return ""
+	}
+	return o.History.Steps[len(o.History.Steps)-1].Kind
+}
+
+func (o Outcome) hasStep(kind string) bool {
+	return slices.ContainsFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == kind })
+}
+
+func (o Outcome) whyNoMeeting() string {
+	f, pair, hasMissedPoint := o.Fault, plan.PairText(o.Fault.Pair), o.stoppedAt() == "breakpoint"
+	switch {
+	case f.Judged.Test != judge.Meeting:
+	case pair == "" && hasMissedPoint:
+		return "a race of a request with the task at " + f.Event + ", which needs that request"
+	case pair == "":
+	case o.Problem == "" && !o.hasMet():
+		return pair + ", as " + f.Origin + " does only one thing at a time (give it a second thread or process)"
+	case hasMissedPoint && o.WasHeld:
+		return pair + " at " + f.Event + ", which it no longer reaches by then"
+	case hasMissedPoint && o.History.Skipped(math.MaxInt) > 0:
+		return pair + " at " + f.Event + ", which it no longer reaches at the end of the period"
+	}
+	return ""
+}
+
+// whyNoOtherOrder looks at a run that has changed the order of the job's requests.
+func (d *decider) whyNoOtherOrder(o Outcome) string {
+	hasNewRequest := o.History.Any(func(op *history.Operation) bool { return op.Sending > d.Job.Requests })
+	if o.hasStep("send") && o.Fault.NextRequest != "" && hasNewRequest {
+		return o.Fault.NextRequest + " before its turn, as it depends on what came before"
+	}
+	first := o.Hit()
+	if !o.hasStep(history.PostponedFault) || first == nil {
+		return ""
+	}
+	if !o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
+		return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first reply"
+	}
+	return ""
+}
+
+// whyNoSecondJob looks at a run in which the second job may have waited for a lock of the first.
+func (o Outcome) whyNoSecondJob() string {
+	test, hasStarted := o.Fault.Judged.Test, len(o.History.Workers) > 0
+	switch {
+	case test == judge.Twins && !hasStarted:
+		return "two jobs with equal amounts, which can't be added"
+	case test == judge.Race && o.Fault.Event == "" && !hasStarted:
+		return "two jobs that commit in reverse order, which can't be added"
+	case o.Fault.Family == plan.Race && o.WasHeld && o.stoppedAt() == "sql":
+		return "a race with a second job, which can't be added while the first is done"
+	}
+	return ""
+}
+
+// whyStopped looks at the step at which a run has stopped.
+func (d *decider) whyStopped(o Outcome) string {
+	f, steps, stoppedAt := o.Fault, o.History.Steps, o.stoppedAt()
+	withholdsWebhooks := f.Family == plan.Rival && f.Judged.Test == judge.AnyOrder && o.hasStep("webhooks")
+	switch {
+	case stoppedAt == history.StripeStep && f.Judged.Test.IsAboutSubscription():
+		return "the life of the subscription (" + strings.Split(o.Problem, "\n")[0] + ")"
+	case stoppedAt == "broker" && strings.Contains(o.Problem, step.NoSuchMessages):
+		return f.Kind + " at " + f.To + ", " + step.NoSuchMessages
+	case withholdsWebhooks && (stoppedAt == "breakpoint" || stoppedAt == "webhooks" && f.NeedsClock):
+		return "a late webhook between two transactions of a request, as no request does its work"
+	case stoppedAt == "webhooks" && !o.WasHeld:
+		return f.Kind + ", as the webhooks come only long after the job"
+	case f.Routine && !o.WasHeld:
+		return "faults at " + f.Event + ", which comes only in some runs"
+	case o.WasHeld && stoppedAt == "start" && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):
+		return cannotStartSecond
+	}
+	return ""
+}
