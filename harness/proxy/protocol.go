@@ -8,9 +8,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"time"
 	"regexp"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 )

@@ -18,11 +18,11 @@ import (
 // connection that is used, and takes no new one; it keeps its data. The step does not wait. The outage also ends after
 // fixture.MaxRefusals refusals. An event that is held stays held.
 type Outage struct {
-	At       yaml.Position `key:"-"`
-	Of       yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`
-	For      time.Duration `key:"for,required" min:"1" doc:"How long it lasts, unless 20 requests are refused before."`
-	ReadOnly bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
-	Unreachable bool `key:"unreachable" doc:"The service sends no 503: each connection to it breaks."`
+	At          yaml.Position `key:"-"`
+	Of          yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`
+	For         time.Duration `key:"for,required" min:"1" doc:"How long it lasts, unless 20 requests are refused before."`
+	ReadOnly    bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
+	Unreachable bool          `key:"unreachable" doc:"The service sends no 503: each connection to it breaks."`
 
 	kind *scenario.StoreKind // nil for a service
 }

@@ -100,7 +100,10 @@ func (t *runner) touchedPoints(ctx context.Context, pl *plan.Plan) (ids []int) {
 
 // leftAtChanges returns the faults at changed points that --time has left. In a project's first try, all is new.
 func (j *trial) leftAtChanges() []plan.Planned {
-	return slices.DeleteFunc(j.leftByTime(), func(p plan.Planned) bool { return p.Tier != plan.AtChange && !j.changes.IsFirstTry })
+	return slices.DeleteFunc(
+		j.leftByTime(),
+		func(p plan.Planned) bool { return p.Tier != plan.AtChange && !j.changes.IsFirstTry },
+	)
 }
 
 // doubtAboutChanges says that --time was too short for the changes of a job. Enough is a time that would do.
@@ -111,10 +114,18 @@ func (j *trial) doubtAboutChanges(enough time.Duration) []string {
 	}
 	advice := "Give it --time " + yaml.DurationText(enough)
 	if j.changes.IsFirstTry {
-		return []string{fmt.Sprintf("job %s: no try has finished yet, and --time has ended before its last faults. %s", j.job.Name, advice)}
+		return []string{
+			fmt.Sprintf(
+				"job %s: no try has finished yet, and --time has ended before its last faults. %s",
+				j.job.Name,
+				advice,
+			),
+		}
 	}
-	return []string{fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). %s",
-		j.job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), advice)}
+	return []string{
+		fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). %s",
+			j.job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), advice),
+	}
 }
 
 // savePoints writes the job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try

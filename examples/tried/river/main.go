@@ -22,7 +22,12 @@ func main() {
 		return err
 	}))
 	driver := riverpgxv5.New(must(pgxpool.New(ctx, os.Getenv("DATABASE_URL"))))
-	client := must(river.NewClient(driver, &river.Config{Queues: map[string]river.QueueConfig{"default": {MaxWorkers: 10}}, Workers: workers}))
+	client := must(
+		river.NewClient(
+			driver,
+			&river.Config{Queues: map[string]river.QueueConfig{"default": {MaxWorkers: 10}}, Workers: workers},
+		),
+	)
 	must(must(rivermigrate.New(driver, nil)).Migrate(ctx, rivermigrate.DirectionUp, nil))
 	if len(os.Args) > 1 {
 		must(client.Insert(ctx, order{}, nil))

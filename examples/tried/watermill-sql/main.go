@@ -14,13 +14,21 @@ import (
 )
 
 func main() {
-	db, schema := wsql.BeginnerFromStdSQL(must(sql.Open("pgx", os.Getenv("DATABASE_URL")))), wsql.DefaultPostgreSQLSchema{}
+	db, schema := wsql.BeginnerFromStdSQL(
+		must(sql.Open("pgx", os.Getenv("DATABASE_URL"))),
+	), wsql.DefaultPostgreSQLSchema{}
 	if len(os.Args) > 1 {
-		publisher := must(wsql.NewPublisher(db, wsql.PublisherConfig{SchemaAdapter: schema, AutoInitializeSchema: true}, nil))
+		publisher := must(
+			wsql.NewPublisher(db, wsql.PublisherConfig{SchemaAdapter: schema, AutoInitializeSchema: true}, nil),
+		)
 		must(0, publisher.Publish("orders", message.NewMessage(watermill.NewUUID(), []byte(`{"order": 7}`))))
 		return
 	}
-	config := wsql.SubscriberConfig{SchemaAdapter: schema, OffsetsAdapter: wsql.DefaultPostgreSQLOffsetsAdapter{}, InitializeSchema: true}
+	config := wsql.SubscriberConfig{
+		SchemaAdapter:    schema,
+		OffsetsAdapter:   wsql.DefaultPostgreSQLOffsetsAdapter{},
+		InitializeSchema: true,
+	}
 	for m := range must(must(wsql.NewSubscriber(db, config, nil)).Subscribe(context.Background(), "orders")) {
 		request := must(http.NewRequest("POST", "http://partner.example/notify", bytes.NewReader(m.Payload)))
 		request.Header = http.Header{"Content-Type": {"application/json"}, "Idempotency-Key": {m.UUID}}

@@ -11,6 +11,7 @@ import (
 	"testing/fstest"
 
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
 )
 
 // TestPlans shows what today's code plans for the baselines of the short benchmark and of the applications.
@@ -52,6 +53,37 @@ func TestPlans(t *testing.T) {
 			t.Errorf("no plan has the fault %s, in which the program %s. Add a case for it to ../testdata/bench/short",
 				row.Name, row.Words)
 		}
+	}
+}
+
+// TestDefaultPlans checks that each bug of the short benchmark is shown by a fault that needs no --all.
+func TestDefaultPlans(t *testing.T) {
+	t.Parallel()
+	for _, c := range allCases(t) {
+		if !c.IsShort || c.Finds(false) == Nothing || c.Keys["asks"] != "" {
+			continue
+		}
+		t.Run(filepath.Base(c.Folder), func(t *testing.T) {
+			project, isPlanned := t.TempDir(), map[string]bool{}
+			if err := os.CopyFS(project, os.DirFS(c.Folder)); err != nil {
+				t.Fatal(err)
+			}
+			for _, pl := range replayIn(t, project, filepath.Join("testdata", c.BaselinesFile())).Plans() {
+				for _, p := range slices.Concat(pl.WithoutFault(), pl.Applicable()) {
+					isPlanned[p.Key()] = isPlanned[p.Key()] || p.Tier != plan.Extra
+				}
+			}
+			v := recordingOf(t, c, false).verdict
+			for _, f := range v.Findings() {
+				if !slices.ContainsFunc(f.Runs, func(o verdict.Outcome) bool { return isPlanned[o.Fault.Key] }) {
+					t.Errorf("no fault of the default plan has shown %s. This one has: %s", f.Name, f.Run.Fault.Key)
+				}
+			}
+			asks := func(o verdict.Outcome) bool { return len(o.Questions()) > 0 && isPlanned[o.Fault.Key] }
+			if len(v.Findings()) == 0 && !slices.ContainsFunc(v.Outcomes(), asks) {
+				t.Errorf("no fault of the default plan has raised a question:\n%s", describe(v))
+			}
+		})
 	}
 }
 

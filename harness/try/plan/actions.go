@@ -31,9 +31,12 @@ var (
 	nextWebhook    = action{sendNext, Traits{Test: judge.AnyOrder}}
 	clientLeaves   = action{hangUp, Traits{Family: HangUp}}
 
-	secondWorker       = action{overtake, Traits{Family: Rival, hasTwoWorkers: true}}
-	takeover           = action{awaitTakeover, Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true}}
-	leaseExpires       = action{outliveLease, Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true, OutlivesLease: true}}
+	secondWorker = action{overtake, Traits{Family: Rival, hasTwoWorkers: true}}
+	takeover     = action{awaitTakeover, Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true}}
+	leaseExpires = action{
+		outliveLease,
+		Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true, OutlivesLease: true},
+	}
 	jobForSecondWorker = action{raceSecondJob, Traits{Family: Race, Test: judge.Race, hasTwoWorkers: true}}
 	jobForSameWorker   = action{addSecondJob, Traits{Family: Race, Test: judge.Race}}
 
@@ -365,7 +368,9 @@ func killSender(s *Script, p Point) {
 	s.StartWorkers()
 }
 
-func (s *Script) atBroker(name, do string) { s.Add("broker", &step.Broker{Name: text(name), Action: do}) }
+func (s *Script) atBroker(name, do string) {
+	s.Add("broker", &step.Broker{Name: text(name), Action: do})
+}
 
 // restartBroker first lets the broker write to its disk what it means to.
 func restartBroker(s *Script, p Point) {

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/propose"
 )
 
 // Fault is one row of the table in faults.go. Most rows are one sentence: hold a point, let something happen meanwhile,
@@ -33,7 +34,7 @@ type Fault struct {
 	end       action
 
 	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never connects again. By
-	// default, only the first of those gets it, and the points around money.
+	// default, only the first of those gets it, and the points around a call.
 	oncePerServer bool
 	// isCalledFor is true if it applies only where the baseline shows the mistake already. It is then tried at once.
 	isCalledFor bool
@@ -227,6 +228,14 @@ func (p Planned) Write(s *Script, phase string) {
 
 // Row returns the index of its row in Faults.
 func (p Planned) Row() int { return p.row }
+
+// Severity says what it puts at risk. One that only --all makes is unlikely to show anything, and so has the lowest.
+func (p Planned) Severity() propose.Severity {
+	if p.Tier == Extra {
+		return propose.Rest
+	}
+	return p.severity
+}
 
 // OperationID returns the ID of its point in the job's baseline. It is 0 if the point is not there.
 func (p Planned) OperationID() int {

@@ -14,7 +14,7 @@ import (
 type footprint struct {
 	writes     map[thing]bool
 	operations []*history.Operation
-	views      map[string][]string // see judge.Experiments
+	of         *Plan
 }
 
 // thing is a table or a key of a store, or the id of an object at a service.
@@ -44,7 +44,7 @@ func thingsOf(op *history.Operation) (things []thing) {
 
 // footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of it.
 func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
-	f, anyway, commits := footprint{writes: map[thing]bool{}, views: pl.Experiments.Views}, map[string]bool{}, pl.commits()
+	f, anyway, commits := footprint{writes: map[thing]bool{}, of: pl}, map[string]bool{}, pl.commits()
 	for _, op := range pl.Experiments.Restart.Operations {
 		anyway[op.Shape()] = true
 	}
@@ -73,19 +73,12 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 }
 
 func (f footprint) touches(t thing) bool {
-	return f.writes[t] || slices.ContainsFunc(f.operations, touching(t, f.views))
+	return f.writes[t] || slices.ContainsFunc(f.operations, f.of.touching(t))
 }
 
 // touching returns a function that reports whether an operation uses a thing. A query may do so through a view or a function.
-func touching(t thing, views map[string][]string) func(*history.Operation) bool {
-	names := []string{t.name}
-	for i := 0; i < len(names); i++ { // a view may be made of views
-		for _, view := range sortedKeys(views) {
-			if slices.Contains(views[view], names[i]) && !slices.Contains(names, view) {
-				names = append(names, view)
-			}
-		}
-	}
+func (pl *Plan) touching(t thing) func(*history.Operation) bool {
+	names := pl.Experiments.NamesFor(t.name)
 	return func(op *history.Operation) bool {
 		if op.To != t.place {
 			return false
@@ -133,7 +126,7 @@ func (pl *Plan) Writes() (names []string) {
 func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
 	var uses []func(*history.Operation) bool
 	for _, t := range shared {
-		uses = append(uses, touching(t, pl.Experiments.Views))
+		uses = append(uses, pl.touching(t))
 	}
 	isShared := func(op *history.Operation) bool {
 		return slices.ContainsFunc(uses, func(usesThing func(*history.Operation) bool) bool { return usesThing(op) })

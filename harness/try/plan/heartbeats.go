@@ -35,7 +35,10 @@ func valuesOf(op *history.Operation) []string {
 	if op.Call != nil {
 		text = strings.Join(append(op.CallWords(), op.Call.Key, op.Object), " ")
 	}
-	return slices.DeleteFunc(history.WordsOf(text), func(word string) bool { return len(word) < 3 || !history.HasDigit(word) })
+	return slices.DeleteFunc(
+		history.WordsOf(text),
+		func(word string) bool { return len(word) < 3 || !history.HasDigit(word) },
+	)
 }
 
 // HeartbeatsIn learns them from the runs without a fault. It needs only those without a job, and knows more with each further one.

@@ -25,7 +25,11 @@ const (
 
 // storeReads returns the reads of stores that the job causes. Each table or key has one first read. That is the first that finds
 // something, if there is one: to take an error for "not found" matters most there.
-func (pl *Plan) storeReads(baseline history.History, reads []*history.Operation, without judge.Experiments) (first, further []Change) {
+func (pl *Plan) storeReads(
+	baseline history.History,
+	reads []*history.Operation,
+	without judge.Experiments,
+) (first, further []Change) {
 	anyway, begins := map[string]int{}, pl.clientBegins(baseline)
 	for _, op := range without.Start.Operations {
 		if pl.Job.IsAdded() {
@@ -93,7 +97,10 @@ func (pl *Plan) noteTimersCharges() {
 	for _, name := range pl.Experiments.Known.Charging {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.Event == name })
 		if !isPoint && slices.ContainsFunc(pl.Baseline().Calls(name), pl.Heartbeats.Has) {
-			pl.Unreached = append(pl.Unreached, "faults at "+name+", as your programs make the same calls without the job")
+			pl.Unreached = append(
+				pl.Unreached,
+				"faults at "+name+", as your programs make the same calls without the job",
+			)
 		}
 	}
 }

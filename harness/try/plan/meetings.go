@@ -15,10 +15,22 @@ import (
 // waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first job, so they share their serial runs.
 
 var (
-	meetsJob      = meeting("is slow here with JOB, and OTHER is done meanwhile", "pays for an order that was just cancelled")
-	meetsFollower = meeting("is slow here in the background of JOB, and OTHER comes already", "both start the same subscription")
-	timeMeetsJob  = meeting("is slow here, long after JOB, and OTHER is done meanwhile", "a sweep expires an order that was just paid")
-	jobMeetsTime  = meeting("is slow here with OTHER, and what comes long after JOB is done meanwhile", "pays for an order that has just expired")
+	meetsJob = meeting(
+		"is slow here with JOB, and OTHER is done meanwhile",
+		"pays for an order that was just cancelled",
+	)
+	meetsFollower = meeting(
+		"is slow here in the background of JOB, and OTHER comes already",
+		"both start the same subscription",
+	)
+	timeMeetsJob = meeting(
+		"is slow here, long after JOB, and OTHER is done meanwhile",
+		"a sweep expires an order that was just paid",
+	)
+	jobMeetsTime = meeting(
+		"is slow here with OTHER, and what comes long after JOB is done meanwhile",
+		"pays for an order that has just expired",
+	)
 )
 
 // meeting returns a row in which two pieces of work meet. The plan fills in its steps, and the names in capitals.
@@ -28,7 +40,10 @@ func meeting(words, shows string) Fault {
 
 // meetingAt returns such a row at a point of a plan, with its steps.
 func meetingAt(f Fault, of *Plan, p Point, orders []judge.Experiment, write func(*Script)) Planned {
-	f.end = action{func(s *Script, _ Point) { write(s) }, Traits{Family: Race, Test: judge.Meeting, NeedsClock: len(p.pauses) > 0}}
+	f.end = action{
+		func(s *Script, _ Point) { write(s) },
+		Traits{Family: Race, Test: judge.Meeting, NeedsClock: len(p.pauses) > 0},
+	}
 	p = of.weighedAs(p)
 	p.dullness = 0
 	return Planned{Fault: f.completed(), Point: p, of: of, orders: orders}
@@ -89,7 +104,8 @@ func (pl *Plan) comesLate(op *history.Operation) bool {
 // isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last reply.
 func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
 	_, isServed := CauseOf(op, pl.Requests)
-	return !isServed && slices.ContainsFunc(pl.Points, func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) })
+	return !isServed &&
+		slices.ContainsFunc(pl.Points, func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) })
 }
 
 func (pl *Plan) outlastsClient(p Point) bool {
@@ -128,7 +144,9 @@ func (pl *Plan) meetings() (all []Planned) {
 			continue
 		}
 		for _, rivalFirst := range []bool{false, true} {
-			all = append(all, pl.meetingsInOrder(judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}, shared)...)
+			all = append(
+				all,
+				pl.meetingsInOrder(judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}, shared)...)
 		}
 	}
 	return all

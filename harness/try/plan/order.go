@@ -164,7 +164,7 @@ func inTurn(own []Planned) []Planned {
 		p := &own[i]
 		p.turn = turns[p.Words+p.To]
 		turns[p.Words+p.To]++
-		if p.oncePerServer && servers[p.To] && p.Tier != AtMoney {
+		if p.oncePerServer && servers[p.To] && p.severity > propose.Outside {
 			p.Tier = Extra
 		}
 		servers[p.To] = true
@@ -198,7 +198,8 @@ func promote(all []Planned) {
 	isTaken := map[string]bool{}
 	for i, p := range all {
 		family := string(p.Family)
-		if p.Family == Crash && !p.IsCall() { // one in a call asks whether that is made again, and one after a write whether the rest is
+		if p.Family == Crash &&
+			!p.IsCall() { // one in a call asks whether that is made again, and one after a write whether the rest is
 			family += " after a write"
 		}
 		switch {
@@ -231,7 +232,8 @@ func (p Planned) isRedundant(points []Point) bool {
 	}
 	// A rival sees nothing new between the first write of a transaction and its commit. The worker may read in between, though.
 	for _, earlier := range slices.Backward(points) {
-		if earlier.WorkerID == p.WorkerID && earlier.ID < p.ID && !earlier.Routine && earlier.isOperation() && !earlier.isRead() {
+		if earlier.WorkerID == p.WorkerID && earlier.ID < p.ID && !earlier.Routine && earlier.isOperation() &&
+			!earlier.isRead() {
 			return earlier.Place == inTransaction && len(earlier.Writes) > 0 && !p.afterRead
 		}
 	}
@@ -261,7 +263,7 @@ func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
 // describeWorks returns a text for each request, which is the same if another one leads to the same calls and statements.
 // All that no request has led to is under nil.
 func (pl *Plan) describeWorks() map[*JobRequest]string {
-	pl.weighed() // it marks the requests that are repeated
+	pl.weighed()                                      // it marks the requests that are repeated
 	works := map[*JobRequest]string{nil: pl.Job.Name} // a worker's job is never taken for another
 	for _, r := range pl.Requests {
 		works[r] = fmt.Sprintln(LabelOf(r.Operation), r.Sent.Document, r.repeatable)

@@ -63,7 +63,13 @@ func TestEachFamilyComesOnceAroundMoneyBeforeAnyOtherFault(t *testing.T) {
 		}
 	}
 	want := []string{
-		"kill at the charge", "cut at the charge", "pair", "kill at the commit", "kill at the mail", "kill at the log", "cut at the log",
+		"kill at the charge",
+		"cut at the charge",
+		"pair",
+		"kill at the commit",
+		"kill at the mail",
+		"kill at the log",
+		"cut at the log",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

@@ -13,8 +13,14 @@ import (
 // after it, or overlap it. So it meets the edit as another job would: see meetings.go.
 
 var (
-	taskMeetsRequest = meeting("is slow here in the background, and gets REQUEST meanwhile", "a task and an edit both save the whole row")
-	requestMeetsTask = meeting("is slow here with REQUEST, and a task of an earlier request is done meanwhile", "an edit undoes what the task has saved")
+	taskMeetsRequest = meeting(
+		"is slow here in the background, and gets REQUEST meanwhile",
+		"a task and an edit both save the whole row",
+	)
+	requestMeetsTask = meeting(
+		"is slow here with REQUEST, and a task of an earlier request is done meanwhile",
+		"an edit undoes what the task has saved",
+	)
 )
 
 // ownMeetings returns the faults in which a request meets the background work that an earlier one may have caused.

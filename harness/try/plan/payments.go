@@ -19,19 +19,25 @@ import (
 // What can happen to webhooks and to the buyer while a point is held.
 var (
 	webhooksCome     = action{advanceBy(webhookTime), Traits{Test: judge.AnyOrder, NeedsClock: true}}
-	lateWebhooksCome = action{sendWithheld, Traits{Family: Rival, Test: judge.AnyOrder, NeedsClock: true, needsOwnStart: true}}
-	copyOfWebhook    = action{toWebhooks(step.Repeat), Traits{Family: Rival}}
-	buyerReturns     = action{toWebhooks(step.Overtake), Traits{Family: Rival, Test: judge.AnyOrder}}
-	buyerLeaves      = action{leave, Traits{Family: HangUp, Test: judge.BuyerLeaves}}
-	hoursPass        = action{stayOnPage, Traits{Test: judge.LatePayment, NeedsClock: true}}
-	cardDeclined     = action{declineCall, Traits{Family: Decline, Test: judge.Decline}}
+	lateWebhooksCome = action{
+		sendWithheld,
+		Traits{Family: Rival, Test: judge.AnyOrder, NeedsClock: true, needsOwnStart: true},
+	}
+	copyOfWebhook = action{toWebhooks(step.Repeat), Traits{Family: Rival}}
+	buyerReturns  = action{toWebhooks(step.Overtake), Traits{Family: Rival, Test: judge.AnyOrder}}
+	buyerLeaves   = action{leave, Traits{Family: HangUp, Test: judge.BuyerLeaves}}
+	hoursPass     = action{stayOnPage, Traits{Test: judge.LatePayment, NeedsClock: true}}
+	cardDeclined  = action{declineCall, Traits{Family: Decline, Test: judge.Decline}}
 )
 
 // These write the whole job, for a row without a phase.
 var (
-	webhooksRepeat       = action{write: repeatWebhooks}
-	webhooksReversed     = action{withholdWebhooks(0, step.Reverse), Traits{Test: judge.AnyOrder}}
-	webhooksLate         = action{withholdWebhooks(time.Hour, step.SendAll), Traits{Test: judge.AnyOrder, NeedsClock: true}}
+	webhooksRepeat   = action{write: repeatWebhooks}
+	webhooksReversed = action{withholdWebhooks(0, step.Reverse), Traits{Test: judge.AnyOrder}}
+	webhooksLate     = action{
+		withholdWebhooks(time.Hour, step.SendAll),
+		Traits{Test: judge.AnyOrder, NeedsClock: true},
+	}
 	buyerDeclined        = action{declineBuyer, Traits{Family: Decline, Test: judge.Decline}}
 	sessionExpires       = action{letExpire, Traits{Family: Decline, Test: judge.Decline, NeedsClock: true}}
 	buyerPaysLate        = action{payLate, Traits{Test: judge.LatePayment, NeedsClock: true}}
@@ -116,7 +122,10 @@ func takesMoney(pl *Plan, p Point) bool {
 
 // isFirstOfItsName reports whether the job has no earlier point with the same event.
 func (pl *Plan) isFirstOfItsName(p Point) bool {
-	return !slices.ContainsFunc(pl.Points, func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine })
+	return !slices.ContainsFunc(
+		pl.Points,
+		func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine },
+	)
 }
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
@@ -162,7 +171,10 @@ func mayPrecedeWebhook(pl *Plan, p Point) bool {
 			return d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
 		})
 	}
-	return slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.reaches && r.To == p.Worker })
+	return slices.ContainsFunc(
+		pl.Requests,
+		func(r *JobRequest) bool { return r.ID > p.ID && r.reaches && r.To == p.Worker },
+	)
 }
 
 // withoutWebhooks returns a point of a request with the number that it has if no webhook has come so far.

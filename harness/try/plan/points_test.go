@@ -121,8 +121,10 @@ func TestAChargeIsTheJobsIfItHasAValueThatNoTimerSends(t *testing.T) {
 	t.Parallel()
 	charge := func(customer string) *history.Operation {
 		return &history.Operation{
-			Kind: history.ServiceCall, Access: history.Changes, Command: history.Command{Verb: "POST", Object: "/charges"},
-			Call: &history.Call{Fields: map[string]any{"customer": customer}},
+			Kind:    history.ServiceCall,
+			Access:  history.Changes,
+			Command: history.Command{Verb: "POST", Object: "/charges"},
+			Call:    &history.Call{Fields: map[string]any{"customer": customer}},
 		}
 	}
 	rent, order := charge("cus_R7"), charge("cus_P3")
@@ -138,7 +140,7 @@ func TestAChargeIsTheJobsIfItHasAValueThatNoTimerSends(t *testing.T) {
 func TestAQueryTouchesATableThroughViews(t *testing.T) {
 	t.Parallel()
 	views := map[string][]string{"entries": {"payouts"}, "balances": {"entries"}, "names": {"users"}}
-	touchesPayouts := touching(thing{name: "payouts"}, views)
+	touchesPayouts := (&Plan{Experiments: judge.Experiments{Views: views}}).touching(thing{name: "payouts"})
 	for query, want := range map[string]bool{"select payouts": true, "select balances": true, "select names": false} {
 		if got := touchesPayouts(queries(query).Operations[0]); got != want {
 			t.Errorf("%s touches payouts: %t, want %t", query, got, want)

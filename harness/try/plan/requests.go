@@ -121,7 +121,9 @@ func mayMissCopy(pl *Plan, p Point) bool { return mayMissRival(pl, p) || p.first
 
 // mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something. That lock
 // may expire, or the copy may stop waiting for it.
-func mayLoseLock(pl *Plan, p Point) bool { return p.mayHaveLock && (isInRepeatable(pl, p) || p.inDelivery) }
+func mayLoseLock(pl *Plan, p Point) bool {
+	return p.mayHaveLock && (isInRepeatable(pl, p) || p.inDelivery)
+}
 
 // lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires. A date in a
 // row may be the end of a lease, or something else. So it only makes the hold longer than it would be anyway.

@@ -35,7 +35,8 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 // weigh sets the severity of each point, from what the points change themselves.
 //
 // Suppose that a worker saves a claim, charges a card, and then books the payment in a transaction. The money is at risk from
-// that claim up to that commit, so all these points have its severity. So has each read on the way to them.
+// that claim up to that commit, so all these points have its severity. So has each read on the way to them. If a client waits, it is
+// at risk up to the reply: an error at the last write makes the buyer pay again.
 func weigh(points []Point, severityOf func(Point) propose.Severity) {
 	for i, p := range points {
 		points[i].ownSeverity = severityOf(p)
@@ -67,7 +68,8 @@ func spread(points []Point, from, direction int) {
 			continue
 		}
 		other.severity = min(other.severity, p.ownSeverity)
-		if other.Place == AtWrite {
+		failsRequest := p.IsCall() && p.InRequest && other.InRequest && direction > 0
+		if other.Place == AtWrite && !failsRequest {
 			return
 		}
 	}
@@ -86,13 +88,17 @@ func (p Point) leadsTo(other Point) bool {
 }
 
 func (p Point) isInSameWork(other Point) bool {
-	return p.isOperation() && p.WorkerID == other.WorkerID && p.JobRequest == other.JobRequest && p.Routine == other.Routine
+	return p.isOperation() && p.WorkerID == other.WorkerID && p.JobRequest == other.JobRequest &&
+		p.Routine == other.Routine
 }
 
 // weighedAs returns a point with the severities that the plan has found for it.
 func (pl *Plan) weighedAs(p Point) Point {
 	p.severity, p.ownSeverity = propose.Result, propose.Result // a later run of a program has no other faults
-	if at := slices.IndexFunc(pl.weighed(), func(other Point) bool { return other.ID == p.ID && other.isOperation() }); at >= 0 {
+	if at := slices.IndexFunc(
+		pl.weighed(),
+		func(other Point) bool { return other.ID == p.ID && other.isOperation() },
+	); at >= 0 {
 		p.severity, p.ownSeverity = pl.weighed()[at].severity, pl.weighed()[at].ownSeverity
 	}
 	return p

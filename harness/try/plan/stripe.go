@@ -154,19 +154,34 @@ func (pl *Plan) Events() map[string]bool {
 // These runs have no fault. They show where Stripe and the programs disagree about a subscription.
 var (
 	billsAfterJob = Fault{
-		Name: Stripe, at: atSubscription, needs: mayLeaveSubscription,
+		Name:  Stripe,
+		at:    atSubscription,
+		needs: mayLeaveSubscription,
 		end:   lifeOfSubscription(judge.Billed, func(s *Script) { s.openAndAct(stripe.EndPeriod) }),
-		Words: "has done the job, and the period of a subscription ends", shows: "deletes the account, and Stripe goes on billing",
+		Words: "has done the job, and the period of a subscription ends",
+		shows: "deletes the account, and Stripe goes on billing",
 	}
 	endsByCancellation = Fault{
-		Name: Stripe, at: atSubscription, needs: subscribes,
-		end:   lifeOfSubscription(judge.Ended, func(s *Script) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) }),
-		Words: "has a customer who cancels in the portal, until the subscription ends", shows: "the customer keeps the plan",
+		Name:  Stripe,
+		at:    atSubscription,
+		needs: subscribes,
+		end: lifeOfSubscription(
+			judge.Ended,
+			func(s *Script) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) },
+		),
+		Words: "has a customer who cancels in the portal, until the subscription ends",
+		shows: "the customer keeps the plan",
 	}
 	endsByDecline = Fault{
-		Name: Stripe, at: atSubscription, needs: subscribes,
-		end:   lifeOfSubscription(judge.Ended, func(s *Script) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) }),
-		Words: "has a customer whose card fails, until the subscription ends", shows: "the customer keeps the plan",
+		Name:  Stripe,
+		at:    atSubscription,
+		needs: subscribes,
+		end: lifeOfSubscription(
+			judge.Ended,
+			func(s *Script) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) },
+		),
+		Words: "has a customer whose card fails, until the subscription ends",
+		shows: "the customer keeps the plan",
 	}
 	endsBesideNew = Fault{
 		Name: Stripe, at: atSubscription, needs: maySubscribeAgain,

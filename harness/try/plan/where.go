@@ -32,7 +32,9 @@ func allowsSecond(pl *Plan, p Point) bool {
 }
 
 // hasMessage selects a write of a worker that has a message from a broker, which another one could get too.
-func hasMessage(pl *Plan, p Point) bool { return p.received != nil && p.Handling == "" && isClaim(pl, p) }
+func hasMessage(pl *Plan, p Point) bool {
+	return p.received != nil && p.Handling == "" && isClaim(pl, p)
+}
 
 func mayLosePartition(_ *Plan, p Point) bool {
 	return p.received != nil && p.received.store.Rebalances && p.Handling == ""
@@ -86,9 +88,13 @@ func hasRival(pl *Plan, _ Point) bool {
 }
 
 // mayRaceAlone leaves out a request, whose race has only one server anyway.
-func mayRaceAlone(pl *Plan, p Point) bool { return !p.isServed() && p.Origin != JobProgram && hasRival(pl, p) }
+func mayRaceAlone(pl *Plan, p Point) bool {
+	return !p.isServed() && p.Origin != JobProgram && hasRival(pl, p)
+}
 
-func mayRaceAfterTaking(pl *Plan, p Point) bool { return p.takesJob && p.Origin != JobProgram && hasRival(pl, p) }
+func mayRaceAfterTaking(pl *Plan, p Point) bool {
+	return p.takesJob && p.Origin != JobProgram && hasRival(pl, p)
+}
 
 func commitsAfterPush(_ *Plan, p Point) bool { return p.straddles }
 
@@ -99,7 +105,10 @@ func precedesReply(pl *Plan, p Point) bool { return !mayFollowReply(pl, p) }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
 func differsFromKillBefore(pl *Plan, p Point) bool {
-	writesFiles := slices.ContainsFunc(pl.Baseline().Effects, func(e history.Effect) bool { return e.Kind == history.FileEffect })
+	writesFiles := slices.ContainsFunc(
+		pl.Baseline().Effects,
+		func(e history.Effect) bool { return e.Kind == history.FileEffect },
+	)
 	return !p.afterChange || p.JobRequest != nil || p.Delivery != nil || writesFiles
 }
 
@@ -125,6 +134,8 @@ func isLastInTransaction(_ *Plan, p Point) bool { return p.lastWrite && p.Place 
 // leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
 func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Baseline().Any(IsServiceChange) }
 
+func savesResult(_ *Plan, p Point) bool { return p.ownSeverity < propose.Rest }
+
 func movesMoney(pl *Plan, p Point) bool { return pl.model().OfGroup(p.Event) == propose.Money }
 
 // isFirstReadOrOfResult leaves out further reads of a table that is no result.
@@ -143,7 +154,10 @@ func isAfterSuccess(p Point) bool { return p.isAfterSuccess }
 func isCommit(p Point) bool { return p.Has(history.CommitName) }
 
 func (pl *Plan) exitsByItself(worker history.WorkerID) bool {
-	return slices.ContainsFunc(pl.Baseline().Workers, func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() })
+	return slices.ContainsFunc(
+		pl.Baseline().Workers,
+		func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() },
+	)
 }
 
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
@@ -169,7 +183,8 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 		}
 	}
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database))
-	byStatement := pl.Job.Command == "" && pl.Job.SQL[0] != "" && !target.Kind.Embedded // a file has one writer at a time
+	byStatement := pl.Job.Command == "" && pl.Job.SQL[0] != "" &&
+		!target.Kind.Embedded // a file has one writer at a time
 	byCommand := p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
 	if !byStatement && !byCommand || len(pl.Job.After) > 0 || !pl.RanTwoJobs() {
 		return p, false

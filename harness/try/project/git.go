@@ -25,7 +25,7 @@ type Changes struct {
 	// HasSameFiles is true if none does, and none has changed since the points file was last committed.
 	HasSameFiles bool
 
-	tracked []string // sorted. All paths are absolute, and have no links
+	tracked  []string               // sorted. All paths are absolute, and have no links
 	affected func() map[string]bool // see usersOf
 }
 

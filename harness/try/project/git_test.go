@@ -11,7 +11,10 @@ func TestTouch(t *testing.T) {
 	top := realPath(t.TempDir())
 	onStack := filepath.Join(top, "worker.py")
 	between := filepath.Join(top, "common", "__init__.py")
-	if err := errors.Join(os.Mkdir(filepath.Dir(between), 0o755), os.WriteFile(between, []byte("from .errors import *"), 0o644)); err != nil {
+	if err := errors.Join(
+		os.Mkdir(filepath.Dir(between), 0o755),
+		os.WriteFile(between, []byte("from .errors import *"), 0o644),
+	); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
