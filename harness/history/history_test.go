@@ -66,7 +66,9 @@ func filled(text string) history.History {
 	var h history.History
 	fill(reflect.ValueOf(&h).Elem())
 	op := h.Operations[0]
-	op.Connection, op.Rewinds, op.Source, op.Stack, op.Shown = 0, 0, nil, nil, false // they are never saved
+	// These are never saved.
+	op.Connection, op.Rewinds, op.Shown = 0, 0, false
+	op.Source, op.OtherSources, op.Stack = nil, nil, nil
 	return h
 }
 

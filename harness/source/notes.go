@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"net/url"
 	"regexp"
@@ -23,15 +24,17 @@ import (
 //   - "project"; or "package" if the stack has only lines of the installed package that was started
 //   - the number of the line, and the absolute path of its file
 //   - each further file of the project that is on the stack
+//   - other lines, as in >12:/app/pay.py: first that of its caller, and then that of the library to which it has handed the work
 //
 // A request whose line is unknown needs a note too, with the number 0. Otherwise it could take that of another.
 const notesFile = "notes"
 
 // note is a request that has not arrived yet.
 type note struct {
-	text   string          // in lower case, as drivers differ in how they write verbs
-	source *history.Source // nil if it is in doubt
-	stack  []string        // see Run.StackOf
+	text   string            // in lower case, as drivers differ in how they write verbs
+	source *history.Source   // nil if it is in doubt
+	stack  []string          // see Run.StackOf
+	others []*history.Source // see history.Operation.OtherSources
 }
 
 // notebook has the notes of one start of a worker.
@@ -105,6 +108,8 @@ func (l *Locator) Locate(op *history.Operation) {
 		for _, n := range fitting { // nobody knows which of them are left
 			n.source = nil
 		}
+	} else if len(fitting) == 1 {
+		op.OtherSources = fitting[0].others
 	}
 }
 
@@ -127,7 +132,40 @@ func (l *Locator) Result(h history.History) Run {
 			run.Lines[op.ID] = op.Source
 		}
 	}
+	replaceHelpers(run)
 	return run
+}
+
+// replaceHelpers looks for a line that sends all of a worker's queries, whatever they are. It is in a helper such as query(sql), or
+// hands each request to a library. It says nothing, so those queries get the first of their other lines that does.
+func replaceHelpers(run Run) {
+	byStore := map[string][]*history.Operation{}
+	for _, op := range run.Operations {
+		if op.Kind == history.Query && op.Object != "" && run.Lines[op.ID] != nil {
+			byStore[op.Worker+" "+op.To] = append(byStore[op.Worker+" "+op.To], op)
+		}
+	}
+	for _, queries := range byStore {
+		areAlike := !slices.ContainsFunc(
+			queries,
+			func(op *history.Operation) bool { return op.Command != queries[0].Command },
+		)
+		if areAlike || run.Lines.Of(queries...) == nil {
+			continue
+		}
+		for level := range 2 {
+			others, places := Lines{}, map[history.Location]bool{}
+			for _, op := range queries {
+				if level < len(op.OtherSources) && op.OtherSources[level] != nil {
+					others[op.ID], places[op.OtherSources[level].Location] = op.OtherSources[level], true
+				}
+			}
+			if len(places) > 1 {
+				maps.Copy(run.Lines, others)
+				break
+			}
+		}
+	}
 }
 
 // readNew reads the notes that were added since its last call.
@@ -144,16 +182,23 @@ func (b *notebook) readNew() {
 	for line := range strings.Lines(string(added)) {
 		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if text, err := hex.DecodeString(fields[0]); err == nil && len(fields) >= 4 {
-			b.pending = append(
-				b.pending,
-				&note{
-					strings.ToLower(string(text)),
-					b.sourceAt(strings.Join(fields[1:4], "\t")),
-					b.stackOf(fields[3:]),
-				},
-			)
+			b.pending = append(b.pending, b.noteOf(string(text), fields))
 		}
 	}
+}
+
+func (b *notebook) noteOf(text string, fields []string) *note {
+	n := &note{text: strings.ToLower(text), source: b.sourceAt(strings.Join(fields[1:4], "\t"))}
+	var files []string
+	for _, field := range fields[3:] {
+		if other, isLine := strings.CutPrefix(field, ">"); isLine {
+			n.others = append(n.others, b.sourceAt("\t"+strings.Replace(other, ":", "\t", 1)))
+		} else {
+			files = append(files, field)
+		}
+	}
+	n.stack = b.stackOf(files)
+	return n
 }
 
 func (b *notebook) stackOf(paths []string) (stack []string) {

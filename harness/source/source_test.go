@@ -136,3 +136,26 @@ func TestFileOfAnImage(t *testing.T) {
 		}
 	}
 }
+
+func TestAHelperGivesWayToItsCaller(t *testing.T) {
+	at := func(line int) *history.Source {
+		return &history.Source{Location: history.Location{File: "a", Line: line}}
+	}
+	for name, c := range map[string]struct{ lines, callers, libraries, want [2]int }{
+		"a helper":                     {[2]int{1, 1}, [2]int{5, 6}, [2]int{8, 9}, [2]int{5, 6}},
+		"a library does all the work":  {[2]int{1, 1}, [2]int{5, 5}, [2]int{8, 9}, [2]int{8, 9}},
+		"each query has its own line":  {[2]int{1, 2}, [2]int{5, 6}, [2]int{8, 9}, [2]int{1, 2}},
+		"no other line tells any more": {[2]int{1, 1}, [2]int{5, 5}, [2]int{8, 8}, [2]int{1, 1}},
+	} {
+		run := Run{Lines: Lines{}}
+		for i, table := range []string{"orders", "ledger"} {
+			op := query(i, "")
+			op.Object, op.OtherSources = table, []*history.Source{at(c.callers[i]), at(c.libraries[i])}
+			run.Operations, run.Lines[i] = append(run.Operations, op), at(c.lines[i])
+		}
+		replaceHelpers(run)
+		if got := [2]int{lineOf(run.Lines[0]), lineOf(run.Lines[1])}; got != c.want {
+			t.Errorf("%s: the lines are %d, want %d", name, got, c.want)
+		}
+	}
+}

@@ -32,10 +32,20 @@ module LostreplySource
     found || ['', 0, '']
   end
 
+  # The caller of the project's innermost line, and the innermost line of the library which that line has called.
+  def self.other_lines
+    frames = caller_locations.select(&:absolute_path)
+    gem_of = ->(frame) { frame.absolute_path[%r{.*/gems/([^/]+)/}, 1] }
+    own = frames.select { |frame| owner_of(frame.absolute_path) == 'project' }
+    inner = frames.take_while { |frame| !frame.equal?(own[0]) }.select(&gem_of)
+    library = inner.select { |frame| gem_of[frame] == gem_of[inner.last] }
+    [own[1], (library[0] if library.size < inner.size)].map { |frame| ">#{frame&.lineno || 0}:#{frame&.absolute_path}" }
+  end
+
   def self.note
     text = yield or return
     files = caller_locations.map(&:absolute_path).compact.uniq.select { |file| owner_of(file) == 'project' }
-    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place, *files].join("\t")}\n", mode: 'a')
+    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place, *files, *other_lines].join("\t")}\n", mode: 'a')
   rescue StandardError
     nil # a mistake here must not reach the program
   end

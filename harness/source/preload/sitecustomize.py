@@ -98,9 +98,22 @@ def files_on_stack():
     return sorted(file for file in files if owner_of(file) == "project")
 
 
+def other_lines():
+    """Returns the caller of the project's innermost line, and the innermost line of the library which that line has called."""
+    frame, frames = sys._getframe(), []
+    while frame:
+        frames.append((frame.f_lineno, os.path.join(START, frame.f_code.co_filename)))
+        frame = frame.f_back
+    own = [at for at, (_, file) in enumerate(frames) if owner_of(file) == "project"]
+    inner = [each for each in frames[:own[0]] if package_of(each[1])] if own else []
+    library = [each for each in inner if package_of(each[1]) == package_of(inner[-1][1])]
+    lines = [frames[own[1]] if len(own) > 1 else (0, ""), library[0] if len(library) < len(inner) else (0, "")]  # a driver is no such library
+    return [">%d:%s" % each for each in lines]
+
+
 def note(text):
     data = text.encode() if isinstance(text, str) else text
-    line = "\t".join(map(str, [bytes(data[:MAX_BYTES]).hex(), *place(), *files_on_stack()])) + "\n"
+    line = "\t".join(map(str, [bytes(data[:MAX_BYTES]).hex(), *place(), *files_on_stack(), *other_lines()])) + "\n"
     with open(FOLDER + "/notes", "ab", buffering=0) as notes:  # a daemon would close a file that stays open
         notes.write(line.encode())
 
