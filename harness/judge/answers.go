@@ -45,11 +45,11 @@ func Answers(d Harm) [2]Answer {
 	case AboutSum:
 		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", core.Sum, true
 	case AboutStatus:
-		bug.If, fine.If = "a client takes this status for a success", "it tells the client that nothing was done"
+		bug.If, fine.If = "a client takes this for a success", "it tells the client that nothing was done"
 	case AboutOrder:
 		bug.If, fine.If = "these requests can overtake each other, as webhooks do", "their client waits for each reply"
 	case AboutUnpaid:
-		bug.If, fine.If = "the call can be declined, and this needs its money", "this is right without a payment too"
+		bug.If, fine.If = "this needs the payment", "this is right without a payment too"
 	case AboutReturn:
 		bug.If, fine.If = "the buyer's browser sends this request to complete the purchase", "it is another matter, such as a refund"
 	case AboutBill:
@@ -75,4 +75,17 @@ func Answers(d Harm) [2]Answer {
 		bug.Likely, fine.Likely = propose.SoundsLikeMoney(d.Name), propose.SoundsLikeBookkeeping(d.Name)
 	}
 	return [2]Answer{bug, fine}
+}
+
+// Guess returns the index of the answer in [Answers] that is likelier, and why. It is not known if nothing speaks for either.
+func Guess(d Harm) (choice int, why string, isKnown bool) {
+	switch answers := Answers(d); {
+	case answers[1].Likely:
+		return 1, answers[1].If, true
+	case answers[0].Likely:
+		return 0, answers[0].If, true
+	case d.IsApart && (d.Topic == AboutValue || d.Topic == AboutUnpaid):
+		return 1, "no result depends on it", true
+	}
+	return 0, "", false
 }

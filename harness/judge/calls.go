@@ -40,7 +40,7 @@ func (c *comparison) wordCall(e *entry) propose.Severity {
 		undo := firstOf(c.callsOf(c.End), func(f *core.Fact) bool { return slices.Contains(c.Known.Undoing, f.Group) })
 		undo = cmp.Or(undo, got)
 		e.Shape, e.Field, e.Name, e.Expectation = Undone, "", want.Group, Expectation{Group: undo.Group}
-		e.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want), nounOf(undo))
+		e.Text = fmt.Sprintf("1 %s, and its %s is undone by a %s", c.Noun, nounOf(want)+detailOf(want), nounOf(undo))
 		return c.IfItMatters(undo)
 	case name == core.LastField:
 		e.Field, e.Text = "", fmt.Sprintf("%s gets another %s last", want.Call.Server, want.Call.Label())
@@ -69,7 +69,7 @@ func (c *comparison) wordCallField(e *entry) propose.Severity {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
 	wanted, value := want.Final()[name], got.Final()[name]
 	e.Text = fmt.Sprintf("the %s to %s has %s %s instead of %s",
-		nounOf(want), want.Call.Server, name, shownApart(value, wanted), shownApart(wanted, value))
+		nounOf(want), want.Call.Server, fieldOfCall(want, name), shownApart(value, wanted), shownApart(wanted, value))
 	isLostAmount := func(word string) bool { return (c.IsAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) }
 	e.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(history.WordsOf(wanted), isLostAmount)
 	e.Expectation = c.expect(want, got, name)
@@ -163,7 +163,7 @@ func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Sev
 		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name("")
 	} else if names := c.Differing(original, got); len(names) > 0 {
 		value := shownApart(got.Final()[names[0]], original.Final()[names[0]])
-		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, names[0], value)
+		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, fieldOfCall(got, names[0]), value)
 	}
 	return severity
 }
@@ -171,22 +171,81 @@ func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Sev
 // wordCalls describes a wrong number of calls like f.
 func (c *comparison) wordCalls(e *entry, kind Kind, f *core.Fact) {
 	wanted, got := countNew(c.Allowed, f.Group), countNew(c.End, f.Group)
-	switch e.Kind, e.Text = kind, fmt.Sprintf("1 %s, %s", c.Noun, tally(got, f)); {
+	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, "")
+	switch moved, due := moneyIn(c.End, f.Group), moneyIn(c.Allowed, f.Group); {
+	case wanted == got && moved != due && moved.Amount*due.Amount != 0:
+		e.Text = fmt.Sprintf("%s is %s instead of %s", moved, f.Call.Call.Done, due)
 	case wanted == got:
-		e.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(f))
+		e.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(f)+detailOf(f))
 	case wanted == 0:
-		if e.Text = tally(got, f) + " arrived"; got <= countNew(c.Usual, f.Group) {
+		e.Text = arrived(got, f)
+		if got <= countNew(c.Usual, f.Group) {
 			e.Kind = Wrong // it is left over from half a job
 		}
 	case wanted > 1:
-		e.Text = fmt.Sprintf("%s instead of %d", tally(got, f), wanted)
-	case got == 0 && f.Call.Call.Does == "":
-		e.Text += " to " + f.Call.Server
+		e.Text = fmt.Sprintf("%s instead of %d (%s)", tally(got, f), wanted, whereTo(f))
+	default:
+		e.Text = fmt.Sprintf("1 %s, %s", c.Noun, tally(got, f)+detailOf(f))
 	}
 	if open := c.openReservations(c.All, f.Group); open > 0 {
 		e.Text += fmt.Sprintf(", %d not captured or cancelled", open)
 	}
-	e.Money, e.Expectation = c.HasAmount(f), c.expect(f, nil, "")
+}
+
+// moneyIn returns the sum of the calls in a group that nothing has undone.
+func moneyIn(e *core.End, group string) (sum history.Money) {
+	for _, f := range e.Lasting(group) {
+		if each := f.Call.Call.Money(); each.Amount != 0 && f.Final()[core.UndoneField] == "" {
+			sum = history.Money{Amount: sum.Amount + each.Amount, Currency: each.Currency}
+		}
+	}
+	return sum
+}
+
+// detailOf returns what tells a call from others, to follow its noun: " of 49.00 EUR at Stripe", " to ann@example.com", or
+// " to Stripe (POST /v1/customers)".
+func detailOf(f *core.Fact) string {
+	op := f.Call
+	switch money := op.Call.Money().String(); {
+	case op.Call.Does == "":
+		return fmt.Sprintf(" to %s (%s)", op.Server, op.Label())
+	case money != "":
+		return fmt.Sprintf(" of %s at %s", money, op.Server)
+	case recipient.MatchString(op.Object):
+		return " to " + op.Object
+	}
+	return " at " + op.Server
+}
+
+// arrived returns a text such as "1 charge of 49.00 EUR arrived at Stripe".
+func arrived(count int, f *core.Fact) string {
+	if f.Call.Call.Does == "" {
+		return fmt.Sprintf("%s arrived at %s (%s)", tally(count, f), f.Call.Server, f.Call.Label())
+	}
+	what, isAtService := strings.CutSuffix(tally(count, f)+detailOf(f), " at "+f.Call.Server)
+	if isAtService {
+		return what + " arrived at " + f.Call.Server
+	}
+	return what + " arrived"
+}
+
+// whereTo names a call and its service, or the recipient of a mail.
+func whereTo(f *core.Fact) string {
+	if recipient.MatchString(f.Call.Object) {
+		return "to " + f.Call.Object
+	}
+	return f.Call.Label() + " at " + f.Call.Server
+}
+
+// fieldOfCall returns the user's words for a field of a call.
+func fieldOfCall(f *core.Fact, name string) string {
+	switch {
+	case name != core.PathField:
+		return name
+	case recipient.MatchString(f.Call.Object):
+		return "the address"
+	}
+	return "the path"
 }
 
 // wordCheck describes what one of the core's checks has found.
@@ -231,20 +290,15 @@ func (c *comparison) wordCheck(e *entry) propose.Severity {
 
 // tallyOfTwo returns a text such as "2 orders, 1 charge".
 func (c *comparison) tallyOfTwo(f *core.Fact) string {
-	return fmt.Sprintf(
-		"%s%s, %s",
-		counted(2, c.Noun),
-		map[bool]string{true: " with equal amounts"}[c.run.Test == Twins],
-		tally(
-			len(
-				filter(
-					c.OfJob(c.End),
-					func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() },
-				),
-			),
-			f,
-		),
+	jobs := counted(2, c.Noun)
+	if c.run.Test == Twins {
+		jobs += " with equal amounts"
+	}
+	alike := filter(
+		c.OfJob(c.End),
+		func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() },
 	)
+	return jobs + ", " + tally(len(alike), f)
 }
 
 // judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers

@@ -145,7 +145,7 @@ func (c *comparison) findStop() (int, entry) {
 	case looksRefused && isDone, givesUpEarly:
 		e.Kind, e.Shape = Lost, Failed
 		if e.rate(propose.Result); call != nil {
-			e.Text, e.Money = tally(countNew(c.End, call.Group), call)+" arrived, and "+e.Text, c.HasAmount(call)
+			e.Text, e.Money = arrived(countNew(c.End, call.Group), call)+", and "+e.Text, c.HasAmount(call)
 			e.Severity = min(e.Severity, c.severityOf(call, ""))
 		}
 	}

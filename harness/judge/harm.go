@@ -28,6 +28,8 @@ type Harm struct {
 	Call *history.Operation
 	// Money is true if the subject carries an amount.
 	Money bool
+	// IsApart is true if nothing in its table or key is known to be a result.
+	IsApart bool `json:",omitempty"`
 	// Name is the name whose role decides about it, such as accounts.credits. Table is its table, key or call.
 	Name, Table string
 	// Topic is zero for a finding.
@@ -209,6 +211,14 @@ func tally(count int, r *core.Fact) string {
 
 // nounOf is the word for one fact like r: "charge", "row in orders".
 func nounOf(r *core.Fact) string { return strings.TrimPrefix(tally(1, r), "1 ") }
+
+// withArticle returns "a row" or "an item".
+func withArticle(noun string) string {
+	if strings.ContainsAny(noun[:1], "aeiou") {
+		return "an " + noun
+	}
+	return "a " + noun
+}
 
 // shown is a value in a message.
 func shown(value string) string {

@@ -39,6 +39,19 @@ type Experiments struct {
 	OtherGuesses propose.Guesses `json:",omitempty"`
 }
 
+// NamesFor returns a table, and each view and function through which a query can use it.
+func (e Experiments) NamesFor(table string) []string {
+	names := []string{table}
+	for i := 0; i < len(names); i++ { // a view may be made of views
+		for _, view := range keysOf(e.Views) {
+			if slices.Contains(e.Views[view], names[i]) && !slices.Contains(names, view) {
+				names = append(names, view)
+			}
+		}
+	}
+	return names
+}
+
 // OtherJob is what the samples of another job say about it: see core.Samples.
 type OtherJob struct {
 	Job     string

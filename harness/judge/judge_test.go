@@ -267,19 +267,19 @@ func TestVerdicts(t *testing.T) {
 		"a price is saved twice": {
 			baseline: price + `prices 1 {"cents": 500};` + charge, run: price + `prices 1 {"cents": 500}; prices 2 {"cents": 500};` + charge, want: "prices?",
 		},
-		"a spare price hides no charge": {baseline: price + charge, run: price + charge + price + charge, want: "DONE TWICE: 1 order, 2 calls"},
+		"a spare price hides no charge": {baseline: price + charge, run: price + charge + price + charge, want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)"},
 
 		"the same key, at an unknown service": {
 			baseline: `POST partner.pay {"key": "a"}`, run: `POST partner.pay {"key": "a"}; fault; REPLAY partner.pay {}`, want: "partner.pay:key?",
 		},
 		"a key that is known to work does not excuse another": {
 			baseline: `POST partner.pay {"n": 1}`, run: `POST partner.pay {"n": 1}; fault; POST partner.pay {"n": 1}`,
-			roles: core.Roles{"partner.pay:key": core.Ignore}, want: "DONE TWICE: 1 order, 2 calls",
+			roles: core.Roles{"partner.pay:key": core.Ignore}, want: "DONE TWICE: 1 order, 2 calls to partner (POST /pay)",
 		},
 		"a call that may read, twice": {baseline: `POST shop.search {}`, run: `POST shop.search {}; POST shop.search {}`, want: "shop.search?"},
 		"the same PATCH":              {baseline: `PATCH crm.user {"a": 1}`, run: `PATCH crm.user {"a": 1}; PATCH crm.user {"a": 1}`, want: "crm.user?"},
 		"at least once, twice":        {baseline: charge, run: charge + charge, roles: core.Roles{"stripe.*": core.AtLeastOnce}, want: "note"},
-		"at least once, never":        {baseline: charge, run: "", roles: core.Roles{"stripe.*": core.AtLeastOnce}, want: "LOST: 1 order, no call to stripe"},
+		"at least once, never":        {baseline: charge, run: "", roles: core.Roles{"stripe.*": core.AtLeastOnce}, want: "LOST: 1 order, no call to stripe (POST /charge)"},
 		"a declared result": {
 			baseline: due + `users 1* {"n": 9}|{"n": 10};` + paid, run: due + `users 1* {"n": 9}|{"n": 10}; users 1 {"n": 8};` + paid,
 			roles: core.Roles{"main.users.n": core.Result}, want: "DONE TWICE: users.n is 8 instead of 9",
@@ -288,16 +288,16 @@ func TestVerdicts(t *testing.T) {
 			baseline: due + charge + paid, run: due + failure, refused: due + failure, roles: core.Roles{"orders.status:failed": core.Ignore}, want: "note",
 		},
 		"refused at the second attempt, but done": {
-			baseline: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived",
+			baseline: "request 200;" + charge, run: "request 503;" + charge + "again 400", want: "LOST: the client is told 400, but 1 call arrived at stripe (POST /charge)",
 		},
 		"a PUT with a time, twice": {baseline: `PUT crm.user {"at": "DATE"}`, run: `PUT crm.user {"at": "DATE"}; PUT crm.user {"at": "2026-05-06"}`},
 		"an old PUT after a new one": {
 			baseline: `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}`,
-			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls instead of 2",
+			run:      `PUT crm.user {"is": "new"}; PUT crm.user {"is": "paid"}; PUT crm.user {"is": "new"}`, want: "DONE TWICE: 3 calls instead of 2 (PUT /user at crm)",
 		},
 		"a part is refunded": {
 			baseline: charge, run: charge + charge + `POST stripe.refund {"charge": "ch_1", "amount": 49}`,
-			want: "DONE TWICE: 1 order, 2 calls; WRONG: only after a fault, it calls POST /refund at stripe",
+			want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge); WRONG: only after a fault, it calls POST /refund at stripe",
 		},
 		"a date never moves": {
 			baseline: due + paid + `plans 7* {"until": "203DAY-02-01"}|{"until": "203DAY-01-01"}`, run: due + paid, want: "LOST: plans.until stays as it was",
@@ -312,7 +312,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a message among those of each start": {
 			idle: `POST chat.post {"text": "started at DATE"}`, run: `POST chat.post {"text": "started at DATE"}`,
-			baseline: `POST chat.post {"text": "started at DATE"}; POST chat.post {"text": "ship order 1"}`, want: "LOST: 1 order, no call to chat",
+			baseline: `POST chat.post {"text": "started at DATE"}; POST chat.post {"text": "ship order 1"}`, want: "LOST: 1 order, no call to chat (POST /post)",
 		},
 		"a debit among interest": {
 			idle: `ledger 1 {"cents": 1DAY}`, job: "4900", baseline: `ledger 1 {"cents": 1DAY}; ledger 2 {"cents": -4900}`,
@@ -336,8 +336,8 @@ func TestVerdicts(t *testing.T) {
 			run:      `tasks 1 {"s": "new"}; tasks 1 {"s": "busy"}; a 1 {"n": 0};` + charge + `a 1 {"end": "lost"}; tasks 1 {"s": "unknown"}`,
 			want:     "tasks.s:unknown?",
 		},
-		"a call twice": {baseline: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls"},
-		"a call never": {baseline: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe"},
+		"a call twice": {baseline: due + charge + paid, run: due + charge + "fault;" + charge + paid, want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)"},
+		"a call never": {baseline: due + paid + charge, run: due + paid + "fault", want: "LOST: 1 order, no call to stripe (POST /charge)"},
 		"the same key": {baseline: charge, run: charge + "fault; REPLAY stripe.charge {}"},
 		"the same PUT": {baseline: `PUT crm.user {"a": 1}`, run: `PUT crm.user {"a": 1}; fault; PUT crm.user {"a": 1}`},
 		"a read twice": {baseline: `READ shop.graphql {};` + charge, run: `READ shop.graphql {}; READ shop.graphql {};` + charge},
@@ -356,7 +356,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"one of two jobs twice": {
 			baseline: `POST a.b {"ref": "o-1"}; POST a.b {"ref": "o-2"}`, run: `POST a.b {"ref": "o-2"}; POST a.b {"ref": "o-2"}`,
-			want: "DONE TWICE: one call is made twice, and another never",
+			want: "DONE TWICE: one call to a (POST /b) is made twice, and another never",
 		},
 		"also at another service": {
 			baseline: charge, run: charge + `fault; POST adyen.pay {"amount": {"value": "49.00"}}`,
@@ -370,22 +370,22 @@ func TestVerdicts(t *testing.T) {
 		},
 		"a refund": {
 			baseline: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + paid,
-			want: "LOST: 1 order, and its call is undone by a call",
+			want: "LOST: 1 order, and its call to stripe (POST /charge) is undone by a call",
 		},
 		"a refund, and then it gives up": {
 			baseline: due + charge + paid, run: due + charge + `POST stripe.refund {"charge": "ch_1"};` + failure, refused: due + failure,
-			want: "LOST: no call arrived, and orders.status is failed",
+			want: "LOST: no call arrived at stripe (POST /charge), and orders.status is failed",
 		},
 		"a mail in flight": {baseline: due + mail + paid, run: due + mail + "fault; start;" + mail + paid, want: "note"},
 		"a mail before the last write": {
 			baseline: due + mail + claim + paid, run: due + mail + claim + "fault; start;" + mail + paid,
-			want: "DONE TWICE: 1 order, 2 calls",
+			want: "DONE TWICE: 1 order, 2 calls to smtp (POST /send)",
 		},
 		"a mail before the last call": {
-			baseline: mail + charge, run: mail + charge + "fault; start;" + mail, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: mail + charge, run: mail + charge + "fault; start;" + mail, want: "DONE TWICE: 1 order, 2 calls to smtp (POST /send)",
 		},
 		"a mail in flight beside a charge": {
-			baseline: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: charge + mail, run: charge + mail + "fault; start;" + charge + mail, want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)",
 		},
 
 		"a row with the job's amount twice": {
@@ -490,11 +490,11 @@ func TestVerdicts(t *testing.T) {
 		"left in the queue": {baseline: due + charge + "orders 1 gone", run: due + "fault", want: "STUCK: the job stays in orders"},
 		"failed, but charged": {
 			baseline: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "failed"}`, refused: due + failure,
-			want: "LOST: 1 call arrived, and orders.status is failed",
+			want: "LOST: 1 call arrived at stripe (POST /charge), and orders.status is failed",
 		},
 		"failed in other words": {
 			baseline: due + charge + paid, run: due + `fault; orders 1 {"status": "kaputt"}`,
-			refused: due + `orders 1 {"status": "kaputt"}`, want: "LOST: no call arrived, and orders.status is kaputt",
+			refused: due + `orders 1 {"status": "kaputt"}`, want: "LOST: no call arrived at stripe (POST /charge), and orders.status is kaputt",
 		},
 		"parked in other words": {
 			baseline: due + charge + paid, run: due + charge + `fault; orders 1 {"status": "unklar"}`,
@@ -509,16 +509,16 @@ func TestVerdicts(t *testing.T) {
 		},
 		"parked after two charges": {
 			baseline: due + charge + paid, run: due + charge + charge + `orders 1 {"status": "unknown"}`,
-			want: "DONE TWICE: 1 order, 2 calls",
+			want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)",
 		},
 		"a word that no step of the job sets is no state, and excuses nothing": {
 			baseline: `orders 1 {"status": "due", "via": "shop"};` + charge + paid, run: `orders 1 {"status": "due", "via": "app"}; fault;` + paid,
-			want: "LOST: 1 order, no call to stripe",
+			want: "LOST: 1 order, no call to stripe (POST /charge)",
 		},
 		"a dead message, but charged": {
 			baseline: `queue jobs {"body": "1"};` + charge + `queue jobs gone`,
 			run:      `queue jobs {"body": "1"};` + charge + `fault; queue jobs gone; queue attic {"body": "1", "dead": true}`,
-			want:     "LOST: 1 call arrived, and its message is dead, in attic",
+			want:     "LOST: 1 call arrived at stripe (POST /charge), and its message is dead, in attic",
 		},
 		"seconds that look like the amount": {
 			baseline: due + charge + `orders 1 {"status": "paid", "at": "DATE 10:23:01.500"}`,
@@ -555,7 +555,7 @@ func TestVerdicts(t *testing.T) {
 			want:    "dead_letters?",
 		},
 		"done, with an error and no call": {
-			baseline: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe",
+			baseline: due + charge + paid, run: due + `fault; oops 1 {"text": "reset"};` + paid, want: "LOST: 1 order, no call to stripe (POST /charge)",
 		},
 
 		"a result that expires is lost": {
@@ -575,13 +575,13 @@ func TestVerdicts(t *testing.T) {
 			baseline: `jobs 1 {"kind": "remind"}; later;` + mail + "jobs 1 gone", run: `jobs 1 {"kind": "remind"}; later;` + mail + "fault",
 			want: "STUCK: the job stays in jobs",
 		},
-		"accepted, and lost":      {baseline: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe"},
+		"accepted, and lost":      {baseline: "request 202;" + charge, run: "request 202", want: "LOST: 1 order, no call to stripe (POST /charge)"},
 		"not accepted, and gone":  {baseline: "request 202;" + due + charge, run: "request 0"},
 		"not accepted, half done": {baseline: "request 202;" + due + charge, run: "request 0;" + due, want: "orders?"},
 
 		"accepted at the second attempt": {baseline: "request 200;" + charge, run: "request 500; again 200;" + charge},
 		"done at both attempts": {
-			baseline: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls",
+			baseline: "request 200;" + charge, run: "request 0;" + charge + "again 200;" + charge, want: "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)",
 		},
 		"never accepted, all done": {baseline: "request 200;" + charge + payment, run: "request 500;" + charge + payment + "again 500"},
 		"accepted, lost, and then not found": {
@@ -591,7 +591,7 @@ func TestVerdicts(t *testing.T) {
 		},
 		"refused, nothing done": {baseline: "request 200;" + charge, run: "request 402"},
 		"refused, but done": {
-			baseline: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived",
+			baseline: "request 200;" + charge, run: "request 402;" + charge, want: "LOST: the client is told 402, but 1 call arrived at stripe (POST /charge)",
 		},
 		"a copy is refused as a repeat": {baseline: "request 200;" + charge, run: "request 0;" + charge + "again 409"},
 		"accepted instead of saved": {
@@ -601,12 +601,12 @@ func TestVerdicts(t *testing.T) {
 
 		"gives up at a rate limit": {
 			baseline: due + charge + paid, run: due + refusal + `orders 1 {"status": "skipped"}`, told: true,
-			want: "LOST: no call arrived, and orders.status is skipped",
+			want: "LOST: no call arrived at stripe (POST /charge), and orders.status is skipped",
 		},
 		"gives up in an outage": {baseline: due + charge + paid, run: due + refusal + "step outage;" + failure, refused: due + failure, want: "orders.status:failed?"},
 		"gives up in an outage, after the call": {
 			baseline: due + charge + paid, run: due + charge + "step outage;" + failure, refused: due + failure,
-			want: "LOST: 1 call arrived, and orders.status is failed",
+			want: "LOST: 1 call arrived at stripe (POST /charge), and orders.status is failed",
 		},
 		"a mail in flight at each of two faults": {baseline: mail, run: mail + "fault; start;" + mail + "fault; start;" + mail, want: "note"},
 
@@ -685,7 +685,7 @@ func TestTwoJobsAgainstTheSameInTurn(t *testing.T) {
 		"the last one stays": {balance(0, 4900), balance(0, 5300, 4900), balance(0, 4900, 5300), ""},
 		"a bonus a day":      {balance(0, 50), balance(0, 50), balance(0, 50, 100), ""},
 		"a total in memory":  {charge, then(10200), then(5300), "WRONG: with 2 orders, the call to stripe has amount 10200 instead of 5300"},
-		"a stale amount":     {charge, then(4900), then(5300), "WRONG: with 2 orders, one call is made twice, and another never"},
+		"a stale amount":     {charge, then(4900), then(5300), "WRONG: with 2 orders, one call to stripe (POST /charge) is made twice, and another never"},
 		"a total in a table": {charge, then(10200), then(10200), ""},
 		"one price":          {charge, then(4900), then(4900), ""},
 	} {
@@ -722,7 +722,7 @@ func TestOrders(t *testing.T) {
 		"both sums":                  {first + both, second + both, second + both, ""},
 		"a lost update":              {first + both, second + both, second + `wallets 7 {"balance": 5000}`, "WRONG: wallets.balance is 5000 instead of 10300"},
 		"both send the last PUT":     {low + high, low + high, high + high, ""},
-		"both send the first PUT":    {low + high, low + high, low + low, "DONE TWICE: one call is made twice, and another never"},
+		"both send the first PUT":    {low + high, low + high, low + low, "DONE TWICE: one call to crm (PUT /limit) is made twice, and another never"},
 		"either may win":             {ann, bob, bob, ""},
 		"a webhook that must win":    {ann, "", bob, "WRONG: seats.holder is bob instead of ann"},
 		"ids drawn in another order": {pays("cus_SEQ", 4900) + pays("cus_2SEQ", 5300), "", pays("cus_2", 4900) + pays("cus_1", 5300), ""},
@@ -765,7 +765,7 @@ func TestOfTwoJobsOneIsRefusedAndBothAreDone(t *testing.T) {
 		other:    first,
 	}.learn(t).
 		Judge(TestRun{History: historyOf(t, "2026-05-05", first+"rival 400 "+second), Test: Race})
-	if got, want := verdict(found), "LOST: the client is told 400, but there are 2 calls"; got != want {
+	if got, want := verdict(found), "LOST: the client is told 400, but there are 2 calls to bank (POST /pay)"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -793,8 +793,8 @@ func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
 	for run, want := range map[string]string{
 		due + claim + charge: "",
 		due + claim + charge + `orders 1 {"status": "review"}`: "orders.status:review?",
-		due + claim + charge + failure:                         "LOST: 1 call arrived, and orders.status is failed",
-		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls",
+		due + claim + charge + failure:                         "LOST: 1 call arrived at stripe (POST /charge), and orders.status is failed",
+		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)",
 	} {
 		if got := verdict(b.Judge(TestRun{History: historyOf(t, "2026-05-05", run), Test: KeptError})); got != want {
 			t.Errorf("%s: got %q, want %q", run, got, want)

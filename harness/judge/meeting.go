@@ -180,6 +180,13 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 			}
 		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
 			continue
+		case e.d.Field != "" && f.Call != nil:
+			text = fmt.Sprintf(
+				"the %s has %s %s",
+				nounOf(f),
+				fieldOfCall(f, e.d.Field),
+				shown(b.LastValue(f, e.d.Field)),
+			)
 		case e.d.Field != "":
 			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.LastValue(f, e.d.Field)))
 		case f.Call != nil: // a charge and its refund are both told

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
@@ -59,19 +60,14 @@ func (c *comparison) wordUnpaid(e *entry) propose.Severity {
 	with := c.wholeFields(got)
 	switch {
 	case e.Field != "":
-		e.Text, with = fmt.Sprintf(
-			"%s is %s",
-			want.Name(e.Field),
-			shown(got.Final()[e.Field]),
-		), core.State{
-			e.Field: got.Final()[e.Field],
-		}
+		e.Text = want.Name(e.Field) + " is " + shown(got.Final()[e.Field])
+		with = core.State{e.Field: got.Final()[e.Field]}
 	case want == got:
 		e.Text = fmt.Sprintf("the %s ends as if it were paid", c.Noun)
 	case want.Added:
-		e.Text = "there is a " + nounOf(want)
+		e.Text = "there is " + withArticle(nounOf(want))
 	default:
-		e.Text = fmt.Sprintf("a %s changes as after a payment", nounOf(want))
+		e.Text = withArticle(nounOf(want)) + " changes as after a payment"
 	}
 	e.Kind, e.Shape, e.Topic, e.Money, e.Text = Lost, Unpaid, AboutUnpaid, true, "nothing is paid, but "+e.Text
 	if e.Expectation = c.counting(c.All, want.Group, with); want == got {
@@ -130,9 +126,11 @@ func (c *comparison) isAsIfPaid(e entry, follows func(*core.Fact) bool) bool {
 
 // wordUnearned describes a charge that has bought nothing. It takes the words of the first thing that is missing.
 func (c *comparison) wordUnearned(e *entry) propose.Severity {
-	good, paid := e.d.Want, "charged, but "
-	if e.d.Charge.Call.Call.ByBuyer {
-		paid = "the buyer has paid, but "
+	good, charge := e.d.Want, e.d.Charge.Call.Call
+	money := charge.Money().String()
+	paid := cmp.Or(money, "the card") + " is charged, but "
+	if charge.ByBuyer {
+		paid = strings.TrimSpace("the buyer has paid "+money) + ", but "
 	}
 	missing := filter(c.result.Differences, func(d core.Difference) bool {
 		return d.Check == "" && d.Link == nil && d.Want != nil && d.Want.Group == good.Group
@@ -144,6 +142,9 @@ func (c *comparison) wordUnearned(e *entry) propose.Severity {
 	}
 	at := slices.IndexFunc(missing, func(d core.Difference) bool { return c.IsResult(d.Want, d.Field) })
 	like := c.word(missing[max(0, at)])
+	if strings.HasPrefix(like.Text, "no ") {
+		like.Text = "there is " + like.Text
+	}
 	e.Kind, e.Text, e.Field, e.Expectation = Lost, paid+like.Text, like.Field, like.Expectation
 	if like.Kind == Wrong {
 		e.Kind, e.lacks = Wrong, false

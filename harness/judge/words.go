@@ -18,6 +18,7 @@ func (c *comparison) word(d core.Difference) entry {
 	e := entry{d: d, lacks: d.Lacks, Harm: Harm{
 		Kind: Wrong, Topic: AboutValue, Subject: f.Group, Field: d.Field, Call: f.Call,
 		Name: d.Name(), Table: f.Table(), Summary: d.Summary(),
+		IsApart: f.IsRecord() && c.OfGroup(f.Group) == propose.Rest && !c.HasAmount(f),
 	}}
 	var severity propose.Severity
 	switch {
@@ -254,6 +255,8 @@ func (c *comparison) fieldText(want, got *core.Fact, name string) string {
 	case c.IsBackground(want, name): // its value is not the real one, but has only the job's steps
 		return fmt.Sprintf("the %s moves %s by %.10g instead of %.10g",
 			c.Noun, want.Name(name), got.Distance(name), want.Distance(name))
+	case shown(value) == shown(c.LastValue(want, name)) && !strings.HasSuffix(shown(value), "…"):
+		return fmt.Sprintf("%s is %s, which names another row", want.Name(name), shown(value))
 	case !c.IsGenerated(want.Group, name) || value == "" || wanted == "":
 		return fmt.Sprintf("%s is %s instead of %s", want.Name(name), shown(value), shown(c.LastValue(want, name)))
 	case !want.Added && got.Moves(name) == 0:
