@@ -25,12 +25,13 @@ import (
 
 // judgeCommand judges the last try again, and takes the answers to its questions.
 type judgeCommand struct {
-	Yes     []string `help:"Answer this question with: it is a bug." placeholder:"QUESTION"`
-	No      []string `help:"Answer this question with: it does no harm." placeholder:"QUESTION"`
-	Role    []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
-	Out     string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose bool     `short:"v" help:"Say which rule has excused what."`
-	JSON    bool     `name:"json" help:"Print the findings and questions as JSON."`
+	Yes       []string `help:"Answer the questions with these numbers: it is a bug." placeholder:"N"`
+	No        []string `help:"Answer the questions with these numbers: it does no harm." placeholder:"N"`
+	AsGuessed bool     `help:"Answer each question that has a guess with that. --yes, --no and --role win."`
+	Role      []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
+	Out       string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose   bool     `short:"v" help:"Tell the story of each question, and list what is not tested and what each rule has excused."`
+	JSON      bool     `name:"json" help:"Print the findings and questions as JSON."`
 }
 
 func (c *judgeCommand) Run(ctx context.Context) error {
@@ -78,7 +79,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 		if len(roles) == 0 {
 			return conclusion{
 				asJSON: c.JSON, variant: last.Options.Variant, folder: c.Out, verbose: c.Verbose,
-				isShard: last.Options.Shards > 0, hasAsked: asks,
+				isShard: last.Options.Shards > 0,
 			}.print(result)
 		}
 	}
@@ -98,7 +99,12 @@ func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
 			roles[subject] = cmp.Or(roles[subject], role)
 		}
 	}
-	c.Yes, c.No = nil, nil
+	if c.AsGuessed {
+		for subject, role := range last.AsGuessed() {
+			roles[subject] = cmp.Or(roles[subject], role)
+		}
+	}
+	c.Yes, c.No, c.AsGuessed = nil, nil, false
 	return nil
 }
 
@@ -106,20 +112,16 @@ func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
 func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) core.Roles {
 	roles := core.Roles{}
 	for _, q := range questions {
-		if fmt.Fprintln(out, q.Text(commandName())); q.NeedsTime {
+		if fmt.Fprintln(out, q.Text()); q.NeedsTime {
 			continue
 		}
 		for _, s := range q.Subjects {
 			fmt.Fprintf(out, "\n   %s\n", s.Text)
 			for i, each := range s.Answers {
-				fmt.Fprintf(
-					out,
-					"   %d  %s: %s%s\n",
-					i+1,
-					[]string{"A bug", "No bug"}[i],
-					each.If,
-					map[bool]string{true: " (likely)"}[each.Likely],
-				)
+				if each.Likely {
+					each.If += " (likely)"
+				}
+				fmt.Fprintf(out, "   %d  %s: %s\n", i+1, []string{"A bug", "No bug"}[i], each.If)
 			}
 			choice, err := choose(ctx, input, out)
 			if err != nil {

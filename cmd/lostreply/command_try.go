@@ -43,8 +43,8 @@ type tryCommand struct {
 	Ignore      []string          `help:"An address that the job may call in vain, because lostreply has no fake for it." placeholder:"HOST:PORT"`
 	ExactlyOnce bool              `help:"Report a repeated call even if the service can't avoid that, as a mail server, or if it has the same key at a service that lostreply does not know."`
 	Variant     string            `help:"With a scenario: try this variant of its system." placeholder:"NAME"`
-	DryRun      bool              `help:"Run the job once without a fault. Print its requests, calls and tables, and how long the faults will take."`
-	All         bool `help:"Make each fault at each point. By default, those that can touch a result are made, and one or two at each other point."`
+	DryRun      bool              `help:"Run the job once without a fault. Print what it does, what counts as its result, and how long the faults will take."`
+	All         bool              `help:"Make each fault at each point. By default, those that can touch a result are made, and one or two at each other point."`
 	MaxFaults   int               `help:"Stop after N faults. The most harmful come first." placeholder:"N"`
 	Time        time.Duration     `help:"Begin no further fault after this time, such as 5m. It counts from the end of the setup." placeholder:"DURATION"`
 	Base        string            `help:"The branch or commit that your change starts from. The points that differ from it come first, and --time must suffice for them. Default: origin/main, or the like." placeholder:"REF"`
@@ -55,7 +55,7 @@ type tryCommand struct {
 	Parallel    int               `help:"Make N runs at once. Default: one for each core, or as many as fit into the memory." placeholder:"N"`
 	Shard       string            `help:"Split the faults into N parts, and try only part I, such as 1/3. Give each part its own --out, and then use join." placeholder:"I/N"`
 	Out         string            `help:"Write the tests and the report into this folder. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose     bool              `short:"v" help:"List the faults before trying them, and say which rule has excused what."`
+	Verbose     bool              `short:"v" help:"List the faults before trying them. At the end, tell the story of each question, and list what is not tested."`
 	JSON        bool              `name:"json" help:"Print the findings as JSON."`
 }
 
@@ -257,16 +257,14 @@ func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 type conclusion struct {
 	variant, folder          string
 	asJSON, verbose, isShard bool
-	hasAsked                 bool // the questions have been shown
 }
 
 // print prints the result, and returns its exit status.
 func (c conclusion) print(result tell.Report) error {
-	annotate(result)
+	printer := tell.Printer{Command: commandName(), Folder: c.folder, Variant: c.variant, Verbose: c.verbose}
+	annotate(result, printer)
 	if !c.asJSON {
-		fmt.Print(tell.Printer{
-			Command: commandName(), Folder: c.folder, Variant: c.variant, Verbose: c.verbose, HasAsked: c.hasAsked,
-		}.Result(result))
+		fmt.Print(printer.Result(result))
 	} else if err := json.NewEncoder(os.Stdout).Encode(result); err != nil {
 		return err
 	}

@@ -22,6 +22,6 @@ func (c *tryCommand) dryRun(ctx context.Context, options try.Options) error {
 	if c.JSON {
 		return json.NewEncoder(os.Stdout).Encode(previews)
 	}
-	fmt.Print(tell.Printer{Folder: c.Out}.DryRun(previews))
+	fmt.Print(tell.Printer{Folder: c.Out, Verbose: c.Verbose}.DryRun(previews))
 	return nil
 }

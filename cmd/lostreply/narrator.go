@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/realtime"
+	"lostreply/harness/report/story"
 	"lostreply/harness/try/tell"
 )
 
@@ -60,7 +61,7 @@ func (n *narrator) tick(atTerminal bool) {
 		progress.show(n.stamped(n.status()))
 	} else if n.now().Sub(n.lastLine) >= maxSilence {
 		n.lastLine = n.now()
-		fmt.Fprintln(n.errOut, n.stamped(n.status()))
+		fmt.Fprintln(n.errOut, story.Cut(n.stamped(n.status()), tell.Width))
 	}
 }
 
@@ -126,22 +127,18 @@ func (n *narrator) print(to io.Writer, text string) {
 	progress.above(func() { fmt.Fprintln(to, text) })
 }
 
-func (n *narrator) say(text string) { n.print(n.out, n.stamped(text)) }
+func (n *narrator) say(text string) {
+	n.print(n.out, strings.Join(tell.Wrap(n.stamped(""), text), "\n"))
+}
 
 func (n *narrator) show(text string) { n.print(n.out, text) }
 
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
-// unfinished tells work that may yet be done.
-func (n *narrator) unfinished(f tell.Finding) {
-	n.logStory(f.UnfinishedText())
-}
+// unfinished announces work that may yet be done.
+func (n *narrator) unfinished(f tell.Finding) { n.announce(tell.Unfinished + ": " + f.Title()) }
 
-func (n *narrator) logStory(text string) {
-	n.log(n.stamped(strings.ReplaceAll(strings.TrimSpace(text), "\n   ", "\n          ")))
-}
+// found announces a finding while other faults go on. The result tells it, with all that they add.
+func (n *narrator) found(f tell.Finding) { n.announce("found " + f.Announcement()) }
 
-// found tells a finding while other faults go on. The result has it again, with all that they add.
-func (n *narrator) found(f tell.Finding) {
-	n.logStory("found " + strings.TrimSpace(f.Text(commandName())))
-}
+func (n *narrator) announce(text string) { n.log(story.Cut(n.stamped(text), tell.Width)) }

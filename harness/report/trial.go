@@ -25,8 +25,8 @@ type Trial struct {
 	// Kinds are the columns of the grid, and Points its rows.
 	Kinds, Points []string
 	Faults        []TrialFault
-	// Lists say what the verdict rests on.
-	Lists []TrialList
+	// Scope says what was tried and what was not. The other Lists say what the verdict rests on.
+	Scope, Lists []TrialList
 }
 
 // TrialFinding is one thing that goes wrong.
@@ -42,14 +42,9 @@ type TrialFinding struct {
 // TrialQuestion is a difference of which only the user can say whether it does harm.
 type TrialQuestion struct {
 	Summary, Mistake string
-	// Advice has lines with their headings.
-	Advice [][2]string
-	// Sentence says which finding it would be, and Conditions when.
-	Sentence   string
-	Conditions []string
-	// Answers has for each answer when it is right, and the command that gives it.
-	Answers [][2]string
-	Run     TrialRun
+	// Table has its rows in the table of questions, and the commands that answer them.
+	Table string
+	Run   TrialRun
 }
 
 // TrialFault is a cell of the grid, or a part of one.

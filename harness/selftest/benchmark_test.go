@@ -127,7 +127,7 @@ func (c benchCopy) lostreply(t testing.TB, arguments string) (output string, sta
 }
 
 func (c benchCopy) arguments() string {
-	arguments := "try " + c.Keys["try"]
+	arguments := "try -v " + c.Keys["try"] // with the stories of questions
 	selectsItself := strings.Contains(arguments, "--skip") || strings.Contains(arguments, "--only refused")
 	if !strings.HasPrefix(c.Name(), "together/") && !selectsItself {
 		arguments += " --skip refused" // see the benchmark's README
@@ -227,7 +227,7 @@ func (c benchCopy) checkVerdict(output string, status int) error {
 	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
 	switch {
 	case status == 4 && len(headlines) > 0 && c.Keys["unsure"] != "":
-		if finds != recorded.Nothing && !strings.Contains(output, c.Keys["says"]) {
+		if finds != recorded.Nothing && !hasText(output, c.Keys["says"]) {
 			return fmt.Errorf("no question says %q", c.Keys["says"])
 		}
 	case c.Keys["asks"] != "":
@@ -240,7 +240,7 @@ func (c benchCopy) checkVerdict(output string, status int) error {
 		}
 	case status != 1 || !slices.ContainsFunc(findings, regexp.MustCompile(finds).MatchString):
 		return fmt.Errorf("exit status %d, want 1 and %s", status, finds)
-	case !strings.Contains(output, c.Keys["says"]):
+	case !hasText(output, c.Keys["says"]):
 		return fmt.Errorf("no finding says %q", c.Keys["says"])
 	case c.hasAllFaults() && (len(findings) < least || len(findings) > most):
 		return fmt.Errorf("%d findings, want %d to %d", len(findings), least, most)

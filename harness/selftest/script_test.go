@@ -158,10 +158,18 @@ func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string
 func says(ts *testscript.TestScript, not bool, texts []string) {
 	printed := ts.ReadFile("stdout") + ts.ReadFile("stderr")
 	for _, text := range texts {
-		if strings.Contains(printed, text) == not {
+		if hasText(printed, text) == not {
 			ts.Fatalf("is it printed: %t\n%s", !not, text)
 		}
 	}
+}
+
+// lineBreak matches the place at which try has broken a long line.
+var lineBreak = regexp.MustCompile(`\n {6,}`)
+
+// hasText reports whether an output has a text, even if that is broken into several lines.
+func hasText(output, text string) bool {
+	return strings.Contains(output, text) || strings.Contains(lineBreak.ReplaceAllString(output, " "), text)
 }
 
 func ignores(ts *testscript.TestScript, _ bool, arguments []string) {

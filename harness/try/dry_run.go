@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/judge"
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
+	"lostreply/harness/report/story"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/tell"
@@ -84,6 +85,7 @@ func previewsOf(jobs []learnt) (previews []tell.Preview) {
 	var written []string
 	for i, pl := range plansOf(jobs) {
 		previews = append(previews, jobs[i].preview(pl.Experiments))
+		previews[i].After, previews[i].Does = pl.Job.Predecessor(), jobs[i].doings(pl)
 		previews[i].Meets, written = pl.Pairs(), append(written, pl.Writes()...)
 		jobs[i].estimate(&previews[i], pl)
 	}
@@ -217,11 +219,55 @@ func (t learnt) preview(e judge.Experiments) tell.Preview {
 	return p
 }
 
+// doings returns tell.Preview.Does: the job's calls, the changes of its state, and how many tables it writes.
+func (t learnt) doings(pl *plan.Plan) (does []string) {
+	own, model := plan.AfterPreparation(pl.Baseline()), judge.Learn(pl.Experiments)
+	add := func(text string) {
+		if text = t.system.Conceal(text); !slices.Contains(does, text) {
+			does = append(does, text)
+		}
+	}
+	tables := map[string]bool{}
+	for _, p := range slices.DeleteFunc(slices.Clone(pl.Points), func(p plan.Point) bool { return p.Routine }) {
+		switch {
+		case p.Call != nil && p.IsCall() && p.Call.Does != "":
+			add(strings.TrimSuffix(story.WithMoney(p.Call.Does, p.Call)+" at "+p.Server, " at the mail server"))
+		case p.IsCall():
+			add("calls " + cmp.Or(p.Server, p.To))
+		case len(p.Writes) > 0:
+			tables[p.Writes[0]] = true
+		case p.Item != "":
+			tables[history.WithoutIDs(p.Item)] = true
+		}
+	}
+	for _, e := range story.Telling(own, func(e history.Effect, column string) bool { return model.IsState(judge.GroupOf(e), column) }) {
+		before, _ := e.Before.(map[string]any)
+		after, _ := e.After.(map[string]any)
+		for _, column := range sortedKeys(before) {
+			start := fmt.Sprintf("changes %s.%s: ", e.Object, column)
+			if at := slices.IndexFunc(does, func(text string) bool { return strings.HasPrefix(text, start) }); at >= 0 {
+				does[at] += t.system.Conceal(fmt.Sprint(" → ", after[column]))
+			} else {
+				add(fmt.Sprint(start, cmp.Or(before[column], "empty"), " → ", after[column]))
+			}
+		}
+	}
+	if names := sortedKeys(tables); len(names) > 2 {
+		add(fmt.Sprintf("writes to %d tables or keys", len(names)))
+	} else if len(names) > 0 {
+		add("writes to " + strings.Join(names, " and "))
+	}
+	return does
+}
+
 // estimate counts the faults, and the time that they take.
 func (t learnt) estimate(p *tell.Preview, pl *plan.Plan) {
 	const experiments = 8 // those without a fault, and the control runs
 	all := slices.DeleteFunc(pl.Applicable(), t.options.leavesOut)
-	chosen := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Tier == plan.Extra && !t.options.All })
+	chosen := slices.DeleteFunc(
+		slices.Clone(all),
+		func(p plan.Planned) bool { return p.Tier == plan.Extra && !t.options.All },
+	)
 	if limit := t.options.MaxFaults; limit > 0 {
 		chosen = chosen[:min(limit, len(chosen))]
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"lostreply/harness/propose"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -170,15 +171,24 @@ func (j *trial) withTimeLimit() tell.Remarks {
 	remarks.Planned -= len(left)
 	remarks.BeyondLimit += len(left)
 	remarks.TimeForRest += j.timeFor(j.plan, left)
-	if len(left) > 0 {
-		remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" for which --time was too short: "+countKinds(left))
-	}
+	j.noteLeftOut(&remarks, left, "for which --time was too short")
 	return remarks
+}
+
+// noteLeftOut adds to the remarks that some faults are not tested, and why.
+func (t *runner) noteLeftOut(remarks *tell.Remarks, left []plan.Planned, why string) {
+	if len(left) > 0 {
+		remarks.NotTested = append(slices.Clip(remarks.NotTested), tell.Faults(len(left))+" "+why+": "+countKinds(left))
+		remarks.WorstGap = remarks.WorstGap.Or(tell.GapOf(t.job, left))
+	}
 }
 
 // leftByTime returns the faults that --time has left, in their order.
 func (j *trial) leftByTime() []plan.Planned {
-	return slices.DeleteFunc(slices.Clone(j.chosen), func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) })
+	return slices.DeleteFunc(
+		slices.Clone(j.chosen),
+		func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) },
+	)
 }
 
 // grant makes a cold run that a verdict wishes for.
@@ -218,17 +228,20 @@ func (t learnt) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Plan
 		all = slices.DeleteFunc(all, matches)
 		return taken
 	}
-	leaveOut := func(why string, matches func(plan.Planned) bool) {
-		if left := take(matches); len(left) > 0 {
-			remarks.NotTested = append(remarks.NotTested, tell.Faults(len(left))+" "+why+": "+countKinds(left))
-		}
+	if len(remarks.NotTested) > 0 { // a whole part of the job, such as its webhooks
+		remarks.WorstGap = tell.Gap{Text: t.job.Prefix(": ") + remarks.NotTested[0], Severity: propose.Outside}
 	}
-	leaveOut("that --only or --skip leave out", t.options.leavesOut)
-	leaveOut("that need the virtual clock", func(p plan.Planned) bool { return p.NeedsClock && t.date.IsZero() })
+	t.noteLeftOut(&remarks, take(t.options.leavesOut), "that --only or --skip leave out")
+	t.noteLeftOut(
+		&remarks,
+		take(func(p plan.Planned) bool { return p.NeedsClock && t.date.IsZero() }),
+		"that need the virtual clock",
+	)
 	extra := take(func(p plan.Planned) bool { // one that has done harm is tried until it no longer does
 		return p.Tier == plan.Extra && !t.options.All && !slices.Contains(t.saved.index.FailedBefore, p.Key())
 	})
 	remarks.Extra, remarks.TimeForRest = len(extra), t.timeFor(pl, extra)
+	t.noteLeftOut(&remarks, extra, "that only --all makes")
 	say := func(format string, arguments ...any) {
 		if !t.isRepeat {
 			lines = append(lines, fmt.Sprintf(format, arguments...))
@@ -242,14 +255,7 @@ func (t learnt) chooseFaults(pl *plan.Plan, remarks tell.Remarks) (_ []plan.Plan
 	}
 	if limit := t.options.MaxFaults; limit > 0 && limit < len(all) {
 		say("trying %d of %d faults, the most harmful ones", limit, len(all))
-		remarks.NotTested = append(
-			remarks.NotTested,
-			fmt.Sprintf(
-				"%d less harmful faults that --max-faults leaves out: %s",
-				len(all)-limit,
-				countKinds(all[limit:]),
-			),
-		)
+		t.noteLeftOut(&remarks, all[limit:], "that --max-faults leaves out")
 		remarks.TimeForRest += t.timeFor(pl, all[limit:])
 		all, remarks.BeyondLimit = all[:limit], len(all)-limit
 	} else {

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -301,8 +303,39 @@ func (s *saved) facts() (_ verdict.Facts, err error) {
 	return facts, nil
 }
 
-// Answer returns the roles that answer the question with a name. Its error is NeedsInput if the try has no such question.
+// AsGuessed returns the roles that agree with each guess. A question without one stays open.
+func (l *Last) AsGuessed() core.Roles {
+	roles := core.Roles{}
+	for _, row := range slices.Backward(tell.Rows(l.saved[0].index.Questions)) {
+		maps.Copy(roles, row.Guessed())
+	}
+	return roles
+}
+
+// answerRow is Answer for the row with a number.
+func (l *Last) answerRow(number int, isBug bool) (core.Roles, error) {
+	switch rows := tell.Rows(l.saved[0].index.Questions); {
+	case number < 1 || number > len(rows):
+		return nil, project.NeedsInputf(
+			"%d: the last try has %s. `judge` without flags lists them",
+			number,
+			tell.Questions(len(rows)),
+		)
+	case rows[number-1].NeedsTime:
+		return nil, project.NeedsInputf("%d needs no answer, but more time: run `judge` without flags", number)
+	case isBug:
+		return rows[number-1].Roles(0), nil
+	default:
+		return rows[number-1].Roles(1), nil
+	}
+}
+
+// Answer returns the roles that answer a question. It takes the number of a row in the table, or a name from the JSON. Its error is
+// NeedsInput if the try has no such question.
 func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
+	if number, err := strconv.Atoi(name); err == nil {
+		return l.answerRow(number, isBug)
+	}
 	var names []string
 	for _, q := range l.saved[0].index.Questions {
 		if names = append(names, q.Name); q.Name == name && q.NeedsTime {

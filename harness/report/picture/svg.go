@@ -25,7 +25,7 @@ func (p Picture) Inline() string { return p.draw("") }
 func (p Picture) draw(style string) string {
 	d := drawing{layout: layOut(p)}
 	fmt.Fprintf(&d.out, `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" `+
-		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, d.width*minScalePercent/100)
+		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, min(d.width, maxWidth)*minScalePercent/100)
 	fmt.Fprintf(&d.out, "\n<title>%s</title>\n<desc>%s</desc>\n%s", html.EscapeString(p.Title),
 		html.EscapeString(strings.Join(story.Text(p.Lines), "\n")), style)
 	d.out.WriteString(`<rect class="paper" width="100%" height="100%"/>` + "\n")
@@ -139,6 +139,9 @@ func (d *drawing) row(i int, each row) {
 		fmt.Fprintf(&d.out, ` aria-label="%s"`, html.EscapeString(each.String()))
 	}
 	d.out.WriteString(">\n")
+	if textWidth(arrowText(each.Line)...) > d.maxText {
+		fmt.Fprintf(&d.out, "<title>%s</title>\n", html.EscapeString(each.String()))
+	}
 	switch shape := each.Shape(); {
 	case each.isFold():
 		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
@@ -169,7 +172,7 @@ func (d *drawing) arrow(from, to, y int, each row) {
 	if to < from {
 		direction, anchor = -1, "end"
 	}
-	d.text(from+textGap*direction, y, anchor, arrowText(each.Line)...)
+	d.text(from+textGap*direction, y, anchor, d.arrowText(each.Line)...)
 	y += arrowBelow
 	switch each.Shape() {
 	case story.LostReply:
@@ -200,7 +203,14 @@ func (r row) note() span {
 	return span{"note", r.What}
 }
 
-// arrowText is the text above an arrow.
+// arrowText is the text above an arrow, as far as there is room. The outcome at its end always stays.
+func (l *layout) arrowText(line story.Line) []span {
+	all := arrowText(line)
+	all[0] = truncate(all[0], l.maxText-textWidth(all[1:]...))
+	return all
+}
+
+// arrowText is the whole text above an arrow.
 func arrowText(line story.Line) []span {
 	if line.Fault {
 		return []span{{"fault", story.Mark + line.What}}
@@ -239,13 +249,14 @@ func footer(p Picture, width int) []span {
 // Sizes, in pixels.
 const (
 	minWidth     = 760
-	textMargin   = 12  // from the picture's border to a text
-	laneMargin   = 70  // from the picture's border to the outermost lane; more if that lane's name is long
-	minLaneGap   = 105 // between two lanes
-	textGap      = 10  // between a lane and a text beside it
-	maxName      = 240 // a lane's name is cut off at this width
-	headHeight   = 92  // a one-line title plus the lanes' names
-	lineHeight   = 20  // one line of the title or of the footer
+	maxWidth     = 1000 // the texts of arrows are cut to stay below it
+	textMargin   = 12   // from the picture's border to a text
+	laneMargin   = 70   // from the picture's border to the outermost lane; more if that lane's name is long
+	minLaneGap   = 105  // between two lanes
+	textGap      = 10   // between a lane and a text beside it
+	maxName      = 240  // a lane's name is cut off at this width
+	headHeight   = 92   // a one-line title plus the lanes' names
+	lineHeight   = 20   // one line of the title or of the footer
 	rowHeight    = 34
 	arrowBelow   = 7 // from a row's text down to its arrow
 	bottomMargin = 8 // below the lanes
@@ -304,6 +315,7 @@ type layout struct {
 	rows          []row
 	x             map[lane]int
 	width, height int
+	maxText       int      // the width of the longest text above an arrow
 	title         []string // its lines
 	footer        []span   // the lines below the lanes
 	top           int      // the y of the first row
@@ -318,6 +330,10 @@ func layOut(p Picture) layout {
 	if count := len(l.lanes); count > 0 {
 		x = max(laneMargin, textMargin+halfName(l.lanes[0]))
 		rightMargin = max(laneMargin, textMargin+halfName(l.lanes[count-1]))
+	}
+	room := maxWidth - x - rightMargin
+	for l.maxText = room; sum(l.gaps()) > room && l.maxText > 2*minLaneGap; {
+		l.maxText -= textGap
 	}
 	for i, gap := range l.gaps() {
 		l.x[l.lanes[i]] = x
@@ -355,7 +371,7 @@ func (l *layout) gaps() []int {
 		if from < 0 || to < 0 { // the row has no arrow
 			continue
 		}
-		missing := textWidth(arrowText(row.Line)...) + 2*textGap
+		missing := textWidth(l.arrowText(row.Line)...) + 2*textGap
 		for _, each := range gaps[min(from, to):max(from, to)] {
 			missing -= each
 		}
@@ -365,12 +381,16 @@ func (l *layout) gaps() []int {
 		}
 		gaps[gapAtWorker] += max(missing, 0)
 	}
-	total := 2 * laneMargin
-	for _, each := range gaps {
-		total += each
-	}
+	total := 2*laneMargin + sum(gaps)
 	for i := range gapCount { // spread the lanes to fill minWidth
 		gaps[i] += max(minWidth-total, 0) / gapCount
 	}
 	return gaps
+}
+
+func sum(lengths []int) (total int) {
+	for _, each := range lengths {
+		total += each
+	}
+	return total
 }

@@ -20,12 +20,11 @@ func folded(all []Line) (lines []Line) {
 		}
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
 		for _, each := range all[:end] {
-			more.Main, more.Needed, more.told = more.Main ||
+			more.Main, more.Needed, more.Essential = more.Main ||
 				each.Main, more.Needed ||
-				each.Needed, cmp.Or(
-				each.told,
-				more.told,
-			)
+				each.Needed, more.Essential ||
+				each.Essential
+			more.told = cmp.Or(each.told, more.told)
 			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}
 		if all[0].sends && round == 1 && strings.Contains(all[0].What, " again") {

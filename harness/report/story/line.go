@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"lostreply/harness/history"
 )
@@ -44,8 +43,8 @@ type Line struct {
 	takes bool // it takes a job from a queue
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
-	// Needed marks a line that Text never leaves out, however long the story gets.
-	Needed bool
+	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the Essential ones.
+	Needed, Essential bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
@@ -124,45 +123,51 @@ func (l Line) Outcome() string {
 // saved reports whether the line is about a transaction that was committed.
 func (l Line) saved() bool { return l.Database && l.Done != "" }
 
-// maxLines limits the story lines that Text prints.
-const maxLines = 9
+const (
+	// usualLines is how many lines Text prints, unless more are needed. MaxLines is the most, with the one that counts the rest.
+	usualLines, MaxLines = 9, 12
+	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in characters. A reader
+	// has 120, and stories are indented.
+	maxWidth, lineWidth = 70, 117
+)
 
-// maxWidth is the greatest width of the column before the outcomes, in characters.
-const maxWidth = 70
-
-// Text is a story for a terminal, in at most ten lines, unless more are needed. The last may say how many are left
-// out.
+// Text is a story for a terminal, in at most MaxLines. The last may say how many are left out.
 func Text(all []Line) []string {
+	texts, _ := Located(all)
+	return texts
+}
+
+// Located is Text, with the location at the end of each line, or nil. Those are nil as a whole if no line has one.
+func Located(all []Line) (texts []string, locations []*history.Location) {
 	lines, omitted := condensed(all)
-	whoWidth, whatWidth := 0, 0
-	for _, each := range lines {
-		if !each.Fault && each.Worker != "" {
-			whoWidth = max(whoWidth, utf8.RuneCountInString(each.Who()))
-			whatWidth = max(whatWidth, utf8.RuneCountInString(each.sentence()))
-		}
-	}
-	whatWidth = min(whatWidth, maxWidth)
-	texts := make([]string, len(lines))
+	widths := columnsOf(lines)
 	for i, each := range lines {
 		switch {
 		case !each.Fault && each.Worker == "":
-			texts[i] = each.What
+			texts = append(texts, each.What)
 		case each.Fault && each.Worker != "" && (i == 0 || lines[i-1].Who() != each.Who()):
-			texts[i] = Mark + each.Who() + ": " + each.What
+			texts = append(texts, Mark+each.Who()+": "+each.What)
 		case each.Fault:
-			texts[i] = Mark + each.What
+			texts = append(texts, Mark+each.What)
 		default:
-			text := fmt.Sprintf("%-*s  %-*s   %s", whoWidth, each.Who(), whatWidth, each.sentence(), each.result())
-			texts[i] = strings.TrimRight(text, " ")
+			texts = append(texts, widths.format(each))
 		}
+		texts[i] = Cut(texts[i], lineWidth)
 	}
-	addLocations(texts, lines)
 	if omitted == 1 {
 		texts = append(texts, "… 1 line is left out")
 	} else if omitted > 0 {
 		texts = append(texts, fmt.Sprintf("… %d lines are left out", omitted))
 	}
-	return texts
+	for i, each := range lines {
+		if each.Location.File == "" {
+			continue
+		} else if locations == nil {
+			locations = make([]*history.Location, len(texts))
+		}
+		locations[i] = &each.Location
+	}
+	return texts, locations
 }
 
 // sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
@@ -190,7 +195,7 @@ func (l Line) String() string {
 	return strings.TrimSpace(l.Who() + " " + l.sentence() + " " + l.result())
 }
 
-// condensed drops repeats and the scenario's own SQL. If more than maxLines are left, it first drops lines about saved
+// condensed drops repeats and the scenario's own SQL. If more than usualLines are left, it first drops lines about saved
 // changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is complete
 // without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
@@ -205,11 +210,10 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			}
 		}
 	}
-	for len(lines) > maxLines {
+	for len(lines) > usualLines {
 		at := slices.IndexFunc(lines, func(l Line) bool { return (l.saved() || l.told != "") && !l.Main })
 		if at < 0 {
-			at = farthest(lines)
-			if at < 0 {
+			if at = leastNeeded(lines); at < 0 {
 				break
 			}
 			omitted++
@@ -224,9 +228,21 @@ func condensed(all []Line) (lines []Line, omitted int) {
 	return lines, omitted
 }
 
-// farthest is the index of the line that is farthest from any fault. In a tie, it is the last such line. A line with
-// Main set has the distance 0. The result is -1 if all lines are needed.
-func farthest(lines []Line) int {
+// leastNeeded returns the index of the line to leave out next, or -1 if the story is short enough.
+func leastNeeded(lines []Line) int {
+	at := farthest(lines, func(l Line) bool { return l.Needed })
+	if at >= 0 || len(lines) < MaxLines {
+		return at
+	}
+	if at = farthest(lines, func(l Line) bool { return l.Essential }); at >= 0 {
+		return at
+	}
+	return len(lines) - 2 // the last line shows how it ends
+}
+
+// farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such line. A line
+// that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
+func farthest(lines []Line, mustStay func(Line) bool) int {
 	at, maxDistance := -1, -1
 	for i, each := range lines {
 		distance := len(lines)
@@ -235,11 +251,11 @@ func farthest(lines []Line) int {
 				distance = min(distance, max(i-j, j-i))
 			}
 		}
-		if each.Main {
+		if each.Main && !each.Needed {
 			distance = 0
 		}
-		tellsTime := each.TimePasses && i+1 < len(lines) && lines[i+1].Needed
-		if distance >= maxDistance && !each.Needed && !tellsTime {
+		tellsTime := each.TimePasses && i+1 < len(lines) && mustStay(lines[i+1])
+		if distance >= maxDistance && !mustStay(each) && !tellsTime {
 			at, maxDistance = i, distance
 		}
 	}

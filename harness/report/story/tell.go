@@ -5,15 +5,12 @@ package story
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"math"
 	"net/http"
 	"slices"
 	"strings"
 	"time"
-
-	"golang.org/x/text/currency"
 
 	"lostreply/harness/history"
 )
@@ -349,11 +346,7 @@ const ignoredRepeat = "a repeat: nothing new is done"
 func (t *teller) addOutcome(e history.Event) {
 	call, line := e.Call, t.callLine(e)
 	if call.Does != "" {
-		money := amount(call.Reply)
-		if money != "" && strings.Contains(call.Does, " a ") {
-			money = " of" + money
-		}
-		line.What += money
+		line.What = WithMoney(line.What, call)
 	}
 	line.Key = call.Key
 	fingerprint := strings.Join([]string{e.To, call.Name, call.Ref, call.Body}, "\n")
@@ -383,29 +376,23 @@ func (t *teller) addOutcome(e history.Event) {
 	}
 }
 
+// WithMoney adds the amount of a call to what it does: "charges 49.00 EUR", or "makes a payment of 49.00 EUR".
+func WithMoney(does string, call *history.Call) string {
+	switch money := call.Money().String(); {
+	case money == "":
+		return does
+	case strings.Contains(call.Does, " a "):
+		return does + " of " + money
+	default:
+		return does + " " + money
+	}
+}
+
 // isRandom guesses whether an idempotency key is random, such as a UUID. Keys with a meaning, such as "job-17", are
 // shorter.
 func isRandom(key string) bool {
 	const longestWithMeaning = 12
 	return len(key) > longestWithMeaning
-}
-
-// amount is the money in a reply, such as " 49.00 EUR". Services count it in the currency's smallest unit (ISO 4217).
-func amount(reply string) string {
-	var money struct {
-		Amount   int64
-		Currency string
-	}
-	unit := currency.Unit{}
-	err := json.Unmarshal([]byte(reply), &money)
-	if err == nil {
-		unit, err = currency.ParseISO(money.Currency)
-	}
-	if err != nil || money.Amount == 0 {
-		return ""
-	}
-	digits, _ := currency.Standard.Rounding(unit)
-	return fmt.Sprintf(" %.*f %s", digits, float64(money.Amount)/math.Pow10(digits), unit)
 }
 
 // changes are what a worker writes in a transaction.
@@ -440,6 +427,9 @@ func (c changes) String() string {
 	tables := slices.Compact(slices.Sorted(slices.Values(c.tables)))
 	if len(tables) > 1 {
 		tables = slices.DeleteFunc(tables, func(table string) bool { return table == unknownTables })
+	}
+	if last := len(tables) - 1; last > 1 {
+		return strings.Join(tables[:last], ", ") + " and " + tables[last]
 	}
 	return strings.Join(tables, " and ")
 }

@@ -12,7 +12,7 @@ func TestALongStoryKeepsWhatWasDoneTwice(t *testing.T) {
 	first, second := history.WorkerID{Worker: "w", Incarnation: 1}, history.WorkerID{Worker: "w", Incarnation: 2}
 	charge := Line{WorkerID: first, To: "Stripe", What: "charges", Done: "charged"}
 	lines := []Line{charge, {WorkerID: first, What: "killed", Fault: true}}
-	for i := range 2 * maxLines {
+	for i := range 2 * usualLines {
 		lines = append(lines, Line{WorkerID: second, To: "Slack", What: fmt.Sprint("posts ", i), Done: "posted"})
 	}
 	charge.Incarnation, charge.Done, charge.Again = 2, "charged again", true

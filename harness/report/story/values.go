@@ -29,7 +29,7 @@ func addValues(lines []Line, h history.History) {
 		if len(effects) == 0 || line.Done == "" {
 			continue
 		}
-		values := valuesOf(effects)
+		values := slices.Concat(valuesOf(effects), tablesLacking(effects, line, h))
 		if len(values) > maxValues {
 			values = append(values[:maxValues], "…")
 		}
@@ -41,12 +41,26 @@ func addValues(lines []Line, h history.History) {
 	}
 }
 
+// tablesLacking returns the tables that a line must name, and none of its effects does. A Why is about them.
+func tablesLacking(effects []history.Effect, line Line, h history.History) (tables []string) {
+	for _, op := range h.Operations {
+		if !op.Shown || len(op.Writes) == 0 || !line.tells(op) {
+			continue
+		}
+		isNamed := slices.ContainsFunc(effects, func(e history.Effect) bool { return e.Object == op.Writes[0] })
+		if !isNamed && !slices.Contains(tables, op.Writes[0]) {
+			tables = append(tables, op.Writes[0])
+		}
+	}
+	return tables
+}
+
 // valuesOf describes effects. A value that changes several times is one chain: due → busy → paid.
 func valuesOf(effects []history.Effect) (texts []string) {
 	places := map[string]int{} // in texts, by the row and the column
 	change := func(row, name string, from, to any) {
 		if at, known := places[row+name]; known {
-			texts[at] += " → " + valueText(to)
+			texts[at] = strings.TrimSuffix(texts[at], " → "+valueText(to)) + " → " + valueText(to)
 			return
 		}
 		places[row+name] = len(texts)
@@ -73,16 +87,11 @@ func valuesOf(effects []history.Effect) (texts []string) {
 			texts = append(texts, text)
 		default:
 			for _, name := range names {
-				change(
-					e.ID,
-					fmt.Sprintf(
-						map[bool]string{false: "%s.%s", true: "%s[%s]"}[e.Kind == history.KeyEffect],
-						e.Object,
-						name,
-					),
-					before[name],
-					after[name],
-				)
+				field := e.Object + "." + name
+				if e.Kind == history.KeyEffect {
+					field = e.Object + "[" + name + "]"
+				}
+				change(e.ID, field, before[name], after[name])
 			}
 		}
 		if len(texts) > count && count > 0 && e.Operation != effects[i-1].Operation { // it is another commit

@@ -31,7 +31,9 @@ func TestApplications(t *testing.T) {
 			project := t.TempDir()
 			replay := replayIn(t, project, applicationFile(name, tryExtension))
 			printer := tell.Printer{Command: "lostreply", Folder: tell.DefaultFolder}
-			expectGolden(t, applicationFile(name, ".dry-run.txt"), printer.DryRun(replay.DryRun()))
+			dryRun := printer.DryRun(replay.DryRun())
+			expectGolden(t, applicationFile(name, ".dry-run.txt"), dryRun)
+			expectSize(t, "the dry run", dryRun, 40)
 
 			report, lacking, err := replay.Report(t.Context())
 			if err != nil {
@@ -40,7 +42,13 @@ func TestApplications(t *testing.T) {
 			for _, each := range lacking {
 				t.Errorf("the verdict needs a run that is not recorded, see README.md: %s", strings.TrimSpace(each.Key))
 			}
-			expectGolden(t, applicationFile(name, ".txt"), strings.ReplaceAll(printer.Result(report), project+"/", ""))
+			expectPicturesFit(t, report.Picture)
+			report.Picture = strings.TrimPrefix(report.Picture, project+"/")
+			for i, f := range report.Findings {
+				report.Findings[i].File = strings.TrimPrefix(f.File, project+"/")
+			}
+			expectGolden(t, applicationFile(name, ".txt"), printer.Result(report))
+			expectOneScreen(t, printer, report)
 
 			score := scoreOf(t, report, applicationFile(name, ".labels.yaml"))
 			t.Log("\n" + score)

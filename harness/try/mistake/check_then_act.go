@@ -74,7 +74,7 @@ var checkThenAct = Mistake{
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
 		read, write := r.staleReadIn(m)
-		if undone, _, _ := r.undoneIn(m); undone != nil || read == nil {
+		if undone, _, _ := r.undoneIn(m); undone != nil || read == nil || r.callsWithTwoKeys(m) != nil {
 			return nil
 		}
 		own := first(
@@ -135,12 +135,24 @@ func (r *run) refusedRival() *history.Operation {
 }
 
 // staleRead returns the held worker's last read of a table that is written afterwards; or nil.
+//
+// Suppose that two requests read the same balance, and each then checks that its own random code is unique. Only the first read
+// decides anything that they share. So a read that the other side makes too, with the same values, is preferred.
 func (r *run) staleRead() *history.Operation {
-	var tables []string
+	tables := []string{r.harm.Table}
 	for _, c := range filter(r.changes, func(c *change) bool { return !r.precedesFault(c) }) {
 		for _, op := range c.statements {
 			tables = append(tables, op.Writes...)
 		}
 	}
-	return cmp.Or(r.readBefore(r.hit, r.harm.Table), r.readBefore(r.hit, tables...))
+	candidates := []*history.Operation{r.readBefore(r.hit, r.harm.Table), r.readBefore(r.hit, tables...)}
+	for _, table := range tables {
+		candidates = append(candidates, r.readBefore(r.hit, table))
+	}
+	isShared := func(read *history.Operation) bool {
+		return read != nil && slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool {
+			return op.Command == read.Command && op.Item == read.Item && op.Request.Text == read.Request.Text
+		})
+	}
+	return cmp.Or(first(candidates, isShared), candidates[0], candidates[1])
 }

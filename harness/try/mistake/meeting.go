@@ -8,6 +8,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 )
 
 // meeting is a run in which one side was held while the other went on.
@@ -35,40 +36,54 @@ func (r *run) meeting() (m meeting) {
 // staleReadIn returns the last read of one side that misses a write of the other, and that write; or nil. The held side has read before
 // its hold. The other side misses what the held one has not yet committed.
 func (r *run) staleReadIn(m meeting) (read, write *history.Operation) {
-	isRead := func(op, of *history.Operation) bool {
-		return op.Kind == history.Query && (op.Access == history.Reads || op.Access == history.Locks) &&
-			op.To == of.To &&
-			(slices.ContainsFunc(of.Writes, op.Mentions) || of.Item != "" && op.Item == of.Item)
+	held := first(m.after, func(c *change) bool { return c.Operation == m.held })
+	if held != nil && len(held.statements) > 1 {
+		read, write = r.lastReadOf([]*change{held}, func(op *history.Operation) bool {
+			return op.ID > m.held.ID && op.Replied() && op.Reply.Sequence < held.Reply.Sequence
+		})
 	}
-	look := func(changes []*change, isInTime func(*history.Operation) bool) {
+	if read != nil {
+		return read, write
+	}
+	return r.lastReadOf(
+		m.meanwhile,
+		func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID },
+	)
+}
+
+// lastReadOf returns the last of some reads that is about a write among some changes, and that write; or nil. A page reads much
+// that decides nothing. So the table that is harmed comes first, and then a table of which a row is changed, and not only added.
+func (r *run) lastReadOf(changes []*change, isInTime func(*history.Operation) bool) (read, write *history.Operation) {
+	isHarmed := func(op *history.Operation) bool { return slices.Contains(op.Writes, r.harm.Table) }
+	changesRow := func(op *history.Operation) bool {
+		return op.Verb == "update" && !propose.SoundsLikeBookkeeping(op.Object)
+	}
+	for _, matters := range []func(*history.Operation) bool{isHarmed, changesRow, func(*history.Operation) bool { return true }} {
 		for _, c := range changes {
-			for _, op := range c.statements {
+			for _, op := range filter(c.statements, matters) {
 				found := last(
 					r.History.Operations,
-					func(other *history.Operation) bool { return isInTime(other) && isRead(other, op) },
+					func(other *history.Operation) bool { return isInTime(other) && r.isReadOf(other, op) },
 				)
 				if found != nil && (read == nil || found.ID > read.ID) {
 					read, write = found, op
 				}
 			}
 		}
-	}
-	if own := first(
-		m.after,
-		func(c *change) bool { return c.Operation == m.held },
-	); own != nil &&
-		len(own.statements) > 1 {
-		look([]*change{own}, func(op *history.Operation) bool {
-			return op.ID > m.held.ID && op.Replied() && op.Reply.Sequence < own.Reply.Sequence
-		})
-	}
-	if read == nil {
-		look(
-			m.meanwhile,
-			func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID },
-		)
+		if read != nil {
+			break
+		}
 	}
 	return read, write
+}
+
+// isReadOf reports whether an operation reads the table or the key of a write.
+func (r *run) isReadOf(op, write *history.Operation) bool {
+	if op.Kind != history.Query || op.To != write.To || op.Access != history.Reads && op.Access != history.Locks {
+		return false
+	}
+	readsTable := func(table string) bool { return slices.ContainsFunc(r.NamesFor(table), op.Mentions) }
+	return slices.ContainsFunc(write.Writes, readsTable) || write.Item != "" && op.Item == write.Item
 }
 
 // undoneIn returns a write of the held side that ignores what the other side has saved in a column, that other write, and the column.
@@ -97,4 +112,16 @@ func (r *run) undoneIn(m meeting) (write, other *history.Operation, column strin
 		}
 	}
 	return nil, nil, ""
+}
+
+// callsWithTwoKeys returns the call of each side, if both have made the one that is doubled, each with a key of its own; or nil.
+func (r *run) callsWithTwoKeys(m meeting) []*history.Operation {
+	hasKey := func(c *change) bool { return c.Call != nil && c.Call.Key != "" && c.makes(r.harm) }
+	own, other := first(m.after, hasKey), first(m.meanwhile, hasKey)
+	if r.harm.Kind != judge.Twice || own == nil || other == nil || own.Call.Key == other.Call.Key ||
+		own.Call.Body != other.Call.Body ||
+		own.Worker != other.Worker {
+		return nil
+	}
+	return []*history.Operation{own.Operation, other.Operation}
 }

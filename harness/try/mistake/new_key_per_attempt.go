@@ -10,6 +10,16 @@ var newKeyPerAttempt = Mistake{
 		return r.advise("each attempt has its own key, so "+r.repeat.again.Server+" takes the repeat for a new call",
 			"build the key from "+r.identity(), r.pair()...)
 	},
+	inMeeting: func(r *run, m meeting) *Diagnosis {
+		calls := r.callsWithTwoKeys(m)
+		if calls == nil {
+			return nil
+		}
+		return r.advise(
+			"both sides make the same call, each with its own key, so "+calls[0].Server+" takes them for two",
+			"build the key only from what the call is for, so that it is the same whoever makes it",
+			calls...)
+	},
 	Page: Page{
 		Summary: "A retry has a different idempotency key than the first attempt",
 		Text: `

@@ -11,6 +11,12 @@ var noDeduplication = Mistake{
 	Name:  "no-deduplication",
 	mends: []string{"check-then-act", "blind-retry", "split-transaction", "expired-lease"},
 	check: func(r *run) *Diagnosis {
+		if r.repeat != nil && r.repeat.webhook != nil {
+			return r.advise(
+				"a request has done this already, and the webhook does it again",
+				"save the payment's id under a unique index, in one transaction with the work, on both ways. If it is there already, skip the work",
+				append(r.pair(), r.repeat.webhook)...)
+		}
 		if !r.ignoresCopy() {
 			return nil
 		}

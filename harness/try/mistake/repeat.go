@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/try/plan"
 )
 
 // repeat is work that was done again.
@@ -16,6 +17,8 @@ type repeat struct {
 	extra int
 	// resent is a request or a message that has come once more before the repeat; nil if none has.
 	resent *history.Operation
+	// webhook has led to the repeat of what a request had committed before. It is nil for any other repeat.
+	webhook *history.Operation
 	// overlaps is true if one worker or request has begun it while the other one was held.
 	overlaps bool
 }
@@ -47,6 +50,12 @@ func (r *run) findRepeat() *repeat {
 	}
 	if p.again == nil {
 		return nil
+	}
+	if r.Test == judge.AnyOrder && r.hit == p.first.Operation && r.hit.Kind == history.Query && r.wasDone() {
+		// The first was committed before the webhook came, so no lock would have helped.
+		p.overlaps, p.webhook = false, last(plan.Deliveries(r.History), func(d *history.Operation) bool {
+			return history.IsServing(p.again.Operation, d)
+		})
 	}
 	copies := filter(r.History.Operations, func(op *history.Operation) bool {
 		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
@@ -190,7 +199,8 @@ func (r *run) wasInFlight() bool {
 
 // isSequel reports whether the work was done again after the first attempt had ended, and no key is the remedy.
 func (r *run) isSequel() bool {
-	return r.repeat != nil && !r.repeat.overlaps && !r.needsKey() && !r.ofTwoJobs() && r.transactionAround() == nil
+	return r.repeat != nil && !r.repeat.overlaps && r.repeat.webhook == nil && !r.needsKey() && !r.ofTwoJobs() &&
+		r.transactionAround() == nil
 }
 
 // mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was

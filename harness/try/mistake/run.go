@@ -244,11 +244,22 @@ func filter[T any](all []T, match func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(all), func(each T) bool { return !match(each) })
 }
 
-func first[T any](all []*T, match func(*T) bool) *T { return append(filter(all, match), nil)[0] }
+// first returns the first item that matches, or nil.
+func first[T any](all []*T, match func(*T) bool) *T {
+	if at := slices.IndexFunc(all, match); at >= 0 {
+		return all[at]
+	}
+	return nil
+}
 
+// last returns the last item that matches, or nil.
 func last[T any](all []*T, match func(*T) bool) *T {
-	matches := append([]*T{nil}, filter(all, match)...)
-	return matches[len(matches)-1]
+	for _, each := range slices.Backward(all) {
+		if match(each) {
+			return each
+		}
+	}
+	return nil
 }
 
 // hasStableKey reports whether a call has the same idempotency key at both dates.

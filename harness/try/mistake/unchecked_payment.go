@@ -31,7 +31,8 @@ var uncheckedPayment = Mistake{
 		}
 		// A program that does something new after the decline has noticed it.
 		hasNoticed := slices.ContainsFunc(r.changes, func(c *change) bool {
-			return c.ID > payment.ID && !c.makes(r.harm) &&
+			hasEffect := c.Call != nil || len(c.effects) > 0
+			return c.ID > payment.ID && hasEffect && !c.makes(r.harm) &&
 				!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
 		})
 		switch isUnpaid, givenUp := payment.Call.Declined && r.harm.Shape == judge.Unpaid, r.givenUp(payment); {

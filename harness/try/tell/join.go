@@ -1,6 +1,7 @@
 package tell
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -200,6 +201,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
 		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
 		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
+		joined.WorstGap = joined.WorstGap.Or(r.WorstGap)
 		joined.Extra, joined.SecondsForRest = joined.Extra+r.Extra, joined.SecondsForRest+r.SecondsForRest
 		for i, list := range joined.Lists() {
 			*list = append(*list, *r.Lists()[i]...)
@@ -246,8 +248,22 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 		}
 	}
 	slices.SortStableFunc(joined.Findings, CompareFindings)
+	tellApart(joined.Findings)
 	joined.tidy(func(text string) string { return text })
 	return joined, page
+}
+
+// tellApart adds the point of its fault to a finding whose headline and mistake an earlier one has.
+func tellApart(findings []Finding) {
+	seen := map[string]bool{}
+	for i, f := range findings {
+		text := f.Announcement() + f.Mistake
+		if _, point, _ := strings.Cut(f.Fault, ", at "); seen[text] {
+			point, _, _ = strings.Cut(cmp.Or(point, f.Name), ", ")
+			findings[i].Summary += ", after a fault at " + point
+		}
+		seen[text] = true
+	}
 }
 
 // isSameAs reports whether another finding has the same mistake at the same point. It may be of another shard, another

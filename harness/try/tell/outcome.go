@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
+	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
@@ -22,11 +23,8 @@ func (r *teller) outcomeOf(o verdict.Outcome) *outcome { return &outcome{r.WithK
 
 // describeHarm says what else a cause leads to.
 func describeHarm(d judge.Harm) string {
-	switch {
-	case d.Topic != 0:
+	if d.Topic != 0 {
 		return d.Text + " (which may not matter)"
-	case d.Call != nil && d.Field == "" && !strings.Contains(d.Text, d.Call.Server):
-		return fmt.Sprintf("%s: %s at %s", strings.ToLower(d.Headline()), d.Text, d.Call.Server)
 	}
 	return strings.ToLower(d.Headline()) + ": " + d.Text
 }
@@ -39,16 +37,39 @@ type Advice struct {
 	Fix     string `json:"fix,omitempty"`
 }
 
-func (r *teller) adviceOf(o *outcome) Advice {
-	return Advice{o.Diagnosis.Mistake, r.System.Conceal(o.Diagnosis.Why), r.System.Conceal(o.Diagnosis.Fix)}
+// adviceOf returns the advice for a run with a headline and a story.
+func (r *teller) adviceOf(o *outcome, headline string, lines []string) Advice {
+	a := Advice{o.Diagnosis.Mistake, r.System.Conceal(o.Diagnosis.Why), r.System.Conceal(o.Diagnosis.Fix)}
+	if !FitsStory(a.Why, headline, lines) {
+		a.Why = ""
+	}
+	return a
 }
 
-// Lines returns the Why and the Fix, each with its heading. Lostreply is the command that starts it.
-func (a Advice) Lines(lostreply string) [][2]string {
-	if a.Mistake == "" {
-		return nil
+// Lines returns the Why, the Fix and a note about its repeats, each with its heading.
+func (f Finding) Lines() [][2]string {
+	all := [][2]string{{"Why", f.Why}, {"Fix", f.Fix}, {"Note", f.Repeats}}
+	return slices.DeleteFunc(all, func(line [2]string) bool { return line[1] == "" })
+}
+
+// Ends returns what else a reader should know about how the finding's runs end, each with its heading. It returns at most some lines.
+func (f Finding) Ends(most int) (lines [][2]string) {
+	for _, each := range f.Serial {
+		lines = append(lines, [2]string{"Apart", each})
 	}
-	return [][2]string{{"Why", a.Why}, {"Fix", a.Fix + ". More: " + lostreply + " explain " + a.Mistake}}
+	if f.Books != "" {
+		lines = append(lines, [2]string{"End", f.Books})
+	}
+	const usualOthers = 2 // they are in order, the worst first
+	others := slices.Clone(f.Also[:max(0, min(len(f.Also), usualOthers, most-len(lines)))])
+	if last, more := len(others)-1, len(f.Also)-len(others); last >= 0 && more > 0 {
+		count := fmt.Sprintf("; %d more on the page", more)
+		others[last] = story.Cut(others[last], Width-len("   Also  ")-len(count)) + count
+	}
+	for _, each := range others {
+		lines = append(lines, [2]string{"Also", each})
+	}
+	return lines[:max(0, min(len(lines), most))]
 }
 
 // finding words a finding whose test is in a file.
@@ -56,7 +77,8 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	o, d, harms := r.outcomeOf(found.Run), found.Harm, slices.Clone(found.Run.Caused)
 	hide, at := r.System.Conceal, r.locatedStory(o, harms, r.suspectsOf(o, d))
 	f := Finding{
-		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text), Advice: r.adviceOf(o),
+		Job: r.Job.Prefix(""), Name: found.Name, Headline: d.Headline(), Summary: hide(d.Text),
+		Advice: r.adviceOf(o, hide(d.Text), at.story), Fault: hide(o.Outcome.Fault.Title),
 		Story: at.story, Where: at.Where, Repeats: repeatsOf(found), File: file,
 		cause: o.Cause, subjects: found.Subjects, points: found.Points(), difference: d, rank: found.Run.Fault.Order,
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
@@ -66,11 +88,10 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		f.Job = plan.PairText(o.Pair)
 	}
 	for _, each := range o.Serial {
-		if order := r.Describe(
-			each.Order,
-		) + ": "; each.Text != "" && order != ": " &&
-			!slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order) }) {
-			f.Serial = append(f.Serial, order+hide(each.Text))
+		order := r.Describe(each.Order)
+		isTold := slices.ContainsFunc(f.Serial, func(line string) bool { return strings.HasPrefix(line, order+": ") })
+		if each.Text != "" && order != "" && !isTold {
+			f.Serial = append(f.Serial, order+": "+hide(each.Text))
 		}
 	}
 	var questions []judge.Harm
@@ -81,12 +102,18 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 			faults[each.Fault.Key] = true
 		}
 		if books := r.Model.Books(each.TestRun(), each.Caused[0]); f.Books == "" && books != "" {
-			f.Books = hide(map[bool]string{true: "after another fault, "}[i > 0] + books)
+			if f.Books = hide(books); i > 0 {
+				f.Books = "after another fault, " + f.Books
+			}
 		}
 	}
 	f.Faults = len(faults)
 	slices.SortStableFunc(harms, judge.Compare)
 	told := map[string]bool{d.Table + d.Subject: true}
+	questions = slices.DeleteFunc(
+		questions,
+		func(each judge.Harm) bool { return judge.Answers(each)[1].Likely },
+	) // such as a counter
 	for _, each := range slices.Concat(harms, questions) {
 		if !told[each.Table+each.Subject] {
 			f.Also = append(f.Also, hide(describeHarm(each)))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +15,6 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
-	"lostreply/harness/try/verdict"
 )
 
 // drawRun draws a run for the page. A finding gets its messages too.
@@ -81,79 +81,6 @@ func (r *teller) cellOf(p plan.Planned) report.TrialFault {
 		Outcome: report.NotTried,
 	}
 }
-
-// Ends returns what else a reader should know about how the finding's runs end, each with its heading.
-func (f Finding) Ends() (lines [][2]string) {
-	for _, each := range f.Serial {
-		lines = append(lines, [2]string{"Apart", each})
-	}
-	if f.Books != "" {
-		lines = append(lines, [2]string{"End", f.Books})
-	}
-	const shown = 3 // they are in order, the worst first
-	for i, each := range f.Also {
-		if more := len(f.Also) - i; i == shown && more > 1 {
-			lines = append(lines, [2]string{"Also", fmt.Sprintf("%d more, which --json lists", more)})
-			break
-		}
-		lines = append(lines, [2]string{"Also", each})
-	}
-	if f.Repeats != "" {
-		lines = append(lines, [2]string{"Note", f.Repeats})
-	}
-	return lines
-}
-
-// Verdict returns the result in one sentence.
-func (r *Report) Verdict() string {
-	var headlines []string
-	for _, each := range r.Findings {
-		if !slices.Contains(headlines, each.Headline) {
-			headlines = append(headlines, each.Headline)
-		}
-	}
-	switch {
-	case len(r.Findings) == 1:
-		return fmt.Sprintf("With %s, there is one finding: %s.", Faults(r.Tried), headlines[0])
-	case len(r.Findings) > 1:
-		return fmt.Sprintf("With %s, there are %d findings: %s.", Faults(r.Tried), len(r.Findings),
-			strings.Join(headlines, ", "))
-	case len(r.Questions) > 0:
-		return fmt.Sprintf(
-			"With %s, there is no finding so far. The verdict depends on %s.",
-			Faults(r.Tried),
-			Questions(len(r.Questions)),
-		)
-	case r.Judged == 0:
-		return "There is no verdict, as no fault was judged."
-	case !r.isComplete():
-		return fmt.Sprintf(
-			"There is no verdict: nothing was found with %d of %d faults, but see below.",
-			r.Judged,
-			r.Planned+r.BeyondLimit,
-		)
-	case len(r.Known) > 0:
-		return fmt.Sprintf("Nothing new was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
-	case r.BeyondLimit > 0:
-		return fmt.Sprintf("Nothing was found with %d of %d faults.", r.Judged, r.Tried+r.BeyondLimit)
-	}
-	return "Nothing was found with " + Faults(r.Judged) + "."
-}
-
-func (r *Report) isComplete() bool {
-	return r.Status == verdict.Passed && len(r.Unused) == 0
-}
-
-// Faults returns a text such as "1 fault" or "20 faults".
-func Faults(count int) string {
-	if count == 1 {
-		return "1 fault"
-	}
-	return fmt.Sprint(count, " faults")
-}
-
-// Questions returns a text such as "1 question".
-func Questions(count int) string { return strings.Replace(Faults(count), "fault", "question", 1) }
 
 // JudgeCommand returns the command that judges the try in a folder again.
 func JudgeCommand(lostreply, folder string) string {
@@ -255,32 +182,59 @@ func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
 	return true
 }
 
+// triedIn counts the faults that were tried, by their kinds: "12 killed, 3 race".
+func triedIn(faults []report.TrialFault) []string {
+	counts := map[string]int{}
+	for _, each := range faults {
+		if each.Outcome != report.NotTried {
+			counts[each.Kind]++
+		}
+	}
+	var parts []string
+	for _, kind := range plan.Kinds() {
+		if counts[kind] > 0 {
+			parts = append(parts, fmt.Sprint(counts[kind], " ", kind))
+		}
+	}
+	return []string{cmp.Or(strings.Join(parts, ", "), "no fault")}
+}
+
 const pageFile = "report.html"
 
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
 func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
 	for _, f := range r.Findings {
-		f.drawn.Also = append(f.Ends(), f.Lines(lostreply)...)
+		others := f.Also
+		f.Also = nil
+		f.drawn.Summary, f.drawn.Also = f.Title(), append(f.Ends(math.MaxInt), f.Lines()...)
+		for _, each := range others {
+			f.drawn.Also = append(f.drawn.Also, [2]string{"Also", each})
+		}
 		page.Findings = append(page.Findings, f.drawn)
 	}
 	for _, q := range r.Questions {
-		drawn := report.TrialQuestion{
-			Summary: q.Summary,
-			Mistake: q.Mistake,
-			Advice:  q.Lines(lostreply),
-			Run:     q.run,
-			Answers: q.Commands(JudgeCommand(lostreply, folder)),
-		}
-		drawn.Sentence, drawn.Conditions = q.Conditions()
-		page.Questions = append(page.Questions, drawn)
+		rows := slices.DeleteFunc(Rows(r.Questions), func(row Row) bool {
+			return !slices.ContainsFunc(q.Subjects, func(s Subject) bool { return s.Name == row.Name })
+		})
+		table := tableOf(rows, JudgeCommand(lostreply, folder))
+		page.Questions = append(page.Questions, report.TrialQuestion{Summary: q.Summary, Table: table, Run: q.run})
 	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()
+	page.Scope = []report.TrialList{
+		{Heading: "Tried", Items: triedIn(page.Faults)}, {Heading: "Not tested", Items: r.NotTested},
+		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Unused", Items: r.Unused},
+	}
 	page.Lists = []report.TrialList{
-		{Heading: "Known", Items: r.Known}, {Heading: "Unused", Items: r.Unused},
-		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Not tested", Items: r.NotTested},
-		{Heading: "Notes", Items: r.Notes}, {Heading: "Compared", Items: r.Compared},
-		{Heading: "Set aside", Items: r.SetAside}, {Heading: "Excused, by rule", Items: r.Excused},
-		{Heading: "No fault, because", Items: r.LeftOut}, {Heading: "Replies made up", Items: r.MadeUp},
+		{
+			Heading: "Known",
+			Items:   r.Known,
+		},
+		{Heading: "Notes", Items: r.Notes},
+		{Heading: "Compared", Items: r.Compared},
+		{Heading: "Set aside", Items: r.SetAside},
+		{Heading: "Excused, by rule", Items: r.Excused},
+		{Heading: "No fault, because", Items: r.LeftOut},
+		{Heading: "Replies made up", Items: r.MadeUp},
 	}
 	if len(r.Findings) > 0 {
 		page.Class = check.Fail.String()

@@ -3,20 +3,21 @@ package tell
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"lostreply/harness/judge/core"
+	"lostreply/harness/report/story"
 	"lostreply/harness/scenario"
-	"lostreply/harness/try/plan"
 )
 
 // Preview is what one run without a fault shows about a job. It has no secrets.
 type Preview struct {
-	Job      string   `json:"job"`
+	Job string `json:"job"`
+	// After is the job that it follows, and Does has what it does in a few words each: "charges 49.00 EUR at Stripe".
+	After    string   `json:"after,omitempty"`
+	Does     []string `json:"does"`
 	Requests []string `json:"requests"` // POST /orders: 201
 	Calls    []Item   `json:"calls"`
 	Tables   []Item   `json:"tables"` // also columns, keys and queues
@@ -51,56 +52,206 @@ type Item struct {
 
 // DryRun returns all that a dry run prints.
 func (p Printer) DryRun(previews []Preview) string {
-	var text strings.Builder
-	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
-	var proposals []string
-	for _, each := range previews {
-		each.print(table)
-		for _, item := range slices.Concat(each.Calls, each.Tables) {
-			if item.Role == "" && !slices.Contains(proposals, item.proposal()) {
-				proposals = append(proposals, item.proposal())
+	all := joinPreviews(previews)
+	scope := counted(len(previews), "job")
+	if len(all.Meets) > 0 {
+		scope += ", " + counted(len(all.Meets), "pair")
+	}
+	heading := fmt.Sprintf(
+		"DRY RUN   %s. About %s, which take %s here",
+		scope,
+		Faults(all.Faults),
+		lengthOf(all.Seconds),
+	)
+	if all.AllFaults > all.Faults {
+		heading += fmt.Sprintf(". All %d take %s (--all)", all.AllFaults, lengthOf(all.AllSeconds))
+	}
+	lines := slices.Concat([]string{"", heading, ""}, jobLines(previews), []string{""}, all.results(), all.rest())
+	if p.Verbose {
+		lines = append(lines, p.details(previews, all)...)
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// joinPreviews returns the sums of all jobs, with each name once.
+func joinPreviews(previews []Preview) (all Preview) {
+	addNew := func(to *[]string, items []string) {
+		for _, each := range items {
+			if !slices.Contains(*to, each) {
+				*to = append(*to, each)
 			}
 		}
 	}
-	if len(proposals) > 0 {
-		fmt.Fprintf(table, "\nIf a fault changes something that has no role, try asks you whether that matters. "+
-			"To answer now, check these\nguesses, and add them to %s. A result matters; a log or a counter gets ignore.\n"+
-			"\nroles:\n%s\n", filepath.Join(p.Folder, scenario.SystemFile), strings.Join(proposals, "\n"))
+	for _, p := range previews {
+		all.Faults, all.Seconds = all.Faults+p.Faults, all.Seconds+p.Seconds
+		all.AllFaults, all.AllSeconds = all.AllFaults+p.AllFaults, all.AllSeconds+p.AllSeconds
+		all.Calls, all.Tables = withItems(all.Calls, p.Calls), withItems(all.Tables, p.Tables)
+		addNew(&all.Meets, p.Meets)
+		addNew(&all.Refused, p.Refused)
+		addNew(&all.NeverCalled, p.NeverCalled)
+		addNew(&all.NotTested, p.NotTested)
+		addNew(&all.Followers, p.Followers)
+		addNew(&all.Unwritten, p.Unwritten)
 	}
-	_ = table.Flush() // a Builder takes all
-	return text.String()
+	return all
 }
 
-func (p Preview) print(table io.Writer) {
-	printList := func(heading string, items []string) {
-		if len(items) > 0 {
-			fmt.Fprintln(table, strings.Join(append([]string{heading}, items...), "\n   "))
+func withItems(items, more []Item) []Item {
+	for _, each := range more {
+		if at := slices.IndexFunc(items, func(other Item) bool { return other.Name == each.Name }); at < 0 {
+			items = append(items, each)
+		} else if items[at].Role == "" {
+			items[at] = each
 		}
 	}
-	job := "job " + p.Job
-	if p.Job == plan.Unnamed {
-		job = "the job"
-	}
-	fmt.Fprintf(table, "\nDRY RUN of %s: about %s, which take about %s here. All %d take about %s (--all)\n",
-		job, Faults(p.Faults), lengthOf(p.Seconds), p.AllFaults, lengthOf(p.AllSeconds))
-	printList("Requests", p.Requests)
-	printList("Calls", withRoles(p.Calls))
-	printList("Tables and keys", withRoles(p.Tables))
-	printList("Refused, as there is no fake (if the job calls one and does not need it, give --ignore)", p.Refused)
-	printList("Looked up, but never called", p.NeverCalled)
-	printList("Races", p.Meets)
-	printList("Stripe's own jobs after it, which the estimate leaves out", p.Followers)
-	printList("Not tested", p.NotTested)
-	if len(p.Unwritten) > 0 {
-		fmt.Fprintf(table, "\nNo job writes these tables. If one matters, add a job for it:\n   %s\n",
-			strings.Join(p.Unwritten, ", "))
-	}
+	return items
 }
 
-// withRoles returns a row for each item, with tabs between its cells.
+// jobLines returns a line or two for each job.
+func jobLines(previews []Preview) (lines []string) {
+	column := 0
+	for _, p := range previews {
+		column = max(column, width(p.Job))
+	}
+	for _, p := range previews {
+		var sentences []string
+		if p.After != "" {
+			sentences = append(sentences, "after "+p.After)
+		}
+		if len(p.Requests) > 0 {
+			sentences = append(sentences, counted(len(p.Requests), "request"))
+		}
+		sentences = append(sentences, "It "+sentenceOf(p.Does))
+		lines = append(lines, wrap(fmt.Sprintf("%-*s%s", column, p.Job, gap), strings.Join(sentences, ". "), Width)...)
+	}
+	return lines
+}
+
+// sentenceOf joins what a job does, in at most a line and a half.
+func sentenceOf(does []string) string {
+	if len(does) == 0 {
+		return "changes nothing"
+	}
+	if last := len(does) - 1; last > 0 && listOf(does, Width+Width/2) == strings.Join(does, ", ") {
+		return strings.Join(does[:last], ", ") + ", and " + does[last]
+	}
+	return listOf(does, Width+Width/2)
+}
+
+// results lists the results by their reasons, and names the rest.
+func (p Preview) results() []string {
+	const widestNames = 60
+	var reasons, others []string
+	names := map[string][]string{}
+	for _, each := range slices.Concat(p.Calls, p.Tables) {
+		if each.Role == "" {
+			others = append(others, each.Name)
+			continue
+		}
+		if each.Role != core.Result {
+			continue
+		}
+		if names[each.Reason] == nil {
+			reasons = append(reasons, each.Reason)
+		}
+		names[each.Reason] = append(names[each.Reason], each.Name)
+	}
+	column := 0
+	for _, list := range names {
+		column = max(column, width(listOf(list, widestNames)))
+	}
+	lines := []string{"Results. If a fault changes one, that is a finding:"}
+	for _, reason := range reasons {
+		subject := "each"
+		if len(names[reason]) == 1 {
+			subject = "it"
+		}
+		lines = append(
+			lines,
+			story.Cut(
+				fmt.Sprintf("   %-*s   %s %s", column, listOf(names[reason], widestNames), subject, reason),
+				Width,
+			),
+		)
+	}
+	if len(reasons) == 0 {
+		lines = nil
+	}
+	return append(lines, lineOf("If a fault changes anything else, try asks: ", others)...)
+}
+
+// lineOf returns a heading with as many items as fit, or no line if there are none.
+func lineOf(heading string, items []string) []string {
+	if len(items) == 0 {
+		return nil
+	}
+	const hint = " (-v)"
+	list := listOf(items, Width-len(heading)-len(hint))
+	if list != strings.Join(items, ", ") {
+		list += hint
+	}
+	return []string{story.Cut(heading+list, Width)}
+}
+
+// rest returns the pairs, and what is not tested.
+func (p Preview) rest() (lines []string) {
+	for _, each := range p.Meets {
+		pair, tables, _ := strings.Cut(each, ", at ")
+		lines = append(lines, lineOf("Race: "+pair+", at ", strings.Split(tables, ", "))...)
+	}
+	lines = slices.Concat(lines,
+		lineOf("Stripe's own jobs, which the estimate leaves out: ", p.Followers),
+		lineOf("Refused, as there is no fake (--ignore if the job needs none): ", p.Refused),
+		lineOf("Looked up, but never called: ", p.NeverCalled),
+		lineOf("No job writes these tables: ", p.Unwritten))
+	for _, each := range p.NotTested {
+		lines = append(lines, Wrap("", "Not tested: "+each)...)
+	}
+	return lines
+}
+
+// details lists all requests, calls and tables, and proposes roles.
+func (p Printer) details(previews []Preview, all Preview) (lines []string) {
+	list := func(heading string, items []string) {
+		if len(items) > 0 {
+			lines = append(lines, "", heading)
+		}
+		for _, each := range items {
+			lines = append(lines, Wrap(gap, each)...)
+		}
+	}
+	for _, each := range previews {
+		list("Requests of "+each.Job, each.Requests)
+	}
+	list("Calls", withRoles(all.Calls))
+	list("Tables and keys", withRoles(all.Tables))
+	list("Races", all.Meets)
+	list("No job writes these tables. If one matters, add a job for it", all.Unwritten)
+	var proposals []string
+	for _, each := range slices.Concat(all.Calls, all.Tables) {
+		if each.Role == "" {
+			proposals = append(proposals, each.proposal())
+		}
+	}
+	if len(proposals) == 0 {
+		return lines
+	}
+	advice := "To answer now, check these guesses, and add them to " + filepath.Join(p.Folder, scenario.SystemFile) +
+		". A result matters; a log or a counter gets ignore."
+	return slices.Concat(lines, []string{""}, wrap("", advice, Width), []string{"", "roles:"}, proposals)
+}
+
+// withRoles returns a row for each item.
 func withRoles(items []Item) (rows []string) {
+	names, roles := 0, len("no role")
 	for _, each := range items {
-		rows = append(rows, strings.TrimSpace(each.Name+"\t"+cmp.Or(string(each.Role), "no role")+"\t"+each.Text))
+		names, roles = max(names, width(each.Name)), max(roles, len(each.Role))
+	}
+	for _, each := range items {
+		rows = append(
+			rows,
+			fmt.Sprintf("%-*s   %-*s   %s", names, each.Name, roles, cmp.Or(string(each.Role), "no role"), each.Text),
+		)
 	}
 	return rows
 }

@@ -3,6 +3,7 @@ package tell
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
@@ -42,6 +43,14 @@ type Subject struct {
 	Text string `json:"text"` // accounts.credits is 98, and not 99
 	// Answers has first the one that makes it a finding.
 	Answers [2]judge.Answer `json:"answers"`
+	// Guess is nil if nothing speaks for either answer.
+	Guess *Guess `json:"guess,omitempty"`
+}
+
+// Guess is the answer that is likelier. Only the user can agree with it.
+type Guess struct {
+	IsBug bool   `json:"is_bug"`
+	Why   string `json:"why"`
 }
 
 // Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
@@ -52,17 +61,13 @@ func (q Question) Roles(isBug bool) core.Roles {
 	}
 	choice, subjects := 1, q.Subjects
 	if isBug {
-		choice = 0
-		if others := slices.DeleteFunc(
+		choice, subjects = 0, slices.DeleteFunc(
 			slices.Clone(subjects),
 			func(s Subject) bool { return s.Answers[1].Likely },
-		); len(
-			others,
-		) > 0 {
-			subjects = others
-		} else {
-			subjects = subjects[:1]
-		}
+		)
+	}
+	if len(subjects) == 0 {
+		subjects = q.Subjects[:1]
 	}
 	roles := core.Roles{}
 	for _, s := range subjects {
@@ -78,41 +83,9 @@ func (s Subject) Roles(choice int) core.Roles {
 	return roles
 }
 
-// Conditions returns a sentence that says which finding it would be, and a line for each subject that would make it one.
-func (q Question) Conditions() (sentence string, lines []string) {
-	for i, s := range q.Subjects {
-		line := s.Name + ": " + s.Answers[0].If
-		if s.Answers[0].Likely {
-			line += " (likely)"
-		} else if s.Answers[1].Likely {
-			line += " (unlikely)"
-		}
-		if i > 0 {
-			line += ". Seen: " + s.Text
-		}
-		lines = append(lines, line)
-	}
-	if len(lines) > 1 {
-		return "This is " + q.Headline + " if one of these is true:", lines
-	}
-	return "This is " + q.Headline + " if the following is true:", lines
-}
-
-// Commands returns each answer with the command that gives it. Judge is the result of JudgeCommand.
-func (q Question) Commands(judge string) [][2]string {
-	if q.NeedsTime {
-		return [][2]string{{"--time has ended before those days. To run them now", judge}}
-	}
-	yes, no := [2]string{"Yes, this is a bug", judge + " --yes " + q.Name}, judge+" --no "+q.Name
-	if len(q.Subjects) == 1 {
-		return [][2]string{yes, {"No, " + q.Subjects[0].Answers[1].If, no}}
-	}
-	first := q.Subjects[0]
-	return [][2]string{
-		yes,
-		{"No, none is true", no},
-		{"To answer for only one", judge + " --role " + report.ShellWord(first.Name+"="+string(first.Answers[0].Role))},
-	}
+// Text is the headline of a question and its story, after an empty line.
+func (q Question) Text() string {
+	return strings.Join(slices.Concat([]string{""}, headlineOf("UNSURE", q.Summary, ""), indented(q.Story)), "\n")
 }
 
 // SubjectsOf returns the subjects of a question, with hide applied to their texts.
@@ -122,6 +95,9 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 			continue
 		}
 		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: judge.Answers(d)}
+		if choice, why, isKnown := judge.Guess(d); isKnown {
+			s.Guess = &Guess{IsBug: choice == 0, Why: why}
+		}
 		for i, implied := range d.Implies {
 			s.Answers[i].Also = core.Roles{}
 			for name, role := range implied {
@@ -143,7 +119,7 @@ func (r *teller) question(q verdict.Question) Question {
 	}
 	return Question{
 		Name:     q.Name,
-		Advice:   r.adviceOf(o),
+		Advice:   r.adviceOf(o, summary, at.story),
 		Headline: told[0].Headline(),
 		Summary:  summary,
 		Story:    at.story,

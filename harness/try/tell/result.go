@@ -1,8 +1,8 @@
 // Package tell turns a verdict into what the user reads. It decides nothing, and makes no run. Start reading at
 // [Output.Tell].
 //
-//   - outcome.go words a finding, and questions.go a question. tell.go chooses the story
-//   - text.go prints the result, and preview.go a dry run
+//   - outcome.go words a finding, and questions.go a question. story.go chooses the story, and source.go finds its lines of code
+//   - text.go prints the result, table.go its questions, and preview.go a dry run. words.go fits them into the width
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
 
@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
@@ -45,6 +46,9 @@ type Finding struct {
 	// Includes has the names under which other jobs or requests have met the same mistake. Each has its own test.
 	Includes []string `json:"includes,omitempty"`
 	Where
+
+	// Fault is the one that its story tells: "worker, at POST /charges, is killed before the reply arrives".
+	Fault string `json:"fault,omitempty"`
 
 	cause      verdict.Cause
 	subjects   []string // all that it harms
@@ -113,15 +117,45 @@ type Report struct {
 	Notes []string `json:"notes,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
 	NotTested []string `json:"not_tested,omitempty"`
+	// WorstGap is the most severe thing that was not tested.
+	WorstGap Gap `json:"worst_gap,omitzero"`
 	// Inconclusive lists what has proved nothing, each as "WHAT: REASON".
 	Inconclusive []string `json:"inconclusive,omitempty"`
 }
 
+// Gap is something that was not tested.
+type Gap struct {
+	Text     string           `json:"text"`
+	Severity propose.Severity `json:"severity"`
+}
+
+// Or returns the worse of two gaps, or else the first. The zero value is none.
+func (g Gap) Or(other Gap) Gap {
+	if g.Text == "" || other.Text != "" && other.Severity < g.Severity {
+		return other
+	}
+	return g
+}
+
+// GapOf returns the gap that some faults leave: that of the first, which is the most severe.
+func GapOf(job plan.Job, left []plan.Planned) Gap {
+	if len(left) == 0 {
+		return Gap{}
+	}
+	first := left[0]
+	where := first.Where()
+	if strings.Contains(where, ", ") {
+		where += ","
+	}
+	return Gap{job.Prefix(": ") + where + " " + first.Words, first.Severity()}
+}
+
 // Remarks is what the stages before the verdict have to say: see Report.
 type Remarks struct {
-	Notes, NotTested     []string
+	Notes, NotTested            []string
 	Planned, BeyondLimit, Extra int
-	TimeForRest time.Duration
+	TimeForRest                 time.Duration
+	WorstGap                    Gap `json:"-"`
 	// Positions has Turn.Position for the key of each fault.
 	Positions map[string]int `json:"-"`
 }
@@ -157,17 +191,17 @@ func (o Output) Tell(
 	baseline.History = pl.Baseline()
 	t.baselineStory = t.forStory(baseline, nil).Story()
 	r := Report{
-		Status:       v.Status(),
-		Planned:      remarks.Planned,
-		BeyondLimit:  remarks.BeyondLimit,
-		Extra: remarks.Extra,
+		Status:         v.Status(),
+		Planned:        remarks.Planned,
+		BeyondLimit:    remarks.BeyondLimit,
+		Extra:          remarks.Extra,
 		SecondsForRest: Seconds(remarks.TimeForRest),
-		Findings:     []Finding{},
-		Compared:     t.Model.Compared(),
-		SetAside:     t.Model.SetAside(),
-		Excused:      excusedIn(v.Outcomes()),
-		LeftOut:      pl.LeftOut(),
-		Inconclusive: v.Doubts(),
+		Findings:       []Finding{},
+		Compared:       t.Model.Compared(),
+		SetAside:       t.Model.SetAside(),
+		Excused:        excusedIn(v.Outcomes()),
+		LeftOut:        pl.LeftOut(),
+		Inconclusive:   v.Doubts(),
 		Known: knownIn(
 			v,
 			system,
@@ -197,6 +231,11 @@ func (o Output) Tell(
 			r.MadeUp = append(r.MadeUp, system.Label(op)+" at "+op.Server)
 		}
 	}
+	r.WorstGap = remarks.WorstGap
+	for _, each := range r.NotTested[len(remarks.NotTested):] { // what the runs have shown to be impossible
+		r.WorstGap = r.WorstGap.Or(Gap{each, propose.Rest})
+	}
+	r.WorstGap.Text = system.Conceal(r.WorstGap.Text)
 	return t.part(r, cells, o)
 }
 

@@ -55,13 +55,13 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 			lines[i].Worker = r.Job.Named().As
 		}
 	}
-	if result.story = story.Text(lines); len(known) == 0 && minified != "" {
+	result.story, result.StoryLocations = story.Located(lines)
+	if len(known) == 0 && minified != "" {
 		result.story = append(
 			result.story,
 			"(no lines of your code: "+r.System.Conceal(minified)+" is minified. Build it with source maps)",
 		)
 	}
-	result.StoryLocations = story.Locations(result.story, lines)
 	if main := mainSource(known, suspects); main != nil {
 		result.Location = hidden(main)
 		result.excerpt = report.ExcerptOf(result.Location, main.First, r.System.Conceal(main.Text))

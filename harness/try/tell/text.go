@@ -3,12 +3,10 @@ package tell
 import (
 	"cmp"
 	"fmt"
-	"io"
-	"math"
+	"slices"
 	"strings"
-	"text/tabwriter"
-	"time"
 
+	"lostreply/harness/report/story"
 	"lostreply/harness/try/verdict"
 )
 
@@ -18,149 +16,202 @@ type Printer struct {
 	Command, Folder string
 	// Variant is the variant of the system that was tried; empty for none.
 	Variant string
-	// Verbose adds what each rule has excused, and what gets no fault.
+	// Verbose adds the stories of the questions, and lists all that is otherwise only counted.
 	Verbose bool
-	// HasAsked leaves out the stories of the questions, as the user has just seen them.
-	HasAsked bool
 }
+
+// linesOfFinding is the most that a finding takes, with the empty line before it.
+const linesOfFinding = 20
 
 // Result returns all that a try prints at its end: the findings, the questions, and the verdict.
 func (p Printer) Result(r Report) string {
-	out := &strings.Builder{}
+	var lines []string
 	for _, each := range r.Findings {
-		fmt.Fprintln(out, each.Text(p.Command))
+		lines = append(lines, p.Finding(each))
 	}
-	for _, each := range r.Questions {
-		p.printQuestion(out, each)
+	if p.Verbose {
+		for _, each := range r.Questions {
+			lines = append(lines, each.Text())
+		}
 	}
-	fmt.Fprintln(out)
-	if r.Status != verdict.Failed {
-		fmt.Fprintln(out, r.headline())
+	if len(r.Questions) > 0 {
+		lines = append(lines, "", p.questionTable(r))
 	}
-	p.printGrounds(out, r)
-	if len(r.Findings) > 0 { // they come last, since they are what to do next
-		p.printTests(out, r)
-	}
-	return out.String()
+	lines = slices.Concat(lines, []string{""}, p.grounds(r), p.ending(r))
+	return strings.Join(lines, "\n") + "\n"
 }
 
-// Text is all that a finding says, after an empty line. Lostreply is the command that starts it.
-func (f Finding) Text(lostreply string) string {
-	return storyText(f.Headline+"   "+f.Title(), f.Mistake, f.Story, append(f.Ends(), f.Lines(lostreply)...))
+// Finding returns all that a finding says, after an empty line.
+func (p Printer) Finding(f Finding) string {
+	lines := slices.Concat([]string{""}, headlineOf(f.Headline, f.Title(), f.Mistake), indented(f.Story), []string{""})
+	var advice []string
+	for _, each := range f.Lines() {
+		advice = append(advice, labelled(each)...)
+	}
+	if f.File != "" {
+		advice = append(advice, "   Test  "+p.testCommand(f))
+	}
+	room := linesOfFinding - len(lines) - len(advice)
+	for _, each := range f.Ends(room) {
+		lines = append(lines, story.Cut(fmt.Sprintf("   %-5s %s", each[0], each[1]), Width))
+	}
+	if room < 0 {
+		lines = lines[:len(lines)-1] // the empty one
+	}
+	return strings.TrimRight(strings.Join(append(lines, advice...), "\n"), "\n")
 }
 
-// UnfinishedText is Text for work that may yet be done. It gives no advice, as there may be no mistake.
-func (f Finding) UnfinishedText() string {
-	note := [2]string{"Note", "after the other faults, it gets up to 32 days"}
-	return storyText(Unfinished+":   "+f.Title(), "", f.Story, [][2]string{note})
+func (p Printer) testCommand(f Finding) string {
+	if p.Variant != "" {
+		return p.Command + " " + f.File + " --variant " + p.Variant
+	}
+	return p.Command + " " + f.File
 }
 
-// Text is the headline of a question and its story, after an empty line. Lostreply is the command that starts it.
-func (q Question) Text(lostreply string) string {
-	return storyText("UNSURE   "+q.Summary, q.Mistake, q.Story, q.Lines(lostreply))
+// Announcement is the one line with which a log tells of a finding while the try goes on.
+func (f Finding) Announcement() string { return f.Headline + ": " + f.Title() }
+
+// headlineOf puts a mistake at the end of the first line of a headline.
+func headlineOf(capitals, summary, mistake string) []string {
+	const mistakeColumn = 64
+	lines := wrap(capitals+"   ", summary, Width-len(mistake)-len(gap))
+	lines[0] = strings.TrimRight(fmt.Sprintf("%-*s%s%s", mistakeColumn, lines[0], gap, mistake), " ")
+	return lines
 }
 
-// storyText puts a headline and a mistake above a story, and lines with headings below it.
-func storyText(headline, mistake string, story []string, below [][2]string) string {
-	top := strings.TrimRight(fmt.Sprintf("\n%-64s   %s", headline, mistake), " ")
-	text := strings.Join(append([]string{top}, story...), "\n   ")
-	if len(below) > 0 {
-		text += "\n"
-	}
-	for _, each := range below {
-		text += fmt.Sprintf("\n   %-5s %s", each[0], each[1])
-	}
-	return text
-}
+// labelled returns the lines for a heading such as Why, and its text.
+func labelled(line [2]string) []string { return wrap(fmt.Sprintf("   %-5s ", line[0]), line[1], Width) }
 
-// printQuestion prints a question with the commands that answer it.
-func (p Printer) printQuestion(out io.Writer, q Question) {
-	if p.HasAsked {
-		fmt.Fprintln(out, "\nUNSURE   "+q.Summary)
-	} else {
-		fmt.Fprintln(out, q.Text(p.Command)+"\n")
-	}
-	sentence, conditions := q.Conditions()
-	fmt.Fprintln(out, "   "+strings.Join(append([]string{sentence}, conditions...), "\n      "))
-	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
-	for _, each := range q.Commands(JudgeCommand(p.Command, p.Folder)) {
-		fmt.Fprintf(table, "   %s:\t%s\n", each[0], each[1])
-	}
-	_ = table.Flush() // as with all other output
-}
-
-// headline returns the verdict on a try without findings.
-func (r *Report) headline() string {
-	passed := "NOTHING FOUND"
-	if len(r.Known) > 0 {
-		passed = "NOTHING NEW"
-	}
-	switch {
-	case r.Status == verdict.Unfinished:
-		return fmt.Sprintf("INTERRUPTED: nothing was found with %d of %d faults", r.Judged, r.Planned)
-	case r.Status == verdict.Unsure:
-		return fmt.Sprintf("NO VERDICT YET: nothing else was found with %s. Answer %s, see above.\nPictures: %s",
-			r.extent(), Questions(len(r.Questions)), r.Picture)
-	case r.Judged == 0:
-		return "NO VERDICT: no fault was judged"
-	case !r.isComplete():
-		return fmt.Sprintf("NO VERDICT: nothing was found with %s, but see below", r.extent())
-	}
-	return passed + " with " + r.extent()
-}
-
-// printGrounds prints what the verdict rests on, and what it leaves open.
-func (p Printer) printGrounds(out io.Writer, r Report) {
-	printList := func(heading string, items ...string) {
+// grounds returns what keeps a try from a verdict. With Verbose, it also lists all that the verdict rests on.
+func (p Printer) grounds(r Report) (lines []string) {
+	list := func(heading string, items ...string) {
 		for _, each := range items {
 			if each != "" {
-				fmt.Fprintf(out, "   %s %s\n", heading, each)
+				lines = append(lines, Wrap("   ", heading+" "+each)...)
 			}
 		}
 	}
-	if len(r.Findings) == 0 { // otherwise only the page has these
-		printList("Compared:", strings.Join(r.Compared, ", "))
-		printList("Replies made up:", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
-		printList("Set aside:", r.SetAside...)
-	}
+	doubts := onceForEachReason(r.Inconclusive)
 	if p.Verbose {
-		printList("Excused by the rule", r.Excused...)
-		printList("No fault, because", r.LeftOut...)
+		list("Compared:", strings.Join(r.Compared, ", "))
+		list("Replies made up:", cmp.Or(strings.Join(r.MadeUp, ", "), "none"))
+		list("Set aside:", r.SetAside...)
+		list("Excused by the rule", r.Excused...)
+		list("No fault, because", r.LeftOut...)
+		list("Runs:", r.warmRuns())
+		list("Note:", r.Notes...)
+		list("Not tested:", r.NotTested...)
+		list("Known:", r.Known...)
+	} else if len(r.Findings) > 0 { // the findings come first, and the last lines count these
+		doubts = nil
 	}
-	if r.Warm > 0 {
-		printList("Runs:", fmt.Sprintf("%d warm, %d cold, without the cold repeats of findings "+
-			"(--cold starts your programs anew for each fault)", r.Warm, r.Tried-r.Warm))
-	}
-	printList("Note:", r.Notes...)
-	printList("Not tested:", r.NotTested...)
-	printList("Known:", r.Known...)
-	printList("Inconclusive:", onceForEachReason(r.Inconclusive)...)
-	printList("Unused:", r.Unused...)
+	list("Inconclusive:", doubts...)
+	list("Unused:", r.Unused...)
+	return lines
 }
 
-// printTests prints a line for each finding, with the command that runs its test.
-func (p Printer) printTests(out io.Writer, r Report) {
-	if r.Tried < r.Planned {
-		fmt.Fprintf(out, "   Interrupted: %d of %d faults were not tried\n", r.Planned-r.Tried, r.Planned)
+func (r *Report) warmRuns() string {
+	if r.Warm == 0 {
+		return ""
 	}
-	variant := ""
-	if p.Variant != "" {
-		variant = " --variant " + p.Variant
+	return fmt.Sprintf(
+		"%d warm, %d cold, without the cold repeats of findings (--cold starts your programs anew for each fault)",
+		r.Warm,
+		r.Tried-r.Warm,
+	)
+}
+
+// ending returns the last lines, which are at most five. The very last has the verdict.
+func (p Printer) ending(r Report) (lines []string) {
+	if !p.Verbose {
+		lines = slices.DeleteFunc([]string{r.gapLine(), r.restLine()}, func(line string) bool { return line == "" })
 	}
-	for _, each := range r.Findings {
-		when := fmt.Sprintf("with %d of the %d faults", each.Faults, r.Judged)
-		if each.Faults == 0 {
-			when = "without any fault"
+	if at := slices.IndexFunc(r.Findings, func(f Finding) bool { return f.Mistake != "" }); at >= 0 {
+		lines = append(lines, "More about a mistake: "+p.Command+" explain "+r.Findings[at].Mistake)
+	}
+	return append(lines, "Pictures: "+r.Picture, r.Verdict())
+}
+
+// gapLine names the most severe thing that was not tested, and counts the rest.
+func (r *Report) gapLine() string {
+	if r.WorstGap.Text == "" {
+		return ""
+	}
+	more := ""
+	if others := len(r.NotTested) - 1; others > 0 {
+		more = fmt.Sprintf(", and %d more (-v)", others)
+	}
+	return story.Cut("Not tested: "+r.WorstGap.Text, Width-len(more)) + more
+}
+
+// restLine counts what else -v would list.
+func (r *Report) restLine() string {
+	var parts []string
+	add := func(count int, noun string) {
+		if count > 0 {
+			parts = append(parts, counted(count, noun))
 		}
-		if len(r.Findings) > 1 || each.Job != "" {
-			when += ": " + each.Title()
-		}
-		fmt.Fprintf(out, "%s %s.   Run it again: %s %s%s\n", each.Headline, when, p.Command, each.File, variant)
 	}
-	if len(r.Questions) > 0 {
-		fmt.Fprintf(out, "And %s, see above.\n", Questions(len(r.Questions)))
+	if len(r.Findings) > 0 {
+		add(len(r.Inconclusive), "inconclusive run")
 	}
-	fmt.Fprintln(out, "Pictures: "+r.Picture)
+	add(len(r.Known), "known bug")
+	add(len(r.Gone), "fixed bug")
+	add(len(r.Notes), "note")
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Also: " + strings.Join(parts, ", ") + " (-v)"
+}
+
+// Verdict returns the result in one line, with how many faults it rests on.
+func (r *Report) Verdict() string {
+	switch {
+	case r.Status == verdict.Failed:
+		return r.tally() + ", with " + r.extent()
+	case r.Status == verdict.Unfinished:
+		return "INTERRUPTED: nothing was found with " + r.extent()
+	case r.Status == verdict.Unsure:
+		return "NO VERDICT YET: " + r.tally() + ", with " + r.extent()
+	case r.Judged == 0:
+		return "NO VERDICT: no fault was judged"
+	case !r.isComplete():
+		return "NO VERDICT: nothing was found with " + r.extent() + ", but see above"
+	case len(r.Known) > 0:
+		return "NOTHING NEW with " + r.extent()
+	}
+	return "NOTHING FOUND with " + r.extent()
+}
+
+func (r *Report) isComplete() bool { return r.Status == verdict.Passed && len(r.Unused) == 0 }
+
+// tally returns a text such as "1 finding and 3 questions".
+func (r *Report) tally() string {
+	findings, questions := counted(len(r.Findings), "finding"), counted(len(Rows(r.Questions)), "question")
+	switch {
+	case len(r.Questions) == 0:
+		return findings
+	case len(r.Findings) == 0:
+		return questions
+	}
+	return findings + " and " + questions
+}
+
+// extent says how many faults were judged, and what the rest would take: "96 of 814 faults (--all takes about 3 h more)".
+func (r *Report) extent() string {
+	all := r.Planned + r.BeyondLimit + r.Extra - r.Impossible
+	some := fmt.Sprintf("%d of %s", r.Judged, Faults(all))
+	switch {
+	case r.Judged == all:
+		return Faults(all)
+	case r.Tried < r.Planned && r.Status != verdict.Unfinished:
+		return some + " (try was interrupted)"
+	case r.Extra > 0:
+		return fmt.Sprintf("%s (--all takes about %s more)", some, lengthOf(r.SecondsForRest))
+	case r.BeyondLimit > 0:
+		return fmt.Sprintf("%s (the rest take about %s)", some, lengthOf(r.SecondsForRest))
+	}
+	return some
 }
 
 // onceForEachReason takes lines of the form "FAULT: REASON", and keeps the first one for each reason. That counts the
@@ -182,30 +233,4 @@ func onceForEachReason(faults []string) (lines []string) {
 		times[why] = 0
 	}
 	return lines
-}
-
-// Seconds returns a length of time as reports have it.
-func Seconds(length time.Duration) int { return int(math.Ceil(length.Seconds())) }
-
-// lengthOf returns a rough length of time, such as "4 min" or "3 h".
-func lengthOf(seconds int) string {
-	minutes := max(1, (seconds+30)/60)
-	if minutes < 100 {
-		return fmt.Sprint(minutes, " min")
-	}
-	return fmt.Sprint((minutes+30)/60, " h")
-}
-
-// extent says how many faults were judged, and what the rest would take: "96 of 814 faults (--all takes about 3 h more)".
-func (r *Report) extent() string {
-	all := r.Planned + r.BeyondLimit + r.Extra - r.Impossible
-	switch {
-	case r.Judged == all:
-		return Faults(all)
-	case r.Extra > 0:
-		return fmt.Sprintf("%d of %d faults (--all takes about %s more)", r.Judged, all, lengthOf(r.SecondsForRest))
-	case r.BeyondLimit > 0:
-		return fmt.Sprintf("%d of %d faults (the rest take about %s)", r.Judged, all, lengthOf(r.SecondsForRest))
-	}
-	return fmt.Sprintf("%d of %d faults", r.Judged, all)
 }

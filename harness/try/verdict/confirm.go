@@ -118,7 +118,12 @@ func (d *decider) confirm(test Test) Confirmation {
 		})
 	}
 	if c.Shown == 1 && c.instead == nil {
-		o.Doubt = fmt.Sprintf("1 of %d runs ended with %s (%s). It may depend on timing", c.Tries, harm.Headline(), harm.Text)
+		o.Doubt = fmt.Sprintf(
+			"1 of %d runs ended with %s (%s). It may depend on timing",
+			c.Tries,
+			harm.Headline(),
+			harm.Text,
+		)
 		c.instead = &o
 	}
 	return c
@@ -187,7 +192,13 @@ func (d *decider) withoutWeeks(o Outcome) Confirmation {
 	if o.HadMoreTime { // that of a slow call
 		return Confirmation{Shown: 1, Tries: 1}
 	}
-	return Confirmation{instead: d.asking(o, judge.AboutTime, func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) })}
+	return Confirmation{
+		instead: d.asking(
+			o,
+			judge.AboutTime,
+			func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) },
+		),
+	}
 }
 
 // shows reports whether a run has a finding like d.

@@ -48,8 +48,8 @@ func JobOf(pl *plan.Plan) Job {
 
 // Fault is what the plan knows about a fault: see plan.Planned.
 type Fault struct {
-	Key   string
-	Kind  string // empty for a run that is judged without any fault, such as that with two jobs
+	Key  string
+	Kind string // empty for a run that is judged without any fault, such as that with two jobs
 	plan.Traits
 	Title string // worker, at POST /charges, is killed before the reply arrives
 	// Route begins the names of its findings. It has the job's name, and the request if the job has several.
@@ -73,11 +73,11 @@ type Fault struct {
 // FaultOf returns the facts about a planned fault.
 func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
-		Key:   p.Key(),
-		Kind:  p.Name,
+		Key:    p.Key(),
+		Kind:   p.Name,
 		Traits: p.Traits,
-		Route: pl.Job.Prefix("-") + pl.RouteOf(p.Point),
-		Order: p.Rank,
+		Route:  pl.Job.Prefix("-") + pl.RouteOf(p.Point),
+		Order:  p.Rank,
 		Title: pl.Job.Prefix(
 			", ",
 		) + p.Where() + ", " + p.Words,

@@ -85,7 +85,10 @@ func (d *decider) outcomesOf(f Fault) []Outcome {
 	} else if !o.HasExpiredCopy {
 		return []Outcome{o}
 	}
-	prompt, isFinal := d.finalOutcome(f, Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}})
+	prompt, isFinal := d.finalOutcome(
+		f,
+		Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}},
+	)
 	if !isFinal {
 		return []Outcome{o}
 	}

@@ -100,7 +100,10 @@ func (o Outcome) hasOutlastedWorker() bool {
 
 // withBriefHold runs such a race again, and releases the worker sooner. If it gives up again, the race is not tested.
 func (d *decider) withBriefHold(o Outcome) (_ Outcome, isFinal bool) {
-	again, isFinal := d.outcomeOf(o.Fault, Wish{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Brief: true}})
+	again, isFinal := d.outcomeOf(
+		o.Fault,
+		Wish{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Brief: true}},
+	)
 	if isFinal && again.Passes && again.hasOutlastedWorker() {
 		again.NotTested = "a race at " + o.Fault.Event + ", as your program gives that up before the other work is done"
 	}

@@ -9,9 +9,9 @@ questions:
   order-checkout-paid-id-voucher-voucher-num-basket-additions-lost: harmless. A buyer whose card is declined rightly keeps the session and the basket
   order-checkout-paid-id-worker-swallowed-error: harmless. Stripe refuses the capture, so the money is only reserved. The page shows an error, and the basket is open again
   order-beside-rival-lost-update: harmless. The number only counts how often the voucher was put into a basket
-  rival-basket-vouchers-add-thumbnail-kvstore-wrong: harmless. It is a cache, whose rows differ by chance
+  cancel-thumbnail-kvstore-wrong: harmless. It is a cache, whose rows differ by chance
   rival-stripe-capture-unchecked-payment: false. Only the buyer's return captures the money, so nothing is charged
-  rival-basket-thumbnail-kvstore-split-transaction: harmless. It is that cache again
+  order-beside-rival-check-then-act: harmless. It is that cache again
   process-order-orderstatuschange-order-id-lost: false. The rows name the right order. It says "1 instead of 1"
   process-order-ordernote-check-then-act: harmless. The order's history has one note twice
   process-beside-cancel-check-then-act: repeated. It is the race of the last finding, the other way round

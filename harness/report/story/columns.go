@@ -1,0 +1,95 @@
+package story
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"lostreply/harness/history"
+)
+
+// columns has the widths of the parts of a story's lines, in characters.
+type columns struct{ who, sentence, result, location int }
+
+const gap = "   "
+
+func width(text string) int { return utf8.RuneCountInString(text) }
+
+// columnsOf returns columns that fit into lineWidth. If the lines are too long for that, their sentences get less room.
+func columnsOf(lines []Line) (c columns) {
+	const usualResult = 16 // a longer one does not move the other lines
+	for _, each := range lines {
+		if each.Fault || each.Worker == "" {
+			continue
+		}
+		c.who, c.sentence = max(c.who, width(each.Who())), max(c.sentence, width(each.sentence()))
+		if each.Location.File != "" {
+			c.result, c.location = max(
+				c.result,
+				width(each.result()),
+			), max(
+				c.location,
+				width(ShortLocation(each.Location)),
+			)
+		}
+	}
+	c.sentence = min(c.sentence, maxWidth)
+	if tooMuch := c.who + 2 + c.sentence + c.result + c.location + 2*len(gap) - lineWidth; tooMuch > 0 {
+		shorter := min(tooMuch, max(0, c.result-usualResult))
+		c.result, c.sentence = c.result-shorter, c.sentence-(tooMuch-shorter)
+	}
+	return c
+}
+
+// format puts a line into the columns. A long sentence may take the room of a short result, and is cut only after that.
+func (c columns) format(l Line) string {
+	start, result, location := fmt.Sprintf("%-*s  ", c.who, l.Who()), l.result(), ShortLocation(l.Location)
+	room := lineWidth - width(start)
+	if location != "" {
+		room -= c.location + len(gap)
+	}
+	if result != "" {
+		room -= width(result) + len(gap)
+	}
+	text := fmt.Sprintf("%s%-*s%s%s", start, min(c.sentence, room), Cut(l.sentence(), room), gap, result)
+	if text = strings.TrimRight(text, " "); location == "" {
+		return text
+	}
+	return fmt.Sprintf("%-*s%s%s", width(start)+c.sentence+len(gap)+c.result, text, gap, location)
+}
+
+// Cut shortens a text to a number of characters, with "…" at its end. If it can, it cuts a list after one of its items.
+func Cut(text string, most int) string {
+	if width(text) <= most {
+		return text
+	}
+	kept := string([]rune(text)[:max(most-1, 0)])
+	if at := strings.LastIndex(
+		kept,
+		", ",
+	); at > len(kept)/2 &&
+		strings.Count(kept[:at], "(") == strings.Count(kept[:at], ")") {
+		kept = kept[:at+2]
+	}
+	return kept + "…"
+}
+
+// ShortLocation returns a location as a story shows it. A file of a library begins with the name of its package, and a long path
+// loses folders from its middle: oscar/…/order/abstract_models.py:396.
+func ShortLocation(l history.Location) string {
+	const longest = 40
+	text := l.String()
+	for _, installed := range []string{"site-packages/", "dist-packages/", "node_modules/", "gems/"} {
+		if at := strings.LastIndex(text, installed); at >= 0 {
+			text = text[at+len(installed):]
+		}
+	}
+	parts, kept := strings.Split(text, "/"), 1
+	if strings.HasPrefix(text, "@") { // a package of npm with a scope
+		kept = 2
+	}
+	for from := kept + 1; width(text) > longest && from < len(parts); from++ {
+		text = strings.Join(parts[:kept], "/") + "/…/" + strings.Join(parts[from:], "/")
+	}
+	return text
+}

@@ -1,0 +1,59 @@
+package tell
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
+	"lostreply/harness/try/verdict"
+)
+
+func TestAWhyNamesOnlyWhatIsInItsStory(t *testing.T) {
+	t.Parallel()
+	lines := []string{"worker  reads wallets", "worker  charges 49.00 EUR at Stripe"}
+	for why, want := range map[string]bool{
+		"the call to Stripe ends with an error":             true,
+		"both read the same value of wallets.cents":         true,
+		"the write to orders is never made":                 true, // the headline has it
+		"one side does not see the write to gifts":          false,
+		"events come in any order, and the last one wins":   true,
+		"the call to the mail server ends with an error":    true,
+		"the message to invoices is sent before its commit": false,
+	} {
+		if got := FitsStory(why, "no row in orders", lines); got != want {
+			t.Errorf("%q fits: %t, want %t", why, got, want)
+		}
+	}
+}
+
+func TestOnlyAGuessIsAgreedWith(t *testing.T) {
+	t.Parallel()
+	answers := judge.Answers(judge.Harm{})
+	counter := Subject{Name: "orders.attempts", Answers: answers, Guess: &Guess{}}
+	questions := []Question{
+		{Subjects: []Subject{counter, {Name: "wallets.credits", Answers: answers, Guess: &Guess{IsBug: true}}}},
+		{Subjects: []Subject{{Name: "refunds", Answers: answers}, counter}},
+		{Subjects: []Subject{{Name: "orders.state", Answers: answers, Guess: &Guess{}}}, NeedsTime: true},
+	}
+	var got []core.Role
+	for _, row := range Rows(questions) {
+		got = append(got, row.Guessed()[row.Name])
+	}
+	if want := []core.Role{core.Ignore, core.Result, "", ""}; !slices.Equal(got, want) {
+		t.Errorf("the rows declare %q, want %q", got, want)
+	}
+}
+
+func TestNothingFoundNamesTheWorstGapAndBothNumbers(t *testing.T) {
+	t.Parallel()
+	r := Report{Status: verdict.Passed, Tried: 96, Planned: 96, Judged: 96, Extra: 718, SecondsForRest: 3 * 3600}
+	r.NotTested = []string{"a", "b", "c"}
+	r.WorstGap = Gap{"a log", propose.Rest}.Or(Gap{"the charge", propose.Money}).Or(Gap{"a mail", propose.Outside})
+	const want = "Not tested: the charge, and 2 more (-v)\nPictures: \nNOTHING FOUND with 96 of 814 faults (--all takes about 3 h more)\n"
+	if got := (Printer{}).Result(r); !strings.HasSuffix(got, want) {
+		t.Errorf("got:\n%s", got)
+	}
+}
