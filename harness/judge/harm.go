@@ -20,6 +20,8 @@ type Harm struct {
 	Severity propose.Severity
 	// IsCause is true for the state or the reply that shows which of two jobs has won.
 	IsCause bool `json:",omitempty"`
+	// BothWin is true for a call that each of two jobs has made, although one should have been refused.
+	BothWin bool `json:",omitempty"`
 	// Subject is the group of facts, or the program. Field is set if only that differs.
 	Subject, Field string
 	// Text says it in a few words: "1 order, 2 charges".
@@ -122,6 +124,8 @@ const (
 // Headline is the difference in capitals: CHARGED TWICE.
 func (d Harm) Headline() string {
 	switch {
+	case d.BothWin:
+		return "WRONG"
 	case d.Kind == Twice && d.Call != nil && d.Call.Call.Done != "":
 		return strings.ToUpper(d.Call.Call.Done) + " TWICE"
 	case d.Kind == Twice:
