@@ -44,6 +44,7 @@ func TestScripts(t *testing.T) {
 		Dir:                "testdata",
 		UpdateScripts:      *update,
 		RequireUniqueNames: true,
+		ContinueOnError:    *update, // a change of wording concerns many lines, and each attempt takes minutes
 		Setup: func(env *testscript.Env) error {
 			env.Values[testKey{}] = &scriptTest{T: env.T()}
 			env.Vars = append(env.Vars, os.Environ()...)

@@ -147,7 +147,7 @@ func GapOf(job plan.Job, left []plan.Planned) Gap {
 	if strings.Contains(where, ", ") {
 		where += ","
 	}
-	return Gap{job.Prefix(": ") + where + " " + first.Words, first.Severity()}
+	return Gap{job.Prefix(": ") + "what happens if " + where + " " + first.Words, first.Severity()}
 }
 
 // Remarks is what the stages before the verdict have to say: see Report.
