@@ -16,54 +16,71 @@ import (
 type background struct {
 	// added has, by group and field, the values of the facts that it adds. A nil set allows any value.
 	added map[string]map[string]map[string]bool
-	// moved has the fields that it changes, or an empty name for a removal. Each has the words by which those facts stand out.
-	moved map[change][]State
-	// own has what only the job has there: a value of a new fact, or a step or a statement that moves a number. With an empty
-	// text, it says that the job has some.
-	own map[mark]bool
-	// counted has what the job changes too, although nothing tells its part from the rest. An end has the number of changes.
+	// moved has the fields that it changes, and removed the facts that it removes. Each has the words by which those
+	// facts stand out, such as kind=session.
+	moved   map[change][]State
+	removed map[target][]State
+	// own has the traits that only the job has there. Suppose that the job pays 49 into a ledger that also gets
+	// interest each hour: then it has the amount 49.
+	own map[trait]bool
+	// hasOwnSteps has the numbers that both move, and in which the job's steps can be told from the others.
+	hasOwnSteps map[field]bool
+	// counted has what the job changes too, although nothing tells its part from the rest. An end has the number of
+	// changes.
 	counted map[field]*Fact
 }
 
+// target is a row that is the same in each run. Without an id, it is any fact of the group.
+type target struct{ group, id string }
+
+// change is a field of a target.
 type change struct {
-	field
-	id string
+	target
+	name string
 }
 
-type mark struct {
+// trait is what may tell the job's work in a field from the background's: a value of a new fact, the size of a step,
+// or the shape of a statement that moves a number.
+type trait struct {
 	field
 	text string
 }
 
-func changeOf(f *Fact, name string) change {
-	if _, isNumber := Number(
-		f.ID,
-	); f.Kind != history.RowEffect ||
-		!isNumber && history.HasDigit(f.ID) { // it may be random
-		return change{field{f.Group, name}, ""}
+func (f *Fact) target() target {
+	_, isNumber := Number(f.ID)
+	mayBeRandom := !isNumber && history.HasDigit(f.ID)
+	if f.Kind != history.RowEffect || mayBeRandom {
+		return target{group: f.Group}
 	}
-	return change{field{f.Group, name}, f.ID}
+	return target{f.Group, f.ID}
 }
 
-// IsBackground reports whether a field of a fact changes without a job too. For an empty name, it reports whether a fact like
-// this one is added or removed then.
+// IsBackground reports whether a field of a fact changes without a job too. For an empty name, it reports whether a
+// fact like this one is added or removed then.
 func (m *Model) IsBackground(f *Fact, name string) bool {
-	if name != "" || !f.Added {
-		return (name != "" || f.Final() == nil) &&
-			slices.ContainsFunc(m.background.moved[changeOf(f, name)], func(words State) bool {
-				return !slices.ContainsFunc(
-					keysOf(words),
-					func(other string) bool { return !valuesOf(other, f)[words[other]] },
-				)
-			})
+	switch {
+	case name != "":
+		return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
+	case f.Added:
+		return m.background.adds(f)
 	}
-	fields := m.background.added[f.Group]
-	return fields != nil &&
-		!slices.ContainsFunc(keysOf(f.States[0]), func(name string) bool { // a fault may give it other states later
-			values, isKnown := fields[name]
-			return !isKnown || values != nil && !values[f.States[0][name]] ||
-				f.States[0][name] != "" && m.background.own[mark{field{f.Group, name}, f.States[0][name]}]
-		})
+	return f.Final() == nil && slices.ContainsFunc(m.background.removed[f.target()], f.hasHad)
+}
+
+// hasHad reports whether the fact has had each of some values at some time.
+func (f *Fact) hasHad(values State) bool {
+	return every(keysOf(values), func(name string) bool { return valuesOf(name, f)[values[name]] })
+}
+
+// adds reports whether a new fact begins as those of the background do. A fault may give it other states later.
+func (b background) adds(f *Fact) bool {
+	fields := b.added[f.Group]
+	return fields != nil && every(keysOf(f.States[0]), func(name string) bool {
+		value := f.States[0][name]
+		values, isKnown := fields[name]
+		isAllowed := values == nil || values[value]
+		return isKnown && isAllowed && !b.own[trait{field{f.Group, name}, value}]
+	})
 }
 
 // HasBackground reports whether the programs add facts to a group without a job.
@@ -73,142 +90,180 @@ func (m *Model) HasBackground(group string) bool { return m.background.added[gro
 // job's own steps stay.
 func (m *Model) withoutNoise(f *Fact, commits func() history.Commits) *Fact {
 	result := f.With(slices.Clone(f.States)...)
-	for _, name := range filter(f.Fields(), func(name string) bool { return m.IsBackground(f, name) || m.Ignores(f, name) }) {
-		isOwn := func(text string) bool { return m.background.own[mark{field{f.Group, name}, text}] }
+	isNoise := func(name string) bool { return m.IsBackground(f, name) || m.Ignores(f, name) }
+	for _, name := range filter(f.Fields(), isNoise) {
+		at := field{f.Group, name}
+		isOwn := func(text string) bool { return m.background.own[trait{at, text}] }
+		keepsOwnSteps := m.background.hasOwnSteps[at] && !m.Ignores(f, name)
 		sum, _ := Number(f.States[0][name])
 		for i := range f.States {
 			result.States[i] = maps.Clone(result.States[i])
-			if delete(result.States[i], name); f.States[i] != nil && isOwn("") && !m.Ignores(f, name) {
-				if slices.ContainsFunc(m.marksAt(f, i, name, commits), isOwn) {
-					sum += f.stepTo(i, name)
-				}
-				result.States[i][name] = NumberText(sum)
+			delete(result.States[i], name)
+			if f.States[i] == nil || !keepsOwnSteps {
+				continue
 			}
+			if slices.ContainsFunc(m.traitsAt(f, i, name, commits), isOwn) {
+				sum += f.stepTo(i, name)
+			}
+			result.States[i][name] = NumberText(sum)
 		}
 	}
 	return result
 }
 
-// marksAt returns how a number has got its ith value: the size of the step, and the shapes of the statements.
-func (m *Model) marksAt(f *Fact, i int, name string, commits func() history.Commits) []string {
+// traitsAt returns how a number has got its ith value: the size of the step, and the shapes of the statements.
+func (m *Model) traitsAt(f *Fact, i int, name string, commits func() history.Commits) []string {
 	if f.stepTo(i, name) == 0 || !DateOf(f.States[i][name]).IsZero() {
 		return nil
 	}
-	marks := []string{NumberText(math.Abs(f.stepTo(i, name)))}
+	traits := []string{NumberText(math.Abs(f.stepTo(i, name)))}
 	for _, op := range commits().Of(f.Place, f.Transactions[i]).Statements {
 		if slices.Contains(op.Writes, f.Object) || len(op.Writes) == 0 && !op.Has(history.CommitName) {
-			marks = append(marks, op.Shape())
+			traits = append(traits, op.Shape())
 		}
 	}
-	return marks
+	return traits
 }
 
-// marksIn returns the marks of some runs where the background is at work: those of marksAt, and the values of new facts.
-func (m *Model) marksIn(runs ...history.History) map[mark]bool {
-	marks := map[mark]bool{}
+// traitsIn returns the traits of some runs where the background is at work: those of traitsAt, and the values of new facts.
+func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
+	traits := map[trait]bool{}
 	for _, h := range runs {
 		commits := sync.OnceValue(h.Commits)
 		for _, f := range Facts(h) {
 			for _, name := range f.Fields() {
-				if value := f.States[0][name]; f.Added && m.HasBackground(f.Group) && value != f.ID && value != "" {
-					marks[mark{field{f.Group, name}, value}] = true
+				value := f.States[0][name]
+				isTelling := value != "" && value != f.ID
+				if f.Added && m.HasBackground(f.Group) && isTelling {
+					traits[trait{field{f.Group, name}, value}] = true
 				}
 				for i := 1; i < len(f.States) && m.IsBackground(f, name); i++ {
-					for _, text := range m.marksAt(f, i, name, commits) {
-						marks[mark{field{f.Group, name}, text}] = true
+					for _, text := range m.traitsAt(f, i, name, commits) {
+						traits[trait{field{f.Group, name}, text}] = true
 					}
 				}
 			}
 		}
 	}
-	return marks
+	return traits
 }
 
-// learnBackground describes the facts of a restart. A new one keeps the values that the first start and the baseline have too.
+// learnBackground describes the facts of a restart, and what the job does among them.
 func (m *Model) learnBackground() {
-	b := background{map[string]map[string]map[string]bool{}, map[change][]State{}, map[mark]bool{}, map[field]*Fact{}}
-	m.background = b
+	m.background = background{
+		added:       map[string]map[string]map[string]bool{},
+		moved:       map[change][]State{},
+		removed:     map[target][]State{},
+		own:         map[trait]bool{},
+		hasOwnSteps: map[field]bool{},
+		counted:     map[field]*Fact{},
+	}
 	start, baseline := groupsOf(Facts(m.Start)), groupsOf(Facts(m.Baseline))
 	for group, facts := range groupsOf(Facts(m.Restart)) {
 		for _, f := range filter(facts, func(f *Fact) bool { return !f.Added }) {
-			words := maps.Clone(f.States[0])
-			maps.DeleteFunc(words, func(name, value string) bool { return !IsWord(value) || f.Moves(name) > 0 })
-			for _, name := range filter(append(f.Changed(), ""), func(name string) bool { return name != "" || f.Final() == nil }) {
-				b.moved[changeOf(f, name)] = append(b.moved[changeOf(f, name)], words)
-			}
+			m.background.learnChanges(f)
 		}
-		if facts = filter(facts, func(f *Fact) bool { return f.Added }); len(facts) > 0 {
-			b.added[group] = map[string]map[string]bool{}
-		}
-		for _, name := range fieldsOf(facts) {
-			values, before, beside := valuesOf(
-				name,
-				facts...), valuesOf(
-				name,
-				start[group]...), valuesOf(
-				name,
-				baseline[group]...)
-			if slices.ContainsFunc(keysOf(values), func(v string) bool {
-				return v != "" && (!before[v] || !beside[v] || len(values) > 1 && history.HasDigit(v))
-			}) {
-				values = nil
-			}
-			b.added[group][name] = values
+		if added := filter(facts, func(f *Fact) bool { return f.Added }); len(added) > 0 {
+			m.background.added[group] = steadyValues(added, start[group], baseline[group])
 		}
 	}
 	idle := []history.History{m.Restart, m.Start}
 	if m.Seeded {
 		start, idle = nil, idle[:1]
 	}
-	m.learnOwn(baseline, m.marksIn(idle...))
+	m.learnOwn(baseline, m.traitsIn(idle...))
+	m.learnCounted(start, baseline)
+}
+
+// learnChanges notes what a restart has done to a fact that existed before.
+func (b background) learnChanges(f *Fact) {
+	words := maps.Clone(f.States[0])
+	maps.DeleteFunc(words, func(name, value string) bool { return !IsWord(value) || f.Moves(name) > 0 })
+	for _, name := range f.Changed() {
+		at := change{f.target(), name}
+		b.moved[at] = append(b.moved[at], words)
+	}
+	if f.Final() == nil {
+		b.removed[f.target()] = append(b.removed[f.target()], words)
+	}
+}
+
+// steadyValues returns, by field, the values of the facts that a restart adds. A field gets nil, which allows any
+// value, unless the first start and the baseline have these values too.
+func steadyValues(added, start, baseline []*Fact) map[string]map[string]bool {
+	fields := map[string]map[string]bool{}
+	for _, name := range fieldsOf(added) {
+		values := valuesOf(name, added...)
+		before, beside := valuesOf(name, start...), valuesOf(name, baseline...)
+		isSteady := func(value string) bool {
+			mayCount := len(values) > 1 && history.HasDigit(value)
+			return value == "" || before[value] && beside[value] && !mayCount
+		}
+		if !every(keysOf(values), isSteady) {
+			values = nil
+		}
+		fields[name] = values
+	}
+	return fields
+}
+
+// learnCounted finds the changes of the background whose number grows with each job, or that the user calls a result.
+func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 	later, two := groupsOf(Facts(m.Later)), groupsOf(Facts(m.Two))
 	for group, facts := range baseline {
 		for _, name := range append(fieldsOf(facts), "") {
 			count, f := m.countOf(facts, name), facts[0]
-			more := count - m.countOf(start[group], name)
-			growsWithJobs := more > 0 && m.countOf(later[group], name) == count &&
-				m.countOf(two[group], name) == count+more &&
-				DateOf(f.Final()[name]).IsZero()
-			if count > 0 && f.Kind != history.FileEffect && !m.Ignores(f, name) &&
-				(growsWithJobs || m.Declared(f, name) == Result && (name != "" || count == len(facts))) {
-				b.counted[field{group, name}] = f
+			if count == 0 || f.Kind == history.FileEffect || m.Ignores(f, name) {
+				continue
+			}
+			perJob := count - m.countOf(start[group], name)
+			isSteady := m.countOf(later[group], name) == count
+			growsWithJobs := perJob > 0 && isSteady && m.countOf(two[group], name) == count+perJob
+			isDeclared := m.Declared(f, name) == Result && (name != "" || count == len(facts))
+			if isDeclared || growsWithJobs && !isDate(f.Final()[name]) {
+				m.background.counted[field{group, name}] = f
 			}
 		}
 	}
 }
 
-// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest too. That is a mark
+// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest too. That is a trait
 // which both dates have, and no run without a job. So that a heartbeat's counter is none, it must differ from those by more
 // than numbers, be a step beyond all of theirs together, or occur in the job's text or in its other facts.
-func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[mark]bool) {
-	words, again := history.WordsOf(m.Job), m.marksIn(m.Later)
+func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
+	words, again := history.WordsOf(m.Job), m.traitsIn(m.Later)
 	for _, f := range m.EndOf(m.Baseline).Facts() {
 		words = append(words, history.WordsOf(strings.Join(slices.Collect(maps.Values(f.States[0])), " "))...)
 	}
 	drift := map[field]float64{} // how far the background's steps move a number, one of each
 	for each := range maps.Clone(anyway) {
 		size, _ := Number(each.text)
-		anyway[mark{each.field, history.WithoutIDs(each.text)}], drift[each.field] = true, drift[each.field]+size
+		anyway[each.withoutIDs()] = true
+		drift[each.field] += size
 	}
-	for each := range m.marksIn(m.Baseline) {
-		isNamed := slices.ContainsFunc(
-			words,
-			func(word string) bool { return canonical(word) == canonical(strings.TrimPrefix(each.text, "-")) },
-		)
+	for each := range m.traitsIn(m.Baseline) {
+		if !again[each] || anyway[each] {
+			continue
+		}
+		unsigned := canonical(strings.TrimPrefix(each.text, "-"))
+		isNamed := slices.ContainsFunc(words, func(word string) bool { return canonical(word) == unsigned })
 		size, _ := Number(each.text)
 		isMoved := slices.ContainsFunc(baseline[each.group], func(f *Fact) bool { return m.IsBackground(f, each.name) })
-		if again[each] && !anyway[each] &&
-			(isNamed || isMoved && size > drift[each.field] || !anyway[mark{each.field, history.WithoutIDs(each.text)}]) {
-			m.background.own[each], m.background.own[mark{each.field, ""}] = true, isMoved
+		isBeyondDrift := isMoved && size > drift[each.field]
+		if isNamed || isBeyondDrift || !anyway[each.withoutIDs()] {
+			m.background.own[each] = true
+			m.background.hasOwnSteps[each.field] = isMoved
 		}
 	}
 }
+
+func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.text)} }
 
 // countOf returns how often the background changes a field of some facts, or how many it adds if the name is empty.
 func (m *Model) countOf(facts []*Fact, name string) (count int) {
 	for _, f := range facts {
 		switch {
-		case f.IsTransient() || !m.IsBackground(f, name) || m.background.own[mark{field{f.Group, name}, ""}]:
+		case f.IsTransient() || !m.IsBackground(f, name) || m.background.hasOwnSteps[field{f.Group, name}]:
 		case name == "":
 			count++
 		default:
@@ -223,15 +278,9 @@ func (m *Model) addCounts(e *End) {
 	for at, like := range m.background.counted {
 		count := m.countOf(filter(e.All, func(f *Fact) bool { return f.Group == at.group }), at.name)
 		f := like.With(State{CountField: "0"}, State{CountField: strconv.Itoa(count)})
-		f.Group, f.Object, f.ID, f.Call, f.Added, f.Dates, f.Transactions = at.group+" "+at.name, like.Name(
-			at.name,
-		), at.name, nil, false, make(
-			[]time.Time,
-			2,
-		), []int{
-			0,
-			math.MaxInt,
-		}
+		f.Group, f.Object, f.ID = at.group+" "+at.name, like.Name(at.name), at.name
+		f.Call, f.Added = nil, false
+		f.Dates, f.Transactions = make([]time.Time, 2), []int{0, math.MaxInt}
 		e.Groups[f.Group] = []*Fact{f}
 	}
 }

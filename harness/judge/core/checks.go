@@ -27,45 +27,46 @@ const (
 // CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end
 // as it does with the money. So here a difference is something that is the same as in the baseline, or a second charge.
 func (m *Model) CheckUnpaid(run Run, payment *Fact) *Comparison {
-	c, charges := Comparison{Model: m, Run: run, Allowed: m.Usual}, func(e *End) (calls []*Fact) {
-		return filter(
-			e.Facts(),
-			func(f *Fact) bool { return f.Group == payment.Group || slices.Contains(m.Known.Charging, f.Group) },
-		)
-	}
-	if len(charges(run.End)) >= len(charges(m.Usual)) { // another card or service has paid
+	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
+	isCharge := func(f *Fact) bool { return f.Group == payment.Group || slices.Contains(m.Known.Charging, f.Group) }
+	charges, usual := filter(run.Facts(), isCharge), filter(m.Usual.Facts(), isCharge)
+	if len(charges) >= len(usual) { // another card or service has paid
 		return c.judged(filter(m.Compare(run, m.Usual).Differences, func(d Difference) bool {
-			return d.Want == nil && slices.Contains(charges(run.End), d.Got) &&
-				len(charges(run.End)) > len(charges(m.Usual))
+			return len(charges) > len(usual) && d.Want == nil && slices.Contains(charges, d.Got)
 		}))
 	}
 	same := m.SameAsPaid(run.End, payment)
-	if len(same) == 0 && len(run.Replies) == 0 && !slices.ContainsFunc(run.History.Workers, history.Worker.Crashed) &&
-		len(m.OfJob(m.Usual)) > 1 &&
-		!slices.ContainsFunc(
-			m.Compare(run, m.Usual).Differences,
-			func(d Difference) bool { return d.Fact().Group != payment.Group },
-		) {
-		same = []Difference{
-			{Want: payment, Got: payment, Check: Unpaid},
-		} // nothing shows the decline, as when the job just leaves its queue
+	if len(same) == 0 && m.hidesDecline(run, payment) {
+		same = []Difference{{Want: payment, Got: payment, Check: Unpaid}}
 	}
 	return c.judged(same)
 }
 
+// hidesDecline reports whether nothing but the missing payment shows a decline, as when the job just leaves its queue.
+func (m *Model) hidesDecline(run Run, payment *Fact) bool {
+	mayHaveTold := len(run.Replies) > 0 || slices.ContainsFunc(run.History.Workers, history.Worker.Crashed)
+	onlyPays := len(m.OfJob(m.Usual)) <= 1
+	if mayHaveTold || onlyPays {
+		return false
+	}
+	isPayment := func(d Difference) bool { return d.Fact().Group == payment.Group }
+	return every(m.Compare(run, m.Usual).Differences, isPayment)
+}
+
 // LeavesTrace reports whether a fact is added or removed for good, or changed in more than a time stamp.
 func (m *Model) LeavesTrace(f *Fact) bool {
-	return f.Lasts() ||
-		f.Final() != nil &&
-			slices.ContainsFunc(f.Changed(), func(name string) bool { return m.MovesByStep(f.Group, name) })
+	movesByStep := func(name string) bool { return m.MovesByStep(f.Group, name) }
+	return f.Lasts() || f.Final() != nil && slices.ContainsFunc(f.Changed(), movesByStep)
 }
 
 // CheckTwice judges the baseline itself: a job must not make two calls that say the same, and that their service takes for two.
 func (m *Model) CheckTwice(run Run) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
 	var twice []Difference
-	for _, f := range filter(m.OfJob(run.End), func(f *Fact) bool { return f.Call != nil && !isPut(f) && c.isRepeat(f) }) {
-		twice = append(twice, Difference{Got: f, Check: Twice})
+	for _, f := range m.OfJob(run.End) {
+		if f.Call != nil && !isPut(f) && c.isRepeat(f) {
+			twice = append(twice, Difference{Got: f, Check: Twice})
+		}
 	}
 	return c.judged(twice)
 }
@@ -75,12 +76,8 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
-	own := groupsOf(
-		filter(
-			m.beyond(m.Usual, m.Empty),
-			func(f *Fact) bool { return f.Added && !f.IsTransient() && !m.IsUneven(f.Group) },
-		),
-	)
+	isCountable := func(f *Fact) bool { return f.Added && !f.IsTransient() && !m.IsUneven(f.Group) }
+	own := groupsOf(filter(m.beyond(m.Usual, m.Empty), isCountable))
 	for _, group := range keysOf(own) {
 		one, got := own[group], run.Lasting(group)
 		f, count, wanted := one[len(one)-1], len(got), len(m.Usual.Lasting(group))+len(one)
@@ -88,11 +85,15 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 			wanted = len(like.Lasting(group))
 		}
 		missing, _ := Unmatched(one, got, m.Equal)
-		switch isFirstOnly := count <= wanted-len(one) && len(missing) == 0; {
-		case isFirstOnly && len(m.Empty.Lasting(group)) >= count && !m.Seeded && !slices.ContainsFunc(one, m.IsMarked): // it comes anyway, as telemetry does
+		isFirstOnly := count <= wanted-len(one) && len(missing) == 0
+		isMarked := slices.ContainsFunc(one, m.IsMarked)
+		comesAnyway := len(m.Empty.Lasting(group)) >= count && !m.Seeded && !isMarked // as telemetry does
+		eachJobNeedsOne := f.Call != nil || like != nil || isFirstOnly && isMarked
+		switch {
+		case isFirstOnly && comesAnyway:
 		case count > wanted && f.Call != nil:
 			all = append(all, Difference{Got: got[count-1]})
-		case count < wanted && (f.Call != nil || like != nil || isFirstOnly && slices.ContainsFunc(one, m.IsMarked)):
+		case count < wanted && eachJobNeedsOne:
 			all = append(all, Difference{Want: f, Lacks: true, Check: Batch})
 		}
 	}
@@ -106,10 +107,8 @@ func (m *Model) IsMarked(f *Fact) bool {
 
 // Mentions reports whether a field of the fact has a word.
 func (f *Fact) Mentions(word string) bool {
-	return slices.ContainsFunc(
-		keysOf(f.Final()),
-		func(name string) bool { return slices.Contains(history.WordsOf(f.Final()[name]), word) },
-	)
+	hasWord := func(name string) bool { return slices.Contains(history.WordsOf(f.Final()[name]), word) }
+	return slices.ContainsFunc(keysOf(f.Final()), hasWord)
 }
 
 // CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the jobs. There
@@ -129,32 +128,52 @@ func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name 
 func (m *Model) SameAsPaid(run *End, payment *Fact) []Difference {
 	var same []Difference
 	for _, want := range m.OfJob(m.Usual) {
-		cameWithJob := want.Call == nil && m.Added != nil && slices.Max(want.Transactions) <= m.Added[want.Place]
-		preparesPayment := want.Place == payment.Place && want.Call != nil && want.Call.ID <= payment.Call.ID
-		for _, got := range filter(run.Groups[want.Group], func(f *Fact) bool { return f.Added == want.Added && (f.Final() == nil) == (want.Final() == nil) }) {
-			others := filter(m.Differing(want, got), func(name string) bool {
+		if m.leadsUpTo(payment, want) || !m.LeavesTrace(want) {
+			continue
+		}
+		isWrittenOnce := len(want.States) == 1
+		hasAsMany := len(run.Groups[want.Group]) >= len(m.Usual.Groups[want.Group])
+		for _, got := range filter(run.Groups[want.Group], want.hasSameFate) {
+			differing := filter(m.Differing(want, got), func(name string) bool {
 				return !Difference{Want: want, Got: got, Field: name}.OnlyLacksReplyOf(payment)
 			})
-			reached := filter(want.Changed(), func(name string) bool {
-				_, isNumber := Number(got.Final()[name])
-				return !slices.Contains(others, name) && got.Moves(name) > 0 && !m.IsGenerated(want.Group, name) &&
-					(IsWord(got.Final()[name]) || isNumber && !want.Added)
+			reached := first(want.Changed(), func(name string) bool {
+				return !slices.Contains(differing, name) && m.showsProgress(got, name)
 			})
-			saysMore := slices.ContainsFunc(others, func(name string) bool { return got.Final()[name] != "" })
-			mayStandFor := len(want.States) == 1 && len(run.Groups[want.Group]) >= len(m.Usual.Groups[want.Group]) &&
-				(payment.Call.Call.ByBuyer || !saysMore)
-			if !cameWithJob && !preparesPayment && m.LeavesTrace(want) &&
-				(len(reached) > 0 || len(others) == 0 || mayStandFor) {
-				same = append(same, Difference{Want: want, Got: got, Field: append(reached, "")[0], Check: Unpaid})
+			saysMore := slices.ContainsFunc(differing, func(name string) bool { return got.Final()[name] != "" })
+			mayStandFor := isWrittenOnce && hasAsMany && (payment.Call.Call.ByBuyer || !saysMore)
+			if reached != "" || len(differing) == 0 || mayStandFor {
+				same = append(same, Difference{Want: want, Got: got, Field: reached, Check: Unpaid})
 			}
 		}
 	}
 	return same
 }
 
+// leadsUpTo reports whether a fact has come with the job, or is a call to a payment's service up to that payment.
+func (m *Model) leadsUpTo(payment, f *Fact) bool {
+	if f.Call == nil {
+		return m.Added != nil && slices.Max(f.Transactions) <= m.Added[f.Place]
+	}
+	return f.Place == payment.Place && f.Call.ID <= payment.Call.ID
+}
+
+// showsProgress reports whether a field has moved to a word such as paid, or is a number that the job has changed in an
+// older record, such as a balance.
+func (m *Model) showsProgress(f *Fact, name string) bool {
+	if f.Moves(name) == 0 || m.IsGenerated(f.Group, name) {
+		return false
+	}
+	_, isNumber := Number(f.Final()[name])
+	return IsWord(f.Final()[name]) || isNumber && !f.Added
+}
+
 // OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does not show that
 // the program knows of a decline.
 func (d Difference) OnlyLacksReplyOf(call *Fact) bool {
-	return d.Field != "" && d.Got.Final()[d.Field] == "" && history.HasDigit(d.Want.Final()[d.Field]) &&
-		strings.Contains(call.Call.Call.Reply, `"`+d.Want.Final()[d.Field]+`"`)
+	if d.Field == "" || d.Got.Final()[d.Field] != "" {
+		return false
+	}
+	wanted := d.Want.Final()[d.Field]
+	return history.HasDigit(wanted) && strings.Contains(call.Call.Call.Reply, `"`+wanted+`"`)
 }

@@ -49,7 +49,8 @@ func (d Difference) IsHigher() bool {
 	a, b := d.Want.Final()[d.Field], d.Got.Final()[d.Field]
 	want, isNumber := Number(a)
 	got, isAlsoNumber := Number(b)
-	return isNumber && isAlsoNumber && got > want || !DateOf(a).IsZero() && DateOf(b).After(DateOf(a))
+	isGreater := isNumber && isAlsoNumber && got > want
+	return isGreater || isDate(a) && DateOf(b).After(DateOf(a))
 }
 
 // Compare compares a run with one allowed end.
@@ -65,33 +66,23 @@ func (m *Model) Compare(run Run, allowed *End) *Comparison {
 				all = append(all, Difference{Want: want, Lacks: true})
 				continue
 			}
-			got, p.partners[want] = filter(
-				got,
-				func(f *Fact) bool { return f != partner },
-			), cmp.Or(
-				partner,
-				want.With(want.States[0]),
-			)
+			got = filter(got, func(f *Fact) bool { return f != partner })
+			untouched := want.With(want.States[0])
+			p.partners[want] = cmp.Or(partner, untouched)
 			all = append(all, m.differences(want, p.partners[want])...)
 		}
 		for _, f := range got {
 			if !f.Added {
 				all = append(all, m.differences(f.With(f.States[0]), f)...)
-			} else {
-				all = append(
-					all,
-					Difference{
-						Got:   f,
-						Lacks: c.CopyOf(f) == nil && slices.ContainsFunc(allowed.Groups[group], (*Fact).IsTransient),
-					},
-				)
+				continue
 			}
+			isNotYetRemoved := c.CopyOf(f) == nil && slices.ContainsFunc(allowed.Groups[group], (*Fact).IsTransient)
+			all = append(all, Difference{Got: f, Lacks: isNotYetRemoved})
 		}
 	}
 	all = append(all, c.compareReplies(p)...)
-	return c.judged(
-		slices.Concat(all, p.conflicts(all), c.compareExpiries(p), c.comparePrograms(), c.checkCharges(all)),
-	)
+	all = slices.Concat(all, p.conflicts(all), c.compareExpiries(p), c.comparePrograms(), c.checkCharges(all))
+	return c.judged(all)
 }
 
 // CopyOf returns the fact of the allowed end that one of the run is equal to, or nil.
@@ -113,14 +104,20 @@ func bare(f *Fact) *Fact {
 // nearest returns the partner of a fact that no fact of the run is equal to: the same row, or else the new one that differs least.
 func (c *Comparison) nearest(want *Fact, others []*Fact) *Fact {
 	if !want.Added {
-		return first(
-			others,
-			func(f *Fact) bool { return !f.Added && f.ID == want.ID && f.ID+f.Final()[CountField] != "" },
-		)
+		return first(others, func(f *Fact) bool {
+			isIdentified := f.ID != "" || f.Final()[CountField] != ""
+			return !f.Added && f.ID == want.ID && isIdentified
+		})
 	}
 	others = filter(others, func(f *Fact) bool {
-		return f.Added &&
-			(c.Equal(bare(want), bare(f)) || f.Kind == history.RowEffect && f.ID == want.ID && f.ID != "" || c.CopyOf(f) == nil && !c.isRepeat(f))
+		if !f.Added {
+			return false
+		}
+		isSameRow := f.Kind == history.RowEffect && f.ID == want.ID && f.ID != ""
+		if isSameRow || c.Equal(bare(want), bare(f)) {
+			return true
+		}
+		return c.CopyOf(f) == nil && !c.isRepeat(f) // a duplicate stands for nothing else
 	})
 	if len(others) == 0 {
 		return nil
@@ -134,15 +131,9 @@ func (m *Model) differences(want, got *Fact) (all []Difference) {
 		return []Difference{{Want: want, Got: got, Lacks: want.Final() == nil}}
 	}
 	for _, name := range m.Differing(want, got) {
-		all = append(
-			all,
-			Difference{
-				Want:  want,
-				Got:   got,
-				Field: name,
-				Lacks: want.Moves(name) > 0 && m.GoesThrough(want, got, name) || name == UndoneField,
-			},
-		)
+		isEarlierValue := want.Moves(name) > 0 && m.GoesThrough(want, got, name)
+		lacks := isEarlierValue || name == UndoneField
+		all = append(all, Difference{Want: want, Got: got, Field: name, Lacks: lacks})
 	}
 	return all
 }
@@ -150,10 +141,11 @@ func (m *Model) differences(want, got *Fact) (all []Difference) {
 // GoesThrough reports whether one fact has had at some time the value with which another one ends.
 func (m *Model) GoesThrough(want, got *Fact, name string) bool {
 	value := got.Final()[name]
+	// A generated value is another one in each run. So any counts, if the field has not come as far.
+	isBehind := want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)
+	anyValueCounts := m.IsGenerated(want.Group, name) && value != "" && isBehind
 	return slices.ContainsFunc(want.States, func(s State) bool {
-		return s != nil &&
-			(canonical(s[name]) == canonical(value) || m.IsGenerated(want.Group, name) && value != "" && s[name] != "" &&
-				(want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)))
+		return s != nil && (canonical(s[name]) == canonical(value) || anyValueCounts && s[name] != "")
 	})
 }
 
@@ -181,38 +173,34 @@ const (
 
 // comparePrograms looks for a program that fails at every start, or that no longer exits.
 func (c *Comparison) comparePrograms() (all []Difference) {
-	runs := func(w history.Worker) bool { return !w.Crashed() && !w.Succeeded() }
-	for _, w := range filter(c.Baseline.Workers, func(w history.Worker) bool { return w.Incarnation == 1 && !slices.Contains(c.Senders, w.Program) }) {
-		starts := func(h history.History) []history.Worker {
-			return slices.SortedFunc(
-				slices.Values(filter(h.Workers, func(other history.Worker) bool { return other.Worker == w.Worker })),
-				func(a, b history.Worker) int { return b.Incarnation - a.Incarnation },
-			)
+	for _, w := range c.Baseline.Workers {
+		if w.Incarnation != 1 || slices.Contains(c.Senders, w.Program) {
+			continue
 		}
-		got, usual, value := starts(c.History), starts(c.Baseline), ""
-		if len(got) > 2 && got[0].Crashed() && got[1].Crashed() &&
-			!slices.ContainsFunc(append(starts(c.Restart), usual...), history.Worker.Crashed) {
-			value = Fails
-		} else if len(got) > 0 && runs(got[0]) &&
-			!slices.ContainsFunc(usual, runs) {
-			value = Hangs
-		}
-		if value != "" {
-			all = append(
-				all,
-				Difference{
-					Got: &Fact{
-						Kind:   ProgramKind,
-						Group:  w.Worker,
-						Object: w.Worker,
-						Added:  true,
-						States: []State{{ValueField: value}},
-					},
-				},
-			)
+		if trouble := c.troubleOf(w.Worker); trouble != "" {
+			states := []State{{ValueField: trouble}}
+			program := &Fact{Kind: ProgramKind, Group: w.Worker, Object: w.Worker, Added: true, States: states}
+			all = append(all, Difference{Got: program})
 		}
 	}
 	return all
 }
 
-func first(facts []*Fact, match func(*Fact) bool) *Fact { return append(filter(facts, match), nil)[0] }
+// troubleOf returns Fails or Hangs if a worker does that only with the fault, or else an empty text.
+func (c *Comparison) troubleOf(worker string) string {
+	startsIn := func(h history.History) []history.Worker { // the last one first
+		starts := filter(h.Workers, func(w history.Worker) bool { return w.Worker == worker })
+		slices.SortFunc(starts, func(a, b history.Worker) int { return b.Incarnation - a.Incarnation })
+		return starts
+	}
+	runs := func(w history.Worker) bool { return !w.Crashed() && !w.Succeeded() }
+	got, usual := startsIn(c.History), startsIn(c.Baseline)
+	keepsCrashing := len(got) > 2 && got[0].Crashed() && got[1].Crashed()
+	switch {
+	case keepsCrashing && !slices.ContainsFunc(append(startsIn(c.Restart), usual...), history.Worker.Crashed):
+		return Fails
+	case len(got) > 0 && runs(got[0]) && !slices.ContainsFunc(usual, runs):
+		return Hangs
+	}
+	return ""
+}

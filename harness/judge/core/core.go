@@ -62,8 +62,8 @@ type Model struct {
 	jobGroups  map[string]bool // see CameWithJob
 	generated  map[field]*variety
 	notID      map[field]bool // fields that differ from the key of their row in some sample
-	links      map[place][]place
-	repeated   map[place]bool // two facts of one job have the same word there. If two jobs do, it may only name their worker
+	links      map[position][]position
+	repeated   map[position]bool // two facts of one job have the same word there. If two jobs do, it may only name their worker
 	purchases  []purchase
 	heartbeats func() map[string]bool
 	roles      sync.Map // by field
@@ -78,8 +78,8 @@ func Learn(s Samples) *Model {
 		Samples:   s,
 		generated: map[field]*variety{},
 		notID:     map[field]bool{},
-		links:     map[place][]place{},
-		repeated:  map[place]bool{},
+		links:     map[position][]position{},
+		repeated:  map[position]bool{},
 	}
 	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
 	m.learnBackground()
@@ -96,6 +96,7 @@ func Learn(s Samples) *Model {
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
 		maps.Copy(m.background.own, other.background.own)
+		maps.Copy(m.background.hasOwnSteps, other.background.hasOwnSteps)
 		m.Usual, m.Again = m.Usual.with(other.Usual), m.Again.with(other.Again)
 		m.renumbered = m.renumbered.with(other.renumbered)
 		m.purchases = append(m.purchases, other.purchases...)

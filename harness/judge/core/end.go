@@ -55,16 +55,17 @@ func (m *Model) EndOf(h history.History) *End {
 	e := &End{History: h, All: Facts(h), Groups: map[string][]*Fact{}, commits: sync.OnceValue(h.Commits)}
 	lastAt := map[string]*Fact{}
 	for _, f := range e.All {
-		if f.Kind == history.FileEffect && m.Declared(f, "") != Result || m.IsBackground(f, "") || m.Ignores(f, "") {
+		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, "") != Result
+		if isPlainFile || m.IsBackground(f, "") || m.Ignores(f, "") {
 			continue
 		}
-		if m.expiring[f.Group] &&
-			f.HasExpired() { // a day later, a run that has lost such a row would look like one that has not
+		// A day later, a run that has lost such a row would look like one that has not.
+		if m.expiring[f.Group] && f.HasExpired() {
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
 		f = m.withoutNoise(f, e.commits)
-		if f.Added || f.Final() == nil ||
-			slices.ContainsFunc(f.States, func(s State) bool { return !maps.Equal(s, f.States[0]) }) {
+		isUnchanged := every(f.States, func(s State) bool { return maps.Equal(s, f.States[0]) })
+		if f.Added || f.Final() == nil || !isUnchanged {
 			e.Groups[f.Group] = append(e.Groups[f.Group], f)
 		}
 		if f.Call != nil {
@@ -80,21 +81,27 @@ func (m *Model) EndOf(h history.History) *End {
 			f.Final()[LastField] = "true"
 		}
 	}
-	for _, op := range h.Operations {
-		if op.Call == nil || !op.Call.Replayed || len(op.Names) == 0 || len(e.Groups[op.Names[0]]) == 0 {
+	m.addReplays(e)
+	m.flagUndone(e)
+	m.addCounts(e)
+	e.Replies = m.repliesOf(h)
+	return e
+}
+
+// addReplays adds a fact for each call that repeats a key, if the real service may not honour that.
+func (m *Model) addReplays(e *End) {
+	for _, op := range e.History.Operations {
+		isReplay := op.Call != nil && op.Call.Replayed && len(op.Names) > 0
+		if !isReplay || len(e.Groups[op.Names[0]]) == 0 {
 			continue
 		}
-		if first := e.Groups[op.Names[0]][0]; slices.Contains(m.Known.UnknownKeys, first.Group) ||
-			m.Known.Of("", first.Group+":key") == Result {
-			replay := first.With(State{ReplayField: "true"})
+		call := e.Groups[op.Names[0]][0]
+		if slices.Contains(m.Known.UnknownKeys, call.Group) || m.Known.Of("", call.Group+":key") == Result {
+			replay := call.With(State{ReplayField: "true"})
 			replay.Group += ":key"
 			e.Groups[replay.Group] = append(e.Groups[replay.Group], replay)
 		}
 	}
-	m.markUndone(e)
-	m.addCounts(e)
-	e.Replies = m.repliesOf(h)
-	return e
 }
 
 // Lasting returns the facts of a group of which something is left at the end.
@@ -152,9 +159,11 @@ const shortestLife = time.Minute
 
 // HasExpired reports whether a row was added, and was removed long after its last write.
 func (f *Fact) HasExpired() bool {
-	last := len(f.Dates) - 1
-	return f.Kind == history.RowEffect && f.IsTransient() && last > 0 && !f.Dates[last-1].IsZero() &&
-		f.Dates[last].Sub(f.Dates[last-1]) >= shortestLife
+	if f.Kind != history.RowEffect || !f.IsTransient() || len(f.Dates) < 2 {
+		return false
+	}
+	written, removed := f.Dates[len(f.Dates)-2], f.Dates[len(f.Dates)-1]
+	return !written.IsZero() && removed.Sub(written) >= shortestLife
 }
 
 // Expires reports whether the rows of a group count with their last values after they have expired.

@@ -146,13 +146,8 @@ func Facts(h history.History) []*Fact {
 		}
 		switch content, _ := e.After.(map[string]any); {
 		case e.Kind == history.CallEffect && op != nil && op.MayChange():
-			f := b.add(
-				e,
-				e.Object,
-				fmt.Sprint(len(b.facts)),
-				nil,
-				map[string]any{PathField: content["path"], BodyField: content["body"]},
-			)
+			sent := map[string]any{PathField: content["path"], BodyField: content["body"]}
+			f := b.add(e, e.Object, fmt.Sprint(len(b.facts)), nil, sent)
 			f.Final().add("", content["fields"])
 			f.Call, f.ID = op, op.Call.ID
 		case e.Kind == history.KeyEffect:
@@ -194,16 +189,9 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) (f
 			f.States, f.Dates, f.Transactions = []State{stateOf(before)}, []time.Time{{}}, []int{0}
 		}
 	}
-	f.States, f.Dates, f.Transactions = append(
-		f.States,
-		stateOf(after),
-	), append(
-		f.Dates,
-		e.Committed,
-	), append(
-		f.Transactions,
-		e.Transaction,
-	)
+	f.States = append(f.States, stateOf(after))
+	f.Dates = append(f.Dates, e.Committed)
+	f.Transactions = append(f.Transactions, e.Transaction)
 	b.open[keyOf(after)] = append(b.open[keyOf(after)], f)
 	return f
 }
@@ -289,4 +277,17 @@ func keysOf[M ~map[string]V, V any](all ...M) (keys []string) {
 
 func filter[T any](items []T, match func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !match(item) })
+}
+
+// first returns the first item that matches, or the zero value.
+func first[T any](items []T, match func(T) bool) (none T) {
+	if at := slices.IndexFunc(items, match); at >= 0 {
+		return items[at]
+	}
+	return none
+}
+
+// every reports whether all items match. That is true of an empty list.
+func every[T any](items []T, match func(T) bool) bool {
+	return !slices.ContainsFunc(items, func(item T) bool { return !match(item) })
 }

@@ -46,10 +46,8 @@ func (m *Model) ChargesIn(e *End) []*Fact {
 		return f.Call != nil && slices.Contains(m.Known.Charging, f.Group) &&
 			!slices.Contains(m.Known.Reserving, f.Group)
 	}
-	isCapturedLater := slices.ContainsFunc(
-		m.Usual.Own(),
-		func(f *Fact) bool { return takes(f) && !f.Call.Call.ByBuyer },
-	)
+	isCapture := func(f *Fact) bool { return takes(f) && !f.Call.Call.ByBuyer }
+	isCapturedLater := slices.ContainsFunc(m.Usual.Own(), isCapture)
 	return filter(e.Own(), func(f *Fact) bool {
 		return takes(f) && f.Final()[UndoneField] == "" && !(f.Call.Call.ByBuyer && isCapturedLater)
 	})

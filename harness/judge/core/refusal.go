@@ -108,7 +108,8 @@ func changesIn(e *End, since history.Step) map[field][]*Fact {
 		add := func(at field) { changes[at] = append(changes[at], f) }
 		for i, state := range f.States {
 			isOfSQLStep := i == 0 && f.Kind == history.RowEffect && e.SavedBy(f, i).Operation == nil
-			if isOfSQLStep || f.isBefore(i, since) || i == 0 && !f.Added {
+			isFromBefore := i == 0 && !f.Added || f.isBefore(i, since)
+			if isOfSQLStep || isFromBefore {
 				continue
 			}
 			if i == 0 || state == nil {
@@ -171,10 +172,8 @@ func (c *Comparison) statesAfter(call *Fact) []good {
 		isWord := IsWord(f.Final()[g.name]) && !c.IsGenerated(f.Group, g.name)
 		isStamp := f.States[0][g.name] == "" && f.IsStamp(g.name)
 		isState := g.name != "" && (isWord || isStamp || c.Results.IsState(f.Group, g.name))
-		// A call that is refused leads to no webhook.
-		return isState && g.savedBy != nil && !c.Baseline.Any(func(op *history.Operation) bool {
-			return op.Webhook != nil && history.IsServing(g.savedBy, op)
-		})
+		isItsWebhook := func(op *history.Operation) bool { return op.Webhook != nil && history.IsServing(g.savedBy, op) }
+		return isState && g.savedBy != nil && !c.Baseline.Any(isItsWebhook) // a call that is refused leads to none
 	})
 	for i, g := range saved {
 		saved[i].isState = !c.IsGenerated(g.fact.Group, g.name)

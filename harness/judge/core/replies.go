@@ -24,28 +24,27 @@ const (
 // repliesOf returns a fact for each request of the programs that add the job. Of a poll, only the last counts.
 func (m *Model) repliesOf(h history.History) (all []*Fact) {
 	isSender := func(id history.WorkerID) bool {
-		return slices.ContainsFunc(
-			h.Workers,
-			func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(m.Senders, w.Program) },
-		)
+		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+			return w.WorkerID == id && slices.Contains(m.Senders, w.Program)
+		})
 	}
 	for _, copies := range h.Sendings(isSender) {
-		last, route := copies[0], history.WithoutIDs(copies[0].Object)
-		state := contentOf(append(filter(copies, isSuccess), last)[0])
+		original, route := copies[0], history.WithoutIDs(copies[0].Object)
+		state := contentOf(cmp.Or(first(copies, isSuccess), original))
 		f := &Fact{
 			Kind:   ReplyKind,
-			Group:  last.Verb + " " + route,
+			Group:  original.Verb + " " + route,
 			Object: route,
-			ID:     last.Worker,
+			ID:     original.Worker,
 			Added:  true,
 			States: []State{state},
 			Dates:  make([]time.Time, 1),
 			Copies: copies,
 		}
-		all = append(
-			filter(all, func(other *Fact) bool { return !f.IsRead() || other.Group != f.Group || other.ID != f.ID }),
-			f,
-		)
+		if f.IsRead() {
+			all = slices.DeleteFunc(all, func(other *Fact) bool { return other.Group == f.Group && other.ID == f.ID })
+		}
+		all = append(all, f)
 	}
 	return all
 }
@@ -74,9 +73,10 @@ func (f *Fact) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 // nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the copy.
 func (m *Model) Told(reply *Fact) string {
 	status, outcome := reply.Last().Meaning(), reply.Copies.Outcome()
-	isRefusal := outcome == history.Unanswered && status/100 == 4 && status != http.StatusConflict &&
-		status != http.StatusTooManyRequests
-	if isRefusal || len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore {
+	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests
+	isRefusal := outcome == history.Unanswered && status/100 == 4 && !isAboutCopy
+	isDeclaredRefusal := len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore
+	if isRefusal || isDeclaredRefusal {
 		return history.Refused
 	}
 	return outcome
@@ -90,13 +90,10 @@ func hasRoute(e *End, f *Fact) bool {
 func (p *pairing) pairReplies(allowed, run *End) {
 	for _, got := range run.Replies {
 		isFree := func(f *Fact) bool { return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb }
-		if want := cmp.Or(
-			first(allowed.Replies, func(f *Fact) bool { return isFree(f) && f.Group == got.Group }),
-			first(
-				allowed.Replies,
-				func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) },
-			),
-		); want != nil { // its path may have a token
+		hasSameRoute := func(f *Fact) bool { return isFree(f) && f.Group == got.Group }
+		// A path with a token is another one in each run.
+		hasOwnRoute := func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) }
+		if want := cmp.Or(first(allowed.Replies, hasSameRoute), first(allowed.Replies, hasOwnRoute)); want != nil {
 			p.partners[want] = got
 		}
 	}
@@ -136,7 +133,8 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 // request goes on: its cause is lostreply.
 func (c *Comparison) failsAtOnce(op *history.Operation) bool {
 	const shortestTimeout = 100 * time.Millisecond // on the virtual clock, a call takes a millisecond
-	isHeld := func(s history.Step) bool { return s.Kind == "release" }
-	return op.Status >= http.StatusInternalServerError && (op.Reply.Time-op.Request.Time < shortestTimeout ||
-		!slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return isHeld(s) && s.After >= op.Reply.Sequence }))
+	isLaterRelease := func(s history.Step) bool { return s.Kind == "release" && s.After >= op.Reply.Sequence }
+	hasWaited := op.Reply.Time-op.Request.Time >= shortestTimeout
+	isTimeout := hasWaited && slices.ContainsFunc(c.History.Steps, isLaterRelease)
+	return op.Status >= http.StatusInternalServerError && !isTimeout
 }

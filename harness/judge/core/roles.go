@@ -110,11 +110,8 @@ func (m *Model) Declared(f *Fact, name string) Role {
 
 // HasResultField reports whether the user has said that a field of a fact matters.
 func (m *Model) HasResultField(f *Fact) bool {
-	return len(m.Known.Declared) > 0 &&
-		slices.ContainsFunc(
-			f.Fields(),
-			func(name string) bool { return m.Role(f, name) == Result || m.Role(f, name) == Sum },
-		)
+	matters := func(name string) bool { return m.Role(f, name) == Result || m.Role(f, name) == Sum }
+	return len(m.Known.Declared) > 0 && slices.ContainsFunc(f.Fields(), matters)
 }
 
 // Ignores reports whether a field has the role Ignore, or a whole fact if the name is empty. The role of a column wins

@@ -15,11 +15,13 @@ var atLeastOnce = Rule{
 		if d.Field != "" {
 			return c.Role(f, d.Field) == AtLeastOnce && d.IsBeyond()
 		}
-		isSpare := len(c.Allowed.Groups[f.Group]) == 0 &&
-			len(c.Usual.Groups[f.Group]) > 0 // of a request that has failed
-		return d.Want == nil && !d.Lacks &&
-			c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key")) == AtLeastOnce &&
-			(isSpare || len(c.Allowed.Groups[f.Group]) > 0 || f.Final()[ReplayField] != "")
+		if d.Want != nil || d.Lacks {
+			return false
+		}
+		role := c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key"))
+		// The allowed end has none if its request has failed, but the baseline has.
+		isOfJob := len(c.Allowed.Groups[f.Group]) > 0 || len(c.Usual.Groups[f.Group]) > 0
+		return role == AtLeastOnce && (isOfJob || f.Final()[ReplayField] != "")
 	},
 }
 
@@ -31,5 +33,5 @@ func (d Difference) IsBeyond() bool {
 	excess := d.Got.Distance(d.Field) - d.Want.Distance(d.Field)
 	// An earlier job may have moved it the other way, as an order takes from the stock what a cancellation gives back.
 	way := cmp.Or(d.Want.Distance(d.Field), d.Want.stepTo(d.Want.LastMove(d.Field), d.Field))
-	return way*excess > 0 || !DateOf(d.Want.Final()[d.Field]).IsZero() && d.IsHigher()
+	return way*excess > 0 || isDate(d.Want.Final()[d.Field]) && d.IsHigher()
 }

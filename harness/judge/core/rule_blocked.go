@@ -25,18 +25,11 @@ var blocked = Rule{
 		case "":
 			return c.History.RealTime && d.Lacks && c.isWaiting()
 		case StoredError: // a program may note its next attempt somewhere, or end with that error each time
-			notesAttempt := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind &&
-				c.Role(d.Got, d.Field) != Result &&
-				(d.Field == "" && len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == "" ||
-					d.Field != "" && d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field]) || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond())
-			return d.Field != UndoneField && (d.Lacks || notesAttempt || d.Fact().Final()[ValueField] == Fails) &&
-				(c.isWaiting() || c.keepsTrying())
+			isUnfinished := d.Lacks || c.notesAttempt(d) || d.Fact().Final()[ValueField] == Fails
+			return d.Field != UndoneField && isUnfinished && (c.isWaiting() || c.keepsTrying())
 		case Abandoned:
 			return slices.ContainsFunc(c.Allowed.All, func(f *Fact) bool {
-				isAboutIt := d.Got == nil && d.Want.Call != nil && d.Want != f && d.Want.Place == f.Place &&
-					f.ID != "" &&
-					strings.Contains(d.Want.Final()[PathField]+"/", "/"+f.ID+"/")
-				return f.Call != nil && (d.OnlyLacksReplyOf(f) || isAboutIt)
+				return f.Call != nil && (d.OnlyLacksReplyOf(f) || d.lacksCallAbout(f))
 			})
 		case Overtaken:
 			return d.Want != nil && (d.Field == "" || !d.IsBeyond())
@@ -56,17 +49,47 @@ const (
 	Abandoned   Obstacle = "abandoned"    // a buyer has given up before the payment page. The allowed end is that of one who never pays
 )
 
+// notesAttempt reports whether a difference may only be the note of a failed attempt: a row in a table that the allowed
+// end leaves alone, a text such as last_error, or a generated value such as the time of the next attempt.
+func (c *Comparison) notesAttempt(d Difference) bool {
+	isSaved := d.Got != nil && d.Got.Call == nil && d.Got.Kind != ReplyKind
+	if !isSaved || c.Role(d.Got, d.Field) == Result {
+		return false
+	}
+	if d.Field == "" {
+		return len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == ""
+	}
+	isUnusedText := d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field])
+	return isUnusedText || c.IsGenerated(d.Got.Group, d.Field) && !d.IsBeyond()
+}
+
+// lacksCallAbout reports whether a call is missing whose path names what another has made, as /sessions/cs_1/expire.
+func (d Difference) lacksCallAbout(maker *Fact) bool {
+	if d.Got != nil || d.Want.Call == nil || d.Want == maker {
+		return false
+	}
+	namesIt := maker.ID != "" && strings.Contains(d.Want.Final()[PathField]+"/", "/"+maker.ID+"/")
+	return d.Want.Place == maker.Place && namesIt
+}
+
 // isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it does not.
 func (c *Comparison) isWaiting() bool {
 	shows := func(f *Fact, name string) bool { return IsWord(f.Final()[name]) || f.States[0][name] == "" }
 	showsProgress := func(f *Fact) bool {
 		return f.IsTransient() || slices.ContainsFunc(f.Changed(), func(name string) bool { return shows(f, name) })
 	}
-	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) ||
-		slices.ContainsFunc(c.Differences, func(d Difference) bool {
-			return d.Lacks && d.Fact().Call == nil &&
-				(d.Field != "" && shows(d.Want, d.Field) || d.Want == nil || d.Got == nil && showsProgress(d.Want))
-		})
+	showsWaiting := func(d Difference) bool {
+		switch {
+		case !d.Lacks || d.Fact().Call != nil:
+			return false
+		case d.Want == nil: // it is still in its queue
+			return true
+		case d.Got == nil:
+			return showsProgress(d.Want)
+		}
+		return d.Field != "" && shows(d.Want, d.Field)
+	}
+	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) || slices.ContainsFunc(c.Differences, showsWaiting)
 }
 
 // keepsTrying reports whether a call still fails in the second half of the run's day.

@@ -15,8 +15,8 @@ var compensated = Rule{
 	},
 }
 
-// markUndone marks each call that undoes all of another one, and that one. A call that the baseline makes too undoes nothing.
-func (m *Model) markUndone(e *End) {
+// flagUndone sets UndoneField in each call that undoes all of another one, and in that one. A call that the baseline makes too undoes nothing.
+func (m *Model) flagUndone(e *End) {
 	calls := filter(e.Facts(), func(f *Fact) bool { return f.Call != nil })
 	for _, undo := range calls {
 		if !slices.Contains(m.Known.Undoing, undo.Group) || len(m.Baseline.Calls(undo.Group)) > 0 ||

@@ -16,16 +16,21 @@ var samePut = Rule{
 			return f != nil && isPut(f) && f.Final()[LastField] == "" && c.Declared(f, "") == ""
 		}
 		isSpare := func(d Difference) bool {
-			return d.Want == nil && isEarlier(d.Got) && c.CopyOf(d.Got) != nil &&
-				slices.ContainsFunc(c.Groups[d.Got.Group], func(f *Fact) bool {
-					return f != d.Got && f.Call.Object == d.Got.Call.Object
-				})
+			if d.Want != nil || !isEarlier(d.Got) {
+				return false
+			}
+			hasSameURL := func(f *Fact) bool { return f != d.Got && f.Call.Object == d.Got.Call.Object }
+			return c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Groups[d.Got.Group], hasSameURL)
 		}
-		return isSpare(d) ||
-			d.Got == nil && isEarlier(d.Want) && slices.ContainsFunc(c.Differences, func(other Difference) bool {
-				return isSpare(other) && other.Got.Call.Object == d.Want.Call.Object &&
-					c.CopyOf(other.Got).Final()[LastField] != ""
-			})
+		if d.Got != nil {
+			return isSpare(d)
+		}
+		// In a race, one job may send the last PUT in place of its own earlier one.
+		replacesIt := func(other Difference) bool {
+			return isSpare(other) && other.Got.Call.Object == d.Want.Call.Object &&
+				c.CopyOf(other.Got).Final()[LastField] != ""
+		}
+		return isEarlier(d.Want) && slices.ContainsFunc(c.Differences, replacesIt)
 	},
 }
 

@@ -14,8 +14,12 @@ var inFlight = Rule{
 		" `--exactly-once` turns this rule off. At an unknown service, `try` asks.",
 	Broken: "core/mail-with-dead-code",
 	excuses: func(c *Comparison, d Difference) bool {
-		return d.Want == nil && d.Got.Call != nil && c.Declared(d.Got, "") == "" &&
-			(slices.Contains(c.Known.Keyless, d.Got.Group) || c.Known.Of("", d.Name()+":in-flight") == Ignore) && c.WasInFlight(d.Got)
+		isFurtherCall := d.Want == nil && d.Got.Call != nil
+		if !isFurtherCall || c.Declared(d.Got, "") != "" {
+			return false
+		}
+		hasNoKeys := slices.Contains(c.Known.Keyless, d.Got.Group) || c.Known.Of("", d.Name()+":in-flight") == Ignore
+		return hasNoKeys && c.WasInFlight(d.Got)
 	},
 }
 
@@ -37,12 +41,15 @@ func (c *Comparison) WasInFlight(got *Fact) bool {
 func callInFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
 	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
 	isFrozen := fault.Fault == "" && fault.Kind == history.Query
-	if !isFrozen {
+	if isFrozen {
+		events = filter(events, func(e history.Event) bool { return e.Sequence > last })
+	} else {
+		events = filter(events, func(e history.Event) bool { return e.Sequence <= last })
 		slices.Reverse(events)
 	}
 	for _, e := range events {
 		switch {
-		case e.Sequence > last != isFrozen || heartbeats[e.Shape()]:
+		case heartbeats[e.Shape()]:
 		case e.Kind == history.Query && e.Phase == history.Reply && saves(e) && !isFrozen:
 			return nil
 		case e.Kind == history.ServiceCall && e.MayChange():
@@ -54,7 +61,8 @@ func callInFlight(run history.History, fault *history.Operation, heartbeats map[
 
 // saves reports whether a query has made a lasting change by the time of its reply.
 func saves(e history.Event) bool {
-	writes := e.Has(history.CommitName) || len(e.Writes) > 0 ||
-		e.Access == history.Changes && e.Handling != history.Receives && e.Handling != history.Returns
+	onlyMovesMessage := e.Handling == history.Receives || e.Handling == history.Returns
+	changes := e.Access == history.Changes && !onlyMovesMessage
+	writes := e.Has(history.CommitName) || len(e.Writes) > 0 || changes
 	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
 }

@@ -21,8 +21,9 @@ var parked = Rule{
 
 // ParkingOf returns the name under which the user says that a job may stop with a new value or in a new place: orders.status:review.
 func (m *Model) ParkingOf(d Difference) string {
-	if value := d.Got.Final()[d.Field]; !m.IsGenerated(d.Got.Group, d.Field) && len(history.WordsOf(value)) == 1 &&
-		!strings.Contains(d.Field, ".") {
+	value := d.Got.Final()[d.Field]
+	isOneWord := !m.IsGenerated(d.Got.Group, d.Field) && len(history.WordsOf(value)) == 1
+	if isOneWord && !strings.Contains(d.Field, ".") {
 		return d.Name() + ":" + value
 	}
 	return d.Name() + ":parked"
@@ -30,6 +31,13 @@ func (m *Model) ParkingOf(d Difference) string {
 
 // FollowsFrom reports whether a job that has stopped with one difference explains another: work is missing, or its rows say why.
 func (d Difference) FollowsFrom(stop Difference) bool {
-	return d == stop || d.Lacks || d.Field != "" && d.Got.Call == nil && d.Got.Kind != ReplyKind && !d.IsBeyond() &&
-		(d.Got == stop.Got || d.Want.Moves(d.Field) > 0 && IsWord(d.Got.Final()[d.Field]))
+	if d == stop || d.Lacks {
+		return true
+	}
+	isSavedValue := d.Field != "" && d.Got.Call == nil && d.Got.Kind != ReplyKind
+	if !isSavedValue || d.IsBeyond() {
+		return false
+	}
+	isOtherState := d.Want.Moves(d.Field) > 0 && IsWord(d.Got.Final()[d.Field])
+	return d.Got == stop.Got || isOtherState
 }

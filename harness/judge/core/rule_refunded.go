@@ -10,7 +10,8 @@ var refunded = Rule{
 		"`payments.status` to `refunded` instead of `not-charged`.",
 	Broken: "rules/refunded-and-delivered",
 	excuses: func(c *Comparison, d Difference) bool {
-		if d.Field == "" || d.Check != "" || !d.Got.IsRecord() || c.Allowed == c.Usual {
+		isSavedValue := d.Field != "" && d.Check == "" && d.Got.IsRecord()
+		if !isSavedValue || c.Allowed == c.Usual {
 			return false
 		}
 		refund := first(c.Facts(), func(f *Fact) bool {
@@ -19,6 +20,7 @@ var refunded = Rule{
 		hasNoMoney := len(c.ChargesIn(c.End)) == 0 && len(c.ChargesIn(c.Allowed)) == 0
 		value, saved := d.Got.Final()[d.Field], c.savedAt(d.Got, d.Field)
 		isNewWord := IsWord(value) && !valuesOf(d.Field, c.Usual.Groups[d.Got.Group]...)[value]
-		return refund != nil && hasNoMoney && isNewWord && saved != nil && saved.ID > refund.Call.ID
+		followsRefund := refund != nil && saved != nil && saved.ID > refund.Call.ID
+		return hasNoMoney && isNewWord && followsRefund
 	},
 }

@@ -12,18 +12,20 @@ var sameMessage = Rule{
 	Example: "An outbox publishes `{\"order\": 1}` again after a crash. `--exactly-once` turns this rule off.",
 	Broken:  "rules/message-again-with-a-new-id",
 	excuses: func(c *Comparison, d Difference) bool {
-		return d.Want == nil && d.Got.Kind == history.MessageEffect && slices.Contains(c.Known.Keyless, d.Got.Place) &&
-			c.Declared(d.Got, "") == "" &&
-			c.CopyOf(d.Got) != nil &&
-			slices.ContainsFunc(c.Lasting(d.Got.Group), func(f *Fact) bool { return c.hasSameContent(d.Got, f) })
+		if d.Want != nil || d.Got.Kind != history.MessageEffect {
+			return false
+		}
+		mayRepeat := slices.Contains(c.Known.Keyless, d.Got.Place) && c.Declared(d.Got, "") == ""
+		isTwin := func(f *Fact) bool { return c.hasSameContent(d.Got, f) }
+		return mayRepeat && c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Lasting(d.Got.Group), isTwin)
 	},
 }
 
 // hasSameContent reports whether two facts of the run have exactly the same values, apart from times.
 func (c *Comparison) hasSameContent(a, b *Fact) bool {
-	return a != b && !slices.ContainsFunc(keysOf(a.Final(), b.Final()), func(name string) bool {
+	return a != b && every(keysOf(a.Final(), b.Final()), func(name string) bool {
 		one, other := a.Final()[name], b.Final()[name]
-		return one != other && name != IDField && !(IsTime(c.History, one) && IsTime(c.History, other))
+		return one == other || name == IDField || IsTime(c.History, one) && IsTime(c.History, other)
 	})
 }
 

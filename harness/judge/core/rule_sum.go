@@ -9,21 +9,25 @@ var sameSum = Rule{
 		"apart from generated ones and those with the role `ignore`.",
 	Broken: "rules/ledger-debited-twice",
 	excuses: func(c *Comparison, d Difference) bool {
-		return !slices.ContainsFunc([]*Fact{d.Want, d.Got}, func(f *Fact) bool {
-			if f == nil {
-				return false
-			}
-			column := c.SummedIn(f)
-			sum := c.SumOf(c.Allowed, f, column)
-			return column == "" || d.Link != nil || sum != c.SumOf(c.End, f, column) ||
-				sum == 0 && c.SumOf(c.Usual, f, column) == 0
-		})
+		isBalanced := func(f *Fact) bool { return f == nil || c.hasRightSum(f) }
+		return d.Link == nil && isBalanced(d.Want) && isBalanced(d.Got)
 	},
+}
+
+// hasRightSum reports whether a row is in a ledger, and its account has the same sum as in the allowed end.
+func (c *Comparison) hasRightSum(row *Fact) bool {
+	column := c.SummedIn(row)
+	if column == "" {
+		return false
+	}
+	sum := c.SumOf(c.Allowed, row, column)
+	isAlwaysZero := sum == 0 && c.SumOf(c.Usual, row, column) == 0
+	return sum == c.SumOf(c.End, row, column) && !isAlwaysZero
 }
 
 // SummedIn returns the column of a new row that has the role Sum; empty if there is none.
 func (m *Model) SummedIn(f *Fact) string {
-	return append(filter(keysOf(f.Final()), func(name string) bool { return f.Added && m.Role(f, name) == Sum }), "")[0]
+	return first(keysOf(f.Final()), func(name string) bool { return f.Added && m.Role(f, name) == Sum })
 }
 
 // SumOf adds up a column in the new rows of an end that belong to the same account as one row.

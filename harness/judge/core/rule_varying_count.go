@@ -11,25 +11,28 @@ var varyingCount = Rule{
 		f := d.Fact()
 		size := func(e *End) int { return len(e.Lasting(f.Group)) }
 		spread, excess := size(c.Again)-size(c.Usual), size(c.End)-size(c.Allowed)
+		if spread == 0 || c.Declared(f, d.Field) == Result || c.breaksConstant(d) {
+			return false
+		}
+		if f.Added {
+			return min(spread, 0) <= excess && excess <= max(spread, 0)
+		}
 		isIn := func(e *End) bool {
 			return slices.ContainsFunc(e.Groups[f.Group], func(other *Fact) bool { return other.ID == f.ID })
 		}
-		if samples := slices.Concat(
-			c.Usual.Lasting(f.Group),
-			c.Again.Lasting(f.Group),
-		); d.Got != nil && d.Got.Added &&
-			slices.ContainsFunc(fieldsOf(samples), func(name string) bool {
-				return len(samples) > 1 &&
-					!slices.ContainsFunc(
-						samples,
-						func(other *Fact) bool { return other.Final()[name] != samples[0].Final()[name] },
-					) &&
-					!c.Alike(samples[0], d.Got, name) &&
-					(d.Field == name || d.Field == "" && c.Allowed == c.Usual)
-			}) {
-			return false
-		}
-		return spread != 0 && c.Declared(f, d.Field) != Result &&
-			(f.Added && excess >= min(spread, 0) && excess <= max(spread, 0) || !f.Added && isIn(c.Usual) != isIn(c.Again))
+		return isIn(c.Usual) != isIn(c.Again)
 	},
+}
+
+// breaksConstant reports whether a new row lacks a value that all such rows of two runs without a fault have.
+func (c *Comparison) breaksConstant(d Difference) bool {
+	samples := slices.Concat(c.Usual.Lasting(d.Fact().Group), c.Again.Lasting(d.Fact().Group))
+	if d.Got == nil || !d.Got.Added || len(samples) < 2 {
+		return false
+	}
+	return slices.ContainsFunc(fieldsOf(samples), func(name string) bool {
+		isAboutIt := d.Field == name || d.Field == "" && c.Allowed == c.Usual
+		isConstant := every(samples, func(f *Fact) bool { return f.Final()[name] == samples[0].Final()[name] })
+		return isAboutIt && isConstant && !c.Alike(samples[0], d.Got, name)
+	})
 }

@@ -90,9 +90,15 @@ func (f *Fact) stateAt(mark history.Step) (state State) {
 
 // plans returns each value that the subscribing job has saved, and that may say that the customer has a plan. It has no time stamps.
 func (m *Model) plans() (all []Difference) {
-	for _, f := range filter(m.OfJob(m.Usual), func(f *Fact) bool { return f.Call == nil && f.Final() != nil && f.Kind != history.MessageEffect }) {
-		for _, name := range filter(keysOf(f.Final()), func(name string) bool { return (f.Added || f.Final()[name] != f.States[0][name]) && !f.IsStamp(name) }) {
-			all = append(all, Difference{Want: f, Got: f, Field: name})
+	for _, f := range m.OfJob(m.Usual) {
+		if f.Call != nil || f.Kind == history.MessageEffect {
+			continue
+		}
+		for _, name := range keysOf(f.Final()) {
+			isNew := f.Added || f.Final()[name] != f.States[0][name]
+			if isNew && !f.IsStamp(name) {
+				all = append(all, Difference{Want: f, Got: f, Field: name})
+			}
 		}
 	}
 	return all
@@ -101,23 +107,34 @@ func (m *Model) plans() (all []Difference) {
 // CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may only log the event.
 // A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count it.
 func (m *Model) CheckEnded(run Run) *Comparison {
-	mark, all := run.History.Marked(history.EndingMark), m.plans()
+	var all []Difference
+	if !slices.ContainsFunc(run.Facts(), func(f *Fact) bool { return m.notesEnding(run.History, f) }) {
+		all = m.plans()
+	}
 	for i := range all {
 		all[i].Check = Ended
 	}
-	if slices.ContainsFunc(run.Facts(), func(f *Fact) bool {
-		before := f.stateAt(mark)
-		return f.Call == nil && before != nil &&
-			(f.Final() == nil && !m.Expires(f.Group) && len(m.Usual.Lasting(f.Group)) > 0 || slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
-				old, now := before[name], f.Final()[name]
-				isStamp := f.IsStamp(name) && DateOf(old).Before(run.History.Start.Add(mark.Time)) // paid_until = now() is none
-				isID := m.IsGenerated(f.Group, name) && now != "" && DateOf(now).IsZero()
-				return f.Final() != nil && old != now && (old == "" || !isStamp && !isID) && f.With(before, f.Final()).shift(name) != 1
-			}))
-	}) {
-		all = nil
-	}
 	return Comparison{Model: m, Run: run, Allowed: m.Usual}.judged(all)
+}
+
+// notesEnding reports whether a record from before the end of a subscription has been removed or really changed since.
+func (m *Model) notesEnding(h history.History, f *Fact) bool {
+	ending := h.Marked(history.EndingMark)
+	before := f.stateAt(ending)
+	if f.Call != nil || before == nil {
+		return false
+	}
+	if f.Final() == nil {
+		return !m.Expires(f.Group) && len(m.Usual.Lasting(f.Group)) > 0
+	}
+	return slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
+		old, now := before[name], f.Final()[name]
+		isStamp := f.IsStamp(name) && DateOf(old).Before(h.Start.Add(ending.Time)) // paid_until = now() is none
+		isID := m.IsGenerated(f.Group, name) && now != "" && !isDate(now)
+		isReplaced := old != "" && (isStamp || isID)
+		isCounter := f.With(before, f.Final()).shift(name) == 1
+		return old != now && !isReplaced && !isCounter
+	})
 }
 
 // CheckResubscribed judges a run in which an old subscription has ended beside a new one. It compares the end with the
@@ -186,7 +203,7 @@ func (m *Model) hasLess(want, got *Fact, name string) bool {
 		return false
 	case wanted == "" || value == "":
 		return true
-	case !DateOf(wanted).IsZero():
+	case isDate(wanted):
 		return isLower && !want.IsStamp(name)
 	case isNumber(wanted):
 		return isLower

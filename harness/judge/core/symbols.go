@@ -12,10 +12,10 @@ import (
 
 // Suppose that a worker makes up a code, saves it and mails it. The code is another one in each run, so it can't be compared.
 // But in each run, the row and the mail must have the same. Such a word is a symbol. The samples show where symbols are, and
-// which of those places share them. So the id 1 of an order and the id 1 of a payment are two symbols.
+// which of those positions share them. So the id 1 of an order and the id 1 of a payment are two symbols.
 
-// place is where a fact has a symbol.
-type place struct {
+// position is where a fact has a symbol.
+type position struct {
 	field
 	// sort has the fact's plain words, as a table may refer to several others. fixed and skipped count the words before the symbol.
 	sort           string
@@ -23,25 +23,27 @@ type place struct {
 }
 
 // symbolsOf returns the generated words of a fact.
-func (m *Model) symbolsOf(f *Fact) map[place]string {
-	symbols, sort := map[place]string{}, ""
+func (m *Model) symbolsOf(f *Fact) map[position]string {
+	symbols, sort := map[position]string{}, ""
 	for _, name := range keysOf(f.States[0]) {
-		if value := f.States[0][name]; f.Kind == history.RowEffect && IsWord(value) && f.Moves(name) == 0 &&
-			!m.IsGenerated(f.Group, name) {
+		value := f.States[0][name]
+		isConstant := f.Moves(name) == 0 && !m.IsGenerated(f.Group, name)
+		if f.Kind == history.RowEffect && IsWord(value) && isConstant {
 			sort += value + " "
 		}
 	}
 	for name, value := range f.Final() {
-		v, at := m.generated[field{f.Group, name}], place{field: field{f.Group, name}, sort: sort}
-		if v == nil || m.Ignores(f, name) || v.isDated || v.byStep || !DateOf(value).IsZero() && v.isNearClock {
+		v, at := m.generated[field{f.Group, name}], position{field: field{f.Group, name}, sort: sort}
+		if v == nil || m.Ignores(f, name) || v.followsTimeOrStep(value) {
 			continue
 		}
 		for _, word := range wordsOf(value) {
-			if at.skipped++; v.fixed[word] && !history.HasDigit(word) {
+			at.skipped++
+			switch {
+			case v.fixed[word] && !history.HasDigit(word):
 				at.fixed, at.skipped = at.fixed+1, 0
-			} else if _, err := strconv.ParseFloat(word, 64); err == nil && strings.Contains(word, ".") { // a measurement, such as a duration
-				continue
-			} else if !v.fixed[word] && (f.Kind != ReplyKind || history.HasDigit(word)) { // a repeat may get other words
+			case v.fixed[word] || isMeasurement(word):
+			case f.Kind != ReplyKind || history.HasDigit(word): // the reply to a repeat may have other words
 				symbols[at] = word
 			}
 		}
@@ -49,12 +51,23 @@ func (m *Model) symbolsOf(f *Fact) map[place]string {
 	return symbols
 }
 
-// learnLinks finds the places that share a word in each sample, and another one in the renumbered run. A place counts as linked
+// followsTimeOrStep reports whether a generated value comes from the clock or from its old value, and so is no id.
+func (v *variety) followsTimeOrStep(value string) bool {
+	return v.isDated || v.byStep || v.isNearClock && isDate(value)
+}
+
+// isMeasurement reports whether a word is a number with a fraction, such as the duration 0.25.
+func isMeasurement(word string) bool {
+	_, err := strconv.ParseFloat(word, 64)
+	return err == nil && strings.Contains(word, ".")
+}
+
+// learnLinks finds the positions that share a word in each sample, and another one in the renumbered run. A position counts as linked
 // with itself: two of its facts with two words must not get the same one.
 func (m *Model) learnLinks(samples ...*End) {
-	words := make([]map[place][]string, len(samples))
+	words := make([]map[position][]string, len(samples))
 	for i, e := range samples {
-		words[i] = map[place][]string{}
+		words[i] = map[position][]string{}
 		for _, f := range slices.Concat(e.Facts(), e.Replies) {
 			for at, word := range m.symbolsOf(f) {
 				words[i][at] = append(words[i][at], word)
@@ -62,15 +75,13 @@ func (m *Model) learnLinks(samples ...*End) {
 		}
 	}
 	last := words[len(words)-1]
-	places := filter(
-		slices.Collect(maps.Keys(words[0])),
-		func(at place) bool { return len(last[at]) > 0 && !slices.Equal(words[0][at], last[at]) },
-	)
-	for _, one := range places {
+	isRenumbered := func(at position) bool { return len(last[at]) > 0 && !slices.Equal(words[0][at], last[at]) }
+	positions := filter(slices.Collect(maps.Keys(words[0])), isRenumbered)
+	for _, one := range positions {
 		m.repeated[one] = len(slices.Compact(slices.Sorted(slices.Values(words[0][one])))) < len(words[0][one])
-		m.links[one] = filter(places, func(other place) bool {
-			return !slices.ContainsFunc(words, func(in map[place][]string) bool {
-				return !slices.ContainsFunc(in[one], func(word string) bool { return slices.Contains(in[other], word) })
+		m.links[one] = filter(positions, func(other position) bool {
+			return every(words, func(in map[position][]string) bool {
+				return slices.ContainsFunc(in[one], func(word string) bool { return slices.Contains(in[other], word) })
 			})
 		})
 	}
@@ -79,7 +90,7 @@ func (m *Model) learnLinks(samples ...*End) {
 // IsReferredTo reports whether the id of a new row is in a reply, a call or another table, in each sample.
 func (m *Model) IsReferredTo(f *Fact) bool {
 	for at := range m.symbolsOf(f) {
-		isElsewhere := func(other place) bool { return other.group != at.group }
+		isElsewhere := func(other position) bool { return other.group != at.group }
 		if m.isID(f, at.name) && slices.ContainsFunc(m.links[at], isElsewhere) {
 			return true
 		}
@@ -93,23 +104,23 @@ type pairing struct {
 	wanted   []*Fact
 	partners map[*Fact]*Fact
 	taken    map[*Fact]bool
-	symbols  map[*Fact]map[place]string // of both ends
-	holders  map[place][]*Fact          // of the allowed end
+	symbols  map[*Fact]map[position]string // of both ends
+	holders  map[position][]*Fact          // of the allowed end
 }
 
 // pair finds the facts that are equal. Of several equal ones, such as two payment pages, it takes the one whose symbols fit.
 func (m *Model) pair(allowed, run *End) *pairing {
 	p := &pairing{
-		m,
-		slices.Concat(allowed.Facts(), allowed.Replies),
-		map[*Fact]*Fact{},
-		map[*Fact]bool{},
-		map[*Fact]map[place]string{},
-		map[place][]*Fact{},
+		Model:    m,
+		wanted:   slices.Concat(allowed.Facts(), allowed.Replies),
+		partners: map[*Fact]*Fact{},
+		taken:    map[*Fact]bool{},
+		symbols:  map[*Fact]map[position]string{},
+		holders:  map[position][]*Fact{},
 	}
 	for i, f := range slices.Concat(p.wanted, run.Facts(), run.Replies) {
 		p.symbols[f] = m.symbolsOf(f)
-		maps.DeleteFunc(p.symbols[f], func(at place, _ string) bool { return m.links[at] == nil })
+		maps.DeleteFunc(p.symbols[f], func(at position, _ string) bool { return m.links[at] == nil })
 		for at := range p.symbols[f] {
 			if i < len(p.wanted) {
 				p.holders[at] = append(p.holders[at], f)
@@ -119,14 +130,7 @@ func (m *Model) pair(allowed, run *End) *pairing {
 	p.pairReplies(allowed, run)
 	equals, left := map[*Fact][]*Fact{}, filter(allowed.Facts(), func(f *Fact) bool { return !f.IsTransient() })
 	for _, want := range left {
-		same := first(
-			run.Groups[want.Group],
-			func(got *Fact) bool { return !want.Added && want.ID != "" && got.ID == want.ID },
-		)
-		equals[want] = filter(
-			run.Groups[want.Group],
-			func(got *Fact) bool { return (same == nil || got == same) && m.isEqualRow(want, got) },
-		)
+		equals[want] = m.equalsOf(want, run)
 	}
 	slices.SortStableFunc(left, func(a, b *Fact) int { return len(equals[a]) - len(equals[b]) })
 	for i := 0; i < len(left); i++ {
@@ -134,10 +138,9 @@ func (m *Model) pair(allowed, run *End) *pairing {
 		if p.partners[want] != nil || len(free) == 0 {
 			continue
 		}
-		cost := func(got *Fact) int { return 2*len(p.misfits(want, got)) + map[bool]int{false: 1}[got.ID == want.ID] }
-		p.partners[want] = slices.MinFunc(free, func(a, b *Fact) int { return cost(a) - cost(b) })
+		p.partners[want] = slices.MinFunc(free, func(a, b *Fact) int { return p.cost(want, a) - p.cost(want, b) })
 		p.taken[p.partners[want]] = true
-		p.forLinks(want, func(_, _ place, other *Fact, isShared bool) { // what shares a symbol with it comes next
+		p.forLinks(want, func(_, _ position, other *Fact, isShared bool) { // what shares a symbol with it comes next
 			if isShared && p.partners[other] == nil {
 				left = slices.Insert(left, i+1, other)
 			}
@@ -146,18 +149,41 @@ func (m *Model) pair(allowed, run *End) *pairing {
 	return p
 }
 
+// equalsOf returns the facts of a run that may be the partner of one. If the run has changed the same old row, no other may.
+func (m *Model) equalsOf(want *Fact, run *End) []*Fact {
+	candidates := run.Groups[want.Group]
+	isSameRow := func(got *Fact) bool { return !want.Added && want.ID != "" && got.ID == want.ID }
+	if same := first(candidates, isSameRow); same != nil {
+		candidates = []*Fact{same}
+	}
+	return filter(candidates, func(got *Fact) bool { return m.isEqualRow(want, got) })
+}
+
+// cost is lower for a better partner. A symbol that does not fit weighs more than another id.
+func (p *pairing) cost(want, got *Fact) int {
+	cost := 2 * len(p.misfits(want, got))
+	if got.ID != want.ID {
+		cost++
+	}
+	return cost
+}
+
 // isEqualRow is Equal, but a row that existed before must be the same row, unless the setup may have given it a random id.
 func (m *Model) isEqualRow(want, got *Fact) bool {
-	return m.Equal(want, got) &&
-		(want.Added || want.ID == got.ID || want.ID == "" || m.IsGenerated(want.Group, keyOf(want)))
+	if !m.Equal(want, got) {
+		return false
+	}
+	isOtherRow := !want.Added && want.ID != "" && want.ID != got.ID
+	return !isOtherRow || m.IsGenerated(want.Group, keyOf(want))
 }
 
+// keyOf returns the column that has the id of a row; empty if none has.
 func keyOf(f *Fact) string {
-	return append(filter(keysOf(f.States[0]), func(name string) bool { return f.States[0][name] == f.ID }), "")[0]
+	return first(keysOf(f.States[0]), func(name string) bool { return f.States[0][name] == f.ID })
 }
 
-// forLinks calls do for each symbol of a fact of the allowed end, and each that is at a linked place there.
-func (p *pairing) forLinks(want *Fact, do func(at, there place, other *Fact, isShared bool)) {
+// forLinks calls do for each symbol of a fact of the allowed end, and each that is at a linked position there.
+func (p *pairing) forLinks(want *Fact, do func(at, there position, other *Fact, isShared bool)) {
 	for at, word := range p.symbols[want] {
 		for _, there := range p.links[at] {
 			for _, other := range filter(p.holders[there], func(f *Fact) bool { return f != want || there != at }) {
@@ -169,7 +195,7 @@ func (p *pairing) forLinks(want *Fact, do func(at, there place, other *Fact, isS
 
 // misfits returns the symbols of a fact that would not fit those of the facts which have partners.
 func (p *pairing) misfits(want, got *Fact) (all []Difference) {
-	p.forLinks(want, func(at, there place, other *Fact, isShared bool) {
+	p.forLinks(want, func(at, there position, other *Fact, isShared bool) {
 		mine, theirs := p.symbols[got][at], p.symbols[p.partners[other]][there]
 		if theirs == "" || mine == "" && (got.Final()[at.name] == "" || got.Kind == ReplyKind) {
 			return // a missing value is a difference by itself, and the reply to a repeat may say less
@@ -178,8 +204,9 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 			return slices.Contains(wordsOf(got.Final()[at.name]), theirs) ||
 				slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
 		}
-		if isShared && (at != there || p.repeated[at]) && !hasIt() ||
-			!isShared && at == there && mine == theirs && want.Added {
+		mustShare := isShared && (at != there || p.repeated[at])
+		mustDiffer := !isShared && at == there && want.Added
+		if mustShare && !hasIt() || mustDiffer && mine == theirs {
 			all = append(all, Difference{Want: want, Got: got, Field: at.name, Link: p.partners[other]})
 		}
 	})
@@ -191,42 +218,59 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 func (p *pairing) conflicts(known []Difference) (all []Difference) {
 	for _, want := range filter(p.wanted, func(f *Fact) bool { return p.partners[f] != nil }) {
 		for _, d := range p.misfits(want, p.partners[want]) {
-			if !slices.ContainsFunc(
-				slices.Concat(known, all),
-				func(other Difference) bool { return other.Got == d.Got && other.Field == d.Field },
-			) {
+			isSameField := func(other Difference) bool { return other.Got == d.Got && other.Field == d.Field }
+			if !slices.ContainsFunc(slices.Concat(known, all), isSameField) {
 				all = append(all, d)
 			}
 		}
 	}
-	slices.SortStableFunc(
-		all,
-		func(a, b Difference) int { return cmp.Compare(a.Fact().Group+a.Field, b.Fact().Group+b.Field) },
-	)
-	blame := func(d Difference) int {
-		return slices.Index([]bool{d.Got.Kind == ReplyKind, d.Got.Final()[d.Field] != d.Got.ID, true}, true)
-	}
-	return filter(all, func(d Difference) bool {
-		return !slices.ContainsFunc(
-			all,
-			func(other Difference) bool { return other.Got == d.Link && blame(other) < blame(d) },
-		)
+	slices.SortStableFunc(all, func(a, b Difference) int {
+		return cmp.Compare(a.Fact().Group+a.Field, b.Fact().Group+b.Field)
 	})
+	return slices.DeleteFunc(slices.Clone(all), func(d Difference) bool {
+		refersToIt := func(other Difference) bool { return other.Got == d.Link && authorityOf(other) < authorityOf(d) }
+		return slices.ContainsFunc(all, refersToIt)
+	})
+}
+
+// authorityOf ranks the fields that share a symbol. A reply repeats what a row has, and a row refers to a key.
+func authorityOf(d Difference) int {
+	switch {
+	case d.Got.Kind == ReplyKind:
+		return 0
+	case d.Got.Final()[d.Field] != d.Got.ID:
+		return 1
+	}
+	return 2
 }
 
 // Unshared returns a field of a fact whose symbol no other fact of the run has, and a fact that should; or else nil.
 // The code in a mail may never have been saved, for example.
 func (c *Comparison) Unshared(f *Fact) (name string, _ *Fact) {
 	for at, word := range c.symbolsOf(f) {
-		for _, there := range filter(c.links[at], func(there place) bool {
-			return at.name != IDField && there.group != at.group && c.Groups[there.group] != nil
-		}) {
-			if (there.name == IDField || c.Groups[there.group][0].Call == nil) &&
-				!slices.ContainsFunc(c.Groups[there.group], func(other *Fact) bool { return other.Mentions(word) }) &&
-				(f.Kind != ReplyKind || c.Role(c.Groups[there.group][0], "") != AtLeastOnce && !slices.ContainsFunc(c.All, func(other *Fact) bool { return other.Mentions(word) || other.ID == word })) {
+		for _, there := range c.links[at] {
+			refersThere := at.name != IDField && there.group != at.group
+			if refersThere && c.lacksSymbol(there, word, f) {
 				return at.name, c.Groups[there.group][0]
 			}
 		}
 	}
 	return "", nil
+}
+
+// lacksSymbol reports whether the run has facts at a position, and none has the word by which another refers to them.
+func (c *Comparison) lacksSymbol(there position, word string, referrer *Fact) bool {
+	facts := c.Groups[there.group]
+	if facts == nil {
+		return false
+	}
+	isSource := there.name == IDField || facts[0].Call == nil // what a call is sent with only refers to something too
+	if !isSource || slices.ContainsFunc(facts, func(f *Fact) bool { return f.Mentions(word) }) {
+		return false
+	}
+	if referrer.Kind != ReplyKind {
+		return true
+	}
+	hasIt := func(f *Fact) bool { return f.Mentions(word) || f.ID == word }
+	return c.Role(facts[0], "") != AtLeastOnce && !slices.ContainsFunc(c.All, hasIt)
 }

@@ -33,8 +33,11 @@ func (s span) months(slack time.Duration) int {
 
 // isLike reports whether two spans are equally long, in time or in months.
 func (s span) isLike(other span, slack time.Duration) bool {
-	return s.isKnown() && other.isKnown() &&
-		((s.length()-other.length()).Abs() <= slack || s.months(slack) != 0 && s.months(slack) == other.months(slack))
+	if !s.isKnown() || !other.isKnown() {
+		return false
+	}
+	isAsLong := (s.length() - other.length()).Abs() <= slack
+	return isAsLong || s.months(slack) != 0 && s.months(slack) == other.months(slack)
 }
 
 const day = 24 * time.Hour
@@ -51,9 +54,12 @@ func DateOf(text string) time.Time {
 		for seconds >= 1e10 {
 			seconds /= 1000
 		}
-		return map[bool]time.Time{true: time.UnixMilli(int64(math.Round(seconds * 1000))).UTC()}[seconds >= 1e9]
+		if seconds < 1e9 {
+			return time.Time{}
+		}
+		return time.UnixMilli(int64(math.Round(seconds * 1000))).UTC()
 	}
-	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02T15:04:05", time.DateOnly} {
+	for _, layout := range dateLayouts {
 		if date, err := time.Parse(layout, text); err == nil {
 			return date
 		}
@@ -61,10 +67,17 @@ func DateOf(text string) time.Time {
 	return time.Time{}
 }
 
+var dateLayouts = []string{
+	time.RFC3339, "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02T15:04:05",
+	time.DateOnly,
+}
+
+func isDate(text string) bool { return !DateOf(text).IsZero() }
+
 // IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an amount.
 func IsTime(run history.History, value string) bool {
 	_, isNumber := Number(value)
-	return !DateOf(value).IsZero() && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)
+	return isDate(value) && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)
 }
 
 // IsStamp reports whether a field ends with the time of one of the fact's own changes, as updated_at does.
@@ -95,28 +108,33 @@ func (f *Fact) courseOf(name string) course {
 // hasAlikeDates compares two generated dates, of which the second has moved some more times.
 func (v *variety) hasAlikeDates(want, got course, more int) bool {
 	later, delay := got.lead.to.Sub(want.lead.to), got.lead.from.Sub(want.lead.from)
-	followsClock := want.lead.isKnown() && got.lead.isKnown() && (got.lead.isLike(want.lead, commitSlack) ||
-		later == got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))) // as current_date + 30 does
+	days := got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))
+	hasSameLead := got.lead.isLike(want.lead, commitSlack) || later == days // the last as with current_date + 30
+	followsClock := want.lead.isKnown() && got.lead.isKnown() && hasSameLead
+	hasSameStep := want.whole.length() != 0 && got.whole.isLike(want.whole, 0)
 	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
 	isRenewed := func(c, once course) bool {
 		return c.lastStep.isLike(once.lastStep, 0) ||
 			once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
 	}
+	// A date that is set from the clock can only be as much later as its write is.
+	isWithinDelay := later.Abs() <= delay.Abs()+day
 	switch {
-	case want.whole.length() != 0 && got.whole.isLike(want.whole, 0) || followsClock && (v.isNearClock || !v.byStep):
+	case hasSameStep, followsClock && (v.isNearClock || !v.byStep):
 		return true
 	case v.byStep && (!v.isNearClock || got.lead.isKnown()),
 		more > 0 && isRenewed(got, want),
 		more < 0 && isRenewed(want, got):
 		return false
-	}
-	if !got.lead.isKnown() || !v.isNearClock && !v.isDated {
+	case !got.lead.isKnown():
 		return true
-	} else if !v.isNearClock { // such as the end of next year. It moves only with the day of its write, and in the same direction
-		days := got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))
-		return later.Abs() <= delay.Abs()+day || days > 0 && later > 0 || days < 0 && later < 0
+	case v.isNearClock:
+		return isWithinDelay
+	case v.isDated: // such as the end of next year. It moves only with the day of its write, and in the same direction
+		movesWithDay := days > 0 && later > 0 || days < 0 && later < 0
+		return isWithinDelay || movesWithDay
 	}
-	return later.Abs() <= delay.Abs()+day // a date that is set from the clock can only be as much later as its write is
+	return true
 }
 
 // DaysLate returns how many days of the calendar later the run has saved or sent a number that depends on the date. It

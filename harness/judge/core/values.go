@@ -91,16 +91,24 @@ func (m *Model) learnValues(usual, again, renumbered *End) {
 			v.learnWords(name, facts, laters, other)
 			for _, f := range facts {
 				for _, later := range laters {
-					one, two := f.courseOf(name), later.courseOf(name)
-					v.isNearClock = v.isNearClock || one.lead.isLike(two.lead, day)
-					hasStep := one.whole.length() != 0 && one.whole.isLike(two.whole, 0) ||
-						f.shift(name) != 0 && f.shift(name) == later.shift(name) && !one.whole.isKnown()
-					v.byStep = v.byStep || hasStep && byDate && f.States[0][name] != "" && !f.IsStamp(name)
+					v.isNearClock = v.isNearClock || f.courseOf(name).lead.isLike(later.courseOf(name).lead, day)
+					v.byStep = v.byStep || byDate && haveSameStep(name, f, later)
 				}
 			}
 			m.generated[field{group, name}] = v
 		}
 	}
+}
+
+// haveSameStep reports whether a date or a number has moved equally far from its old value in two facts.
+func haveSameStep(name string, f, later *Fact) bool {
+	if f.States[0][name] == "" || f.IsStamp(name) {
+		return false
+	}
+	if dates := f.courseOf(name).whole; dates.isKnown() {
+		return dates.length() != 0 && dates.isLike(later.courseOf(name).whole, 0)
+	}
+	return f.shift(name) != 0 && f.shift(name) == later.shift(name)
 }
 
 // differ reports whether a field has had other values in two runs. One may have skipped a value that did not last.
@@ -155,44 +163,73 @@ func wordsOf(text string) []string {
 func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(text, ",", " "))) }
 
 // Alike reports whether a field ends in two facts as it might in two runs without a fault.
-//
-//nolint:gocyclo // split it when you change it
 func (m *Model) Alike(want, got *Fact, name string) bool {
 	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
-	isNumber := isNumber(a)
-	switch wanted, moves := want.Moves(name), got.Moves(name); {
-	case m.isID(want, name) && got.ID != "" && (v != nil || isNumber || want.Kind != history.RowEffect): // a word as a key is a value like any other
+	// A word as the key of a row is a value like any other.
+	mayBeOtherKey := v != nil || isNumber(a) || want.Kind != history.RowEffect
+	switch {
+	case m.isID(want, name) && got.ID != "" && mayBeOtherKey:
 		return m.isID(got, name)
-	case a == b || canonical(a) == canonical(b) || !want.Added && wanted+moves == 0:
+	case canonical(a) == canonical(b):
 		return true
-	case v == nil || a == "" || b == "":
-		return v != nil && v.isOptional
-	case want.IsStamp(name) && m.Declared(want, name) != Result && !DateOf(b).IsZero() && (got.Added && wanted == 0 || moves > 0 || got.IsStamp(name)):
+	case !want.Added && want.Moves(name)+got.Moves(name) == 0: // both are as the setup has left them
 		return true
-	case !want.Added && moves == 0:
+	case v == nil:
+		return false
+	case a == "" || b == "":
+		return v.isOptional
+	case m.areStamps(want, got, name):
+		return true
+	}
+	return v.hasAlikeValues(want, got, name)
+}
+
+// areStamps reports whether a field only says when each of two facts was written, as updated_at does.
+func (m *Model) areStamps(want, got *Fact, name string) bool {
+	if !want.IsStamp(name) || m.Declared(want, name) == Result || !isDate(got.Final()[name]) {
+		return false
+	}
+	isSetOnce := got.Added && want.Moves(name) == 0
+	return isSetOnce || got.Moves(name) > 0 || got.IsStamp(name)
+}
+
+// hasAlikeValues compares a generated field that has a value in both facts.
+func (v *variety) hasAlikeValues(want, got *Fact, name string) bool {
+	a, b := want.Final()[name], got.Final()[name]
+	more := got.Moves(name) - want.Moves(name)
+	switch {
+	case !want.Added && got.Moves(name) == 0:
 		return want.States[0][name] == a
-	case !DateOf(a).IsZero() && !DateOf(b).IsZero():
-		return v.hasAlikeDates(want.courseOf(name), got.courseOf(name), moves-wanted)
-	case isNumber && v.byStep:
+	case isDate(a) && isDate(b):
+		return v.hasAlikeDates(want.courseOf(name), got.courseOf(name), more)
+	case isNumber(a) && v.byStep:
 		return want.shift(name) == got.shift(name)
-	case isNumber && v.isDated:
+	case isNumber(a) && v.isDated:
 		// It follows the date, as a prorated amount does, or a duration that the job measures. Only a run without a
 		// fault on the same day can tell which value is right.
 		return false
-	case isNumber && !v.isNumbered: // it is drawn by chance
-		hasOtherMoves := float64(moves-wanted)*(math.Abs(got.Distance(name))-math.Abs(want.Distance(name))) > 0
+	case isNumber(a) && !v.isNumbered: // it is drawn by chance
+		further := math.Abs(got.Distance(name)) - math.Abs(want.Distance(name))
+		hasOtherMoves := float64(more)*further > 0
 		return history.HasDigit(b) && !hasOtherMoves
 	}
-	if !v.mayBeBare && v.hasGenerated(a) && !v.hasGenerated(b) { // a link has lost its code
+	return v.hasAlikeTexts(a, b)
+}
+
+// hasAlikeTexts compares two texts with generated words, such as "Your code is 4711" and "Your code is 815".
+func (v *variety) hasAlikeTexts(want, got string) bool {
+	if !v.mayBeBare && v.hasGenerated(want) && !v.hasGenerated(got) { // a link has lost its code
 		return false
 	}
-	words := wordsOf(b) // a random id may have no digit by chance, but then it has the usual length
-	return !slices.ContainsFunc(
-		wordsOf(a),
-		func(word string) bool { return v.fixed[word] && !slices.Contains(words, word) },
-	) &&
-		itemsIn(b) <= max(v.items, itemsIn(a)) &&
-		(v.anyWord || history.HasDigit(b) || !history.HasDigit(a) || len(a) == len(b))
+	words := wordsOf(got)
+	hasFixedWords := every(
+		wordsOf(want),
+		func(word string) bool { return !v.fixed[word] || slices.Contains(words, word) },
+	)
+	hasGrown := itemsIn(got) > max(v.items, itemsIn(want))
+	// A random id may have no digit by chance, but then it has the usual length.
+	hasLostDigits := history.HasDigit(want) && !history.HasDigit(got) && len(want) != len(got)
+	return hasFixedWords && !hasGrown && (v.anyWord || !hasLostDigits)
 }
 
 // isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A quantity of 1 in
@@ -208,9 +245,16 @@ func (m *Model) Differing(want, got *Fact) []string {
 
 // Equal reports whether two facts end alike.
 func (m *Model) Equal(want, got *Fact) bool {
-	return want.Group == got.Group && want.Added == got.Added && (want.Final() == nil) == (got.Final() == nil) &&
-		m.hasAlike(want, got, want.Final()) &&
-		m.hasAlike(want, got, got.Final())
+	if want.Group != got.Group || !want.hasSameFate(got) {
+		return false
+	}
+	return m.hasAlike(want, got, want.Final()) && m.hasAlike(want, got, got.Final())
+}
+
+// hasSameFate reports whether two facts are both added or both older, and both removed or both still there.
+func (f *Fact) hasSameFate(other *Fact) bool {
+	isRemoved, isAlsoRemoved := f.Final() == nil, other.Final() == nil
+	return f.Added == other.Added && isRemoved == isAlsoRemoved
 }
 
 // hasAlike reports whether each field of a state is alike in two facts.
