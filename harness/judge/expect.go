@@ -48,11 +48,8 @@ func (e Expectation) Matching(facts []*core.Fact) (matching []*core.Fact) {
 		if f.Group == e.Group && e.Expired && f.HasExpired() {
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
-		if f.Group == e.Group && f.Final() != nil &&
-			!slices.ContainsFunc(
-				keysOf(e.With),
-				func(name string) bool { return !core.Matches(e.With[name], f.Final()[name]) },
-			) {
+		differs := func(name string) bool { return !core.Matches(e.With[name], f.Final()[name]) }
+		if f.Group == e.Group && f.Final() != nil && !slices.ContainsFunc(keysOf(e.With), differs) {
 			matching = append(matching, f)
 		}
 	}
@@ -103,8 +100,8 @@ func (b *Model) counting(records []*core.Fact, group string, with core.State) Ex
 func (b *Model) wholeFields(r *core.Fact) core.State {
 	values := maps.Clone(r.Final())
 	maps.DeleteFunc(values, func(name, _ string) bool {
-		return name != core.PathField && name != core.BodyField && name[0] == '(' || !b.isRepeatable(r, name) ||
-			b.IsBackground(r, name)
+		isOnlyInEnd := name[0] == '(' && name != core.PathField && name != core.BodyField
+		return isOnlyInEnd || !b.isRepeatable(r, name) || b.IsBackground(r, name)
 	})
 	return values
 }
@@ -131,9 +128,8 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 		if name != "" {
 			few = core.State{name: r.Final()[name]}
 		}
-		if day := core.DateOf(few[name]).
-			Format(time.DateOnly); c.IsGenerated(r.Group, name) &&
-			strings.HasPrefix(few[name], day) {
+		day := core.DateOf(few[name]).Format(time.DateOnly)
+		if c.IsGenerated(r.Group, name) && strings.HasPrefix(few[name], day) {
 			choices = append(choices, core.State{name: day + "*"}) // its microseconds are other ones in each run
 		}
 		choices = append(choices, few, c.wholeFields(r))
@@ -165,11 +161,12 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)
 	}
-	allowed := b.Baseline
-	switch {
-	case run.Test == Alone || run.Test.IsAboutSubscription() || run.Test == Meeting || run.Test == NextJob || run.Test == TwoJobs || run.Test == Twins || run.Test == NoJob || run.Test == Decline || finding.Shape == Refused:
+	endsLikeBaseline := !run.Test.hasOwnEnd() && !slices.Contains([]Test{Alone, NoJob, Decline}, run.Test)
+	if !endsLikeBaseline || finding.Shape == Refused {
 		return all
-	case run.Test == Race:
+	}
+	allowed := b.Baseline
+	if run.Test == Race {
 		allowed = b.Two
 	}
 	baseline, records := core.Facts(allowed), core.Facts(run.History)
@@ -178,14 +175,12 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		r := b.Usual.Groups[group][len(b.Usual.Groups[group])-1]
 		e := b.counting(baseline, group, b.keyFields(r))
 		count := len(e.Matching(records))
+		isSummed := func(name string) bool { return b.Role(r, name) == core.Sum }
 		switch {
 		case b.IsUneven(group) || group == finding.Expectation.Group || r.Final() == nil:
-		case slices.ContainsFunc(append(r.Fields(), ""), func(name string) bool { return b.Role(r, name) == core.Sum }): // it may have any number of rows
+		case slices.ContainsFunc(append(r.Fields(), ""), isSummed): // it may have any number of rows
 		case r.Call != nil && (count > 0 || finding.Kind != 0):
-			e.OrMore = count > e.Count || r.Final()[core.LastField] != "" && b.Declared(r, "") == "" ||
-				slices.Contains(b.Known.Keyless, group) ||
-				b.Known.Of("", group+":in-flight") == core.Ignore ||
-				!b.mustNotRepeat(r)
+			e.OrMore = count > e.Count || b.mayRepeat(r)
 			all = append(all, e)
 		case r.Kind == history.MessageEffect:
 			e.OrMore = true
@@ -198,6 +193,18 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		}
 	}
 	return append(all, others...)
+}
+
+// hasOwnEnd reports whether such a run has a further job or a subscription's later life, which the baseline lacks.
+func (t Test) hasOwnEnd() bool {
+	return t.IsAboutSubscription() || slices.Contains([]Test{Meeting, NextJob, TwoJobs, Twins}, t)
+}
+
+// mayRepeat reports whether a correct program may make a call twice after some fault.
+func (b *Model) mayRepeat(call *core.Fact) bool {
+	isIdempotent := call.Final()[core.LastField] != "" && b.Declared(call, "") == ""
+	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.Known.Of("", call.Group+":in-flight") == core.Ignore
+	return isIdempotent || hasNoKeys || !b.mustNotRepeat(call)
 }
 
 // mustNotRepeat reports whether a second call like one would be a finding.
@@ -231,61 +238,80 @@ func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 
 // Books says how a table and a service disagree at the end of a run about an amount that both have in the baseline:
 // "refunds.amount adds up to 20, but Stripe has refunded 10". It is empty if they agree. Both are in the table's unit.
-//
-//nolint:gocognit // split it when you change it
 func (b *Model) Books(run TestRun, finding Harm) string {
-	sum := func(end map[string][]*core.Fact, group, name string) (total float64) {
-		for _, r := range filter(end[group], func(f *core.Fact) bool { return !f.IsTransient() && f.Final()[core.UndoneField] == "" }) {
-			total += b.AmountIn(r, name)
-		}
-		return total
+	if run.Test == Race || run.Test.hasOwnEnd() {
+		return ""
 	}
-	end := b.EndOf(run.History).Groups
+	end := b.EndOf(run.History)
+	for _, each := range b.bookingsAbout(finding.Subject) {
+		booked := b.total(b.Usual, each.row.Group, each.column)
+		baseline := b.total(b.Usual, each.call.Group, each.sent)
+		if !propose.IsSameAmount(booked, baseline) {
+			continue
+		}
+		books := b.total(end, each.row.Group, each.column)
+		service := b.total(end, each.call.Group, each.sent) * booked / baseline
+		if math.Abs(books-service) > 1e-6 && (books != booked || finding.Kind == Twice) {
+			return each.disagreement(books, service)
+		}
+	}
+	return ""
+}
+
+// booking is a column that may account for the amount which a call is sent with.
+type booking struct {
+	call, row    *core.Fact
+	sent, column string
+}
+
+// bookingsAbout returns the baseline's bookings whose call or table is a subject.
+func (b *Model) bookingsAbout(subject string) (all []booking) {
 	for _, call := range b.callsOf(b.Usual) {
+		if slices.Contains(b.Known.Reserving, call.Group) || b.Role(call, "") == core.AtLeastOnce {
+			continue
+		}
+		groups := []string{subject}
+		if subject == call.Group {
+			groups = keysOf(b.Usual.Groups)
+		}
 		for _, sent := range b.AmountFields(call) {
-			for _, group := range append([]string{finding.Subject}, keysOf(b.Usual.Groups)...) {
-				// A number inside a document is a copy of the call, and no account of it.
-				for _, name := range filter(fieldsIn(b.Usual.Groups[group]), func(name string) bool { return !strings.Contains(name, ".") }) {
-					r, booked, baseline := b.Usual.Groups[group][0], sum(
-						b.Usual.Groups,
-						group,
-						name,
-					), sum(
-						b.Usual.Groups,
-						call.Group,
-						sent,
-					)
-					if run.Test == Race || run.Test.IsAboutSubscription() || run.Test == Meeting ||
-						run.Test == NextJob ||
-						run.Test == TwoJobs ||
-						run.Test == Twins ||
-						slices.Contains(b.Known.Reserving, call.Group) ||
-						b.Role(call, "") == core.AtLeastOnce ||
-						r.Kind != history.RowEffect ||
-						!b.HoldsAmounts(group, name) ||
-						!propose.IsSameAmount(booked, baseline) ||
-						finding.Subject != group && finding.Subject != call.Group {
-						continue
-					}
-					books, service := sum(end, group, name), sum(end, call.Group, sent)*booked/baseline
-					if math.Abs(books-service) > 1e-6 && (books != booked || finding.Kind == Twice) {
-						done := call.Call.Call.Done
-						if done == "" || call.Call.Call.ByBuyer {
-							done = "got"
-						}
-						return fmt.Sprintf(
-							"%s %s %.10g, but %s has %s %.10g",
-							r.Name(name),
-							map[bool]string{true: "adds up to", false: "has moved by"}[r.Added],
-							books,
-							call.Call.Server,
-							done,
-							service,
-						)
-					}
+			for _, group := range groups {
+				for _, column := range b.amountColumns(group) {
+					all = append(all, booking{call: call, row: b.Usual.Groups[group][0], sent: sent, column: column})
 				}
 			}
 		}
 	}
-	return ""
+	return all
+}
+
+// amountColumns returns the columns of a table in which the baseline has amounts. A number inside a document is a copy
+// of the call, and no account of it.
+func (b *Model) amountColumns(group string) []string {
+	facts := b.Usual.Groups[group]
+	return filter(fieldsIn(facts), func(name string) bool {
+		return facts[0].Kind == history.RowEffect && !strings.Contains(name, ".") && b.HoldsAmounts(group, name)
+	})
+}
+
+// total adds up the amounts in a field of the facts that last, and that nothing has undone.
+func (b *Model) total(end *core.End, group, name string) (total float64) {
+	for _, f := range end.Lasting(group) {
+		if f.Final()[core.UndoneField] == "" {
+			total += b.AmountIn(f, name)
+		}
+	}
+	return total
+}
+
+func (k booking) disagreement(books, service float64) string {
+	verb, op := "has moved by", k.call.Call
+	if k.row.Added {
+		verb = "adds up to"
+	}
+	done := op.Call.Done
+	if done == "" || op.Call.ByBuyer {
+		done = "got"
+	}
+	return fmt.Sprintf("%s %s %.10g, but %s has %s %.10g", k.row.Name(k.column), verb, books, op.Server, done, service)
 }

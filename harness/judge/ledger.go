@@ -94,46 +94,59 @@ func (c *comparison) wordSum(e *entry) bool {
 // readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It returns the
 // roles for each answer: the columns that name no account must be ignored if only sums matter.
 func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (implies [2]core.Roles, isLedger bool) {
-	// ends counts where entries begin and end in a column. For a running balance, all but the first and the last cancel out.
-	ends := func(facts []*core.Fact, name string, sign float64) map[string]int {
-		open := map[string]int{}
-		for _, f := range facts {
-			open[core.NumberText(f.Distance(name))]++
-			open[core.NumberText(f.Distance(name)+sign*f.Distance(amount))]--
-		}
-		maps.DeleteFunc(open, func(_ string, count int) bool { return count == 0 })
-		return open
-	}
 	total := func(facts []*core.Fact) string { return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts) }
 	if len(got) == 0 || total(wanted) != total(got) || total(c.Usual.All) == "0" {
 		return implies, false
 	}
 	implies, known := [2]core.Roles{{}, {}}, slices.Concat(wanted, c.Usual.Groups[got[0].Group])
-	isLedger = slices.ContainsFunc(got, func(f *core.Fact) bool {
-		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil &&
-			slices.ContainsFunc(
-				got,
-				func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) },
-			)
-	})
+	isLedger = c.hasReversal(got, amount)
 	for _, f := range got {
-		for _, name := range filter(keysOf(f.Final()), func(name string) bool { return name != amount && c.Declared(f, name) == "" }) {
+		for _, name := range keysOf(f.Final()) {
+			if name == amount || c.Declared(f, name) != "" {
+				continue
+			}
 			_, isNumber := core.Number(f.Final()[name])
 			isNew := !slices.ContainsFunc(known, func(like *core.Fact) bool { return c.Alike(like, f, name) })
-			if isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID && len(got) > 1 &&
-				len(ends(got, name, 1)) > 0 &&
-				slices.ContainsFunc([]float64{-1, 1}, func(sign float64) bool {
-					return len(ends(got, name, sign)) == 2 &&
-						maps.Equal(ends(wanted, name, sign), ends(got, name, sign))
-				}) {
+			mayBeBalance := isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
+			switch {
+			case mayBeBalance && isRunningBalance(wanted, got, name, amount):
 				implies[0][f.Name(name)], implies[1][f.Name(name)], isLedger = core.Result, core.Ignore, true
-			} else if isNew &&
-				isNumber { // it may be the id of another account
+			case isNew && isNumber: // it may be the id of another account
 				return implies, false
-			} else if isNew {
+			case isNew:
 				implies[1][f.Name(name)] = core.Ignore
 			}
 		}
 	}
 	return implies, isLedger
+}
+
+// hasReversal reports whether a row that the allowed end lacks has the opposite amount of another one.
+func (c *comparison) hasReversal(rows []*core.Fact, amount string) bool {
+	return slices.ContainsFunc(rows, func(f *core.Fact) bool {
+		isOpposite := func(other *core.Fact) bool { return other.Distance(amount) == -f.Distance(amount) }
+		return f.Distance(amount) != 0 && c.result.CopyOf(f) == nil && slices.ContainsFunc(rows, isOpposite)
+	})
+}
+
+// isRunningBalance reports whether a column has the balance before or after each entry, and goes the same way in two
+// lists of rows. With the amounts -50, +50 and -50, it may have 950, 1000 and 950: a chain from 1000 to 950.
+func isRunningBalance(wanted, got []*core.Fact, column, amount string) bool {
+	// ends counts where entries begin and end. In a chain, all but the first and the last cancel out.
+	ends := func(rows []*core.Fact, sign float64) map[string]int {
+		open := map[string]int{}
+		for _, f := range rows {
+			open[core.NumberText(f.Distance(column))]++
+			open[core.NumberText(f.Distance(column)+sign*f.Distance(amount))]--
+		}
+		maps.DeleteFunc(open, func(_ string, count int) bool { return count == 0 })
+		return open
+	}
+	isSameChain := func(sign float64) bool {
+		return len(ends(got, sign)) == 2 && maps.Equal(ends(wanted, sign), ends(got, sign))
+	}
+	if len(got) < 2 || len(ends(got, 1)) == 0 {
+		return false
+	}
+	return isSameChain(-1) || isSameChain(1)
 }
