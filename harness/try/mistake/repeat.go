@@ -23,55 +23,79 @@ type repeat struct {
 	overlaps bool
 }
 
-//nolint:gocyclo // split it when you change it
+// findRepeat returns the work that was done again, or nil if the harm is something else.
 func (r *run) findRepeat() *repeat {
 	makers, usual := r.makers(r.changes), len(r.makers(r.usual))
-	if r.hit == nil && !r.History.Any(r.isCopy) ||
-		r.harm.Shape != judge.General && (r.harm.Shape != judge.Varies || r.gotError()) ||
-		r.harm.Expectation.Replays ||
-		len(makers) < 2 ||
-		r.harm.Kind != judge.Twice &&
-			(r.harm.Kind != judge.Wrong || len(makers) <= usual || r.Test != judge.OneJob || !r.addsUp(makers)) {
+	if !r.mayHaveRepeat(makers, usual) {
 		return nil
 	}
 	p := &repeat{extra: len(makers) - usual, overlaps: r.overlaps()}
 	// Among the mails of a batch, the pair is that with one address. It is best if the fault lies between the two.
-	for _, isAcross := range []bool{false, true} {
-		for i, earlier := range slices.Backward(makers) {
-			again := first(makers[i+1:], func(c *change) bool {
-				isSame := c.Call == nil || usual <= 1 || c.Command == earlier.Command && c.Call.Ref == earlier.Call.Ref
-				return isSame && (!isAcross || r.precedesFault(earlier) && !r.precedesFault(c))
-			})
-			if again != nil {
-				p.first, p.again = earlier, again
-				break
-			}
-		}
+	isSame := func(earlier, c *change) bool {
+		return c.Call == nil || usual <= 1 || c.Command == earlier.Command && c.Call.Ref == earlier.Call.Ref
+	}
+	isAcrossFault := func(earlier, c *change) bool {
+		return isSame(earlier, c) && r.precedesFault(earlier) && !r.precedesFault(c)
+	}
+	if p.first, p.again = lastPair(makers, isAcrossFault); p.again == nil {
+		p.first, p.again = lastPair(makers, isSame)
 	}
 	if p.again == nil {
 		return nil
 	}
-	if r.Test == judge.AnyOrder && r.hit == p.first.Operation && r.hit.Kind == history.Query && r.wasDone() {
+	isFirstHeld := r.Test == judge.AnyOrder && r.hit == p.first.Operation
+	if isFirstHeld && r.hit.Kind == history.Query && r.wasDone() {
 		// The first was committed before the webhook came, so no lock would have helped.
-		p.overlaps, p.webhook = false, last(plan.Deliveries(r.History), func(d *history.Operation) bool {
-			return history.IsServing(p.again.Operation, d)
-		})
+		p.overlaps, p.webhook = false, r.webhookServedBy(p.again.Operation)
 	}
+	p.resent = r.resentBefore(p)
+	return p
+}
+
+// mayHaveRepeat reports whether something may have set off a second attempt, and the harm is what that would do.
+func (r *run) mayHaveRepeat(makers []*change, usual int) bool {
+	hasCause := r.hit != nil || r.History.Any(r.isCopy)
+	hasShape := r.harm.Shape == judge.General || r.harm.Shape == judge.Varies && !r.gotError()
+	if !hasCause || !hasShape || r.harm.Expectation.Replays || len(makers) < 2 {
+		return false
+	}
+	if r.harm.Kind == judge.Wrong {
+		return len(makers) > usual && r.Test == judge.OneJob && r.addsUp(makers)
+	}
+	return r.harm.Kind == judge.Twice
+}
+
+// lastPair returns the last change that a later one matches, and the first such later one; or nil.
+func lastPair(changes []*change, match func(earlier, later *change) bool) (earlier, later *change) {
+	for i, earlier := range slices.Backward(changes) {
+		if later := first(changes[i+1:], func(c *change) bool { return match(earlier, c) }); later != nil {
+			return earlier, later
+		}
+	}
+	return nil, nil
+}
+
+// webhookServedBy returns the delivery that waits for an operation, or nil.
+func (r *run) webhookServedBy(op *history.Operation) *history.Operation {
+	return last(plan.Deliveries(r.History), func(d *history.Operation) bool { return history.IsServing(op, d) })
+}
+
+// resentBefore returns the copy of a request or a message that has led to a repeat, or nil.
+func (r *run) resentBefore(p *repeat) *history.Operation {
 	copies := filter(r.History.Operations, func(op *history.Operation) bool {
 		return op.Request.Sequence < p.again.Reply.Sequence && r.isCopy(op) && r.leadsTo(op, p)
 	})
 	// A second message may only follow from a second request.
-	p.resent = cmp.Or(
-		last(copies, func(op *history.Operation) bool { return op.Kind == history.PeerCall }),
-		last(copies, (*history.Operation).TakesJob),
-	)
-	if p.resent == nil && r.Test == judge.OneJob &&
-		r.hit != nil { // a read of a stream does not say whether it has found anything
-		p.resent = last(r.History.Operations, func(op *history.Operation) bool {
-			return op.Pops && op.TakesJob() && op.ID > r.hit.ID && op.ID < p.again.ID && op.WorkerID == p.again.WorkerID
-		})
+	request := last(copies, func(op *history.Operation) bool { return op.Kind == history.PeerCall })
+	resent := cmp.Or(request, last(copies, (*history.Operation).TakesJob))
+	if resent != nil || r.Test != judge.OneJob || r.hit == nil {
+		return resent
 	}
-	return p
+	// A read of a stream does not say whether it has found anything.
+	return last(r.History.Operations, func(op *history.Operation) bool {
+		isBetween := r.hit.ID < op.ID && op.ID < p.again.ID
+		return op.Pops && op.TakesJob() && isBetween && op.WorkerID == p.again.WorkerID
+	})
 }
 
 // leadsTo reports whether the program that gets a copy makes the repeat itself, or saves a second job for another one.
@@ -104,22 +128,23 @@ func (r *run) isCopy(op *history.Operation) bool {
 		}
 		return other.To == op.To && other.Command == op.Command && other.TakesJob() == op.TakesJob()
 	}
-	if op.Webhook == nil && op.Sending == 0 && !op.TakesJob() &&
-		!(op.IsRouted() && op.MayChange() && !r.Restart.Any(isSame)) {
-		return false
-	}
 	usual := 1
 	if op.Webhook == nil && op.Sending == 0 {
-		usual = max(
-			1,
-			len(
-				map[bool]history.History{false: r.Baseline, true: r.Two}[r.Test == judge.Race].Where(isSame).Operations,
-			),
-		)
+		isCallForJob := op.IsRouted() && op.MayChange() && !r.Restart.Any(isSame)
+		if !op.TakesJob() && !isCallForJob {
+			return false
+		}
+		withoutFault := r.Baseline
+		if r.Test == judge.Race {
+			withoutFault = r.Two
+		}
+		usual = max(1, len(filter(withoutFault.Operations, isSame)))
 	}
-	return len(
-		filter(r.History.Operations, func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) }),
-	) > usual
+	soFar := filter(
+		r.History.Operations,
+		func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) },
+	)
+	return len(soFar) > usual
 }
 
 // overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was held.
@@ -266,7 +291,11 @@ func (r *run) identity() (text string) {
 		text += ", and from what tells its calls apart"
 	}
 	if r.harm.Money {
-		text += ". Each " + map[bool]string{true: "charge", false: "call"}[slices.ContainsFunc(r.Known.Charging, r.repeat.again.Has)] + " needs a key of its own: if one id can have several, add their number"
+		noun := "call"
+		if slices.ContainsFunc(r.Known.Charging, r.repeat.again.Has) {
+			noun = "charge"
+		}
+		text += ". Each " + noun + " needs a key of its own: if one id can have several, add their number"
 	}
 	return text
 }
