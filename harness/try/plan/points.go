@@ -244,92 +244,18 @@ func pollsOf(idle history.History) map[string]bool {
 }
 
 // findPoints finds the requests and the points of the baseline, in order.
-//
-//nolint:gocognit,gocyclo // split it when you change it
 func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) {
-	workers := pl.Job.UnderTest(baseline)
-	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
-	routine := pl.routineOf(changes, without)
-	changes = append(
-		changes,
-		peerCallsOf(workers, without, slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
-			excess, comesAnyway := routine[each.Shape]
-			return comesAnyway && excess >= 0
-		}))...)
-	for _, op := range reads {
-		if op.Kind == history.ServiceCall && len(op.Names) > 0 && !pl.isUpkeep(op, without) {
-			changes = append(changes, Change{Operation: op})
-		}
-	}
-	firstReads, furtherReads := pl.storeReads(baseline, slices.Concat(reads, emptyWritesOf(workers, without)), without)
-	changes = slices.Concat(changes, firstReads, furtherReads)
-	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
+	s := pl.surveyOf(baseline, without)
 	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
-	var all []Point
-	var shapes []string
-	wordings := map[string][]string{} // by event. Four different mails are no loop
-	var pauses []time.Duration
-	deliveries := Deliveries(baseline)
-	last, begins, polls := baseline.Marked(prepared).Time, pl.clientBegins(baseline), pollsOf(without.Restart)
-	for _, each := range changes {
-		if len(pl.Job.After) > 0 && each.Reply.Sequence < begins {
-			continue
-		}
-		excess, comesAnyway := routine[each.Shape]
-		beforeJob := each.Reply.Sequence < begins && pl.Job.SQL[0] == ""
-		// Each timer is overdue after the month that one of Stripe's jobs takes.
-		isOverdue := pl.Job.IsStripes() &&
-			!slices.ContainsFunc(
-				deliveries,
-				func(d *history.Operation) bool { return history.IsServing(each.Operation, d) },
-			)
-		cleansUp := isOverdue && polls[each.Operation.Shape()] &&
-			!slices.ContainsFunc(changes, func(c Change) bool { // it finds nothing that an event has left
-				return c.ID < each.ID && c.Reply.Sequence >= begins &&
-					slices.ContainsFunc(
-						c.Writes,
-						func(table string) bool { return slices.Contains(each.Writes, table) },
-					)
-			})
-		isRoutine := comesAnyway && (excess >= 0 || isOverdue) || beforeJob || cleansUp
-		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
-			pl.reasons[each.ID] = comesWithoutJob
-			continue
-		}
-		if skipped := baseline.Skipped(each.Reply.Sequence); skipped > last {
-			last, pauses = skipped, nil
-		}
-		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
-			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
-		}
-		last = each.Request.Time
-		p := pl.pointAt(baseline, each.Operation)
-		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, polls[each.Shape]
-		p.readsAgain = slices.Contains(furtherReads, each)
-		if p.Kind != history.Query {
-			if !slices.Contains(wordings[p.Event], p.Shape()) && len(wordings[p.Event]) < maxCallsInLoop {
-				wordings[p.Event] = append(wordings[p.Event], p.Shape())
-			}
-			each.Shape = fmt.Sprint(p.Event, slices.Index(wordings[p.Event], p.Shape()))
-		} else if isRoutine && p.Place == AtWrite {
-			p.Place = atRoutine
-		}
-		if d, _ := deliveryOf(
-			p.Operation,
-			nil,
-			deliveries,
-		); d != nil &&
-			pl.Job.IsStripes() { // the same write for another type of event is no loop
-			each.Shape += d.Webhook.Type
-		}
-		all, shapes = append(all, p), append(shapes, each.Shape)
-	}
-	relate(all, reads, pl.Requests, deliveries)
+	all, shapes := pl.candidates(s)
+	relate(all, s.reads, pl.Requests, s.deliveries)
 	for i := range all {
 		all[i].lockLasts = pl.lockLastsAt(all[i], all[:i])
 	}
-	for i := range all { // the reads of a store whose writes are only observed may be anywhere
-		all[i].afterRead = all[i].afterRead || slices.ContainsFunc(all, func(p Point) bool { return p.Observed })
+	if slices.ContainsFunc(all, func(p Point) bool { return p.Observed }) {
+		for i := range all { // the reads of a store whose writes are only observed may be anywhere
+			all[i].afterRead = true
+		}
 	}
 	for _, p := range pl.choose(all, shapes) {
 		if p.Place == atStoreRead {
@@ -340,6 +266,115 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	}
 	pl.dropHiddenReads()
 	pl.noteTimersCharges()
+}
+
+// survey is what the workers do in a baseline, and how much of that they do without the job too.
+type survey struct {
+	baseline history.History
+	// changes are all operations that may become points, in order. That includes some reads, such as furtherReads.
+	changes, furtherReads []Change
+	reads, deliveries     []*history.Operation
+	routine               map[string]int  // see routineOf
+	polls                 map[string]bool // see pollsOf
+	begins                int             // see clientBegins
+}
+
+func (pl *Plan) surveyOf(baseline history.History, without judge.Experiments) survey {
+	workers := pl.Job.UnderTest(baseline)
+	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
+	routine := pl.routineOf(changes, without)
+	ofJob := slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
+		excess, comesAnyway := routine[each.Shape]
+		return comesAnyway && excess >= 0
+	})
+	changes = append(changes, peerCallsOf(workers, without, ofJob)...)
+	for _, op := range reads {
+		if op.Kind == history.ServiceCall && len(op.Names) > 0 && !pl.isUpkeep(op, without) {
+			changes = append(changes, Change{Operation: op})
+		}
+	}
+	firstReads, furtherReads := pl.storeReads(baseline, slices.Concat(reads, emptyWritesOf(workers, without)), without)
+	changes = slices.Concat(changes, firstReads, furtherReads)
+	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
+	return survey{
+		baseline:     baseline,
+		changes:      changes,
+		furtherReads: furtherReads,
+		reads:        reads,
+		deliveries:   Deliveries(baseline),
+		routine:      routine,
+		polls:        pollsOf(without.Restart),
+		begins:       pl.clientBegins(baseline),
+	}
+}
+
+// isRoutine reports whether the workers would make a change without the job too.
+func (pl *Plan) isRoutine(s survey, each Change) bool {
+	excess, comesAnyway := s.routine[each.Shape]
+	isServed := func(d *history.Operation) bool { return history.IsServing(each.Operation, d) }
+	// Each timer is overdue after the month that one of Stripe's jobs takes.
+	isOverdue := pl.Job.IsStripes() && !slices.ContainsFunc(s.deliveries, isServed)
+	if !isOverdue {
+		return comesAnyway && excess >= 0
+	}
+	leavesWork := func(c Change) bool {
+		sharesTable := slices.ContainsFunc(
+			c.Writes,
+			func(table string) bool { return slices.Contains(each.Writes, table) },
+		)
+		return c.ID < each.ID && c.Reply.Sequence >= s.begins && sharesTable
+	}
+	onlyCleansUp := s.polls[each.Operation.Shape()] && !slices.ContainsFunc(s.changes, leavesWork)
+	return comesAnyway || onlyCleansUp
+}
+
+// candidates returns a point for each change that may belong to the job. Points with the same shape are a loop.
+func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
+	var pauses []time.Duration
+	seen, last := wordings{}, s.baseline.Marked(prepared).Time
+	for _, each := range s.changes {
+		isEarly := each.Reply.Sequence < s.begins
+		if isEarly && len(pl.Job.After) > 0 {
+			continue
+		}
+		beforeJob := isEarly && pl.Job.SQL[0] == ""
+		isRoutine := beforeJob || pl.isRoutine(s, each)
+		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+			pl.reasons[each.ID] = comesWithoutJob
+			continue
+		}
+		if skipped := s.baseline.Skipped(each.Reply.Sequence); skipped > last {
+			last, pauses = skipped, nil
+		}
+		if gap := each.Request.Time - last; gap > 2*step.FirstStretch {
+			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
+		}
+		last = each.Request.Time
+		p, shape := pl.pointAt(s.baseline, each.Operation), each.Shape
+		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, s.polls[each.Shape]
+		p.readsAgain = slices.Contains(s.furtherReads, each)
+		if p.Kind != history.Query {
+			shape = seen.shapeOf(p)
+		} else if isRoutine && p.Place == AtWrite {
+			p.Place = atRoutine
+		}
+		if delivery, _ := deliveryOf(p.Operation, nil, s.deliveries); delivery != nil && pl.Job.IsStripes() {
+			shape += delivery.Webhook.Type // the same write for another type of event is no loop
+		}
+		all, shapes = append(all, p), append(shapes, shape)
+	}
+	return all, shapes
+}
+
+// wordings has the first shapes of the calls so far, by event. Four different mails are no loop.
+type wordings map[string][]string
+
+// shapeOf notes a call, and returns a text that is the same for the calls of one loop.
+func (w wordings) shapeOf(call Point) string {
+	if !slices.Contains(w[call.Event], call.Shape()) && len(w[call.Event]) < maxCallsInLoop {
+		w[call.Event] = append(w[call.Event], call.Shape())
+	}
+	return fmt.Sprint(call.Event, slices.Index(w[call.Event], call.Shape()))
 }
 
 // clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
@@ -360,9 +395,11 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	var earlier []*history.Operation
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
 	begins := pl.clientBegins(baseline)
+	followsBeginning := max(op.Request.Sequence, op.Reply.Sequence-1) >= begins
 	for _, other := range earlier {
-		if max(op.Request.Sequence, op.Reply.Sequence-1) >= begins && other.Replied() && other.Reply.Sequence < begins {
-			if p.nth, p.since = p.nth-1, JobProgram; len(pl.Job.After) > 0 {
+		if followsBeginning && other.Replied() && other.Reply.Sequence < begins {
+			p.nth, p.since = p.nth-1, JobProgram
+			if len(pl.Job.After) > 0 {
 				p.since = prepared
 			}
 		}
@@ -388,77 +425,20 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 }
 
 // relate fills in what each point has to do with the others of its worker, with reads, and with requests.
-//
-//nolint:gocognit,gocyclo // split it when you change it
 func relate(points []Point, reads []*history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
 	for i := range points {
 		p := &points[i]
 		if p.Routine {
 			continue
 		}
-		own := func(others []Point) []Point {
-			return slices.DeleteFunc(slices.Clone(others), func(o Point) bool {
-				return o.WorkerID != p.WorkerID || o.Routine || o.isRead()
-			})
-		}
-		earlier, later, since := own(points[:i]), own(points[i+1:]), 0
-		if len(earlier) > 0 {
-			previous := earlier[len(earlier)-1]
-			since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
-			p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
-		}
-		p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
-		p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
-		if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
-			p.received = &earlier[at]
-		}
-		p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
-			return read.WorkerID == p.WorkerID && read.Reply.Sequence > since &&
-				read.Reply.Sequence < p.Request.Sequence
-		})
-		next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
-		p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) &&
-			(p.Place == AtWrite || next >= 0 && later[next].Has(history.CommitName))
-		lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
-		p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
-		p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
-		switch call := slices.IndexFunc(later, Point.IsCall); {
-		case p.IsCall():
-			p.Sequel = p.Event
-		case call >= 0:
-			p.Sequel = later[call].Event
-		case len(later) > 0 && !later[len(later)-1].Observed:
-			p.Sequel = later[len(later)-1].Event
-		}
-		origin := originOf(p.Operation, points)
-		p.Origin = origin.Worker
-		p.JobRequest, p.InRequest = CauseOf(origin, requests)
-		if !p.InRequest {
-			if p.Delivery, p.inDelivery = deliveryOf(origin, p.JobRequest, deliveries); p.Delivery != nil {
-				p.JobRequest = nil
-			}
-		}
-		if arrival := p.arrival(); arrival != nil {
-			p.mayHaveLock = slices.ContainsFunc(
-				earlier,
-				func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID },
-			) ||
-				slices.ContainsFunc(reads, func(read *history.Operation) bool {
-					return read.WorkerID == p.WorkerID && read.Access == history.Locks && read.ID > arrival.ID &&
-						read.ID < p.ID
-				})
-		}
-		if p.JobRequest != nil && !p.isRead() {
-			p.firstOfRequest, p.JobRequest.changes = !p.JobRequest.changes, true
-			p.JobRequest.calls = p.JobRequest.calls || p.IsCall() || p.Handling == history.Publishes
-		}
-		p.isAfterSuccess = p.JobRequest != nil && !p.InRequest && p.Place == AtWrite &&
-			!slices.ContainsFunc(
-				points[:i],
-				func(o Point) bool { return o.JobRequest == p.JobRequest && o.isAfterSuccess },
-			)
-		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() &&
-			(p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != "")
+		earlier, later := p.ownChanges(points[:i]), p.ownChanges(points[i+1:])
+		p.lookBack(earlier, reads)
+		p.lookAhead(later)
+		p.findCause(originOf(p.Operation, points), requests, deliveries)
+		p.mayHaveLock = p.hasSavedOrLocked(earlier, reads)
+		p.joinRequest(points[:i])
+		looksLikeClaim := p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != ""
+		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() && looksLikeClaim
 	}
 	markRepeatable(requests)
 	seen := map[*JobRequest]bool{}
@@ -467,6 +447,87 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 			points[i].lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
 		}
 	}
+}
+
+// ownChanges returns those of some points at which its worker changes something for the job.
+func (p Point) ownChanges(others []Point) []Point {
+	return slices.DeleteFunc(slices.Clone(others), func(o Point) bool {
+		return o.WorkerID != p.WorkerID || o.Routine || o.isRead()
+	})
+}
+
+// lookBack notes what its worker has changed and read before.
+func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
+	since := 0
+	if len(earlier) > 0 {
+		previous := earlier[len(earlier)-1]
+		since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
+		p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
+	}
+	p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
+	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
+	if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
+		p.received = &earlier[at]
+	}
+	p.afterRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
+		return read.WorkerID == p.WorkerID && since < read.Reply.Sequence && read.Reply.Sequence < p.Request.Sequence
+	})
+}
+
+// lookAhead notes what its worker changes next.
+func (p *Point) lookAhead(later []Point) {
+	next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
+	commitsNext := next >= 0 && later[next].Has(history.CommitName)
+	p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) && (p.Place == AtWrite || commitsNext)
+	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
+	p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
+	p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
+	switch call := slices.IndexFunc(later, Point.IsCall); {
+	case p.IsCall():
+		p.Sequel = p.Event
+	case call >= 0:
+		p.Sequel = later[call].Event
+	case len(later) > 0 && !later[len(later)-1].Observed:
+		p.Sequel = later[len(later)-1].Event
+	}
+}
+
+// findCause notes the request or the webhook that has led to its origin.
+func (p *Point) findCause(origin *history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
+	p.Origin = origin.Worker
+	if p.JobRequest, p.InRequest = CauseOf(origin, requests); p.InRequest {
+		return
+	}
+	if p.Delivery, p.inDelivery = deliveryOf(origin, p.JobRequest, deliveries); p.Delivery != nil {
+		p.JobRequest = nil
+	}
+}
+
+// hasSavedOrLocked reports whether its worker has done so since the request or webhook that waits for it has arrived.
+func (p Point) hasSavedOrLocked(earlier []Point, reads []*history.Operation) bool {
+	arrival := p.arrival()
+	if arrival == nil {
+		return false
+	}
+	saves := func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }
+	locks := func(read *history.Operation) bool {
+		return read.WorkerID == p.WorkerID && read.Access == history.Locks && arrival.ID < read.ID && read.ID < p.ID
+	}
+	return slices.ContainsFunc(earlier, saves) || slices.ContainsFunc(reads, locks)
+}
+
+// joinRequest notes in its request what it does, and in the point where it comes among those of that request.
+func (p *Point) joinRequest(before []Point) {
+	request := p.JobRequest
+	if request == nil {
+		return
+	}
+	if !p.isRead() {
+		p.firstOfRequest, request.changes = !request.changes, true
+		request.calls = request.calls || p.IsCall() || p.Handling == history.Publishes
+	}
+	hasOne := slices.ContainsFunc(before, func(o Point) bool { return o.JobRequest == request && o.isAfterSuccess })
+	p.isAfterSuccess = !p.InRequest && p.Place == AtWrite && !hasOne
 }
 
 // queuesBefore reports whether a worker has queued something since the first write of the transaction that it now commits.
@@ -505,18 +566,9 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		if why != "" && seen[shape] == 1 && !p.Observed {
 			pl.Unreached = append(pl.Unreached, "faults "+why)
 		}
-		wanted := seen[shape] <= maxPointsPerShape
-		p.dullness = seen[shape] - 1
-		if p.Place == atCall && total[shape] > maxPointsPerShape && seen[shape] > 1 {
-			p.Place, p.dullness, wanted = AtBatch, 1, seen[shape] <= maxCallsInLoop || seen[shape] >= total[shape]-1
-			if seen[shape] < total[shape]-1 {
-				p.dullness++
-			}
-		}
-		mayOnlyRead := p.Kind == history.Query && p.Access == history.Unknown && len(p.Writes) == 0 &&
-			!p.Has(history.CommitName) // or make tables
+		wanted := p.rankInLoop(seen[shape], total[shape])
 		switch {
-		case mayOnlyRead || p.Routine || p.JobRequest != nil && !p.JobRequest.repeatable && !p.JobRequest.calls:
+		case p.mayBeBesideJob():
 			p.dullness += dull
 		case p.isRead():
 			p.dullness += maxPointsPerShape
@@ -534,6 +586,28 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		}
 	}
 	return points
+}
+
+// rankInLoop sets the dullness of the nth of some points that are alike, from 1. It reports whether that gets faults.
+func (p *Point) rankInLoop(nth, total int) (isWanted bool) {
+	if p.Place != atCall || total <= maxPointsPerShape || nth == 1 {
+		p.dullness = nth - 1
+		return nth <= maxPointsPerShape
+	}
+	isAmongLastTwo := nth >= total-1
+	p.Place, p.dullness = AtBatch, 2
+	if isAmongLastTwo {
+		p.dullness = 1
+	}
+	return nth <= maxCallsInLoop || isAmongLastTwo
+}
+
+// mayBeBesideJob reports whether it may be no part of the job's work.
+func (p Point) mayBeBesideJob() bool {
+	isUnknownQuery := p.Kind == history.Query && p.Access == history.Unknown
+	mayOnlyRead := isUnknownQuery && len(p.Writes) == 0 && !p.Has(history.CommitName) // or make tables
+	isOfMinorRequest := p.JobRequest != nil && !p.JobRequest.repeatable && !p.JobRequest.calls
+	return mayOnlyRead || p.Routine || isOfMinorRequest
 }
 
 // senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
@@ -577,13 +651,11 @@ func (pl *Plan) queuePoints() (points []Point) {
 		at := slices.IndexFunc(workers.Operations, func(op *history.Operation) bool {
 			return op.To == e.Place && op.Object == e.Object && op.Handling == history.Receives
 		})
-		if first[queue] != content && at >= 0 &&
-			!slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place }) &&
-			pl.Baseline().Any(func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }) {
-			points = append(
-				points,
-				Point{Operation: workers.Operations[at], Place: atQueue, Origin: workers.Operations[at].Worker},
-			)
+		hasPoint := slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place })
+		isSentByJob := func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }
+		if first[queue] != content && at >= 0 && !hasPoint && pl.Baseline().Any(isSentByJob) {
+			receipt := workers.Operations[at]
+			points = append(points, Point{Operation: receipt, Place: atQueue, Origin: receipt.Worker})
 		}
 	}
 	return points
@@ -624,11 +696,8 @@ func eventOf(
 	}
 	if len(op.Names) > 0 {
 		name = op.Names[0]
-		return name, op.At(history.Reply).
-				Nth(name),
-			replied(
-				func(other *history.Operation) bool { return other.Has(name) },
-			)
+		counted = replied(func(other *history.Operation) bool { return other.Has(name) })
+		return name, op.At(history.Reply).Nth(name), counted
 	}
 	commands := op.Commands()
 	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
@@ -657,9 +726,8 @@ func (p *Point) reach(pl *Plan) (why string) {
 	if p.Blocking || p.Handling == history.Receives { // it has waited for the job
 		comes = p.Reply.Sequence
 	}
-	p.before = len(
-		slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes }),
-	) - 1
+	begun := slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes })
+	p.before = len(begun) - 1
 	if p.before < len(steps) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {
