@@ -23,8 +23,6 @@ import (
 // AddCalls adds the stores, services and calls that a run has used, and that system.yaml does not list yet. With
 // hasTables, the setup has made tables in the main database, which shows that this is of the right kind. IsLearning
 // is true for one of a job's first runs without a fault.
-//
-//nolint:gocognit // split it when you change it
 func (s *System) AddCalls(
 	h history.History,
 	refused []route.RefusedConnection,
@@ -36,45 +34,19 @@ func (s *System) AddCalls(
 		s.isMainUsed = s.isMainUsed || hasTables ||
 			h.Any(func(op *history.Operation) bool { return op.To == plan.MainDatabase })
 		for _, call := range refused {
-			place := scenario.Place{Host: call.Host, Port: call.Port}
-			switch {
-			case call.Distrust != "":
-				return NeedsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s\n"+
-					"If the job does not need it, add:  --ignore %[1]s", place, call.Distrust)
-			case call.Installs() != "":
-				s.LastAdvice = fmt.Sprintf("\nYour worker can't reach %s here. If it needs packages from there, "+
-					"run `%s` first", call.Host, call.Installs())
-				if !s.described.Ignore.Match(call.Host, call.Port) { // it may only look for updates
-					s.described.Ignore = append(s.described.Ignore, place)
-				}
-			case call.Store != nil:
-				s.addStore(call, isLearning)
-			case call.Request.Verb != "":
-				s.addCall(s.serviceAt(call), call.Request)
-			case slices.ContainsFunc(refused, func(other route.RefusedConnection) bool {
-				return other.Host == call.Host && other.Port == call.Port && other.Request.Verb != ""
-			}): // a retry, which the end of the run has cut off before its request
-			case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
-				s.described.Ignore = append(s.described.Ignore, place)
+			if err := s.addRefused(call, refused, isLearning); err != nil {
+				return err
 			}
 			if name := call.NeedsSidecar(); name != "" {
+				place := scenario.Place{Host: call.Host, Port: call.Port}
 				warning := fmt.Sprintf("your worker connects to %s at %s, which `try` can't run.\n"+
 					"If the job needs it, write a scenario, and try that: %s", name, place, route.SidecarAdvice)
 				warnings, s.LastAdvice = append(warnings, warning), "\nBut "+warning
 			}
 		}
 		for _, op := range h.Operations {
-			if op.Call == nil || op.Call.Outcome == history.Incomplete || op.Verb == "" {
-				continue
-			}
-			s.usedAnswers[s.answerFor(op.Command)] = true
-			if op.Call.Kind == history.RequestCall && s.AnswerTo(op.Command) != "" {
-				s.changeAnswer(op)
-			}
-			needsName := len(op.Names) == 0 && isLearning // or it could get no fault
-			if op.Call.Kind == history.StrayCall ||
-				op.Call.Kind == history.ReadCall && (needsName || s.AnswerTo(op.Command) != "") {
-				s.addCall(op.To, op.Command)
+			if op.Call != nil && op.Call.Outcome != history.Incomplete && op.Verb != "" {
+				s.addArrived(op, isLearning)
 			}
 		}
 		s.addRefs(h)
@@ -84,6 +56,46 @@ func (s *System) AddCalls(
 		say("%s", strings.ReplaceAll(each, "\n", "\n       "))
 	}
 	return err
+}
+
+// addRefused adds what one of a run's refused connections was meant for, or else ignores its address from now on.
+func (s *System) addRefused(call route.RefusedConnection, all []route.RefusedConnection, isLearning bool) error {
+	place := scenario.Place{Host: call.Host, Port: call.Port}
+	hasRequest := func(other route.RefusedConnection) bool {
+		return other.Host == call.Host && other.Port == call.Port && other.Request.Verb != ""
+	}
+	switch {
+	case call.Distrust != "":
+		return NeedsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s\n"+
+			"If the job does not need it, add:  --ignore %[1]s", place, call.Distrust)
+	case call.Installs() != "":
+		s.LastAdvice = fmt.Sprintf("\nYour worker can't reach %s here. If it needs packages from there, "+
+			"run `%s` first", call.Host, call.Installs())
+		if !s.described.Ignore.Match(call.Host, call.Port) { // it may only look for updates
+			s.described.Ignore = append(s.described.Ignore, place)
+		}
+	case call.Store != nil:
+		s.addStore(call, isLearning)
+	case call.Request.Verb != "":
+		s.addCall(s.serviceAt(call), call.Request)
+	case slices.ContainsFunc(all, hasRequest): // a retry, which the end of the run has cut off before its request
+	case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
+		s.described.Ignore = append(s.described.Ignore, place)
+	}
+	return nil
+}
+
+// addArrived describes a call that a fake has got, if that has no name or not the user's answer yet.
+func (s *System) addArrived(op *history.Operation, isLearning bool) {
+	s.usedAnswers[s.answerFor(op.Command)] = true
+	hasAnswer := s.AnswerTo(op.Command) != ""
+	needsName := len(op.Names) == 0 && isLearning // or it could get no fault
+	switch kind := op.Call.Kind; {
+	case kind == history.RequestCall && hasAnswer:
+		s.changeAnswer(op)
+	case kind == history.StrayCall, kind == history.ReadCall && (needsName || hasAnswer):
+		s.addCall(op.To, op.Command)
+	}
 }
 
 // serviceAt returns the name of the service at the host of a call, and adds it if it is new.

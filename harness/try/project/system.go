@@ -52,8 +52,6 @@ type System struct {
 }
 
 // NewSystem describes the programs. Their services are not known yet, so it has all that are ready made.
-//
-//nolint:funlen,gocognit,gocyclo // split it when you change it
 func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	s := &System{Spec: o, Folder: f, isFixed: isRepeat || o.Scenario != nil, usedAnswers: map[string]bool{}}
 	if o.Scenario != nil {
@@ -80,74 +78,21 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 		public += " " + strings.Join(slices.Concat(o.Compose.Files, o.Application.hosts()), " ")
 	}
 	s.described.Name, s.described.Webhooks = name, o.Webhooks
-	programOf := func(command string) scenario.Program {
-		return scenario.Program{Command: commandList(command), Folder: text(workDir)}
-	}
-	main, _ := s.described.Databases.Get(plan.MainDatabase)
-	if o.Setup != "" {
-		main.Setup = append(main.Setup, text(plan.SetupProgram))
-		s.described.Programs.Set(plan.SetupProgram, programOf(o.Setup))
-	}
+	s.describePrograms(workDir)
+	s.describeMainDatabase(scenario.ServerAt(variables.Lookup("DATABASE_URL")))
+	s.describeJobs(workDir)
 	for _, each := range o.Programs {
-		program := programOf(each.Command)
 		public += " " + each.Name
-		if each.Service != "" {
-			program = scenario.Program{Service: text(each.Service)}
-		}
-		s.described.Programs.Set(each.Name, program)
-	}
-	s.isMainUsed = o.Application != nil && len(o.Application.stores) > 0
-	if !s.isMainUsed {
-		main.Server = scenario.ServerAt(variables.Lookup("DATABASE_URL"))
-	}
-	s.described.Databases.Set(plan.MainDatabase, main)
-	s.isMainUsed = s.isMainUsed || main.Server != "" && !s.described.Stores()[0].Kind.Embedded
-	for _, name := range o.Jobs.Names() {
-		j, _ := o.JobNamed(name) // only a scenario can be invalid
-		command := strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}")
-		program := programOf(command)
-		if match := inService.FindStringSubmatch(command); match != nil && o.Application != nil {
-			program = scenario.Program{Service: text(match[1]), Command: commandList(match[2])}
-		}
-		if strings.Contains(j.Command, plan.JobNumber) {
-			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
-		}
-		if j.Command != "" {
-			s.described.Programs.Set(plan.ProgramOfJob(name), program)
-		}
 	}
 	for _, name := range scenario.ReadyMadeNames() {
 		s.described.Services.Set(name, scenario.Service{})
 	}
-	var old struct {
-		System string
-		Roles  map[string]string
-		Accept map[string]plainyaml.Node
+	committed, err := s.keepAnswers()
+	if err != nil {
+		return nil, err
 	}
-	if err := plainyaml.Unmarshal(f.oldSystem, &old); err != nil {
-		return nil, fmt.Errorf("%s: %w", f.SystemFile(), err)
-	}
-	if o.Earlier != nil && f.oldSystem == nil { // it writes into another folder, as a shard does
-		s.described.Name, s.described.Accept, s.described.Roles = o.Earlier.Name, o.Earlier.Accept, o.Earlier.Roles
-	}
-	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
-		s.described.Name = text(old.System)
-	}
-	for _, name := range sortedKeys(old.Accept) {
-		known, err := acceptanceIn(old.Accept[name])
-		if err != nil {
-			return nil, fmt.Errorf("%s: accept: %s: %w", f.SystemFile(), name, err)
-		}
-		s.described.Accept.Set(name, known)
-		public += fmt.Sprintln(known.After.Entries)
-	}
-	for _, name := range sortedKeys(old.Roles) {
-		s.described.Roles.Set(name, text(old.Roles[name]))
-	}
-	// These names are committed. They must stay as they are if a variable happens to have one, such as a branch's name.
-	points, _ := os.ReadFile(f.PointsFile()) // a first try has none
-	public += fmt.Sprintln(sortedKeys(old.Accept), sortedKeys(old.Roles), string(points))
-	s.described.Try, s.described.Ignore, s.secrets = o.Given, slices.Clone(o.Ignore), variables.Secrets().Except(public)
+	s.described.Try, s.described.Ignore = o.Given, slices.Clone(o.Ignore)
+	s.secrets = variables.Secrets().Except(public + committed)
 	if isRepeat {
 		s.current, err = scenario.LoadSystem(f.path)
 		return s, err
@@ -161,6 +106,89 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 		}
 	}
 	return s, s.change(func() error { return nil })
+}
+
+func programIn(folder, command string) scenario.Program {
+	return scenario.Program{Command: commandList(command), Folder: text(folder)}
+}
+
+// describePrograms adds the setup and the workers.
+func (s *System) describePrograms(workDir string) {
+	if s.Setup != "" {
+		s.described.Programs.Set(plan.SetupProgram, programIn(workDir, s.Setup))
+	}
+	for _, each := range s.Programs {
+		program := programIn(workDir, each.Command)
+		if each.Service != "" {
+			program = scenario.Program{Service: text(each.Service)}
+		}
+		s.described.Programs.Set(each.Name, program)
+	}
+}
+
+// describeMainDatabase adds the database that the setup fills. It is on a server unless a Compose file has the stores.
+func (s *System) describeMainDatabase(server scenario.DatabaseServer) {
+	main, _ := s.described.Databases.Get(plan.MainDatabase)
+	if s.Setup != "" {
+		main.Setup = append(main.Setup, text(plan.SetupProgram))
+	}
+	isComposed := s.Application != nil && len(s.Application.stores) > 0
+	if !isComposed {
+		main.Server = server
+	}
+	s.described.Databases.Set(plan.MainDatabase, main)
+	s.isMainUsed = isComposed || main.Server != "" && !s.described.Stores()[0].Kind.Embedded
+}
+
+// describeJobs adds a program for each job that has a command.
+func (s *System) describeJobs(workDir string) {
+	for _, name := range s.Jobs.Names() {
+		j, _ := s.JobNamed(name) // only a scenario can be invalid
+		if j.Command == "" {
+			continue
+		}
+		command := strings.ReplaceAll(j.Command, plan.JobNumber, "${args.n}")
+		program := programIn(workDir, command)
+		if match := inService.FindStringSubmatch(command); match != nil && s.Application != nil {
+			program = scenario.Program{Service: text(match[1]), Command: commandList(match[2])}
+		}
+		if strings.Contains(j.Command, plan.JobNumber) {
+			program.Args.Set("n", scenario.Argument{Type: "integer", Default: &yaml.Value{Data: int64(1)}})
+		}
+		s.described.Programs.Set(plan.ProgramOfJob(name), program)
+	}
+}
+
+// keepAnswers takes the name, the roles and the accepted findings from the old system.yaml. It returns a text with the
+// names that are committed. These must stay as they are if a variable happens to have one, such as a branch's name.
+func (s *System) keepAnswers() (committed string, _ error) {
+	var old struct {
+		System string
+		Roles  map[string]string
+		Accept map[string]plainyaml.Node
+	}
+	if err := plainyaml.Unmarshal(s.Folder.oldSystem, &old); err != nil {
+		return "", fmt.Errorf("%s: %w", s.Folder.SystemFile(), err)
+	}
+	if s.Earlier != nil && s.Folder.oldSystem == nil { // it writes into another folder, as a shard does
+		s.described.Name, s.described.Accept, s.described.Roles = s.Earlier.Name, s.Earlier.Accept, s.Earlier.Roles
+	}
+	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
+		s.described.Name = text(old.System)
+	}
+	for _, name := range sortedKeys(old.Accept) {
+		known, err := acceptanceIn(old.Accept[name])
+		if err != nil {
+			return "", fmt.Errorf("%s: accept: %s: %w", s.Folder.SystemFile(), name, err)
+		}
+		s.described.Accept.Set(name, known)
+		committed += fmt.Sprintln(known.After.Entries)
+	}
+	for _, name := range sortedKeys(old.Roles) {
+		s.described.Roles.Set(name, text(old.Roles[name]))
+	}
+	points, _ := os.ReadFile(s.Folder.PointsFile()) // a first try has none
+	return committed + fmt.Sprintln(sortedKeys(old.Accept), sortedKeys(old.Roles), string(points)), nil
 }
 
 // keep keeps what an earlier try has found out. The tests of the jobs that are not tried now need that.
