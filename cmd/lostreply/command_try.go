@@ -278,78 +278,68 @@ func (c conclusion) print(result tell.Report) error {
 }
 
 // subject returns the options that say what to try: programs with their job, or a scenario.
-//
-//nolint:gocognit // split it when you change it
-func (c *tryCommand) subject() (o try.Options, err error) {
+func (c *tryCommand) subject() (try.Options, error) {
 	if file := compose.Find(); len(c.Commands) == 0 && file != "" {
 		c.Commands = []string{file}
 	}
-	//nolint:nestif // split it when you change it
-	if len(c.Commands) != 1 || !isYAML(c.Commands[0]) || isCompose(c.Commands[0]) {
-		if c.Variant != "" {
-			return o, errors.New("--variant is for a scenario, such as: try scenarios/paid.yaml --variant " + c.Variant)
-		}
-		for _, each := range c.Ignore {
-			place, err := scenario.ParsePlace(each)
-			if err != nil {
-				return o, fmt.Errorf("--ignore: %w", err)
-			}
-			o.Ignore = append(o.Ignore, place)
-		}
-		for _, each := range c.Webhook {
-			if _, err := scenario.ParseEndpoint(each); err != nil {
-				return o, fmt.Errorf("--webhook %w", err)
-			}
-		}
-		if o.Jobs, o.After, err = project.ParseJobs(c.Job); err == nil {
-			err = o.CheckChains()
-		}
+	if len(c.Commands) == 1 && isYAML(c.Commands[0]) && !isCompose(c.Commands[0]) {
+		return c.scenarioSubject()
+	}
+	return c.programsSubject()
+}
+
+func (c *tryCommand) programsSubject() (o try.Options, err error) {
+	if c.Variant != "" {
+		return o, errors.New("--variant is for a scenario, such as: try scenarios/paid.yaml --variant " + c.Variant)
+	}
+	for _, each := range c.Ignore {
+		place, err := scenario.ParsePlace(each)
 		if err != nil {
-			return o, err
+			return o, fmt.Errorf("--ignore: %w", err)
 		}
-		o.Given = &scenario.Try{
-			Commands:    c.Commands,
-			Without:     c.Without,
-			Profiles:    c.Profile,
-			Images:      c.Images,
-			Setup:       c.Setup,
-			Jobs:        o.Jobs,
-			OpenAPI:     c.OpenAPI,
-			Ignore:      o.Ignore,
-			Webhooks:    c.Webhook,
-			ExactlyOnce: c.ExactlyOnce,
+		o.Ignore = append(o.Ignore, place)
+	}
+	for _, each := range c.Webhook {
+		if _, err := scenario.ParseEndpoint(each); err != nil {
+			return o, fmt.Errorf("--webhook %w", err)
 		}
-		for _, name := range slices.Sorted(maps.Keys(o.After)) {
-			o.Given.After.Set(name, o.After[name])
-		}
-		for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
-			o.Given.Answers.Set(call, c.Answer[call])
-		}
-		if err := c.readCompose(&o); err != nil {
-			return o, err
-		}
-		o.Programs, err = c.programs(o.Application)
-		o.Setup, o.Answers, o.OpenAPI, o.Webhooks = expandNPMScript(c.Setup), c.Answer, c.OpenAPI, c.Webhook
+	}
+	if o.Jobs, o.After, err = project.ParseJobs(c.Job); err != nil {
 		return o, err
 	}
-	if c.Setup != "" ||
-		len(
-			c.Without,
-		)+len(
-			c.Profile,
-		)+len(
-			c.Images,
-		)+len(
-			c.Job,
-		)+len(
-			c.Answer,
-		)+len(
-			c.OpenAPI,
-		)+len(
-			c.Ignore,
-		)+len(
-			c.Webhook,
-		) > 0 {
+	if err := o.CheckChains(); err != nil {
+		return o, err
+	}
+	o.Given = &scenario.Try{
+		Commands:    c.Commands,
+		Without:     c.Without,
+		Profiles:    c.Profile,
+		Images:      c.Images,
+		Setup:       c.Setup,
+		Jobs:        o.Jobs,
+		OpenAPI:     c.OpenAPI,
+		Ignore:      o.Ignore,
+		Webhooks:    c.Webhook,
+		ExactlyOnce: c.ExactlyOnce,
+	}
+	for _, name := range slices.Sorted(maps.Keys(o.After)) {
+		o.Given.After.Set(name, o.After[name])
+	}
+	for _, call := range slices.Sorted(maps.Keys(c.Answer)) {
+		o.Given.Answers.Set(call, c.Answer[call])
+	}
+	if err := c.readCompose(&o); err != nil {
+		return o, err
+	}
+	o.Programs, err = c.programs(o.Application)
+	o.Setup, o.Answers, o.OpenAPI, o.Webhooks = expandNPMScript(c.Setup), c.Answer, c.OpenAPI, c.Webhook
+	return o, err
+}
+
+func (c *tryCommand) scenarioSubject() (o try.Options, _ error) {
+	composeFlags := len(c.Without) + len(c.Profile) + len(c.Images)
+	serviceFlags := len(c.Answer) + len(c.OpenAPI) + len(c.Ignore) + len(c.Webhook)
+	if c.Setup != "" || len(c.Job) > 0 || composeFlags+serviceFlags > 0 {
 		return o, errors.New("a scenario brings its own system and job: " +
 			"leave --setup, --job, --answer, --openapi, --ignore, --webhook and the flags for Compose out")
 	}
