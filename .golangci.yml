@@ -47,7 +47,7 @@ linters:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
           msg: wait for an event or a condition, with realtime.WithDeadline or realtime.Until
-    # These four keep functions plain. One that is older than they are has a nolint comment: split it when you change it.
+    # These four keep functions plain. They hold for all code: split a function that grows beyond them.
     funlen: {lines: 100, statements: 60}
     gocognit: {min-complexity: 30}
     gocyclo: {min-complexity: 30}

@@ -3,6 +3,7 @@ package judge
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -27,137 +28,165 @@ import (
 //	request STATUS [ROUTE] is a request of the job's sender; "again STATUS" is a copy of the last one
 //	rival STATUS [ROUTE]   is the request of a second job's sender
 //	step KIND TEXT         is a step of the scenario
-//
-//nolint:gocognit // split it when you change it
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
-	h := history.History{Start: core.DateOf(date).Add(time.Hour)}
-	var sendings int
-	var passed time.Duration
-	values, sequence, worker := map[string]any{}, 0, history.WorkerID{Worker: "worker", Incarnation: 1}
-	h.Workers = []history.Worker{
+	s := scribe{t: t, values: map[string]any{}, worker: history.WorkerID{Worker: "worker", Incarnation: 1}}
+	s.Start = core.DateOf(date).Add(time.Hour)
+	s.Workers = []history.Worker{
 		{WorkerID: history.WorkerID{Worker: "job", Incarnation: 1}, Program: "job"},
-		{WorkerID: worker, Program: "worker"},
+		{WorkerID: s.worker, Program: "worker"},
 	}
-	parse := func(text string) any {
-		value, err := history.Plain(json.RawMessage(text))
-		if err != nil {
-			t.Fatalf("%s: %v", text, err)
-		}
-		return value
-	}
-	add := func(op history.Operation) *history.Operation {
-		op.ID, op.WorkerID, sequence = len(h.Operations)+1, worker, sequence+2
-		op.Request.Sequence, op.Reply.Sequence, op.Request.Time, op.Reply.Time = sequence-1, sequence, passed, passed
-		h.Operations = append(h.Operations, &op)
-		return &op
-	}
-	for _, line := range strings.Split(strings.NewReplacer("DATE", date, "DAY", date[len(date)-1:], "SEQ", "1").Replace(script), ";") {
+	script = strings.NewReplacer("DATE", date, "DAY", date[len(date)-1:], "SEQ", "1").Replace(script)
+	for line := range strings.SplitSeq(script, ";") {
 		words := append(strings.SplitN(strings.TrimSpace(line), " ", 3), "", "")
-		switch first, second, rest := words[0], words[1], words[2]; first {
-		case "":
-		case "later":
-			passed += 2 * time.Hour
-		case "file":
-			h.Effects = append(h.Effects, history.Effect{Kind: history.FileEffect, Object: second, After: "digest"})
-		case "fault":
-			h.Operations[len(h.Operations)-1].Fault = "kill"
-		case "start":
-			worker.Incarnation++
-			h.Workers = append(h.Workers, history.Worker{WorkerID: worker, Program: "worker", After: sequence})
-		case "crash", "exit":
-			h.Workers[len(h.Workers)-1].Ending = map[string]string{"crash": "exit 1", "exit": "exit 0"}[first]
-		case "step":
-			h.Steps = append(h.Steps, history.Step{Kind: second, Text: rest, After: sequence})
-		case "request", "again", "rival":
-			if first == "request" {
-				sendings++
-			}
-			op := add(history.Operation{Kind: history.PeerCall, Sending: sendings})
-			if op.WorkerID = h.Workers[0].WorkerID; first == "rival" {
-				op.Worker = "job-2"
-				h.Workers = append(h.Workers, history.Worker{WorkerID: op.WorkerID, Program: "job"})
-			}
-			op.Verb, op.Object, _ = strings.Cut(rest, " ")
-			_, _ = fmt.Sscan(second, &op.Status)
-		case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
-			service, name, _ := strings.Cut(second, ".")
-			op := add(history.Operation{
-				Kind:   history.ServiceCall,
-				To:     service,
-				Server: service,
-				Names:  []string{second},
-				Access: history.Changes,
-				Command: history.Command{
-					Verb:   first,
-					Object: "/" + name,
-				},
-				Call: &history.Call{Name: name, Accepted: true},
-			})
-			op.Call.ID, op.Call.Replayed = fmt.Sprint("ch_", len(h.Calls(second))), first == "REPLAY"
-			if first == "READ" {
-				op.Access = history.Reads
-			}
-			if op.Call.Accepted = first != "REFUSED"; !op.Call.Accepted {
-				continue
-			}
-			op.Call.Key, _ = parse(rest).(map[string]any)["key"].(string)
-			if op.Call.Replayed {
-				op.Call.Key = "key"
-				continue
-			}
-			h.Effects = append(
-				h.Effects,
-				history.Effect{Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
-					After: map[string]any{"method": first, "path": op.Object, "fields": parse(rest)}},
-			)
-		case "queue":
-			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "send"}})
-			e := history.Effect{Place: "broker", Kind: history.MessageEffect, Object: second, ID: fmt.Sprint(sequence)}
-			if last, _ := values[second].(history.Effect); rest == "gone" {
-				e.ID, e.Before = last.ID, last.After
-			} else {
-				e.After = parse(rest)
-			}
-			h.Effects, values[second] = append(h.Effects, e), e
-		case "redis":
-			add(history.Operation{Kind: history.Query, Access: history.Changes, Command: history.Command{Verb: "set"}})
-			h.Effects = append(h.Effects, history.Effect{
-				Place: "redis", Kind: history.KeyEffect, Object: second, Before: values[second], After: parse(rest),
-			})
-			values[second] = parse(rest)
-		default:
-			id := strings.TrimSuffix(second, "*")
-			rest, old, existed := strings.Cut(rest, "|")
-			if existed {
-				values[first+id] = parse(old)
-			}
-			e := history.Effect{Place: "main", Kind: history.RowEffect, Object: first, ID: id, Before: values[first+id]}
-			e.Committed, e.Transaction = h.Start.Add(passed), len(h.Effects)+1
-			if rest != "gone" {
-				row := map[string]any{"id": json.Number(id)}
-				before, _ := e.Before.(map[string]any)
-				if before != nil {
-					before["id"] = row["id"]
-				}
-				for _, fields := range []map[string]any{before, parse(rest).(map[string]any)} {
-					for name, value := range fields {
-						row[name] = value
-					}
-				}
-				e.After = row
-			}
-			add(
-				history.Operation{
-					Kind:    history.Query,
-					Access:  history.Changes,
-					Command: history.Command{Verb: "write", Object: first},
-				},
-			)
-			h.Effects, values[first+id] = append(h.Effects, e), e.After
-		}
+		s.write(words[0], words[1], words[2])
 	}
-	return h
+	return s.History
+}
+
+// scribe writes the history for a script.
+type scribe struct {
+	history.History
+	t                  *testing.T
+	worker             history.WorkerID
+	sequence, sendings int
+	passed             time.Duration
+	values             map[string]any // the present one of each row, key and queue
+}
+
+func (s *scribe) write(first, second, rest string) {
+	switch first {
+	case "":
+	case "later":
+		s.passed += 2 * time.Hour
+	case "file":
+		s.Effects = append(s.Effects, history.Effect{Kind: history.FileEffect, Object: second, After: "digest"})
+	case "fault":
+		s.Operations[len(s.Operations)-1].Fault = "kill"
+	case "start":
+		s.worker.Incarnation++
+		s.Workers = append(s.Workers, history.Worker{WorkerID: s.worker, Program: "worker", After: s.sequence})
+	case "crash":
+		s.Workers[len(s.Workers)-1].Ending = "exit 1"
+	case "exit":
+		s.Workers[len(s.Workers)-1].Ending = "exit 0"
+	case "step":
+		s.Steps = append(s.Steps, history.Step{Kind: second, Text: rest, After: s.sequence})
+	case "request", "again", "rival":
+		s.request(first, second, rest)
+	case "POST", "PATCH", "PUT", "DELETE", "READ", "REPLAY", "REFUSED":
+		s.call(first, second, rest)
+	case "queue":
+		s.message(second, rest)
+	case "redis":
+		s.key(second, rest)
+	default:
+		s.row(first, strings.TrimSuffix(second, "*"), rest)
+	}
+}
+
+func (s *scribe) parse(text string) any {
+	value, err := history.Plain(json.RawMessage(text))
+	if err != nil {
+		s.t.Fatalf("%s: %v", text, err)
+	}
+	return value
+}
+
+func (s *scribe) add(op history.Operation) *history.Operation {
+	s.sequence += 2
+	op.ID, op.WorkerID = len(s.Operations)+1, s.worker
+	op.Request.Sequence, op.Reply.Sequence = s.sequence-1, s.sequence
+	op.Request.Time, op.Reply.Time = s.passed, s.passed
+	s.Operations = append(s.Operations, &op)
+	return &op
+}
+
+func (s *scribe) query(verb, object string) {
+	command := history.Command{Verb: verb, Object: object}
+	s.add(history.Operation{Kind: history.Query, Access: history.Changes, Command: command})
+}
+
+func (s *scribe) request(kind, status, route string) {
+	if kind == "request" {
+		s.sendings++
+	}
+	op := s.add(history.Operation{Kind: history.PeerCall, Sending: s.sendings})
+	op.WorkerID = s.Workers[0].WorkerID
+	if kind == "rival" {
+		op.Worker = "job-2"
+		s.Workers = append(s.Workers, history.Worker{WorkerID: op.WorkerID, Program: "job"})
+	}
+	op.Verb, op.Object, _ = strings.Cut(route, " ")
+	_, _ = fmt.Sscan(status, &op.Status)
+}
+
+func (s *scribe) call(verb, fullName, fields string) {
+	service, name, _ := strings.Cut(fullName, ".")
+	op := s.add(history.Operation{
+		Kind:    history.ServiceCall,
+		To:      service,
+		Server:  service,
+		Names:   []string{fullName},
+		Access:  history.Changes,
+		Command: history.Command{Verb: verb, Object: "/" + name},
+		Call:    &history.Call{Name: name, Accepted: true},
+	})
+	op.Call.ID = fmt.Sprint("ch_", len(s.Calls(fullName)))
+	switch verb {
+	case "REFUSED":
+		op.Call.Accepted = false
+		return
+	case "REPLAY":
+		op.Call.Replayed, op.Call.Key = true, "key"
+		return
+	case "READ":
+		op.Access = history.Reads
+	}
+	op.Call.Key, _ = s.parse(fields).(map[string]any)["key"].(string)
+	s.Effects = append(s.Effects, history.Effect{
+		Place: service, Kind: history.CallEffect, Object: name, Operation: op.ID,
+		After: map[string]any{"method": verb, "path": op.Object, "fields": s.parse(fields)},
+	})
+}
+
+func (s *scribe) message(queue, content string) {
+	s.query("send", "")
+	e := history.Effect{Place: "broker", Kind: history.MessageEffect, Object: queue, ID: fmt.Sprint(s.sequence)}
+	if last, _ := s.values[queue].(history.Effect); content == "gone" {
+		e.ID, e.Before = last.ID, last.After
+	} else {
+		e.After = s.parse(content)
+	}
+	s.Effects, s.values[queue] = append(s.Effects, e), e
+}
+
+func (s *scribe) key(name, value string) {
+	s.query("set", "")
+	s.Effects = append(s.Effects, history.Effect{
+		Place: "redis", Kind: history.KeyEffect, Object: name, Before: s.values[name], After: s.parse(value),
+	})
+	s.values[name] = s.parse(value)
+}
+
+func (s *scribe) row(table, id, fields string) {
+	fields, old, existed := strings.Cut(fields, "|")
+	if existed {
+		s.values[table+id] = s.parse(old)
+	}
+	e := history.Effect{Place: "main", Kind: history.RowEffect, Object: table, ID: id, Before: s.values[table+id]}
+	e.Committed, e.Transaction = s.Start.Add(s.passed), len(s.Effects)+1
+	if fields != "gone" {
+		row := map[string]any{"id": json.Number(id)}
+		if before, _ := e.Before.(map[string]any); before != nil {
+			before["id"] = row["id"]
+			maps.Copy(row, before)
+		}
+		maps.Copy(row, s.parse(fields).(map[string]any))
+		e.After = row
+	}
+	s.query("write", table)
+	s.Effects, s.values[table+id] = append(s.Effects, e), e.After
 }
 
 // trial has the scripts of the runs without a fault. In a script, a first row of orders or jobs is the job's own.
@@ -765,7 +794,9 @@ func TestOfTwoJobsOneIsRefusedAndBothAreDone(t *testing.T) {
 		other:    first,
 	}.learn(t).
 		Judge(TestRun{History: historyOf(t, "2026-05-05", first+"rival 400 "+second), Test: Race})
-	if got, want := verdict(found), "LOST: the client is told 400, but there are 2 calls to bank (POST /pay)"; got != want {
+	if got, want := verdict(
+		found,
+	), "LOST: the client is told 400, but there are 2 calls to bank (POST /pay)"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

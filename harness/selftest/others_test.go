@@ -15,8 +15,6 @@ import (
 )
 
 // Another user of the machine must not be able to use a run's ports or sockets.
-//
-//nolint:gocognit // split it when you change it
 func TestOtherUsersHaveNoAccess(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []string{"private", "shared"} {
@@ -38,16 +36,22 @@ func TestOtherUsersHaveNoAccess(t *testing.T) {
 				t.Error("no port was found, and a worker's database has one")
 			}
 			for _, port := range ports {
-				url := fmt.Sprintf("postgres://postgres:guessed@127.0.0.1:%d/postgres?sslmode=disable", port)
-				conn, err := pgx.Connect(t.Context(), url)
-				if err == nil {
-					_ = conn.Close(t.Context())
-				}
-				if err == nil || !strings.Contains(err.Error(), "wrong password") {
-					t.Errorf("port %d does not ask anybody for the worker's password: %v", port, err)
-				}
+				expectPassword(t, port)
 			}
 		})
+	}
+}
+
+// expectPassword checks that a port refuses a guessed password.
+func expectPassword(t *testing.T, port int) {
+	t.Helper()
+	url := fmt.Sprintf("postgres://postgres:guessed@127.0.0.1:%d/postgres?sslmode=disable", port)
+	conn, err := pgx.Connect(t.Context(), url)
+	if err == nil {
+		_ = conn.Close(t.Context())
+	}
+	if err == nil || !strings.Contains(err.Error(), "wrong password") {
+		t.Errorf("port %d does not ask anybody for the worker's password: %v", port, err)
 	}
 }
 

@@ -99,89 +99,137 @@ func outlineOf(e history.Effect) string {
 	return e.Place + digits.ReplaceAllString(fmt.Sprint(e.Object, " ", e.After), "#")
 }
 
-//nolint:gocognit,gocyclo // split it when you change it
-func damagesOf(e judge.Experiments) (all []damage) {
-	h, without := e.Baseline, e.Start
+// damagesOf returns the baseline with each of the job's effects doubled or dropped.
+func damagesOf(e judge.Experiments) []damage {
+	d := damager{Experiments: e, without: e.Start}
 	if e.Seeded {
-		without = e.Restart
+		d.without = e.Restart
 	}
-	add := func(what string, effect history.Effect, effects []history.Effect) {
-		run := h
-		run.Effects = effects
-		all = append(all, damage{fmt.Sprintf("%s: %s %v", what, targetOf(effect), effect.After), run, effect})
-	}
-	count := func(h history.History, match func(history.Effect) bool) int {
-		return len(h.Effects) - len(slices.DeleteFunc(slices.Clone(h.Effects), match))
-	}
-	for i, effect := range h.Effects {
-		own := []int{i} // this effect, and the later ones on its target
-		for at := i + 1; at < len(h.Effects) && effect.Kind != history.CallEffect && (effect.ID != "" || effect.Kind == history.KeyEffect); at++ {
-			if targetOf(h.Effects[at]) == targetOf(effect) {
-				own = append(own, at)
-			}
-		}
-		isAlike := func(other history.Effect) bool { return other.Before == nil && outlineOf(other) == outlineOf(effect) }
-		isRead := h.Any(func(op *history.Operation) bool { return op.ID == effect.Operation && !op.MayChange() })
-		isEqual := func(other history.Effect) bool { return reflect.DeepEqual(other.After, effect.After) }
-		// Among the background's rows, the job's are the further ones that are the same at another date.
-		isOfJob := count(without, isAlike)+count(e.Restart, isAlike) == 0 ||
-			count(h, isAlike) > count(without, isAlike) && count(e.Two, isAlike) > count(h, isAlike) && count(without, isEqual) == 0 &&
-				count(e.Later, isEqual) > 0
-		if h.Effects[own[len(own)-1]].After == nil || isRead {
+	for i, effect := range e.Baseline.Effects {
+		own := effectsFrom(e.Baseline, i)
+		last := e.Baseline.Effects[own[len(own)-1]]
+		isRead := e.Baseline.Any(
+			func(op *history.Operation) bool { return op.ID == effect.Operation && !op.MayChange() },
+		)
+		if last.After == nil || isRead {
 			continue // nothing is left of it
 		}
-		if effect.Before == nil && isOfJob {
-			doubled, dropped := slices.Clone(h.Effects), slices.Clone(h.Effects)
-			for _, at := range own {
-				copied := h.Effects[at]
-				if copied.ID != "" {
-					copied.ID += "000"
-				}
-				doubled = append(doubled, copied)
-			}
-			for _, at := range slices.Backward(own) {
-				dropped = slices.Delete(dropped, at, at+1)
-			}
-			if add("dropped", effect, dropped); effect.Kind != history.KeyEffect { // a key is there only once
-				add("doubled", effect, doubled)
-			}
+		if effect.Before == nil && d.isOfJob(effect) {
+			d.dropAndDouble(effect, own)
 		}
-		isOnTarget := func(other history.Effect) bool { return targetOf(other) == targetOf(effect) }
-		before := effect
-		if before.After = effect.Before; effect.Before != nil && slices.IndexFunc(h.Effects, isOnTarget) == i &&
-			effect.ID != "" &&
-			count(without, isOnTarget) == 0 &&
-			outlineOf(before) != outlineOf(h.Effects[own[len(own)-1]]) {
-			add("left as it was", effect, slices.DeleteFunc(slices.Clone(h.Effects), isOnTarget))
+		if effect.Before != nil && effect.ID != "" {
+			d.leaveAsItWas(i, last)
 		}
 		for _, name := range slices.Sorted(maps.Keys(fieldsIn(effect.After))) {
-			move := moveOf(effect, name)
-			isSameStep := func(other history.Effect) bool {
-				step := moveOf(other, name)
-				return other.Object == effect.Object && step != nil &&
-					step(fieldsIn(effect.After)[name], 1) == move(fieldsIn(effect.After)[name], 1)
-			}
-			if move == nil || count(h, isSameStep) <= count(without, isSameStep)+count(e.Restart, isSameStep) ||
-				count(e.Later, isSameStep) == 0 {
-				continue // it moves anyway, or is set from the clock
-			}
-			for what, times := range map[string]int{"doubled": 1, "dropped": -1} {
-				effects := slices.Clone(h.Effects)
-				for _, at := range own {
-					effects[at].After = withField(
-						effects[at].After,
-						name,
-						move(fieldsIn(effects[at].After)[name], times),
-					)
-				}
-				if times > 0 {
-					effects = slices.Insert(effects, i, effect)
-				}
-				add("the step of "+name+" "+what, effect, effects)
-			}
+			d.dropAndDoubleStep(effect, own, name)
 		}
 	}
-	return all
+	return d.all
+}
+
+// damager collects the damages of one baseline.
+type damager struct {
+	judge.Experiments
+	without history.History // a run without the job
+	all     []damage
+}
+
+func (d *damager) add(what string, effect history.Effect, effects []history.Effect) {
+	run := d.Baseline
+	run.Effects = effects
+	d.all = append(d.all, damage{fmt.Sprintf("%s: %s %v", what, targetOf(effect), effect.After), run, effect})
+}
+
+func countEffects(h history.History, match func(history.Effect) bool) int {
+	return len(h.Effects) - len(slices.DeleteFunc(slices.Clone(h.Effects), match))
+}
+
+// effectsFrom returns the index of an effect, and those of the later ones on its target.
+func effectsFrom(h history.History, i int) []int {
+	own, effect := []int{i}, h.Effects[i]
+	hasTarget := effect.Kind != history.CallEffect && (effect.ID != "" || effect.Kind == history.KeyEffect)
+	for at := i + 1; hasTarget && at < len(h.Effects); at++ {
+		if targetOf(h.Effects[at]) == targetOf(effect) {
+			own = append(own, at)
+		}
+	}
+	return own
+}
+
+// isOfJob reports whether the job has added something. Among the background's rows, the job's are the further ones that
+// are the same at another date.
+func (d *damager) isOfJob(added history.Effect) bool {
+	alikeIn := func(h history.History) int {
+		return countEffects(
+			h,
+			func(e history.Effect) bool { return e.Before == nil && outlineOf(e) == outlineOf(added) },
+		)
+	}
+	if alikeIn(d.without)+alikeIn(d.Restart) == 0 {
+		return true
+	}
+	isEqual := func(e history.Effect) bool { return reflect.DeepEqual(e.After, added.After) }
+	growsWithJobs := alikeIn(d.without) < alikeIn(d.Baseline) && alikeIn(d.Baseline) < alikeIn(d.Two)
+	return growsWithJobs && countEffects(d.without, isEqual) == 0 && countEffects(d.Later, isEqual) > 0
+}
+
+// dropAndDouble damages something that was added, with all its effects.
+func (d *damager) dropAndDouble(added history.Effect, own []int) {
+	doubled, dropped := slices.Clone(d.Baseline.Effects), slices.Clone(d.Baseline.Effects)
+	for _, at := range own {
+		copied := d.Baseline.Effects[at]
+		if copied.ID != "" {
+			copied.ID += "000"
+		}
+		doubled = append(doubled, copied)
+	}
+	for _, at := range slices.Backward(own) {
+		dropped = slices.Delete(dropped, at, at+1)
+	}
+	d.add("dropped", added, dropped)
+	if added.Kind != history.KeyEffect { // a key is there only once
+		d.add("doubled", added, doubled)
+	}
+}
+
+// leaveAsItWas drops all effects on an older record, if the ith is the first, and only the job changes its words.
+func (d *damager) leaveAsItWas(i int, last history.Effect) {
+	effects := d.Baseline.Effects
+	isOnTarget := func(other history.Effect) bool { return targetOf(other) == targetOf(effects[i]) }
+	unchanged := effects[i]
+	unchanged.After = unchanged.Before
+	isFirst := slices.IndexFunc(effects, isOnTarget) == i
+	if isFirst && countEffects(d.without, isOnTarget) == 0 && outlineOf(unchanged) != outlineOf(last) {
+		d.add("left as it was", effects[i], slices.DeleteFunc(slices.Clone(effects), isOnTarget))
+	}
+}
+
+// dropAndDoubleStep damages the step by which an effect moves a number or a date.
+func (d *damager) dropAndDoubleStep(effect history.Effect, own []int, name string) {
+	move, value := moveOf(effect, name), fieldsIn(effect.After)[name]
+	if move == nil {
+		return
+	}
+	stepsIn := func(h history.History) int {
+		return countEffects(h, func(other history.Effect) bool {
+			step := moveOf(other, name)
+			return other.Object == effect.Object && step != nil && step(value, 1) == move(value, 1)
+		})
+	}
+	if stepsIn(d.Baseline) <= stepsIn(d.without)+stepsIn(d.Restart) || stepsIn(d.Later) == 0 {
+		return // it moves anyway, or is set from the clock
+	}
+	for what, times := range map[string]int{"doubled": 1, "dropped": -1} {
+		effects := slices.Clone(d.Baseline.Effects)
+		for _, at := range own {
+			moved := move(fieldsIn(effects[at].After)[name], times)
+			effects[at].After = withField(effects[at].After, name, moved)
+		}
+		if times > 0 {
+			effects = slices.Insert(effects, own[0], effect)
+		}
+		d.add("the step of "+name+" "+what, effect, effects)
+	}
 }
 
 // fieldsIn returns the fields of a row or a hash. A plain value is one field without a name.
@@ -209,11 +257,8 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 		return nil
 	}
 	from, fromErr := strconv.ParseFloat(before, 64)
-	if to, err := strconv.ParseFloat(
-		after,
-		64,
-	); err == nil && fromErr == nil &&
-		to < 1e9 { // a greater one is a Unix time
+	to, toErr := strconv.ParseFloat(after, 64)
+	if fromErr == nil && toErr == nil && to < 1e9 { // a greater one is a Unix time
 		return func(value any, times int) string {
 			number, _ := strconv.ParseFloat(fmt.Sprint(value), 64)
 			return strconv.FormatFloat(number+float64(times)*(to-from), 'f', -1, 64)
@@ -221,11 +266,9 @@ func moveOf(e history.Effect, name string) func(value any, times int) string {
 	}
 	for _, layout := range []string{time.RFC3339Nano, "2006-01-02 15:04:05.999999-07", "2006-01-02 15:04:05.999999", time.DateOnly} {
 		from, fromErr := time.Parse(layout, before)
-		if to, err := time.Parse(
-			layout,
-			after,
-		); err == nil && fromErr == nil && to.Sub(from) >= time.Hour &&
-			to.Sub(e.Committed).Abs() > time.Minute {
+		to, toErr := time.Parse(layout, after)
+		isStep := to.Sub(from) >= time.Hour && to.Sub(e.Committed).Abs() > time.Minute
+		if fromErr == nil && toErr == nil && isStep {
 			return func(value any, times int) string {
 				date, _ := time.Parse(layout, fmt.Sprint(value))
 				if from.AddDate(0, 1, 0).Equal(to) {
@@ -292,76 +335,94 @@ const swapped = "another id in "
 
 // swapsOf returns the baseline with an id replaced in one of its places: a reply, a call such as a mail, or a foreign key. The ids are the keys
 // of new rows that are other ones in the renumbered run. A place counts if it has that row's key in both runs.
-//
-//nolint:gocognit // split it when you change it
 func swapsOf(e judge.Experiments) (all []damage) {
 	h, again := e.Baseline, e.Renumbered
 	if len(h.Effects) != len(again.Effects) {
 		return nil
 	}
-	comesAnyway := func(effect history.Effect) bool {
-		return slices.ContainsFunc(
-			e.Restart.Effects,
-			func(other history.Effect) bool { return other.Object == effect.Object },
-		)
-	}
 	for i, row := range h.Effects {
-		id, other := row.ID, again.Effects[i].ID
-		if row.Kind != history.RowEffect || row.Before != nil || id == other || id == "" ||
-			row.Object != again.Effects[i].Object ||
-			slices.ContainsFunc(
-				h.Effects,
-				func(e history.Effect) bool { return targetOf(e) == targetOf(row) && e.After == nil },
-			) ||
-			comesAnyway(row) {
+		twin := again.Effects[i]
+		isNewRow := row.Kind == history.RowEffect && row.Before == nil && row.ID != ""
+		isRenumbered := row.Object == twin.Object && row.ID != twin.ID
+		removes := func(other history.Effect) bool { return targetOf(other) == targetOf(row) && other.After == nil }
+		s := swapper{Experiments: e, row: row, otherID: twin.ID}
+		if isNewRow && isRenumbered && !slices.ContainsFunc(h.Effects, removes) && !s.comesAnyway(row) {
+			all = slices.Concat(all, s.inEffects(), s.inReplies())
+		}
+	}
+	return all
+}
+
+// swapper replaces the id of one new row.
+type swapper struct {
+	judge.Experiments
+	row     history.Effect
+	otherID string // in the renumbered run
+}
+
+func (s swapper) comesAnyway(effect history.Effect) bool {
+	return slices.ContainsFunc(s.Restart.Effects, func(e history.Effect) bool { return e.Object == effect.Object })
+}
+
+// swap returns a text with another id. It refers to the row if its twin in the renumbered run has the id from there.
+func (s swapper) swap(text, twin string) (swapped string, refers bool) {
+	wordFor := func(id string) *regexp.Regexp {
+		return regexp.MustCompile(`(^|[\s"/=:])` + regexp.QuoteMeta(id) + `($|[\s",}])`)
+	}
+	own, other := wordFor(s.row.ID), wordFor(s.otherID)
+	refers = own.MatchString(text) && other.MatchString(twin) && !own.MatchString(twin)
+	return own.ReplaceAllString(text, "${1}9"+s.row.ID+"${2}"), refers
+}
+
+// inEffects swaps the id in each call, and in the last state of each other row.
+func (s swapper) inEffects() (all []damage) {
+	h := s.Baseline
+	for at, effect := range h.Effects {
+		isOnTarget := func(other history.Effect) bool { return targetOf(other) == targetOf(effect) }
+		isCall := effect.Kind == history.CallEffect
+		isLastOfRow := effect.Kind == history.RowEffect && !slices.ContainsFunc(h.Effects[at+1:], isOnTarget)
+		if !isCall && !isLastOfRow || s.comesAnyway(effect) || isOnTarget(s.row) {
 			continue
 		}
-		has := func(id string) *regexp.Regexp {
-			return regexp.MustCompile(`(^|[\s"/=:])` + regexp.QuoteMeta(id) + `($|[\s",}])`)
+		fields, theirs, where := fieldsIn(effect.After), fieldsIn(s.Renumbered.Effects[at].After), "a row"
+		if isCall {
+			fields, theirs, where = fieldsIn(fields["fields"]), fieldsIn(theirs["fields"]), "a call"
 		}
-		swap := func(text, there string) (string, bool) {
-			return has(
-					id,
-				).ReplaceAllString(text, "${1}9"+id+"${2}"),
-				has(id).MatchString(text) && has(other).MatchString(there) &&
-					!has(id).MatchString(there)
+		for _, name := range slices.Sorted(maps.Keys(fields)) {
+			value, refers := s.swap(fmt.Sprint(fields[name]), fmt.Sprint(theirs[name]))
+			if _, isNested := fields[name].(map[string]any); !refers || isNested {
+				continue
+			}
+			after := withField(fields, name, value)
+			if isCall {
+				after = withField(effect.After, "fields", after)
+			}
+			run := h
+			run.Effects = slices.Clone(h.Effects)
+			run.Effects[at].After = after
+			all = append(all, damage{fmt.Sprint(swapped, where, ": ", effect.Object, ".", name), run, effect})
 		}
-		for at, effect := range h.Effects {
-			isLast := !slices.ContainsFunc(h.Effects[at+1:], func(later history.Effect) bool {
-				return effect.Kind == history.RowEffect && targetOf(later) == targetOf(effect)
+	}
+	return all
+}
+
+// inReplies swaps the id in each reply to a client.
+func (s swapper) inReplies() (all []damage) {
+	for _, reply := range s.Baseline.Where(func(op *history.Operation) bool { return op.Sending > 0 }).Operations {
+		head, body, _ := strings.Cut(reply.Reply.Text, "\n\n")
+		twins := s.Renumbered.Where(func(op *history.Operation) bool { return op.Sending == reply.Sending })
+		for _, twin := range twins.Operations {
+			_, theirs, _ := strings.Cut(twin.Reply.Text, "\n\n")
+			value, refers := s.swap(body, theirs)
+			if !refers {
+				continue
+			}
+			run := s.Baseline.Edit(func(op *history.Operation) {
+				if op.ID == reply.ID {
+					op.Reply.Text = head + "\n\n" + value
+				}
 			})
-			fields, theirs, where := fieldsIn(effect.After), fieldsIn(again.Effects[at].After), "a row"
-			if effect.Kind == history.CallEffect {
-				fields, theirs, where = fieldsIn(fields["fields"]), fieldsIn(theirs["fields"]), "a call"
-			}
-			for _, name := range slices.Sorted(maps.Keys(fields)) {
-				value, refers := swap(fmt.Sprint(fields[name]), fmt.Sprint(theirs[name]))
-				if _, isNested := fields[name].(map[string]any); !refers || isNested || !isLast ||
-					comesAnyway(effect) ||
-					targetOf(effect) == targetOf(row) ||
-					effect.Kind != history.RowEffect && where == "a row" {
-					continue
-				}
-				run := h
-				run.Effects = slices.Clone(h.Effects)
-				if run.Effects[at].After = withField(fields, name, value); where == "a call" {
-					run.Effects[at].After = withField(effect.After, "fields", withField(fields, name, value))
-				}
-				all = append(all, damage{fmt.Sprint(swapped, where, ": ", effect.Object, ".", name), run, effect})
-			}
-		}
-		for _, reply := range h.Where(func(op *history.Operation) bool { return op.Sending > 0 }).Operations {
-			head, body, _ := strings.Cut(reply.Reply.Text, "\n\n")
-			for _, there := range again.Where(func(op *history.Operation) bool { return op.Sending == reply.Sending }).Operations {
-				_, theirs, _ := strings.Cut(there.Reply.Text, "\n\n")
-				if value, refers := swap(body, theirs); refers {
-					all = append(all, damage{swapped + "a reply: " + reply.Label(), h.Edit(func(op *history.Operation) {
-						if op.ID == reply.ID {
-							op.Reply.Text = head + "\n\n" + value
-						}
-					}), row})
-				}
-			}
+			all = append(all, damage{swapped + "a reply: " + reply.Label(), run, s.row})
 		}
 	}
 	return all

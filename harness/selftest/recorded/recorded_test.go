@@ -119,8 +119,6 @@ func TestVerdicts(t *testing.T) {
 }
 
 // Yes must lead to a finding, and no must end all questions.
-//
-//nolint:gocognit // split it when you change it
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, asked verdict.Verdict) {
@@ -132,37 +130,45 @@ func TestAnswers(t *testing.T) {
 			_, isRecorded := all.Runs[f.Key]
 			return f.Follows != "" && !isRecorded
 		})
-		for isBug, want := range map[bool]verdict.Status{true: verdict.Failed, false: verdict.Passed} {
+		for _, isBug := range []bool{true, false} {
 			all.Experiments.Known.Declared = core.Roles{}
-			v := asked
-			for range 2 { // after a yes, another allowed end may be the nearest, with a question of its own
-				for _, q := range v.Questions() {
-					question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
-					maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
+			v, want := answer(all, asked, isBug), verdict.Passed
+			switch {
+			case isBug:
+				want = verdict.Failed
+				if v.Status() == verdict.Unsure { // another allowed end may be the nearest now, with a question of its own
+					v = answer(all, v, isBug)
 				}
-				cache := &verdict.Cache{}
-				for _, w := range verdict.Decide(all, cache).Wishes() {
-					if w.Experiment != nil && w.Experiment.Delay > 0 { // no case with a question depends on the hour
-						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
-					} else if w.Experiment != nil && len(w.Experiment.Withheld) == all.Job.Requests { // nothing arrives
-						all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Start, Complete: true}
-					}
-				}
-				if v = verdict.Decide(all, cache); !isBug || v.Status() != verdict.Unsure {
-					break
-				}
-			}
-			if !isBug && len(asked.Doubts()) > 0 {
-				want = verdict.Inconclusive // no answer mends a run that has failed
-			}
-			if !isBug && !slices.ContainsFunc(v.Outcomes(), verdict.Outcome.IsJudged) {
+			case !slices.ContainsFunc(v.Outcomes(), verdict.Outcome.IsJudged):
 				want = verdict.Empty // the answer says that its only fault can't happen
+			case len(asked.Doubts()) > 0:
+				want = verdict.Inconclusive // no answer mends a run that has failed
 			}
 			if v.Status() != want {
 				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
 			}
 		}
 	})
+}
+
+// answer gives each question of a verdict the same answer, and decides again. It adds the roles to the facts, and the
+// runs that they make necessary.
+func answer(all verdict.Facts, asked verdict.Verdict, isBug bool) verdict.Verdict {
+	for _, q := range asked.Questions() {
+		question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
+		maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
+	}
+	cache := &verdict.Cache{}
+	for _, w := range verdict.Decide(all, cache).Wishes() {
+		switch {
+		case w.Experiment == nil:
+		case w.Experiment.Delay > 0: // no case with a question depends on the hour
+			all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
+		case len(w.Experiment.Withheld) == all.Job.Requests: // nothing arrives
+			all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Start, Complete: true}
+		}
+	}
+	return verdict.Decide(all, cache)
 }
 
 // misleading are names that make a table, a column, a key or a path look harmless.

@@ -17,15 +17,9 @@ func FuzzRoundTrips(f *testing.F) {
 		roundTrips := newRoundTrips(newAnalyzer(events, []string{"select 1"}))
 		asked, told := slices.Collect(frames(requests)), slices.Collect(frames(replies))
 		for len(asked)+len(told) > 0 {
-			//nolint:nestif // split it when you change it
 			if len(told) == 0 || len(asked) > 0 && choice&1 == 0 {
 				if roundTrips.onRequest(asked[0]) == askGate {
-					roundTrips.request(choice&4 == 0)
-					if choice&2 == 0 {
-						roundTrips.markForwarded()
-					} else {
-						roundTrips.failPart("40001")
-					}
+					decideRequest(roundTrips, choice)
 				}
 				asked = asked[1:]
 			} else {
@@ -40,4 +34,14 @@ func FuzzRoundTrips(f *testing.F) {
 			t.Fatalf("%d groups of %d bytes", len(roundTrips.queue), len(requests))
 		}
 	})
+}
+
+// decideRequest forwards or fails the request that waits at the gate, as two bits of a choice say.
+func decideRequest(trips *roundTrips, choice byte) {
+	trips.request(choice&4 == 0)
+	if choice&2 == 0 {
+		trips.markForwarded()
+	} else {
+		trips.failPart("40001")
+	}
 }
