@@ -73,7 +73,10 @@ func (f *runFlags) runScenarios(
 }
 
 func setupCache(fresh bool) prepare.SetupCache {
-	return map[bool]prepare.SetupCache{false: prepare.UseSetupCache, true: prepare.RefreshSetupCache}[fresh]
+	if fresh {
+		return prepare.RefreshSetupCache
+	}
+	return prepare.UseSetupCache
 }
 
 // waitForInterrupt says how to connect to the databases, and waits for Ctrl-C, because the server ends with lostreply.

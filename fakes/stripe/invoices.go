@@ -236,7 +236,9 @@ func (a *Account) previewInvoice(c call) (object, *Error) {
 			"You must either provide a `customer` or a `subscription` to the upcoming invoice endpoint.",
 		)
 	} else if subscription == nil {
-		subscription = append(slices.DeleteFunc(a.all("subscription", "customer", c.params.text("customer")), hasEnded), nil)[0]
+		subscription = firstOf(
+			slices.DeleteFunc(a.all("subscription", "customer", c.params.text("customer")), hasEnded),
+		)
 	}
 	if subscription == nil || hasEnded(subscription) || subscription["cancel_at"] != nil {
 		err := missing("", "")

@@ -358,5 +358,6 @@ func (a *Account) refund(charge, params object) (object, *Error) {
 
 // lastPayment returns the newest charge of this run of which something can be refunded, or nil.
 func (a *Account) lastPayment() object {
-	return append(slices.DeleteFunc(newestFirst(a.all("charge", "captured", "true", "refunded", "false")), func(o object) bool { return o.is(isOld) }), nil)[0]
+	charges := newestFirst(a.all("charge", "captured", "true", "refunded", "false"))
+	return firstOf(slices.DeleteFunc(charges, func(o object) bool { return o.is(isOld) }))
 }

@@ -24,7 +24,7 @@ func (a *Account) itemsOf(subscription object) []object {
 
 // priceOf returns the price of a subscription's first item. That says how long its periods are.
 func (a *Account) priceOf(subscription object) object {
-	return a.get("price", append(a.itemsOf(subscription), nil)[0].text("price"))
+	return a.get("price", firstOf(a.itemsOf(subscription)).text("price"))
 }
 
 // endOfPeriod returns when the nth period after an anchor ends. A month after January 31 is the last day of February, and the next one ends
@@ -180,7 +180,7 @@ func (a *Account) changeItems(subscription object, changes []object) {
 	for _, params := range changes {
 		item := a.find(params.id())
 		if item == nil && params.id() != "" { // from before the run
-			item = append(a.itemsOf(subscription), nil)[0]
+			item = firstOf(a.itemsOf(subscription))
 		}
 		if item == nil {
 			item = a.add("subscription_item", "").
@@ -252,7 +252,7 @@ func (a *Account) changeSubscription(subscription, params object) {
 		); len(
 			first,
 		) > 0 { // in old versions, these change the only item
-			items = append(items, first.set(append(a.itemsOf(subscription), nil)[0].pick("id")))
+			items = append(items, first.set(firstOf(a.itemsOf(subscription)).pick("id")))
 		}
 		a.changeItems(subscription, items)
 		a.applyDiscount(subscription, params)
@@ -286,7 +286,10 @@ func (a *Account) changeItem(c call) (object, *Error) {
 	if item := a.find(c.id); item != nil {
 		return item, nil
 	}
-	return append(newestFirst(a.itemsOf(subscription)), object{"id": c.id, "deleted": true})[0], nil
+	if newest := firstOf(newestFirst(a.itemsOf(subscription))); newest != nil {
+		return newest, nil
+	}
+	return object{"id": c.id, "deleted": true}, nil
 }
 
 func (a *Account) deleteItem(c call) (object, *Error) {

@@ -113,7 +113,7 @@ func (a *Account) Begin(now time.Time, act Act) (until time.Time, _ error) {
 	a.Advance(now)
 	a.cardsFail, a.hasStopped = act == FailRenewal || act == FailRetries, false
 	all := slices.DeleteFunc(a.all("subscription"), func(o object) bool { return o.is(isOld) })
-	subscription := append(slices.DeleteFunc(slices.Clone(all), hasEnded), nil)[0]
+	subscription := firstOf(slices.DeleteFunc(slices.Clone(all), hasEnded))
 	invoice := a.find(subscription.text("latest_invoice"))
 	switch {
 	case act == Refund && a.lastPayment() == nil:

@@ -83,6 +83,14 @@ func (a *Account) views(all []object) []any {
 	return list
 }
 
+// firstOf returns the first of some objects, or nil.
+func firstOf(all []object) object {
+	if len(all) == 0 {
+		return nil
+	}
+	return all[0]
+}
+
 func newestFirst(all []object) []object {
 	slices.Reverse(all)
 	return all
@@ -188,7 +196,11 @@ func shaped(value any, version string) any {
 			return fields
 		}
 		for _, each := range changes {
-			for _, name := range strings.Fields(map[bool]string{true: each.removed, false: each.added}[version >= each.version]) {
+			absent := each.added
+			if version >= each.version {
+				absent = each.removed
+			}
+			for _, name := range strings.Fields(absent) {
 				if each.kind == value.kind() && !slices.Contains(value.texts(keptFields), name) {
 					delete(fields, name)
 				}

@@ -107,15 +107,18 @@ func prune(folder string) error {
 	slices.SortFunc(entries, func(a, b string) int {
 		return cmp.Or(lastUsed[b].Compare(lastUsed[a]), cmp.Compare(a, b))
 	})
-	left := map[bool]int64{true: maxImageBytes, false: maxBytes}
+	var leftForImages, leftForOthers int64 = maxImageBytes, maxBytes
 	for _, entry := range entries {
 		bytes, err := size(entry)
 		if err != nil {
 			return err
 		}
-		isImage := filepath.Base(filepath.Dir(entry)) == Images
-		left[isImage] -= bytes
-		if left[isImage] >= 0 {
+		left := &leftForOthers
+		if filepath.Base(filepath.Dir(entry)) == Images {
+			left = &leftForImages
+		}
+		*left -= bytes
+		if *left >= 0 {
 			continue
 		}
 		if err := errors.Join(os.Rename(entry, trash), os.RemoveAll(trash)); err != nil {

@@ -141,7 +141,11 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 
 // EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an allowed one.
 func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
-	result := b.Compare(core.Run{End: b.EndOf(h)}, map[bool]*core.End{false: b.Usual, true: b.two}[hasTwoJobs])
+	wanted := b.Usual
+	if hasTwoJobs {
+		wanted = b.two
+	}
+	result := b.Compare(core.Run{End: b.EndOf(h)}, wanted)
 	return result.Passes() && !slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Lacks })
 }
 

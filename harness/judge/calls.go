@@ -304,13 +304,17 @@ func (c *comparison) tallyOfTwo(f *core.Fact) string {
 // judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers
 // were started again between them, in either order.
 func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
-	if requests := b.requestsOf(
-		run.History,
-	); slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged }) &&
+	requests := b.requestsOf(run.History)
+	hasRefusal := slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged })
+	if hasRefusal &&
 		len(b.choices(requests)[0]) > 0 {
 		return Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
 	}
-	j := b.tell(run, b.CheckBatch(end, map[bool]*core.End{true: b.two}[run.Test == Twins]), func(c *comparison) {
+	var like *core.End
+	if run.Test == Twins {
+		like = b.two
+	}
+	j := b.tell(run, b.CheckBatch(end, like), func(c *comparison) {
 		for i, e := range c.found {
 			if e.d.Check == "" {
 				c.found[i].Kind, c.found[i].Topic, c.found[i].Name = Twice, AboutRepeat, e.d.Name()

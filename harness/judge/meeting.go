@@ -153,15 +153,15 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 	}
 	slices.SortStableFunc(entries, func(x, y entry) int {
 		rank := func(e entry) int {
-			return slices.Index(
-				[]bool{
-					e.d.Field == core.StatusField,
-					e.Topic == 0,
-					e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field),
-					true,
-				},
-				true,
-			)
+			switch {
+			case e.d.Field == core.StatusField:
+				return 0
+			case e.Topic == 0:
+				return 1
+			case e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field):
+				return 2
+			}
+			return 3
 		}
 		return cmp.Or(rank(x)-rank(y), Compare(x.Harm, y.Harm))
 	})

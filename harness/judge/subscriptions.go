@@ -120,18 +120,21 @@ func (c *comparison) leadWithPlan() {
 			f := e.d.Fact()
 			value := f.Final()[e.Field]
 			isStatus := value == "active" || value == "trialing"
-			return slices.Index(
-				[]bool{
-					e.Topic == 0 && core.IsWord(value),
-					e.Topic == 0,
-					isStatus && !f.Added,
-					c.IsState(f.Group, e.Field),
-					isStatus,
-					core.IsWord(value),
-					true,
-				},
-				true,
-			)
+			switch {
+			case e.Topic == 0 && core.IsWord(value):
+				return 0
+			case e.Topic == 0:
+				return 1
+			case isStatus && !f.Added:
+				return 2
+			case c.IsState(f.Group, e.Field):
+				return 3
+			case isStatus:
+				return 4
+			case core.IsWord(value):
+				return 5
+			}
+			return 6
 		}
 		return rank(a) - rank(b)
 	})

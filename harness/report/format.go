@@ -111,7 +111,10 @@ func verdictWord(r Result) string {
 		return "skipped"
 	}
 	if r.Known != "" && r.Verdict == check.Pass {
-		return map[bool]string{false: "known", true: "gone"}[r.IsGone]
+		if r.IsGone {
+			return "gone"
+		}
+		return "known"
 	}
 	return r.Verdict.String()
 }

@@ -141,7 +141,11 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 	}
 	files, err := p.maker.spawner.Call(&request, attached...)
 	if err == nil && p.Network != nil {
-		p.Network.WatchListens(append(files, nil)[0])
+		var listens *os.File
+		if len(files) > 0 {
+			listens = files[0]
+		}
+		p.Network.WatchListens(listens)
 	}
 	return request.PID, err
 }

@@ -345,7 +345,11 @@ var promises = map[string]func(bench){
 		}
 		b.has(beside, "[]")
 		b.Must(s.Restart(b.Context()))
-		b.has(s, map[bool]string{false: "[[2]]", true: "[[1] [2]]"}[b.keepsAll])
+		if b.keepsAll {
+			b.has(s, "[[1] [2]]")
+		} else {
+			b.has(s, "[[2]]")
+		}
 		b.save(s, 3)
 		b.Must(s.Restart(b.Context()))
 		b.Expect(b.Effects(s, 0), b.effects[0]+"\n"+b.effects[1]+"\n"+b.effects[2])

@@ -72,7 +72,10 @@ func (s *server) Restart(ctx context.Context) error {
 	if path := os.Getenv(ClassPathVariable); path != "" {
 		err = s.launchApache(ctx, path)
 	} else if err == nil {
-		data := map[bool]string{true: "data"}[s.isDurable]
+		data := ""
+		if s.isDurable {
+			data = "data"
+		}
 		err = s.Launch(ctx, map[string]string{childVariable: data, "GOMAXPROCS": "1"}, self)
 	}
 	if err != nil {

@@ -188,7 +188,11 @@ func (b *binlog) readRows(kind byte, f *fields, common change) {
 	t := b.tables[f.uint(6)]
 	f.next(2) // flags
 	count := int(f.length())
-	for range map[bool]int{false: 1, true: 2}[kind == updateEvent] {
+	images := 1
+	if kind == updateEvent { // the row before and after
+		images = 2
+	}
+	for range images {
 		if present := f.next(bitmapSize(count)); slices.ContainsFunc(t.columns, func(c column) bool {
 			return !hasBit(present, c.index)
 		}) {

@@ -93,7 +93,10 @@ func parse(text string) []sqltext.Statement {
 	for i, each := range statements {
 		switch each.Verb {
 		case "insert", "replace", "update":
-			start := map[bool]string{true: "update ", false: "insert into "}[each.Verb == "update"]
+			start := "insert into "
+			if each.Verb == "update" {
+				start = "update "
+			}
 			s := sqltext.Split(start + writeStart.ReplaceAllString(each.Text, ""))[0]
 			s.Text, s.Verb, s.Command = each.Text, each.Verb, each.Command
 			statements[i] = s

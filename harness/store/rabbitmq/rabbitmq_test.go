@@ -78,10 +78,14 @@ func (b bench) did(labels string) {
 	b.sync()
 	var got []string
 	for _, op := range b.worker.Gate.History().Operations {
-		got = append(
-			got,
-			op.Label()+map[bool]string{true: "!"}[op.OneWay]+map[bool]string{false: "?"}[op.Replied()]+op.Reply.ErrorCode,
-		)
+		label := op.Label()
+		if op.OneWay {
+			label += "!"
+		}
+		if !op.Replied() {
+			label += "?"
+		}
+		got = append(got, label+op.Reply.ErrorCode)
 	}
 	b.Expect(strings.Join(got, ", "), labels)
 }

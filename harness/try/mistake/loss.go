@@ -60,7 +60,9 @@ func (r *run) findLoss() *loss {
 		func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() },
 	)
 	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
-	l.missing = append(slices.Concat(r.makers(remaining), missing, altered), nil)[0]
+	if candidates := slices.Concat(r.makers(remaining), missing, altered); len(candidates) > 0 {
+		l.missing = candidates[0]
+	}
 	isUndone := func(c *change) bool { return !slices.ContainsFunc(r.changes, c.sharesWrite) }
 	if r.harm.Shape == judge.Refused && !slices.ContainsFunc(remaining, isUndone) { // the harm is that it is done
 		l.missing = nil
@@ -82,7 +84,12 @@ func (r *run) findLoss() *loss {
 	return l
 }
 
-func (r *run) jobs() int { return map[bool]int{false: 1, true: 2}[r.Test == judge.Race] }
+func (r *run) jobs() int {
+	if r.Test == judge.Race {
+		return 2
+	}
+	return 1
+}
 
 // countLike counts the changes with the same statements on the same tables.
 func countLike(c *change, all []*change) int {

@@ -185,7 +185,13 @@ func (j Job) WithoutSenders(programs []string) Job {
 
 // CompareBools puts false first.
 func CompareBools(a, b bool) int {
-	return slices.Index([]bool{false, true}, a) - slices.Index([]bool{false, true}, b)
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
 }
 
 // Unnamed is the name of a job that has none.

@@ -28,12 +28,10 @@ func coldRun(f Fault) Wish { return Wish{Key: coldPrefix + f.Key, Fault: f.Key, 
 // isSound applies the first two guards. Until the control run has come, it goes by the first.
 func (d *decider) isSound(f Fault, warm Observation) bool {
 	hasSameWay, _ := cached(d, "way of "+f.Key, func() bool {
-		operation := func(h history.History, id int) *history.Operation {
-			return append(h.Where(func(op *history.Operation) bool { return op.ID == id }).Operations, nil)[0]
-		}
-		wanted, held := operation(d.Experiments.Baseline, f.Operation), operation(warm.History, warm.Held)
-		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || wanted == nil && f.Way == nil || held == nil ||
-			len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete) {
+		wanted, held := operationIn(d.Experiments.Baseline, f.Operation), operationIn(warm.History, warm.Held)
+		hasBothWays := held != nil && (wanted != nil || f.Way != nil)
+		hasNewGaps := len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete)
+		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || !hasBothWays || hasNewGaps {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
@@ -54,6 +52,16 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 		return found && d.passesControl(control) && !d.remembersKey(warm.Batch)
 	})
 	return hasSameWay && (isAsBefore || !isFinal)
+}
+
+// operationIn returns the operation with an ID, or nil.
+func operationIn(h history.History, id int) *history.Operation {
+	for _, op := range h.Operations {
+		if op.ID == id {
+			return op
+		}
+	}
+	return nil
 }
 
 // confirmingRun is the wish to see in a cold run what a warm one has shown.
