@@ -20,12 +20,10 @@ var checkThenAct = Mistake{
 			)
 		}
 		p := r.repeat
-		if p == nil || !p.overlaps || r.needsKey() || r.ignoresCopy() || r.lease() != nil || r.overwrite() != nil {
+		if p == nil || !p.overlaps {
 			return nil
 		}
-		if lock, hasExpired := r.lockOfRequest(); hasExpired {
-			return nil
-		} else if lock != nil {
+		if lock, _ := r.lockOfRequest(); lock != nil {
 			return r.advise(
 				"the repeated request does not get the lock, and goes on without it",
 				"if you don't get the lock, reply with an error, so that the request comes again later",
@@ -74,7 +72,7 @@ var checkThenAct = Mistake{
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
 		read, write := r.staleReadIn(m)
-		if undone, _, _ := r.undoneIn(m); undone != nil || read == nil || r.callsWithTwoKeys(m) != nil {
+		if read == nil {
 			return nil
 		}
 		own := first(

@@ -21,7 +21,7 @@ var dualWrite = Mistake{
 				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new",
 				r.pair()...)
 		}
-		if !r.isHalfDone() || r.claim() != nil || r.isOneStore(r.loss.done, r.loss.missing) {
+		if !r.isHalfDone() || r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
 		done, missing := r.promise().statement(""), words(r.loss.missing.statement(r.harm.Table))

@@ -67,7 +67,7 @@ https://github.com/Tracer-Cloud/opensre/issues/6082`,
 // lockOfRequest returns the operation with which a held request has kept its copy out for a while, or nil. The copy has made the same one
 // in vain. If that has succeeded later, the lock has expired. Otherwise the copy has gone on without it.
 func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
-	if r.repeat == nil || !r.repeat.overlaps || r.repeat.resent == nil || r.needsKey() || r.ofTwoJobs() {
+	if r.repeat == nil || !r.repeat.overlaps || r.repeat.resent == nil || r.ofTwoJobs() {
 		return nil, false
 	}
 	isInVain := func(op *history.Operation) bool { return op.Reply.Idle || op.Reply.ErrorCode != "" }
@@ -90,7 +90,7 @@ func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
 
 // lease returns the claim of a held worker that a second worker could make too, but only after a while; or nil.
 func (r *run) lease() *change {
-	if r.repeat == nil || !r.repeat.overlaps || r.needsKey() || r.ofTwoJobs() || r.repeat.resent != nil {
+	if r.repeat == nil || !r.repeat.overlaps || r.ofTwoJobs() || r.repeat.resent != nil {
 		return nil
 	}
 	return first(r.changes, func(claim *change) bool {

@@ -208,9 +208,9 @@ func (r *run) originalOf(op *history.Operation) *history.Operation {
 // reacts reports whether work is missing after a reaction.
 func (r *run) reacts(with reaction) bool { return r.loss != nil && r.loss.reaction == with }
 
-// isHalfDone reports whether a program has stopped between two changes, and has not given the job away before.
+// isHalfDone reports whether a program has stopped between two changes.
 func (r *run) isHalfDone() bool {
-	return r.reacts(stops) && r.loss.done != nil && r.loss.missing != nil && r.acknowledgement() == nil
+	return r.reacts(stops) && r.loss.done != nil && r.loss.missing != nil
 }
 
 // isOneStore reports whether a transaction could span from a change of the run to a later one of the baseline.

@@ -20,6 +20,8 @@ type Mistake struct {
 	Name string
 	// check returns nil unless the run's operations show that this mistake has done the harm.
 	check func(r *run) *Diagnosis
+	// scope is the kind of run that check looks at.
+	scope scope
 	// inMeeting takes the place of check if two different jobs have met. It is nil for most.
 	inMeeting func(r *run, m meeting) *Diagnosis
 	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
@@ -31,7 +33,26 @@ type Mistake struct {
 	Page
 }
 
-// All are the mistakes. Their order decides nothing, as their checks exclude each other.
+// scope is a kind of run. The operations of another kind would mislead a check.
+type scope int
+
+const (
+	disturbedJob     scope = iota // a job meets a fault or a race
+	nextJob                       // a second job comes after that
+	subscriptionLife              // nothing goes wrong on the way: a subscription is billed, or ends
+)
+
+func scopeOf(test judge.Test) scope {
+	switch {
+	case test == judge.NextJob:
+		return nextJob
+	case test.IsAboutSubscription():
+		return subscriptionLife
+	}
+	return disturbedJob
+}
+
+// All are the mistakes. Their order decides nothing: see precedence.
 var All = []Mistake{
 	noIdempotencyKey, newKeyPerAttempt, sharedKey, blindRetry, noDeduplication, noCheckpoint,
 	checkThenAct, lostUpdate, expiredLease, assumedOrder, publishBeforeCommit,
@@ -39,6 +60,39 @@ var All = []Mistake{
 	swallowedError, noRetry, noTimeout, unknownAsFailure, uncheckedPayment, poisonJob,
 	uncheckedSubscription, orphanedSubscription,
 }
+
+// precedence settles which of two mistakes is named if both checks claim a harm. Suppose that two workers both find an
+// order unpaid, and charge it without a key. That is check-then-act too, but the key mends it in every case.
+var precedence = []struct{ winners, losers []Mistake }{
+	{ // a stable key makes a repeat harmless, whatever has led to it
+		winners: []Mistake{noIdempotencyKey, newKeyPerAttempt},
+		losers:  []Mistake{blindRetry, noCheckpoint, noDeduplication, expiredLease, checkThenAct},
+	},
+	// A program can't save a success of which it has not heard.
+	{winners: []Mistake{blindRetry}, losers: []Mistake{noCheckpoint, noDeduplication}},
+	// One note for a whole request does not help if that is interrupted between its calls.
+	{winners: []Mistake{noCheckpoint}, losers: []Mistake{noDeduplication}},
+	// Each of these says more exactly why two sides have got in each other's way.
+	{winners: []Mistake{noDeduplication, expiredLease, lostUpdate}, losers: []Mistake{checkThenAct}},
+	// A job that is half done would be finished, if something brought it back.
+	{winners: []Mistake{earlyAck}, losers: []Mistake{orphanedJob}},
+	{winners: []Mistake{earlyAck, orphanedJob}, losers: []Mistake{dualWrite, splitTransaction}},
+	// Where a part of the writes is committed, what the program does after the error comes too late.
+	{winners: []Mistake{splitTransaction}, losers: []Mistake{noRetry, unknownAsFailure}},
+	{winners: []Mistake{swallowedError}, losers: []Mistake{noRetry}},
+}
+
+// losesTo reports whether precedence puts another mistake before this one.
+func (m Mistake) losesTo(other Mistake) bool {
+	for _, each := range precedence {
+		if slices.ContainsFunc(each.winners, other.is) && slices.ContainsFunc(each.losers, m.is) {
+			return true
+		}
+	}
+	return false
+}
+
+func (m Mistake) is(other Mistake) bool { return m.Name == other.Name }
 
 // Named returns the mistake with a name.
 func Named(name string) (_ Mistake, exists bool) {
@@ -71,31 +125,33 @@ type Diagnosis struct {
 	Operations []int
 }
 
-// Diagnose returns the mistake behind one harm of a run. If several checks claim that harm, the operations are not clear.
-// It then returns none, because a wrong Fix is worse than none.
-func Diagnose(facts Run, harm judge.Harm) (found Diagnosis) {
+// Diagnose returns the mistake behind one harm of a run. If several checks claim that harm and precedence leaves more
+// than one, the operations are not clear. It then returns none, because a wrong Fix is worse than none.
+func Diagnose(facts Run, harm judge.Harm) Diagnosis {
 	if harm.Shape == judge.Mismatched || harm.Topic == judge.AboutInstead { // no work is missing or doubled
 		return Diagnosis{}
 	}
 	r := newRun(facts, harm)
+	var claimants []Mistake
+	diagnoses := map[string]Diagnosis{}
 	for _, m := range All {
-		if d := m.diagnose(r); d != nil && found.Mistake != "" {
-			return Diagnosis{}
-		} else if d != nil {
-			found, found.Mistake = *d, m.Name
+		if d := m.diagnose(r); d != nil {
+			d.Mistake = m.Name
+			claimants, diagnoses[m.Name] = append(claimants, m), *d
 		}
 	}
-	return found
+	winners := filter(claimants, func(m Mistake) bool { return !slices.ContainsFunc(claimants, m.losesTo) })
+	if len(winners) != 1 {
+		return Diagnosis{}
+	}
+	return diagnoses[winners[0].Name]
 }
 
 func (m Mistake) diagnose(r *run) *Diagnosis {
 	switch {
 	case r.Test == judge.Meeting && m.inMeeting != nil:
 		return m.inMeeting(r, r.meeting())
-	case r.Test == judge.Meeting,
-		r.Test == judge.NextJob != (m.Name == poisonJob.Name): // the operations of two jobs would mislead it
-		return nil
-	case r.Test.IsAboutSubscription() != (m.Name == uncheckedSubscription.Name || m.Name == orphanedSubscription.Name): // nothing has gone wrong on the way
+	case r.Test == judge.Meeting, m.scope != scopeOf(r.Test):
 		return nil
 	}
 	return m.check(r)

@@ -89,7 +89,7 @@ https://github.com/anomalyco/opencode/issues/28402`,
 // ignoresCopy reports whether a second copy of a request or a message has led to the repeat. If both copies are handled at once,
 // that shows only if the second one looks nothing up.
 func (r *run) ignoresCopy() bool {
-	if r.repeat == nil || r.repeat.resent == nil || r.needsKey() {
+	if r.repeat == nil || r.repeat.resent == nil {
 		return false
 	}
 	if r.repeat.overlaps {
@@ -98,5 +98,5 @@ func (r *run) ignoresCopy() bool {
 				return op.Kind == history.Query && op.Access == history.Reads || op.Observed
 			})
 	}
-	return r.isSequel() && !r.isBlind() && !r.startsOver()
+	return r.isSequel()
 }

@@ -12,7 +12,7 @@ var noRetry = Mistake{
 				"send it until it is acknowledged, or let the receiver fetch missed events from time to time",
 				r.hit,
 			)
-		case r.staysInTransaction(), r.failsHalfDone(), r.harm.Shape == judge.Undone:
+		case r.harm.Shape == judge.Undone:
 		case r.reacts(givesUp) && !r.gotError():
 			return r.advise(
 				"after a crash, the worker saves the JOB as failed, whatever has been done for it",

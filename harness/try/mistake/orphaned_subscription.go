@@ -9,6 +9,7 @@ import (
 
 var orphanedSubscription = Mistake{
 	Name:           "orphaned-subscription",
+	scope:          subscriptionLife,
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		bill := last(

@@ -6,7 +6,8 @@ import (
 )
 
 var poisonJob = Mistake{
-	Name: "poison-job",
+	Name:  "poison-job",
+	scope: nextJob,
 	check: func(r *run) *Diagnosis {
 		retry := last(
 			r.History.Operations,

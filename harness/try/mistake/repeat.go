@@ -222,10 +222,12 @@ func (r *run) wasInFlight() bool {
 	return len(own) > 0 && own[len(own)-1] == p.first && (p.extra <= 1 || len(r.makers(own)) == 1)
 }
 
-// isSequel reports whether the work was done again after the first attempt had ended, and no key is the remedy.
+// isSequel reports whether the work of one job was done again after the first attempt had ended.
 func (r *run) isSequel() bool {
-	return r.repeat != nil && !r.repeat.overlaps && r.repeat.webhook == nil && !r.needsKey() && !r.ofTwoJobs() &&
-		r.transactionAround() == nil
+	if r.repeat == nil || r.repeat.overlaps || r.repeat.webhook != nil {
+		return false
+	}
+	return !r.ofTwoJobs() && r.transactionAround() == nil
 }
 
 // mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was

@@ -29,7 +29,7 @@ var splitTransaction = Mistake{
 				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",
 				r.pair()...)
 		}
-		if !r.isHalfDone() && !r.failsHalfDone() || r.claim() != nil || !r.isOneStore(r.loss.done, r.loss.missing) {
+		if !r.isHalfDone() && !r.failsHalfDone() || !r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
 		done := r.loss.done.statement("")

@@ -6,7 +6,8 @@ import (
 )
 
 var uncheckedSubscription = Mistake{
-	Name: "unchecked-subscription",
+	Name:  "unchecked-subscription",
+	scope: subscriptionLife,
 	check: func(r *run) *Diagnosis {
 		const fix = "for each event customer.subscription.*, lock the customer's row, and list the customer's subscriptions at Stripe. Grant the plan only if one of them runs"
 		ending := last(r.History.Operations, func(op *history.Operation) bool {

@@ -34,7 +34,7 @@ var unknownAsFailure = Mistake{
 				r.loss.done.statement(r.harm.Table),
 				r.hit,
 			)
-		case !r.reacts(givesUp) || !r.wasDone() || !r.gotError() || r.failsHalfDone():
+		case !r.reacts(givesUp) || !r.wasDone() || !r.gotError():
 			return nil
 		case r.harm.Shape == judge.Refused:
 			return r.advise(
