@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
-	"lostreply/harness/try"
+	"lostreply/harness/try/saved"
 	"lostreply/harness/try/tell"
 )
 
@@ -24,7 +24,7 @@ func (c *acceptCommand) Run() error {
 	if c.All == (len(c.Names) > 0) {
 		return usageError{errors.New("give either the names of findings, or --all")}
 	}
-	last, err := try.LastIn(c.Out)
+	last, err := saved.LastIn(c.Out)
 	if err != nil {
 		return err
 	}

@@ -20,6 +20,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/try"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/saved"
 	"lostreply/harness/try/tell"
 )
 
@@ -41,7 +42,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 	}
 	asks := !c.JSON && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 	for input := bufio.NewScanner(os.Stdin); ; {
-		last, err := try.LastIn(c.Out)
+		last, err := saved.LastIn(c.Out)
 		if err == nil {
 			err = c.takeAnswers(last, roles)
 		}
@@ -66,7 +67,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 			c.JSON,
 			false,
 			func(shared *prepare.Shared) (tell.Report, error) {
-				return last.Judge(ctx, shared)
+				return try.Judge(ctx, shared, last)
 			},
 		)
 		if err != nil {
@@ -86,7 +87,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 }
 
 // takeAnswers adds the roles for --yes and --no, once. A --role wins over them.
-func (c *judgeCommand) takeAnswers(last *try.Last, roles core.Roles) error {
+func (c *judgeCommand) takeAnswers(last *saved.Last, roles core.Roles) error {
 	for _, name := range slices.Concat(c.Yes, c.No) {
 		if slices.Contains(c.Yes, name) && slices.Contains(c.No, name) {
 			return usageError{fmt.Errorf("%s has both --yes and --no: give one of them", name)}

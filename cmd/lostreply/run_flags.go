@@ -18,7 +18,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
-	"lostreply/harness/try"
+	"lostreply/harness/try/saved"
 	"lostreply/harness/variant/build"
 )
 
@@ -52,7 +52,7 @@ func (f *runFlags) runScenarios(
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	if f.trustsTry && !f.Fresh && !f.Keep && f.Variant == "" {
-		try.MarkShown(ctx, shared, chosen.scenarios)
+		saved.MarkShown(ctx, shared, chosen.scenarios)
 	}
 	if err := shared.Prepare(
 		ctx,

@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/selftest/recorded"
 	"lostreply/harness/store/all"
 	"lostreply/harness/testinput"
-	"lostreply/harness/try"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/saved"
 	"lostreply/harness/try/verdict"
 )
 
@@ -168,7 +168,7 @@ func (c benchCopy) hasAllFaults() bool {
 // useRuns notes what the try has covered. It also records that, or compares it with its recording.
 func (c benchCopy) useRuns(t testing.TB) {
 	recording, folder := filepath.Join(recordings, c.File(c.fixed)), filepath.Join(c.project, savedTests)
-	last, err := try.LastIn(folder)
+	last, err := saved.LastIn(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

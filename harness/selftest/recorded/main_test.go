@@ -64,7 +64,7 @@ func replayIn(t *testing.T, project, file string) *try.Replay {
 	if err != nil {
 		t.Fatal(err)
 	}
-	replay, err := last.Replay()
+	replay, err := try.NewReplay(last)
 	if err != nil {
 		t.Fatal(err)
 	}

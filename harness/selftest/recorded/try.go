@@ -13,7 +13,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"lostreply/harness/try"
+	"lostreply/harness/try/saved"
 )
 
 // A recording of a whole try is an archive, so `tar --zstd -xf` and jq can look into it.
@@ -45,8 +45,8 @@ func WriteBaselines(file, folder string) error {
 }
 
 // lastTry returns the last try in a folder, without the paths of this machine. Programs name them in their errors.
-func lastTry(folder string) (try.Recording, error) {
-	last, err := try.LastIn(folder)
+func lastTry(folder string) (saved.Recording, error) {
+	last, err := saved.LastIn(folder)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func cloneOf(folder string) string {
 	return ""
 }
 
-func pack(file string, r try.Recording) error {
+func pack(file string, r saved.Recording) error {
 	var packed bytes.Buffer
 	packer, err := zstd.NewWriter(
 		&packed,
@@ -103,7 +103,7 @@ func pack(file string, r try.Recording) error {
 }
 
 // ReadTry reads what WriteTry or WriteBaselines has saved.
-func ReadTry(file string) (try.Recording, error) {
+func ReadTry(file string) (saved.Recording, error) {
 	packed, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func ReadTry(file string) (try.Recording, error) {
 		return nil, err
 	}
 	defer unpacker.Close()
-	r, archive := try.Recording{}, tar.NewReader(unpacker)
+	r, archive := saved.Recording{}, tar.NewReader(unpacker)
 	for {
 		header, err := archive.Next()
 		if errors.Is(err, io.EOF) {

@@ -1,0 +1,181 @@
+package inject
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"lostreply/harness/try/learn"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/points"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/runs"
+	"lostreply/harness/try/tell"
+	"lostreply/harness/try/verdict"
+)
+
+// trial is one job in the queue.
+type trial struct {
+	maker   runs.Maker
+	earlier Earlier
+
+	// These are replaced when an experiment has taught more. A run that is under way keeps the old ones.
+	learned learn.Job
+	plan    *plan.Plan
+	changes points.Changes
+	chosen  []plan.Planned
+	remarks tell.Remarks
+	batches runs.Batches
+	lines   tell.Locate
+	cache   *verdict.Cache
+	facts   verdict.Facts
+
+	runs  map[string]verdict.Observation
+	begun map[string]bool // by the keys of wishes
+	told  map[any]bool    // doubts, findings and questions
+
+	verdict   verdict.Verdict
+	isDecided bool     // the verdict knows all runs
+	outOfTime []string // the keys of the faults that --time has left
+	// isCutShort is true if the try was interrupted before the experiments of other jobs.
+	isCutShort bool
+	announce   func() // says once which faults are tried
+}
+
+func newTrial(job learn.Job, maker runs.Maker, earlier Earlier) (*trial, error) {
+	// A try that is judged again begins with all its runs. A cold run still counts when nothing asks for it any more.
+	before, err := job.Cache.All()
+	return &trial{
+		maker:   maker,
+		earlier: earlier,
+		runs:    before,
+		begun:   map[string]bool{},
+		told:    map[any]bool{},
+		batches: runs.NewBatches(),
+	}, err
+}
+
+// adopt takes over a new plan.
+func (j *trial) adopt(job learn.Job, pl *plan.Plan) {
+	job.Setting.Job = pl.Job
+	j.learned, j.plan, j.cache, j.isDecided = job, pl, &verdict.Cache{}, false
+	if job.Setting.IsRepeat {
+		j.changes = j.earlier.Changes
+	} else {
+		j.changes = points.Compare(job.Setting, pl)
+		j.changes.Touched = job.Lessons.Touched
+	}
+	pl.Changed, pl.Touched = j.changes.Changed, j.changes.Touched
+}
+
+// choose chooses the faults, and collects what a verdict on them needs. All has the plans of all jobs.
+func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
+	s := j.learned.Setting
+	lines := j.chooseFaults()
+	j.announce = sync.OnceFunc(func() {
+		for _, line := range lines {
+			s.Say("%s", line)
+		}
+	})
+	j.facts = verdict.Facts{
+		Experiments: j.plan.Experiments, Job: verdict.JobOf(j.plan), Doubts: j.learned.Lessons.Doubts, Runs: j.runs,
+		Known: KnownIn(s.System, s.Job), Conceal: s.System.Conceal,
+	}
+	faults := j.chosen
+	if s.Options.Shard <= 1 {
+		faults = append(j.plan.WithoutFault(), faults...)
+	}
+	for _, p := range faults {
+		switch {
+		case slices.Contains(j.earlier.OutOfTime, p.Key()):
+		case s.IsRepeat && j.wasInterruptedBefore(p):
+			j.facts.Untried++
+		default:
+			j.facts.Faults = append(j.facts.Faults, verdict.FaultOf(j.plan, p))
+		}
+	}
+	j.outOfTime = slices.Clone(j.earlier.OutOfTime)
+	j.lines = runs.Lines(ctx, j.maker, s, j.learned.Cache, j.plan)
+	j.batches = j.batches.Replan(s, j.plan, all, j.facts.Faults)
+}
+
+// wasInterruptedBefore reports whether a saved try has not got to a fault. A fault that follows another had no run if
+// that one was in question, and gets it after the answer.
+func (j *trial) wasInterruptedBefore(p plan.Planned) bool {
+	return p.Name != "" && !j.learned.Cache.Has(cmp.Or(p.Follows, p.Key())) && !j.learned.Cache.Has(p.Key())
+}
+
+// KnownIn returns what the user accepts of a job.
+func KnownIn(system *project.System, job plan.Job) map[string]verdict.Known {
+	all := map[string]verdict.Known{}
+	for _, each := range system.Loaded().Accept.Entries {
+		if each.Value.Job == job.Prefix("") {
+			all[each.Name] = verdict.Known{After: map[string][]string{}}
+			for _, fault := range each.Value.After.Entries {
+				all[each.Name].After[fault.Name] = fault.Value
+			}
+		}
+	}
+	return all
+}
+
+// decide brings the verdict up to date. Once the time is up, it removes the faults that have not begun from the facts.
+func (j *trial) decide(isTimeUp, hasNoWeeks bool) {
+	if j.learned.Stage != learn.Complete || j.isDecided && !isTimeUp {
+		return
+	}
+	j.facts.HasNoWeeks = hasNoWeeks
+	if j.isCutShort {
+		j.facts.Untried = 1
+	}
+	j.verdict, j.isDecided = verdict.Decide(j.facts, j.cache), true
+	if isTimeUp {
+		j.dropUnbegun()
+	}
+}
+
+// dropUnbegun removes the faults that have not begun from the facts, and decides again.
+func (j *trial) dropUnbegun() {
+	wishes, before := j.verdict.Wishes(), len(j.outOfTime)
+	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
+		// A warm run that has failed a guard is no run.
+		lacksRun := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
+			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)
+		})
+		followsInVain := f.Follows != "" && !j.begun[f.Key]
+		isLeft := f.Kind != "" && (lacksRun || followsInVain)
+		if isLeft {
+			j.outOfTime = append(j.outOfTime, f.Key)
+		}
+		return isLeft
+	})
+	if len(j.outOfTime) > before {
+		j.verdict = verdict.Decide(j.facts, j.cache)
+	}
+}
+
+// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no verdict yet. Its first
+// faults can run all the same.
+func (j *trial) waiting() (all []wish) {
+	wishes := j.verdict.Wishes()
+	if j.learned.Stage == learn.Experimenting && hasTime(j.learned.Setting.Options) {
+		for _, p := range j.chosen[:min(len(j.chosen), firstFaults)] {
+			wishes = append(wishes, verdict.Wish{Key: p.Key(), Fault: p.Key()})
+		}
+	}
+	places, counts := map[string]wish{}, map[plan.Tier]int{}
+	for _, p := range j.chosen {
+		places[p.Key()] = wish{tier: p.Tier, place: counts[p.Tier]}
+		counts[p.Tier]++
+	}
+	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
+		each := places[w.Key]
+		if w.CanWait {
+			each.place = firstFaults
+		}
+		each.Wish, each.of = w, j
+		all = append(all, each)
+	}
+	return all
+}

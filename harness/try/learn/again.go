@@ -1,0 +1,135 @@
+package learn
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
+	"lostreply/harness/route"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+	"lostreply/harness/try/runs"
+	"lostreply/harness/try/verdict"
+)
+
+// This file has the experiments that come after the baseline.
+
+// runAgain adds the further runs without a fault: at another date, with other ids, and with two jobs.
+func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
+	t.options.Stage("running the job again, and two jobs")
+	pauses := t.pauses()
+	var later *runs.Observation
+	group, during := errgroup.WithContext(ctx)
+	group.Go(func() (err error) {
+		later, err = t.runLater(during, pauses)
+		return err
+	})
+	group.Go(func() error {
+		renumbered, err := t.run(during, func(s *plan.Script) {
+			s.BeforeJob = []scenario.Step{runs.Probe(runs.SkipIDs).Step()}
+			s.Open(1)
+		}, nil)
+		if err == nil { // it may have failed, if the job names an id
+			e.Renumbered = renumbered.History
+		}
+		return err
+	})
+	why := "put " + plan.JobNumber + " into --job"
+	if !t.job.IsAdded() {
+		why = "there is no --job"
+	}
+	if t.job.IsAdded() && !t.job.IsStripes() || t.job.Once {
+		group.Go(func() error {
+			two, err := t.run(during, (*plan.Script).OpenTwo, nil)
+			if err == nil && !t.job.Requests && t.hasFailedJob(two.History) {
+				why = "the command of the second fails"
+			} else if err == nil && two.Problem == "" {
+				e.Two = two.History
+			} else if err == nil && t.job.IsMarked() {
+				why, _, _ = strings.Cut(two.Problem, "\n")
+			}
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	if (len(e.Two.Workers) == 0 || !t.job.IsMarked()) && !t.job.IsStripes() {
+		t.notTested("whether two jobs get an effect each (" + why + ")")
+	}
+	return t.chooseLater(ctx, e, later, pauses)
+}
+
+// distrust stops if the baseline has left nothing, and notes what keeps it from being fully compared.
+func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idle) error {
+	model := judge.Learn(e)
+	baseline, compared := e.Baseline, model.Compared()
+	t.remarks.Notes = append(t.remarks.Notes, model.Reservations()...)
+	if len(compared) == 0 && len(e.Known.Declared) > 0 {
+		return project.NeedsInputf(
+			"with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
+				"or give another job",
+			t.system.Loaded().File,
+		)
+	}
+	if len(compared) == 0 {
+		return project.NeedsInputf(
+			"two runs of your worker have no result in common, so there is nothing to compare. " +
+				"Give a job that changes something with --job",
+		)
+	}
+	for _, place := range slices.Sorted(maps.Keys(baseline.Incomplete)) {
+		unseen := slices.ContainsFunc(points, func(p plan.Point) bool {
+			return p.To == place && !p.Routine && slices.ContainsFunc(p.Writes, func(table string) bool {
+				return !slices.ContainsFunc(baseline.Effects, func(e history.Effect) bool {
+					return strings.HasSuffix(table, e.Object)
+				})
+			})
+		})
+		if unseen {
+			t.doubts = append(t.doubts, "the changes in "+place+": "+baseline.Incomplete[place])
+		} else {
+			t.notTested("some changes in " + place + " (" + baseline.Incomplete[place] + ")")
+		}
+	}
+	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
+		call := route.RefusedConnection{Host: place.Host, Port: place.Port}
+		if t.job.IsAdded() && i >= len(t.options.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
+			t.remarks.Notes = append(
+				t.remarks.Notes,
+				"a call to "+place.String()+" was refused. Your worker also makes it without a job",
+			)
+		} else {
+			t.notTested(place.String())
+		}
+	}
+	if t.options.Scenario != nil &&
+		slices.ContainsFunc(t.options.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
+		t.notTested("a client that sends its request again (give the request as --job)")
+	}
+	return nil
+}
+
+// learnRefusal adds the run in which the job's payment is refused, if it has one. Without a result, nothing is known
+// to depend on the money.
+func (t *learner) learnRefusal(ctx context.Context, pl *plan.Plan, e *judge.Experiments) error {
+	payment := propose.PaymentOf(core.Learn(e.Samples))
+	if payment == "" {
+		return nil
+	}
+	t.options.Stage("running the job with a refused payment")
+	wish := verdict.Wish{Experiment: &judge.Experiment{Refuse: payment}}
+	r, err := t.maker.Grant(ctx, runs.Order{Setting: t.setting(), Plan: pl, Wish: wish})
+	if r.Complete {
+		e.Refusal = r.History
+	}
+	return err
+}

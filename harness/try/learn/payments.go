@@ -1,0 +1,92 @@
+package learn
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+	"lostreply/harness/try/plan"
+	"lostreply/harness/try/project"
+)
+
+// checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about payments.
+func (t *learner) checkPayments(h history.History, heartbeats plan.Heartbeats) error {
+	deliveries, purchase, failed := plan.Deliveries(h), plan.Purchase(h), undelivered(h)
+	printed := func() string { return t.printed(h, func(w history.Worker) bool { return !t.isJob(w) }) }
+	sendsItsOwn := h.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
+	switch {
+	case len(failed) == 0:
+	case failed[0].To == "":
+		return project.NeedsInputf(
+			"%s can't deliver its webhooks: none of your programs listens at the address of %s. Change the port in --webhook",
+			failed[0].Worker,
+			failed[0].Object,
+		)
+	case len(failed) == len(deliveries) && !sendsItsOwn:
+		return project.NeedsInputf(
+			"no webhook of %s succeeds, although there was no fault: %s gets %d.%s\nCheck the path in --webhook. "+
+				"Each event is signed with the variable that begins with whsec_, in the environment or in .env. If your program has its secret "+
+				"elsewhere, put it into any variable too",
+			failed[0].Worker,
+			failed[0].Label(),
+			failed[0].Status,
+			printed(),
+		)
+	}
+	for _, op := range failed {
+		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
+			return project.NeedsInputf("your program fails at each delivery of %s, although there was no fault.%s\n"+
+				"If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type, printed())
+		}
+		line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status)
+		if !slices.Contains(t.remarks.NotTested, line) {
+			t.notTested(line)
+		}
+	}
+	if purchase != nil && !onlySavesCard(purchase) && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
+		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats.Has(op)
+	}) {
+		return project.NeedsInputf(
+			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
+				"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does",
+			printed(),
+		)
+	}
+	if purchase != nil && purchase.Observed && purchase.Call.Status == http.StatusSeeOther {
+		t.notTested("your success page (let the job open the session's url with curl -L)")
+	}
+	for _, op := range h.Where(plan.IsServiceChange).Operations {
+		switch isOffer := project.IsOffer(op); {
+		case sendsItsOwn || !isOffer && !project.TakesMoney(op) && op.Call.Subscription == nil:
+			continue
+		case len(deliveries) == 0 && len(t.system.Loaded().Webhooks) == 0:
+			t.notTested(op.Server + "'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
+		case isOffer && !h.Any(func(other *history.Operation) bool {
+			return other.To == op.To && other.Call != nil && other.Call.Does != ""
+		}):
+			t.notTested("the buyer's payment (let the job open the payment page, or end with the reply that names it)")
+		}
+		break
+	}
+	return nil
+}
+
+// onlySavesCard reports whether a buyer enters a card for later, as for a setup intent. Only Stripe need keep that.
+func onlySavesCard(purchase *history.Operation) bool {
+	var offer struct{ Amount *int }
+	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
+	return err == nil && offer.Amount != nil && *offer.Amount == 0 && purchase.Call.Subscription == nil
+}
+
+// undelivered returns the attempts for the events that never get a 2xx.
+func undelivered(h history.History) []*history.Operation {
+	deliveries := plan.Deliveries(h)
+	return slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
+		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
+			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
+		})
+	})
+}
