@@ -155,8 +155,6 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 
 // Expectations returns what a saved scenario checks: the subject of a finding, the calls, and the results in the stores
 // that this run has left too. The finding may be the zero value.
-//
-//nolint:gocyclo // split it when you change it
 func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)

@@ -545,8 +545,6 @@ func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 
 // choose returns the points that a scenario can reach, with few of each shape: the first two, or for calls the first
 // ones and the last two.
-//
-//nolint:gocyclo // split it when you change it
 func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	total, seen := map[string]int{}, map[string]int{}
 	for i, p := range all {
