@@ -109,22 +109,28 @@ func (c *comparison) unearnedCharge() (int, func(entry) bool) {
 // secondWinner is what two equal jobs have both done in a race. That both are told of a success follows from it.
 func (c *comparison) secondWinner() (int, func(entry) bool) {
 	at := c.worst(func(e entry) bool { return c.run.Test == Race && e.d.Fact().IsRecord() })
-	isSuccess := func(e entry) bool { return e.Kind == Twice && e.d.Field == core.StatusField }
-	if reply := slices.IndexFunc(c.found, isSuccess); reply >= 0 && at >= 0 && c.found[at].Kind == Twice {
-		c.found[at].wordBothWinners(c.found[reply].d.Want.Last())
+	isRefused := func(reply *core.Fact) bool { return c.Told(reply) == history.Refused }
+	refusal := firstOf(c.Allowed.Replies, isRefused)
+	if c.run.Test == Race && refusal != nil && !slices.ContainsFunc(c.Replies, isRefused) {
+		for i := range c.found {
+			c.found[i].wordBothWinners(refusal.Last())
+		}
 	}
-	return at, isSuccess
+	return at, func(e entry) bool { return e.Kind == Twice && e.d.Field == core.StatusField }
 }
 
 // wordBothWinners rewords a call that each of two jobs has made, although one should have been refused. Two expenses
 // are paid from money that is enough for one: nobody is paid twice, so the headline must not say that.
 func (e *entry) wordBothWinners(refusal *history.Operation) {
-	if e.Call == nil {
+	if e.Call == nil || e.Kind != Twice || e.Topic != 0 {
 		return
 	}
 	_, calls, _ := strings.Cut(e.Text, ", ")
 	e.BothWin = true
-	e.Text = "both jobs succeed, with " + cmp.Or(calls, e.Text) + "; one after the other, one is told " + refusal.StatusText()
+	e.Text = "both jobs succeed, with " + cmp.Or(
+		calls,
+		e.Text,
+	) + "; one after the other, one is told " + refusal.StatusText()
 }
 
 // findStop returns the index of the harm that says where a job has stopped, such as in the state `failed` or `review`,

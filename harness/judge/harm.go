@@ -38,6 +38,8 @@ type Harm struct {
 	Topic Topic
 	// Implies has the further roles that each answer declares: first the answer that makes it a finding.
 	Implies [2]core.Roles
+	// Check is the core's check that has found it, such as core.Unpaid. It is empty for a plain comparison.
+	Check string `json:"-"`
 	// Summary is that of its difference, as `accept` saves it.
 	Summary string
 	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if anything.

@@ -25,6 +25,7 @@ func (c *comparison) word(d core.Difference) entry {
 	case f.Kind == core.ProgramKind:
 		severity = c.wordProgram(&e)
 	case d.Check != "":
+		e.Check = d.Check
 		severity = c.wordCheck(&e)
 	case d.Link != nil:
 		severity = c.wordLink(&e)

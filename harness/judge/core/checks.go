@@ -24,6 +24,9 @@ const (
 	Recovered    = "recovered"
 )
 
+// Checks has the names of all checks.
+var Checks = []string{Unpaid, Twice, Batch, Next, Rejected, Unearned, Deleted, Equal, Ended, Resubscribed, Recovered}
+
 // CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end
 // as it does with the money. So here a difference is something that is the same as in the baseline, or a second charge.
 func (m *Model) CheckUnpaid(run Run, payment *Fact) *Comparison {

@@ -96,7 +96,9 @@ func Learn(s Samples) *Model {
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
 		maps.Copy(m.background.own, other.background.own)
-		maps.Copy(m.background.hasOwnSteps, other.background.hasOwnSteps)
+		for at, has := range other.background.hasOwnSteps { // one order is enough to tell the job's steps
+			m.background.hasOwnSteps[at] = m.background.hasOwnSteps[at] || has
+		}
 		m.Usual, m.Again = m.Usual.with(other.Usual), m.Again.with(other.Again)
 		m.renumbered = m.renumbered.with(other.renumbered)
 		m.purchases = append(m.purchases, other.purchases...)

@@ -246,16 +246,17 @@ func authorityOf(d Difference) int {
 
 // Unshared returns a field of a fact whose symbol no other fact of the run has, and a fact that should; or else nil.
 // The code in a mail may never have been saved, for example.
-func (c *Comparison) Unshared(f *Fact) (name string, _ *Fact) {
+func (c *Comparison) Unshared(f *Fact) (name string, lacking *Fact) {
 	for at, word := range c.symbolsOf(f) {
 		for _, there := range c.links[at] {
 			refersThere := at.name != IDField && there.group != at.group
-			if refersThere && c.lacksSymbol(there, word, f) {
-				return at.name, c.Groups[there.group][0]
+			isFirst := lacking == nil || at.name < name // a map has no order, but each run must name the same field
+			if refersThere && isFirst && c.lacksSymbol(there, word, f) {
+				name, lacking = at.name, c.Groups[there.group][0]
 			}
 		}
 	}
-	return "", nil
+	return name, lacking
 }
 
 // lacksSymbol reports whether the run has facts at a position, and none has the word by which another refers to them.

@@ -284,6 +284,33 @@ func TestRules(t *testing.T) {
 	}
 }
 
+// Each check of the core finds the bug of some broken program. TestVerdicts shows that it accuses no correct one.
+func TestChecks(t *testing.T) {
+	t.Parallel()
+	hasFound := map[string]bool{}
+	for _, c := range allCases(t) {
+		if c.Finds(false) == Nothing || c.Keys["asks"] != "" {
+			continue
+		}
+		for _, o := range recordingOf(t, c, false).verdict.Outcomes() {
+			for _, harm := range o.Open() {
+				hasFound[harm.Check] = true
+			}
+		}
+	}
+	for _, check := range core.Checks {
+		knownMiss := ""
+		if check == core.Rejected {
+			knownMiss = "no program of the benchmark counts a refused job as done"
+		}
+		Expect(t, knownMiss, func(t testing.TB) {
+			if !hasFound[check] {
+				t.Errorf("the check %s finds nothing in any broken program of the benchmark", check)
+			}
+		})
+	}
+}
+
 // If the program's threads decide where a race is held, one run that fails is enough.
 func TestRaceOfThreadsRunsAgain(t *testing.T) {
 	t.Parallel()
