@@ -24,8 +24,10 @@ func (p Picture) Inline() string { return p.draw("") }
 
 func (p Picture) draw(style string) string {
 	d := drawing{layout: layOut(p)}
-	fmt.Fprintf(&d.out, `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" `+
-		`viewBox="0 0 %[1]d %[2]d" style="min-width:%[3]dpx" role="img">`, d.width, d.height, min(d.width, maxWidth)*minScalePercent/100)
+	width := min(d.width, maxWidth) // many lanes need more, so the picture is scaled down
+	const start = `<svg xmlns="http://www.w3.org/2000/svg" class="lostreply" width="%d" height="%d" ` +
+		`viewBox="0 0 %d %d" style="min-width:%dpx" role="img">`
+	fmt.Fprintf(&d.out, start, width, d.height*width/d.width, d.width, d.height, width*minScalePercent/100)
 	fmt.Fprintf(&d.out, "\n<title>%s</title>\n<desc>%s</desc>\n%s", html.EscapeString(p.Title),
 		html.EscapeString(strings.Join(story.Text(p.Lines), "\n")), style)
 	d.out.WriteString(`<rect class="paper" width="100%" height="100%"/>` + "\n")

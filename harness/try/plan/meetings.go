@@ -77,7 +77,7 @@ func (pl *Plan) Meet(others []*Plan) {
 				Job:     other.Experiments.Job,
 				Senders: other.Job.Senders,
 			}
-		case isSibling:
+		case isSibling && other != pl:
 			pl.strangers = append(pl.strangers, other.Job.Name)
 		}
 	}
