@@ -124,8 +124,10 @@ func (l Line) Outcome() string {
 func (l Line) saved() bool { return l.Database && l.Done != "" }
 
 const (
-	// usualLines is how many lines Text prints, unless more are needed. MaxLines is the most, with the one that counts the rest.
-	usualLines, MaxLines = 9, 12
+	// usualLines is how many lines Text prints, unless more are needed.
+	usualLines = 9
+	// MaxLines is the most lines that Text prints, with the one that counts the rest.
+	MaxLines = 12
 	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in characters. A reader
 	// has 120, and stories are indented.
 	maxWidth, lineWidth = 70, 117

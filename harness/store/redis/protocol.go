@@ -83,13 +83,7 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 	case name == "discard":
 		r.transaction = nil
 	case name == "exec" && r.transaction != nil:
-		req, r.transaction = *r.transaction, nil
-		req.Verb, req.Replies = "exec", 1
-		if len(req.Aliases) > 0 {
-			req.Verb += " " + strings.Join(slices.Compact(slices.Clone(req.Aliases)), " ")
-		}
-		req.Aliases = append(req.Aliases, "exec")
-		return req
+		return r.endTransaction()
 	case name == "script":
 		r.scripts.load(arguments)
 	case name == "auth":
@@ -139,6 +133,18 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		r.transaction.Access = min(r.transaction.Access, req.Access)
 		req.NoEvent, req.Blocking = true, false
 	}
+	return req
+}
+
+// endTransaction returns the Request for an EXEC, which stands for all commands since MULTI.
+func (r *protocol) endTransaction() proxy.Request {
+	req := *r.transaction
+	r.transaction = nil
+	req.Verb, req.Replies = "exec", 1
+	if len(req.Aliases) > 0 {
+		req.Verb += " " + strings.Join(slices.Compact(slices.Clone(req.Aliases)), " ")
+	}
+	req.Aliases = append(req.Aliases, "exec")
 	return req
 }
 

@@ -60,8 +60,8 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 			if !isOld || reason != "" {
 				entry.Reason = cmp.Or(reason, "known since "+realtime.Now().Format(time.DateOnly))
 			}
-			for _, line := range extend(&entry, known, system.Conceal) {
-				result.Covers[name] = append(result.Covers[name], line)
+			if lines := extend(&entry, known, system.Conceal); len(lines) > 0 {
+				result.Covers[name] = append(result.Covers[name], lines...)
 			}
 			entries[name] = entry
 			if slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return f.Name == name }) {
