@@ -89,7 +89,7 @@ var Faults = completeAll([]Fault{
 		Name:   "lock-timeout",
 		at:     inTransaction,
 		needs:  mayTimeOut,
-		likely: isLastWrite,
+		likely: isLastWriteOrOfResult,
 		Phase:  request,
 		end:    lockTimesOut,
 		Words:  "is told that it has waited too long for a lock",

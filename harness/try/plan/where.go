@@ -138,6 +138,10 @@ func savesResult(_ *Plan, p Point) bool { return p.ownSeverity < propose.Rest }
 
 func movesMoney(pl *Plan, p Point) bool { return pl.model().OfGroup(p.Event) == propose.Money }
 
+// isLastWriteOrOfResult is for an error that undoes only one statement. If a program goes on after its debit has failed, the
+// rest of the transaction is committed without that.
+func isLastWriteOrOfResult(pl *Plan, p Point) bool { return p.lastWrite || savesResult(pl, p) }
+
 // isFirstReadOrOfResult leaves out further reads of a table that is no result.
 func isFirstReadOrOfResult(pl *Plan, p Point) bool {
 	return !p.readsAgain || pl.model().OfGroup(p.To+"."+p.Object) < propose.Rest
