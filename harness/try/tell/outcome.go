@@ -116,7 +116,12 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	) // such as a counter
 	for _, each := range slices.Concat(harms, questions) {
 		if !told[each.Table+each.Subject] {
-			f.Also = append(f.Also, hide(describeHarm(each)))
+			text := hide(describeHarm(each))
+			isSame := func(own judge.Harm) bool { return own.Text == each.Text }
+			if !slices.ContainsFunc(found.Run.Open(), isSame) && !slices.ContainsFunc(found.Run.Caused, isSame) {
+				text = "after another fault, " + text // it may contradict the story
+			}
+			f.Also = append(f.Also, text)
 		}
 		told[each.Table+each.Subject] = true
 	}
