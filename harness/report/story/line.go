@@ -154,7 +154,6 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 		default:
 			texts = append(texts, widths.format(each))
 		}
-		texts[i] = Cut(texts[i], lineWidth)
 	}
 	if omitted == 1 {
 		texts = append(texts, "… 1 line is left out")

@@ -56,6 +56,9 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 		}
 	}
 	result.story, result.StoryLocations = story.Located(lines)
+	for i, line := range result.story { // a program's last words may be long
+		result.story[i] = story.Cut(line, Width-len(gap))
+	}
 	if len(known) == 0 && minified != "" {
 		result.story = append(
 			result.story,
