@@ -36,6 +36,9 @@ type Fault struct {
 	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never connects again. By
 	// default, only the first of those gets it, and the points around a call.
 	oncePerServer bool
+	// alsoAtResults adds each write to a result to those. Suppose that a worker tries three times to book a transfer,
+	// and then saves it as done all the same. Only an outage that begins at this very write shows that.
+	alsoAtResults bool
 	// isCalledFor is true if it applies only where the baseline shows the mistake already. It is then tried at once.
 	isCalledFor bool
 	// forStripe is true if Stripe's own jobs get it too.

@@ -430,7 +430,8 @@ var Faults = completeAll([]Fault{
 		Words: "gets SIGTERM, and SIGKILL 30 s later", shows: "each deployment loses or repeats a job",
 	},
 	{
-		Name: "outage", at: AtWrite, oncePerServer: true, Phase: request, meanwhile: during(outage), end: severed,
+		Name: "outage", at: AtWrite, oncePerServer: true, alsoAtResults: true,
+		Phase: request, meanwhile: during(outage), end: severed,
 		Words: "finds the store down for minutes", shows: "drops the job, or never connects again",
 	},
 	{

@@ -164,12 +164,19 @@ func inTurn(own []Planned) []Planned {
 		p := &own[i]
 		p.turn = turns[p.Words+p.To]
 		turns[p.Words+p.To]++
-		if p.oncePerServer && servers[p.To] && p.severity > propose.Outside {
+		if servers[p.To] && p.isNeededOnce() {
 			p.Tier = Extra
 		}
 		servers[p.To] = true
 	}
 	return own
+}
+
+// isNeededOnce reports whether the same fault at another point of the server is likely to show all that this one would.
+func (p Planned) isNeededOnce() bool {
+	isAroundCall := p.severity <= propose.Outside
+	isAtResult := p.alsoAtResults && savesResult(p.of, p.Point)
+	return p.oncePerServer && !isAroundCall && !isAtResult
 }
 
 // limitElsewhere leaves only a few faults at each point that can't touch a result. They are of different families, and the first in
@@ -269,7 +276,7 @@ func (pl *Plan) describeWorks() map[*JobRequest]string {
 		works[r] = fmt.Sprintln(LabelOf(r.Operation), r.Sent.Document, r.repeatable)
 	}
 	for _, p := range pl.outlined() {
-		if p.JobRequest != nil && !p.isRead() {
+		if p.JobRequest != nil {
 			works[p.JobRequest] += pl.describe(p) + "\n"
 		}
 	}
