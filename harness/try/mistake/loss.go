@@ -63,8 +63,7 @@ func (r *run) findLoss() *loss {
 	if candidates := slices.Concat(r.makers(remaining), missing, altered); len(candidates) > 0 {
 		l.missing = candidates[0]
 	}
-	isUndone := func(c *change) bool { return !slices.ContainsFunc(r.changes, c.sharesWrite) }
-	if r.harm.Shape == judge.Refused && !slices.ContainsFunc(remaining, isUndone) { // the harm is that it is done
+	if r.harm.Shape == judge.Refused && !slices.ContainsFunc(remaining, r.lacks) { // the harm is that it is done
 		l.missing = nil
 	}
 	switch {
@@ -82,6 +81,28 @@ func (r *run) findLoss() *loss {
 		return nil // it has done all of the work, in another way
 	}
 	return l
+}
+
+// lacks reports whether nothing in the run stands for a change of the baseline. Other statements may: a request saves
+// an order as paid with one update, and the worker that finishes it after a crash has an update of its own.
+func (r *run) lacks(usual *change) bool {
+	if slices.ContainsFunc(r.changes, usual.sharesWrite) {
+		return false
+	}
+	later := filter(r.changes, func(c *change) bool { return !r.precedesFault(c) })
+	written := tablesWrittenBy(later...)
+	isUnwritten := func(table string) bool { return !slices.Contains(written, table) }
+	tables := tablesWrittenBy(usual)
+	return len(tables) == 0 || slices.ContainsFunc(tables, isUnwritten)
+}
+
+func tablesWrittenBy(changes ...*change) (tables []string) {
+	for _, c := range changes {
+		for _, op := range c.statements {
+			tables = append(tables, op.Writes...)
+		}
+	}
+	return tables
 }
 
 func (r *run) jobs() int {
