@@ -17,27 +17,30 @@ func (b *Model) Aged() string {
 			return both[0].Name("")
 		}
 		for _, name := range filter(fieldsIn(both), func(name string) bool { return b.IsDated(group, name) }) {
-			values := func(e *core.End) (plain []string) { // such as a price or a status. Other values may have the date in them
-				for _, f := range e.Lasting(group) {
-					if _, isNumber := core.Number(
-						f.Final()[name],
-					); core.DateOf(f.Final()[name]).IsZero() &&
-						(isNumber || !history.HasDigit(f.Final()[name]) && !strings.Contains(f.Final()[name], " ")) {
-						plain = append(plain, f.Final()[name])
-					}
-				}
-				return slices.Sorted(slices.Values(plain))
-			}
 			// A subscription that has ended is renewed from now, and no longer from its end.
-			hasOtherStep := !b.MovesByStep(group, name) &&
-				slices.ContainsFunc(b.Usual.Groups[group], func(f *core.Fact) bool {
-					return !f.Added && !f.IsStamp(name) && f.Moves(name) > 0 &&
-						core.DateOf(f.States[0][name]).After(b.Baseline.Start)
-				})
-			if hasOtherStep || !slices.Equal(values(b.Usual), values(b.Again)) {
+			movesFutureDate := func(f *core.Fact) bool {
+				isMoved := !f.Added && !f.IsStamp(name) && f.Moves(name) > 0
+				return isMoved && core.DateOf(f.States[0][name]).After(b.Baseline.Start)
+			}
+			hasOtherStep := !b.MovesByStep(group, name) && slices.ContainsFunc(b.Usual.Groups[group], movesFutureDate)
+			if hasOtherStep || !slices.Equal(plainValues(b.Usual, group, name), plainValues(b.Again, group, name)) {
 				return both[0].Name(name)
 			}
 		}
 	}
 	return ""
+}
+
+// plainValues returns those last values of a field that are numbers or single words, such as a price or a status. Other
+// values may have the date in them. The result is sorted.
+func plainValues(e *core.End, group, name string) (plain []string) {
+	for _, f := range e.Lasting(group) {
+		value := f.Final()[name]
+		_, isNumber := core.Number(value)
+		isOneWord := !history.HasDigit(value) && !strings.Contains(value, " ")
+		if core.DateOf(value).IsZero() && (isNumber || isOneWord) {
+			plain = append(plain, value)
+		}
+	}
+	return slices.Sorted(slices.Values(plain))
 }

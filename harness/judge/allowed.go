@@ -71,20 +71,9 @@ func (e Experiment) String() string {
 		text += fmt.Sprint(" after ", e.Delay)
 	}
 	if e.With != "" || e.At != 0 {
-		text += fmt.Sprint(
-			" with ",
-			e.With,
-			" ",
-			e.RivalFirst,
-			" at ",
-			e.At,
-			e.Deferred,
-			e.Alone,
-			e.Waits,
-			" sample ",
-			e.Later,
-			e.Renumbered,
-		)
+		text += fmt.Sprint(" with ", e.With, " ", e.RivalFirst)
+		text += fmt.Sprint(" at ", e.At, e.Deferred, e.Alone, e.Waits)
+		text += fmt.Sprint(" sample ", e.Later, e.Renumbered)
 	}
 	if e.Lasts > 0 {
 		text += fmt.Sprint(" lasts ", e.Lasts)
@@ -126,10 +115,10 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	case Swapped:
 		return b.judgeSwap(run, end)
 	case Missed:
-		if slices.ContainsFunc(
-			run.History.Workers,
-			func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() },
-		) {
+		isSenderWithoutError := func(w history.Worker) bool {
+			return slices.Contains(b.Senders, w.Program) && w.Succeeded()
+		}
+		if slices.ContainsFunc(run.History.Workers, isSenderWithoutError) {
 			return b.compare(run, end, b.Usual, "")
 		}
 	}
@@ -151,10 +140,16 @@ func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
 
 const noExperiment = "a run without a fault that it must be compared with has no result"
 
+// noObstacle is for a run in which nothing keeps the job from being finished.
+const noObstacle core.Obstacle = ""
+
 // judgeByEnds compares a run with one allowed end after the other, until it passes without an accepted bug.
 func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 	var search nearest
-	obstacle := map[Test]core.Obstacle{KeptError: core.StoredError}[run.Test]
+	obstacle := noObstacle
+	if run.Test == KeptError {
+		obstacle = core.StoredError
+	}
 	for ends := b.allowedEnds(run, end); len(ends) > 0; ends = ends[1:] {
 		allowed := ends[0].end()
 		if len(allowed.History.Workers) == 0 {
@@ -358,8 +353,8 @@ func (b *Model) mayEndAsRefused(requests []sending) bool {
 		}
 		return slices.ContainsFunc(f.Fields(), isChanged)
 	}
-	if b.Refused == nil || !slices.ContainsFunc(requests, isRefused) ||
-		slices.ContainsFunc(b.Refused.Own(), keepsResult) {
+	hasRefusal := b.Refused != nil && slices.ContainsFunc(requests, isRefused)
+	if !hasRefusal || slices.ContainsFunc(b.Refused.Own(), keepsResult) {
 		return false
 	}
 	return !slices.ContainsFunc(b.Compare(core.Run{End: b.Refused}, b.Usual).Differences, func(d core.Difference) bool {
@@ -370,23 +365,19 @@ func (b *Model) mayEndAsRefused(requests []sending) bool {
 // requestsOf returns the requests of the programs that add the job.
 func (b *Model) requestsOf(h history.History) (all []sending) {
 	isSender := func(id history.WorkerID) bool {
-		return slices.ContainsFunc(
-			h.Workers,
-			func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(b.Senders, w.Program) },
-		)
+		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+			return w.WorkerID == id && slices.Contains(b.Senders, w.Program)
+		})
 	}
 	counts := map[string]int{}
 	for _, copies := range h.Sendings(isSender) {
 		first := copies[0]
 		counts[first.Worker]++
-		all = append(
-			all,
-			sending{
-				Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])},
-				copies,
-				b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies}),
-			},
-		)
+		all = append(all, sending{
+			Request: Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])},
+			copies:  copies,
+			told:    b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies}),
+		})
 	}
 	return all
 }
@@ -413,8 +404,11 @@ func (b *Model) choices(requests []sending) (sets [][]Request) {
 		isRepeated := slices.ContainsFunc(requests[i+1:], func(later sending) bool { // as a poll is
 			return s.isRead() && later.Worker == s.Worker && later.route() == s.route()
 		})
-		if like == nil || isRepeated || told == history.Acknowledged ||
-			like.told == told && s.status() == like.status() {
+		if like == nil || isRepeated {
+			continue
+		}
+		hasUsualReply := like.told == told && s.status() == like.status()
+		if told == history.Acknowledged || hasUsualReply {
 			continue
 		}
 		if request := (Request{s.Worker, like.Nth}); told == history.Refused {
@@ -456,9 +450,10 @@ func (b *Model) counterparts(requests, others []sending) []*sending {
 			if s.isRead() && !other.isRead() {
 				break
 			}
-			isGenerated := len(later) > 0 &&
-				!slices.ContainsFunc(later, func(l sending) bool { return l.route() == other.route() })
-			if other.route() != s.route() && (!isGenerated || other.copies[0].Verb != s.copies[0].Verb) {
+			hasItsRoute := func(l sending) bool { return l.route() == other.route() }
+			isGenerated := len(later) > 0 && !slices.ContainsFunc(later, hasItsRoute)
+			mayBeSameRoute := isGenerated && other.copies[0].Verb == s.copies[0].Verb
+			if other.route() != s.route() && !mayBeSameRoute {
 				continue
 			}
 			if likes[i] = other; !s.isRead() {
@@ -481,7 +476,8 @@ func unsent(worker string, requests []sending, likes []*sending, baseline []send
 	}
 	for _, s := range baseline {
 		hasFailed = hasFailed || s.Nth > last && !s.isRead()
-		if !sent[s.Nth] && (!s.isRead() || s.Nth > last && hasFailed) {
+		isAfterFailure := s.Nth > last && hasFailed
+		if !sent[s.Nth] && (!s.isRead() || isAfterFailure) {
 			left = append(left, Request{worker, s.Nth})
 		}
 	}

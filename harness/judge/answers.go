@@ -26,22 +26,24 @@ func Answers(d Harm) [2]Answer {
 		bug.If, fine.If = "it changes something that matters", "it only reads or reports"
 		fine.Likely = d.Call != nil && propose.MayRead(d.Call.Object)
 	case AboutRepeat:
-		bug.If, fine.If, fine.Role = "a repeat does harm", "it only reads, sets the same again, or leaves a spare that nobody uses", core.AtLeastOnce
-		fine.Likely = true
+		bug.If = "a repeat does harm"
+		fine.If = "it only reads, sets the same again, or leaves a spare that nobody uses"
+		fine.Role, fine.Likely = core.AtLeastOnce, true
 	case AboutKey:
 		bug.If, fine.If, fine.Likely = "the service does not know such keys", "it ignores the repeat", true
 	case AboutInstead:
 		bug.If, fine.If = "that is only a message", "that does the same work"
 	case AboutParking:
 		bug.If, fine.If = "nothing takes it up again", "somebody looks after such jobs"
-		fine.Likely = propose.SoundsParked(d.Name[strings.LastIndex(d.Name, ".")+1:]) &&
-			!strings.HasSuffix(d.Name, ":parked")
+		state := d.Name[strings.LastIndex(d.Name, ".")+1:]
+		fine.Likely = propose.SoundsParked(state) && !strings.HasSuffix(d.Name, ":parked")
 	case AboutEquals:
 		bug.If, fine.If = "once is enough", "both are meant"
 	case AboutBatch:
 		bug.If, fine.If = "each job needs its own", "one call serves both"
 	case AboutInFlight:
-		bug.If, fine.If = "the service takes idempotency keys, or twice is worse than never", "nothing can avoid this repeat"
+		bug.If = "the service takes idempotency keys, or twice is worse than never"
+		fine.If = "nothing can avoid this repeat"
 	case AboutSum:
 		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", core.Sum, true
 	case AboutStatus:
@@ -51,7 +53,8 @@ func Answers(d Harm) [2]Answer {
 	case AboutUnpaid:
 		bug.If, fine.If = "this needs the payment", "this is right without a payment too"
 	case AboutReturn:
-		bug.If, fine.If = "the buyer's browser sends this request to complete the purchase", "it is another matter, such as a refund"
+		bug.If = "the buyer's browser sends this request to complete the purchase"
+		fine.If = "it is another matter, such as a refund"
 	case AboutBill:
 		bug.If, fine.If = "the customer gets nothing more for this charge", "the customer still has what this pays for"
 	case AboutEnding:
@@ -63,7 +66,8 @@ func Answers(d Harm) [2]Answer {
 	case AboutChance:
 		bug.If, fine.If = "the call must always say the same", "it may say either"
 	case AboutUnreached:
-		bug.If, fine.If = "the buyer believes that the purchase is done, or can't try again", "the last page lets the buyer try again"
+		bug.If = "the buyer believes that the purchase is done, or can't try again"
+		fine.If = "the last page lets the buyer try again"
 		fine.Likely = true
 	case AboutExpiry:
 		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"

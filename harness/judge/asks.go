@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
 )
 
@@ -61,7 +60,6 @@ func (c *comparison) asksAboutStatus() []ask {
 // asksAboutPaymentPage asks about a buyer who never gets there. Nothing is paid, so nothing may be lost: that depends
 // on what the last page says.
 func (c *comparison) asksAboutPaymentPage() []ask {
-	isByBuyer := func(op *history.Operation) bool { return op != nil && op.Call != nil && op.Call.ByBuyer }
 	at := slices.IndexFunc(c.found, func(e entry) bool { return e.d.Got == nil && isByBuyer(e.Call) })
 	if at < 0 || c.History.Any(isByBuyer) {
 		return nil

@@ -70,7 +70,9 @@ func (c *comparison) wordCallField(e *entry) propose.Severity {
 	wanted, value := want.Final()[name], got.Final()[name]
 	e.Text = fmt.Sprintf("the %s to %s has %s %s instead of %s",
 		nounOf(want), want.Call.Server, fieldOfCall(want, name), shownApart(value, wanted), shownApart(wanted, value))
-	isLostAmount := func(word string) bool { return (c.IsAmount(word) || decimal.MatchString(word)) && !got.Mentions(word) }
+	isLostAmount := func(word string) bool {
+		return (c.IsAmount(word) || decimal.MatchString(word)) && !got.Mentions(word)
+	}
 	e.Money = c.HoldsAmounts(want.Group, name) || slices.ContainsFunc(history.WordsOf(wanted), isLostAmount)
 	e.Expectation = c.expect(want, got, name)
 	hasOtherWords := history.WithoutIDs(c.LastValue(want, name)) != history.WithoutIDs(c.LastValue(got, name))
@@ -101,14 +103,20 @@ var recipient = regexp.MustCompile(`^[^@\s]+@[^@\s]+$|^\+\d{6,}$`)
 
 // replaces reports whether a call that the baseline never makes has the amount, the key or all addresses of another.
 func (c *comparison) replaces(want, got *core.Fact) bool {
-	addresses := filter(
-		history.WordsOf(strings.Join(slices.Collect(maps.Values(want.Final())), " ")),
-		recipient.MatchString,
-	)
-	return len(c.Usual.Groups[got.Group]) == 0 && !slices.Contains(c.Known.Undoing, got.Group) &&
-		(c.HasAmount(want) && c.HasAmount(got) ||
-			got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key ||
-			len(addresses) > 0 && !slices.ContainsFunc(addresses, func(each string) bool { return !got.Mentions(each) }))
+	if len(c.Usual.Groups[got.Group]) > 0 || slices.Contains(c.Known.Undoing, got.Group) {
+		return false
+	}
+	haveAmounts := c.HasAmount(want) && c.HasAmount(got)
+	hasSameKey := got.Call.Call.Key != "" && got.Call.Call.Key == want.Call.Call.Key
+	return haveAmounts || hasSameKey || hasRecipientsOf(got, want)
+}
+
+// hasRecipientsOf reports whether a call has each recipient of another one. It is false if that has none.
+func hasRecipientsOf(call, other *core.Fact) bool {
+	text := strings.Join(slices.Collect(maps.Values(other.Final())), " ")
+	addresses := filter(history.WordsOf(text), recipient.MatchString)
+	isMissing := func(address string) bool { return !call.Mentions(address) }
+	return len(addresses) > 0 && !slices.ContainsFunc(addresses, isMissing)
 }
 
 // wordExtraCall describes a call for which the allowed end has no partner.
@@ -123,10 +131,8 @@ func (c *comparison) wordExtraCall(e *entry) propose.Severity {
 	if original != nil {
 		return c.wordRepeatedCall(e, original)
 	}
-	if other := firstOf(
-		c.callsOf(c.Allowed),
-		func(want *core.Fact) bool { return c.replaces(want, got) },
-	); other != nil {
+	isReplaced := func(want *core.Fact) bool { return c.replaces(want, got) }
+	if other := firstOf(c.callsOf(c.Allowed), isReplaced); other != nil {
 		e.Follows = len(c.Groups[other.Group]) < len(c.Allowed.Groups[other.Group]) // the missing one tells it
 		e.Kind, e.Shape, e.Subject, e.Call = Twice, Elsewhere, other.Group, other.Call
 		e.Money, e.Expectation = c.HasAmount(other), Expectation{Group: got.Group}
@@ -148,8 +154,8 @@ func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Sev
 	c.wordCalls(e, Twice, original)
 	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows
 	// that there are.
-	mayBeKeyless := slices.Contains(c.Known.MayBeKeyless, got.Group) && severity < propose.Rest &&
-		got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
+	isPlainCall := got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
+	mayBeKeyless := isPlainCall && severity < propose.Rest && slices.Contains(c.Known.MayBeKeyless, got.Group)
 	switch e.Topic = AboutRepeat; {
 	case mayBeKeyless && c.Role(got, "") == "" && c.result.WasInFlight(got):
 		e.Topic, e.Name = AboutInFlight, e.Name+":in-flight"
@@ -267,21 +273,17 @@ func (c *comparison) wordCheck(e *entry) propose.Severity {
 	case core.Resubscribed, core.Recovered:
 		return c.wordLostPlan(e)
 	case core.Twice:
-		e.Kind, e.Topic, e.Text = Twice, AboutEquals, fmt.Sprintf(
-			"without any fault, 1 %s makes the same %s to %s twice",
-			c.Noun,
-			nounOf(f),
-			f.Call.Server,
-		)
+		e.Kind, e.Topic = Twice, AboutEquals
+		e.Text = fmt.Sprintf("without any fault, 1 %s makes the same %s to %s twice", c.Noun, nounOf(f), f.Call.Server)
 		e.Expectation = Expectation{Group: f.Group, With: c.wholeFields(f), Count: 1}
 		return c.byAnswer(e)
 	}
 	e.Kind, e.Shape, e.Topic, e.Text, e.Expectation = Lost, Merged, AboutBatch, c.tallyOfTwo(f), c.twice(f)
 	e.Expectation.OrMore = true
 	isUnchanged := slices.ContainsFunc(c.Groups[f.Group], func(got *core.Fact) bool { return c.Equal(f, got) })
-	if c.result.IsOnlyForFirst(f) ||
-		e.Money && (c.run.Test == Twins || isUnchanged) &&
-			c.Known.Of("", e.Name) == "" { // nothing shows the second job
+	lacksSecondAmount := e.Money && (c.run.Test == Twins || isUnchanged)
+	hasRole := c.Known.Of("", e.Name) != ""
+	if c.result.IsOnlyForFirst(f) || lacksSecondAmount && !hasRole { // nothing shows the second job
 		e.Name, e.Topic = f.Name(""), AboutValue
 		return c.severityOf(f, "")
 	}
@@ -294,11 +296,16 @@ func (c *comparison) tallyOfTwo(f *core.Fact) string {
 	if c.run.Test == Twins {
 		jobs += " with equal amounts"
 	}
-	alike := filter(
-		c.OfJob(c.End),
-		func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() },
-	)
-	return jobs + ", " + tally(len(alike), f)
+	isAlike := func(other *core.Fact) bool { return other.Group == f.Group && !other.IsTransient() }
+	return jobs + ", " + tally(len(filter(c.OfJob(c.End), isAlike)), f)
+}
+
+// wordCarried rewords each harm as one that comes only because two jobs are done together.
+func (c *comparison) wordCarried() {
+	for i := range c.found {
+		e := &c.found[i]
+		e.Kind, e.Shape, e.Text = Wrong, Carried, fmt.Sprintf("with %s, %s", counted(2, c.Noun), e.Text)
+	}
 }
 
 // judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers
@@ -306,8 +313,7 @@ func (c *comparison) tallyOfTwo(f *core.Fact) string {
 func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 	requests := b.requestsOf(run.History)
 	hasRefusal := slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged })
-	if hasRefusal &&
-		len(b.choices(requests)[0]) > 0 {
+	if hasRefusal && len(b.choices(requests)[0]) > 0 {
 		return Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
 	}
 	var like *core.End
@@ -333,19 +339,8 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 			j.NotTested = "the amounts of two jobs, as they could not be run one after the other"
 			return j
 		}
-		amounts := b.tell(
-			TestRun{History: run.History, Test: Race},
-			b.CheckAmounts(end, b.EndOf(apart), b.HoldsAmounts),
-			func(c *comparison) {
-				for i, e := range c.found {
-					c.found[i].Kind, c.found[i].Shape, c.found[i].Text = Wrong, Carried, fmt.Sprintf(
-						"with %s, %s",
-						counted(2, c.Noun),
-						e.Text,
-					)
-				}
-			},
-		)
+		result := b.CheckAmounts(end, b.EndOf(apart), b.HoldsAmounts)
+		amounts := b.tell(TestRun{History: run.History, Test: Race}, result, (*comparison).wordCarried)
 		if amounts.Passes {
 			j.Harms = append(j.Harms, amounts.Harms...)
 			return j

@@ -127,10 +127,8 @@ func (e *entry) wordBothWinners(refusal *history.Operation) {
 	}
 	_, calls, _ := strings.Cut(e.Text, ", ")
 	e.BothWin = true
-	e.Text = "both jobs succeed, with " + cmp.Or(
-		calls,
-		e.Text,
-	) + "; one after the other, one is told " + refusal.StatusText()
+	calls = cmp.Or(calls, e.Text)
+	e.Text = "both jobs succeed, with " + calls + "; one after the other, one is told " + refusal.StatusText()
 }
 
 // findStop returns the index of the harm that says where a job has stopped, such as in the state `failed` or `review`,
@@ -152,10 +150,10 @@ func (c *comparison) findStop() (int, entry) {
 		refused = c.endOf(Experiment{Refuse: call.Group})
 	}
 	got := e.d.Got
-	looksRefused := got.Final()[history.DeadField] != "" ||
-		slices.ContainsFunc(refused.Lasting(e.Subject), func(f *core.Fact) bool {
-			return e.Field == "" || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
-		})
+	isLikeGot := func(f *core.Fact) bool {
+		return e.Field == "" || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
+	}
+	looksRefused := got.Final()[history.DeadField] != "" || slices.ContainsFunc(refused.Lasting(e.Subject), isLikeGot)
 	isDone := call != nil && countNew(c.End, call.Group) > countNew(refused, call.Group)
 	lacksWork := c.has(isLacking) || c.run.Test == KeptError
 	inOutage := slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
@@ -211,9 +209,10 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 // isNewEnd reports whether a harm has a value or a place that no whole job has. The state in which the baseline ends
 // is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
 func (c *comparison) isNewEnd(e entry) bool {
-	return e.isNew && !e.Follows && !slices.ContainsFunc(c.Usual.Groups[e.Subject], func(f *core.Fact) bool {
+	isUsualEnd := func(f *core.Fact) bool {
 		return e.Field != "" && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)
-	})
+	}
+	return e.isNew && !e.Follows && !slices.ContainsFunc(c.Usual.Groups[e.Subject], isUsualEnd)
 }
 
 // findNewState returns the index of a state that the job never has otherwise, or of a dead message; or -1.
@@ -245,14 +244,19 @@ func (c *comparison) looksDone() bool {
 // a row that it has added, or in its queue; then a new place, or any new value in its own row.
 func (c *comparison) findOtherTrace() int {
 	mayBeJob := func(e entry) bool { return c.CameWithJob(e.Subject) || c.Added == nil }
-	for _, isTrace := range []func(entry) bool{
-		func(e entry) bool {
-			return c.isNewEnd(e) && e.d.Field != "" && e.d.Want.Added &&
-				c.hasWord(e.d.Want, e.Field) && c.hasWord(e.d.Got, e.Field)
-		},
-		func(e entry) bool { return e.d.Want == nil && e.lacks && mayBeJob(e) && c.newWordIn(e.d.Got) != "" },
-		func(e entry) bool { return e.isNew && e.Topic != 0 && (e.Field == "" || mayBeJob(e)) },
-	} {
+	isWordInNewRow := func(e entry) bool {
+		isInNewRow := c.isNewEnd(e) && e.d.Field != "" && e.d.Want.Added
+		return isInNewRow && c.hasWord(e.d.Want, e.Field) && c.hasWord(e.d.Got, e.Field)
+	}
+	isWordInQueue := func(e entry) bool {
+		isLeftOver := e.d.Want == nil && e.lacks
+		return isLeftOver && mayBeJob(e) && c.newWordIn(e.d.Got) != ""
+	}
+	isOtherwiseNew := func(e entry) bool {
+		isNewQuestion := e.isNew && e.Topic != 0
+		return isNewQuestion && (e.Field == "" || mayBeJob(e))
+	}
+	for _, isTrace := range []func(entry) bool{isWordInNewRow, isWordInQueue, isOtherwiseNew} {
 		if at := slices.IndexFunc(c.found, isTrace); at >= 0 {
 			return at
 		}

@@ -73,8 +73,8 @@ func (b *Model) isRepeatable(r *core.Fact, name string) bool {
 	const shortestID = 8
 	value := r.Final()[name]
 	_, isNumber := core.Number(value)
-	mayBeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value) &&
-		!strings.Contains(b.Job, value)
+	looksLikeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value)
+	mayBeID := looksLikeID && !strings.Contains(b.Job, value)
 	return !b.IsGenerated(r.Group, name) && (!b.oneSetup || !mayBeID)
 }
 
@@ -140,7 +140,8 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 	}
 	if name != "" && c.IsBackground(subject, name) { // its last value depends on the time that has passed
 		choices = nil
-		for _, r := range filter(c.All, func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }) {
+		isSubject := func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }
+		for _, r := range filter(c.All, isSubject) {
 			choices = append(choices, core.State{name: r.Final()[name]})
 		}
 	}
@@ -222,11 +223,13 @@ func (b *Model) twice(r *core.Fact) Expectation {
 func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 	for _, each := range first {
 		records := b.Usual.Groups[each.Group]
-		if len(records) == 0 || !records[0].Added || each.Summed != "" || b.HasBackground(each.Group) {
+		addsRecords := len(records) > 0 && records[0].Added
+		if !addsRecords || each.Summed != "" || b.HasBackground(each.Group) {
 			continue
 		}
 		e := b.twice(records[0])
-		if e.Count > 0 && e.Holds(b.Two) && (records[0].Call != nil || len(records[0].States) == 1) {
+		neverChanges := records[0].Call != nil || len(records[0].States) == 1
+		if e.Count > 0 && neverChanges && e.Holds(b.Two) {
 			e.OrMore = each.OrMore
 			second = append(second, e)
 		}

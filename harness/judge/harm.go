@@ -267,5 +267,7 @@ func keysOf[M ~map[string]V, V any](all ...M) []string {
 
 // IsWording reports whether a call only has other words. That may follow from the hour, or from chance.
 func (d Harm) IsWording() bool {
-	return d.Kind == Wrong && d.Call != nil && d.Field != "" && !d.Money && d.Shape == General
+	isFieldOfCall := d.Call != nil && d.Field != ""
+	isPlainlyWrong := d.Kind == Wrong && d.Shape == General
+	return isFieldOfCall && isPlainlyWrong && !d.Money
 }

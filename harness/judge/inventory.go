@@ -126,7 +126,7 @@ func (b *Model) SetAside() []string {
 				switch {
 				case b.Ignores(r, name):
 					ignored = append(ignored, r.Name(column))
-				case b.IsBackground(r, name) && b.Usual.Groups[r.Group+" "+name] == nil && !slices.Contains(fieldsIn(b.Usual.Groups[r.Group]), name):
+				case b.IsBackground(r, name) && !b.comparesField(r.Group, name):
 					anyway = append(anyway, r.Name(column))
 				case b.IsGenerated(r.Group, name) && !r.IsTransient() && !b.MovesByStep(r.Group, name):
 					generated = append(generated, r.Name(column))
@@ -148,13 +148,20 @@ func (b *Model) SetAside() []string {
 	return lines
 }
 
+// comparesField reports whether the baseline's end has a field of a group, or the number of its changes.
+func (b *Model) comparesField(group, name string) bool {
+	return b.Usual.Groups[group+" "+name] != nil || slices.Contains(fieldsIn(b.Usual.Groups[group]), name)
+}
+
 // Uneven returns the calls and the results of which two runs without a fault have a different number. No fault can be
 // judged by them.
 func (b *Model) Uneven() []string {
 	return filter(keysOf(b.Usual.Groups), func(group string) bool {
 		r := b.Usual.Groups[group][0]
-		return b.IsUneven(group) &&
-			(r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount))
+		if !b.IsUneven(group) {
+			return false
+		}
+		return r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount)
 	})
 }
 
@@ -164,9 +171,9 @@ func (b *Model) DatedNumbers() (names []string) {
 	for _, f := range b.OfJob(b.Usual) {
 		for _, name := range keysOf(f.Final()) {
 			_, isNumber := core.Number(f.Final()[name])
-			if isNumber && b.IsDated(f.Group, name) && !b.MovesByStep(f.Group, name) &&
-				core.DateOf(f.Final()[name]).IsZero() &&
-				(f.Added || f.Moves(name) > 0) {
+			dependsOnDate := isNumber && b.IsDated(f.Group, name) && !b.MovesByStep(f.Group, name)
+			isSetByJob := f.Added || f.Moves(name) > 0
+			if dependsOnDate && isSetByJob && core.DateOf(f.Final()[name]).IsZero() {
 				names = append(names, f.Name(name))
 			}
 		}

@@ -173,8 +173,10 @@ func (t Test) IsAboutSubscription() bool {
 
 // isAboutOrder reports whether no work was interrupted.
 func (r TestRun) isAboutOrder() bool {
-	return r.Test.MustNotMatter() || r.Test == Overlap || r.Test == Meeting ||
-		r.Test == Race && !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+	if r.Test == Race {
+		return !r.History.Any(func(op *history.Operation) bool { return op.Fault != "" })
+	}
+	return r.Test.MustNotMatter() || r.Test == Overlap || r.Test == Meeting
 }
 
 // Judgement is what one run has shown.

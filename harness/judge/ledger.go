@@ -32,8 +32,8 @@ func (c *comparison) asksAboutSums() (all []ask) {
 		isSeen[f.Group] = true
 		declared := c.SummedIn(f)
 		for _, name := range keysOf(f.Final()) {
-			mayBeAmount := declared == "" && c.Role(f, name) == "" && !c.IsGenerated(f.Group, name) &&
-				f.Final()[name] != f.ID
+			hasNoRole := declared == "" && c.Role(f, name) == ""
+			mayBeAmount := hasNoRole && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
 			if name != declared && !mayBeAmount {
 				continue
 			}

@@ -37,8 +37,8 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
 		s.Refusal = history.History{}
 		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
-		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 &&
-			len(s.Renumbered.Workers) > 0
+		hasAllRuns := len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 && len(s.Renumbered.Workers) > 0
+		isComplete = isComplete && hasAllRuns
 		return s
 	}
 	samples := samplesOf(one)
@@ -88,10 +88,12 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 // those, so only the reply can be expected.
 func (b *Model) withRefusals(run TestRun, serial []Serial) []Serial {
 	requests := b.requestsOf(run.History)
-	for _, refused := range filter(requests, func(s sending) bool { return !s.isRead() && s.told == history.Acknowledged }) {
+	isAcknowledgedChange := func(s sending) bool { return !s.isRead() && s.told == history.Acknowledged }
+	for _, refused := range filter(requests, isAcknowledgedChange) {
 		own := filter(requests, func(s sending) bool { return s.Worker == refused.Worker })
-		if refused.Request == own[len(own)-1].Request &&
-			!slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
+		isLast := refused.Request == own[len(own)-1].Request
+		hasSerial := slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker })
+		if isLast && !hasSerial {
 			s := Serial{Order: run.Orders[0], Client: refused.Worker}
 			for _, each := range own[:len(own)-1] {
 				s.Outcomes = append(s.Outcomes, each.copies.Outcome())
@@ -118,13 +120,13 @@ func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 			all = append(all, &e)
 		}
 		sent := filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) })
-		if first := run.Orders[0]; first.With != "" && first.At == 0 && len(workersOf(sent)) > 1 && len(sent) > 2 {
+		first := run.Orders[0]
+		hasWholeJobs := first.With != "" && first.At == 0
+		if hasWholeJobs && len(workersOf(sent)) > 1 && len(sent) > 2 {
 			between := orders(sent, nil)
 			for _, order := range between[:min(len(between), maxOrders)] {
-				all = append(
-					all,
-					&Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order},
-				)
+				e := Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order}
+				all = append(all, &e)
 			}
 			if len(between) > maxOrders {
 				all = append(all, nil)
@@ -170,23 +172,16 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 		f, text := e.d.Fact(), ""
 		switch {
 		case f.Kind == core.ReplyKind && e.d.Field == core.StatusField:
-			text, s.Client, s.Outcomes = fmt.Sprintf(
-				"%s is told %s",
-				f.Last().Label(),
-				f.Last().StatusText(),
-			), f.ID, nil
+			text = fmt.Sprintf("%s is told %s", f.Last().Label(), f.Last().StatusText())
+			s.Client, s.Outcomes = f.ID, nil
 			for _, each := range allowed.History.Sendings(func(id history.WorkerID) bool { return id.Worker == f.ID }) {
 				s.Outcomes = append(s.Outcomes, each.Outcome())
 			}
 		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
 			continue
 		case e.d.Field != "" && f.Call != nil:
-			text = fmt.Sprintf(
-				"the %s has %s %s",
-				nounOf(f),
-				fieldOfCall(f, e.d.Field),
-				shown(b.LastValue(f, e.d.Field)),
-			)
+			value := shown(b.LastValue(f, e.d.Field))
+			text = fmt.Sprintf("the %s has %s %s", nounOf(f), fieldOfCall(f, e.d.Field), value)
 		case e.d.Field != "":
 			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.LastValue(f, e.d.Field)))
 		case f.Call != nil: // a charge and its refund are both told

@@ -16,10 +16,14 @@ func (b *Model) judgeNextJob(run TestRun, checked core.Run) Judgement {
 		return b.checkSecondJob(run, checked)
 	}
 	j := b.judgeByEnds(run, checked.End)
-	if j.Passes && !j.excusesMissingWork || !j.Passes && !b.hasGivenFirstJobUp(run.History) {
-		return j
+	needsOwnCheck := j.excusesMissingWork
+	if !j.Passes {
+		needsOwnCheck = b.hasGivenFirstJobUp(run.History)
 	}
-	return b.checkSecondJob(run, checked)
+	if needsOwnCheck {
+		return b.checkSecondJob(run, checked)
+	}
+	return j
 }
 
 // hasGivenFirstJobUp reports whether a run may have passed without its second job as one whose payment is refused.
@@ -27,8 +31,8 @@ func (b *Model) hasGivenFirstJobUp(h history.History) bool {
 	next := h.Marked(history.NextMark).After
 	first := h.Where(func(op *history.Operation) bool { return op.Request.Sequence <= next })
 	requests := b.requestsOf(first)
-	hasPaid := first.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer })
-	return b.refundedPayment(h) != nil || b.mayEndAsRefused(requests) || b.purchase() != nil && !hasPaid
+	isUnpaid := b.purchase() != nil && !first.Any(isByBuyer)
+	return b.refundedPayment(h) != nil || b.mayEndAsRefused(requests) || isUnpaid
 }
 
 // checkSecondJob words what core.Model.CheckRefusal finds.
@@ -68,16 +72,13 @@ func (c *comparison) wordNext(e *entry) propose.Severity {
 // wordRejected describes a state by which the refused job counts as done.
 func (c *comparison) wordRejected(e *entry) propose.Severity {
 	f, name := e.d.Want, e.d.Field
-	call := c.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }).Operations[0]
+	isRejected := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
+	call := c.History.Where(isRejected).Operations[0]
 	own := c.Usual.Own()
 	refused := firstOf(own, func(other *core.Fact) bool { return call.Has(other.Group) })
 	e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(refused.Group)
-	e.Text = fmt.Sprintf(
-		"%s refuses the call for good, but %s is %s",
-		call.Server,
-		f.Name(name),
-		shown(c.LastValue(f, name)),
-	)
+	value := shown(c.LastValue(f, name))
+	e.Text = fmt.Sprintf("%s refuses the call for good, but %s is %s", call.Server, f.Name(name), value)
 	if name == "" {
 		e.Text = fmt.Sprintf("%s refuses the call for good, but there is a %s", call.Server, nounOf(f))
 		e.Expectation = c.counting(c.Allowed.All, f.Group, nil)

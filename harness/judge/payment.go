@@ -28,21 +28,20 @@ func (b *Model) follows(call *core.Fact) func(*core.Fact) bool {
 
 // purchase returns the call of the baseline with which a buyer pays, or nil.
 func (b *Model) purchase() *core.Fact {
-	return firstOf(
-		b.OfJob(b.Usual),
-		func(r *core.Fact) bool { return r.Call != nil && r.Call.Call.ByBuyer && !b.IsUneven(r.Group) },
-	)
+	return firstOf(b.OfJob(b.Usual), func(r *core.Fact) bool { return isByBuyer(r.Call) && !b.IsUneven(r.Group) })
 }
 
+// isByBuyer reports whether an operation is a call that a buyer makes. The operation may be nil.
+func isByBuyer(op *history.Operation) bool { return op != nil && op.Call != nil && op.Call.ByBuyer }
+
 func findsPageClosed(op *history.Operation) bool {
-	return op.Call != nil && op.Call.ByBuyer && op.Call.Status == http.StatusNotFound
+	return isByBuyer(op) && op.Call.Status == http.StatusNotFound
 }
 
 // judgeDecline judges a run in which a card was declined: see core.Model.CheckUnpaid.
 func (b *Model) judgeDecline(run TestRun, end core.Run) Judgement {
-	declined := run.History.Where(
-		func(op *history.Operation) bool { return op.Call != nil && op.Call.Declined || findsPageClosed(op) },
-	).Operations
+	isDeclined := func(op *history.Operation) bool { return op.Call != nil && op.Call.Declined || findsPageClosed(op) }
+	declined := run.History.Where(isDeclined).Operations
 	if len(declined) == 0 {
 		return Judgement{Doubt: "no card was declined"}
 	}
@@ -84,7 +83,9 @@ func (c *comparison) judgeUnpaid(payment *core.Fact) {
 		f := d.Fact()
 		// A field that only lacks a part of the reply, such as the charge's id, is no sign.
 		isSign := c.IsState(f.Group, d.Field) || !d.OnlyLacksReplyOf(payment)
-		return isSign && d.Rule == "" && d.Link == nil && f.Group != payment.Group && f.Kind != core.ReplyKind
+		isElsewhere := f.Group != payment.Group && f.Kind != core.ReplyKind
+		isOpen := d.Rule == "" && d.Link == nil
+		return isSign && isElsewhere && isOpen
 	})
 	follows := c.follows(payment)
 	isAfter := c.has(func(e entry) bool { return e.Shape == Unpaid && follows(e.d.Want) })
@@ -94,13 +95,17 @@ func (c *comparison) judgeUnpaid(payment *core.Fact) {
 		return d.Fact().Call == nil && c.word(d).Topic == 0
 	})
 	for i, e := range c.found {
-		if e.Shape != Unpaid || !slices.Contains(c.Known.Charging, payment.Group) || isAfter && !follows(e.d.Want) {
+		if e.Shape != Unpaid || !slices.Contains(c.Known.Charging, payment.Group) {
+			continue
+		}
+		if isAfter && !follows(e.d.Want) {
 			continue
 		}
 		rating := c.Of(e.d.Want, e.d.Field)
 		// A buyer who comes back tells the program of no failure. So it has no reason to save a result.
 		needsMoney := rating.Severity < propose.Rest && (rating.NeedsPayment || payment.Call.Call.ByBuyer)
-		if isCertain || hasAllResults && isAfter && needsMoney && c.isAsIfPaid(e, follows) {
+		mayBeUnpaidResult := hasAllResults && isAfter && needsMoney
+		if isCertain || mayBeUnpaidResult && c.isAsIfPaid(e, follows) {
 			c.found[i].rate(propose.Money)
 		}
 	}
@@ -119,8 +124,10 @@ func (c *comparison) judgeUnpaid(payment *core.Fact) {
 // isAsIfPaid is false for a row that comes after the payment, and says something else. That may only log an event.
 func (c *comparison) isAsIfPaid(e entry, follows func(*core.Fact) bool) bool {
 	want := e.d.Want
-	isAddedLater := want.Added && !c.CameWithJob(e.Subject) &&
-		follows(&core.Fact{Place: want.Place, Transactions: want.Transactions[:1]})
+	isAddedLater := false
+	if want.Added && !c.CameWithJob(e.Subject) {
+		isAddedLater = follows(&core.Fact{Place: want.Place, Transactions: want.Transactions[:1]})
+	}
 	return e.Field != "" && !isAddedLater || len(c.Differing(want, e.d.Got)) == 0
 }
 
@@ -133,7 +140,8 @@ func (c *comparison) wordUnearned(e *entry) propose.Severity {
 		paid = strings.TrimSpace("the buyer has paid "+money) + ", but "
 	}
 	missing := filter(c.result.Differences, func(d core.Difference) bool {
-		return d.Check == "" && d.Link == nil && d.Want != nil && d.Want.Group == good.Group
+		isPlain := d.Check == "" && d.Link == nil
+		return isPlain && d.Want != nil && d.Want.Group == good.Group
 	})
 	if e.Money = true; len(missing) == 0 { // the allowed end has such a charge too
 		e.Kind, e.Shape, e.lacks = Wrong, Unearned, false
@@ -156,9 +164,9 @@ func (c *comparison) wordUnearned(e *entry) propose.Severity {
 // pay. Any shop must expect that. It does not pass for any other run.
 func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 	payment, requests := b.purchase(), b.requestsOf(run.History)
-	if payment == nil || run.Test == Race || len(requests) == 0 ||
-		requests[len(requests)-1].told != history.Unanswered ||
-		run.History.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer }) {
+	endsUnanswered := len(requests) > 0 && requests[len(requests)-1].told == history.Unanswered
+	hasBuyerLeft := payment != nil && endsUnanswered && !run.History.Any(isByBuyer)
+	if !hasBuyerLeft || run.Test == Race {
 		return Judgement{}
 	}
 	if unpaid := b.endOf(Experiment{Refuse: payment.Group}); len(unpaid.History.Workers) > 0 {
@@ -173,8 +181,9 @@ func (b *Model) judgeLeaving(run TestRun, end *core.End) Judgement {
 	j, payment := b.compare(run, end, b.Usual, ""), b.purchase()
 	for _, s := range b.requestsOf(b.Baseline) {
 		name := requestName(s.last(), "return")
+		changesAfterPayment := payment != nil && !s.isRead() && s.copies[0].ID >= payment.Call.ID
 		switch role := b.Known.Of("", name); {
-		case payment == nil || s.isRead() || s.copies[0].ID < payment.Call.ID || role == core.Result:
+		case !changesAfterPayment || role == core.Result:
 		case role == core.Ignore:
 			return Judgement{
 				NotTested: "a buyer who never comes back, as the job goes on with " + s.route() + " (give the purchase as a job of its own)",
@@ -188,28 +197,24 @@ func (b *Model) judgeLeaving(run TestRun, end *core.End) Judgement {
 
 // openReservations counts the reservations in a group that no other call is about, as a capture or a cancellation would be.
 func (b *Model) openReservations(records []*core.Fact, group string) int {
-	return len(filter(records, func(r *core.Fact) bool {
-		return r.Group == group && slices.Contains(b.Known.Reserving, group) &&
-			!slices.ContainsFunc(records, func(other *core.Fact) bool {
-				endsIt := slices.Contains(b.Known.Charging, other.Group) ||
-					slices.Contains(b.Known.Undoing, other.Group)
-				return endsIt && other.Group != group && other.Mentions(r.ID)
-			})
-	}))
+	if !slices.Contains(b.Known.Reserving, group) {
+		return 0
+	}
+	isEnded := func(reservation *core.Fact) bool {
+		return slices.ContainsFunc(records, func(other *core.Fact) bool {
+			endsIt := slices.Contains(b.Known.Charging, other.Group) || slices.Contains(b.Known.Undoing, other.Group)
+			return endsIt && other.Group != group && other.Mentions(reservation.ID)
+		})
+	}
+	return len(filter(records, func(r *core.Fact) bool { return r.Group == group && !isEnded(r) }))
 }
 
 // Reservations returns a note for each reservation that the job leaves even without a fault.
 func (b *Model) Reservations() (notes []string) {
 	for _, group := range b.Known.Reserving {
 		if b.openReservations(b.Usual.All, group) > 0 {
-			notes = append(
-				notes,
-				fmt.Sprintf(
-					"the %s reserves money with %s, which is not captured or cancelled within a day",
-					cmp.Or(b.Noun, "job"),
-					group,
-				),
-			)
+			const note = "the %s reserves money with %s, which is not captured or cancelled within a day"
+			notes = append(notes, fmt.Sprintf(note, cmp.Or(b.Noun, "job"), group))
 		}
 	}
 	return notes

@@ -65,8 +65,10 @@ func (b *Model) lateFailure(h history.History) (late, like *sending) {
 	requests := b.requestsOf(h)
 	for i, like := range b.counterparts(requests, b.requestsOf(b.Baseline)) {
 		s := &requests[i]
-		if like != nil && s.told != history.Acknowledged && s.status() > 0 && s.status() != like.status() &&
-			s.last().Request.Time-s.copies[0].Request.Time >= Downtime {
+		hasFailed := s.told != history.Acknowledged && s.status() > 0
+		isLate := s.last().Request.Time-s.copies[0].Request.Time >= Downtime
+		hasOtherStatus := like != nil && s.status() != like.status()
+		if hasFailed && isLate && hasOtherStatus {
 			return s, like
 		}
 	}
@@ -83,10 +85,8 @@ func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) J
 		return b.judgeByEnds(run, end)
 	}
 	experiment := b.lab(Experiment{Late: like.Nth})
-	at := slices.IndexFunc(
-		experiment.Operations,
-		func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 },
-	)
+	isLateCopy := func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 }
+	at := slices.IndexFunc(experiment.Operations, isLateCopy)
 	if at < 0 {
 		return Judgement{Doubt: noExperiment}
 	}
@@ -95,8 +95,8 @@ func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) J
 		return b.judgeByEnds(run, end)
 	}
 	looksUp := experiment.Any(func(op *history.Operation) bool {
-		return op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence &&
-			op.Kind != history.PeerCall
+		isBeforeReply := op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence
+		return isBeforeReply && op.Kind != history.PeerCall
 	})
 	j := b.compare(run, end, b.Usual, core.OldCopy)
 	if looksUp && role != core.Ignore && len(j.Findings()) == 0 {

@@ -27,8 +27,8 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 	return filter(keysOf(roles), func(pattern string) bool {
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
 		return !slices.ContainsFunc(known, func(name string) bool {
-			return core.Matches(pattern, name) || core.Matches(stem, name) ||
-				name[0] == '/' && strings.HasPrefix(pattern, name+".")
+			isFieldOfRoute := strings.HasPrefix(name, "/") && strings.HasPrefix(pattern, name+".")
+			return core.Matches(pattern, name) || core.Matches(stem, name) || isFieldOfRoute
 		})
 	})
 }

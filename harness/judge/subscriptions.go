@@ -45,7 +45,8 @@ func (c *comparison) wordBill(e *entry) propose.Severity {
 		e.Kind, e.Text = Twice, bill.Call.Server+" bills one customer for two equal subscriptions"
 		isCertain = slices.ContainsFunc(c.All, func(other *core.Fact) bool {
 			same := func(name string) bool { return bill.Final()[name] == other.Final()[name] }
-			return other.Group == bill.Group && core.IsBilledTwice(bill, other) && same("prices") && same("metadata")
+			isTwin := other.Group == bill.Group && core.IsBilledTwice(bill, other)
+			return isTwin && same("prices") && same("metadata")
 		})
 	case keepsCustomer && holders(c.Usual, "subscription") < holders(c.Idle, "subscription"):
 		e.Text = fmt.Sprintf("%s goes on billing for a subscription that the %s has removed from %s",
@@ -65,11 +66,8 @@ func (c *comparison) wordKeptPlan(e *entry) propose.Severity {
 	want, name := e.d.Want, e.d.Field
 	e.Topic, e.Expectation = AboutEnding, c.countingPlans(want, name)
 	e.Expectation.Count = max(0, e.Expectation.Count-1)
-	e.Text = fmt.Sprintf(
-		"the subscription has ended, but %s is still %s",
-		want.Name(name),
-		shown(c.LastValue(want, name)),
-	)
+	value := shown(c.LastValue(want, name))
+	e.Text = fmt.Sprintf("the subscription has ended, but %s is still %s", want.Name(name), value)
 	return c.byAnswer(e)
 }
 
@@ -104,7 +102,8 @@ func (c *comparison) wordLostPlan(e *entry) propose.Severity {
 	e.Text = paid + ", but " + e.Text
 	// Any other word may only note that a payment has failed.
 	isGranted := slices.ContainsFunc(c.Usual.Own(), func(f *core.Fact) bool {
-		return f.Group == want.Group && (f.Added && (name == "" || f.Final()[name] != "") || f.Moves(name) > 0)
+		isAddedWithIt := f.Added && (name == "" || f.Final()[name] != "")
+		return f.Group == want.Group && (isAddedWithIt || f.Moves(name) > 0)
 	})
 	if isGranted {
 		return min(c.severityOf(want, name), c.byAnswer(e))

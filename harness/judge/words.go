@@ -83,12 +83,8 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 		e.Kind, e.Text = Lost, fmt.Sprintf("1 %s is removed", nounOf(f))
 		severity = c.severityOf(d.Got, "")
 	case f.Added:
-		e.Kind, e.Text, e.Expectation = Stuck, fmt.Sprintf(
-			"1 %s is never removed",
-			nounOf(f),
-		), Expectation{
-			Group: f.Group,
-		}
+		e.Kind, e.Text = Stuck, fmt.Sprintf("1 %s is never removed", nounOf(f))
+		e.Expectation = Expectation{Group: f.Group}
 		severity = c.ByRole(f, "").Severity
 	default:
 		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, "")
@@ -151,8 +147,8 @@ func (c *comparison) wordForClient(e *entry) {
 			continue
 		}
 		refused := c.History.RefusedRepeat(reply.Copies)
-		if refused != nil && want.Place == refused.To &&
-			slices.ContainsFunc(c.Groups[want.Group], (*core.Fact).IsTransient) {
+		isInItsStore := refused != nil && want.Place == refused.To
+		if isInItsStore && slices.ContainsFunc(c.Groups[want.Group], (*core.Fact).IsTransient) {
 			e.Shape = Discarded
 			e.Text = fmt.Sprintf("%s can never succeed, and its %s is deleted", reply.Copies[0].Label(), nounOf(want))
 			e.rate(propose.Outside)
@@ -183,9 +179,8 @@ func (c *comparison) wordCount(e *entry, kind Kind) {
 
 // countNew counts the facts of a group that a run has added for good.
 func countNew(e *core.End, group string) int {
-	return len(
-		filter(e.Lasting(group), func(f *core.Fact) bool { return f.Added && f.Final()[core.UndoneField] == "" }),
-	)
+	isNew := func(f *core.Fact) bool { return f.Added && f.Final()[core.UndoneField] == "" }
+	return len(filter(e.Lasting(group), isNew))
 }
 
 // wordExtra describes a fact in a store for which the allowed end has no partner.
@@ -228,16 +223,22 @@ func (c *comparison) wordLeftover(e *entry) propose.Severity {
 // wordField describes a field in a store that ends with another value.
 func (c *comparison) wordField(e *entry) propose.Severity {
 	want, got, name := e.d.Want, e.d.Got, e.d.Field
-	value := got.Final()[name]
 	e.Money, e.Expectation = c.HoldsAmounts(want.Group, name) || c.IsAmountField(got, name), c.expect(want, got, name)
-	isShared := c.run.Test == Race && want.Added && history.HasDigit(value) && !c.IsGenerated(want.Group, name) &&
-		holders(c.End, want.Group, name, value) > 1 && holders(c.Allowed, want.Group, name, value) == 1
-	if isShared {
+	if c.run.Test == Race && want.Added && c.isShared(want.Group, name, got.Final()[name]) {
 		return c.wordShared(e)
 	}
 	e.Text = c.fieldText(want, got, name)
 	c.findKindOfField(e)
 	return c.severityOf(want, name)
+}
+
+// isShared reports whether several records have a value such as the invoice number 17, which only one has in the
+// allowed end.
+func (c *comparison) isShared(group, name, value string) bool {
+	if !history.HasDigit(value) || c.IsGenerated(group, name) {
+		return false
+	}
+	return holders(c.End, group, name, value) > 1 && holders(c.Allowed, group, name, value) == 1
 }
 
 // wordShared describes a value that two records have, although each should have its own.
@@ -274,10 +275,11 @@ func (c *comparison) findKindOfField(e *entry) {
 	wanted, value := want.Final()[name], got.Final()[name]
 	isState, isGenerated := c.IsState(want.Group, name), c.IsGenerated(want.Group, name)
 	isEarlier := c.GoesThrough(want, got, name)
-	isLongerList := isGenerated && got.Moves(name) > want.Moves(name) && len(value) > len(wanted) &&
-		strings.Contains(value, ",")
-	isOverwritten := isState && core.IsWord(wanted) && wanted != want.States[0][name] &&
-		slices.ContainsFunc(got.States, func(s core.State) bool { return s[name] == wanted })
+	hasGrown := got.Moves(name) > want.Moves(name) && len(value) > len(wanted)
+	isLongerList := isGenerated && hasGrown && strings.Contains(value, ",")
+	wantsNewWord := isState && core.IsWord(wanted) && wanted != want.States[0][name]
+	hasWanted := func(s core.State) bool { return s[name] == wanted }
+	isOverwritten := wantsNewWord && slices.ContainsFunc(got.States, hasWanted)
 	isOfJob := c.CameWithJob(want.Group) || want.Added || len(want.States) > 2
 	switch {
 	case e.d.IsBeyond() || isLongerList:
@@ -294,7 +296,8 @@ func (c *comparison) findKindOfField(e *entry) {
 		e.Kind = Lost
 	default:
 		_, isNumber := core.Number(wanted)
-		e.isNew = isState || !isNumber && (!isGenerated || value == "" || wanted == "")
+		isOtherText := !isGenerated || value == "" || wanted == ""
+		e.isNew = isState || !isNumber && isOtherText
 	}
 }
 
@@ -310,11 +313,9 @@ func (c *comparison) wordLink(e *entry) propose.Severity {
 	case other != got && other.Group == got.Group && other.Final()[name] == got.Final()[name]:
 		return c.wordShared(e)
 	case got.Kind == core.ReplyKind:
-		e.Subject, e.Table, e.Text = got.Last().To, "", fmt.Sprintf(
-			"the reply to %s names another %s than the run has left",
-			got.Last().Label(),
-			nounOf(other),
-		)
+		e.Subject, e.Table = got.Last().To, ""
+		label := got.Last().Label()
+		e.Text = fmt.Sprintf("the reply to %s names another %s than the run has left", label, nounOf(other))
 	case other.Kind == core.ReplyKind:
 		e.Text = fmt.Sprintf("%s is not that of the reply to %s", got.Name(name), other.Last().Label())
 	case other.Call != nil:
@@ -333,41 +334,30 @@ func (c *comparison) wordReply(e *entry) propose.Severity {
 	e.Subject, e.Field, e.Table = got.Last().To, "", ""
 	switch {
 	case e.d.Field == core.ErrorField:
-		failed := got.Copies[slices.IndexFunc(got.Copies, func(op *history.Operation) bool { return op.Status >= http.StatusInternalServerError })]
-		e.Shape, e.Text = Rival, fmt.Sprintf(
-			"%s gets %d, only because another request runs beside it",
-			label,
-			failed.Status,
-		)
+		isServerError := func(op *history.Operation) bool { return op.Status >= http.StatusInternalServerError }
+		failed := got.Copies[slices.IndexFunc(got.Copies, isServerError)]
+		e.Shape = Rival
+		e.Text = fmt.Sprintf("%s gets %d, only because another request runs beside it", label, failed.Status)
 		return propose.Outside
 	case want == nil:
 		e.Topic, e.Text = AboutCall, "only after a fault, the client sends "+label
 		return c.byAnswer(e)
 	case c.Told(got) == history.Refused && got.Group != want.Group:
-		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
-			"%s gets %s, where %s should get %s",
-			label,
-			got.Last().StatusText(),
-			want.Last().Label(),
-			want.Last().StatusText(),
-		)
+		e.Kind, e.Shape = Lost, Refused
+		e.Text = fmt.Sprintf("%s gets %s, where %s should get %s",
+			label, got.Last().StatusText(), want.Last().Label(), want.Last().StatusText())
 		return propose.Outside
 	case c.Told(got) == history.Refused:
-		e.Kind, e.Shape, e.Text = Lost, Refused, fmt.Sprintf(
-			"the client is told %s, but %s is done",
-			got.Last().StatusText(),
-			label,
-		)
+		e.Kind, e.Shape = Lost, Refused
+		e.Text = fmt.Sprintf("the client is told %s, but %s is done", got.Last().StatusText(), label)
 		return propose.Outside
 	case c.Told(want) == history.Refused && c.run.Test == Meeting:
 		e.Text = fmt.Sprintf("both succeed; one after the other, %s is told %s", label, want.Last().StatusText())
 		return propose.Outside
 	case c.Told(want) == history.Refused && c.run.Test == Race:
-		e.Kind, e.Text = Twice, fmt.Sprintf(
-			"both clients succeed with %s; one after the other, one is told %s",
-			label,
-			want.Last().StatusText(),
-		)
+		refusal := want.Last().StatusText()
+		e.Kind = Twice
+		e.Text = fmt.Sprintf("both clients succeed with %s; one after the other, one is told %s", label, refusal)
 		return propose.Outside
 	}
 	e.Name, e.Topic = fmt.Sprint(got.Object, ":", status), AboutStatus
