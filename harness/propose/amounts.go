@@ -31,7 +31,8 @@ func amountsOf(m *core.Model) Amounts {
 				continue
 			}
 			firstPlaces[value] = cmp.Or(firstPlaces[value], f.Table())
-			if f.Call != nil || firstPlaces[value] != f.Table() || slices.Contains(words, core.NumberText(value)) {
+			isInTwoTables := firstPlaces[value] != f.Table()
+			if f.Call != nil || isInTwoTables || slices.Contains(words, core.NumberText(value)) {
 				a.values[value] = true
 			}
 		}

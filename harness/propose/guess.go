@@ -116,8 +116,8 @@ func (j *job) needsPayment(c change) bool {
 // rateCall rates a call as a result, unless it may only read, only adds to a catalogue, or comes without the job too.
 func (j *job) rateCall(f *core.Fact) {
 	usual := j.Usual.Lasting(f.Group)
-	comesAnyway := !j.Seeded && len(j.Empty.Groups[f.Group]) >= len(usual) && !j.HasAmounts(f.Group) &&
-		!slices.ContainsFunc(usual, j.IsMarked)
+	comesWithoutJob := !j.Seeded && len(j.Empty.Groups[f.Group]) >= len(usual)
+	comesAnyway := comesWithoutJob && !j.HasAmounts(f.Group) && !slices.ContainsFunc(usual, j.IsMarked)
 	switch {
 	case comesAnyway, j.IsUneven(f.Group):
 	case slices.Contains(j.Known.MayRead, f.Group), slices.Contains(j.Known.Listing, f.Group):
@@ -191,7 +191,8 @@ func (j *job) isGivenBack(c change) bool {
 			step.Added = false
 			rises, falls = rises || step.Distance(c.name) > 0, falls || step.Distance(c.name) < 0
 		}
-		return f.Group == c.Group && f.ID == c.ID && f.Final() != nil && rises && falls
+		isSameRecord := f.Group == c.Group && f.ID == c.ID && f.Final() != nil
+		return isSameRecord && rises && falls
 	}
 	return j.distance(c) != 0 && slices.ContainsFunc(slices.Concat(j.Usual.Groups[c.Group], j.refused), goesBothWays)
 }
@@ -199,20 +200,22 @@ func (j *job) isGivenBack(c change) bool {
 // isExtended selects a date such as paid_until. In the job's own row, it may be that of the next attempt.
 func (j *job) isExtended(c change) bool {
 	isSteady := j.MovesByStep(c.Group, c.name) || !j.IsGenerated(c.Group, c.name)
-	return c.isUpdate() && !core.DateOf(c.to).IsZero() && isSteady && !c.IsStamp(c.name) && !j.CameWithJob(c.Group)
+	isMovedDate := c.isUpdate() && !core.DateOf(c.to).IsZero() && !c.IsStamp(c.name)
+	return isMovedDate && isSteady && !j.CameWithJob(c.Group)
 }
 
 // getsClientsText selects a field that is changed to words of the job, such as a description.
 func (j *job) getsClientsText(c change) bool {
 	words := history.WordsOf(c.to)
 	isUnsaid := func(word string) bool { return !slices.Contains(j.said, word) }
-	return c.isUpdate() && !c.isFlag() && !j.IsGenerated(c.Group, c.name) &&
-		slices.ContainsFunc(words, core.IsWord) && !slices.ContainsFunc(words, isUnsaid)
+	getsText := c.isUpdate() && !c.isFlag() && !j.IsGenerated(c.Group, c.name)
+	return getsText && slices.ContainsFunc(words, core.IsWord) && !slices.ContainsFunc(words, isUnsaid)
 }
 
 // hasJob selects the job's place in a queue or a table.
 func (j *job) hasJob(c change) bool {
-	return c.name == "" && c.IsTransient() && (c.Kind == history.MessageEffect || j.CameWithJob(c.Group))
+	mayBeJob := c.Kind == history.MessageEffect || j.CameWithJob(c.Group)
+	return c.name == "" && c.IsTransient() && mayBeJob
 }
 
 // rateRecords rates a new record by its fields, and its second copy by the run with two jobs.

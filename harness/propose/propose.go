@@ -63,6 +63,9 @@ func SoundsLikeBookkeeping(name string) bool { return ends(name, bookkeeping) }
 // SoundsParked reports whether a state has a word such as review or unknown.
 func SoundsParked(state string) bool { return slices.ContainsFunc(wordsOf(state), parked.MatchString) }
 
+// soundsBroken reports whether a text has a word such as failed or dead.
+func soundsBroken(text string) bool { return slices.ContainsFunc(wordsOf(text), broken.MatchString) }
+
 // isIncidental reports whether any word of a name says that it is no result, as in analytics_tracked. A difference in
 // it is then still a question.
 func isIncidental(name string) bool {
@@ -94,14 +97,14 @@ func failures(h history.History) (all []string) {
 			continue
 		}
 		for _, name := range r.Changed() {
-			if value := r.Final()[name]; len(wordsOf(value)) <= 2 &&
-				slices.ContainsFunc(wordsOf(value), broken.MatchString) {
+			value := r.Final()[name]
+			if len(wordsOf(value)) <= 2 && soundsBroken(value) {
 				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(""), name, value))
 			}
 		}
 		key, _, _ := strings.Cut(r.Name(""), "[")
-		if r.Final()[history.DeadField] == "true" ||
-			slices.ContainsFunc(wordsOf(key), broken.MatchString) && !ends(key, bookkeeping) {
+		keepsFailedJobs := soundsBroken(key) && !ends(key, bookkeeping)
+		if r.Final()[history.DeadField] == "true" || keepsFailedJobs {
 			all = append(all, "puts the job into "+key)
 		}
 	}

@@ -25,7 +25,9 @@ var stateSigns = []sign{
 
 // advances selects a word that replaces another one, and does not if the payment is refused. A flag says too little.
 func (j *job) advances(c change) bool {
-	return core.IsWord(c.from) && !c.isFlag() && !j.isPageView(c) && (j.Refused == nil || j.needsPayment(c))
+	replacesWord := core.IsWord(c.from) && !c.isFlag()
+	mayNeedPayment := j.Refused == nil || j.needsPayment(c)
+	return replacesWord && mayNeedPayment && !j.isPageView(c)
 }
 
 func (j *job) rateStates() {
@@ -66,7 +68,8 @@ func (j *job) rateStates() {
 // only be the account of one attempt.
 func (j *job) updates() (all []change) {
 	for _, f := range j.own {
-		if f.Call != nil || f.Added && j.Added != nil && !j.CameWithJob(f.Group) {
+		mayBeAttempt := f.Added && j.Added != nil && !j.CameWithJob(f.Group)
+		if f.Call != nil || mayBeAttempt {
 			continue
 		}
 		for _, name := range f.Changed() {
@@ -80,8 +83,8 @@ func (j *job) updates() (all []change) {
 
 func (j *job) hasResultInStore() bool {
 	return slices.ContainsFunc(j.own, func(f *core.Fact) bool {
-		return f.IsRecord() &&
-			slices.ContainsFunc(f.Fields(), func(name string) bool { return j.isRated(f.Group, name) })
+		isRated := func(name string) bool { return j.isRated(f.Group, name) }
+		return f.IsRecord() && slices.ContainsFunc(f.Fields(), isRated)
 	})
 }
 
@@ -94,7 +97,8 @@ func (j *job) recordsOutcome(c change) bool {
 		_, isNumber := core.Number(value)
 		// A count of changes is another one after a refusal too, but it has moved by 1 each time.
 		isCount := isNumber && f.Distance(c.name)-c.Distance(c.name) == float64(f.Moves(c.name)-c.Moves(c.name))
-		return f.Group == c.Group && value != "" && value != c.to && value != f.States[0][c.name] && !isCount
+		hasThirdValue := value != "" && value != c.to && value != f.States[0][c.name]
+		return f.Group == c.Group && hasThirdValue && !isCount
 	})
 }
 
@@ -113,8 +117,8 @@ func (j *job) isLookedFor(c change) bool {
 	column, _, _ := strings.Cut(c.name, ".")
 	return j.Baseline.Any(func(op *history.Operation) bool {
 		setsIt := func(own *history.Operation) bool { return own.Shape() == op.Shape() }
-		return op.To == c.Place && op.HasConditionOn(column) && op.Mentions(c.Object) &&
-			!slices.ContainsFunc(c.commit.Statements, setsIt)
+		looksForIt := op.To == c.Place && op.HasConditionOn(column) && op.Mentions(c.Object)
+		return looksForIt && !slices.ContainsFunc(c.commit.Statements, setsIt)
 	})
 }
 
@@ -136,8 +140,8 @@ func (j *job) booksPayment(c change) bool {
 			})
 		}
 		isBetween := func(other change) bool {
-			return j.isWord(other) && other.commit.Operation != nil &&
-				other.commit.ID > f.Call.ID && other.commit.ID < saved.ID
+			isSavedWord := j.isWord(other) && other.commit.Operation != nil
+			return isSavedWord && other.commit.ID > f.Call.ID && other.commit.ID < saved.ID
 		}
 		isSameAttempt := f.Call.WorkerID == saved.WorkerID && f.Call.ID < saved.ID && j.requestOf(f.Call) == request
 		return j.movesMoney(f) && isSameAttempt && !slices.ContainsFunc(j.updates(), isBetween)
