@@ -59,8 +59,8 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	for _, f := range slices.DeleteFunc(v.Findings(), func(f Finding) bool { return !matches(f.Name) }) {
 		for _, o := range f.Runs {
 			add(f.Name, o, func(h judge.Harm) bool {
-				return isAll && h.Topic != 0 ||
-					slices.ContainsFunc(o.Caused, func(caused judge.Harm) bool { return caused.Summary == h.Summary })
+				isSame := func(caused judge.Harm) bool { return caused.Summary == h.Summary }
+				return isAll && h.Topic != 0 || slices.ContainsFunc(o.Caused, isSame)
 			})
 		}
 		for _, q := range v.told { // a question that only repeats the finding
@@ -80,12 +80,8 @@ func TestOfAccepted(facts Facts, v Verdict, name, event string) (_ Test, found b
 	showing := slices.DeleteFunc(v.Outcomes(), func(o Outcome) bool {
 		return len(o.Open()) > 0 || !slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })
 	})
-	if there := slices.DeleteFunc(
-		slices.Clone(showing),
-		func(o Outcome) bool { return o.Fault.Event != event },
-	); len(
-		there,
-	) > 0 {
+	isElsewhere := func(o Outcome) bool { return o.Fault.Event != event }
+	if there := slices.DeleteFunc(slices.Clone(showing), isElsewhere); len(there) > 0 {
 		showing = there
 	}
 	facts.Known = nil

@@ -23,12 +23,19 @@ type Cause struct {
 	Kind judge.Kind `json:",omitempty"`
 }
 
+// isMeeting reports whether its route names two jobs that meet.
+func (c Cause) isMeeting() bool { return strings.Contains(c.Route, plan.Beside) }
+
 // IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a charge,
 // and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
+	if a != b {
+		return false
+	}
 	m, _ := mistake.Named(a.Mistake)
-	return a == b &&
-		(strings.Contains(a.Route, plan.Beside) || a.Kind != judge.Twice && !m.IsPerSubject || slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) }))
+	isPerSubject := a.Kind == judge.Twice || m.IsPerSubject
+	shareSubject := slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) })
+	return a.isMeeting() || !isPerSubject || shareSubject
 }
 
 // Blame is one cause of a run's harms. Most runs have only one.
@@ -69,15 +76,15 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		if i == 0 || harm.Kind == judge.Twice {
 			b.Diagnosis = mistake.Diagnose(run, harm)
 		}
+		// A default that is saved after a failed read has a catch of its own.
+		isDefault := harm.Kind == judge.Wrong && o.Fault.FailsRead
 		if b.Cause.Mistake = b.Diagnosis.Mistake; o.Fault.Pair != "" {
 			b.Cause.Route = o.Fault.Pair + "-"
-		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || harm.Kind == judge.Wrong && o.Fault.FailsRead {
-			b.Cause.Kind = harm.Kind // a default in place of a failed read has a catch of its own
+		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || isDefault {
+			b.Cause.Kind = harm.Kind
 		}
-		at := slices.IndexFunc(
-			blames,
-			func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" },
-		)
+		coversIt := func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" }
+		at := slices.IndexFunc(blames, coversIt)
 		if at < 0 {
 			at, blames = len(blames), append(blames, b)
 		}
@@ -95,7 +102,7 @@ func (o Outcome) has(c Cause) bool {
 // kind of harm: stripe-pay-twice. It is the same in the next try.
 func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
-	if strings.Contains(c.Route, plan.Beside) { // either job may be the one that is held, with another harm
+	if c.isMeeting() { // either job may be the one that is held, with another harm
 		return d.unaccepted(plan.NameFrom(c.Route+cmp.Or(c.Mistake, string(plan.Race)), "-"))
 	}
 	if _, object, _ := strings.Cut(subject, "."); harm.Call == nil && harm.Table != "" {

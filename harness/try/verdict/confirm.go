@@ -37,19 +37,15 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 	for {
 		found, isSettled := d.findingsOf(all), true
 		for i, f := range found {
-			// A repeat is not spent on a run that may soon be replaced. But it waits for no fault that is tried after its own.
-			earlier := d.Faults[:slices.IndexFunc(d.Faults, func(each Fault) bool { return each.Key == f.Run.Fault.Key })]
-			mayBeToldBetter := slices.ContainsFunc(earlier, func(other Fault) bool {
-				_, hasRun := d.Runs[other.Key]
-				return !judged[other.Key] && !hasRun && other.Kind != "" && other.Order < f.Run.Fault.Order
-			})
-			if mayBeToldBetter || d.cache.results["test of "+f.Run.id()].lacks != nil {
+			if d.mayBeToldBetter(f, judged) || d.cache.results["test of "+f.Run.id()].lacks != nil {
 				continue
 			}
-			switch c, isFinal := cached(d, "repeats of "+f.Run.id(), func() Confirmation { return d.confirm(f.Test) }); {
+			confirm := func() Confirmation { return d.confirm(f.Test) }
+			switch c, isFinal := cached(d, "repeats of "+f.Run.id(), confirm); {
 			case !isFinal:
 			case c.isOnlyWarm || c.isWipedOut:
-				for _, warm := range slices.DeleteFunc(f.Runs, func(o Outcome) bool { return !o.IsWarm() || c.isWipedOut && o.Key != f.Run.Key }) {
+				stays := func(o Outcome) bool { return !o.IsWarm() || c.isWipedOut && o.Key != f.Run.Key }
+				for _, warm := range slices.DeleteFunc(f.Runs, stays) {
 					d.wish(confirmingRun(warm.Fault))
 					all, isSettled = slices.DeleteFunc(all, func(o Outcome) bool { return o.Key == warm.Key }), false
 				}
@@ -66,15 +62,25 @@ func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 	}
 }
 
+// mayBeToldBetter reports whether a fault with a simpler story has yet to run. No repeat is spent on a run that this
+// may soon replace. But a finding waits for no fault that is tried after its own. judged has the keys of the faults
+// that have an outcome.
+func (d *decider) mayBeToldBetter(f Finding, judged map[string]bool) bool {
+	own := slices.IndexFunc(d.Faults, func(each Fault) bool { return each.Key == f.Run.Fault.Key })
+	return slices.ContainsFunc(d.Faults[:own], func(other Fault) bool {
+		_, hasRun := d.Runs[other.Key]
+		isWaiting := !judged[other.Key] && !hasRun && other.Kind != ""
+		return isWaiting && other.Order < f.Run.Fault.Order
+	})
+}
+
 // replace puts another outcome in place of a finding's run. A doubt about one of a run's mistakes leaves its other ones standing.
 func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	switch at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == run.Key && o.Doubt == "" }); {
 	case at < 0: // another finding has replaced it
 	case instead.Doubt != "" && len(all[at].Blames) > 1:
-		all[at].Blames = slices.DeleteFunc(
-			slices.Clone(all[at].Blames),
-			func(b Blame) bool { return b.Cause == run.Cause },
-		)
+		isInDoubt := func(b Blame) bool { return b.Cause == run.Cause }
+		all[at].Blames = slices.DeleteFunc(slices.Clone(all[at].Blames), isInDoubt)
 		d.unconfirmed = append(d.unconfirmed, run.Fault.Title+": "+instead.Doubt)
 	default:
 		all[at] = instead
@@ -118,12 +124,8 @@ func (d *decider) confirm(test Test) Confirmation {
 		})
 	}
 	if c.Shown == 1 && c.instead == nil {
-		o.Doubt = fmt.Sprintf(
-			"1 of %d runs ended with %s (%s). It may depend on timing",
-			c.Tries,
-			harm.Headline(),
-			harm.Text,
-		)
+		const doubt = "1 of %d runs ended with %s (%s). It may depend on timing"
+		o.Doubt = fmt.Sprintf(doubt, c.Tries, harm.Headline(), harm.Text)
 		c.instead = &o
 	}
 	return c
@@ -192,13 +194,8 @@ func (d *decider) withoutWeeks(o Outcome) Confirmation {
 	if o.HadMoreTime { // that of a slow call
 		return Confirmation{Shown: 1, Tries: 1}
 	}
-	return Confirmation{
-		instead: d.asking(
-			o,
-			judge.AboutTime,
-			func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) },
-		),
-	}
+	isUnfinished := func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) }
+	return Confirmation{instead: d.asking(o, judge.AboutTime, isUnfinished)}
 }
 
 // shows reports whether a run has a finding like d.
@@ -210,7 +207,8 @@ func (o Outcome) shows(d judge.Harm) bool {
 
 // IsUnfinished reports whether more time could still make a difference go away.
 func IsUnfinished(d judge.Harm) bool {
-	return d.Kind == judge.Stuck || d.Kind == judge.Lost && (d.Shape == judge.General || d.Shape == judge.Failed)
+	mayStillCome := d.Shape == judge.General || d.Shape == judge.Failed
+	return d.Kind == judge.Stuck || d.Kind == judge.Lost && mayStillCome
 }
 
 // judgeRepeat judges the repeat of a run with a harm. If that has had more time than the baseline, what differs may
@@ -222,12 +220,14 @@ func (d *decider) judgeRepeat(first, again Outcome, harm judge.Harm) Outcome {
 	isAbout := func(o Outcome) bool {
 		return slices.ContainsFunc(o.Open(), func(other judge.Harm) bool { return other.Subject == harm.Subject })
 	}
-	if !IsUnfinished(harm) && !first.HadMoreTime || kept.shows(harm) || len(kept.Open()) == 0 {
+	hadMoreTime := IsUnfinished(harm) || first.HadMoreTime
+	if !hadMoreTime || kept.shows(harm) || len(kept.Open()) == 0 {
 		return kept
 	}
 	aged := d.judged(again, again.Lasted())
 	cameLate := len(kept.History.Effects) < len(again.History.Effects)
-	if IsUnfinished(harm) && !cameLate && isAbout(kept) && !isAbout(aged) && aged.Doubt == "" {
+	isGoneWithTime := isAbout(kept) && !isAbout(aged) && aged.Doubt == ""
+	if IsUnfinished(harm) && !cameLate && isGoneWithTime {
 		// Time has only wiped out the traces, as a sweep does that deletes old jobs whether they are done or not.
 		return first
 	}
@@ -239,8 +239,8 @@ func (d *decider) judgeRepeat(first, again Outcome, harm judge.Harm) Outcome {
 func withoutCleanup(h history.History, d judge.Harm) history.History {
 	if d.Kind == judge.Lost && d.Field == "" {
 		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
-			return e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject &&
-				e.Committed.After(h.Start.Add(endOfDay(h))) && d.Expectation.Count > 0
+			deletesRow := e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject
+			return deletesRow && d.Expectation.Count > 0 && e.Committed.After(h.Start.Add(endOfDay(h)))
 		})
 	}
 	return h

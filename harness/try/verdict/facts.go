@@ -73,14 +73,12 @@ type Fault struct {
 // FaultOf returns the facts about a planned fault.
 func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	f := Fault{
-		Key:    p.Key(),
-		Kind:   p.Name,
-		Traits: p.Traits,
-		Route:  pl.Job.Prefix("-") + pl.RouteOf(p.Point),
-		Order:  p.Rank,
-		Title: pl.Job.Prefix(
-			", ",
-		) + p.Where() + ", " + p.Words,
+		Key:     p.Key(),
+		Kind:    p.Name,
+		Traits:  p.Traits,
+		Route:   pl.Job.Prefix("-") + pl.RouteOf(p.Point),
+		Order:   p.Rank,
+		Title:   pl.Job.Prefix(", ") + p.Where() + ", " + p.Words,
 		Judged:  pl.RunOf(p),
 		Event:   p.Event,
 		Origin:  p.Origin,

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/try/mistake"
-	"lostreply/harness/try/plan"
 )
 
 // Finding is a mistake, with the runs that have shown it.
@@ -48,8 +46,10 @@ func (d *decider) testOf(o Outcome, harm judge.Harm) Test {
 	test, _ := cached(d, "test of "+o.id(), func() Test {
 		checks := d.model.Expectations(o.TestRun(), harm)
 		for _, other := range o.Caused { // a fix may protect only one of the things that are done twice
-			if e := other.Expectation; other.Kind == judge.Twice && other.Call == nil && e.Group != "" &&
-				!slices.ContainsFunc(checks, func(check judge.Expectation) bool { return check.Group == e.Group }) {
+			e := other.Expectation
+			isDoubledRecord := other.Kind == judge.Twice && other.Call == nil && e.Group != ""
+			hasItsGroup := func(check judge.Expectation) bool { return check.Group == e.Group }
+			if isDoubledRecord && !slices.ContainsFunc(checks, hasItsGroup) {
 				checks = append(checks, e)
 			}
 		}
@@ -75,11 +75,8 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 			found = slices.DeleteFunc(found, func(f Finding) bool {
 				isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
 				if isSame {
-					joined.Runs, joined.Subjects = append(
-						f.Runs,
-						joined.Runs...), append(
-						f.Subjects,
-						joined.Subjects...)
+					joined.Runs = append(f.Runs, joined.Runs...)
+					joined.Subjects = append(f.Subjects, joined.Subjects...)
 				}
 				return isSame
 			})
@@ -93,10 +90,7 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	}
 	for i := len(found) - 1; i >= 0; i-- {
 		f := found[i]
-		if at := slices.IndexFunc(found, func(other Finding) bool {
-			return Includes(other.Runs[0].Cause, f.Runs[0].Cause, other.Subjects, f.Subjects) &&
-				(f.Runs[0].Fault.Pair != "" || judge.Compare(other.Runs[0].Caused[0], f.Runs[0].Caused[0]) <= 0)
-		}); at >= 0 {
+		if at := slices.IndexFunc(found, f.isIncludedIn); at >= 0 {
 			found[at].Runs = append(found[at].Runs, f.Runs...)
 			found = slices.Delete(found, i, i+1)
 		}
@@ -107,18 +101,31 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	return found
 }
 
+// isIncludedIn reports whether a finding is told as a part of another one. The runs of both must be sorted.
+func (f Finding) isIncludedIn(other Finding) bool {
+	own, theirs := f.Runs[0], other.Runs[0]
+	if !Includes(theirs.Cause, own.Cause, other.Subjects, f.Subjects) {
+		return false
+	}
+	return own.Fault.Pair != "" || judge.Compare(theirs.Caused[0], own.Caused[0]) <= 0
+}
+
 // Includes reports whether a second finding would only repeat a first one. It harms nothing else, and it either shows no
 // mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
 // whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
-	if first.Route == second.Route &&
-		strings.Contains(first.Route, plan.Beside) { // whichever is held, they need one lock
-		return first.Mistake != "" && second.Mistake == ""
+	if first.Route != second.Route {
+		return false
 	}
-	isMended := first.Mistake != "" && second.Mistake == "" || mistake.Mends(first.Mistake, second.Mistake)
-	return isMended && first.Route == second.Route &&
-		(second.Kind == judge.Wrong || (first.Kind == judge.Twice) == (second.Kind == judge.Twice)) &&
-		!slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })
+	onlyFirstHasMistake := first.Mistake != "" && second.Mistake == ""
+	if first.isMeeting() { // whichever is held, they need one lock
+		return onlyFirstHasMistake
+	}
+	isMended := onlyFirstHasMistake || mistake.Mends(first.Mistake, second.Mistake)
+	bothOrNeitherRepeat := (first.Kind == judge.Twice) == (second.Kind == judge.Twice)
+	hasFittingKind := second.Kind == judge.Wrong || bothOrNeitherRepeat
+	harmsMore := slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })
+	return isMended && hasFittingKind && !harmsMore
 }
 
 // Question is a mistake of which only the user can say whether it does harm.
@@ -178,11 +185,8 @@ func (d *decider) ask(asked []Question, o Outcome, open []judge.Harm) []Question
 		return asked
 	}
 	first := Leading(open)
-	o.Blame, _ = cached(
-		d,
-		fmt.Sprint("cause of ", o.Key, first.Name),
-		func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] },
-	)
+	blame := func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] }
+	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), blame)
 	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Harm{first}, Run: o}
 	at := slices.IndexFunc(asked, func(other Question) bool {
 		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key

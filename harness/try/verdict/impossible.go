@@ -88,18 +88,20 @@ func (o Outcome) whyNoSecondJob() string {
 func (d *decider) whyStopped(o Outcome) string {
 	f, steps, stoppedAt := o.Fault, o.History.Steps, o.stoppedAt()
 	withholdsWebhooks := f.Family == plan.Rival && f.Judged.Test == judge.AnyOrder && o.hasStep("webhooks")
+	missesTransaction := stoppedAt == "breakpoint" || stoppedAt == "webhooks" && f.NeedsClock
+	startsSecond := o.WasHeld && stoppedAt == "start"
 	switch {
 	case stoppedAt == history.StripeStep && f.Judged.Test.IsAboutSubscription():
 		return "the life of the subscription (" + strings.Split(o.Problem, "\n")[0] + ")"
 	case stoppedAt == "broker" && strings.Contains(o.Problem, step.NoSuchMessages):
 		return f.Kind + " at " + f.To + ", " + step.NoSuchMessages
-	case withholdsWebhooks && (stoppedAt == "breakpoint" || stoppedAt == "webhooks" && f.NeedsClock):
+	case withholdsWebhooks && missesTransaction:
 		return "a late webhook between two transactions of a request, as no request does its work"
 	case stoppedAt == "webhooks" && !o.WasHeld:
 		return f.Kind + ", as the webhooks come only long after the job"
 	case f.Routine && !o.WasHeld:
 		return "faults at " + f.Event + ", which comes only in some runs"
-	case o.WasHeld && stoppedAt == "start" && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):
+	case startsSecond && steps[len(steps)-2].Kind != "kill" && d.secondFailed(o):
 		return cannotStartSecond
 	}
 	return ""

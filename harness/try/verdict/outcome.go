@@ -44,7 +44,8 @@ func (o Outcome) Counts() bool { return o.Fault.Kind != "" && !o.Prompt }
 
 // IsJudged reports whether it counts as a fault that has happened and has a verdict.
 func (o Outcome) IsJudged() bool {
-	return o.Counts() && o.Doubt == "" && (o.NotTested == "" || o.HasExpiredCopy || len(o.Open()) > 0)
+	isTested := o.NotTested == "" || o.HasExpiredCopy || len(o.Open()) > 0
+	return o.Counts() && o.Doubt == "" && isTested
 }
 
 // TestRun returns the run as the judge sees it.
@@ -85,10 +86,8 @@ func (d *decider) outcomesOf(f Fault) []Outcome {
 	} else if !o.HasExpiredCopy {
 		return []Outcome{o}
 	}
-	prompt, isFinal := d.finalOutcome(
-		f,
-		Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}},
-	)
+	again := Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}}
+	prompt, isFinal := d.finalOutcome(f, again)
 	if !isFinal {
 		return []Outcome{o}
 	}
@@ -177,14 +176,21 @@ func (o Outcome) hasMet() bool {
 			release = s
 		}
 	}
-	held := o.History.Where(func(op *history.Operation) bool { return op.Request.Sequence == release.Event }).Operations[0]
+	isHeld := func(op *history.Operation) bool { return op.Request.Sequence == release.Event }
+	held := o.History.Where(isHeld).Operations[0]
+	waitsForHeld := func(call *history.Operation) bool {
+		isLaterRequest := call.Sending > 0 && call.To == held.Worker && call.ID > held.ID
+		isOpenAtRelease := !call.Replied() || call.Reply.Sequence > release.After
+		return isLaterRequest && call.Request.Sequence <= release.After && isOpenAtRelease
+	}
 	return o.History.Any(func(op *history.Operation) bool {
-		return op != held && max(op.Request.Sequence, op.Reply.Sequence) > release.Event &&
-			op.Request.Sequence <= release.After &&
-			(op.Kind == history.Query || op.Kind == history.ServiceCall) &&
-			(op.Worker == held.Worker || !o.History.Any(func(call *history.Operation) bool {
-				return call.Sending > 0 && call.To == held.Worker && call.ID > held.ID && call.Request.Sequence <= release.After && (!call.Replied() || call.Reply.Sequence > release.After)
-			}))
+		lastEvent := max(op.Request.Sequence, op.Reply.Sequence)
+		isDuringHold := op != held && lastEvent > release.Event && op.Request.Sequence <= release.After
+		usesStoreOrService := op.Kind == history.Query || op.Kind == history.ServiceCall
+		if !isDuringHold || !usesStoreOrService {
+			return false
+		}
+		return op.Worker == held.Worker || !o.History.Any(waitsForHeld)
 	})
 }
 
@@ -193,14 +199,12 @@ const cannotStartSecond = "a second worker, which can't start beside the first"
 // secondFailed reports whether the second worker has ended with an error before it has changed anything.
 func (d *decider) secondFailed(o Outcome) bool {
 	second := history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
-	return slices.ContainsFunc(
-		o.History.Workers,
-		func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() },
-	) &&
-		!o.History.Of(second).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) && (op.Access == history.Changes || len(op.Writes) > 0) &&
-				!d.Job.Heartbeats.Has(op)
-		})
+	hasCrashed := func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }
+	isWork := func(op *history.Operation) bool {
+		writes := op.Access == history.Changes || len(op.Writes) > 0
+		return plan.IsChange(op) && writes && !d.Job.Heartbeats.Has(op)
+	}
+	return slices.ContainsFunc(o.History.Workers, hasCrashed) && !o.History.Of(second).Any(isWork)
 }
 
 // guessedReply looks for a read with which the worker may ask a service whether the work is already done. The worker
@@ -220,5 +224,6 @@ func guessedReply(guesses []Guess, harm judge.Harm) string {
 func (o Outcome) HeldFor() (*history.Operation, history.Step) {
 	step := o.History.Steps[slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "release" })]
 	events := o.History.Events()
-	return events[slices.IndexFunc(events, func(e history.Event) bool { return e.Sequence == step.Event })].Operation, step
+	at := slices.IndexFunc(events, func(e history.Event) bool { return e.Sequence == step.Event })
+	return events[at].Operation, step
 }

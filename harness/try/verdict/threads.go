@@ -27,20 +27,20 @@ func (o Outcome) hasTwin(heartbeats plan.Heartbeats) bool {
 	}
 	held, next := ops[at], slices.IndexFunc(steps, func(s history.Step) bool { return s.Kind != "wait" })
 	return next >= 0 && slices.ContainsFunc(ops[at+1:], func(op *history.Operation) bool {
-		return op.Request.Sequence <= steps[next].After && op.WorkerID == held.WorkerID && op.To == held.To &&
-			plan.LabelOf(op) == plan.LabelOf(held) &&
-			!op.Reply.Idle &&
-			!heartbeats.Has(op)
+		isBeforeNextStep := op.Request.Sequence <= steps[next].After
+		hasSameEnds := op.WorkerID == held.WorkerID && op.To == held.To
+		if !isBeforeNextStep || !hasSameEnds {
+			return false
+		}
+		return plan.LabelOf(op) == plan.LabelOf(held) && !op.Reply.Idle && !heartbeats.Has(op)
 	})
 }
 
 // firstThatFails runs a race again that has passed, up to maxTries in all. If none of those fails, it returns the given outcome.
 func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 	for n := 2; n <= maxTries; n++ {
-		again, isFinal := d.outcomeOf(
-			o.Fault,
-			Wish{Key: fmt.Sprint("run ", n, " of ", o.Fault.Key), Fault: o.Fault.Key},
-		)
+		w := Wish{Key: fmt.Sprint("run ", n, " of ", o.Fault.Key), Fault: o.Fault.Key}
+		again, isFinal := d.outcomeOf(o.Fault, w)
 		if !isFinal || again.Doubt == "" && len(again.Open()) > 0 {
 			return again, isFinal
 		}
@@ -51,16 +51,15 @@ func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 // hasTakenBoth reports whether the first worker of a race has taken the other job too, with a free thread or by a prefetch. The second
 // worker then had nothing to do, and a mutex in the first may have kept the two jobs apart. A worker that gets requests can't stand aside.
 func (d *decider) hasTakenBoth(o Outcome) bool {
-	h, first, second := o.History, history.WorkerID{
-		Worker:      o.Fault.Origin,
-		Incarnation: 1,
-	}, history.WorkerID{
-		Worker:      plan.SecondOf(o.Fault.Origin),
-		Incarnation: 1,
+	if o.Fault.Family != plan.Race || o.NotTested != "" {
+		return false
 	}
-	if o.Fault.Family != plan.Race || o.NotTested != "" ||
-		!slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second }) ||
-		h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == first.Worker }) {
+	h := o.History
+	first := history.WorkerID{Worker: o.Fault.Origin, Incarnation: 1}
+	second := history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}
+	hasSecond := slices.ContainsFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == second })
+	isRequestToFirst := func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == first.Worker }
+	if !hasSecond || h.Any(isRequestToFirst) {
 		return false
 	}
 	anyway, seen := map[string]bool{}, map[string]bool{}
@@ -69,22 +68,21 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 	}
 	held, release := o.HeldFor()
 	work := h.Where(func(op *history.Operation) bool {
-		return op.Request.Sequence <= release.After && plan.IsChange(op) && !op.Has(history.CommitName) &&
-			!anyway[op.Shape()]
+		isEarlyChange := op.Request.Sequence <= release.After && plan.IsChange(op)
+		return isEarlyChange && !op.Has(history.CommitName) && !anyway[op.Shape()]
 	})
 	return len(work.Of(second).Operations) == 0 && work.Of(first).Any(func(op *history.Operation) bool {
 		isAgain := seen[op.Shape()]
 		seen[op.Shape()] = true
-		return op.ID != held.ID && op.Reply.Sequence <= release.After && (isAgain || op.Reply.Sequence > release.Event)
+		isForOtherJob := isAgain || op.Reply.Sequence > release.Event
+		return op.ID != held.ID && op.Reply.Sequence <= release.After && isForOtherJob
 	})
 }
 
 // withPause runs a race again in which the held worker can't take the other job. If that passes too, it returns the given outcome.
 func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
-	again, isFinal := d.outcomeOf(
-		o.Fault,
-		Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}},
-	)
+	w := Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}}
+	again, isFinal := d.outcomeOf(o.Fault, w)
 	if !isFinal || !again.Passes {
 		return again, isFinal
 	}
@@ -94,16 +92,14 @@ func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 // hasOutlastedWorker reports whether a worker has given up while it was held for other work. Suppose that its Redis client waits for
 // 3 s, and the other job takes 5. The run has then had a lost reply, and no race. A fault that lets time pass on purpose means to do that.
 func (o Outcome) hasOutlastedWorker() bool {
-	return o.Fault.Family.Overlaps() && !o.Fault.NeedsClock &&
-		slices.ContainsFunc(o.History.Steps, func(s history.Step) bool { return s.GivenUp })
+	hasGivenUp := slices.ContainsFunc(o.History.Steps, func(s history.Step) bool { return s.GivenUp })
+	return o.Fault.Family.Overlaps() && !o.Fault.NeedsClock && hasGivenUp
 }
 
 // withBriefHold runs such a race again, and releases the worker sooner. If it gives up again, the race is not tested.
 func (d *decider) withBriefHold(o Outcome) (_ Outcome, isFinal bool) {
-	again, isFinal := d.outcomeOf(
-		o.Fault,
-		Wish{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Brief: true}},
-	)
+	w := Wish{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Brief: true}}
+	again, isFinal := d.outcomeOf(o.Fault, w)
 	if isFinal && again.Passes && again.hasOutlastedWorker() {
 		again.NotTested = "a race at " + o.Fault.Event + ", as your program gives that up before the other work is done"
 	}

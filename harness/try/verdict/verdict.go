@@ -108,15 +108,11 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
 	v.told = d.questionsOf(v.outcomes)
-	v.questions = slices.DeleteFunc(
-		slices.Clone(v.told),
-		func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) },
-	)
+	isToldByFinding := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) }
+	v.questions = slices.DeleteFunc(slices.Clone(v.told), isToldByFinding)
 	for _, group := range d.model.Uneven() {
-		v.doubts = append(
-			v.doubts,
-			group+": two runs without a fault have a different number of these. If they don't matter, give them the role ignore",
-		)
+		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. "+
+			"If they don't matter, give them the role ignore")
 	}
 	isRefuted := false // by the core, whatever has become of that run since
 	for _, o := range v.outcomes {
@@ -124,14 +120,8 @@ func Decide(facts Facts, cache *Cache) Verdict {
 			v.doubts = append(v.doubts, o.Fault.Title+": "+o.Doubt)
 		}
 		isRefuted = isRefuted || !o.Passes && len(o.Harms) > 0
-		if o.IsJudged() && o.Passes && len(o.Accepted) == 0 &&
-			!slices.Contains(
-				[]judge.Test{judge.Decline, judge.Meeting, judge.NextJob, judge.LatePayment},
-				o.Fault.Judged.Test,
-			) &&
-			!o.Fault.Judged.Test.IsAboutSubscription() &&
-			v.passing == nil &&
-			len(v.findings)+len(d.wishes) == 0 {
+		needsPassingTest := v.passing == nil && len(v.findings)+len(d.wishes) == 0
+		if needsPassingTest && o.mayBePassingTest() {
 			v.passing = new(d.testOf(o, judge.Harm{}))
 		}
 	}
@@ -156,6 +146,18 @@ func Decide(facts Facts, cache *Cache) Verdict {
 		v.status = Passed
 	}
 	return v
+}
+
+// mayBePassingTest reports whether a run has passed without an accepted bug, and is of a kind that [Verdict.PassingTest]
+// may return.
+func (o Outcome) mayBePassingTest() bool {
+	switch test := o.Fault.Judged.Test; {
+	case test == judge.Decline, test == judge.Meeting, test == judge.NextJob, test == judge.LatePayment:
+		return false
+	case test.IsAboutSubscription():
+		return false
+	}
+	return o.IsJudged() && o.Passes && len(o.Accepted) == 0
 }
 
 // Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs, or lost faults. The zero
@@ -215,7 +217,8 @@ const ExperimentPrefix = "experiment: "
 func (d *decider) experiment(e judge.Experiment) history.History {
 	key := ExperimentPrefix + e.String()
 	r, _ := d.run(Wish{Key: key, Experiment: &e})
-	if r.IsWarm() && (r.Problem != "" || r.Control == nil || !d.passesControl(*r.Control)) {
+	isSound := func() bool { return r.Problem == "" && r.Control != nil && d.passesControl(*r.Control) }
+	if r.IsWarm() && !isSound() {
 		r, _ = d.run(Wish{Key: coldPrefix + key, Experiment: &e, IsRedone: true})
 	}
 	if r.Complete {

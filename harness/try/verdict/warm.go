@@ -31,7 +31,8 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 		wanted, held := operationIn(d.Experiments.Baseline, f.Operation), operationIn(warm.History, warm.Held)
 		hasBothWays := held != nil && (wanted != nil || f.Way != nil)
 		hasNewGaps := len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete)
-		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || !hasBothWays || hasNewGaps {
+		isComparable := warm.Problem == "" && hasBothWays && !hasNewGaps
+		if !isComparable || len(d.model.DatedNumbers()) > 0 {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
@@ -120,7 +121,8 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 		}
 	}
 	isEarly, isOpen := slices.ContainsFunc(d.wishes, Wish.IsFirstRun), map[string]bool{}
-	for _, o := range slices.SortedStableFunc(slices.Values(all), func(a, b Outcome) int { return len(b.Questions()) - len(a.Questions()) }) {
+	mostQuestionsFirst := func(a, b Outcome) int { return len(b.Questions()) - len(a.Questions()) }
+	for _, o := range slices.SortedStableFunc(slices.Values(all), mostQuestionsFirst) {
 		if isOpen[o.Key] = o.IsWarm() && !isEarly && asksAnew(o); isOpen[o.Key] {
 			d.wish(confirmingRun(o.Fault))
 		}
@@ -136,10 +138,10 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		return c
 	}
 	for _, f := range found {
-		at := slices.IndexFunc(
-			f.Runs,
-			func(o Outcome) bool { return o.Cause == f.Run.Cause && (!o.IsWarm() || confirmationOf(o).Tries > 0) },
-		)
+		at := slices.IndexFunc(f.Runs, func(o Outcome) bool {
+			hasRunCold := !o.IsWarm() || confirmationOf(o).Tries > 0
+			return o.Cause == f.Run.Cause && hasRunCold
+		})
 		if at > 0 {
 			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
 			f.Test, f.Confirmation = d.testOf(f.Runs[0], f.Runs[0].Caused[0]), confirmationOf(f.Runs[0])
@@ -147,15 +149,8 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		if at >= 0 {
 			proven = append(proven, f)
 		} else {
-			d.unconfirmed = append(
-				d.unconfirmed,
-				fmt.Sprintf(
-					"%s: %s (%s) in a warm run, which no cold run has confirmed yet",
-					f.Run.Fault.Title,
-					f.Harm.Headline(),
-					f.Harm.Text,
-				),
-			)
+			const doubt = "%s: %s (%s) in a warm run, which no cold run has confirmed yet"
+			d.unconfirmed = append(d.unconfirmed, fmt.Sprintf(doubt, f.Run.Fault.Title, f.Harm.Headline(), f.Harm.Text))
 		}
 	}
 	return proven
