@@ -17,39 +17,26 @@ var assumedOrder = Mistake{
 				"look for all unfinished jobs, whatever their id, and each time in a new transaction",
 			)
 		}
-		isSwapped := r.Test == judge.AnyOrder || r.Test == judge.Swapped
-		arrivals := filter(
-			r.History.Operations,
-			func(op *history.Operation) bool { return op.TakesJob() || op.Webhook != nil || op.Sending > 0 },
-		)
-		if r.repeat != nil ||
-			!r.endsWithOldEvent() && (!isSwapped || r.wasHeld() || len(arrivals) == 0 || !r.hasOtherOrder()) {
+		if r.repeat != nil || !r.endsWithOldEvent() && !r.hasSwappedEvents() {
 			return nil
 		}
 		makers := r.makers(r.changes)
-		if service := first(
-			arrivals,
-			func(op *history.Operation) bool { return op.Webhook != nil },
-		); service != nil && len(makers) >= len(r.makers(r.usual)) &&
-			len(makers) > 0 {
+		if len(makers) == 0 || len(makers) < len(r.makers(r.usual)) {
 			return r.advise(
-				"events come in any order, and the last one to arrive wins", // several of Stripe's have the same second
-				"take the event only as a hint: lock the row, get the object from "+service.Worker+", and save that. The events' times are too coarse to order them",
-				makers[len(makers)-1].statement(r.harm.Table),
-			)
-		} else if len(makers) >= len(r.makers(r.usual)) &&
-			len(makers) > 0 {
-			return r.advise(
-				"events come in any order, and the last one to arrive wins",
-				"save each event's time or version, and ignore one that is older. Or ask the sender for the current state",
-				makers[len(makers)-1].statement(r.harm.Table),
+				"events come in any order, and the worker relies on the usual one",
+				"keep an event that comes too early, or let it fail so that it comes again. Never let an older event overwrite a newer one",
+				r.lastMaker(),
 			)
 		}
-		return r.advise(
-			"events come in any order, and the worker relies on the usual one",
-			"keep an event that comes too early, or let it fail so that it comes again. Never let an older event overwrite a newer one",
-			last(makers, func(*change) bool { return true }).statement(r.harm.Table),
-		)
+		fix := "save each event's time or version, and ignore one that is older. " +
+			"Or ask the sender for the current state"
+		isWebhook := func(op *history.Operation) bool { return op.Webhook != nil }
+		if service := first(r.History.Operations, isWebhook); service != nil {
+			// Several of Stripe's events have the same second.
+			fix = "take the event only as a hint: lock the row, get the object from " + service.Worker +
+				", and save that. The events' times are too coarse to order them"
+		}
+		return r.advise("events come in any order, and the last one to arrive wins", fix, r.lastMaker())
 	},
 	Page: Page{
 		Summary: "Events or commits come in a different order than the code expects",
@@ -76,6 +63,15 @@ https://github.com/laravel/cashier-stripe/issues/1201`,
 	},
 }
 
+// hasSwappedEvents reports whether messages, webhooks or requests have come in another order, and nothing was held.
+func (r *run) hasSwappedEvents() bool {
+	if r.Test != judge.AnyOrder && r.Test != judge.Swapped {
+		return false
+	}
+	isArrival := func(op *history.Operation) bool { return op.TakesJob() || op.Webhook != nil || op.Sending > 0 }
+	return !r.wasHeld() && r.History.Any(isArrival) && r.hasOtherOrder()
+}
+
 // hasOtherOrder is false if a service's events have only come late.
 func (r *run) hasOtherOrder() bool {
 	types := func(h history.History) (all []string) {
@@ -91,9 +87,11 @@ func (r *run) hasOtherOrder() bool {
 // skipsLateCommit reports whether a job was committed after a later one was done, and no worker has begun a job since.
 func (r *run) skipsLateCommit() bool {
 	at := slices.IndexFunc(r.History.Steps, func(s history.Step) bool {
-		return s.Kind == "sql" && s.Text == "commit" || s.Kind == "release" && r.hit != nil && r.isSender(r.hit)
+		releasesSender := s.Kind == "release" && r.hit != nil && r.isSender(r.hit)
+		return s.Kind == "sql" && s.Text == "commit" || releasesSender
 	})
-	if r.Test != judge.Race || r.harm.Kind == judge.Twice || r.harm.Shape == judge.Merged || at < 0 {
+	hasOtherStory := r.harm.Kind == judge.Twice || r.harm.Shape == judge.Merged
+	if r.Test != judge.Race || hasOtherStory || at < 0 {
 		return false
 	}
 	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats.Has(c.Operation) }
@@ -105,16 +103,19 @@ func (r *run) skipsLateCommit() bool {
 // endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.
 func (r *run) endsWithOldEvent() bool {
 	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
-	firstSent := func(c *change) int { // the position of the first attempt for its event; -1 if it serves none
-		served := last(deliveries, func(d *history.Operation) bool { return history.IsServing(c.statement(""), d) })
-		return slices.IndexFunc(
-			deliveries,
-			func(d *history.Operation) bool { return served != nil && d.Webhook.ID == served.Webhook.ID },
-		)
+	// firstSent returns the position of the first attempt for the event that a change serves.
+	firstSent := func(c *change) (at int, servesEvent bool) {
+		served := r.webhookServedBy(c.statement(""))
+		if served == nil {
+			return 0, false
+		}
+		isSameEvent := func(d *history.Operation) bool { return d.Webhook.ID == served.Webhook.ID }
+		return slices.IndexFunc(deliveries, isSameEvent), true
 	}
 	if len(makers) < 2 || len(makers) < len(r.makers(r.usual)) {
 		return false
 	}
-	old := firstSent(makers[len(makers)-1])
-	return old >= 0 && old < firstSent(makers[len(makers)-2])
+	savedLast, lastServesEvent := firstSent(makers[len(makers)-1])
+	savedBefore, otherServesEvent := firstSent(makers[len(makers)-2])
+	return lastServesEvent && otherServesEvent && savedLast < savedBefore
 }

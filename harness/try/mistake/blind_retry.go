@@ -11,10 +11,8 @@ var blindRetry = Mistake{
 	mends: []string{"expired-lease", "check-then-act"},
 	check: func(r *run) *Diagnosis {
 		if r.harm.Shape == judge.Elsewhere && r.gotError() && r.wasDone() {
-			other := first(
-				r.changes,
-				func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) },
-			)
+			isAtOtherService := func(c *change) bool { return c.ID > r.hit.ID && c.Has(r.harm.Expectation.Group) }
+			other := first(r.changes, isAtOtherService)
 			return r.advise(
 				"without a reply, the worker can't know whether "+r.hit.Server+" has done it, but it turns to another service",
 				"repeat the call with the same idempotency key until "+r.hit.Server+" replies. Turn elsewhere only after a clear refusal",
@@ -83,6 +81,11 @@ https://github.com/elizaOS/eliza/issues/10846`,
 
 // isBlind reports whether the program has repeated something whose outcome it did not know.
 func (r *run) isBlind() bool {
-	return r.isSequel() &&
-		(r.repeat.again.Call != nil && r.wasInFlight() || r.repeat.again.Call == nil && r.retriesCommit())
+	switch {
+	case !r.isSequel():
+		return false
+	case r.repeat.again.Call != nil:
+		return r.wasInFlight()
+	}
+	return r.retriesCommit()
 }

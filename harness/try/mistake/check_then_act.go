@@ -29,18 +29,9 @@ var checkThenAct = Mistake{
 				"if you don't get the lock, reply with an error, so that the request comes again later",
 				append(r.pair(), lock)...)
 		}
-		shown := append([]*history.Operation{r.staleRead()}, r.pair()...)
-		if stale := shown[0]; stale != nil {
-			shown = append(
-				shown,
-				first(r.meanwhile(), func(op *history.Operation) bool { return op.Shape() == stale.Shape() }),
-			)
-			for _, c := range filter(r.changes, func(c *change) bool {
-				return !r.precedesFault(c) && slices.Contains(c.statement(stale.Object).Writes, stale.Object)
-			}) {
-				shown = append(shown, c.statement(stale.Object))
-			}
-		}
+		stale := r.staleRead()
+		shown := slices.Concat([]*history.Operation{stale}, r.pair(), r.aroundRead(stale))
+		isRequest := func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }
 		switch {
 		case r.ofTwoJobs() && r.hit.Blocking,
 			r.ofTwoJobs() && r.wasDone(): // the first job had not looked at anything yet
@@ -48,26 +39,20 @@ var checkThenAct = Mistake{
 		case r.ofTwoJobs():
 			return r.advise(
 				"both JOBs check before either has saved its change, so both go on",
-				lockFix(
-					shown[0],
-					"lock a row that both share, with select … for update, and check only after that. Keep the lock until the change is committed",
-				),
+				lockFix(stale, "lock a row that both share, with select … for update, and check only after that. "+
+					"Keep the lock until the change is committed"),
 				shown...)
-		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil }):
+		case p.resent == nil && !slices.ContainsFunc(r.meanwhile(), isRequest):
 			return r.advise(
 				"both workers find the JOB not done, and both take it",
-				lockFix(
-					shown[0],
-					"take it under a lock, such as select … for update skip locked, and keep that until it is saved as done",
-				),
+				lockFix(stale, "take it under a lock, such as select … for update skip locked, "+
+					"and keep that until it is saved as done"),
 				shown...)
 		}
 		return r.advise(
 			"both look whether the work is done before either has saved that, so both do it",
-			lockFix(
-				shown[0],
-				"lock the row that both are about, with select … for update, and look only after that. If there is no row yet, add it first, under a unique index",
-			),
+			lockFix(stale, "lock the row that both are about, with select … for update, and look only after that. "+
+				"If there is no row yet, add it first, under a unique index"),
 			shown...)
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
@@ -75,16 +60,12 @@ var checkThenAct = Mistake{
 		if read == nil {
 			return nil
 		}
-		own := first(
-			m.after,
-			func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.Kind == history.Query },
-		).statement(read.Object)
+		isOwnWrite := func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.Kind == history.Query }
+		own := first(m.after, isOwnWrite).statement(read.Object)
 		return r.advise(
 			"one side decides by what it has read, and does not see "+words(write)+" that the other makes meanwhile",
-			lockFix(
-				read,
-				"on both sides, lock a row that they share, with select … for update, and check only after that. Keep the lock until the change is committed",
-			),
+			lockFix(read, "on both sides, lock a row that they share, with select … for update, "+
+				"and check only after that. Keep the lock until the change is committed"),
 			read,
 			m.held,
 			own,
@@ -123,12 +104,27 @@ https://github.com/Significant-Gravitas/AutoGPT/pull/10672`,
 	},
 }
 
+// aroundRead returns the other side's read of the same shape as a stale one, and each write to its table after the
+// fault. The first is nil if there is no such read. Without a stale read, it returns none.
+func (r *run) aroundRead(stale *history.Operation) []*history.Operation {
+	if stale == nil {
+		return nil
+	}
+	isLike := func(op *history.Operation) bool { return op.Shape() == stale.Shape() }
+	shown := []*history.Operation{first(r.meanwhile(), isLike)}
+	for _, c := range r.changes {
+		if !r.precedesFault(c) && c.writes(stale.Object) {
+			shown = append(shown, c.statement(stale.Object))
+		}
+	}
+	return shown
+}
+
 // refusedRival returns an insert that has failed only because another request has run beside it; or nil.
 func (r *run) refusedRival() *history.Operation {
-	// These are the codes for a duplicate key in PostgreSQL, MySQL and MongoDB.
+	duplicateKey := []string{"23505", "23000", "1062", "11000"} // in PostgreSQL, MySQL and MongoDB
 	return first(r.History.Operations, func(op *history.Operation) bool {
-		return r.harm.Shape == judge.Rival &&
-			slices.Contains([]string{"23505", "23000", "1062", "11000"}, op.Reply.ErrorCode)
+		return r.harm.Shape == judge.Rival && slices.Contains(duplicateKey, op.Reply.ErrorCode)
 	})
 }
 

@@ -12,12 +12,9 @@ var dualWrite = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To != r.repeat.first.To {
+			both := words(r.pair()[1]) + " and " + words(mark.statement(""))
 			return r.advise(
-				words(
-					r.pair()[1],
-				)+" and "+words(
-					mark.statement(""),
-				)+" go to two stores, so after an interruption the first is made again",
+				both+" go to two stores, so after an interruption the first is made again",
 				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new",
 				r.pair()...)
 		}
@@ -35,14 +32,9 @@ var dualWrite = Mistake{
 			)
 		}
 		if !done.Transactional && (done.Call != nil || r.loss.missing.Transactional) {
-			return r.advise(
-				why,
-				"before "+words(
-					done,
-				)+", save that the work has begun. Look for such work from time to time, and finish it. Make each step safe to repeat",
-				done,
-				r.hit,
-			)
+			fix := "before " + words(done) + ", save that the work has begun. " +
+				"Look for such work from time to time, and finish it. Make each step safe to repeat"
+			return r.advise(why, fix, done, r.hit)
 		}
 		return r.advise(
 			why,
@@ -86,12 +78,10 @@ https://github.com/aprin-labs/archimedes/issues/1441`,
 // promise returns the change from which the missing work should have followed. If a client has its success, that is the last
 // transaction of its request. What the program has saved since is only on the way.
 func (r *run) promise() *change {
-	request := last(
-		r.History.Operations,
-		func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID },
-	)
-	if request == nil || !succeeded(request) || request.Reply.Sequence > r.loss.done.Reply.Sequence ||
-		!r.loss.done.Transactional {
+	isEarlierRequest := func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID }
+	request := last(r.History.Operations, isEarlierRequest)
+	hadSuccess := request != nil && succeeded(request) && request.Reply.Sequence <= r.loss.done.Reply.Sequence
+	if !hadSuccess || !r.loss.done.Transactional {
 		return r.loss.done
 	}
 	return cmp.Or(last(r.changes, func(c *change) bool {

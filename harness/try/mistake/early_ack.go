@@ -59,38 +59,55 @@ https://github.com/celery/celery/issues/14`,
 
 // acknowledgement returns the operation after which an interrupted job was only in memory, and its sender took it for done; or nil.
 func (r *run) acknowledgement() *history.Operation {
-	if r.loss != nil && r.hit.Handling == history.Publishes && r.hit.OneWay && r.gotError() && !r.wasDone() {
+	if r.loss != nil && r.losesUnconfirmedMessage() {
 		return r.hit
 	}
 	if !r.reacts(stops) {
 		return nil
 	}
 	own := filter(r.History.Operations, func(op *history.Operation) bool {
-		return op.WorkerID == r.hit.WorkerID && (op == r.hit || op.Replied() && op.Reply.Sequence <= r.step.After)
+		isFinished := op.Replied() && op.Reply.Sequence <= r.step.After
+		return op.WorkerID == r.hit.WorkerID && (op == r.hit || isFinished)
 	})
-	if taken := last(own, func(op *history.Operation) bool {
+	takesJob := func(op *history.Operation) bool {
 		return op.TakesJob() || op == r.hit && op.Handling == history.Receives
-	}); taken != nil {
-		if ack := last(own, func(op *history.Operation) bool {
-			return op.Handling == history.Acknowledges && op.ID > taken.ID && op.Replied()
-		}); ack != nil {
-			return ack
-		}
-		isKept := slices.ContainsFunc(r.remaining(), func(c *change) bool { return c.To == taken.To })
-		if (!isKept || taken == r.hit && taken.Handling != "") &&
-			!r.History.Any(func(op *history.Operation) bool { return op.ID > r.hit.ID && op.TakesJob() }) {
-			return taken
-		}
+	}
+	taken := last(own, takesJob)
+	if taken == nil {
+		return r.earlySuccess()
+	}
+	acknowledges := func(op *history.Operation) bool {
+		return op.Handling == history.Acknowledges && op.ID > taken.ID && op.Replied()
+	}
+	if ack := last(own, acknowledges); ack != nil {
+		return ack
+	}
+	isKept := slices.ContainsFunc(r.remaining(), func(c *change) bool { return c.To == taken.To })
+	mayBeForgotten := !isKept || taken == r.hit && taken.Handling != ""
+	isTakenAgain := r.History.Any(func(op *history.Operation) bool { return op.ID > r.hit.ID && op.TakesJob() })
+	if mayBeForgotten && !isTakenAgain {
+		return taken
+	}
+	return nil
+}
+
+// losesUnconfirmedMessage reports whether the fault has kept a message from a broker that was not asked to confirm it.
+func (r *run) losesUnconfirmedMessage() bool {
+	isUnconfirmed := r.hit.Handling == history.Publishes && r.hit.OneWay
+	return isUnconfirmed && r.gotError() && !r.wasDone()
+}
+
+// earlySuccess returns the last request to the hit program, if that had its success before the fault, and nothing was
+// saved between the request and the fault; or nil.
+func (r *run) earlySuccess() *history.Operation {
+	request := last(r.History.Operations, func(op *history.Operation) bool {
+		return r.isRequestToHit(op) && op.MayChange() && op.ID < r.hit.ID
+	})
+	if request == nil || !succeeded(request) || request.Reply.Sequence > r.step.After {
 		return nil
 	}
-	request := last(r.History.Operations, func(op *history.Operation) bool {
-		return op.Kind == history.PeerCall && op.MayChange() && op.To == r.programOf(r.hit) && op.ID < r.hit.ID
-	})
-	if request == nil || !succeeded(request) || request.Reply.Sequence > r.step.After ||
-		slices.ContainsFunc(
-			r.changes,
-			func(c *change) bool { return c.ID > request.ID && r.precedesFault(c) && c.Call == nil },
-		) {
+	savesJob := func(c *change) bool { return c.ID > request.ID && r.precedesFault(c) && c.Call == nil }
+	if slices.ContainsFunc(r.changes, savesJob) {
 		return nil
 	}
 	return request

@@ -67,21 +67,22 @@ https://github.com/Tracer-Cloud/opensre/issues/6082`,
 // lockOfRequest returns the operation with which a held request has kept its copy out for a while, or nil. The copy has made the same one
 // in vain. If that has succeeded later, the lock has expired. Otherwise the copy has gone on without it.
 func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
-	if r.repeat == nil || !r.repeat.overlaps || r.repeat.resent == nil || r.ofTwoJobs() {
+	if !r.overlapsItself() || r.repeat.resent == nil {
 		return nil, false
 	}
 	isInVain := func(op *history.Operation) bool { return op.Reply.Idle || op.Reply.ErrorCode != "" }
 	for _, op := range slices.Backward(r.History.Operations) {
-		if op.WorkerID != r.hit.WorkerID || op.ID >= r.hit.ID || op.Kind != history.Query || isInVain(op) ||
-			!plan.IsChange(op) && op.Access != history.Locks {
+		isEarlierQuery := op.WorkerID == r.hit.WorkerID && op.ID < r.hit.ID && op.Kind == history.Query
+		if !isEarlierQuery || isInVain(op) {
 			continue
 		}
-		attempts := filter(
-			r.meanwhile(),
-			func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() },
-		)
-		if len(attempts) > 0 && isInVain(attempts[0]) &&
-			r.repeat.again.Reply.Time-attempts[0].Reply.Time > step.FirstStretch {
+		if !plan.IsChange(op) && op.Access != history.Locks {
+			continue
+		}
+		isAttempt := func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() }
+		attempts := filter(r.meanwhile(), isAttempt)
+		wasKeptOut := len(attempts) > 0 && isInVain(attempts[0])
+		if wasKeptOut && r.repeat.again.Reply.Time-attempts[0].Reply.Time > step.FirstStretch {
 			return op, slices.ContainsFunc(attempts, func(other *history.Operation) bool { return !isInVain(other) })
 		}
 	}
@@ -90,15 +91,18 @@ func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
 
 // lease returns the claim of a held worker that a second worker could make too, but only after a while; or nil.
 func (r *run) lease() *change {
-	if r.repeat == nil || !r.repeat.overlaps || r.ofTwoJobs() || r.repeat.resent != nil {
+	if !r.overlapsItself() || r.repeat.resent != nil {
 		return nil
 	}
 	return first(r.changes, func(claim *change) bool {
-		return claim.WorkerID == r.hit.WorkerID && r.precedesFault(claim) && claim.Call == nil &&
-			!claim.makes(r.harm) &&
-			slices.ContainsFunc(r.changes, func(c *change) bool {
-				return c.Worker != claim.Worker && countLike(claim, []*change{c}) > 0 &&
-					c.Reply.Time-claim.Reply.Time > step.FirstStretch
-			})
+		takesOver := func(c *change) bool {
+			isMuchLater := c.Reply.Time-claim.Reply.Time > step.FirstStretch
+			return c.Worker != claim.Worker && isMuchLater && countLike(claim, []*change{c}) > 0
+		}
+		mayBeClaim := r.isMadeBeforeFault(claim) && claim.Call == nil && !claim.makes(r.harm)
+		return mayBeClaim && slices.ContainsFunc(r.changes, takesOver)
 	})
 }
+
+// overlapsItself reports whether the work of one job was begun again while its first attempt was held.
+func (r *run) overlapsItself() bool { return r.repeat != nil && r.repeat.overlaps && !r.ofTwoJobs() }

@@ -105,35 +105,35 @@ func (c *change) hasShapeOf(other *change) bool { return c.Shape == other.Shape 
 // sharesWrite reports whether two changes have a statement or a call in common, apart from a COMMIT.
 func (c *change) sharesWrite(other *change) bool {
 	return c.hasShapeOf(other) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-		return len(op.Writes) > 0 &&
-			slices.ContainsFunc(
-				other.statements,
-				func(like *history.Operation) bool { return op.Shape() == like.Shape() },
-			)
+		isSame := func(like *history.Operation) bool { return op.Shape() == like.Shape() }
+		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, isSame)
 	})
 }
 
 // isNeverRetried reports whether the hit operation has ended with an error, and none like it has followed.
 func (r *run) isNeverRetried() bool {
-	return r.gotError() && !r.History.Any(func(op *history.Operation) bool {
-		return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command
-	})
+	return r.gotError() && !r.History.Any(r.isRetry)
+}
+
+// isRetry reports whether an operation comes after the hit one, and sends the same command to the same server.
+func (r *run) isRetry(op *history.Operation) bool {
+	return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command
 }
 
 // isOfAttempt leaves out what the program changes at its start, and for earlier requests.
 func (r *run) isOfAttempt(c *change) bool {
 	request := last(r.History.Operations, func(op *history.Operation) bool {
 		isOpen := !op.Replied() || op.Reply.Sequence > r.hit.Request.Sequence
-		return op.ID < r.hit.ID && op.Kind == history.PeerCall && op.To == r.programOf(r.hit) && isOpen
+		return op.ID < r.hit.ID && r.isRequestToHit(op) && isOpen
 	})
 	if request != nil {
 		return c.ID > request.ID
 	}
-	return r.Seeded || c.TakesJob() || c.Call != nil ||
-		!slices.ContainsFunc(
-			plan.ChangesOf(r.Start, plan.Heartbeats{}),
-			func(other plan.Change) bool { return other.Shape == c.Shape },
-		)
+	if r.Seeded || c.TakesJob() || c.Call != nil {
+		return true
+	}
+	atStart := plan.ChangesOf(r.Start, plan.Heartbeats{})
+	return !slices.ContainsFunc(atStart, func(other plan.Change) bool { return other.Shape == c.Shape })
 }
 
 // hasRecovered reports whether the operation that has failed has succeeded at a later attempt.
@@ -142,13 +142,12 @@ func (r *run) hasRecovered() bool {
 		return slices.ContainsFunc(c.statements, func(op *history.Operation) bool { return op.ID == r.Point })
 	})
 	if usual == nil { // a read, or a call to another program
-		return r.History.Any(func(op *history.Operation) bool {
-			return op.ID > r.hit.ID && op.To == r.hit.To && op.Command == r.hit.Command && op.Replied() &&
-				op.Fault == ""
-		})
+		succeeds := func(op *history.Operation) bool { return r.isRetry(op) && op.Replied() && op.Fault == "" }
+		return r.History.Any(succeeds)
 	}
 	isLike := func(c *change) bool {
-		return c.Shape == usual.Shape && c.Fault == "" && (c.Call == nil || c.Call.Status < http.StatusBadRequest)
+		isRefusedCall := c.Call != nil && c.Call.Status >= http.StatusBadRequest
+		return c.Shape == usual.Shape && c.Fault == "" && !isRefusedCall
 	}
 	return len(filter(r.changes, isLike)) >= len(filter(r.usual, isLike))*r.jobs()
 }
@@ -156,20 +155,19 @@ func (r *run) hasRecovered() bool {
 func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation) {
 	request := r.openRequest()
 	later := filter(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID && !c.TakesJob() && !r.Heartbeats.Has(c.Operation) &&
-			(request == nil || c.Reply.Sequence < request.Reply.Sequence)
+		isLater := c.WorkerID == r.hit.WorkerID && c.ID > r.hit.ID
+		isWork := isLater && !c.TakesJob() && !r.Heartbeats.Has(c.Operation)
+		return isWork && (request == nil || c.Reply.Sequence < request.Reply.Sequence)
 	})
-	unusual := first(later, func(c *change) bool { return !slices.ContainsFunc(r.usual, c.hasShapeOf) })
+	unusual := first(later, func(c *change) bool { return !r.isUsual(c) })
 	next := first(later, func(c *change) bool {
-		return slices.ContainsFunc(
-			remaining,
-			func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) },
-		)
+		isLaterStep := func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) }
+		return slices.ContainsFunc(remaining, isLaterStep)
 	})
 	switch {
 	case r.harm.Shape == judge.Failed || r.harm.Shape == judge.Undone || r.harm.Topic == judge.AboutParking:
-		return givesUp, cmp.Or(last(later, func(c *change) bool { return c.makes(r.harm) }), unusual).
-			statement(r.harm.Table)
+		maker := last(later, func(c *change) bool { return c.makes(r.harm) })
+		return givesUp, cmp.Or(maker, unusual).statement(r.harm.Table)
 	case unusual != nil && unusual.Handling == history.Publishes: // a dead letter
 		return givesUp, unusual.Operation
 	case unusual != nil && unusual.Call != nil && strings.HasSuffix(r.harm.Name, ":instead"):
@@ -196,12 +194,13 @@ func (r *run) refusedRepeat() *history.Operation {
 
 // originalOf returns the call that has succeeded, if an operation is its refused repeat; or nil.
 func (r *run) originalOf(op *history.Operation) *history.Operation {
-	if op.Call == nil || op.Call.Status != http.StatusBadRequest || op.Fault != "" || op.Call.Conflict {
+	isBadRequest := op.Call != nil && op.Call.Status == http.StatusBadRequest
+	if !isBadRequest || op.Fault != "" || op.Call.Conflict {
 		return nil
 	}
 	return first(r.History.Operations, func(earlier *history.Operation) bool {
-		return earlier.ID < op.ID && earlier.Call != nil && earlier.Call.Accepted && earlier.Command == op.Command &&
-			earlier.Call.Body == op.Call.Body
+		hasSucceeded := earlier.ID < op.ID && earlier.Call != nil && earlier.Call.Accepted
+		return hasSucceeded && earlier.Command == op.Command && earlier.Call.Body == op.Call.Body
 	})
 }
 
@@ -215,9 +214,10 @@ func (r *run) isHalfDone() bool {
 
 // isOneStore reports whether a transaction could span from a change of the run to a later one of the baseline.
 func (r *run) isOneStore(done, next *change) bool {
-	return done.Kind == history.Query && done.To == next.To && done.Handling == "" &&
-		!r.Baseline.Any(func(op *history.Operation) bool {
-			return op.Worker == next.Worker && op.ID >= r.Point && op.ID < next.ID && op.Kind != history.Query &&
-				op.MayChange()
-		})
+	isCallBetween := func(op *history.Operation) bool {
+		isBetween := op.Worker == next.Worker && op.ID >= r.Point && op.ID < next.ID
+		return isBetween && op.Kind != history.Query && op.MayChange()
+	}
+	isInSameStore := done.Kind == history.Query && done.To == next.To && done.Handling == ""
+	return isInSameStore && !r.Baseline.Any(isCallBetween)
 }

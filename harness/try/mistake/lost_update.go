@@ -18,10 +18,8 @@ var lostUpdate = Mistake{
 		}
 		return r.advise(
 			"both read the same value of "+r.harm.Name+", and the second write overwrites the first",
-			lockFix(
-				shown[1],
-				"change it in one statement, with any check in its condition: set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write",
-			),
+			lockFix(shown[1], "change it in one statement, with any check in its condition: "+
+				"set n = n - 1 where n > 0. Or read it with select … for update, in one transaction with the write"),
 			shown...)
 	},
 	inMeeting: func(r *run, m meeting) *Diagnosis {
@@ -32,10 +30,8 @@ var lostUpdate = Mistake{
 		read := r.readBefore(m.held, write.Writes...)
 		return r.advise(
 			"one side reads "+column+", the other changes it, and the first then saves a value that rests on the old one",
-			lockFix(
-				read,
-				"save only the columns that you change, and a number as set n = n - 1. Or read the row with select … for update, in one transaction with the write",
-			),
+			lockFix(read, "save only the columns that you change, and a number as set n = n - 1. "+
+				"Or read the row with select … for update, in one transaction with the write"),
 			write,
 			read,
 			other,
@@ -68,29 +64,23 @@ https://github.com/diefenbach/django-lfs/issues/203`,
 
 // overwrite returns a write whose value rests on a read from before another write, that read, and the other write with its read; or nil.
 func (r *run) overwrite() []*history.Operation {
-	if !r.overlaps() || r.harm.Field == "" || r.harm.Call != nil || r.harm.Kind == judge.Twice {
+	isWrongColumn := r.harm.Field != "" && r.harm.Call == nil && r.harm.Kind != judge.Twice
+	if !isWrongColumn || !r.overlaps() {
 		return nil
 	}
 	group, _, _ := strings.Cut(r.harm.Subject, "[")
 	writes := filter(r.changes, func(c *change) bool {
-		return !r.precedesFault(c) &&
-			(slices.Contains(c.statement(r.harm.Table).Writes, r.harm.Table) || c.makes(r.harm))
+		return !r.precedesFault(c) && (c.writes(r.harm.Table) || c.makes(r.harm))
 	})
 	for i, second := range writes {
 		write := second.statement(r.harm.Table)
-		earlier := last(
-			writes[:i],
-			func(c *change) bool { return c.makes(r.harm) && sessionOf(c.Operation) != sessionOf(write) },
-		)
+		isOfOtherSide := func(c *change) bool { return c.makes(r.harm) && sessionOf(c.Operation) != sessionOf(write) }
+		earlier := last(writes[:i], isOfOtherSide)
 		read := r.readBefore(write, r.harm.Table)
-		if earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence &&
-			second.setsValue(group, r.harm.Field) {
-			return []*history.Operation{
-				write,
-				read,
-				earlier.statement(r.harm.Table),
-				r.readBefore(earlier.statement(r.harm.Table), r.harm.Table),
-			}
+		isStale := earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence
+		if isStale && second.setsValue(group, r.harm.Field) {
+			other := earlier.statement(r.harm.Table)
+			return []*history.Operation{write, read, other, r.readBefore(other, r.harm.Table)}
 		}
 	}
 	return nil
@@ -102,10 +92,11 @@ func (c *change) setsValue(group, field string) bool {
 	column, _, isPart := strings.Cut(field, ".")
 	return len(c.effects) == 0 || isPart || slices.ContainsFunc(c.effects, func(e history.Effect) bool {
 		value := valueIn(e.After, column)
-		return judge.GroupOf(e) == group &&
-			(value == valueIn(e.Before, column) || slices.ContainsFunc(c.statements, func(op *history.Operation) bool {
-				text, _ := op.Request.Content()
-				return strings.Contains(text, value)
-			}))
+		sendsValue := func(op *history.Operation) bool {
+			text, _ := op.Request.Content()
+			return strings.Contains(text, value)
+		}
+		isUnchanged := value == valueIn(e.Before, column)
+		return judge.GroupOf(e) == group && (isUnchanged || slices.ContainsFunc(c.statements, sendsValue))
 	})
 }

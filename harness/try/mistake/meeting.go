@@ -24,10 +24,8 @@ func (r *run) meeting() (m meeting) {
 			continue
 		}
 		m.held = first(r.History.Operations, func(op *history.Operation) bool { return op.Request.Sequence == s.Event })
-		m.meanwhile = filter(
-			r.changes,
-			func(c *change) bool { return c.Reply.Sequence > s.Event && c.Reply.Sequence <= s.After },
-		)
+		isDuringHold := func(c *change) bool { return c.Reply.Sequence > s.Event && c.Reply.Sequence <= s.After }
+		m.meanwhile = filter(r.changes, isDuringHold)
 		m.after = filter(r.changes, func(c *change) bool { return c.Reply.Sequence > s.After })
 	}
 	return m
@@ -45,10 +43,8 @@ func (r *run) staleReadIn(m meeting) (read, write *history.Operation) {
 	if read != nil {
 		return read, write
 	}
-	return r.lastReadOf(
-		m.meanwhile,
-		func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID },
-	)
+	isBeforeHold := func(op *history.Operation) bool { return op.ID < m.held.ID && op.WorkerID == m.held.WorkerID }
+	return r.lastReadOf(m.meanwhile, isBeforeHold)
 }
 
 // lastReadOf returns the last of some reads that is about a write among some changes, and that write; or nil. A page reads much
@@ -58,13 +54,12 @@ func (r *run) lastReadOf(changes []*change, isInTime func(*history.Operation) bo
 	changesRow := func(op *history.Operation) bool {
 		return op.Verb == "update" && !propose.SoundsLikeBookkeeping(op.Object)
 	}
-	for _, matters := range []func(*history.Operation) bool{isHarmed, changesRow, func(*history.Operation) bool { return true }} {
+	isAny := func(*history.Operation) bool { return true }
+	for _, matters := range []func(*history.Operation) bool{isHarmed, changesRow, isAny} {
 		for _, c := range changes {
 			for _, op := range filter(c.statements, matters) {
-				found := last(
-					r.History.Operations,
-					func(other *history.Operation) bool { return isInTime(other) && r.isReadOf(other, op) },
-				)
+				readsIt := func(other *history.Operation) bool { return isInTime(other) && r.isReadOf(other, op) }
+				found := last(r.History.Operations, readsIt)
 				if found != nil && (read == nil || found.ID > read.ID) {
 					read, write = found, op
 				}
@@ -79,7 +74,7 @@ func (r *run) lastReadOf(changes []*change, isInTime func(*history.Operation) bo
 
 // isReadOf reports whether an operation reads the table or the key of a write.
 func (r *run) isReadOf(op, write *history.Operation) bool {
-	if op.Kind != history.Query || op.To != write.To || op.Access != history.Reads && op.Access != history.Locks {
+	if op.Kind != history.Query || op.To != write.To || !readsOrLocks(op) {
 		return false
 	}
 	readsTable := func(table string) bool { return slices.ContainsFunc(r.NamesFor(table), op.Mentions) }
@@ -92,20 +87,12 @@ func (r *run) undoneIn(m meeting) (write, other *history.Operation, column strin
 	for _, earlier := range m.meanwhile {
 		for _, theirs := range earlier.effects {
 			before, _ := theirs.Before.(map[string]any)
-			for _, name := range filter(slices.Sorted(maps.Keys(before)), func(name string) bool { return valueIn(theirs.Before, name) != valueIn(theirs.After, name) }) {
-				_, isNumber := core.Number(valueIn(theirs.After, name))
-				isHarmed := slices.ContainsFunc(r.Harms, func(h judge.Harm) bool {
-					return h.Subject == judge.GroupOf(theirs) && strings.Split(h.Field, ".")[0] == name
-				})
-				later := first(m.after, func(c *change) bool {
-					return isHarmed && c.WorkerID == m.held.WorkerID &&
-						slices.ContainsFunc(c.effects, func(own history.Effect) bool {
-							return own.Object == theirs.Object && own.ID == theirs.ID &&
-								(valueIn(own.After, name) == valueIn(theirs.Before, name) && !isNumber ||
-									isNumber && valueIn(own.After, name) != valueIn(own.Before, name) && c.setsValue(judge.GroupOf(own), name))
-						})
-				})
-				if later != nil {
+			for _, name := range slices.Sorted(maps.Keys(before)) {
+				if !changesColumn(theirs, name) || !r.harmsColumn(judge.GroupOf(theirs), name) {
+					continue
+				}
+				undoesIt := func(c *change) bool { return c.WorkerID == m.held.WorkerID && c.ignores(theirs, name) }
+				if later := first(m.after, undoesIt); later != nil {
 					return later.statement(theirs.Object), earlier.statement(theirs.Object), theirs.Object + "." + name
 				}
 			}
@@ -114,13 +101,38 @@ func (r *run) undoneIn(m meeting) (write, other *history.Operation, column strin
 	return nil, nil, ""
 }
 
+// harmsColumn reports whether any harm of the run is in a column of a group.
+func (r *run) harmsColumn(group, column string) bool {
+	return slices.ContainsFunc(r.Harms, func(h judge.Harm) bool {
+		return h.Subject == group && strings.Split(h.Field, ".")[0] == column
+	})
+}
+
+// ignores reports whether a change overwrites a column that another effect has changed in the same row. Suppose that
+// the other has set status from open to paid. This one then saves open again. For a number, it is enough that this one
+// sends a new value, and not an amount to add.
+func (c *change) ignores(theirs history.Effect, column string) bool {
+	_, isNumber := core.Number(valueIn(theirs.After, column))
+	return slices.ContainsFunc(c.effects, func(own history.Effect) bool {
+		switch {
+		case own.Object != theirs.Object || own.ID != theirs.ID:
+			return false
+		case isNumber:
+			return changesColumn(own, column) && c.setsValue(judge.GroupOf(own), column)
+		}
+		return valueIn(own.After, column) == valueIn(theirs.Before, column)
+	})
+}
+
 // callsWithTwoKeys returns the call of each side, if both have made the one that is doubled, each with a key of its own; or nil.
 func (r *run) callsWithTwoKeys(m meeting) []*history.Operation {
 	hasKey := func(c *change) bool { return c.Call != nil && c.Call.Key != "" && c.makes(r.harm) }
 	own, other := first(m.after, hasKey), first(m.meanwhile, hasKey)
-	if r.harm.Kind != judge.Twice || own == nil || other == nil || own.Call.Key == other.Call.Key ||
-		own.Call.Body != other.Call.Body ||
-		own.Worker != other.Worker {
+	if r.harm.Kind != judge.Twice || own == nil || other == nil {
+		return nil
+	}
+	isSameCall := own.Call.Body == other.Call.Body && own.Worker == other.Worker
+	if !isSameCall || own.Call.Key == other.Call.Key {
 		return nil
 	}
 	return []*history.Operation{own.Operation, other.Operation}

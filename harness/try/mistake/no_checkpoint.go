@@ -11,10 +11,9 @@ var noCheckpoint = Mistake{
 		if !r.startsOver() {
 			return nil
 		}
+		call := words(r.pair()[1])
 		return r.advise(
-			"the worker does not save that "+words(
-				r.pair()[1],
-			)+" was made, so after an error or a restart it starts over",
+			"the worker does not save that "+call+" was made, so after an error or a restart it starts over",
 			"save each call as done right after it, and skip those that are done. Keep its row locked from that check until it is saved",
 			r.pair()...)
 	},

@@ -20,16 +20,17 @@ var noDeduplication = Mistake{
 		if !r.ignoresCopy() {
 			return nil
 		}
-		resent, fix := r.repeat.resent, "under a unique index, in one transaction with the work. If it is there already, skip the work"
+		resent := r.repeat.resent
+		fix := "under a unique index, in one transaction with the work. If it is there already, skip the work"
 		if r.repeat.again.Call != nil {
 			fix = "under a unique index, in one transaction with the writes, and mark it as done after the call. Let a repeat lock that row and skip what is done"
 		}
 		// The check belongs before the first thing that is doubled, which may be far from the worst.
 		shown := append(r.pair(), resent)
-		if c := first(
-			r.changes,
-			func(c *change) bool { return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c) },
-		); c != nil {
+		isEarlierDouble := func(c *change) bool {
+			return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c)
+		}
+		if c := first(r.changes, isEarlierDouble); c != nil {
 			shown = slices.Insert(shown, 0, c.statement(""))
 		}
 		switch {
@@ -93,10 +94,11 @@ func (r *run) ignoresCopy() bool {
 		return false
 	}
 	if r.repeat.overlaps {
-		return r.repeat.resent.Kind == history.PeerCall && r.Test == judge.OneJob &&
-			!slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool {
-				return op.Kind == history.Query && op.Access == history.Reads || op.Observed
-			})
+		looksUp := func(op *history.Operation) bool {
+			return op.Kind == history.Query && op.Access == history.Reads || op.Observed
+		}
+		isSecondRequest := r.repeat.resent.Kind == history.PeerCall && r.Test == judge.OneJob
+		return isSecondRequest && !slices.ContainsFunc(r.meanwhile(), looksUp)
 	}
 	return r.isSequel()
 }

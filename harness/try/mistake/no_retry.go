@@ -17,19 +17,18 @@ var noRetry = Mistake{
 			return r.advise(
 				"after a crash, the worker saves the JOB as failed, whatever has been done for it",
 				"make each step safe to repeat, and then take an interrupted JOB up again",
-				last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table),
+				r.lastMaker(),
 				r.hit,
 			)
 		case r.reacts(givesUp) && !r.wasDone():
 			return r.advise(
 				"the worker gives the JOB up after an error that would have passed",
-				"retry "+words(
-					r.hit,
-				)+" later, in a way that is safe to repeat. Give up only after a refusal that is final",
+				"retry "+words(r.hit)+" later, in a way that is safe to repeat. "+
+					"Give up only after a refusal that is final",
 				r.hit,
 				r.loss.sign,
 			)
-		case r.reacts(stops) && r.isNeverRetried() && r.loss.done == nil && r.acknowledgement() == nil:
+		case r.stopsBeforeAnyChange() && r.isNeverRetried() && r.acknowledgement() == nil:
 			return r.advise("after an error, the worker never tries "+words(r.hit)+" again",
 				"retry it later with a new connection, in a way that is safe to repeat", r.hit)
 		}
@@ -68,3 +67,6 @@ GOV.UK Notify took every 4xx for final, so it dropped a callback after a 429.
 https://github.com/alphagov/notifications-api/issues/3289`,
 	},
 }
+
+// stopsBeforeAnyChange reports whether a program has stopped an attempt in which it had changed nothing yet.
+func (r *run) stopsBeforeAnyChange() bool { return r.reacts(stops) && r.loss.done == nil }

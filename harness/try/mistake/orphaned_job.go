@@ -63,17 +63,10 @@ func (r *run) claim() *change {
 	if !r.isHalfDone() {
 		return nil
 	}
-	own := filter(
-		r.changes,
-		func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) },
-	)
+	own := filter(r.changes, func(c *change) bool { return r.isMadeBeforeFault(c) && r.isOfAttempt(c) })
 	for _, harm := range filter(r.Harms, func(harm judge.Harm) bool { return harm.Kind == judge.Stuck }) {
-		movesOn := slices.ContainsFunc(r.remaining(), func(c *change) bool {
-			return c.makes(harm) || slices.Contains(c.statement(harm.Table).Writes, harm.Table)
-		})
-		if claim := last(own, func(c *change) bool {
-			return c.makes(harm) || slices.Contains(c.statement(harm.Table).Writes, harm.Table)
-		}); claim != nil && movesOn {
+		movesJob := func(c *change) bool { return c.makes(harm) || c.writes(harm.Table) }
+		if claim := last(own, movesJob); claim != nil && slices.ContainsFunc(r.remaining(), movesJob) {
 			return claim
 		}
 	}

@@ -12,17 +12,14 @@ var orphanedSubscription = Mistake{
 	scope:          subscriptionLife,
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
-		bill := last(
-			r.History.Operations,
-			func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService },
-		)
 		if r.Test != judge.Billed {
 			return nil
-		} else if r.harm.Kind == judge.Twice {
-			second := last(
-				r.History.Operations,
-				func(op *history.Operation) bool { return op.Call != nil && op.Call.Subscription != nil },
-			)
+		}
+		isBill := func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService }
+		bill := last(r.History.Operations, isBill)
+		if r.harm.Kind == judge.Twice {
+			subscribes := func(op *history.Operation) bool { return op.Call != nil && op.Call.Subscription != nil }
+			second := last(r.History.Operations, subscribes)
 			return r.advise(
 				"the worker starts a subscription for a customer who has one",
 				"keep one Stripe customer for each account, and list its subscriptions first. If one runs, change that, and start no other",
@@ -30,12 +27,9 @@ var orphanedSubscription = Mistake{
 				bill,
 			)
 		}
+		changesOldRow := func(e history.Effect) bool { return e.Object == r.harm.Table && e.Before != nil }
 		removal := last(r.changes, func(c *change) bool {
-			return c.ID < bill.ID &&
-				slices.ContainsFunc(
-					c.effects,
-					func(e history.Effect) bool { return e.Object == r.harm.Table && e.Before != nil },
-				)
+			return c.ID < bill.ID && slices.ContainsFunc(c.effects, changesOldRow)
 		})
 		return r.advise(
 			"the worker forgets a subscription, but does not cancel it at Stripe",

@@ -9,12 +9,10 @@ var poisonJob = Mistake{
 	Name:  "poison-job",
 	scope: nextJob,
 	check: func(r *run) *Diagnosis {
-		retry := last(
-			r.History.Operations,
-			func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected },
-		)
-		if r.harm.Shape != judge.Blocks || retry == nil ||
-			retry.Request.Sequence <= r.History.Marked(history.NextMark).After {
+		isRejected := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
+		retry := last(r.History.Operations, isRejected)
+		isAfterNextJob := retry != nil && retry.Request.Sequence > r.History.Marked(history.NextMark).After
+		if r.harm.Shape != judge.Blocks || !isAfterNextJob {
 			return nil
 		}
 		return r.advise(

@@ -1,8 +1,6 @@
 package mistake
 
 import (
-	"slices"
-
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 )
@@ -20,14 +18,15 @@ var publishBeforeCommit = Mistake{
 				"queue it after the commit. For a crash between the two, also queue unfinished rows again from time to time",
 				shown...)
 		}
-		if !r.wasHeld() || !r.wasDone() || r.hit.Call == nil || r.Test != judge.AnyOrder || len(r.remaining()) == 0 ||
-			r.overwrite() != nil {
+		isReplyHeld := r.wasHeld() && r.wasDone() && r.hit.Call != nil
+		if !isReplyHeld || r.Test != judge.AnyOrder {
 			return nil
 		}
-		webhook := first(
-			r.meanwhile(),
-			func(op *history.Operation) bool { return op.Kind == history.PeerCall && succeeded(op) },
-		)
+		if len(r.remaining()) == 0 || r.overwrite() != nil {
+			return nil
+		}
+		isAcknowledged := func(op *history.Operation) bool { return op.Kind == history.PeerCall && succeeded(op) }
+		webhook := first(r.meanwhile(), isAcknowledged)
 		if webhook == nil {
 			return nil
 		}
@@ -74,9 +73,9 @@ https://github.com/ansible/awx/issues/2336`,
 func (r *run) overtaking() []*history.Operation {
 	for _, commit := range filter(r.changes, func(c *change) bool { return len(c.statements) > 1 }) {
 		message := last(r.changes, func(c *change) bool {
-			return c.WorkerID == commit.WorkerID && c.Kind == history.Query && c.To != commit.To &&
-				c.ID > commit.statements[0].ID &&
-				c.ID < commit.ID
+			isToOtherStore := c.WorkerID == commit.WorkerID && c.Kind == history.Query && c.To != commit.To
+			isInside := c.ID > commit.statements[0].ID && c.ID < commit.ID
+			return isToOtherStore && isInside
 		})
 		if message == nil {
 			continue
@@ -84,14 +83,18 @@ func (r *run) overtaking() []*history.Operation {
 		taken := first(r.History.Operations, func(op *history.Operation) bool {
 			return op.TakesJob() && op.To == message.To && op.Reply.Sequence > message.Request.Sequence
 		})
-		if lookup := first(r.History.Operations, func(op *history.Operation) bool {
-			return taken != nil && op.WorkerID == taken.WorkerID && op.To == commit.To &&
-				op.Request.Sequence > taken.Reply.Sequence &&
-				op.Replied() &&
-				op.Reply.Sequence < commit.Reply.Sequence &&
-				sessionOf(op) != sessionOf(commit.Operation) &&
-				slices.Contains(commit.statement(op.Object).Writes, op.Object)
-		}); lookup != nil {
+		if taken == nil {
+			continue
+		}
+		looksTooEarly := func(op *history.Operation) bool {
+			isByReceiver := op.WorkerID == taken.WorkerID && op.Request.Sequence > taken.Reply.Sequence
+			isBeforeCommit := op.To == commit.To && op.Replied() && op.Reply.Sequence < commit.Reply.Sequence
+			if !isByReceiver || !isBeforeCommit {
+				return false
+			}
+			return sessionOf(op) != sessionOf(commit.Operation) && commit.writes(op.Object)
+		}
+		if lookup := first(r.History.Operations, looksTooEarly); lookup != nil {
 			return []*history.Operation{message.Operation, lookup, commit.Operation}
 		}
 	}

@@ -32,7 +32,10 @@ func (r *run) findRepeat() *repeat {
 	p := &repeat{extra: len(makers) - usual, overlaps: r.overlaps()}
 	// Among the mails of a batch, the pair is that with one address. It is best if the fault lies between the two.
 	isSame := func(earlier, c *change) bool {
-		return c.Call == nil || usual <= 1 || c.Command == earlier.Command && c.Call.Ref == earlier.Call.Ref
+		if c.Call == nil || usual <= 1 {
+			return true
+		}
+		return c.Command == earlier.Command && c.Call.Ref == earlier.Call.Ref
 	}
 	isAcrossFault := func(earlier, c *change) bool {
 		return isSame(earlier, c) && r.precedesFault(earlier) && !r.precedesFault(c)
@@ -56,7 +59,8 @@ func (r *run) findRepeat() *repeat {
 func (r *run) mayHaveRepeat(makers []*change, usual int) bool {
 	hasCause := r.hit != nil || r.History.Any(r.isCopy)
 	hasShape := r.harm.Shape == judge.General || r.harm.Shape == judge.Varies && !r.gotError()
-	if !hasCause || !hasShape || r.harm.Expectation.Replays || len(makers) < 2 {
+	isMadeTwice := len(makers) >= 2 && !r.harm.Expectation.Replays
+	if !hasCause || !hasShape || !isMadeTwice {
 		return false
 	}
 	if r.harm.Kind == judge.Wrong {
@@ -94,7 +98,9 @@ func (r *run) resentBefore(p *repeat) *history.Operation {
 	// A read of a stream does not say whether it has found anything.
 	return last(r.History.Operations, func(op *history.Operation) bool {
 		isBetween := r.hit.ID < op.ID && op.ID < p.again.ID
-		return op.Pops && op.TakesJob() && isBetween && op.WorkerID == p.again.WorkerID
+		isBySameWorker := op.WorkerID == p.again.WorkerID
+		popsJob := op.Pops && op.TakesJob()
+		return popsJob && isBetween && isBySameWorker
 	})
 }
 
@@ -104,12 +110,14 @@ func (r *run) leadsTo(resent *history.Operation, p *repeat) bool {
 		return r.programOf(resent) == r.programOf(p.again.Operation)
 	}
 	isInside := p.again.ID > resent.ID && p.again.Reply.Sequence < resent.Reply.Sequence
-	return isInside || resent.To == r.programOf(p.again.Operation) ||
-		slices.ContainsFunc(r.changes, func(c *change) bool {
-			return history.IsServing(c.Operation, resent) && c.ID < p.again.ID &&
-				countLike(c, r.changes) > countLike(c, r.usual) &&
-				p.first.Worker == p.again.Worker
-		})
+	if isInside || resent.To == r.programOf(p.again.Operation) {
+		return true
+	}
+	savesSecondJob := func(c *change) bool {
+		isForCopy := history.IsServing(c.Operation, resent) && c.ID < p.again.ID
+		return isForCopy && countLike(c, r.changes) > countLike(c, r.usual)
+	}
+	return p.first.Worker == p.again.Worker && slices.ContainsFunc(r.changes, savesSecondJob)
 }
 
 // addsUp reports whether the harmed value was changed once more in the same way.
@@ -140,11 +148,8 @@ func (r *run) isCopy(op *history.Operation) bool {
 		}
 		usual = max(1, len(filter(withoutFault.Operations, isSame)))
 	}
-	soFar := filter(
-		r.History.Operations,
-		func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) },
-	)
-	return len(soFar) > usual
+	isEarlierCopy := func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) }
+	return len(filter(r.History.Operations, isEarlierCopy)) > usual
 }
 
 // overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was held.
@@ -153,13 +158,13 @@ func (r *run) overlaps() bool {
 		return false
 	}
 	meanwhile := r.meanwhile()
-	hasGivenUp := r.wasDone() && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
-		return op.WorkerID == r.hit.WorkerID && r.hit.Call != nil &&
-			(op.Kind == history.Exit || op.Command == r.hit.Command)
-	})
+	endsOrRetries := func(op *history.Operation) bool {
+		return op.WorkerID == r.hit.WorkerID && (op.Kind == history.Exit || op.Command == r.hit.Command)
+	}
+	hasGivenUp := r.wasDone() && r.hit.Call != nil && slices.ContainsFunc(meanwhile, endsOrRetries)
 	return !hasGivenUp && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
-		return r.programOf(op) == r.programOf(r.hit) || r.programOf(op) != op.Worker && !r.isSender(op) ||
-			op.Kind == history.PeerCall
+		isFurtherWorker := r.programOf(op) != op.Worker && !r.isSender(op)
+		return r.programOf(op) == r.programOf(r.hit) || isFurtherWorker || op.Kind == history.PeerCall
 	})
 }
 
@@ -185,13 +190,15 @@ func (r *run) ofTwoJobs() bool {
 // needsKey reports whether a call was repeated, and a stable idempotency key is the remedy.
 func (r *run) needsKey() bool {
 	p := r.repeat
-	if p == nil || p.again.Call == nil || slices.Contains(r.Keyless, r.harm.Subject) || r.ofTwoJobs() ||
-		p.again.Verb == http.MethodPut {
+	if p == nil || p.again.Call == nil {
+		return false
+	}
+	if slices.Contains(r.Keyless, r.harm.Subject) || r.ofTwoJobs() || p.again.Verb == http.MethodPut {
 		return false
 	}
 	key := p.first.Call.Key
-	followsDouble := (p.resent != nil || p.overlaps) &&
-		slices.ContainsFunc(r.changes, func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) })
+	isEarlierDouble := func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) }
+	followsDouble := (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, isEarlierDouble)
 	if key != "" { // it may well be built from the id of an order, which is there twice
 		return key != p.again.Call.Key && !followsDouble
 	}
@@ -213,13 +220,17 @@ func (r *run) takesKeys() bool {
 // wasInFlight reports whether the fault came after the first call, and before the program could note that anywhere.
 func (r *run) wasInFlight() bool {
 	p := r.repeat
-	if p.overlaps || r.hit == nil || r.step.Kind == "terminate" && r.hit.Fault == "" && len(r.remaining()) <= 1 ||
-		r.hit.WorkerID != p.first.WorkerID ||
-		r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation {
+	if p.overlaps || r.hit == nil || r.hit.WorkerID != p.first.WorkerID {
 		return false
 	}
-	own := filter(r.changes, func(c *change) bool { return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) })
-	return len(own) > 0 && own[len(own)-1] == p.first && (p.extra <= 1 || len(r.makers(own)) == 1)
+	couldHaveFinished := r.step.Kind == "terminate" && r.hit.Fault == "" && len(r.remaining()) <= 1
+	isAtOtherCall := r.hit.Kind == history.ServiceCall && r.hit != p.first.Operation
+	if couldHaveFinished || isAtOtherCall {
+		return false
+	}
+	own := filter(r.changes, r.isMadeBeforeFault)
+	isLastChange := len(own) > 0 && own[len(own)-1] == p.first
+	return isLastChange && (p.extra <= 1 || len(r.makers(own)) == 1)
 }
 
 // isSequel reports whether the work of one job was done again after the first attempt had ended.
@@ -233,9 +244,12 @@ func (r *run) isSequel() bool {
 // mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was
 // repeated for another reason.
 func (r *run) mark() *change {
-	if !r.isSequel() || r.repeat.again.Call != nil || r.repeat.resent != nil || r.hit == nil ||
-		r.hit.WorkerID != r.repeat.first.WorkerID ||
-		r.retriesCommit() {
+	repeatsWrite := r.isSequel() && r.repeat.again.Call == nil && r.repeat.resent == nil
+	if !repeatsWrite {
+		return nil
+	}
+	isFirstInterrupted := r.hit != nil && r.hit.WorkerID == r.repeat.first.WorkerID
+	if !isFirstInterrupted || r.retriesCommit() {
 		return nil
 	}
 	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
@@ -247,11 +261,9 @@ func (r *run) mark() *change {
 	})
 	isLookedAt := func(c *change) bool {
 		return r.History.Any(func(op *history.Operation) bool {
-			return op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID && op.Verb != "insert" &&
-				slices.ContainsFunc(
-					c.statement("").Writes,
-					func(table string) bool { return table != r.harm.Table && op.Mentions(table) },
-				)
+			isBeforeRepeat := op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID
+			looksAt := func(table string) bool { return table != r.harm.Table && op.Mentions(table) }
+			return isBeforeRepeat && op.Verb != "insert" && slices.ContainsFunc(c.statement("").Writes, looksAt)
 		})
 	}
 	if len(later) == 1 {
@@ -266,12 +278,16 @@ func (r *run) mark() *change {
 // retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading anything.
 func (r *run) retriesCommit() bool {
 	p := r.repeat
-	return r.gotError() && r.hit == p.first.Operation && p.again.WorkerID == r.hit.WorkerID &&
-		(p.resent == nil || p.resent.ID < r.hit.ID) &&
-		!slices.ContainsFunc(r.remaining(), func(c *change) bool {
-			read := r.readBefore(p.again.statements[0], c.statement("").Writes...)
-			return read != nil && read.ID > r.hit.ID
-		})
+	hasLostReply := r.gotError() && r.hit == p.first.Operation
+	if !hasLostReply || p.again.WorkerID != r.hit.WorkerID {
+		return false
+	}
+	isResentSince := p.resent != nil && p.resent.ID >= r.hit.ID
+	isReadSince := func(c *change) bool {
+		read := r.readBefore(p.again.statements[0], c.statement("").Writes...)
+		return read != nil && read.ID > r.hit.ID
+	}
+	return !isResentSince && !slices.ContainsFunc(r.remaining(), isReadSince)
 }
 
 // pair returns the repeat and its original.

@@ -65,11 +65,10 @@ func newRun(facts Run, harm judge.Harm) *run {
 
 // findMoment allows for what a program does between the hit operation and its end.
 func (r *run) findMoment() {
-	exit := first(
-		r.History.Of(r.hit.WorkerID).Operations,
-		func(op *history.Operation) bool { return op.Kind == history.Exit },
-	)
-	if exit != nil && (r.step.Kind == "kill" || r.step.Kind == "terminate" || r.step.Kind == "delay") {
+	isExit := func(op *history.Operation) bool { return op.Kind == history.Exit }
+	exit := first(r.History.Of(r.hit.WorkerID).Operations, isExit)
+	endsProgram := r.step.Kind == "kill" || r.step.Kind == "terminate" || r.step.Kind == "delay"
+	if exit != nil && endsProgram {
 		r.moment = exit.Reply.Sequence
 	}
 	r.TimedOut = r.TimedOut || r.openRequest() != nil // only a fake notices that by itself
@@ -78,9 +77,14 @@ func (r *run) findMoment() {
 // openRequest returns the request that the hit program was serving at the fault, if it has replied to that; or nil.
 func (r *run) openRequest() *history.Operation {
 	return last(r.History.Operations, func(op *history.Operation) bool {
-		return op.Kind == history.PeerCall && op.ID < r.hit.ID && op.Reply.Sequence > r.step.After &&
-			op.To == r.programOf(r.hit)
+		isOpen := op.ID < r.hit.ID && op.Reply.Sequence > r.step.After
+		return isOpen && r.isRequestToHit(op)
 	})
+}
+
+// isRequestToHit reports whether an operation is a request or a webhook for the hit program.
+func (r *run) isRequestToHit(op *history.Operation) bool {
+	return op.Kind == history.PeerCall && op.To == r.programOf(r.hit)
 }
 
 // change is something that lasts: a call that has succeeded, a command, or a whole transaction with its COMMIT.
@@ -114,11 +118,10 @@ func (r *run) changesOf(h history.History) (all []*change) {
 		if e.InTransaction || e.AwaitsSync {
 			continue
 		}
-		if shapes[e.ID] != "" && (e.Kind == history.Query || e.Call != nil && (e.Call.Accepted || e.Call.Replayed)) {
-			all = append(
-				all,
-				&change{plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}, open[session], effects[e.ID]},
-			)
+		isDoneCall := e.Call != nil && (e.Call.Accepted || e.Call.Replayed)
+		if shapes[e.ID] != "" && (e.Kind == history.Query || isDoneCall) {
+			made := plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}
+			all = append(all, &change{made, open[session], effects[e.ID]})
 		}
 		delete(open, session)
 	}
@@ -138,6 +141,9 @@ func (c *change) statement(table string) *history.Operation {
 		first(c.statements, func(op *history.Operation) bool { return len(op.Writes) > 0 }), c.Operation)
 }
 
+// writes reports whether a change has a statement that writes a table.
+func (c *change) writes(table string) bool { return slices.Contains(c.statement(table).Writes, table) }
+
 // words name an operation in a sentence: "the call to Stripe", "the write to orders".
 func words(op *history.Operation) string {
 	switch {
@@ -147,10 +153,14 @@ func words(op *history.Operation) string {
 		return "the message to " + op.Object
 	case len(op.Writes) > 0:
 		return "the write to " + op.Writes[0]
-	case op.Access == history.Reads || op.Access == history.Locks:
+	case readsOrLocks(op):
 		return "the read of " + cmp.Or(op.Object, op.Server)
 	}
 	return "the write to " + op.Server
+}
+
+func readsOrLocks(op *history.Operation) bool {
+	return op.Access == history.Reads || op.Access == history.Locks
 }
 
 // makes reports whether a change makes the call, or changes the rows or the column, that a harm is about.
@@ -161,14 +171,24 @@ func (c *change) makes(harm judge.Harm) bool {
 	group, _, _ := strings.Cut(harm.Subject, "[")
 	column, _, _ := strings.Cut(harm.Field, ".")
 	if len(c.effects) == 0 {
-		return c.Handling == history.Publishes && c.To+"."+c.Object == group ||
-			slices.Contains(c.statement(harm.Table).Writes, harm.Table)
+		publishesIt := c.Handling == history.Publishes && c.To+"."+c.Object == group
+		return publishesIt || c.writes(harm.Table)
 	}
 	return slices.ContainsFunc(c.effects, func(e history.Effect) bool {
-		isNew, isChanged := e.Before == nil, valueIn(e.Before, column) != valueIn(e.After, column)
-		return judge.GroupOf(e) == group &&
-			(e.Kind == history.KeyEffect || column == "" && isNew || column != "" && isChanged)
+		switch {
+		case judge.GroupOf(e) != group:
+			return false
+		case e.Kind == history.KeyEffect:
+			return true
+		case column == "":
+			return e.Before == nil
+		}
+		return changesColumn(e, column)
 	})
+}
+
+func changesColumn(e history.Effect, column string) bool {
+	return valueIn(e.Before, column) != valueIn(e.After, column)
 }
 
 // valueIn returns a column of a row, or the whole value of a key.
@@ -183,6 +203,14 @@ func valueIn(row any, column string) string {
 func (r *run) makers(changes []*change) []*change {
 	return filter(changes, func(c *change) bool { return c.makes(r.harm) })
 }
+
+// lastMaker returns the statement or the call with which the run has last made what is harmed; or nil.
+func (r *run) lastMaker() *history.Operation {
+	return last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)
+}
+
+// isUsual reports whether the baseline has a change of the same shape.
+func (r *run) isUsual(c *change) bool { return slices.ContainsFunc(r.usual, c.hasShapeOf) }
 
 // isSender reports whether an operation is one of the program that adds the job.
 func (r *run) isSender(op *history.Operation) bool {
@@ -205,7 +233,9 @@ func (r *run) wasHeld() bool {
 
 // gotError reports whether the program has lived to see the hit operation fail.
 func (r *run) gotError() bool {
-	return r.hit != nil && (r.step.Kind == "fail" || r.step.Kind == "sever" || r.step.Kind == "blackhole" && r.TimedOut)
+	hasTimedOut := r.step.Kind == "blackhole" && r.TimedOut
+	hasFailed := r.step.Kind == "fail" || r.step.Kind == "sever" || hasTimedOut
+	return r.hit != nil && hasFailed
 }
 
 // wasDone reports whether the other side had carried out the hit operation before the fault.
@@ -214,10 +244,16 @@ func (r *run) wasDone() bool { return r.hit != nil && r.step.Event == r.hit.Repl
 // precedesFault reports whether a change had been made when the fault came.
 func (r *run) precedesFault(c *change) bool { return c.Reply.Sequence <= r.moment }
 
+// isMadeBeforeFault reports whether the hit worker had made a change when the fault came.
+func (r *run) isMadeBeforeFault(c *change) bool {
+	return c.WorkerID == r.hit.WorkerID && r.precedesFault(c)
+}
+
 // remaining returns what the hit program has still to change at the fault, as the baseline shows it.
 func (r *run) remaining() []*change {
 	return filter(r.usual, func(c *change) bool {
-		return r.hit != nil && c.Worker == r.hit.Worker && (c.ID > r.Point || c.ID == r.Point && !r.wasDone())
+		isToCome := c.ID > r.Point || c.ID == r.Point && !r.wasDone()
+		return r.hit != nil && c.Worker == r.hit.Worker && isToCome
 	})
 }
 
@@ -228,10 +264,12 @@ func succeeded(request *history.Operation) bool {
 // readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
 	reads := filter(r.History.Operations, func(read *history.Operation) bool {
-		return read.WorkerID == op.WorkerID && read.ID < op.ID &&
-			(read.Access == history.Reads || read.Access == history.Locks) &&
-			read.Kind == history.Query &&
-			(slices.ContainsFunc(tables, func(table string) bool { return read.Mentions(table) }) || read.Item != "" && read.Item == op.Item)
+		isEarlier := read.WorkerID == op.WorkerID && read.ID < op.ID
+		if !isEarlier || read.Kind != history.Query || !readsOrLocks(read) {
+			return false
+		}
+		hasSameItem := read.Item != "" && read.Item == op.Item
+		return hasSameItem || slices.ContainsFunc(tables, read.Mentions)
 	})
 	// With a pool, the read may have had another connection.
 	return cmp.Or(
@@ -264,14 +302,13 @@ func last[T any](all []*T, match func(*T) bool) *T {
 
 // hasStableKey reports whether a call has the same idempotency key at both dates.
 func (r *run) hasStableKey(call *history.Operation) bool {
-	return len(call.Names) > 0 &&
-		slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
-			return op.Call.Key != "" &&
-				slices.ContainsFunc(
-					r.Later.Calls(call.Names[0]),
-					func(later *history.Operation) bool { return later.Call.Key == op.Call.Key },
-				)
-		})
+	if len(call.Names) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
+		hasSameKey := func(later *history.Operation) bool { return later.Call.Key == op.Call.Key }
+		return op.Call.Key != "" && slices.ContainsFunc(r.Later.Calls(call.Names[0]), hasSameKey)
+	})
 }
 
 // lockFix returns a Fix that asks for a lock. If the read has one already, that is released too early.

@@ -9,11 +9,11 @@ var sharedKey = Mistake{
 	Name: "shared-key",
 	check: func(r *run) *Diagnosis {
 		calls := r.History.Calls(r.harm.Subject)
-		second := first(
-			calls,
-			func(op *history.Operation) bool { return op.Call.Replayed && !op.Call.SetsSame || op.Call.Conflict },
-		)
-		hasTwoJobs := r.harm.Shape == judge.Merged || r.Test == judge.Race && r.harm.Kind == judge.Lost && r.loss == nil
+		second := first(calls, func(op *history.Operation) bool {
+			return op.Call.Replayed && !op.Call.SetsSame || op.Call.Conflict
+		})
+		isLostInRace := r.Test == judge.Race && r.harm.Kind == judge.Lost && r.loss == nil
+		hasTwoJobs := r.harm.Shape == judge.Merged || isLostInRace
 		if !hasTwoJobs || second == nil {
 			return nil
 		}

@@ -19,13 +19,9 @@ var splitTransaction = Mistake{
 				append(r.pair(), around.statement(""))...)
 		}
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
+			both := words(r.pair()[1]) + " and " + laterWords(mark.statement(""), r.pair()[1])
 			return r.advise(
-				words(
-					r.pair()[1],
-				)+" and "+laterWords(
-					mark.statement(""),
-					r.pair()[1],
-				)+" are committed separately, so after an interruption the first is made again",
+				both+" are committed separately, so after an interruption the first is made again",
 				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",
 				r.pair()...)
 		}
@@ -33,13 +29,9 @@ var splitTransaction = Mistake{
 			return nil
 		}
 		done := r.loss.done.statement("")
+		missing := laterWords(r.loss.missing.statement(r.harm.Table), done)
 		return r.advise(
-			words(
-				done,
-			)+" is committed by itself, so after an interruption "+laterWords(
-				r.loss.missing.statement(r.harm.Table),
-				done,
-			)+" is never made",
+			words(done)+" is committed by itself, so after an interruption "+missing+" is never made",
 			"make both in one transaction, on one connection",
 			done,
 			r.hit,
@@ -72,7 +64,8 @@ https://github.com/FOSSBilling/FOSSBilling/issues/2887`,
 // transactionAround returns a transaction of the baseline that is open while the repeated write is committed on another
 // connection, if the run has committed it no more often than it should; or nil.
 func (r *run) transactionAround() *change {
-	if r.repeat == nil || r.repeat.overlaps || r.hit == nil || r.repeat.again.Call != nil {
+	repeatsWrite := r.repeat != nil && r.repeat.again.Call == nil
+	if !repeatsWrite || r.repeat.overlaps || r.hit == nil {
 		return nil
 	}
 	inner := first(r.makers(r.usual), r.repeat.first.sharesWrite)
@@ -80,8 +73,8 @@ func (r *run) transactionAround() *change {
 		return nil
 	}
 	return first(r.usual, func(outer *change) bool {
-		isOpen := outer.WorkerID == inner.WorkerID && outer.To == inner.To &&
-			outer.statement("").ID < inner.statements[0].ID && inner.ID < outer.ID
+		hasSameEnds := outer.WorkerID == inner.WorkerID && outer.To == inner.To
+		isOpen := hasSameEnds && outer.statement("").ID < inner.statements[0].ID && inner.ID < outer.ID
 		return isOpen && countLike(outer, r.changes) <= countLike(outer, r.usual)
 	})
 }
@@ -89,11 +82,11 @@ func (r *run) transactionAround() *change {
 // failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.
 func (r *run) failsHalfDone() bool {
 	l := r.loss
-	return r.reacts(givesUp) && l.done != nil && l.missing != nil && r.isOneStore(l.done, l.missing) &&
-		l.done.Transactional &&
-		slices.ContainsFunc(r.hit.Writes, func(table string) bool {
-			return table != r.harm.Table && slices.Contains(l.done.statement(table).Writes, table)
-		})
+	if !r.reacts(givesUp) || l.done == nil || l.missing == nil {
+		return false
+	}
+	isWrittenBefore := func(table string) bool { return table != r.harm.Table && l.done.writes(table) }
+	return r.isOneStore(l.done, l.missing) && l.done.Transactional && slices.ContainsFunc(r.hit.Writes, isWrittenBefore)
 }
 
 // laterWords tells a write from an earlier one to the same table.

@@ -20,21 +20,22 @@ var swallowedError = Mistake{
 		if !r.reacts(goesOn) || r.acknowledgement() != nil {
 			return nil
 		}
-		why, fix := words(
-			r.hit,
-		)+" ends with an error, and the worker goes on as after a success", "pass the error on, so that the JOB is repeated"
+		why := words(r.hit) + " ends with an error, and the worker goes on as after a success"
+		fix := "pass the error on, so that the JOB is repeated"
 		switch done := r.loss.done; {
 		case r.hit.IsBatch && r.step.Kind == "fail":
-			why, fix = "a request with several messages succeeds even if one of them fails", "look at the list of failed messages in the reply, and send those again"
+			why = "a request with several messages succeeds even if one of them fails"
+			fix = "look at the list of failed messages in the reply, and send those again"
 		case r.loss.sign.Handling == history.Acknowledges:
 			fix = "acknowledge only what is done. With Kafka, go back to the offset of the message that has failed"
 		case r.wasDone():
 			fix = "leave the JOB unfinished until you know whether it has succeeded"
-		case done != nil && !done.TakesJob(): // a repeat of the whole job could skip the step, or double the earlier ones
+		case done != nil && !done.TakesJob():
+			// A repeat of the whole job could skip the step, or double the earlier ones.
 			fix = "keep this step as pending in a store, and retry it until it succeeds"
 		}
-		if r.hit.Kind == history.ServiceCall && r.hit.MayChange() && !slices.ContainsFunc(r.Keyless, r.hit.Has) &&
-			!r.hasStableKey(r.hit) {
+		mayTakeKey := r.hit.Kind == history.ServiceCall && !slices.ContainsFunc(r.Keyless, r.hit.Has)
+		if mayTakeKey && r.hit.MayChange() && !r.hasStableKey(r.hit) {
 			fix += ". Send the same idempotency key each time"
 		}
 		return r.advise(why, fix, r.hit, r.loss.sign)
@@ -77,8 +78,9 @@ https://github.com/webrenew/unicon/issues/42`,
 
 // staysInTransaction reports whether a program has committed a transaction in which a statement has failed.
 func (r *run) staysInTransaction() bool {
-	return r.gotError() && r.hit.Kind == history.Query && r.harm.Call == nil &&
-		slices.ContainsFunc(r.changes, func(c *change) bool {
-			return sessionOf(c.Operation) == sessionOf(r.hit) && c.statements[0].ID < r.hit.ID && c.ID > r.hit.ID
-		})
+	hasFailedQuery := r.gotError() && r.hit.Kind == history.Query
+	isAroundHit := func(c *change) bool {
+		return sessionOf(c.Operation) == sessionOf(r.hit) && c.statements[0].ID < r.hit.ID && c.ID > r.hit.ID
+	}
+	return hasFailedQuery && r.harm.Call == nil && slices.ContainsFunc(r.changes, isAroundHit)
 }

@@ -5,37 +5,29 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
-	"lostreply/harness/try/plan"
 )
 
 var uncheckedPayment = Mistake{
 	Name: "unchecked-payment",
 	check: func(r *run) *Diagnosis {
-		payment := first(
-			r.History.Operations,
-			func(op *history.Operation) bool { return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer) },
-		)
-		// A program that repeats a call to an unknown service after a 402 does not take it for a success, nor for a payment.
-		if payment == nil ||
-			!slices.ContainsFunc(r.Known.Charging, payment.Has) &&
-				len(r.History.Calls(payment.Names[0])) > len(r.Baseline.Calls(payment.Names[0])) {
+		payment := first(r.History.Operations, func(op *history.Operation) bool {
+			return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer)
+		})
+		if payment == nil || r.repeatsUnknownCall(payment) {
 			return nil
 		}
-		result := last(r.changes, func(c *change) bool { return c.makes(r.harm) }).statement(r.harm.Table)
-		if earlier := first(
-			r.makers(r.changes),
-			func(c *change) bool { return c.ID < payment.ID },
-		); earlier != nil &&
-			len(r.makers(r.usual)) == 1 {
+		result := r.lastMaker()
+		earlier := first(r.makers(r.changes), func(c *change) bool { return c.ID < payment.ID })
+		if earlier != nil && len(r.makers(r.usual)) == 1 {
 			result = earlier.statement(r.harm.Table)
 		}
-		// A program that does something new after the decline has noticed it.
-		hasNoticed := slices.ContainsFunc(r.changes, func(c *change) bool {
-			hasEffect := c.Call != nil || len(c.effects) > 0
-			return c.ID > payment.ID && hasEffect && !c.makes(r.harm) &&
-				!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
-		})
-		switch isUnpaid, givenUp := payment.Call.Declined && r.harm.Shape == judge.Unpaid, r.givenUp(payment); {
+		hasNoticed := r.hasNoticed(payment)
+		isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid
+		isSavedBefore := result != nil && result.ID < payment.ID
+		keepsEarlierWork := hasNoticed && (result == nil || isSavedBefore)
+		mayBeFromPayer := r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker
+		isHitAfterPaying := r.hit == payment && payment.Call.Accepted
+		switch givenUp := r.givenUp(payment); {
 		case givenUp != nil && r.Test == judge.SecondCard:
 			return r.advise(
 				"the worker takes a declined card for the end of the payment, but the buyer can try another one",
@@ -50,14 +42,14 @@ var uncheckedPayment = Mistake{
 				givenUp,
 				payment,
 			)
-		case isUnpaid && hasNoticed && !payment.Call.ByBuyer && (result == nil || result.ID < payment.ID):
+		case isUnpaid && keepsEarlierWork && !payment.Call.ByBuyer:
 			return r.advise(
 				"the worker notices the decline, but does not undo what it has saved before the payment",
 				"give it back in the transaction that saves the decline, or save it only after the payment has succeeded",
 				result,
 				payment,
 			)
-		case isUnpaid && result != nil && result.ID < payment.ID:
+		case isUnpaid && isSavedBefore:
 			return r.advise(
 				"this is saved before the payment, and stays when that fails",
 				"save it only after the payment has succeeded",
@@ -71,10 +63,10 @@ var uncheckedPayment = Mistake{
 				result,
 				payment,
 			)
-		case isUnpaid && !hasNoticed && (r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker):
+		case isUnpaid && !hasNoticed && mayBeFromPayer:
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
-		case r.hit == payment && r.Test != judge.LatePayment && payment.Call.Accepted && r.harm.Kind != judge.Twice:
+		case isHitAfterPaying && r.Test != judge.LatePayment && r.harm.Kind != judge.Twice:
 			return r.advise(
 				"the worker learns of the payment only if the buyer comes back",
 				"do the same work for the webhook checkout.session.completed, under a lock, so that it is done once",
@@ -110,19 +102,39 @@ https://github.com/oc-shopaholic/oc-omnipay-shopaholic-plugin/issues/24`,
 	},
 }
 
+// repeatsUnknownCall reports whether a call is not known as a charge, and is made more often than in the baseline. A
+// program that repeats such a call after a 402 does not take it for a success, nor for a payment.
+func (r *run) repeatsUnknownCall(call *history.Operation) bool {
+	if slices.ContainsFunc(r.Known.Charging, call.Has) {
+		return false
+	}
+	return len(r.History.Calls(call.Names[0])) > len(r.Baseline.Calls(call.Names[0]))
+}
+
+// hasNoticed reports whether a program does something new after a declined payment, apart from the harm.
+func (r *run) hasNoticed(payment *history.Operation) bool {
+	return slices.ContainsFunc(r.changes, func(c *change) bool {
+		hasEffect := c.Call != nil || len(c.effects) > 0
+		isReaction := c.ID > payment.ID && hasEffect && !r.isUsual(c)
+		return isReaction && !c.makes(r.harm)
+	})
+}
+
 // givenUp returns a write that has done the harm although the buyer has paid, and that the baseline lacks; or nil. It comes while
 // the buyer or the webhooks are late, or for a card that was declined first.
 func (r *run) givenUp(payment *history.Operation) *history.Operation {
-	isLate := r.Test == judge.LatePayment || r.Test == judge.AnyOrder && r.hit == nil && !r.hasOtherOrder()
-	if !payment.Call.Accepted || !isLate && r.Test != judge.SecondCard || r.harm.Kind == judge.Twice {
+	hasLateWebhooks := r.Test == judge.AnyOrder && r.hit == nil && !r.hasOtherOrder()
+	isLate := r.Test == judge.LatePayment || hasLateWebhooks
+	hadToWait := isLate || r.Test == judge.SecondCard
+	if !payment.Call.Accepted || !hadToWait || r.harm.Kind == judge.Twice {
 		return nil
 	}
-	return first(r.makers(r.changes), func(c *change) bool {
-		isForWebhook := slices.ContainsFunc(
-			plan.Deliveries(r.History),
-			func(d *history.Operation) bool { return history.IsServing(c.Operation, d) },
-		)
-		return isForWebhook != isLate &&
-			!slices.ContainsFunc(r.usual, func(usual *change) bool { return usual.Shape == c.Shape })
-	}).statement(r.harm.Table)
+	givesJobUp := func(c *change) bool {
+		isForWebhook := r.webhookServedBy(c.Operation) != nil
+		if isLate { // the program goes by its own clock
+			return !isForWebhook && !r.isUsual(c)
+		}
+		return isForWebhook && !r.isUsual(c)
+	}
+	return first(r.makers(r.changes), givesJobUp).statement(r.harm.Table)
 }

@@ -19,19 +19,19 @@ var uncheckedSubscription = Mistake{
 				"the subscription ends at Stripe, and the worker saves nothing about that",
 				fix,
 				ending,
-				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+				r.lastMaker(),
 			)
 		case judge.Recovered:
 			return r.advise(
 				"the worker takes the plan away when a payment fails, and does not give it back when the retry is paid",
 				fix,
-				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+				r.lastMaker(),
 			)
 		case judge.Resubscribed:
 			return r.advise(
 				"the worker takes the end of any subscription for the end of the customer's plan",
 				fix,
-				last(r.makers(r.changes), func(*change) bool { return true }).statement(r.harm.Table),
+				r.lastMaker(),
 				ending,
 			)
 		}

@@ -27,7 +27,7 @@ var unknownAsFailure = Mistake{
 				append(filter(r.History.Operations, func(op *history.Operation) bool {
 					return op == refused || op.Command == refused.Command && op.Reply.ErrorCode != ""
 				}), r.originalOf(refused))...)
-		case r.reacts(stops) && r.harm.Shape == judge.Refused && r.loss.missing == nil && r.loss.done != nil:
+		case r.harm.Shape == judge.Refused && r.stopsWithAllDone():
 			return r.advise(
 				"the work is done, but the repeat of the request is refused, so the client takes it for failed",
 				"recognise the repeat, and give it the reply of the first request",
@@ -107,10 +107,19 @@ https://github.com/Techiebutler/freeframe/issues/252`,
 // refusesInOutage reports whether a request that is done in part gets a 4xx before the store that has failed has replied to anything.
 func (r *run) refusesInOutage() bool {
 	refusal := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && !succeeded(op) })
-	return r.harm.Shape == judge.Refused && r.gotError() && r.hit.Kind == history.Query && refusal != nil &&
-		refusal.ID > r.hit.ID &&
-		slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "outage" }) &&
-		!r.History.Any(func(op *history.Operation) bool {
-			return op.To == r.hit.To && op.Replied() && history.IsServing(op, refusal)
-		})
+	hasFailedQuery := r.gotError() && r.hit.Kind == history.Query
+	isRefusedLater := hasFailedQuery && refusal != nil && refusal.ID > r.hit.ID
+	if r.harm.Shape != judge.Refused || !isRefusedLater {
+		return false
+	}
+	hasOutage := slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
+	isReplyOfStore := func(op *history.Operation) bool {
+		return op.To == r.hit.To && op.Replied() && history.IsServing(op, refusal)
+	}
+	return hasOutage && !r.History.Any(isReplyOfStore)
+}
+
+// stopsWithAllDone reports whether a program has stopped after a change, and no further one is missing.
+func (r *run) stopsWithAllDone() bool {
+	return r.reacts(stops) && r.loss.done != nil && r.loss.missing == nil
 }
