@@ -14,6 +14,9 @@ import (
 // Lab returns a run without a fault that only some judgements need. It returns an empty history if there is none.
 type Lab func(Experiment) history.History
 
+// hasResult reports whether a history from a Lab is that of a run, and not the empty one.
+func hasResult(h history.History) bool { return len(h.Workers) > 0 }
+
 // Experiment describes a run without a fault. The zero value is the baseline.
 type Experiment struct {
 	// Refuse is a call that its service refuses for good. That shows what a job looks like that has failed.
@@ -97,7 +100,7 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	case TwoJobs, Twins:
 		return b.judgeTwoJobs(run, checked)
 	case NoJob:
-		return b.compare(run, end, b.Empty, "")
+		return b.compare(run, end, b.Empty, noObstacle)
 	case NextJob:
 		return b.judgeNextJob(run, checked)
 	case Meeting:
@@ -119,7 +122,7 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 			return slices.Contains(b.Senders, w.Program) && w.Succeeded()
 		}
 		if slices.ContainsFunc(run.History.Workers, isSenderWithoutError) {
-			return b.compare(run, end, b.Usual, "")
+			return b.compare(run, end, b.Usual, noObstacle)
 		}
 	}
 	if late, like := b.lateFailure(run.History); late != nil && run.Test == OneJob {
@@ -152,7 +155,7 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 	}
 	for ends := b.allowedEnds(run, end); len(ends) > 0; ends = ends[1:] {
 		allowed := ends[0].end()
-		if len(allowed.History.Workers) == 0 {
+		if !hasResult(allowed.History) {
 			search.doubt = noExperiment
 			continue
 		}
@@ -165,7 +168,7 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 		if like := ends[0].like; like != nil && like.Delay == 0 && j.delay > 0 {
 			later := *like
 			later.Delay = j.delay
-			if allowed = b.endOf(later); len(allowed.History.Workers) == 0 {
+			if allowed = b.endOf(later); !hasResult(allowed.History) {
 				search.doubt = noExperiment
 			} else if j = b.compare(run, end, allowed, obstacle); j.isClean() {
 				return j

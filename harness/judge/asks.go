@@ -86,7 +86,7 @@ func (b *Model) withAsks(run TestRun, j Judgement) Judgement {
 
 // isAnswered reports whether each name of an answer has a role already.
 func (b *Model) isAnswered(a ask) bool {
-	return !slices.ContainsFunc(keysOf(a.answer), func(name string) bool { return b.Known.Of("", name) == "" })
+	return !slices.ContainsFunc(keysOf(a.answer), func(name string) bool { return b.roleOfName(name) == "" })
 }
 
 // assuming returns the model as it would be after an answer.

@@ -45,7 +45,7 @@ func (c *comparison) wordCall(e *entry) propose.Severity {
 	case name == core.LastField:
 		e.Field, e.Text = "", fmt.Sprintf("%s gets another %s last", want.Call.Server, want.Call.Label())
 		e.Follows = len(c.Groups[want.Group]) > len(c.Allowed.Groups[want.Group])
-		return c.severityOf(want, "")
+		return c.severityOfFact(want)
 	}
 	return c.wordCallField(e)
 }
@@ -61,7 +61,7 @@ func (c *comparison) wordMissingCall(e *entry) propose.Severity {
 	}
 	e.Topic = AboutCall
 	e.Follows = countNew(c.End, want.Group) == countNew(c.Allowed, want.Group) // the one that is too much tells it
-	return c.severityOf(want, "")
+	return c.severityOfFact(want)
 }
 
 // wordCallField describes a call that says something else.
@@ -77,7 +77,7 @@ func (c *comparison) wordCallField(e *entry) propose.Severity {
 	e.Expectation = c.expect(want, got, name)
 	hasOtherWords := history.WithoutIDs(c.LastValue(want, name)) != history.WithoutIDs(c.LastValue(got, name))
 	if e.Money || name == core.PathField || hasOtherWords {
-		return min(c.ByRole(want, name).Severity, c.severityOf(want, ""))
+		return min(c.ByRole(want, name).Severity, c.severityOfFact(want))
 	}
 	return c.ByRole(want, name).Severity // a number that is no amount may only say which attempt it is
 }
@@ -138,7 +138,7 @@ func (c *comparison) wordExtraCall(e *entry) propose.Severity {
 		e.Money, e.Expectation = c.HasAmount(other), Expectation{Group: got.Group}
 		e.Text = fmt.Sprintf("1 %s, %s at %s and one at %s",
 			c.Noun, tally(len(c.Groups[other.Group]), other), other.Call.Server, got.Call.Server)
-		return c.severityOf(other, "")
+		return c.severityOfFact(other)
 	}
 	e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, "")
 	e.Text = fmt.Sprintf("only after a fault, it calls %s at %s", got.Call.Label(), got.Call.Server)
@@ -150,7 +150,7 @@ func (c *comparison) wordExtraCall(e *entry) propose.Severity {
 
 // wordRepeatedCall describes a call that is like one of the job's, and is too much.
 func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Severity {
-	got, severity := e.d.Got, c.severityOf(e.d.Got, "")
+	got, severity := e.d.Got, c.severityOfFact(e.d.Got)
 	c.wordCalls(e, Twice, original)
 	// A call with an amount must not be repeated even if its service has no keys. And a program that sends a key knows
 	// that there are.
@@ -282,10 +282,10 @@ func (c *comparison) wordCheck(e *entry) propose.Severity {
 	e.Expectation.OrMore = true
 	isUnchanged := slices.ContainsFunc(c.Groups[f.Group], func(got *core.Fact) bool { return c.Equal(f, got) })
 	lacksSecondAmount := e.Money && (c.run.Test == Twins || isUnchanged)
-	hasRole := c.Known.Of("", e.Name) != ""
+	hasRole := c.roleOfName(e.Name) != ""
 	if c.result.IsOnlyForFirst(f) || lacksSecondAmount && !hasRole { // nothing shows the second job
 		e.Name, e.Topic = f.Name(""), AboutValue
-		return c.severityOf(f, "")
+		return c.severityOfFact(f)
 	}
 	return c.byAnswer(e)
 }
@@ -324,7 +324,7 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 		for i, e := range c.found {
 			if e.d.Check == "" {
 				c.found[i].Kind, c.found[i].Topic, c.found[i].Name = Twice, AboutRepeat, e.d.Name()
-				c.found[i].rate(c.severityOf(e.d.Got, ""))
+				c.found[i].rate(c.severityOfFact(e.d.Got))
 				c.found[i].Text, c.found[i].Expectation = c.tallyOfTwo(e.d.Got), c.twice(e.d.Got)
 			}
 		}
@@ -335,7 +335,7 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 	var first Judgement
 	for _, jobs := range [][]int{{1, 2}, {2, 1}} {
 		apart := b.lab(Experiment{Jobs: jobs, Apart: true})
-		if len(apart.Workers) == 0 {
+		if !hasResult(apart) {
 			j.NotTested = "the amounts of two jobs, as they could not be run one after the other"
 			return j
 		}

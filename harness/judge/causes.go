@@ -53,7 +53,7 @@ func (c *comparison) leadWithWinner() {
 func (c *comparison) worst(match func(entry) bool) int {
 	at := -1
 	for i, e := range c.found {
-		if e.Follows || e.Topic != 0 || !match(e) {
+		if e.Follows || e.IsQuestion() || !match(e) {
 			continue
 		}
 		if at < 0 || Compare(e.Harm, c.found[at].Harm) < 0 {
@@ -75,19 +75,19 @@ func (c *comparison) failedStart() (int, func(entry) bool) {
 // failedJob is a job that has stopped in a state or a place of its own, and is known to be lost there.
 func (c *comparison) failedJob() (int, func(entry) bool) {
 	at, stop := c.findStop()
-	if at < 0 || stop.Topic != 0 {
+	if at < 0 || stop.IsQuestion() {
 		return -1, nil
 	}
 	c.found[at] = stop
 	return at, func(e entry) bool {
-		mayFollow := e.lacks || e.Topic != 0 || e.isNew
+		mayFollow := e.lacks || e.IsQuestion() || e.isNew
 		return mayFollow && e.Shape != Discarded && e.d.FollowsFrom(stop.d)
 	}
 }
 
 // stuckJob is a job in an earlier state. But a client that has its success relies on the calls, whatever the state is.
 func (c *comparison) stuckJob() (int, func(entry) bool) {
-	isStuck := func(e entry) bool { return e.Kind == Stuck && e.Topic == 0 && e.Shape != Hangs }
+	isStuck := func(e entry) bool { return e.Kind == Stuck && !e.IsQuestion() && e.Shape != Hangs }
 	at := c.worst(isStuck)
 	return at, func(e entry) bool {
 		if e.d.Check == core.Unearned { // a job that was begun may still be finished, but no buyer comes again
@@ -122,7 +122,7 @@ func (c *comparison) secondWinner() (int, func(entry) bool) {
 // wordBothWinners rewords a call that each of two jobs has made, although one should have been refused. Two expenses
 // are paid from money that is enough for one: nobody is paid twice, so the headline must not say that.
 func (e *entry) wordBothWinners(refusal *history.Operation) {
-	if e.Call == nil || e.Kind != Twice || e.Topic != 0 {
+	if e.Call == nil || e.Kind != Twice || e.IsQuestion() {
 		return
 	}
 	_, calls, _ := strings.Cut(e.Text, ", ")
@@ -165,7 +165,7 @@ func (c *comparison) findStop() (int, entry) {
 		e.Kind, e.Shape = Lost, Failed
 		if e.rate(propose.Result); call != nil {
 			e.Text, e.Money = arrived(countNew(c.End, call.Group), call)+", and "+e.Text, c.HasAmount(call)
-			e.Severity = min(e.Severity, c.severityOf(call, ""))
+			e.Severity = min(e.Severity, c.severityOfFact(call))
 		}
 	}
 	return at, e
@@ -187,7 +187,7 @@ func (c *comparison) wordStop(e entry) entry {
 }
 
 // isLacking reports whether a result is missing, or the job is unfinished.
-func isLacking(e entry) bool { return e.lacks && e.Topic == 0 }
+func isLacking(e entry) bool { return e.lacks && !e.IsQuestion() }
 
 // hasWord reports whether a field of a fact ends with a word that may name a state.
 func (b *Model) hasWord(f *core.Fact, name string) bool {
@@ -253,7 +253,7 @@ func (c *comparison) findOtherTrace() int {
 		return isLeftOver && mayBeJob(e) && c.newWordIn(e.d.Got) != ""
 	}
 	isOtherwiseNew := func(e entry) bool {
-		isNewQuestion := e.isNew && e.Topic != 0
+		isNewQuestion := e.isNew && e.IsQuestion()
 		return isNewQuestion && (e.Field == "" || mayBeJob(e))
 	}
 	for _, isTrace := range []func(entry) bool{isWordInNewRow, isWordInQueue, isOtherwiseNew} {

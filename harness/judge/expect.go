@@ -202,7 +202,7 @@ func (t Test) hasOwnEnd() bool {
 // mayRepeat reports whether a correct program may make a call twice after some fault.
 func (b *Model) mayRepeat(call *core.Fact) bool {
 	isIdempotent := call.Final()[core.LastField] != "" && b.Declared(call, "") == ""
-	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.Known.Of("", call.Group+":in-flight") == core.Ignore
+	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.roleOfName(call.Group+":in-flight") == core.Ignore
 	return isIdempotent || hasNoKeys || !b.mustNotRepeat(call)
 }
 

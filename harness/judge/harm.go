@@ -177,6 +177,9 @@ func (d *Harm) rate(severity propose.Severity) {
 	}
 }
 
+// IsQuestion reports whether only the user knows whether it does harm.
+func (d Harm) IsQuestion() bool { return d.Topic != 0 }
+
 // Asking returns it as a question.
 func (d Harm) Asking(topic Topic) Harm {
 	d.Topic, d.Severity = topic, propose.Rest

@@ -116,7 +116,7 @@ func (b *Model) SetAside() []string {
 			}
 		case b.Ignores(r, ""):
 			ignored = append(ignored, r.Table())
-		case b.IsBackground(r, ""):
+		case b.comesOrGoesWithoutJob(r):
 			anyway = append(anyway, r.Name(""))
 		case b.IsUneven(r.Group):
 			uneven = append(uneven, r.Name(""))
@@ -147,6 +147,9 @@ func (b *Model) SetAside() []string {
 	add("files", files)
 	return lines
 }
+
+// comesOrGoesWithoutJob reports whether a fact like this one is added or removed without a job too.
+func (b *Model) comesOrGoesWithoutJob(f *core.Fact) bool { return b.IsBackground(f, "") }
 
 // comparesField reports whether the baseline's end has a field of a group, or the number of its changes.
 func (b *Model) comparesField(group, name string) bool {

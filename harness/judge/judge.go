@@ -206,12 +206,12 @@ type Judgement struct {
 
 // Findings returns what does harm.
 func (j Judgement) Findings() []Harm {
-	return filter(j.Harms, func(h Harm) bool { return h.Rule == "" && !h.Follows && h.Topic == 0 })
+	return filter(j.Harms, func(h Harm) bool { return h.Rule == "" && !h.Follows && !h.IsQuestion() })
 }
 
 // Questions returns that of which only the user knows whether it does harm.
 func (j Judgement) Questions() []Harm {
-	return filter(j.Harms, func(h Harm) bool { return h.Rule == "" && !h.Follows && h.Topic != 0 })
+	return filter(j.Harms, func(h Harm) bool { return h.Rule == "" && !h.Follows && h.IsQuestion() })
 }
 
 // Open returns the findings, and then the questions.

@@ -37,7 +37,7 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
 		s.Refusal = history.History{}
 		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
-		hasAllRuns := len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 && len(s.Renumbered.Workers) > 0
+		hasAllRuns := hasResult(s.Baseline) && hasResult(s.Later) && hasResult(s.Renumbered)
 		isComplete = isComplete && hasAllRuns
 		return s
 	}
@@ -64,11 +64,11 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 			continue
 		}
 		allowed := b.endOf(*e)
-		if len(allowed.History.Workers) == 0 {
+		if !hasResult(allowed.History) {
 			search.doubt = noExperiment
 			continue
 		}
-		j := b.compare(run, end, allowed, "")
+		j := b.compare(run, end, allowed, noObstacle)
 		if j.HasRefusal = len(e.Withheld) > 0; j.isClean() {
 			return j
 		}
@@ -158,7 +158,7 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 			switch {
 			case e.d.Field == core.StatusField:
 				return 0
-			case e.Topic == 0:
+			case !e.IsQuestion():
 				return 1
 			case e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field):
 				return 2

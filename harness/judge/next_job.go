@@ -38,7 +38,7 @@ func (b *Model) hasGivenFirstJobUp(h history.History) bool {
 // checkSecondJob words what core.Model.CheckRefusal finds.
 func (b *Model) checkSecondJob(run TestRun, checked core.Run) Judgement {
 	alone := b.endOf(Experiment{Jobs: []int{2}})
-	if len(alone.History.Workers) == 0 {
+	if !hasResult(alone.History) {
 		return Judgement{Doubt: noExperiment}
 	}
 	return b.tell(run, b.CheckRefusal(checked, alone, b.two), (*comparison).explain)
@@ -92,7 +92,7 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 	// Beside other calls, this one may be a mere notice. And a program may keep its failures somewhere else.
 	isMainCall := e.Money || len(filter(own, func(f *core.Fact) bool { return f.Call != nil })) == 1
 	if isMainCall && c.IsState(f.Group, name) && !c.notesRefusal() {
-		return c.severityOf(refused, "")
+		return c.severityOfFact(refused)
 	}
 	return c.byAnswer(e)
 }

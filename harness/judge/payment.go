@@ -92,7 +92,7 @@ func (c *comparison) judgeUnpaid(payment *core.Fact) {
 	isSilent := len(c.Replies) == 0 && !slices.ContainsFunc(c.History.Workers, history.Worker.Crashed)
 	isCertain := len(signs) == 0 && (isAfter || isSilent)
 	hasAllResults := !slices.ContainsFunc(signs, func(d core.Difference) bool {
-		return d.Fact().Call == nil && c.word(d).Topic == 0
+		return d.Fact().Call == nil && !c.word(d).IsQuestion()
 	})
 	for i, e := range c.found {
 		if e.Shape != Unpaid || !slices.Contains(c.Known.Charging, payment.Group) {
@@ -169,7 +169,7 @@ func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 	if !hasBuyerLeft || run.Test == Race {
 		return Judgement{}
 	}
-	if unpaid := b.endOf(Experiment{Refuse: payment.Group}); len(unpaid.History.Workers) > 0 {
+	if unpaid := b.endOf(Experiment{Refuse: payment.Group}); hasResult(unpaid.History) {
 		return b.compare(run, end, unpaid, core.Abandoned)
 	}
 	return Judgement{}
@@ -178,11 +178,11 @@ func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 // judgeLeaving judges a run whose buyer pays, and never comes back. If the job goes on with a request that changes something,
 // only the user knows whether that completes the purchase, or is another matter such as a refund.
 func (b *Model) judgeLeaving(run TestRun, end *core.End) Judgement {
-	j, payment := b.compare(run, end, b.Usual, ""), b.purchase()
+	j, payment := b.compare(run, end, b.Usual, noObstacle), b.purchase()
 	for _, s := range b.requestsOf(b.Baseline) {
 		name := requestName(s.last(), "return")
 		changesAfterPayment := payment != nil && !s.isRead() && s.copies[0].ID >= payment.Call.ID
-		switch role := b.Known.Of("", name); {
+		switch role := b.roleOfName(name); {
 		case !changesAfterPayment || role == core.Result:
 		case role == core.Ignore:
 			return Judgement{

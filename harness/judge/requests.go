@@ -43,7 +43,7 @@ func (b *Model) judgeSwap(run TestRun, end *core.End) Judgement {
 	}
 	first := requests[at]
 	name, when := requestName(first.last(), "order"), "if two "+first.last().Label()+" are swapped"
-	switch role := b.Known.Of("", name); {
+	switch role := b.roleOfName(name); {
 	case role == core.Result:
 		return b.judgeByEnds(run, end)
 	case role == core.Ignore:
@@ -80,7 +80,7 @@ func (b *Model) lateFailure(h history.History) (late, like *sending) {
 // reservation that has expired. To know that, a program must look something up.
 func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) Judgement {
 	name := requestName(late.last(), "expires")
-	role := b.Known.Of("", name)
+	role := b.roleOfName(name)
 	if role == core.Result {
 		return b.judgeByEnds(run, end)
 	}

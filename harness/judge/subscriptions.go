@@ -19,7 +19,7 @@ func (b *Model) judgeSubscription(run TestRun, end core.Run) Judgement {
 		return b.tell(run, b.CheckEnded(end), (*comparison).leadWithPlan)
 	case run.Test == Recovered:
 		punctual := b.endOf(Experiment{Punctual: true})
-		if len(punctual.History.Workers) == 0 {
+		if !hasResult(punctual.History) {
 			return Judgement{Doubt: noExperiment}
 		}
 		return b.tell(run, b.CheckRecovered(end, punctual), (*comparison).leadWithPlan)
@@ -120,9 +120,9 @@ func (c *comparison) leadWithPlan() {
 			value := f.Final()[e.Field]
 			isStatus := value == "active" || value == "trialing"
 			switch {
-			case e.Topic == 0 && core.IsWord(value):
+			case !e.IsQuestion() && core.IsWord(value):
 				return 0
-			case e.Topic == 0:
+			case !e.IsQuestion():
 				return 1
 			case isStatus && !f.Added:
 				return 2

@@ -50,6 +50,12 @@ func (c *comparison) word(d core.Difference) entry {
 // severityOf returns the severity of a field, or of the fact itself if the name is empty.
 func (b *Model) severityOf(f *core.Fact, name string) propose.Severity { return b.Of(f, name).Severity }
 
+// severityOfFact returns the severity of a whole record or call.
+func (b *Model) severityOfFact(f *core.Fact) propose.Severity { return b.severityOf(f, "") }
+
+// roleOfName returns the role of a name that is in no store, such as that of a call or a route.
+func (b *Model) roleOfName(name string) core.Role { return b.Known.Of("", name) }
+
 // byAnswer returns the severity of what only the user can know. It is a question until its name has a role.
 func (c *comparison) byAnswer(e *entry) propose.Severity {
 	if f := e.d.Fact(); c.Known.Of(f.Place, e.Name) != "" {
@@ -76,19 +82,19 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 		severity = c.wordField(e)
 	case d.Got == nil:
 		c.wordCount(e, Lost)
-		severity = c.severityOf(f, "")
+		severity = c.severityOfFact(f)
 	case d.Want == nil:
 		severity = c.wordExtra(e)
 	case d.Got.Final() == nil:
 		e.Kind, e.Text = Lost, fmt.Sprintf("1 %s is removed", nounOf(f))
-		severity = c.severityOf(d.Got, "")
+		severity = c.severityOfFact(d.Got)
 	case f.Added:
 		e.Kind, e.Text = Stuck, fmt.Sprintf("1 %s is never removed", nounOf(f))
 		e.Expectation = Expectation{Group: f.Group}
 		severity = c.ByRole(f, "").Severity
 	default:
 		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, "")
-		severity = c.severityOf(f, "")
+		severity = c.severityOfFact(f)
 	}
 	if c.wordSum(e) {
 		return propose.Result
@@ -202,7 +208,7 @@ func (c *comparison) wordExtra(e *entry) propose.Severity {
 		if c.run.Test == Race && c.result.CopyOf(f) != nil {
 			return c.severityOf(f, propose.Copy)
 		}
-		return c.severityOf(f, "")
+		return c.severityOfFact(f)
 	}
 	return c.ByRole(f, "").Severity // it says something else than the job's facts do, as a line about an error would
 }
@@ -217,7 +223,7 @@ func (c *comparison) wordLeftover(e *entry) propose.Severity {
 	if !c.IsResult(f, "") {
 		e.Text = fmt.Sprintf("1 %s is never removed", nounOf(f))
 	}
-	return c.severityOf(f, "")
+	return c.severityOfFact(f)
 }
 
 // wordField describes a field in a store that ends with another value.
@@ -246,7 +252,7 @@ func (c *comparison) wordShared(e *entry) propose.Severity {
 	got, name := e.d.Got, e.d.Field
 	e.Shape, e.Text = Shared, fmt.Sprintf("%s have the same %s, %s", tally(2, got), name, shown(got.Final()[name]))
 	e.Expectation = Expectation{Group: got.Group, With: core.State{name: got.Final()[name]}, Count: 1}
-	return min(c.severityOf(got, name), c.severityOf(got, ""))
+	return min(c.severityOf(got, name), c.severityOfFact(got))
 }
 
 // fieldText says how a field differs: "orders.status is due instead of paid".

@@ -105,7 +105,7 @@ func (r *run) endsWithOldEvent() bool {
 	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
 	// firstSent returns the position of the first attempt for the event that a change serves.
 	firstSent := func(c *change) (at int, servesEvent bool) {
-		served := r.webhookServedBy(c.statement(""))
+		served := r.webhookServedBy(c.firstWrite())
 		if served == nil {
 			return 0, false
 		}

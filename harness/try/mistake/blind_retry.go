@@ -16,7 +16,7 @@ var blindRetry = Mistake{
 			return r.advise(
 				"without a reply, the worker can't know whether "+r.hit.Server+" has done it, but it turns to another service",
 				"repeat the call with the same idempotency key until "+r.hit.Server+" replies. Turn elsewhere only after a clear refusal",
-				other.statement(""),
+				other.firstWrite(),
 				r.hit,
 			)
 		}

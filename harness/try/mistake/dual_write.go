@@ -12,7 +12,7 @@ var dualWrite = Mistake{
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
 		if mark := r.mark(); mark != nil && mark.To != r.repeat.first.To {
-			both := words(r.pair()[1]) + " and " + words(mark.statement(""))
+			both := words(r.pair()[1]) + " and " + words(mark.firstWrite())
 			return r.advise(
 				both+" go to two stores, so after an interruption the first is made again",
 				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new",
@@ -21,7 +21,7 @@ var dualWrite = Mistake{
 		if !r.isHalfDone() || r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
-		done, missing := r.promise().statement(""), words(r.loss.missing.statement(r.harm.Table))
+		done, missing := r.promise().firstWrite(), words(r.loss.missing.statement(r.harm.Table))
 		why := words(done) + " is made, but " + missing + " is not, and nothing makes up for it"
 		if r.step.Kind == "delay" {
 			return r.advise(

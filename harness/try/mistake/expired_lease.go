@@ -32,7 +32,7 @@ var expiredLease = Mistake{
 		return r.advise(
 			"the lease expired, a second worker took the JOB, and the first one went on",
 			fix,
-			append(r.pair(), claim.statement(""))...)
+			append(r.pair(), claim.firstWrite())...)
 	},
 	Page: Page{
 		Summary: "A slow worker goes on after another one has taken over its job",

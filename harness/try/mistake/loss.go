@@ -177,7 +177,7 @@ func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation
 	case request != nil && succeeded(request):
 		return goesOn, request
 	case request == nil && next != nil:
-		return goesOn, next.statement("")
+		return goesOn, next.firstWrite()
 	}
 	return stops, nil
 }

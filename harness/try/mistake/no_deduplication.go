@@ -31,7 +31,7 @@ var noDeduplication = Mistake{
 			return c.ID > resent.ID && c.ID < r.repeat.again.ID && r.addsDouble(c)
 		}
 		if c := first(r.changes, isEarlierDouble); c != nil {
-			shown = slices.Insert(shown, 0, c.statement(""))
+			shown = slices.Insert(shown, 0, c.firstWrite())
 		}
 		switch {
 		case resent.TakesJob():

@@ -255,7 +255,7 @@ func (r *run) mark() *change {
 	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
 	later := filter(r.remaining(), func(c *change) bool {
 		isPartOfFirst := slices.ContainsFunc(r.repeat.first.statements, func(op *history.Operation) bool {
-			return len(op.Writes) > 0 && op.Shape() == c.statement("").Shape()
+			return len(op.Writes) > 0 && op.Shape() == c.firstWrite().Shape()
 		})
 		return c.Call == nil && c.Shape != r.repeat.first.Shape && !isPartOfFirst
 	})
@@ -263,7 +263,7 @@ func (r *run) mark() *change {
 		return r.History.Any(func(op *history.Operation) bool {
 			isBeforeRepeat := op.ID > r.hit.ID && op.ID < r.repeat.again.statements[0].ID
 			looksAt := func(table string) bool { return table != r.harm.Table && op.Mentions(table) }
-			return isBeforeRepeat && op.Verb != "insert" && slices.ContainsFunc(c.statement("").Writes, looksAt)
+			return isBeforeRepeat && op.Verb != "insert" && slices.ContainsFunc(c.firstWrite().Writes, looksAt)
 		})
 	}
 	if len(later) == 1 {
@@ -271,7 +271,7 @@ func (r *run) mark() *change {
 	}
 	return cmp.Or(
 		last(later, isLookedAt),
-		last(later, func(c *change) bool { return c.statement("").Verb != "insert" }),
+		last(later, func(c *change) bool { return c.firstWrite().Verb != "insert" }),
 	)
 }
 
@@ -284,7 +284,7 @@ func (r *run) retriesCommit() bool {
 	}
 	isResentSince := p.resent != nil && p.resent.ID >= r.hit.ID
 	isReadSince := func(c *change) bool {
-		read := r.readBefore(p.again.statements[0], c.statement("").Writes...)
+		read := r.readBefore(p.again.statements[0], c.firstWrite().Writes...)
 		return read != nil && read.ID > r.hit.ID
 	}
 	return !isResentSince && !slices.ContainsFunc(r.remaining(), isReadSince)

@@ -141,6 +141,10 @@ func (c *change) statement(table string) *history.Operation {
 		first(c.statements, func(op *history.Operation) bool { return len(op.Writes) > 0 }), c.Operation)
 }
 
+// firstWrite returns the first statement that writes any table, or else the change's own operation. It is nil for a nil
+// change.
+func (c *change) firstWrite() *history.Operation { return c.statement("") }
+
 // writes reports whether a change has a statement that writes a table.
 func (c *change) writes(table string) bool { return slices.Contains(c.statement(table).Writes, table) }
 

@@ -14,12 +14,12 @@ var splitTransaction = Mistake{
 		if around := r.transactionAround(); around != nil {
 			return r.advise(
 				words(r.pair()[1])+" has a connection of its own, so it stays when "+
-					laterWords(around.statement(""), r.pair()[1])+" is rolled back, and is made again",
+					laterWords(around.firstWrite(), r.pair()[1])+" is rolled back, and is made again",
 				"make it on the connection of the transaction that is open at that time",
-				append(r.pair(), around.statement(""))...)
+				append(r.pair(), around.firstWrite())...)
 		}
 		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
-			both := words(r.pair()[1]) + " and " + laterWords(mark.statement(""), r.pair()[1])
+			both := words(r.pair()[1]) + " and " + laterWords(mark.firstWrite(), r.pair()[1])
 			return r.advise(
 				both+" are committed separately, so after an interruption the first is made again",
 				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",
@@ -28,7 +28,7 @@ var splitTransaction = Mistake{
 		if !r.isHalfDone() && !r.failsHalfDone() || !r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
-		done := r.loss.done.statement("")
+		done := r.loss.done.firstWrite()
 		missing := laterWords(r.loss.missing.statement(r.harm.Table), done)
 		return r.advise(
 			words(done)+" is committed by itself, so after an interruption "+missing+" is never made",
@@ -74,7 +74,7 @@ func (r *run) transactionAround() *change {
 	}
 	return first(r.usual, func(outer *change) bool {
 		hasSameEnds := outer.WorkerID == inner.WorkerID && outer.To == inner.To
-		isOpen := hasSameEnds && outer.statement("").ID < inner.statements[0].ID && inner.ID < outer.ID
+		isOpen := hasSameEnds && outer.firstWrite().ID < inner.statements[0].ID && inner.ID < outer.ID
 		return isOpen && countLike(outer, r.changes) <= countLike(outer, r.usual)
 	})
 }

@@ -25,7 +25,7 @@ var uncheckedPayment = Mistake{
 		isUnpaid := payment.Call.Declined && r.harm.Shape == judge.Unpaid
 		isSavedBefore := result != nil && result.ID < payment.ID
 		keepsEarlierWork := hasNoticed && (result == nil || isSavedBefore)
-		mayBeFromPayer := r.harm.Topic == 0 || result == nil || result.Worker == payment.Worker
+		mayBeFromPayer := !r.harm.IsQuestion() || result == nil || result.Worker == payment.Worker
 		isHitAfterPaying := r.hit == payment && payment.Call.Accepted
 		switch givenUp := r.givenUp(payment); {
 		case givenUp != nil && r.Test == judge.SecondCard:

@@ -60,7 +60,7 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 		for _, o := range f.Runs {
 			add(f.Name, o, func(h judge.Harm) bool {
 				isSame := func(caused judge.Harm) bool { return caused.Summary == h.Summary }
-				return isAll && h.Topic != 0 || slices.ContainsFunc(o.Caused, isSame)
+				return isAll && h.IsQuestion() || slices.ContainsFunc(o.Caused, isSame)
 			})
 		}
 		for _, q := range v.told { // a question that only repeats the finding

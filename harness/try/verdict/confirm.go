@@ -194,7 +194,7 @@ func (d *decider) withoutWeeks(o Outcome) Confirmation {
 	if o.HadMoreTime { // that of a slow call
 		return Confirmation{Shown: 1, Tries: 1}
 	}
-	isUnfinished := func(each judge.Harm) bool { return each.Topic == 0 && IsUnfinished(each) }
+	isUnfinished := func(each judge.Harm) bool { return !each.IsQuestion() && IsUnfinished(each) }
 	return Confirmation{instead: d.asking(o, judge.AboutTime, isUnfinished)}
 }
 

@@ -154,7 +154,7 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 			o.Accepted = append(o.Accepted, Accepted{h.AcceptedAs, h})
 		}
 	}
-	if open := o.Open(); len(open) > 0 && (open[0].Topic == 0 || open[0].Topic == judge.AboutInFlight) {
+	if open := o.Open(); len(open) > 0 && (!open[0].IsQuestion() || open[0].Topic == judge.AboutInFlight) {
 		o.Doubt = guessedReply(o.Guesses, open[0])
 	} else if d.secondFailed(o) {
 		o.NotTested = cannotStartSecond
