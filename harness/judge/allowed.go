@@ -164,7 +164,7 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 			return j
 		}
 		// A call may say something else at another hour, and a number may be another one on the next day. The job
-		// without a fault at that time tells, and then counts in place of this end.
+		// without a fault at that time tells, and then counts instead of this end.
 		if like := ends[0].like; like != nil && like.Delay == 0 && j.delay > 0 {
 			later := *like
 			later.Delay = j.delay
@@ -500,7 +500,7 @@ func orders(left []sending, done []Request) (all [][]Request) {
 		})
 	})
 	slices.SortFunc(next, func(a, b sending) int { return cmp.Compare(end(a), end(b)) })
-	// A request that only reads changes no end, so its place does not matter.
+	// A request that only reads changes no end, so its position does not matter.
 	if at := slices.IndexFunc(next, sending.isRead); at == 0 {
 		next = next[:1]
 	}

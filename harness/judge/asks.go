@@ -45,7 +45,7 @@ func (c *comparison) asksAboutParking() []ask {
 	return nil
 }
 
-// asksAboutStatus asks about a form that comes back with 200 in place of the 303. That may be a refusal.
+// asksAboutStatus asks about a form that comes back with 200 instead of the 303. That may be a refusal.
 func (c *comparison) asksAboutStatus() []ask {
 	at := slices.IndexFunc(c.found, func(e entry) bool { return e.Topic == AboutStatus })
 	missing := c.worst(isLacking)

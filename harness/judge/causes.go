@@ -12,7 +12,7 @@ import (
 
 // Suppose that a worker is killed after it has set an order to `charging`, and nothing takes that up again. The end
 // lacks a charge, a mail and a row in the ledger, and has the wrong state. That is one harm: the order is stuck. It is
-// told in place of the others, and is as severe as the worst of them.
+// told instead of the others, and is as severe as the worst of them.
 
 // cause returns the index of a finding that explains other harms, and selects those. The index is -1 if there is none.
 type cause func(*comparison) (at int, explains func(entry) bool)
@@ -26,7 +26,7 @@ var causes = []cause{
 	(*comparison).secondWinner,
 }
 
-// explain marks the harms that follow from another one.
+// explain sets Follows for the harms that follow from another one.
 func (c *comparison) explain() {
 	for _, find := range causes {
 		at, explains := find(c)
@@ -72,7 +72,7 @@ func (c *comparison) failedStart() (int, func(entry) bool) {
 	return at, func(e entry) bool { return e.lacks }
 }
 
-// failedJob is a job that has stopped in a state or a place of its own, and is known to be lost there.
+// failedJob is a job that has stopped in a state, a table or a queue of its own, and is known to be lost there.
 func (c *comparison) failedJob() (int, func(entry) bool) {
 	at, stop := c.findStop()
 	if at < 0 || stop.IsQuestion() {
@@ -100,7 +100,7 @@ func (c *comparison) stuckJob() (int, func(entry) bool) {
 	}
 }
 
-// unearnedCharge is told in place of the harm whose words it has taken.
+// unearnedCharge is told instead of the harm whose words it has taken.
 func (c *comparison) unearnedCharge() (int, func(entry) bool) {
 	at := c.worst(func(e entry) bool { return e.d.Check == core.Unearned })
 	return at, func(e entry) bool { return e.Subject == c.found[at].Subject && e.Field == c.found[at].Field }
@@ -206,7 +206,7 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 	return ""
 }
 
-// isNewEnd reports whether a harm has a value or a place that no whole job has. The state in which the baseline ends
+// isNewEnd reports whether a harm has a value, a table or a key that no whole job has. The state in which the baseline ends
 // is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
 func (c *comparison) isNewEnd(e entry) bool {
 	isUsualEnd := func(f *core.Fact) bool {
@@ -241,7 +241,7 @@ func (c *comparison) looksDone() bool {
 }
 
 // findOtherTrace returns the index of anything else that may say where a job has stopped, or -1. That is a new word in
-// a row that it has added, or in its queue; then a new place, or any new value in its own row.
+// a row that it has added, or in its queue; then a new table or key, or any new value in its own row.
 func (c *comparison) findOtherTrace() int {
 	mayBeJob := func(e entry) bool { return c.CameWithJob(e.Subject) || c.Added == nil }
 	isWordInNewRow := func(e entry) bool {

@@ -28,7 +28,7 @@ type Expectation struct {
 	Expired bool
 	// Replays counts a call again if its service has ignored it because of its key.
 	Replays bool
-	// Summed is a column, or empty. Its Sum then counts in place of the number of facts.
+	// Summed is a column, or empty. Its Sum then counts instead of the number of facts.
 	Summed, Sum string
 }
 

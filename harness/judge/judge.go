@@ -237,7 +237,7 @@ type entry struct {
 	Harm
 	d     core.Difference
 	lacks bool // something is missing, or has not reached its last value
-	isNew bool // it has a value or a place that the allowed end never has
+	isNew bool // it has a value, a table or a key that the allowed end never has
 }
 
 // toCheck returns a run as the core takes it.
@@ -319,7 +319,7 @@ func (c *comparison) noteOn(e entry) string {
 	return ""
 }
 
-// subsume marks harms as consequences of another one.
+// subsume lets the harms that match follow from another one.
 func (c *comparison) subsume(match func(entry) bool) {
 	for i, e := range c.found {
 		c.found[i].Follows = e.Follows || match(e)

@@ -100,8 +100,8 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 // notesRefusal reports whether the run has saved or sent anything that two jobs which succeed never have.
 func (c *comparison) notesRefusal() bool {
 	return slices.ContainsFunc(c.Compare(core.Run{End: c.End}, c.two).Differences, func(d core.Difference) bool {
-		isNewPlace := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
+		isNewGroup := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
 		isNewValue := d.Field != "" && d.Link == nil && d.Want.Final()[d.Field] == ""
-		return isNewPlace || isNewValue
+		return isNewGroup || isNewValue
 	})
 }

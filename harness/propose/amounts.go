@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/judge/core"
 )
 
-// Amounts are the numbers that a job passes on. Each is in a call, or in two places, such as the job's text and a
+// Amounts are the numbers that a job passes on. Each is in a call, or in two sources, such as the job's text and a
 // table. A job that charges 4900 has the amounts 4900 and 49.00.
 type Amounts struct {
 	model  *core.Model
@@ -23,15 +23,15 @@ const smallestAmount = 10
 func amountsOf(m *core.Model) Amounts {
 	a := Amounts{model: m, values: map[float64]bool{}}
 	facts := slices.Concat(m.OfJob(m.Usual), filter(m.Usual.All, isBill))
-	firstPlaces, words := map[float64]string{}, history.WordsOf(m.Job)
+	firstTables, words := map[float64]string{}, history.WordsOf(m.Job)
 	for _, f := range facts {
 		for _, name := range f.Fields() {
 			value := a.AmountIn(f, name)
 			if value == 0 || slices.Contains(m.Known.Listing, f.Group) {
 				continue
 			}
-			firstPlaces[value] = cmp.Or(firstPlaces[value], f.Table())
-			isInTwoTables := firstPlaces[value] != f.Table()
+			firstTables[value] = cmp.Or(firstTables[value], f.Table())
+			isInTwoTables := firstTables[value] != f.Table()
 			if f.Call != nil || isInTwoTables || slices.Contains(words, core.NumberText(value)) {
 				a.values[value] = true
 			}

@@ -212,7 +212,7 @@ func (j *job) getsClientsText(c change) bool {
 	return getsText && slices.ContainsFunc(words, core.IsWord) && !slices.ContainsFunc(words, isUnsaid)
 }
 
-// hasJob selects the job's place in a queue or a table.
+// hasJob selects the job's entry in a queue or a table.
 func (j *job) hasJob(c change) bool {
 	mayBeJob := c.Kind == history.MessageEffect || j.CameWithJob(c.Group)
 	return c.name == "" && c.IsTransient() && mayBeJob

@@ -11,8 +11,8 @@ var dualWrite = Mistake{
 	mends:          []string{"check-then-act", "expired-lease"},
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
-		if mark := r.mark(); mark != nil && mark.To != r.repeat.first.To {
-			both := words(r.pair()[1]) + " and " + words(mark.firstWrite())
+		if note := r.doneNote(); note != nil && note.To != r.repeat.first.To {
+			both := words(r.pair()[1]) + " and " + words(note.firstWrite())
 			return r.advise(
 				both+" go to two stores, so after an interruption the first is made again",
 				"note the JOB's id in "+r.repeat.first.Server+" too, at once with the change, and make the change only if that id is new",

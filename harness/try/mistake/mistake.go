@@ -22,7 +22,7 @@ type Mistake struct {
 	check func(r *run) *Diagnosis
 	// scope is the kind of run that check looks at.
 	scope scope
-	// inMeeting takes the place of check if two different jobs have met. It is nil for most.
+	// inMeeting replaces check if two different jobs have met. It is nil for most.
 	inMeeting func(r *run, m meeting) *Diagnosis
 	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
 	mends []string

@@ -241,9 +241,9 @@ func (r *run) isSequel() bool {
 	return !r.ofTwoJobs() && r.transactionAround() == nil
 }
 
-// mark returns the change with which the baseline goes on after a write that was repeated for lack of it; nil if the write was
+// doneNote returns the change with which the baseline notes that a write is done, if that was repeated for lack of it; nil if the write was
 // repeated for another reason.
-func (r *run) mark() *change {
+func (r *run) doneNote() *change {
 	repeatsWrite := r.isSequel() && r.repeat.again.Call == nil && r.repeat.resent == nil
 	if !repeatsWrite {
 		return nil
@@ -252,7 +252,7 @@ func (r *run) mark() *change {
 	if !isFirstInterrupted || r.retriesCommit() {
 		return nil
 	}
-	// The mark is in a table that the second attempt has looked at, unlike a line of a log.
+	// The note is in a table that the second attempt has looked at, unlike a line of a log.
 	later := filter(r.remaining(), func(c *change) bool {
 		isPartOfFirst := slices.ContainsFunc(r.repeat.first.statements, func(op *history.Operation) bool {
 			return len(op.Writes) > 0 && op.Shape() == c.firstWrite().Shape()

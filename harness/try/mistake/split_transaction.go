@@ -18,8 +18,8 @@ var splitTransaction = Mistake{
 				"make it on the connection of the transaction that is open at that time",
 				append(r.pair(), around.firstWrite())...)
 		}
-		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
-			both := words(r.pair()[1]) + " and " + laterWords(mark.firstWrite(), r.pair()[1])
+		if note := r.doneNote(); note != nil && note.To == r.repeat.first.To {
+			both := words(r.pair()[1]) + " and " + laterWords(note.firstWrite(), r.pair()[1])
 			return r.advise(
 				both+" are committed separately, so after an interruption the first is made again",
 				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",

@@ -13,7 +13,7 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// Cause is what a developer would change: a mistake at one place.
+// Cause is what a developer would change: one mistake in the code.
 type Cause struct {
 	// Route is the name of the job, and the request at which it happens if the job has several.
 	Route string

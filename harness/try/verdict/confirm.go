@@ -21,7 +21,7 @@ type Confirmation struct {
 	// FailsACheck is true if its test has failed then.
 	FailsACheck bool
 
-	instead    *Outcome // counts in place of the run, which is then not confirmed
+	instead    *Outcome // counts instead of the run, which is then not confirmed
 	isOnlyWarm bool     // the run was warm, and its cold repeat ends otherwise
 	isWipedOut bool     // the run was warm, and the 32 days of its cold repeat have left no trace of either end
 }
@@ -74,7 +74,7 @@ func (d *decider) mayBeToldBetter(f Finding, judged map[string]bool) bool {
 	})
 }
 
-// replace puts another outcome in place of a finding's run. A doubt about one of a run's mistakes leaves its other ones standing.
+// replace lets another outcome count instead of a finding's run. A doubt about one of a run's mistakes leaves its other ones standing.
 func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	switch at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == run.Key && o.Doubt == "" }); {
 	case at < 0: // another finding has replaced it
@@ -148,7 +148,7 @@ func (c Confirmation) needsAnotherRun(harm judge.Harm) bool {
 // hadWeeks reports whether a run could go on for up to 32 days.
 func (o Outcome) hadWeeks() bool { return o.HadMoreTime && !o.Fault.OutlivesLease }
 
-// knowsBetter reports whether a repeat counts in place of the first run. Unfinished work is repeated with more time, in which the
+// knowsBetter reports whether a repeat counts instead of the first run. Unfinished work is repeated with more time, in which the
 // worker may finish it, or show why it does not. A slow call is repeated with time in which the worker may renew its lease.
 func (d *decider) knowsBetter(repeat, first Outcome, harm judge.Harm) bool {
 	if first.HadMoreTime || repeat.Doubt != "" || repeat.NotTested != first.NotTested {
@@ -161,7 +161,7 @@ func (d *decider) knowsBetter(repeat, first Outcome, harm judge.Harm) bool {
 	return IsUnfinished(harm) && endsOtherwise && d.differsByTime(repeat, first)
 }
 
-// withMoreTime marks a repeat that counts in place of a run with a harm.
+// withMoreTime returns a repeat as it counts instead of a run with a harm.
 func (d *decider) withMoreTime(repeat Outcome, harm judge.Harm) Outcome {
 	changes := plan.ChangesOf(repeat.History, d.Job.Heartbeats)
 	repeat.HadMoreTime = true

@@ -27,7 +27,7 @@ type Outcome struct {
 	plan.Variant
 	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
 	HadMoreTime, WorksLate bool
-	// Note says why it counts in place of a run that has looked unfinished.
+	// Note says why it counts instead of a run that has looked unfinished.
 	Note string
 }
 
