@@ -9,7 +9,8 @@ import (
 )
 
 // Aged is for a Later that began with the data of Baseline, which was old by then. It names a fact or a field that may
-// differ because something has expired, or returns "". Such a Later must not be used: what differs would not be compared.
+// differ because something has expired, or returns "". Such a Later must not be used: what differs would not be
+// compared.
 func (b *Model) Aged() string {
 	for _, group := range keysOf(b.Usual.Groups, b.Again.Groups) {
 		both := slices.Concat(b.Usual.Lasting(group), b.Again.Lasting(group))

@@ -39,8 +39,9 @@ type Experiment struct {
 	// With is another job, which comes when this one is done. With RivalFirst, this one comes when that is done.
 	With       string `json:",omitempty"`
 	RivalFirst bool   `json:",omitempty"`
-	// At is the ID of a point in the baseline of the job that comes first. What comes next waits until the time of that point. With
-	// Deferred, it comes just before the background task that has the point. With Alone, no second worker starts for it.
+	// At is the ID of a point in the baseline of the job that comes first. What comes next waits until the time of that
+	// point. With Deferred, it comes just before the background task that has the point. With Alone, no second worker
+	// starts for it.
 	At              int  `json:",omitempty"`
 	Deferred, Alone bool `json:",omitempty"`
 	// Waits is the number of a request that comes only after the background task that has the point At.
@@ -131,7 +132,8 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	return b.judgeByEnds(run, end)
 }
 
-// EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an allowed one.
+// EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an
+// allowed one.
 func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
 	wanted := b.Usual
 	if hasTwoJobs {

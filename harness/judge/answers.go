@@ -81,7 +81,8 @@ func Answers(d Harm) [2]Answer {
 	return [2]Answer{bug, fine}
 }
 
-// Guess returns the index of the answer in [Answers] that is likelier, and why. It is not known if nothing speaks for either.
+// Guess returns the index of the answer in [Answers] that is likelier, and why. It is not known if nothing speaks for
+// either.
 func Guess(d Harm) (choice int, why string, isKnown bool) {
 	switch answers := Answers(d); {
 	case answers[1].Likely:

@@ -208,8 +208,8 @@ func moneyIn(e *core.End, group string) (sum history.Money) {
 	return sum
 }
 
-// detailOf returns what tells a call from others, to follow its noun: " of 49.00 EUR at Stripe", " to ann@example.com", or
-// " to Stripe (POST /v1/customers)".
+// detailOf returns what tells a call from others, to follow its noun: " of 49.00 EUR at Stripe", " to ann@example.com",
+// or " to Stripe (POST /v1/customers)".
 func detailOf(f *core.Fact) string {
 	op := f.Call
 	switch money := op.Call.Money().String(); {
@@ -308,8 +308,8 @@ func (c *comparison) wordCarried() {
 	}
 }
 
-// judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if the workers
-// were started again between them, in either order.
+// judgeTwoJobs judges what needs no fault. Two jobs must have their calls and results each, and the same amounts as if
+// the workers were started again between them, in either order.
 func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 	requests := b.requestsOf(run.History)
 	hasRefusal := slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged })

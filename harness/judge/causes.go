@@ -206,8 +206,8 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 	return ""
 }
 
-// isNewEnd reports whether a harm has a value, a table or a key that no whole job has. The state in which the baseline ends
-// is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
+// isNewEnd reports whether a harm has a value, a table or a key that no whole job has. The state in which the baseline
+// ends is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
 func (c *comparison) isNewEnd(e entry) bool {
 	isUsualEnd := func(f *core.Fact) bool {
 		return e.Field != "" && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)

@@ -67,8 +67,8 @@ func fieldsIn(facts []*core.Fact) []string {
 // unlikeWords matches a digit, or a capital inside a word.
 var unlikeWords = regexp.MustCompile(`\d|[a-z][A-Z]`)
 
-// isRepeatable reports whether a saved scenario can expect the last value of a field. It runs the setup again, which may
-// then make up other ids. With only one setup, no experiment tells which those are.
+// isRepeatable reports whether a saved scenario can expect the last value of a field. It runs the setup again, which
+// may then make up other ids. With only one setup, no experiment tells which those are.
 func (b *Model) isRepeatable(r *core.Fact, name string) bool {
 	const shortestID = 8
 	value := r.Final()[name]

@@ -42,7 +42,8 @@ type Harm struct {
 	Check string `json:"-"`
 	// Summary is that of its difference, as `accept` saves it.
 	Summary string
-	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if anything.
+	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if
+	// anything.
 	Rule, Note string
 	// AcceptedAs is the name under `accept` that covers it, if that is its Rule.
 	AcceptedAs string `json:",omitempty"`

@@ -168,8 +168,8 @@ func (b *Model) Uneven() []string {
 	})
 }
 
-// DatedNumbers returns the names of the job's numbers that depend on the date and are no dates, such as a prorated amount.
-// They can be compared only on the baseline's day.
+// DatedNumbers returns the names of the job's numbers that depend on the date and are no dates, such as a prorated
+// amount. They can be compared only on the baseline's day.
 func (b *Model) DatedNumbers() (names []string) {
 	for _, f := range b.OfJob(b.Usual) {
 		for _, name := range keysOf(f.Final()) {

@@ -125,8 +125,8 @@ type TestRun struct {
 	Told bool `json:",omitempty"`
 	// Request is the number of the request that the next one overlaps, if Test is Overlap.
 	Request int `json:",omitempty"`
-	// Orders are further runs without a fault whose ends are allowed. For a Meeting of two jobs they are all, and the first two have
-	// the whole jobs in either order.
+	// Orders are further runs without a fault whose ends are allowed. For a Meeting of two jobs they are all, and the
+	// first two have the whole jobs in either order.
 	Orders []Experiment `json:",omitempty"`
 	// Lasted is how long the run has lasted, if it got more time than the baseline. Its allowed ends then get that too.
 	Lasted time.Duration `json:",omitempty"`
@@ -142,13 +142,13 @@ const (
 	OneJob       Test = ""              // one job with a fault
 	NoJob        Test = "no job"        // a fault at the start, and no job
 	KilledSender Test = "killed sender" // the program that adds the job is killed: all of the job is done, or none
-	Missed       Test = "missed"        // a webhook does not arrive: if its sender reports no error, it counts all the same
+	Missed       Test = "missed"        // a webhook does not arrive: it counts unless its sender reports an error
 	KeptError    Test = "kept error"    // a service keeps an error under the job's key: the job can't be finished
 	AnyOrder     Test = "any order"     // webhooks or messages come in another order, which must not matter
 	Swapped      Test = "swapped"       // two other requests come in another order, which may matter
 	Overlap      Test = "overlap"       // two requests of the job overlap: either may count first
 	Race         Test = "race"          // two jobs overlap: either may count first
-	Meeting      Test = "meeting"       // two different jobs overlap, or a request and a background task: either may count first
+	Meeting      Test = "meeting"       // two different jobs, or a request and a task, overlap in either order
 	NextJob      Test = "next job"      // a second job comes after a fault or a refusal: it must be done
 	Decline      Test = "decline"       // a card is declined: the job must not end as with the money
 	BuyerLeaves  Test = "buyer leaves"  // the buyer pays, and never comes back
@@ -163,7 +163,8 @@ const (
 	Twins        Test = "twins"         // two jobs with equal amounts, and no fault
 )
 
-// MustNotMatter reports whether a test only changes when or in which order things come, so that the job must end as usual.
+// MustNotMatter reports whether a test only changes when or in which order things come, so that the job must end as
+// usual.
 func (t Test) MustNotMatter() bool { return t == AnyOrder || t == LatePayment || t == SecondCard }
 
 // IsAboutSubscription reports whether a test has no fault, and only lets a subscription live on.
@@ -181,7 +182,8 @@ func (r TestRun) isAboutOrder() bool {
 
 // Judgement is what one run has shown.
 type Judgement struct {
-	// Passes is the core's verdict. If it is false, there is a finding, a question, a doubt or something that is not tested.
+	// Passes is the core's verdict. If it is false, there is a finding, a question, a doubt or something that is not
+	// tested.
 	Passes bool
 	// Harms are in the order of [Compare].
 	Harms []Harm

@@ -91,8 +91,8 @@ func (c *comparison) wordSum(e *entry) bool {
 	return true
 }
 
-// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It returns the
-// roles for each answer: the columns that name no account must be ignored if only sums matter.
+// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It
+// returns the roles for each answer: the columns that name no account must be ignored if only sums matter.
 func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (implies [2]core.Roles, isLedger bool) {
 	total := func(facts []*core.Fact) string { return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts) }
 	if len(got) == 0 || total(wanted) != total(got) || total(c.Usual.All) == "0" {

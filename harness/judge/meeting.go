@@ -10,15 +10,17 @@ import (
 	"lostreply/harness/judge/core"
 )
 
-// This file judges a run in which two jobs meet, such as a payment and a cancellation. Its end must be that of some order of their
-// single requests and background tasks. A request that is refused may count as never sent.
+// This file judges a run in which two jobs meet, such as a payment and a cancellation. Its end must be that of some
+// order of their single requests and background tasks. A request that is refused may count as never sent.
 
 // Serial is the end of a run in which nothing overlaps, as far as it differs from that of a Meeting.
 type Serial struct {
 	Order Experiment
-	// Text says it in a few words: "POST /orders/1/cancel is told 409, concerts.free_seats is 0". It is empty if no run has shown it.
+	// Text says it in a few words: "POST /orders/1/cancel is told 409, concerts.free_seats is 0". It is empty if no run
+	// has shown it.
 	Text string
-	// Expectation holds for it, and not for the meeting. If only a reply differs, its Group is empty, and Client has got Outcomes.
+	// Expectation holds for it, and not for the meeting. If only a reply differs, its Group is empty, and Client has
+	// got Outcomes.
 	Expectation Expectation
 	Client      string
 	Outcomes    []string
@@ -105,7 +107,8 @@ func (b *Model) withRefusals(run TestRun, serial []Serial) []Serial {
 	return serial
 }
 
-// ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those that are left out.
+// ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those
+// that are left out.
 func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 	requests := b.requestsOf(run.History)
 	var refused, failed []Request

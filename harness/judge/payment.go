@@ -160,8 +160,8 @@ func (c *comparison) wordUnearned(e *entry) propose.Severity {
 	return propose.Money
 }
 
-// judgeAbandoned compares a run whose buyer has no answer, and never gets to the payment page, with one whose buyer gets there and does not
-// pay. Any shop must expect that. It does not pass for any other run.
+// judgeAbandoned compares a run whose buyer has no answer, and never gets to the payment page, with one whose buyer
+// gets there and does not pay. Any shop must expect that. It does not pass for any other run.
 func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 	payment, requests := b.purchase(), b.requestsOf(run.History)
 	endsUnanswered := len(requests) > 0 && requests[len(requests)-1].told == history.Unanswered
@@ -175,8 +175,8 @@ func (b *Model) judgeAbandoned(run TestRun, end *core.End) Judgement {
 	return Judgement{}
 }
 
-// judgeLeaving judges a run whose buyer pays, and never comes back. If the job goes on with a request that changes something,
-// only the user knows whether that completes the purchase, or is another matter such as a refund.
+// judgeLeaving judges a run whose buyer pays, and never comes back. If the job goes on with a request that changes
+// something, only the user knows whether that completes the purchase, or is another matter such as a refund.
 func (b *Model) judgeLeaving(run TestRun, end *core.End) Judgement {
 	j, payment := b.compare(run, end, b.Usual, noObstacle), b.purchase()
 	for _, s := range b.requestsOf(b.Baseline) {
@@ -195,7 +195,8 @@ func (b *Model) judgeLeaving(run TestRun, end *core.End) Judgement {
 	return j
 }
 
-// openReservations counts the reservations in a group that no other call is about, as a capture or a cancellation would be.
+// openReservations counts the reservations in a group that no other call is about, as a capture or a cancellation would
+// be.
 func (b *Model) openReservations(records []*core.Fact, group string) int {
 	if !slices.Contains(b.Known.Reserving, group) {
 		return 0

@@ -75,9 +75,9 @@ func (b *Model) lateFailure(h history.History) (late, like *sending) {
 	return nil, nil
 }
 
-// judgeLateCopy judges a run in which the copy of a request has failed after a downtime. The copy may have a signature or
-// a token that a real client would have made anew. If so, it also fails without any fault. But so does a request for a
-// reservation that has expired. To know that, a program must look something up.
+// judgeLateCopy judges a run in which the copy of a request has failed after a downtime. The copy may have a signature
+// or a token that a real client would have made anew. If so, it also fails without any fault. But so does a request for
+// a reservation that has expired. To know that, a program must look something up.
 func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) Judgement {
 	name := requestName(late.last(), "expires")
 	role := b.roleOfName(name)

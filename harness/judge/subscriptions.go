@@ -111,8 +111,8 @@ func (c *comparison) wordLostPlan(e *entry) propose.Severity {
 	return c.byAnswer(e)
 }
 
-// leadWithPlan lets the value stand for all that most likely gives the customer the plan: a word that the job has changed, or the
-// status that Stripe has given it.
+// leadWithPlan lets the value stand for all that most likely gives the customer the plan: a word that the job has
+// changed, or the status that Stripe has given it.
 func (c *comparison) leadWithPlan() {
 	slices.SortStableFunc(c.found, func(a, b entry) int {
 		rank := func(e entry) int {

@@ -312,7 +312,8 @@ func holders(e *core.End, group, name, value string) int {
 	return len(Expectation{Group: group, With: core.State{name: value}}.Matching(e.Groups[group]))
 }
 
-// wordLink describes a generated value that refers to the wrong thing, or that two facts share although each should have its own.
+// wordLink describes a generated value that refers to the wrong thing, or that two facts share although each should
+// have its own.
 func (c *comparison) wordLink(e *entry) propose.Severity {
 	got, other, name := e.d.Got, e.d.Link, e.d.Field
 	switch e.Shape = Mismatched; {

@@ -130,8 +130,9 @@ func (r *run) refusedRival() *history.Operation {
 
 // staleRead returns the held worker's last read of a table that is written afterwards; or nil.
 //
-// Suppose that two requests read the same balance, and each then checks that its own random code is unique. Only the first read
-// decides anything that they share. So a read that the other side makes too, with the same values, is preferred.
+// Suppose that two requests read the same balance, and each then checks that its own random code is unique. Only the
+// first read decides anything that they share. So a read that the other side makes too, with the same values, is
+// preferred.
 func (r *run) staleRead() *history.Operation {
 	tables := []string{r.harm.Table}
 	for _, c := range filter(r.changes, func(c *change) bool { return !r.precedesFault(c) }) {

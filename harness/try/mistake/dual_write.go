@@ -75,8 +75,8 @@ https://github.com/aprin-labs/archimedes/issues/1441`,
 	},
 }
 
-// promise returns the change from which the missing work should have followed. If a client has its success, that is the last
-// transaction of its request. What the program has saved since is only on the way.
+// promise returns the change from which the missing work should have followed. If a client has its success, that is the
+// last transaction of its request. What the program has saved since is only on the way.
 func (r *run) promise() *change {
 	isEarlierRequest := func(op *history.Operation) bool { return op.Sending > 0 && op.ID < r.hit.ID }
 	request := last(r.History.Operations, isEarlierRequest)

@@ -57,7 +57,8 @@ https://github.com/celery/celery/issues/14`,
 	},
 }
 
-// acknowledgement returns the operation after which an interrupted job was only in memory, and its sender took it for done; or nil.
+// acknowledgement returns the operation after which an interrupted job was only in memory, and its sender took it for
+// done; or nil.
 func (r *run) acknowledgement() *history.Operation {
 	if r.loss != nil && r.losesUnconfirmedMessage() {
 		return r.hit

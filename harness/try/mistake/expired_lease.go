@@ -64,8 +64,9 @@ https://github.com/Tracer-Cloud/opensre/issues/6082`,
 	},
 }
 
-// lockOfRequest returns the operation with which a held request has kept its copy out for a while, or nil. The copy has made the same one
-// in vain. If that has succeeded later, the lock has expired. Otherwise the copy has gone on without it.
+// lockOfRequest returns the operation with which a held request has kept its copy out for a while, or nil. The copy has
+// made the same one in vain. If that has succeeded later, the lock has expired. Otherwise the copy has gone on without
+// it.
 func (r *run) lockOfRequest() (lock *history.Operation, hasExpired bool) {
 	if !r.overlapsItself() || r.repeat.resent == nil {
 		return nil, false

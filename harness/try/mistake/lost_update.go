@@ -62,7 +62,8 @@ https://github.com/diefenbach/django-lfs/issues/203`,
 	},
 }
 
-// overwrite returns a write whose value rests on a read from before another write, that read, and the other write with its read; or nil.
+// overwrite returns a write whose value rests on a read from before another write, that read, and the other write with
+// its read; or nil.
 func (r *run) overwrite() []*history.Operation {
 	isWrongColumn := r.harm.Field != "" && r.harm.Call == nil && r.harm.Kind != judge.Twice
 	if !isWrongColumn || !r.overlaps() {
@@ -86,8 +87,8 @@ func (r *run) overwrite() []*history.Operation {
 	return nil
 }
 
-// setsValue reports whether a change has sent the new value of a column, and not an amount to add. A change without an effect
-// has sent the value that was there.
+// setsValue reports whether a change has sent the new value of a column, and not an amount to add. A change without an
+// effect has sent the value that was there.
 func (c *change) setsValue(group, field string) bool {
 	column, _, isPart := strings.Cut(field, ".")
 	return len(c.effects) == 0 || isPart || slices.ContainsFunc(c.effects, func(e history.Effect) bool {

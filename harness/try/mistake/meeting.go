@@ -31,8 +31,8 @@ func (r *run) meeting() (m meeting) {
 	return m
 }
 
-// staleReadIn returns the last read of one side that misses a write of the other, and that write; or nil. The held side has read before
-// its hold. The other side misses what the held one has not yet committed.
+// staleReadIn returns the last read of one side that misses a write of the other, and that write; or nil. The held side
+// has read before its hold. The other side misses what the held one has not yet committed.
 func (r *run) staleReadIn(m meeting) (read, write *history.Operation) {
 	held := first(m.after, func(c *change) bool { return c.Operation == m.held })
 	if held != nil && len(held.statements) > 1 {
@@ -47,8 +47,9 @@ func (r *run) staleReadIn(m meeting) (read, write *history.Operation) {
 	return r.lastReadOf(m.meanwhile, isBeforeHold)
 }
 
-// lastReadOf returns the last of some reads that is about a write among some changes, and that write; or nil. A page reads much
-// that decides nothing. So the table that is harmed comes first, and then a table of which a row is changed, and not only added.
+// lastReadOf returns the last of some reads that is about a write among some changes, and that write; or nil. A page
+// reads much that decides nothing. So the table that is harmed comes first, and then a table of which a row is changed,
+// and not only added.
 func (r *run) lastReadOf(changes []*change, isInTime func(*history.Operation) bool) (read, write *history.Operation) {
 	isHarmed := func(op *history.Operation) bool { return slices.Contains(op.Writes, r.harm.Table) }
 	changesRow := func(op *history.Operation) bool {
@@ -81,8 +82,8 @@ func (r *run) isReadOf(op, write *history.Operation) bool {
 	return slices.ContainsFunc(write.Writes, readsTable) || write.Item != "" && op.Item == write.Item
 }
 
-// undoneIn returns a write of the held side that ignores what the other side has saved in a column, that other write, and the column.
-// It saves the old value again, or a number that it has computed from that.
+// undoneIn returns a write of the held side that ignores what the other side has saved in a column, that other write,
+// and the column. It saves the old value again, or a number that it has computed from that.
 func (r *run) undoneIn(m meeting) (write, other *history.Operation, column string) {
 	for _, earlier := range m.meanwhile {
 		for _, theirs := range earlier.effects {
@@ -124,7 +125,8 @@ func (c *change) ignores(theirs history.Effect, column string) bool {
 	})
 }
 
-// callsWithTwoKeys returns the call of each side, if both have made the one that is doubled, each with a key of its own; or nil.
+// callsWithTwoKeys returns the call of each side, if both have made the one that is doubled, each with a key of its
+// own; or nil.
 func (r *run) callsWithTwoKeys(m meeting) []*history.Operation {
 	hasKey := func(c *change) bool { return c.Call != nil && c.Call.Key != "" && c.makes(r.harm) }
 	own, other := first(m.after, hasKey), first(m.meanwhile, hasKey)

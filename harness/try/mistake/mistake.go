@@ -1,8 +1,8 @@
-// Package mistake names what a program has done wrong, such as a lost update. It looks at the operations of a run that has
-// done harm, and is not told the name of its fault. Whether there is harm is for package judge to say.
+// Package mistake names what a program has done wrong, such as a lost update. It looks at the operations of a run that
+// has done harm, and is not told the name of its fault. Whether there is harm is for package judge to say.
 //
-// Each mistake is one file, with its check, its advice and its page. run.go has what all checks need, repeat.go what those
-// for doubled work need, and loss.go what those for missing work need.
+// Each mistake is one file, with its check, its advice and its page. run.go has what all checks need, repeat.go what
+// those for doubled work need, and loss.go what those for missing work need.
 package mistake
 
 import (
@@ -103,8 +103,8 @@ func Named(name string) (_ Mistake, exists bool) {
 	return All[at], true
 }
 
-// Mends reports whether the Fix for one mistake removes another one too. For example, an idempotency key protects a charge
-// from a second worker as well as from a restart.
+// Mends reports whether the Fix for one mistake removes another one too. For example, an idempotency key protects a
+// charge from a second worker as well as from a restart.
 func Mends(name, other string) bool {
 	m, _ := Named(name)
 	return slices.Contains(m.mends, other)

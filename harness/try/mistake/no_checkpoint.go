@@ -47,8 +47,9 @@ https://github.com/knadh/listmonk/issues/2313`,
 	},
 }
 
-// startsOver reports whether an interrupted program has repeated a call whose success it had seen. If a request or a message has
-// come again, its first attempt must have had further calls to make. One note for the whole request would not help then.
+// startsOver reports whether an interrupted program has repeated a call whose success it had seen. If a request or a
+// message has come again, its first attempt must have had further calls to make. One note for the whole request would
+// not help then.
 func (r *run) startsOver() bool {
 	if !r.isSequel() || r.repeat.again.Call == nil || r.hit == nil {
 		return false

@@ -87,8 +87,8 @@ https://github.com/anomalyco/opencode/issues/28402`,
 	},
 }
 
-// ignoresCopy reports whether a second copy of a request or a message has led to the repeat. If both copies are handled at once,
-// that shows only if the second one looks nothing up.
+// ignoresCopy reports whether a second copy of a request or a message has led to the repeat. If both copies are handled
+// at once, that shows only if the second one looks nothing up.
 func (r *run) ignoresCopy() bool {
 	if r.repeat == nil || r.repeat.resent == nil {
 		return false

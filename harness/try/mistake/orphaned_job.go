@@ -57,8 +57,8 @@ https://github.com/getredash/redash/issues/5801`,
 	},
 }
 
-// claim returns the change with which a program has put an interrupted job into the state in which it stays; or nil. Without
-// the fault, the same program moves it on.
+// claim returns the change with which a program has put an interrupted job into the state in which it stays; or nil.
+// Without the fault, the same program moves it on.
 func (r *run) claim() *change {
 	if !r.isHalfDone() {
 		return nil

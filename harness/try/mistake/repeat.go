@@ -152,7 +152,8 @@ func (r *run) isCopy(op *history.Operation) bool {
 	return len(filter(r.History.Operations, isEarlierCopy)) > usual
 }
 
-// overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was held.
+// overlaps reports whether a second worker or a request has begun while an operation in the middle of the work was
+// held.
 func (r *run) overlaps() bool {
 	if !r.wasHeld() || r.isSender(r.hit) || r.hit.Handling == history.Acknowledges {
 		return false
@@ -241,8 +242,11 @@ func (r *run) isSequel() bool {
 	return !r.ofTwoJobs() && r.transactionAround() == nil
 }
 
-// doneNote returns the change with which the baseline notes that a write is done, if that was repeated for lack of it; nil if the write was
-// repeated for another reason.
+// doneNote returns the change with which the baseline notes that a write is done, if that was repeated for lack of it;
+// nil if the write was repeated for another reason.
+//
+// Suppose that a worker adds 49 to a ledger, and is killed before it sets the order to paid. After the restart, it adds
+// 49 again. The note is then the update of the order.
 func (r *run) doneNote() *change {
 	repeatsWrite := r.isSequel() && r.repeat.again.Call == nil && r.repeat.resent == nil
 	if !repeatsWrite {
@@ -275,7 +279,8 @@ func (r *run) doneNote() *change {
 	)
 }
 
-// retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading anything.
+// retriesCommit reports whether a program has lost the reply to a write, and has made that again without reading
+// anything.
 func (r *run) retriesCommit() bool {
 	p := r.repeat
 	hasLostReply := r.gotError() && r.hit == p.first.Operation

@@ -32,7 +32,8 @@ type Run struct {
 type run struct {
 	Run
 	harm judge.Harm
-	// hit is the operation that got the fault or was held, and step is what has ended the hold. Without one, hit is nil.
+	// hit is the operation that got the fault or was held, and step is what has ended the hold. Without one, hit is
+	// nil.
 	hit  *history.Operation
 	step history.Step
 	// moment is the sequence of the last event before the fault took effect.
@@ -265,7 +266,8 @@ func succeeded(request *history.Operation) bool {
 	return request.Status > 0 && request.Meaning() < http.StatusBadRequest
 }
 
-// readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is none.
+// readBefore returns the last read of one of some tables that a program has made before an operation; nil if there is
+// none.
 func (r *run) readBefore(op *history.Operation, tables ...string) *history.Operation {
 	reads := filter(r.History.Operations, func(read *history.Operation) bool {
 		isEarlier := read.WorkerID == op.WorkerID && read.ID < op.ID

@@ -79,7 +79,8 @@ func (r *run) transactionAround() *change {
 	})
 }
 
-// failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.
+// failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies
+// between them.
 func (r *run) failsHalfDone() bool {
 	l := r.loss
 	if !r.reacts(givesUp) || l.done == nil || l.missing == nil {

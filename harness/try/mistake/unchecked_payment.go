@@ -120,8 +120,8 @@ func (r *run) hasNoticed(payment *history.Operation) bool {
 	})
 }
 
-// givenUp returns a write that has done the harm although the buyer has paid, and that the baseline lacks; or nil. It comes while
-// the buyer or the webhooks are late, or for a card that was declined first.
+// givenUp returns a write that has done the harm although the buyer has paid, and that the baseline lacks; or nil. It
+// comes while the buyer or the webhooks are late, or for a card that was declined first.
 func (r *run) givenUp(payment *history.Operation) *history.Operation {
 	hasLateWebhooks := r.Test == judge.AnyOrder && r.hit == nil && !r.hasOtherOrder()
 	isLate := r.Test == judge.LatePayment || hasLateWebhooks

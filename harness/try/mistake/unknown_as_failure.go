@@ -104,7 +104,8 @@ https://github.com/Techiebutler/freeframe/issues/252`,
 	},
 }
 
-// refusesInOutage reports whether a request that is done in part gets a 4xx before the store that has failed has replied to anything.
+// refusesInOutage reports whether a request that is done in part gets a 4xx before the store that has failed has
+// replied to anything.
 func (r *run) refusesInOutage() bool {
 	refusal := last(r.History.Operations, func(op *history.Operation) bool { return op.Sending > 0 && !succeeded(op) })
 	hasFailedQuery := r.gotError() && r.hit.Kind == history.Query

@@ -14,8 +14,8 @@ type Known struct {
 	After map[string][]string
 }
 
-// Trigger says what sort of fault a run has had, and at which store, service or program: "crash at stripe", "error at main".
-// It names no statement, so it survives a refactoring.
+// Trigger says what sort of fault a run has had, and at which store, service or program: "crash at stripe", "error at
+// main". It names no statement, so it survives a refactoring.
 func (o Outcome) Trigger() string {
 	if o.Fault.Kind == "" {
 		return "no fault"
@@ -40,8 +40,9 @@ type Accepted struct {
 	Harm judge.Harm
 }
 
-// Accepting returns what `accept` saves for the findings and questions that match. That is each difference that they have caused
-// in any run, with what follows from it. A question in the run of a finding is part of that only if all match.
+// Accepting returns what `accept` saves for the findings and questions that match. That is each difference that they
+// have caused in any run, with what follows from it. A question in the run of a finding is part of that only if all
+// match.
 func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[string]Known {
 	all := map[string]Known{}
 	add := func(name string, o Outcome, covers func(judge.Harm) bool) {
@@ -75,7 +76,8 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	return all
 }
 
-// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at an event.
+// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at
+// an event.
 func TestOfAccepted(facts Facts, v Verdict, name, event string) (_ Test, found bool) {
 	showing := slices.DeleteFunc(v.Outcomes(), func(o Outcome) bool {
 		return len(o.Open()) > 0 || !slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })

@@ -26,8 +26,8 @@ type Cause struct {
 // isMeeting reports whether its route names two jobs that meet.
 func (c Cause) isMeeting() bool { return strings.Contains(c.Route, plan.Beside) }
 
-// IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a charge,
-// and another only a debit, each needs its own fix.
+// IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a
+// charge, and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
 	if a != b {
 		return false
@@ -46,13 +46,14 @@ type Blame struct {
 	Caused []judge.Harm
 }
 
-// Leading returns the harm that shows best what has gone wrong. A wrong value beside a repeat or a loss follows from that.
+// Leading returns the harm that shows best what has gone wrong. A wrong value beside a repeat or a loss follows from
+// that.
 func Leading(harms []judge.Harm) judge.Harm {
 	return harms[max(0, slices.IndexFunc(harms, func(harm judge.Harm) bool { return harm.Kind != judge.Wrong }))]
 }
 
-// blamesOf returns the causes of some differences of a run. Each repeat has operations of its own, which may show another
-// mistake. All else that differs is put down to the leading harm's cause.
+// blamesOf returns the causes of some differences of a run. Each repeat has operations of its own, which may show
+// another mistake. All else that differs is put down to the leading harm's cause.
 func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 	run := mistake.Run{
 		TestRun:     o.TestRun(),
@@ -98,8 +99,8 @@ func (o Outcome) has(c Cause) bool {
 	return slices.ContainsFunc(o.Blames, func(b Blame) bool { return b.Cause == c })
 }
 
-// nameOf is the name of a finding, and of its scenario: stripe-pay-new-key-per-attempt. Without a mistake, it ends with the
-// kind of harm: stripe-pay-twice. It is the same in the next try.
+// nameOf is the name of a finding, and of its scenario: stripe-pay-new-key-per-attempt. Without a mistake, it ends with
+// the kind of harm: stripe-pay-twice. It is the same in the next try.
 func (d *decider) nameOf(c Cause, harm judge.Harm) string {
 	subject := harm.Subject
 	if c.isMeeting() { // either job may be the one that is held, with another harm

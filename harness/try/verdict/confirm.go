@@ -26,8 +26,8 @@ type Confirmation struct {
 	isWipedOut bool     // the run was warm, and the 32 days of its cold repeat have left no trace of either end
 }
 
-// confirmAll returns the findings of the outcomes. It looks at the repeats of one run for each. They may clear that run, or
-// show another cause. It then replaces the outcome, and goes on until each finding has a run that has repeated.
+// confirmAll returns the findings of the outcomes. It looks at the repeats of one run for each. They may clear that
+// run, or show another cause. It then replaces the outcome, and goes on until each finding has a run that has repeated.
 // A finding that only a warm run has shown is none yet.
 func (d *decider) confirmAll(all []Outcome) ([]Finding, []Outcome) {
 	judged := map[string]bool{}
@@ -74,7 +74,8 @@ func (d *decider) mayBeToldBetter(f Finding, judged map[string]bool) bool {
 	})
 }
 
-// replace lets another outcome count instead of a finding's run. A doubt about one of a run's mistakes leaves its other ones standing.
+// replace lets another outcome count instead of a finding's run. A doubt about one of a run's mistakes leaves its other
+// ones standing.
 func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	switch at := slices.IndexFunc(all, func(o Outcome) bool { return o.Key == run.Key && o.Doubt == "" }); {
 	case at < 0: // another finding has replaced it
@@ -87,7 +88,8 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	}
 }
 
-// maxTries is how often a run is made in all, if its first repeat ends otherwise. Other words in a call must show that often.
+// maxTries is how often a run is made in all, if its first repeat ends otherwise. Other words in a call must show that
+// often.
 const maxTries = 5
 
 // confirm looks at the repeats of a test as it will be saved. They confirm only the harm of its headline.
@@ -148,8 +150,9 @@ func (c Confirmation) needsAnotherRun(harm judge.Harm) bool {
 // hadWeeks reports whether a run could go on for up to 32 days.
 func (o Outcome) hadWeeks() bool { return o.HadMoreTime && !o.Fault.OutlivesLease }
 
-// knowsBetter reports whether a repeat counts instead of the first run. Unfinished work is repeated with more time, in which the
-// worker may finish it, or show why it does not. A slow call is repeated with time in which the worker may renew its lease.
+// knowsBetter reports whether a repeat counts instead of the first run. Unfinished work is repeated with more time, in
+// which the worker may finish it, or show why it does not. A slow call is repeated with time in which the worker may
+// renew its lease.
 func (d *decider) knowsBetter(repeat, first Outcome, harm judge.Harm) bool {
 	if first.HadMoreTime || repeat.Doubt != "" || repeat.NotTested != first.NotTested {
 		return false
@@ -189,7 +192,8 @@ func (d *decider) asking(o Outcome, topic judge.Topic, matches func(judge.Harm) 
 	return &o
 }
 
-// withoutWeeks ends the repeats of a run, which can't get more than a day. What has stayed unfinished is then a question.
+// withoutWeeks ends the repeats of a run, which can't get more than a day. What has stayed unfinished is then a
+// question.
 func (d *decider) withoutWeeks(o Outcome) Confirmation {
 	if o.HadMoreTime { // that of a slow call
 		return Confirmation{Shown: 1, Tries: 1}
@@ -234,8 +238,8 @@ func (d *decider) judgeRepeat(first, again Outcome, harm judge.Harm) Outcome {
 	return aged
 }
 
-// withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is written
-// late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
+// withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is
+// written late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
 func withoutCleanup(h history.History, d judge.Harm) history.History {
 	if d.Kind == judge.Lost && d.Field == "" {
 		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {

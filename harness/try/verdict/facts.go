@@ -129,7 +129,8 @@ func (o Observation) IsWarm() bool { return o.Batch != "" }
 // Guess is a read whose reply a fake had to guess.
 type Guess struct {
 	Server, Label string
-	// IsNew is true if the baseline has no such read. About has the calls whose effect it asks about, such as partner.pay.
+	// IsNew is true if the baseline has no such read. About has the calls whose effect it asks about, such as
+	// partner.pay.
 	IsNew bool
 	About []string
 }

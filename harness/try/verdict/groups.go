@@ -110,8 +110,8 @@ func (f Finding) isIncludedIn(other Finding) bool {
 	return own.Fault.Pair != "" || judge.Compare(theirs.Caused[0], own.Caused[0]) <= 0
 }
 
-// Includes reports whether a second finding would only repeat a first one. It harms nothing else, and it either shows no
-// mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
+// Includes reports whether a second finding would only repeat a first one. It harms nothing else, and it either shows
+// no mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
 // whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
 	if first.Route != second.Route {

@@ -12,8 +12,9 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// The plan only knows the runs without a fault. So a run may show that its fault can't happen to these programs: a second worker
-// may fail to start beside the first, as its port is taken. That is no doubt about the verdict, but it is listed as not tested.
+// The plan only knows the runs without a fault. So a run may show that its fault can't happen to these programs: a
+// second worker may fail to start beside the first, as its port is taken. That is no doubt about the verdict, but it is
+// listed as not tested.
 
 // whyImpossible says what is not tested after such a run. It is empty for any other.
 func (d *decider) whyImpossible(o Outcome) string {

@@ -25,7 +25,8 @@ type Outcome struct {
 	// Accepted is what it has shown of the names under `accept`.
 	Accepted []Accepted
 	plan.Variant
-	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than a day.
+	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than
+	// a day.
 	HadMoreTime, WorksLate bool
 	// Note says why it counts instead of a run that has looked unfinished.
 	Note string

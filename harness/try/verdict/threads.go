@@ -8,11 +8,11 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// Suppose that a transfer books its two sides in two threads, each with "update accounts". A race holds the first of these that arrives, and
-// only the program's threads decide which one that is. So one run that passes is not enough.
+// Suppose that a transfer books its two sides in two threads, each with "update accounts". A race holds the first of
+// these that arrives, and only the program's threads decide which one that is. So one run that passes is not enough.
 
-// hasTwin reports whether a race could as well have held another request: its worker has sent one like the held one, before
-// any further step.
+// hasTwin reports whether a race could as well have held another request: its worker has sent one like the held one,
+// before any further step.
 func (o Outcome) hasTwin(heartbeats plan.Heartbeats) bool {
 	ops, steps := o.History.Operations, o.History.Steps
 	at := slices.IndexFunc(ops, func(op *history.Operation) bool { return op.ID == o.Held })
@@ -36,7 +36,8 @@ func (o Outcome) hasTwin(heartbeats plan.Heartbeats) bool {
 	})
 }
 
-// firstThatFails runs a race again that has passed, up to maxTries in all. If none of those fails, it returns the given outcome.
+// firstThatFails runs a race again that has passed, up to maxTries in all. If none of those fails, it returns the given
+// outcome.
 func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 	for n := 2; n <= maxTries; n++ {
 		w := Wish{Key: fmt.Sprint("run ", n, " of ", o.Fault.Key), Fault: o.Fault.Key}
@@ -48,8 +49,9 @@ func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 	return o, true
 }
 
-// hasTakenBoth reports whether the first worker of a race has taken the other job too, with a free thread or by a prefetch. The second
-// worker then had nothing to do, and a mutex in the first may have kept the two jobs apart. A worker that gets requests can't stand aside.
+// hasTakenBoth reports whether the first worker of a race has taken the other job too, with a free thread or by a
+// prefetch. The second worker then had nothing to do, and a mutex in the first may have kept the two jobs apart. A
+// worker that gets requests can't stand aside.
 func (d *decider) hasTakenBoth(o Outcome) bool {
 	if o.Fault.Family != plan.Race || o.NotTested != "" {
 		return false
@@ -79,7 +81,8 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 	})
 }
 
-// withPause runs a race again in which the held worker can't take the other job. If that passes too, it returns the given outcome.
+// withPause runs a race again in which the held worker can't take the other job. If that passes too, it returns the
+// given outcome.
 func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 	w := Wish{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, Variant: plan.Variant{Paused: true}}
 	again, isFinal := d.outcomeOf(o.Fault, w)
@@ -89,8 +92,9 @@ func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 	return o, true
 }
 
-// hasOutlastedWorker reports whether a worker has given up while it was held for other work. Suppose that its Redis client waits for
-// 3 s, and the other job takes 5. The run has then had a lost reply, and no race. A fault that lets time pass on purpose means to do that.
+// hasOutlastedWorker reports whether a worker has given up while it was held for other work. Suppose that its Redis
+// client waits for 3 s, and the other job takes 5. The run has then had a lost reply, and no race. A fault that lets
+// time pass on purpose means to do that.
 func (o Outcome) hasOutlastedWorker() bool {
 	hasGivenUp := slices.ContainsFunc(o.History.Steps, func(s history.Step) bool { return s.GivenUp })
 	return o.Fault.Family.Overlaps() && !o.Fault.NeedsClock && hasGivenUp

@@ -1,6 +1,6 @@
-// Package verdict decides what a try has shown. [Decide] is the only place that does. It is a pure function of [Facts], so
-// recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package tell
-// prints it.
+// Package verdict decides what a try has shown. [Decide] is the only place that does. It is a pure function of [Facts],
+// so recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package
+// tell prints it.
 //
 //   - facts.go has its input, outcome.go judges one run, and accept.go applies `accept`
 //   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
@@ -64,8 +64,8 @@ type Verdict struct {
 // Status is Unfinished or Failed as long as there are wishes.
 func (v Verdict) Status() Status { return v.status }
 
-// Wishes returns the runs that the facts lack: first those that decide about a run that was made, then further faults, and last those that
-// take weeks. Add any of them, and call Decide again.
+// Wishes returns the runs that the facts lack: first those that decide about a run that was made, then further faults,
+// and last those that take weeks. Add any of them, and call Decide again.
 func (v Verdict) Wishes() []Wish { return slices.Clone(v.wishes) }
 
 // Outcomes returns the run that counts for each fault, with the fate of each difference.
@@ -148,8 +148,8 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	return v
 }
 
-// mayBePassingTest reports whether a run has passed without an accepted bug, and is of a kind that [Verdict.PassingTest]
-// may return.
+// mayBePassingTest reports whether a run has passed without an accepted bug, and is of a kind that
+// [Verdict.PassingTest] may return.
 func (o Outcome) mayBePassingTest() bool {
 	switch test := o.Fault.Judged.Test; {
 	case test == judge.Decline, test == judge.Meeting, test == judge.NextJob, test == judge.LatePayment:
@@ -160,8 +160,8 @@ func (o Outcome) mayBePassingTest() bool {
 	return o.IsJudged() && o.Passes && len(o.Accepted) == 0
 }
 
-// Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs, or lost faults. The zero
-// value is empty.
+// Cache spares Decide the work of its earlier calls. Between those, the facts may only have got further runs, or lost
+// faults. The zero value is empty.
 type Cache struct {
 	model   *judge.Model
 	results map[string]result

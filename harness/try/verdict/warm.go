@@ -11,13 +11,15 @@ import (
 // A warm run has programs that have had other faults before, and may remember them. It counts only with these guards.
 // Otherwise its fault runs cold.
 //
-//  1. It has reached its point in the same way as the baseline. And no number depends on the date, as each warm run is on another day.
+//  1. It has reached its point in the same way as the baseline. And no number depends on the date, as each warm run is
+//     on another day.
 //  2. After the last fault of its batch, the job without a fault ends like the baseline. That is the control run.
 //     And no generated idempotency key has come in two runs of the batch.
 //  3. A cold run shows each finding and each question too.
 //  4. No fault of its batch has left work for a later day. That work could make up for what another fault has lost.
 //
-// A warm experiment says which ends are allowed, so it can't wait for the end of its batch. It has a control run of its own.
+// A warm experiment says which ends are allowed, so it can't wait for the end of its batch. It has a control run of its
+// own.
 
 // coldPrefix begins the key of a run that replaces a warm one.
 const coldPrefix = "cold "
@@ -72,8 +74,9 @@ func (d *decider) passesControl(control Observation) bool {
 	return control.Problem == "" && d.model.EndsLikeBaseline(control.History, control.HasTwoJobs)
 }
 
-// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which no cold run without a fault has.
-// The program then keeps its keys in memory, and a key from an earlier run can protect a retry that has none of its own.
+// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which no cold run
+// without a fault has. The program then keeps its keys in memory, and a key from an earlier run can protect a retry
+// that has none of its own.
 func (d *decider) remembersKey(batch string) bool {
 	firstKeys := func(h history.History) map[string]string {
 		keys := map[string]string{}
@@ -103,8 +106,9 @@ func (d *decider) remembersKey(batch string) bool {
 	return false
 }
 
-// withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for that.
-// It waits for the first run of each fault, and then begins with those that ask most. So few cold runs cover all names.
+// withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for
+// that. It waits for the first run of each fault, and then begins with those that ask most. So few cold runs cover all
+// names.
 func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	asked := map[string]bool{}
 	asksAnew := func(o Outcome) (isNew bool) {
@@ -130,8 +134,8 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	return slices.DeleteFunc(all, func(o Outcome) bool { return isOpen[o.Key] })
 }
 
-// withColdProof returns the findings that a cold run has shown. While the repeat of a warm run is lacking, as after Ctrl-C,
-// another run of its finding may tell it.
+// withColdProof returns the findings that a cold run has shown. While the repeat of a warm run is lacking, as after
+// Ctrl-C, another run of its finding may tell it.
 func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 	confirmationOf := func(o Outcome) Confirmation {
 		c, _ := d.cache.results["repeats of "+o.id()].value.(Confirmation)
