@@ -400,6 +400,9 @@ func (s sending) status() int { return s.last().Meaning() }
 
 // choices returns each set of requests that may have no effects. A refused request has none, nor has one that its
 // client never sent. Those without an answer have all or none: the first set has none of them, and the last has all.
+//
+// Suppose that request 1 is refused, and that 2 and 3 get no answer, unlike in the baseline. The sets are then {1},
+// {1, 3} and {1, 2, 3}.
 func (b *Model) choices(requests []sending) (sets [][]Request) {
 	baseline := b.requestsOf(b.Baseline)
 	likes := b.counterparts(requests, baseline)

@@ -212,6 +212,8 @@ func (b *Model) mustNotRepeat(call *core.Fact) bool {
 }
 
 // twice expects the facts like r that two jobs leave, if each has its own.
+//
+// Suppose that a table has 1 row without a job, and 3 rows after one job. Two jobs should then leave 5.
 func (b *Model) twice(r *core.Fact) Expectation {
 	e := b.counting(b.Usual.All, r.Group, nil)
 	e.Count = 2*e.Count - len(e.Matching(b.Empty.All))

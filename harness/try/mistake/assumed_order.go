@@ -101,6 +101,9 @@ func (r *run) skipsLateCommit() bool {
 }
 
 // endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.
+//
+// Suppose that the event "incomplete" fails, and that the next one, "active", is saved. Then "incomplete" comes again,
+// and overwrites it.
 func (r *run) endsWithOldEvent() bool {
 	deliveries, makers := plan.Deliveries(r.History), r.makers(r.changes)
 	// firstSent returns the position of the first attempt for the event that a change serves.
