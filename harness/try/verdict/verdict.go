@@ -1,4 +1,4 @@
-// Package verdict decides what a try has shown. [Decide] is the only place that does. It is a pure function of [Facts],
+// Package verdict decides what a try has shown. Only [Decide] does that. It is a pure function of [Facts],
 // so recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package
 // tell prints it.
 //
