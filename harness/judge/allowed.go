@@ -14,6 +14,9 @@ import (
 // Lab returns a run without a fault that only some judgements need. It returns an empty history if there is none.
 type Lab func(Experiment) history.History
 
+// hasResult reports whether a history from a Lab is that of a run, and not the empty one.
+func hasResult(h history.History) bool { return len(h.Workers) > 0 }
+
 // Experiment describes a run without a fault. The zero value is the baseline.
 type Experiment struct {
 	// Refuse is a call that its service refuses for good. That shows what a job looks like that has failed.
@@ -36,8 +39,9 @@ type Experiment struct {
 	// With is another job, which comes when this one is done. With RivalFirst, this one comes when that is done.
 	With       string `json:",omitempty"`
 	RivalFirst bool   `json:",omitempty"`
-	// At is the ID of a point in the baseline of the job that comes first. What comes next waits until the time of that point. With
-	// Deferred, it comes just before the background task that has the point. With Alone, no second worker starts for it.
+	// At is the ID of a point in the baseline of the job that comes first. What comes next waits until the time of that
+	// point. With Deferred, it comes just before the background task that has the point. With Alone, no second worker
+	// starts for it.
 	At              int  `json:",omitempty"`
 	Deferred, Alone bool `json:",omitempty"`
 	// Waits is the number of a request that comes only after the background task that has the point At.
@@ -71,20 +75,9 @@ func (e Experiment) String() string {
 		text += fmt.Sprint(" after ", e.Delay)
 	}
 	if e.With != "" || e.At != 0 {
-		text += fmt.Sprint(
-			" with ",
-			e.With,
-			" ",
-			e.RivalFirst,
-			" at ",
-			e.At,
-			e.Deferred,
-			e.Alone,
-			e.Waits,
-			" sample ",
-			e.Later,
-			e.Renumbered,
-		)
+		text += fmt.Sprint(" with ", e.With, " ", e.RivalFirst)
+		text += fmt.Sprint(" at ", e.At, e.Deferred, e.Alone, e.Waits)
+		text += fmt.Sprint(" sample ", e.Later, e.Renumbered)
 	}
 	if e.Lasts > 0 {
 		text += fmt.Sprint(" lasts ", e.Lasts)
@@ -108,7 +101,7 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	case TwoJobs, Twins:
 		return b.judgeTwoJobs(run, checked)
 	case NoJob:
-		return b.compare(run, end, b.Empty, "")
+		return b.compare(run, end, b.Empty, noObstacle)
 	case NextJob:
 		return b.judgeNextJob(run, checked)
 	case Meeting:
@@ -126,11 +119,11 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	case Swapped:
 		return b.judgeSwap(run, end)
 	case Missed:
-		if slices.ContainsFunc(
-			run.History.Workers,
-			func(w history.Worker) bool { return slices.Contains(b.Senders, w.Program) && w.Succeeded() },
-		) {
-			return b.compare(run, end, b.Usual, "")
+		isSenderWithoutError := func(w history.Worker) bool {
+			return slices.Contains(b.Senders, w.Program) && w.Succeeded()
+		}
+		if slices.ContainsFunc(run.History.Workers, isSenderWithoutError) {
+			return b.compare(run, end, b.Usual, noObstacle)
 		}
 	}
 	if late, like := b.lateFailure(run.History); late != nil && run.Test == OneJob {
@@ -139,7 +132,8 @@ func (b *Model) judgeByTest(run TestRun) Judgement {
 	return b.judgeByEnds(run, end)
 }
 
-// EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an allowed one.
+// EndsLikeBaseline reports whether a run has the very end of the baseline, or of the run with two jobs, and not only an
+// allowed one.
 func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
 	wanted := b.Usual
 	if hasTwoJobs {
@@ -151,13 +145,19 @@ func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
 
 const noExperiment = "a run without a fault that it must be compared with has no result"
 
+// noObstacle is for a run in which nothing keeps the job from being finished.
+const noObstacle core.Obstacle = ""
+
 // judgeByEnds compares a run with one allowed end after the other, until it passes without an accepted bug.
 func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 	var search nearest
-	obstacle := map[Test]core.Obstacle{KeptError: core.StoredError}[run.Test]
+	obstacle := noObstacle
+	if run.Test == KeptError {
+		obstacle = core.StoredError
+	}
 	for ends := b.allowedEnds(run, end); len(ends) > 0; ends = ends[1:] {
 		allowed := ends[0].end()
-		if len(allowed.History.Workers) == 0 {
+		if !hasResult(allowed.History) {
 			search.doubt = noExperiment
 			continue
 		}
@@ -166,11 +166,11 @@ func (b *Model) judgeByEnds(run TestRun, end *core.End) Judgement {
 			return j
 		}
 		// A call may say something else at another hour, and a number may be another one on the next day. The job
-		// without a fault at that time tells, and then counts in place of this end.
+		// without a fault at that time tells, and then counts instead of this end.
 		if like := ends[0].like; like != nil && like.Delay == 0 && j.delay > 0 {
 			later := *like
 			later.Delay = j.delay
-			if allowed = b.endOf(later); len(allowed.History.Workers) == 0 {
+			if allowed = b.endOf(later); !hasResult(allowed.History) {
 				search.doubt = noExperiment
 			} else if j = b.compare(run, end, allowed, obstacle); j.isClean() {
 				return j
@@ -358,8 +358,8 @@ func (b *Model) mayEndAsRefused(requests []sending) bool {
 		}
 		return slices.ContainsFunc(f.Fields(), isChanged)
 	}
-	if b.Refused == nil || !slices.ContainsFunc(requests, isRefused) ||
-		slices.ContainsFunc(b.Refused.Own(), keepsResult) {
+	hasRefusal := b.Refused != nil && slices.ContainsFunc(requests, isRefused)
+	if !hasRefusal || slices.ContainsFunc(b.Refused.Own(), keepsResult) {
 		return false
 	}
 	return !slices.ContainsFunc(b.Compare(core.Run{End: b.Refused}, b.Usual).Differences, func(d core.Difference) bool {
@@ -370,23 +370,19 @@ func (b *Model) mayEndAsRefused(requests []sending) bool {
 // requestsOf returns the requests of the programs that add the job.
 func (b *Model) requestsOf(h history.History) (all []sending) {
 	isSender := func(id history.WorkerID) bool {
-		return slices.ContainsFunc(
-			h.Workers,
-			func(w history.Worker) bool { return w.WorkerID == id && slices.Contains(b.Senders, w.Program) },
-		)
+		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+			return w.WorkerID == id && slices.Contains(b.Senders, w.Program)
+		})
 	}
 	counts := map[string]int{}
 	for _, copies := range h.Sendings(isSender) {
 		first := copies[0]
 		counts[first.Worker]++
-		all = append(
-			all,
-			sending{
-				Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])},
-				copies,
-				b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies}),
-			},
-		)
+		all = append(all, sending{
+			Request: Request{first.Worker, cmp.Or(first.Sending, counts[first.Worker])},
+			copies:  copies,
+			told:    b.Told(&core.Fact{Object: history.WithoutIDs(first.Object), Copies: copies}),
+		})
 	}
 	return all
 }
@@ -404,6 +400,9 @@ func (s sending) status() int { return s.last().Meaning() }
 
 // choices returns each set of requests that may have no effects. A refused request has none, nor has one that its
 // client never sent. Those without an answer have all or none: the first set has none of them, and the last has all.
+//
+// Suppose that request 1 is refused, and that 2 and 3 get no answer, unlike in the baseline. The sets are then {1},
+// {1, 3} and {1, 2, 3}.
 func (b *Model) choices(requests []sending) (sets [][]Request) {
 	baseline := b.requestsOf(b.Baseline)
 	likes := b.counterparts(requests, baseline)
@@ -413,8 +412,11 @@ func (b *Model) choices(requests []sending) (sets [][]Request) {
 		isRepeated := slices.ContainsFunc(requests[i+1:], func(later sending) bool { // as a poll is
 			return s.isRead() && later.Worker == s.Worker && later.route() == s.route()
 		})
-		if like == nil || isRepeated || told == history.Acknowledged ||
-			like.told == told && s.status() == like.status() {
+		if like == nil || isRepeated {
+			continue
+		}
+		hasUsualReply := like.told == told && s.status() == like.status()
+		if told == history.Acknowledged || hasUsualReply {
 			continue
 		}
 		if request := (Request{s.Worker, like.Nth}); told == history.Refused {
@@ -456,9 +458,10 @@ func (b *Model) counterparts(requests, others []sending) []*sending {
 			if s.isRead() && !other.isRead() {
 				break
 			}
-			isGenerated := len(later) > 0 &&
-				!slices.ContainsFunc(later, func(l sending) bool { return l.route() == other.route() })
-			if other.route() != s.route() && (!isGenerated || other.copies[0].Verb != s.copies[0].Verb) {
+			hasItsRoute := func(l sending) bool { return l.route() == other.route() }
+			isGenerated := len(later) > 0 && !slices.ContainsFunc(later, hasItsRoute)
+			mayBeSameRoute := isGenerated && other.copies[0].Verb == s.copies[0].Verb
+			if other.route() != s.route() && !mayBeSameRoute {
 				continue
 			}
 			if likes[i] = other; !s.isRead() {
@@ -481,7 +484,8 @@ func unsent(worker string, requests []sending, likes []*sending, baseline []send
 	}
 	for _, s := range baseline {
 		hasFailed = hasFailed || s.Nth > last && !s.isRead()
-		if !sent[s.Nth] && (!s.isRead() || s.Nth > last && hasFailed) {
+		isAfterFailure := s.Nth > last && hasFailed
+		if !sent[s.Nth] && (!s.isRead() || isAfterFailure) {
 			left = append(left, Request{worker, s.Nth})
 		}
 	}
@@ -501,7 +505,7 @@ func orders(left []sending, done []Request) (all [][]Request) {
 		})
 	})
 	slices.SortFunc(next, func(a, b sending) int { return cmp.Compare(end(a), end(b)) })
-	// A request that only reads changes no end, so its place does not matter.
+	// A request that only reads changes no end, so its position does not matter.
 	if at := slices.IndexFunc(next, sending.isRead); at == 0 {
 		next = next[:1]
 	}

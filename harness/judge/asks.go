@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
 )
 
@@ -46,7 +45,7 @@ func (c *comparison) asksAboutParking() []ask {
 	return nil
 }
 
-// asksAboutStatus asks about a form that comes back with 200 in place of the 303. That may be a refusal.
+// asksAboutStatus asks about a form that comes back with 200 instead of the 303. That may be a refusal.
 func (c *comparison) asksAboutStatus() []ask {
 	at := slices.IndexFunc(c.found, func(e entry) bool { return e.Topic == AboutStatus })
 	missing := c.worst(isLacking)
@@ -61,7 +60,6 @@ func (c *comparison) asksAboutStatus() []ask {
 // asksAboutPaymentPage asks about a buyer who never gets there. Nothing is paid, so nothing may be lost: that depends
 // on what the last page says.
 func (c *comparison) asksAboutPaymentPage() []ask {
-	isByBuyer := func(op *history.Operation) bool { return op != nil && op.Call != nil && op.Call.ByBuyer }
 	at := slices.IndexFunc(c.found, func(e entry) bool { return e.d.Got == nil && isByBuyer(e.Call) })
 	if at < 0 || c.History.Any(isByBuyer) {
 		return nil
@@ -88,7 +86,7 @@ func (b *Model) withAsks(run TestRun, j Judgement) Judgement {
 
 // isAnswered reports whether each name of an answer has a role already.
 func (b *Model) isAnswered(a ask) bool {
-	return !slices.ContainsFunc(keysOf(a.answer), func(name string) bool { return b.Known.Of("", name) == "" })
+	return !slices.ContainsFunc(keysOf(a.answer), func(name string) bool { return b.roleOfName(name) == "" })
 }
 
 // assuming returns the model as it would be after an answer.

@@ -12,7 +12,7 @@ import (
 
 // Suppose that a worker is killed after it has set an order to `charging`, and nothing takes that up again. The end
 // lacks a charge, a mail and a row in the ledger, and has the wrong state. That is one harm: the order is stuck. It is
-// told in place of the others, and is as severe as the worst of them.
+// told instead of the others, and is as severe as the worst of them.
 
 // cause returns the index of a finding that explains other harms, and selects those. The index is -1 if there is none.
 type cause func(*comparison) (at int, explains func(entry) bool)
@@ -26,7 +26,7 @@ var causes = []cause{
 	(*comparison).secondWinner,
 }
 
-// explain marks the harms that follow from another one.
+// explain sets Follows for the harms that follow from another one.
 func (c *comparison) explain() {
 	for _, find := range causes {
 		at, explains := find(c)
@@ -53,7 +53,7 @@ func (c *comparison) leadWithWinner() {
 func (c *comparison) worst(match func(entry) bool) int {
 	at := -1
 	for i, e := range c.found {
-		if e.Follows || e.Topic != 0 || !match(e) {
+		if e.Follows || e.IsQuestion() || !match(e) {
 			continue
 		}
 		if at < 0 || Compare(e.Harm, c.found[at].Harm) < 0 {
@@ -72,22 +72,22 @@ func (c *comparison) failedStart() (int, func(entry) bool) {
 	return at, func(e entry) bool { return e.lacks }
 }
 
-// failedJob is a job that has stopped in a state or a place of its own, and is known to be lost there.
+// failedJob is a job that has stopped in a state, a table or a queue of its own, and is known to be lost there.
 func (c *comparison) failedJob() (int, func(entry) bool) {
 	at, stop := c.findStop()
-	if at < 0 || stop.Topic != 0 {
+	if at < 0 || stop.IsQuestion() {
 		return -1, nil
 	}
 	c.found[at] = stop
 	return at, func(e entry) bool {
-		mayFollow := e.lacks || e.Topic != 0 || e.isNew
+		mayFollow := e.lacks || e.IsQuestion() || e.isNew
 		return mayFollow && e.Shape != Discarded && e.d.FollowsFrom(stop.d)
 	}
 }
 
 // stuckJob is a job in an earlier state. But a client that has its success relies on the calls, whatever the state is.
 func (c *comparison) stuckJob() (int, func(entry) bool) {
-	isStuck := func(e entry) bool { return e.Kind == Stuck && e.Topic == 0 && e.Shape != Hangs }
+	isStuck := func(e entry) bool { return e.Kind == Stuck && !e.IsQuestion() && e.Shape != Hangs }
 	at := c.worst(isStuck)
 	return at, func(e entry) bool {
 		if e.d.Check == core.Unearned { // a job that was begun may still be finished, but no buyer comes again
@@ -100,7 +100,7 @@ func (c *comparison) stuckJob() (int, func(entry) bool) {
 	}
 }
 
-// unearnedCharge is told in place of the harm whose words it has taken.
+// unearnedCharge is told instead of the harm whose words it has taken.
 func (c *comparison) unearnedCharge() (int, func(entry) bool) {
 	at := c.worst(func(e entry) bool { return e.d.Check == core.Unearned })
 	return at, func(e entry) bool { return e.Subject == c.found[at].Subject && e.Field == c.found[at].Field }
@@ -122,15 +122,13 @@ func (c *comparison) secondWinner() (int, func(entry) bool) {
 // wordBothWinners rewords a call that each of two jobs has made, although one should have been refused. Two expenses
 // are paid from money that is enough for one: nobody is paid twice, so the headline must not say that.
 func (e *entry) wordBothWinners(refusal *history.Operation) {
-	if e.Call == nil || e.Kind != Twice || e.Topic != 0 {
+	if e.Call == nil || e.Kind != Twice || e.IsQuestion() {
 		return
 	}
 	_, calls, _ := strings.Cut(e.Text, ", ")
 	e.BothWin = true
-	e.Text = "both jobs succeed, with " + cmp.Or(
-		calls,
-		e.Text,
-	) + "; one after the other, one is told " + refusal.StatusText()
+	calls = cmp.Or(calls, e.Text)
+	e.Text = "both jobs succeed, with " + calls + "; one after the other, one is told " + refusal.StatusText()
 }
 
 // findStop returns the index of the harm that says where a job has stopped, such as in the state `failed` or `review`,
@@ -152,10 +150,10 @@ func (c *comparison) findStop() (int, entry) {
 		refused = c.endOf(Experiment{Refuse: call.Group})
 	}
 	got := e.d.Got
-	looksRefused := got.Final()[history.DeadField] != "" ||
-		slices.ContainsFunc(refused.Lasting(e.Subject), func(f *core.Fact) bool {
-			return e.Field == "" || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
-		})
+	isLikeGot := func(f *core.Fact) bool {
+		return e.Field == "" || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
+	}
+	looksRefused := got.Final()[history.DeadField] != "" || slices.ContainsFunc(refused.Lasting(e.Subject), isLikeGot)
 	isDone := call != nil && countNew(c.End, call.Group) > countNew(refused, call.Group)
 	lacksWork := c.has(isLacking) || c.run.Test == KeptError
 	inOutage := slices.ContainsFunc(c.History.Steps, func(s history.Step) bool { return s.Kind == "outage" })
@@ -167,7 +165,7 @@ func (c *comparison) findStop() (int, entry) {
 		e.Kind, e.Shape = Lost, Failed
 		if e.rate(propose.Result); call != nil {
 			e.Text, e.Money = arrived(countNew(c.End, call.Group), call)+", and "+e.Text, c.HasAmount(call)
-			e.Severity = min(e.Severity, c.severityOf(call, ""))
+			e.Severity = min(e.Severity, c.severityOfFact(call))
 		}
 	}
 	return at, e
@@ -189,7 +187,7 @@ func (c *comparison) wordStop(e entry) entry {
 }
 
 // isLacking reports whether a result is missing, or the job is unfinished.
-func isLacking(e entry) bool { return e.lacks && e.Topic == 0 }
+func isLacking(e entry) bool { return e.lacks && !e.IsQuestion() }
 
 // hasWord reports whether a field of a fact ends with a word that may name a state.
 func (b *Model) hasWord(f *core.Fact, name string) bool {
@@ -208,12 +206,13 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 	return ""
 }
 
-// isNewEnd reports whether a harm has a value or a place that no whole job has. The state in which the baseline ends
-// is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
+// isNewEnd reports whether a harm has a value, a table or a key that no whole job has. The state in which the baseline
+// ends is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
 func (c *comparison) isNewEnd(e entry) bool {
-	return e.isNew && !e.Follows && !slices.ContainsFunc(c.Usual.Groups[e.Subject], func(f *core.Fact) bool {
+	isUsualEnd := func(f *core.Fact) bool {
 		return e.Field != "" && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)
-	})
+	}
+	return e.isNew && !e.Follows && !slices.ContainsFunc(c.Usual.Groups[e.Subject], isUsualEnd)
 }
 
 // findNewState returns the index of a state that the job never has otherwise, or of a dead message; or -1.
@@ -242,17 +241,22 @@ func (c *comparison) looksDone() bool {
 }
 
 // findOtherTrace returns the index of anything else that may say where a job has stopped, or -1. That is a new word in
-// a row that it has added, or in its queue; then a new place, or any new value in its own row.
+// a row that it has added, or in its queue; then a new table or key, or any new value in its own row.
 func (c *comparison) findOtherTrace() int {
 	mayBeJob := func(e entry) bool { return c.CameWithJob(e.Subject) || c.Added == nil }
-	for _, isTrace := range []func(entry) bool{
-		func(e entry) bool {
-			return c.isNewEnd(e) && e.d.Field != "" && e.d.Want.Added &&
-				c.hasWord(e.d.Want, e.Field) && c.hasWord(e.d.Got, e.Field)
-		},
-		func(e entry) bool { return e.d.Want == nil && e.lacks && mayBeJob(e) && c.newWordIn(e.d.Got) != "" },
-		func(e entry) bool { return e.isNew && e.Topic != 0 && (e.Field == "" || mayBeJob(e)) },
-	} {
+	isWordInNewRow := func(e entry) bool {
+		isInNewRow := c.isNewEnd(e) && e.d.Field != "" && e.d.Want.Added
+		return isInNewRow && c.hasWord(e.d.Want, e.Field) && c.hasWord(e.d.Got, e.Field)
+	}
+	isWordInQueue := func(e entry) bool {
+		isLeftOver := e.d.Want == nil && e.lacks
+		return isLeftOver && mayBeJob(e) && c.newWordIn(e.d.Got) != ""
+	}
+	isOtherwiseNew := func(e entry) bool {
+		isNewQuestion := e.isNew && e.IsQuestion()
+		return isNewQuestion && (e.Field == "" || mayBeJob(e))
+	}
+	for _, isTrace := range []func(entry) bool{isWordInNewRow, isWordInQueue, isOtherwiseNew} {
 		if at := slices.IndexFunc(c.found, isTrace); at >= 0 {
 			return at
 		}

@@ -28,7 +28,7 @@ type Expectation struct {
 	Expired bool
 	// Replays counts a call again if its service has ignored it because of its key.
 	Replays bool
-	// Summed is a column, or empty. Its Sum then counts in place of the number of facts.
+	// Summed is a column, or empty. Its Sum then counts instead of the number of facts.
 	Summed, Sum string
 }
 
@@ -67,14 +67,14 @@ func fieldsIn(facts []*core.Fact) []string {
 // unlikeWords matches a digit, or a capital inside a word.
 var unlikeWords = regexp.MustCompile(`\d|[a-z][A-Z]`)
 
-// isRepeatable reports whether a saved scenario can expect the last value of a field. It runs the setup again, which may
-// then make up other ids. With only one setup, no experiment tells which those are.
+// isRepeatable reports whether a saved scenario can expect the last value of a field. It runs the setup again, which
+// may then make up other ids. With only one setup, no experiment tells which those are.
 func (b *Model) isRepeatable(r *core.Fact, name string) bool {
 	const shortestID = 8
 	value := r.Final()[name]
 	_, isNumber := core.Number(value)
-	mayBeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value) &&
-		!strings.Contains(b.Job, value)
+	looksLikeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value)
+	mayBeID := looksLikeID && !strings.Contains(b.Job, value)
 	return !b.IsGenerated(r.Group, name) && (!b.oneSetup || !mayBeID)
 }
 
@@ -140,7 +140,8 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 	}
 	if name != "" && c.IsBackground(subject, name) { // its last value depends on the time that has passed
 		choices = nil
-		for _, r := range filter(c.All, func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }) {
+		isSubject := func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }
+		for _, r := range filter(c.All, isSubject) {
 			choices = append(choices, core.State{name: r.Final()[name]})
 		}
 	}
@@ -201,7 +202,7 @@ func (t Test) hasOwnEnd() bool {
 // mayRepeat reports whether a correct program may make a call twice after some fault.
 func (b *Model) mayRepeat(call *core.Fact) bool {
 	isIdempotent := call.Final()[core.LastField] != "" && b.Declared(call, "") == ""
-	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.Known.Of("", call.Group+":in-flight") == core.Ignore
+	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.roleOfName(call.Group+":in-flight") == core.Ignore
 	return isIdempotent || hasNoKeys || !b.mustNotRepeat(call)
 }
 
@@ -211,6 +212,8 @@ func (b *Model) mustNotRepeat(call *core.Fact) bool {
 }
 
 // twice expects the facts like r that two jobs leave, if each has its own.
+//
+// Suppose that a table has 1 row without a job, and 3 rows after one job. Two jobs should then leave 5.
 func (b *Model) twice(r *core.Fact) Expectation {
 	e := b.counting(b.Usual.All, r.Group, nil)
 	e.Count = 2*e.Count - len(e.Matching(b.Empty.All))
@@ -222,11 +225,13 @@ func (b *Model) twice(r *core.Fact) Expectation {
 func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
 	for _, each := range first {
 		records := b.Usual.Groups[each.Group]
-		if len(records) == 0 || !records[0].Added || each.Summed != "" || b.HasBackground(each.Group) {
+		addsRecords := len(records) > 0 && records[0].Added
+		if !addsRecords || each.Summed != "" || b.HasBackground(each.Group) {
 			continue
 		}
 		e := b.twice(records[0])
-		if e.Count > 0 && e.Holds(b.Two) && (records[0].Call != nil || len(records[0].States) == 1) {
+		neverChanges := records[0].Call != nil || len(records[0].States) == 1
+		if e.Count > 0 && neverChanges && e.Holds(b.Two) {
 			e.OrMore = each.OrMore
 			second = append(second, e)
 		}

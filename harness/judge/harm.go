@@ -42,7 +42,8 @@ type Harm struct {
 	Check string `json:"-"`
 	// Summary is that of its difference, as `accept` saves it.
 	Summary string
-	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if anything.
+	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if
+	// anything.
 	Rule, Note string
 	// AcceptedAs is the name under `accept` that covers it, if that is its Rule.
 	AcceptedAs string `json:",omitempty"`
@@ -177,6 +178,9 @@ func (d *Harm) rate(severity propose.Severity) {
 	}
 }
 
+// IsQuestion reports whether only the user knows whether it does harm.
+func (d Harm) IsQuestion() bool { return d.Topic != 0 }
+
 // Asking returns it as a question.
 func (d Harm) Asking(topic Topic) Harm {
 	d.Topic, d.Severity = topic, propose.Rest
@@ -267,5 +271,7 @@ func keysOf[M ~map[string]V, V any](all ...M) []string {
 
 // IsWording reports whether a call only has other words. That may follow from the hour, or from chance.
 func (d Harm) IsWording() bool {
-	return d.Kind == Wrong && d.Call != nil && d.Field != "" && !d.Money && d.Shape == General
+	isFieldOfCall := d.Call != nil && d.Field != ""
+	isPlainlyWrong := d.Kind == Wrong && d.Shape == General
+	return isFieldOfCall && isPlainlyWrong && !d.Money
 }

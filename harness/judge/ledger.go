@@ -32,8 +32,8 @@ func (c *comparison) asksAboutSums() (all []ask) {
 		isSeen[f.Group] = true
 		declared := c.SummedIn(f)
 		for _, name := range keysOf(f.Final()) {
-			mayBeAmount := declared == "" && c.Role(f, name) == "" && !c.IsGenerated(f.Group, name) &&
-				f.Final()[name] != f.ID
+			hasNoRole := declared == "" && c.Role(f, name) == ""
+			mayBeAmount := hasNoRole && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
 			if name != declared && !mayBeAmount {
 				continue
 			}
@@ -91,8 +91,8 @@ func (c *comparison) wordSum(e *entry) bool {
 	return true
 }
 
-// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It returns the
-// roles for each answer: the columns that name no account must be ignored if only sums matter.
+// readAsLedger reports whether two lists of rows have the same sum in a column, and a reversal or a running balance. It
+// returns the roles for each answer: the columns that name no account must be ignored if only sums matter.
 func (c *comparison) readAsLedger(wanted, got []*core.Fact, amount string) (implies [2]core.Roles, isLedger bool) {
 	total := func(facts []*core.Fact) string { return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts) }
 	if len(got) == 0 || total(wanted) != total(got) || total(c.Usual.All) == "0" {

@@ -10,15 +10,17 @@ import (
 	"lostreply/harness/judge/core"
 )
 
-// This file judges a run in which two jobs meet, such as a payment and a cancellation. Its end must be that of some order of their
-// single requests and background tasks. A request that is refused may count as never sent.
+// This file judges a run in which two jobs meet, such as a payment and a cancellation. Its end must be that of some
+// order of their single requests and background tasks. A request that is refused may count as never sent.
 
 // Serial is the end of a run in which nothing overlaps, as far as it differs from that of a Meeting.
 type Serial struct {
 	Order Experiment
-	// Text says it in a few words: "POST /orders/1/cancel is told 409, concerts.free_seats is 0". It is empty if no run has shown it.
+	// Text says it in a few words: "POST /orders/1/cancel is told 409, concerts.free_seats is 0". It is empty if no run
+	// has shown it.
 	Text string
-	// Expectation holds for it, and not for the meeting. If only a reply differs, its Group is empty, and Client has got Outcomes.
+	// Expectation holds for it, and not for the meeting. If only a reply differs, its Group is empty, and Client has
+	// got Outcomes.
 	Expectation Expectation
 	Client      string
 	Outcomes    []string
@@ -37,8 +39,8 @@ func (b *Model) ofPair(one, other Experiment) *Model {
 		s.Baseline, s.Later, s.Renumbered, s.Two = b.lab(e), b.lab(later), b.lab(renumbered), history.History{}
 		s.Refusal = history.History{}
 		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
-		isComplete = isComplete && len(s.Baseline.Workers) > 0 && len(s.Later.Workers) > 0 &&
-			len(s.Renumbered.Workers) > 0
+		hasAllRuns := hasResult(s.Baseline) && hasResult(s.Later) && hasResult(s.Renumbered)
+		isComplete = isComplete && hasAllRuns
 		return s
 	}
 	samples := samplesOf(one)
@@ -64,11 +66,11 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 			continue
 		}
 		allowed := b.endOf(*e)
-		if len(allowed.History.Workers) == 0 {
+		if !hasResult(allowed.History) {
 			search.doubt = noExperiment
 			continue
 		}
-		j := b.compare(run, end, allowed, "")
+		j := b.compare(run, end, allowed, noObstacle)
 		if j.HasRefusal = len(e.Withheld) > 0; j.isClean() {
 			return j
 		}
@@ -88,10 +90,12 @@ func (b *Model) judgeOrders(run TestRun) Judgement {
 // those, so only the reply can be expected.
 func (b *Model) withRefusals(run TestRun, serial []Serial) []Serial {
 	requests := b.requestsOf(run.History)
-	for _, refused := range filter(requests, func(s sending) bool { return !s.isRead() && s.told == history.Acknowledged }) {
+	isAcknowledgedChange := func(s sending) bool { return !s.isRead() && s.told == history.Acknowledged }
+	for _, refused := range filter(requests, isAcknowledgedChange) {
 		own := filter(requests, func(s sending) bool { return s.Worker == refused.Worker })
-		if refused.Request == own[len(own)-1].Request &&
-			!slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker }) {
+		isLast := refused.Request == own[len(own)-1].Request
+		hasSerial := slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker })
+		if isLast && !hasSerial {
 			s := Serial{Order: run.Orders[0], Client: refused.Worker}
 			for _, each := range own[:len(own)-1] {
 				s.Outcomes = append(s.Outcomes, each.copies.Outcome())
@@ -103,7 +107,8 @@ func (b *Model) withRefusals(run TestRun, serial []Serial) []Serial {
 	return serial
 }
 
-// ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those that are left out.
+// ordersOf returns the runs without a fault that may end like a meeting, the likely ones first. A nil stands for those
+// that are left out.
 func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 	requests := b.requestsOf(run.History)
 	var refused, failed []Request
@@ -118,13 +123,13 @@ func (b *Model) ordersOf(run TestRun) (all []*Experiment) {
 			all = append(all, &e)
 		}
 		sent := filter(requests, func(s sending) bool { return !slices.Contains(withheld, s.Request) })
-		if first := run.Orders[0]; first.With != "" && first.At == 0 && len(workersOf(sent)) > 1 && len(sent) > 2 {
+		first := run.Orders[0]
+		hasWholeJobs := first.With != "" && first.At == 0
+		if hasWholeJobs && len(workersOf(sent)) > 1 && len(sent) > 2 {
 			between := orders(sent, nil)
 			for _, order := range between[:min(len(between), maxOrders)] {
-				all = append(
-					all,
-					&Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order},
-				)
+				e := Experiment{With: first.With, RivalFirst: first.RivalFirst, Withheld: withheld, Order: order}
+				all = append(all, &e)
 			}
 			if len(between) > maxOrders {
 				all = append(all, nil)
@@ -156,7 +161,7 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 			switch {
 			case e.d.Field == core.StatusField:
 				return 0
-			case e.Topic == 0:
+			case !e.IsQuestion():
 				return 1
 			case e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field):
 				return 2
@@ -170,23 +175,16 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 		f, text := e.d.Fact(), ""
 		switch {
 		case f.Kind == core.ReplyKind && e.d.Field == core.StatusField:
-			text, s.Client, s.Outcomes = fmt.Sprintf(
-				"%s is told %s",
-				f.Last().Label(),
-				f.Last().StatusText(),
-			), f.ID, nil
+			text = fmt.Sprintf("%s is told %s", f.Last().Label(), f.Last().StatusText())
+			s.Client, s.Outcomes = f.ID, nil
 			for _, each := range allowed.History.Sendings(func(id history.WorkerID) bool { return id.Worker == f.ID }) {
 				s.Outcomes = append(s.Outcomes, each.Outcome())
 			}
 		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
 			continue
 		case e.d.Field != "" && f.Call != nil:
-			text = fmt.Sprintf(
-				"the %s has %s %s",
-				nounOf(f),
-				fieldOfCall(f, e.d.Field),
-				shown(b.LastValue(f, e.d.Field)),
-			)
+			value := shown(b.LastValue(f, e.d.Field))
+			text = fmt.Sprintf("the %s has %s %s", nounOf(f), fieldOfCall(f, e.d.Field), value)
 		case e.d.Field != "":
 			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.LastValue(f, e.d.Field)))
 		case f.Call != nil: // a charge and its refund are both told

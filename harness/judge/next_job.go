@@ -16,10 +16,14 @@ func (b *Model) judgeNextJob(run TestRun, checked core.Run) Judgement {
 		return b.checkSecondJob(run, checked)
 	}
 	j := b.judgeByEnds(run, checked.End)
-	if j.Passes && !j.excusesMissingWork || !j.Passes && !b.hasGivenFirstJobUp(run.History) {
-		return j
+	needsOwnCheck := j.excusesMissingWork
+	if !j.Passes {
+		needsOwnCheck = b.hasGivenFirstJobUp(run.History)
 	}
-	return b.checkSecondJob(run, checked)
+	if needsOwnCheck {
+		return b.checkSecondJob(run, checked)
+	}
+	return j
 }
 
 // hasGivenFirstJobUp reports whether a run may have passed without its second job as one whose payment is refused.
@@ -27,14 +31,14 @@ func (b *Model) hasGivenFirstJobUp(h history.History) bool {
 	next := h.Marked(history.NextMark).After
 	first := h.Where(func(op *history.Operation) bool { return op.Request.Sequence <= next })
 	requests := b.requestsOf(first)
-	hasPaid := first.Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer })
-	return b.refundedPayment(h) != nil || b.mayEndAsRefused(requests) || b.purchase() != nil && !hasPaid
+	isUnpaid := b.purchase() != nil && !first.Any(isByBuyer)
+	return b.refundedPayment(h) != nil || b.mayEndAsRefused(requests) || isUnpaid
 }
 
 // checkSecondJob words what core.Model.CheckRefusal finds.
 func (b *Model) checkSecondJob(run TestRun, checked core.Run) Judgement {
 	alone := b.endOf(Experiment{Jobs: []int{2}})
-	if len(alone.History.Workers) == 0 {
+	if !hasResult(alone.History) {
 		return Judgement{Doubt: noExperiment}
 	}
 	return b.tell(run, b.CheckRefusal(checked, alone, b.two), (*comparison).explain)
@@ -68,16 +72,13 @@ func (c *comparison) wordNext(e *entry) propose.Severity {
 // wordRejected describes a state by which the refused job counts as done.
 func (c *comparison) wordRejected(e *entry) propose.Severity {
 	f, name := e.d.Want, e.d.Field
-	call := c.History.Where(func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }).Operations[0]
+	isRejected := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
+	call := c.History.Where(isRejected).Operations[0]
 	own := c.Usual.Own()
 	refused := firstOf(own, func(other *core.Fact) bool { return call.Has(other.Group) })
 	e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(refused.Group)
-	e.Text = fmt.Sprintf(
-		"%s refuses the call for good, but %s is %s",
-		call.Server,
-		f.Name(name),
-		shown(c.LastValue(f, name)),
-	)
+	value := shown(c.LastValue(f, name))
+	e.Text = fmt.Sprintf("%s refuses the call for good, but %s is %s", call.Server, f.Name(name), value)
 	if name == "" {
 		e.Text = fmt.Sprintf("%s refuses the call for good, but there is a %s", call.Server, nounOf(f))
 		e.Expectation = c.counting(c.Allowed.All, f.Group, nil)
@@ -91,7 +92,7 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 	// Beside other calls, this one may be a mere notice. And a program may keep its failures somewhere else.
 	isMainCall := e.Money || len(filter(own, func(f *core.Fact) bool { return f.Call != nil })) == 1
 	if isMainCall && c.IsState(f.Group, name) && !c.notesRefusal() {
-		return c.severityOf(refused, "")
+		return c.severityOfFact(refused)
 	}
 	return c.byAnswer(e)
 }
@@ -99,8 +100,8 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 // notesRefusal reports whether the run has saved or sent anything that two jobs which succeed never have.
 func (c *comparison) notesRefusal() bool {
 	return slices.ContainsFunc(c.Compare(core.Run{End: c.End}, c.two).Differences, func(d core.Difference) bool {
-		isNewPlace := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
+		isNewGroup := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
 		isNewValue := d.Field != "" && d.Link == nil && d.Want.Final()[d.Field] == ""
-		return isNewPlace || isNewValue
+		return isNewGroup || isNewValue
 	})
 }

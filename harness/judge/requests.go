@@ -43,7 +43,7 @@ func (b *Model) judgeSwap(run TestRun, end *core.End) Judgement {
 	}
 	first := requests[at]
 	name, when := requestName(first.last(), "order"), "if two "+first.last().Label()+" are swapped"
-	switch role := b.Known.Of("", name); {
+	switch role := b.roleOfName(name); {
 	case role == core.Result:
 		return b.judgeByEnds(run, end)
 	case role == core.Ignore:
@@ -65,28 +65,28 @@ func (b *Model) lateFailure(h history.History) (late, like *sending) {
 	requests := b.requestsOf(h)
 	for i, like := range b.counterparts(requests, b.requestsOf(b.Baseline)) {
 		s := &requests[i]
-		if like != nil && s.told != history.Acknowledged && s.status() > 0 && s.status() != like.status() &&
-			s.last().Request.Time-s.copies[0].Request.Time >= Downtime {
+		hasFailed := s.told != history.Acknowledged && s.status() > 0
+		isLate := s.last().Request.Time-s.copies[0].Request.Time >= Downtime
+		hasOtherStatus := like != nil && s.status() != like.status()
+		if hasFailed && isLate && hasOtherStatus {
 			return s, like
 		}
 	}
 	return nil, nil
 }
 
-// judgeLateCopy judges a run in which the copy of a request has failed after a downtime. The copy may have a signature or
-// a token that a real client would have made anew. If so, it also fails without any fault. But so does a request for a
-// reservation that has expired. To know that, a program must look something up.
+// judgeLateCopy judges a run in which the copy of a request has failed after a downtime. The copy may have a signature
+// or a token that a real client would have made anew. If so, it also fails without any fault. But so does a request for
+// a reservation that has expired. To know that, a program must look something up.
 func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) Judgement {
 	name := requestName(late.last(), "expires")
-	role := b.Known.Of("", name)
+	role := b.roleOfName(name)
 	if role == core.Result {
 		return b.judgeByEnds(run, end)
 	}
 	experiment := b.lab(Experiment{Late: like.Nth})
-	at := slices.IndexFunc(
-		experiment.Operations,
-		func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 },
-	)
+	isLateCopy := func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 }
+	at := slices.IndexFunc(experiment.Operations, isLateCopy)
 	if at < 0 {
 		return Judgement{Doubt: noExperiment}
 	}
@@ -95,8 +95,8 @@ func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) J
 		return b.judgeByEnds(run, end)
 	}
 	looksUp := experiment.Any(func(op *history.Operation) bool {
-		return op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence &&
-			op.Kind != history.PeerCall
+		isBeforeReply := op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence
+		return isBeforeReply && op.Kind != history.PeerCall
 	})
 	j := b.compare(run, end, b.Usual, core.OldCopy)
 	if looksUp && role != core.Ignore && len(j.Findings()) == 0 {

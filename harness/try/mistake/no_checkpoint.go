@@ -11,10 +11,9 @@ var noCheckpoint = Mistake{
 		if !r.startsOver() {
 			return nil
 		}
+		call := words(r.pair()[1])
 		return r.advise(
-			"the worker does not save that "+words(
-				r.pair()[1],
-			)+" was made, so after an error or a restart it starts over",
+			"the worker does not save that "+call+" was made, so after an error or a restart it starts over",
 			"save each call as done right after it, and skip those that are done. Keep its row locked from that check until it is saved",
 			r.pair()...)
 	},
@@ -48,8 +47,9 @@ https://github.com/knadh/listmonk/issues/2313`,
 	},
 }
 
-// startsOver reports whether an interrupted program has repeated a call whose success it had seen. If a request or a message has
-// come again, its first attempt must have had further calls to make. One mark for the whole request would not help then.
+// startsOver reports whether an interrupted program has repeated a call whose success it had seen. If a request or a
+// message has come again, its first attempt must have had further calls to make. One note for the whole request would
+// not help then.
 func (r *run) startsOver() bool {
 	if !r.isSequel() || r.repeat.again.Call == nil || r.hit == nil {
 		return false

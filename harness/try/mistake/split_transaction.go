@@ -14,32 +14,24 @@ var splitTransaction = Mistake{
 		if around := r.transactionAround(); around != nil {
 			return r.advise(
 				words(r.pair()[1])+" has a connection of its own, so it stays when "+
-					laterWords(around.statement(""), r.pair()[1])+" is rolled back, and is made again",
+					laterWords(around.firstWrite(), r.pair()[1])+" is rolled back, and is made again",
 				"make it on the connection of the transaction that is open at that time",
-				append(r.pair(), around.statement(""))...)
+				append(r.pair(), around.firstWrite())...)
 		}
-		if mark := r.mark(); mark != nil && mark.To == r.repeat.first.To {
+		if note := r.doneNote(); note != nil && note.To == r.repeat.first.To {
+			both := words(r.pair()[1]) + " and " + laterWords(note.firstWrite(), r.pair()[1])
 			return r.advise(
-				words(
-					r.pair()[1],
-				)+" and "+laterWords(
-					mark.statement(""),
-					r.pair()[1],
-				)+" are committed separately, so after an interruption the first is made again",
+				both+" are committed separately, so after an interruption the first is made again",
 				"make both in one transaction, on one connection. In that, first lock the JOB and check that it is not done yet",
 				r.pair()...)
 		}
 		if !r.isHalfDone() && !r.failsHalfDone() || !r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
-		done := r.loss.done.statement("")
+		done := r.loss.done.firstWrite()
+		missing := laterWords(r.loss.missing.statement(r.harm.Table), done)
 		return r.advise(
-			words(
-				done,
-			)+" is committed by itself, so after an interruption "+laterWords(
-				r.loss.missing.statement(r.harm.Table),
-				done,
-			)+" is never made",
+			words(done)+" is committed by itself, so after an interruption "+missing+" is never made",
 			"make both in one transaction, on one connection",
 			done,
 			r.hit,
@@ -72,7 +64,8 @@ https://github.com/FOSSBilling/FOSSBilling/issues/2887`,
 // transactionAround returns a transaction of the baseline that is open while the repeated write is committed on another
 // connection, if the run has committed it no more often than it should; or nil.
 func (r *run) transactionAround() *change {
-	if r.repeat == nil || r.repeat.overlaps || r.hit == nil || r.repeat.again.Call != nil {
+	repeatsWrite := r.repeat != nil && r.repeat.again.Call == nil
+	if !repeatsWrite || r.repeat.overlaps || r.hit == nil {
 		return nil
 	}
 	inner := first(r.makers(r.usual), r.repeat.first.sharesWrite)
@@ -80,20 +73,21 @@ func (r *run) transactionAround() *change {
 		return nil
 	}
 	return first(r.usual, func(outer *change) bool {
-		isOpen := outer.WorkerID == inner.WorkerID && outer.To == inner.To &&
-			outer.statement("").ID < inner.statements[0].ID && inner.ID < outer.ID
+		hasSameEnds := outer.WorkerID == inner.WorkerID && outer.To == inner.To
+		isOpen := hasSameEnds && outer.firstWrite().ID < inner.statements[0].ID && inner.ID < outer.ID
 		return isOpen && countLike(outer, r.changes) <= countLike(outer, r.usual)
 	})
 }
 
-// failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies between them.
+// failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies
+// between them.
 func (r *run) failsHalfDone() bool {
 	l := r.loss
-	return r.reacts(givesUp) && l.done != nil && l.missing != nil && r.isOneStore(l.done, l.missing) &&
-		l.done.Transactional &&
-		slices.ContainsFunc(r.hit.Writes, func(table string) bool {
-			return table != r.harm.Table && slices.Contains(l.done.statement(table).Writes, table)
-		})
+	if !r.reacts(givesUp) || l.done == nil || l.missing == nil {
+		return false
+	}
+	isWrittenBefore := func(table string) bool { return table != r.harm.Table && l.done.writes(table) }
+	return r.isOneStore(l.done, l.missing) && l.done.Transactional && slices.ContainsFunc(r.hit.Writes, isWrittenBefore)
 }
 
 // laterWords tells a write from an earlier one to the same table.

@@ -14,8 +14,8 @@ type Known struct {
 	After map[string][]string
 }
 
-// Trigger says what sort of fault a run has had, and at which store, service or program: "crash at stripe", "error at main".
-// It names no statement, so it survives a refactoring.
+// Trigger says what sort of fault a run has had, and at which store, service or program: "crash at stripe", "error at
+// main". It names no statement, so it survives a refactoring.
 func (o Outcome) Trigger() string {
 	if o.Fault.Kind == "" {
 		return "no fault"
@@ -40,8 +40,9 @@ type Accepted struct {
 	Harm judge.Harm
 }
 
-// Accepting returns what `accept` saves for the findings and questions that match. That is each difference that they have caused
-// in any run, with what follows from it. A question in the run of a finding is part of that only if all match.
+// Accepting returns what `accept` saves for the findings and questions that match. That is each difference that they
+// have caused in any run, with what follows from it. A question in the run of a finding is part of that only if all
+// match.
 func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[string]Known {
 	all := map[string]Known{}
 	add := func(name string, o Outcome, covers func(judge.Harm) bool) {
@@ -59,8 +60,8 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	for _, f := range slices.DeleteFunc(v.Findings(), func(f Finding) bool { return !matches(f.Name) }) {
 		for _, o := range f.Runs {
 			add(f.Name, o, func(h judge.Harm) bool {
-				return isAll && h.Topic != 0 ||
-					slices.ContainsFunc(o.Caused, func(caused judge.Harm) bool { return caused.Summary == h.Summary })
+				isSame := func(caused judge.Harm) bool { return caused.Summary == h.Summary }
+				return isAll && h.IsQuestion() || slices.ContainsFunc(o.Caused, isSame)
 			})
 		}
 		for _, q := range v.told { // a question that only repeats the finding
@@ -75,17 +76,14 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	return all
 }
 
-// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at an event.
+// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at
+// an event.
 func TestOfAccepted(facts Facts, v Verdict, name, event string) (_ Test, found bool) {
 	showing := slices.DeleteFunc(v.Outcomes(), func(o Outcome) bool {
 		return len(o.Open()) > 0 || !slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })
 	})
-	if there := slices.DeleteFunc(
-		slices.Clone(showing),
-		func(o Outcome) bool { return o.Fault.Event != event },
-	); len(
-		there,
-	) > 0 {
+	isElsewhere := func(o Outcome) bool { return o.Fault.Event != event }
+	if there := slices.DeleteFunc(slices.Clone(showing), isElsewhere); len(there) > 0 {
 		showing = there
 	}
 	facts.Known = nil

@@ -11,13 +11,15 @@ import (
 // A warm run has programs that have had other faults before, and may remember them. It counts only with these guards.
 // Otherwise its fault runs cold.
 //
-//  1. It has reached its point in the same way as the baseline. And no number depends on the date, as each warm run is on another day.
+//  1. It has reached its point in the same way as the baseline. And no number depends on the date, as each warm run is
+//     on another day.
 //  2. After the last fault of its batch, the job without a fault ends like the baseline. That is the control run.
 //     And no generated idempotency key has come in two runs of the batch.
 //  3. A cold run shows each finding and each question too.
 //  4. No fault of its batch has left work for a later day. That work could make up for what another fault has lost.
 //
-// A warm experiment says which ends are allowed, so it can't wait for the end of its batch. It has a control run of its own.
+// A warm experiment says which ends are allowed, so it can't wait for the end of its batch. It has a control run of its
+// own.
 
 // coldPrefix begins the key of a run that replaces a warm one.
 const coldPrefix = "cold "
@@ -31,7 +33,8 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 		wanted, held := operationIn(d.Experiments.Baseline, f.Operation), operationIn(warm.History, warm.Held)
 		hasBothWays := held != nil && (wanted != nil || f.Way != nil)
 		hasNewGaps := len(warm.History.Incomplete) > len(d.Experiments.Baseline.Incomplete)
-		if warm.Problem != "" || len(d.model.DatedNumbers()) > 0 || !hasBothWays || hasNewGaps {
+		isComparable := warm.Problem == "" && hasBothWays && !hasNewGaps
+		if !isComparable || len(d.model.DatedNumbers()) > 0 {
 			return false
 		}
 		way := plan.WayTo(held, warm.History, d.Job.Heartbeats)
@@ -71,8 +74,9 @@ func (d *decider) passesControl(control Observation) bool {
 	return control.Problem == "" && d.model.EndsLikeBaseline(control.History, control.HasTwoJobs)
 }
 
-// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which no cold run without a fault has.
-// The program then keeps its keys in memory, and a key from an earlier run can protect a retry that has none of its own.
+// remembersKey reports whether two runs of a batch begin a call with the same idempotency key, which no cold run
+// without a fault has. The program then keeps its keys in memory, and a key from an earlier run can protect a retry
+// that has none of its own.
 func (d *decider) remembersKey(batch string) bool {
 	firstKeys := func(h history.History) map[string]string {
 		keys := map[string]string{}
@@ -102,8 +106,9 @@ func (d *decider) remembersKey(batch string) bool {
 	return false
 }
 
-// withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for that.
-// It waits for the first run of each fault, and then begins with those that ask most. So few cold runs cover all names.
+// withColdQuestions wishes for a cold run for each name that only warm runs ask about, and leaves out what waits for
+// that. It waits for the first run of each fault, and then begins with those that ask most. So few cold runs cover all
+// names.
 func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	asked := map[string]bool{}
 	asksAnew := func(o Outcome) (isNew bool) {
@@ -120,7 +125,8 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 		}
 	}
 	isEarly, isOpen := slices.ContainsFunc(d.wishes, Wish.IsFirstRun), map[string]bool{}
-	for _, o := range slices.SortedStableFunc(slices.Values(all), func(a, b Outcome) int { return len(b.Questions()) - len(a.Questions()) }) {
+	mostQuestionsFirst := func(a, b Outcome) int { return len(b.Questions()) - len(a.Questions()) }
+	for _, o := range slices.SortedStableFunc(slices.Values(all), mostQuestionsFirst) {
 		if isOpen[o.Key] = o.IsWarm() && !isEarly && asksAnew(o); isOpen[o.Key] {
 			d.wish(confirmingRun(o.Fault))
 		}
@@ -128,18 +134,18 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	return slices.DeleteFunc(all, func(o Outcome) bool { return isOpen[o.Key] })
 }
 
-// withColdProof returns the findings that a cold run has shown. While the repeat of a warm run is lacking, as after Ctrl-C,
-// another run of its finding may tell it.
+// withColdProof returns the findings that a cold run has shown. While the repeat of a warm run is lacking, as after
+// Ctrl-C, another run of its finding may tell it.
 func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 	confirmationOf := func(o Outcome) Confirmation {
 		c, _ := d.cache.results["repeats of "+o.id()].value.(Confirmation)
 		return c
 	}
 	for _, f := range found {
-		at := slices.IndexFunc(
-			f.Runs,
-			func(o Outcome) bool { return o.Cause == f.Run.Cause && (!o.IsWarm() || confirmationOf(o).Tries > 0) },
-		)
+		at := slices.IndexFunc(f.Runs, func(o Outcome) bool {
+			hasRunCold := !o.IsWarm() || confirmationOf(o).Tries > 0
+			return o.Cause == f.Run.Cause && hasRunCold
+		})
 		if at > 0 {
 			f.Runs[0], f.Runs[at] = f.Runs[at], f.Runs[0]
 			f.Test, f.Confirmation = d.testOf(f.Runs[0], f.Runs[0].Caused[0]), confirmationOf(f.Runs[0])
@@ -147,15 +153,8 @@ func (d *decider) withColdProof(found []Finding) (proven []Finding) {
 		if at >= 0 {
 			proven = append(proven, f)
 		} else {
-			d.unconfirmed = append(
-				d.unconfirmed,
-				fmt.Sprintf(
-					"%s: %s (%s) in a warm run, which no cold run has confirmed yet",
-					f.Run.Fault.Title,
-					f.Harm.Headline(),
-					f.Harm.Text,
-				),
-			)
+			const doubt = "%s: %s (%s) in a warm run, which no cold run has confirmed yet"
+			d.unconfirmed = append(d.unconfirmed, fmt.Sprintf(doubt, f.Run.Fault.Title, f.Harm.Headline(), f.Harm.Text))
 		}
 	}
 	return proven
