@@ -500,13 +500,11 @@ var (
 	// TwoJobs is the run with two jobs that differ.
 	TwoJobs = withoutFault(judge.TwoJobs, "gets two jobs", func(s *Script, _ Point) { s.OpenTwo() })
 	// Twins is the run with two jobs that have equal amounts.
-	Twins = withoutFault(
-		judge.Twins,
-		"gets two jobs with equal amounts",
-		func(s *Script, _ Point) { s.Open(1, store.Twin) },
-	)
+	Twins = withoutFault(judge.Twins, "gets two jobs with equal amounts", openTwins)
 )
 
 func withoutFault(test judge.Test, words string, write func(*Script, Point)) Planned {
 	return Planned{Fault: Fault{at: atJob, Words: words, end: action{write, Traits{Test: test}}}.completed()}
 }
+
+func openTwins(s *Script, _ Point) { s.Open(1, store.Twin) }

@@ -29,7 +29,7 @@ func thingsOf(op *history.Operation) (things []thing) {
 				things = append(things, thing{op.To, word})
 			}
 		}
-	case op.Kind != history.Query || op.Pops || op.Blocking || op.PushesTo != "" || op.Handling != "":
+	case op.Kind != history.Query || usesQueue(op):
 	case len(op.Writes) > 0:
 		for _, table := range op.Writes {
 			things = append(things, thing{op.To, strings.TrimPrefix(table, "public.")})
@@ -42,6 +42,12 @@ func thingsOf(op *history.Operation) (things []thing) {
 	return things
 }
 
+// usesQueue reports whether an operation adds to a queue, waits for one, or handles its messages.
+func usesQueue(op *history.Operation) bool {
+	takes := op.Pops || op.Blocking
+	return takes || op.PushesTo != "" || op.Handling != ""
+}
+
 // footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of it.
 func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 	f, anyway, commits := footprint{writes: map[thing]bool{}, of: pl}, map[string]bool{}, pl.commits()
@@ -50,15 +56,16 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 	}
 	for _, op := range pl.Job.UnderTest(pl.Baseline()).Operations {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.ID == op.ID && !p.Routine })
-		if op.Reply.Sequence < pl.clientBegins(pl.Baseline()) ||
-			!isPoint && anyway[op.Shape()] && (op.Reply.Idle || op.MayChange()) ||
-			!match(op) {
+		isBeforeJob := op.Reply.Sequence < pl.clientBegins(pl.Baseline())
+		isPollOrChange := op.Reply.Idle || op.MayChange()
+		isRoutine := !isPoint && isPollOrChange && anyway[op.Shape()]
+		if isBeforeJob || isRoutine || !match(op) {
 			continue
 		}
 		f.operations = append(f.operations, op)
+		writes := op.MayChange() && (op.Call != nil || isKnownWrite(op))
 		for _, each := range thingsOf(op) {
-			f.writes[each] = f.writes[each] ||
-				op.MayChange() && (op.Call != nil || op.Access == history.Changes || len(op.Writes) > 0)
+			f.writes[each] = f.writes[each] || writes
 		}
 	}
 	for _, e := range pl.Baseline().Effects { // a function or a trigger may write tables that no statement names
@@ -124,6 +131,9 @@ func (pl *Plan) Writes() (names []string) {
 // holdsFor returns the points at which the job is held for a rival: each call, and each transaction's first write of something shared.
 // If the transaction then reads such a thing, its next such write or its commit is one too: the rival may make that read untrue.
 func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
+	if len(shared) == 0 {
+		return nil
+	}
 	var uses []func(*history.Operation) bool
 	for _, t := range shared {
 		uses = append(uses, pl.touching(t))
@@ -136,18 +146,18 @@ func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
 		session := fmt.Sprint(p.WorkerID, p.To, p.Session)
 		last, isOpen := open[session]
 		hasRead := isOpen && pl.Baseline().Of(p.WorkerID).Any(func(op *history.Operation) bool {
-			return op.Session == p.Session && op.ID > last.ID && op.ID < p.ID && op.Access == history.Reads &&
-				isShared(op)
+			isBetween := op.Session == p.Session && last.ID < op.ID && op.ID < p.ID
+			return isBetween && op.Access == history.Reads && isShared(op)
 		})
-		mayWrite := isShared(p.Operation) ||
-			p.Transactional && len(p.Writes) == 0 && (p.Verb == "select" || p.Verb == "call") // of a function
+		mayWrite := isShared(p.Operation) || mayCallFunction(p.Operation)
+		isFirstOrAfterRead := !isOpen || hasRead
 		switch {
-		case len(shared) == 0 || p.Routine || p.Observed || p.isRead() || p.TakesJob():
+		case !p.mayBeHeldForRival():
 			continue
 		case p.IsCall():
 			holds = append(holds, p)
 			continue
-		case hasRead && isCommit(p), (hasRead || !isOpen) && mayWrite && !isCommit(p):
+		case isCommit(p) && hasRead, !isCommit(p) && mayWrite && isFirstOrAfterRead:
 			holds, open[session] = append(holds, p), p
 		}
 		if !p.Reply.InTransaction {
@@ -155,4 +165,17 @@ func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
 		}
 	}
 	return holds
+}
+
+// mayBeHeldForRival reports whether it is a change for the job that a breakpoint can hold, and does not take the job.
+func (p Point) mayBeHeldForRival() bool {
+	isChangeForJob := !p.Routine && !p.isRead()
+	return isChangeForJob && !p.Observed && !p.TakesJob()
+}
+
+// mayCallFunction reports whether a statement names no table that it writes, but may write through a function, as
+// `select pay(7)` does.
+func mayCallFunction(op *history.Operation) bool {
+	isSelectOrCall := op.Verb == "select" || op.Verb == "call"
+	return op.Transactional && len(op.Writes) == 0 && isSelectOrCall
 }

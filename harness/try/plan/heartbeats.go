@@ -25,8 +25,8 @@ func (b Heartbeats) Has(op *history.Operation) bool {
 	if !b.Shapes[op.Shape()] {
 		return false
 	}
-	return len(b.JobValues) == 0 ||
-		!slices.ContainsFunc(valuesOf(op), func(word string) bool { return slices.Contains(b.JobValues, word) })
+	isOfJob := func(word string) bool { return slices.Contains(b.JobValues, word) }
+	return len(b.JobValues) == 0 || !slices.ContainsFunc(valuesOf(op), isOfJob)
 }
 
 // valuesOf returns the ids and numbers in a request. One of two characters may be anywhere by chance, and is left out.
@@ -35,10 +35,8 @@ func valuesOf(op *history.Operation) []string {
 	if op.Call != nil {
 		text = strings.Join(append(op.CallWords(), op.Call.Key, op.Object), " ")
 	}
-	return slices.DeleteFunc(
-		history.WordsOf(text),
-		func(word string) bool { return len(word) < 3 || !history.HasDigit(word) },
-	)
+	isNoValue := func(word string) bool { return len(word) < 3 || !history.HasDigit(word) }
+	return slices.DeleteFunc(history.WordsOf(text), isNoValue)
 }
 
 // HeartbeatsIn learns them from the runs without a fault. It needs only those without a job, and knows more with each further one.

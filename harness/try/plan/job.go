@@ -108,10 +108,8 @@ func JobOf(s *scenario.Scenario) (Job, error) {
 				}
 				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
 				if each.Kind == "run" { // its next run does what is left
-					j.Workers = slices.DeleteFunc(
-						j.Workers,
-						func(other *step.Start) bool { return sameCommand(other, worker) },
-					)
+					isSame := func(other *step.Start) bool { return sameCommand(other, worker) }
+					j.Workers = slices.DeleteFunc(j.Workers, isSame)
 				}
 				j.Workers = append(j.Workers, worker)
 				w.Add("start", worker)
@@ -229,8 +227,10 @@ func (j Job) Follower() int {
 
 // Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
 func (j Job) Named() Job {
-	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) ||
-		slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name) {
+	isWorker := slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name })
+	isMark := slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name)
+	j.As = j.Name
+	if isWorker || isMark {
 		j.As = JobProgram + "-" + j.Name
 	}
 	return j
@@ -248,10 +248,8 @@ func (j Job) Predecessor() string {
 
 // Prepares reports whether a worker runs the command of a job that comes before this one.
 func (j Job) Prepares(worker string) bool {
-	return slices.ContainsFunc(
-		j.After,
-		func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) },
-	)
+	isRunByWorker := func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) }
+	return slices.ContainsFunc(j.After, isRunByWorker)
 }
 
 // The marks in a script.

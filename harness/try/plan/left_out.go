@@ -64,7 +64,8 @@ func (pl *Plan) mayFail(read *history.Operation) bool {
 	if read.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" {
 		return false
 	}
-	return read.Object+read.Item != "" && !read.Observed && !read.Blocking && read.Reply.ErrorCode == ""
+	namesTarget, canBeHeld := read.Object+read.Item != "", !read.Observed && !read.Blocking
+	return namesTarget && canBeHeld && read.Reply.ErrorCode == ""
 }
 
 // targetOf returns what a query reads: its key, or its tables. An empty write is told from a read of its table.
@@ -97,10 +98,8 @@ func (pl *Plan) noteTimersCharges() {
 	for _, name := range pl.Experiments.Known.Charging {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.Event == name })
 		if !isPoint && slices.ContainsFunc(pl.Baseline().Calls(name), pl.Heartbeats.Has) {
-			pl.Unreached = append(
-				pl.Unreached,
-				"faults at "+name+", as your programs make the same calls without the job",
-			)
+			line := "faults at " + name + ", as your programs make the same calls without the job"
+			pl.Unreached = append(pl.Unreached, line)
 		}
 	}
 }
@@ -132,20 +131,20 @@ func (pl *Plan) LeftOut() (lines []string) {
 		lines = append(lines, why+": "+strings.Join(sortedKeys(labels[why]), ", "))
 	}
 	if len(pl.strangers) > 0 {
-		lines = append(
-			lines,
-			"it shares no table, key or object with this job: a race with "+strings.Join(pl.strangers, ", "),
-		)
+		names := strings.Join(pl.strangers, ", ")
+		lines = append(lines, "it shares no table, key or object with this job: a race with "+names)
 	}
 	return lines
 }
 
 // whyNoPoint returns the reason for an operation that was never a candidate.
 func whyNoPoint(op *history.Operation, isPoll bool) string {
+	prepares := op.Access == history.Configures || op.Access == history.Begins
+	commitsNothing := op.Verb == history.CommitName && !op.Has(history.CommitName)
 	switch {
 	case op.Observed:
 		return isUnseen
-	case op.Access == history.Configures || op.Access == history.Begins || op.RollsBack || op.Verb == history.CommitName && !op.Has(history.CommitName):
+	case prepares || op.RollsBack || commitsNothing:
 		return onlyPrepares
 	case isPoll:
 		return comesWithoutJob

@@ -63,25 +63,31 @@ func (pl *Plan) Meet(others []*Plan) {
 	for _, other := range others {
 		isSibling := other.Job.Predecessor() == pl.Job.Predecessor()
 		switch {
-		case pl.Job.IsStripes() || other.Job.IsStripes() && (!isSibling || !other.Job.Meets || other.Job.events[len(other.Job.events)-1] == 0):
+		case pl.Job.IsStripes():
+		case other.Job.IsStripes() && !(isSibling && other.Job.meetsUsersJobs()):
 		case !isSibling && !pl.isFollowedBy(other):
-			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) &&
-				len(pl.sharedWith(other)) > 0 {
+			areInOneChain := pl.Job.Prepares(other.Job.Named().As) || other.Job.Prepares(pl.Job.Named().As)
+			if !areInOneChain && len(pl.sharedWith(other)) > 0 {
 				pl.Unmet = append(pl.Unmet, pl.pairWith(other)+", as they do not follow the same job")
 			}
 		case len(pl.sharedWith(other)) > 0:
-			if pl.rivals = append(pl.rivals, other); pl.Experiments.Rivals == nil {
-				pl.Experiments.Rivals = map[string]judge.OtherJob{}
-			}
-			pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{
-				Job:     other.Experiments.Job,
-				Senders: other.Job.Senders,
-			}
+			pl.addRival(other)
 		case isSibling && other != pl:
 			pl.strangers = append(pl.strangers, other.Job.Name)
 		}
 	}
 }
+
+func (pl *Plan) addRival(other *Plan) {
+	pl.rivals = append(pl.rivals, other)
+	if pl.Experiments.Rivals == nil {
+		pl.Experiments.Rivals = map[string]judge.OtherJob{}
+	}
+	pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{Job: other.Experiments.Job, Senders: other.Job.Senders}
+}
+
+// meetsUsersJobs reports whether one of Stripe's jobs gets meetings. Its last act must lead to a webhook for that.
+func (j Job) meetsUsersJobs() bool { return j.Meets && j.events[len(j.events)-1] > 0 }
 
 func (pl *Plan) isFollowedBy(other *Plan) bool { return other.Job.Predecessor() == pl.Job.Name }
 
@@ -104,12 +110,15 @@ func (pl *Plan) comesLate(op *history.Operation) bool {
 // isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last reply.
 func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
 	_, isServed := CauseOf(op, pl.Requests)
-	return !isServed &&
-		slices.ContainsFunc(pl.Points, func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) })
+	isOfSameWork := func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) }
+	return !isServed && slices.ContainsFunc(pl.Points, isOfSameWork)
 }
 
-func (pl *Plan) outlastsClient(p Point) bool {
-	return p.JobRequest != nil && len(p.pauses) == 0 && pl.isInBackground(p) && !pl.precedesRequest(p)
+func (pl *Plan) outlastsClient(p Point) bool { return pl.isTaskOfRequest(p) && !pl.precedesRequest(p) }
+
+// isTaskOfRequest reports whether a point is background work that follows a request of the job without a pause.
+func (pl *Plan) isTaskOfRequest(p Point) bool {
+	return p.JobRequest != nil && len(p.pauses) == 0 && pl.isInBackground(p)
 }
 
 func (p Point) isCloseTo(op *history.Operation) bool {
@@ -144,9 +153,8 @@ func (pl *Plan) meetings() (all []Planned) {
 			continue
 		}
 		for _, rivalFirst := range []bool{false, true} {
-			all = append(
-				all,
-				pl.meetingsInOrder(judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}, shared)...)
+			order := judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}
+			all = append(all, pl.meetingsInOrder(order, shared)...)
 		}
 	}
 	return all
@@ -216,7 +224,8 @@ func (pl *Plan) asPair(p Planned, order judge.Experiment, pair string) Planned {
 	first, second := pl.sides(order)
 	p.Words = strings.NewReplacer("JOB", first.Job.Name, "OTHER", second.Job.Name).Replace(p.Words)
 	p.Pair, p.meetsStripe = NameFrom(pair, "-"), first.Job.IsStripes() || second.Job.IsStripes()
-	if p.holdsRival = p.of != pl; p.holdsRival {
+	p.holdsRival = p.of != pl
+	if p.holdsRival {
 		p.Point = p.of.asRival(p.Point)
 	}
 	return p
@@ -233,7 +242,8 @@ func (pl *Plan) sides(order judge.Experiment) (first, second *Plan) {
 
 // asRival returns a point as it is when the job runs beside another one. Its command then has another worker.
 func (pl *Plan) asRival(p Point) Point {
-	if p.Operation = new(*p.Operation); p.Worker == JobProgram {
+	p.Operation = new(*p.Operation)
+	if p.Worker == JobProgram {
 		p.Worker, p.Origin = pl.Job.Named().As, pl.Job.Named().As
 	}
 	return p
@@ -243,10 +253,8 @@ func (pl *Plan) asRival(p Point) Point {
 func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 	held, comes := pl.sides(order)
 	other, waited := order, order
-	other.RivalFirst, waited.At = !order.RivalFirst, held.firstLike(
-		p,
-		func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) },
-	)
+	other.RivalFirst = !order.RivalFirst
+	waited.At = held.firstLike(p, func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) })
 	orders := []judge.Experiment{order, other}
 	switch isLate := len(p.pauses) > 0; {
 	case pl.isFollowedBy(comes) && isLate:
@@ -262,7 +270,8 @@ func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 // firstLike returns the ID of the first point that is like p. So such points share their runs without a fault.
 func (pl *Plan) firstLike(p Point, isLike func(a, b Point) bool) int {
 	all := append(slices.Concat(pl.Points, pl.later), p)
-	return all[slices.IndexFunc(all, func(other Point) bool { return !other.Routine && !other.Observed && isLike(other, p) })].ID
+	matches := func(other Point) bool { return !other.Routine && !other.Observed && isLike(other, p) }
+	return all[slices.IndexFunc(all, matches)].ID
 }
 
 // deferrals returns the orders in which the background task of a point waits for the other work. For the point of a request, that is
@@ -270,16 +279,16 @@ func (pl *Plan) firstLike(p Point, isLike func(a, b Point) bool) int {
 func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []judge.Experiment {
 	all := slices.Concat(pl.Points, pl.later)
 	at := slices.IndexFunc(all, func(task Point) bool {
-		return task.ID >= p.ID && pl.isInBackground(task) && !task.TakesJob() && slices.Equal(task.pauses, p.pauses)
+		followsSoon := task.ID >= p.ID && slices.Equal(task.pauses, p.pauses)
+		return followsSoon && pl.isInBackground(task) && !task.TakesJob()
 	})
 	if at < 0 {
 		return nil
 	}
 	order.Deferred, order.Alone = true, true
-	order.At = pl.firstLike(
-		all[at],
-		func(a, b Point) bool { return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID },
-	)
+	order.At = pl.firstLike(all[at], func(a, b Point) bool {
+		return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID
+	})
 	if beside := order; hasSecond {
 		beside.Alone = false
 		return []judge.Experiment{order, beside}
@@ -287,67 +296,86 @@ func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []jud
 	return []judge.Experiment{order}
 }
 
+// isInBackground reports whether a worker gets to a point for the job while nobody waits for it.
 func (pl *Plan) isInBackground(p Point) bool {
-	return !p.Routine && !p.Observed && !p.isServed() && !p.isCalled() && p.Worker != JobProgram &&
-		p.Place&(atCall|AtBatch|atPeer|AtRead|AtWrite|inTransaction|atStoreRead) != 0
+	const anyOperation = atCall | AtBatch | atPeer | AtRead | AtWrite | inTransaction | atStoreRead
+	if p.Routine || p.Observed {
+		return false
+	}
+	return !p.isAwaited() && p.Worker != JobProgram && p.Place&anyOperation != 0
 }
 
 // precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.
 func (pl *Plan) precedesRequest(p Point) bool {
-	return p.JobRequest != nil && pl.isInBackground(p) &&
-		slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.changes })
+	isLaterChange := func(r *JobRequest) bool { return r.ID > p.ID && r.changes }
+	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, isLaterChange)
 }
 
 // startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has seen nothing yet.
 func (pl *Plan) startOfTask(p Point) Point {
-	baseline, first, polls := pl.Baseline(), p.Operation, map[string]bool{}
-	for _, op := range pl.Experiments.Restart.Operations {
-		polls[op.Shape()] = true
-	}
-	hasQueue := func(place string) bool {
-		return baseline.Of(p.WorkerID).Any(func(op *history.Operation) bool { return op.To == place && op.TakesJob() })
-	}
-	for _, op := range slices.Backward(baseline.Of(p.WorkerID).Operations) {
-		if op.ID >= p.ID {
-			continue
-		}
-		if _, isServed := CauseOf(
-			op,
-			pl.Requests,
-		); isServed || op.TakesJob() || op.Reply.Sequence < pl.clientBegins(baseline) ||
-			first.Request.Time-op.Request.Time > 2*step.FirstStretch {
-			break
-		}
-		isWork := op.Call != nil && len(op.Names) > 0 ||
-			op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
-		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed &&
-			!(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats.Has(op) && op.MayChange())) {
-			first = op
-		}
-	}
+	baseline, first := pl.Baseline(), pl.firstOperationOfTask(p)
 	start := pl.pointAt(baseline, first)
 	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
-	if len(p.pauses) > 0 &&
-		p.Incarnation == 1 { // a poll before that time has the same number, as long as it finds nothing
+	// A poll before that time has the same number, as long as it finds nothing.
+	if len(p.pauses) > 0 && p.Incarnation == 1 {
 		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
-		start.since, start.nth = idled, max(
-			1,
-			len(
-				slices.DeleteFunc(
-					counted,
-					func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second },
-				),
-			),
-		)
+		isOld := func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second }
+		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, isOld)))
 	}
 	return start
 }
 
+// firstOperationOfTask goes back from a point until its worker has served a request, has taken a job, or has paused.
+// It returns the earliest operation on that way that is work, and no poll.
+func (pl *Plan) firstOperationOfTask(p Point) *history.Operation {
+	own, begins := pl.Baseline().Of(p.WorkerID), pl.clientBegins(pl.Baseline())
+	comesAnyway := map[string]bool{}
+	for _, op := range pl.Experiments.Restart.Operations {
+		comesAnyway[op.Shape()] = true
+	}
+	isRoutine := func(op *history.Operation) bool {
+		if !comesAnyway[op.Shape()] {
+			return false
+		}
+		return op.Reply.Idle || pl.Heartbeats.Has(op) && op.MayChange()
+	}
+	first := p.Operation
+	for _, op := range slices.Backward(own.Operations) {
+		if op.ID >= p.ID {
+			continue
+		}
+		_, isServed := CauseOf(op, pl.Requests)
+		isTooEarly := op.Reply.Sequence < begins || first.Request.Time-op.Request.Time > 2*step.FirstStretch
+		if isServed || op.TakesJob() || isTooEarly {
+			break
+		}
+		canBeHeld := op.Replied() && op.Access != history.Configures && !op.Observed
+		if isWork(op, own) && canBeHeld && !isRoutine(op) {
+			first = op
+		}
+	}
+	return first
+}
+
+// isWork reports whether an operation is a call with a name, or a query that names a table or a key. A query outside of
+// transactions does not count at a store from which the worker takes jobs. Own has all operations of that worker.
+func isWork(op *history.Operation, own history.History) bool {
+	if op.Call != nil && len(op.Names) > 0 {
+		return true
+	}
+	if op.Kind != history.Query || op.Object+op.Item == "" {
+		return false
+	}
+	takesJobThere := func(other *history.Operation) bool { return other.To == op.To && other.TakesJob() }
+	return op.Transactional || !own.Any(takesJobThere)
+}
+
 // needsSecond reports whether another job has background work for the worker that is held at a point. It may have only one thread.
 func (pl *Plan) needsSecond(p Point, other *Plan) bool {
-	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, func(theirs Point) bool {
+	needsSameWorker := func(theirs Point) bool {
 		return other.isInBackground(theirs) && theirs.Origin == p.Origin && len(theirs.pauses) == 0
-	})
+	}
+	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, needsSameWorker)
 }
 
 // openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's point.
@@ -360,7 +388,8 @@ func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) 
 		return second.Job.Named(), p
 	}
 	own := s.Job
-	if s.Job = first.Job.Named(); own.Database == "" {
+	s.Job = first.Job.Named()
+	if own.Database == "" { // there is only one
 		s.Job.Database = ""
 	}
 	if p.Operation != nil {
@@ -390,7 +419,8 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	s.later = nil
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	standAside(s, p)
-	if s.join(other); needsSecond {
+	s.join(other)
+	if needsSecond {
 		s.glance()
 		startSecond(s, p)
 	}
@@ -407,7 +437,8 @@ func holdBoth(s *Script, task Point, other Job, p Point) {
 	s.HoldAt(task, string(history.Request))
 	s.mark(joined)
 	s.join(other)
-	if p.since = joined; p.Worker == other.As {
+	p.since = joined
+	if p.Worker == other.As { // it has only just started
 		p.since = ""
 	}
 	s.breakAt(p, string(history.Request))
@@ -439,7 +470,8 @@ func (pl *Plan) WriteOrder(s *Script, order judge.Experiment) {
 		pl.writeMeeting(s, order, p, order.Alone)
 	default:
 		other, p := pl.openAs(s, order, p)
-		if s.Open(1); order.At != 0 {
+		s.Open(1)
+		if order.At != 0 {
 			s.awaitTimeOf(p)
 		}
 		if order.Order == nil {

@@ -33,7 +33,8 @@ func addNextJob(s *Script) {
 
 // OpenWithNextJob gives the workers two jobs as the fault next-job does, but without a fault, and with a further pause.
 func (s *Script) OpenWithNextJob(pause time.Duration) {
-	if s.Open(1); pause > 0 {
+	s.Open(1)
+	if pause > 0 {
 		s.Rest()
 		s.pause(pause)
 	}
@@ -48,7 +49,8 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
 		interruptsJob := p.Test == judge.OneJob && p.Phase != "" && !p.Family.Overlaps()
-		return !interruptsJob || p.Routine || p.Place == atRequest || len(p.pauses) > 0
+		isInFirstWork := !p.Routine && p.Place != atRequest && len(p.pauses) == 0
+		return !interruptsJob || !isInFirstWork
 	})
 	// A broken connection shows most. A program that is started again forgets what the fault has done to it.
 	slices.SortStableFunc(all, func(a, b Planned) int {
@@ -84,7 +86,8 @@ func (p Planned) breaksConnections() bool { return p.Family == Cut && len(p.mean
 func (pl *Plan) wordOf(p Point) (best string) {
 	count := func(h history.History, word string) (all, with int) {
 		for _, op := range h.Calls(p.Event) {
-			if all++; slices.Contains(op.CallWords(), word) {
+			all++
+			if slices.Contains(op.CallWords(), word) {
 				with++
 			}
 		}
@@ -97,7 +100,9 @@ func (pl *Plan) wordOf(p Point) (best string) {
 		one, own := count(pl.Baseline(), word)
 		two, shared := count(pl.Experiments.Two, word)
 		_, later := count(pl.Experiments.Later, word)
-		if two > one && shared == own && later == own && cmp.Or(len(word)-len(best), cmp.Compare(best, word)) > 0 {
+		isOnlyOfFirst, isInEachRun := two > one && shared == own, later == own
+		isBetter := cmp.Or(len(word)-len(best), cmp.Compare(best, word)) > 0 // the longest, then by the alphabet
+		if isOnlyOfFirst && isInEachRun && isBetter {
 			best = word
 		}
 	}
@@ -106,7 +111,10 @@ func (pl *Plan) wordOf(p Point) (best string) {
 
 // mayBeRejected selects the first call of each name.
 func mayBeRejected(pl *Plan, p Point) bool {
-	return p.word != "" && !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
+	if p.word == "" {
+		return false
+	}
+	return !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
 }
 
 func reject(s *Script, p Point) {

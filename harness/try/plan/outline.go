@@ -23,10 +23,8 @@ func (pl *Plan) Outline() (lines []string) {
 
 // outlined returns the job's points program by program, as the order between programs may vary.
 func (pl *Plan) outlined() []Point {
-	points := slices.DeleteFunc(
-		slices.Concat(pl.Points, pl.reads, pl.senderPoints()),
-		func(p Point) bool { return p.Routine || p.readsAgain },
-	)
+	points := slices.Concat(pl.Points, pl.reads, pl.senderPoints())
+	points = slices.DeleteFunc(points, func(p Point) bool { return p.Routine || p.readsAgain })
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
 }
@@ -45,10 +43,11 @@ func checksumOf(query string) uint32 {
 }
 
 func (pl *Plan) describe(p Point) (text string) {
+	hasSameKey := func(op *history.Operation) bool { return op.Call.Key == p.Call.Key }
 	switch {
 	case p.Call != nil && p.Call.Key == "":
 		text = p.Event
-	case p.Call != nil && slices.ContainsFunc(pl.Experiments.Later.Calls(p.Event), func(op *history.Operation) bool { return op.Call.Key == p.Call.Key }):
+	case p.Call != nil && slices.ContainsFunc(pl.Experiments.Later.Calls(p.Event), hasSameKey):
 		text = p.Event + ", with the same key in each run"
 	case p.Call != nil:
 		text = p.Event + ", with another key in each run"
@@ -101,10 +100,10 @@ func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSame
 		e := pl.Experiments
 		e.Baseline, e.Later = h, pl.Baseline()
 		others, at := changesIn(New(pl.Job, pl.Loaded, e))
+		onlyOrderDiffers := isPermutation(lines, earlier)
 		changed = slices.DeleteFunc(changed, func(i int) bool {
-			return len(at) == 0 ||
-				isPermutation(lines, earlier) &&
-					!slices.ContainsFunc(at, func(other int) bool { return others[other] == lines[i] })
+			isSameLine := func(other int) bool { return others[other] == lines[i] }
+			return len(at) == 0 || onlyOrderDiffers && !slices.ContainsFunc(at, isSameLine)
 		})
 	}
 	for _, i := range changed {
@@ -129,7 +128,8 @@ func changedLines(earlier, lines []string) (changed []int) {
 	for i, line := range lines {
 		pair := [2]string{previous, line}
 		isLastNow := i == len(lines)-1 && len(earlier) > 0 && earlier[len(earlier)-1] != line
-		if known[pair]--; known[pair] < 0 || isLastNow {
+		known[pair]--
+		if known[pair] < 0 || isLastNow {
 			changed = append(changed, i)
 		}
 		previous = line

@@ -27,40 +27,48 @@ var (
 func (pl *Plan) ownMeetings() (all []Planned) {
 	changing := slices.DeleteFunc(slices.Clone(pl.Requests), func(r *JobRequest) bool { return !r.changes })
 	for _, r := range changing[min(1, len(changing)):] {
-		isTask := func(p Point) bool { return p.JobRequest != nil && pl.isInBackground(p) && len(p.pauses) == 0 }
-		shared := pl.footprintOf(r.spans).sharedWith(pl.footprintOf(func(op *history.Operation) bool {
-			_, isServed := CauseOf(op, pl.Requests)
-			return !isServed &&
-				slices.ContainsFunc(pl.Points, func(p Point) bool { return isTask(p) && p.WorkerID == op.WorkerID })
-		}))
-		holds := pl.holdsFor(shared)
-		tasks := slices.DeleteFunc(
-			slices.Clone(holds),
-			func(p Point) bool { return !isTask(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p) },
+		all = append(all, pl.meetingsWithTasks(r)...)
+	}
+	return all
+}
+
+// meetingsWithTasks holds each task while a request comes, and then that request while the first task is done.
+func (pl *Plan) meetingsWithTasks(r *JobRequest) (all []Planned) {
+	holds := pl.holdsFor(pl.footprintOf(r.spans).sharedWith(pl.footprintOf(pl.mayBeOfTask)))
+	tasks := slices.DeleteFunc(slices.Clone(holds), func(p Point) bool {
+		return !pl.isTaskOfRequest(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p)
+	})
+	if len(tasks) == 0 {
+		return nil
+	}
+	add := func(f Fault, p, task Point, steps func(*Script)) {
+		f.Words = strings.Replace(f.Words, "REQUEST", LabelOf(r.Operation), 1)
+		orders := slices.Concat(
+			[]judge.Experiment{{}, {At: task.ID, Waits: r.Sending}},
+			pl.deferrals(task, judge.Experiment{}, false),
 		)
-		add := func(f Fault, p, task Point, steps func(*Script)) {
-			f.Words = strings.Replace(f.Words, "REQUEST", LabelOf(r.Operation), 1)
-			orders := slices.Concat(
-				[]judge.Experiment{{}, {At: task.ID, Waits: r.Sending}},
-				pl.deferrals(task, judge.Experiment{}, false),
-			)
-			all = append(all, meetingAt(f, pl, p, orders, steps))
+		all = append(all, meetingAt(f, pl, p, orders, steps))
+	}
+	for _, task := range tasks {
+		add(taskMeetsRequest, task, task, func(s *Script) { holdTwo(s, pl.RequestPoint(r), pl.before(r, task)) })
+	}
+	for _, p := range holds {
+		if !p.InRequest || p.JobRequest != r {
+			continue
 		}
-		for _, task := range tasks {
-			add(taskMeetsRequest, task, task, func(s *Script) { holdTwo(s, pl.RequestPoint(r), pl.before(r, task)) })
-		}
-		for _, p := range slices.DeleteFunc(holds, func(p Point) bool { return len(tasks) == 0 || !p.InRequest || p.JobRequest != r }) {
-			if start := pl.startOfTask(tasks[0]); start.Worker != p.Worker || start.Event != p.Event {
-				add(
-					requestMeetsTask,
-					p,
-					tasks[0],
-					func(s *Script) { holdTwo(s, pl.before(r, start), pl.without(p, start)) },
-				)
-			}
+		if start := pl.startOfTask(tasks[0]); start.Worker != p.Worker || start.Event != p.Event {
+			steps := func(s *Script) { holdTwo(s, pl.before(r, start), pl.without(p, start)) }
+			add(requestMeetsTask, p, tasks[0], steps)
 		}
 	}
 	return all
+}
+
+// mayBeOfTask reports whether an operation is outside of the job's requests, and of a worker that has a task of one.
+func (pl *Plan) mayBeOfTask(op *history.Operation) bool {
+	_, isServed := CauseOf(op, pl.Requests)
+	isTaskOfWorker := func(p Point) bool { return pl.isTaskOfRequest(p) && p.WorkerID == op.WorkerID }
+	return !isServed && slices.ContainsFunc(pl.Points, isTaskOfWorker)
 }
 
 // isQueuedBy reports whether a task comes after a request that is the first to queue something. It then can't meet that request.

@@ -94,7 +94,8 @@ func (pl *Plan) paymentPoints() (points []Point) {
 			Origin:     op.Worker,
 			offerLasts: offerLasts(own, op),
 		}
-		if p.reach(pl); len(pl.Job.After) > 0 {
+		p.reach(pl)
+		if len(pl.Job.After) > 0 {
 			p.since = prepared
 		}
 		points = append(points, p)
@@ -122,10 +123,8 @@ func takesMoney(pl *Plan, p Point) bool {
 
 // isFirstOfItsName reports whether the job has no earlier point with the same event.
 func (pl *Plan) isFirstOfItsName(p Point) bool {
-	return !slices.ContainsFunc(
-		pl.Points,
-		func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine },
-	)
+	isEarlier := func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine }
+	return !slices.ContainsFunc(pl.Points, isEarlier)
 }
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
@@ -137,10 +136,8 @@ func hearsOfExpiry(pl *Plan, p Point) bool {
 func paysInShop(_ *Plan, p Point) bool { return p.Observed }
 
 func sendsWebhook(pl *Plan, p Point) bool {
-	return slices.ContainsFunc(
-		Deliveries(pl.Baseline()),
-		func(op *history.Operation) bool { return op.Webhook.Cause == p.ID },
-	)
+	isCaused := func(op *history.Operation) bool { return op.Webhook.Cause == p.ID }
+	return slices.ContainsFunc(Deliveries(pl.Baseline()), isCaused)
 }
 
 func hasSeveralWebhooks(pl *Plan, _ Point) bool {
@@ -157,7 +154,10 @@ func mayMissRival(pl *Plan, p Point) bool { return mayBeStale(pl, p) || p.IsCall
 
 func keepsBuyerWaiting(pl *Plan, p Point) bool {
 	page := Purchase(AfterPreparation(pl.Baseline()))
-	return p.inDelivery && page != nil && p.Request.Sequence < page.Reply.Sequence && p.ID > page.ID
+	if !p.inDelivery || page == nil {
+		return false
+	}
+	return p.ID > page.ID && p.Request.Sequence < page.Reply.Sequence
 }
 
 // mayPrecedeWebhook selects a lasting write after which a late webhook could come between two transactions of a request.
@@ -171,10 +171,8 @@ func mayPrecedeWebhook(pl *Plan, p Point) bool {
 			return d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
 		})
 	}
-	return slices.ContainsFunc(
-		pl.Requests,
-		func(r *JobRequest) bool { return r.ID > p.ID && r.reaches && r.To == p.Worker },
-	)
+	isLaterRequest := func(r *JobRequest) bool { return r.ID > p.ID && r.reaches && r.To == p.Worker }
+	return slices.ContainsFunc(pl.Requests, isLaterRequest)
 }
 
 // withoutWebhooks returns a point of a request with the number that it has if no webhook has come so far.
@@ -232,11 +230,10 @@ func payLate(s *Script, p Point) {
 // offerLasts returns buyerTime, or less if the program lets the offer of a purchase expire before that.
 func offerLasts(h history.History, purchase *history.Operation) time.Duration {
 	for _, op := range h.Calls(purchase.To) {
-		if at := core.DateOf(fmt.Sprint(op.Call.Fields["expires_at"])); op.Call.ID == purchase.Call.ID && !at.IsZero() {
-			return max(
-				time.Minute,
-				min(buyerTime, at.Sub(h.Start.Add(purchase.Request.Time)).Truncate(time.Minute)-time.Minute),
-			)
+		expires := core.DateOf(fmt.Sprint(op.Call.Fields["expires_at"]))
+		if op.Call.ID == purchase.Call.ID && !expires.IsZero() {
+			left := expires.Sub(h.Start.Add(purchase.Request.Time)).Truncate(time.Minute)
+			return max(time.Minute, min(buyerTime, left-time.Minute))
 		}
 	}
 	return buyerTime
@@ -245,7 +242,8 @@ func offerLasts(h history.History, purchase *history.Operation) time.Duration {
 // paySecondCard lets the buyer's first card fail. If isLate, the events of that come after all others.
 func paySecondCard(isLate bool) func(*Script, Point) {
 	return func(s *Script, _ Point) {
-		if s.openAfter(history.StripeStep, &step.Stripe{Action: step.SecondCard, Withhold: isLate}); isLate {
+		s.openAfter(history.StripeStep, &step.Stripe{Action: step.SecondCard, Withhold: isLate})
+		if isLate {
 			s.Rest()
 			s.webhooks(step.SendAll)
 		}
@@ -262,7 +260,8 @@ func leave(s *Script, p Point) { s.Add("kill", &step.Kill{Target: target(p)}) }
 
 func repeatWebhooks(s *Script, _ Point) {
 	s.onEvents = step.Repeat
-	if s.Open(1); !s.Job.IsStripes() {
+	s.Open(1)
+	if !s.Job.IsStripes() {
 		s.Rest()
 		s.webhooks(step.Repeat)
 	}
@@ -271,12 +270,14 @@ func repeatWebhooks(s *Script, _ Point) {
 // withholdWebhooks lets the job end without its webhooks, and sends them after a delay.
 func withholdWebhooks(delay time.Duration, do string) func(*Script, Point) {
 	return func(s *Script, _ Point) {
-		if s.onEvents = do; s.Job.IsStripes() {
+		s.onEvents = do
+		if s.Job.IsStripes() {
 			s.Open(1)
 			return
 		}
 		s.openAfter("webhooks", &step.Webhooks{Action: step.Withhold})
-		if s.Rest(); delay > 0 {
+		s.Rest()
+		if delay > 0 {
 			s.passHours(delay)
 		}
 		s.webhooks(do)

@@ -21,8 +21,9 @@ func peerCallsOf(workers history.History, without judge.Experiments, work []Chan
 		polls[op.Shape()] = true
 	}
 	for _, op := range workers.Operations {
-		if op.IsRouted() && op.Replied() && len(op.Names) > 0 && (!polls[op.Shape()] ||
-			slices.ContainsFunc(work, func(each Change) bool { return history.IsServing(each.Operation, op) })) {
+		isNamedCall := op.IsRouted() && op.Replied() && len(op.Names) > 0
+		servesIt := func(each Change) bool { return history.IsServing(each.Operation, op) }
+		if isNamedCall && (!polls[op.Shape()] || slices.ContainsFunc(work, servesIt)) {
 			calls = append(calls, Change{Operation: op})
 		}
 	}
@@ -51,8 +52,8 @@ func routeEventOf(h history.History, op *history.Operation) (name string, counte
 	}
 	name = scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
 	for _, other := range h.Of(op.WorkerID).Operations {
-		if other.Kind == history.PeerCall && other.ID <= op.ID &&
-			len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
+		isCallUpToIt := other.Kind == history.PeerCall && other.ID <= op.ID
+		if isCallUpToIt && len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
 			counted = append(counted, other)
 		}
 	}

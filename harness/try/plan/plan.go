@@ -90,10 +90,11 @@ func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 // UnderTest returns a run without the programs that add the job, and without what the services do by themselves.
 func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
-		return op.Webhook == nil && (op.Call == nil || !op.Call.ByService) &&
-			!slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-				return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
-			})
+		isOfService := op.Webhook != nil || op.Call != nil && op.Call.ByService
+		isItsSender := func(w history.Worker) bool {
+			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
+		}
+		return !isOfService && !slices.ContainsFunc(h.Workers, isItsSender)
 	})
 }
 
@@ -101,7 +102,8 @@ func (j Job) UnderTest(h history.History) history.History {
 // second job to another worker.
 func (pl *Plan) TakesOneAtATime() bool {
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return !p.Routine })
-	if at < 0 || !pl.RanTwoJobs() || pl.Job.Requests || len(pl.Job.After) > 0 {
+	comesAfterStart := pl.Job.Requests || len(pl.Job.After) > 0
+	if at < 0 || !pl.RanTwoJobs() || comesAfterStart {
 		return false
 	}
 	count := func(h history.History) int {

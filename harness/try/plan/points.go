@@ -45,8 +45,9 @@ const atWholeJob = atJob | atQueue | atBuyer | atWebhooks | atSubscription
 func (p place) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job", "the buyer", "read of a store", "call, shared write", "each point", "webhooks", "a subscription",
+		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request",
+		"write of `--job`", "the job", "the job", "the buyer", "read of a store", "call, shared write", "each point",
+		"webhooks", "a subscription",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -109,6 +110,9 @@ type Point struct {
 // isServed reports whether a client or a service waits for it. A second server never gets such work.
 func (p Point) isServed() bool { return p.InRequest || p.inDelivery }
 
+// followsArrival reports whether a request of the job or a webhook has led to it. That may have its reply already.
+func (p Point) followsArrival() bool { return p.JobRequest != nil || p.Delivery != nil }
+
 // arrival returns the request or the webhook that waits for it, or nil.
 func (p Point) arrival() *history.Operation {
 	switch {
@@ -123,6 +127,9 @@ func (p Point) arrival() *history.Operation {
 // isCalled reports whether another of the user's programs waits for it.
 func (p Point) isCalled() bool { return p.Origin != p.Worker }
 
+// isAwaited reports whether a client, a service or another program waits for it.
+func (p Point) isAwaited() bool { return p.isServed() || p.isCalled() }
+
 // IsCall reports whether it may change something at a service, or at another program.
 func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
 
@@ -136,12 +143,20 @@ const dull = 100
 
 // IsChange reports whether an operation may have changed something.
 func IsChange(op *history.Operation) bool {
-	return op.Kind != history.Exit && op.Replied() && !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
+	if op.Kind == history.Exit || !op.Replied() {
+		return false
+	}
+	return !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
 }
 
 // IsServiceChange reports whether an operation is a call that may have changed something at a service.
 func IsServiceChange(op *history.Operation) bool {
 	return op.Kind == history.ServiceCall && IsChange(op)
+}
+
+// isKnownWrite reports whether a request itself shows that it writes. A query that calls a function may not.
+func isKnownWrite(op *history.Operation) bool {
+	return op.Access == history.Changes || len(op.Writes) > 0
 }
 
 // Change is an operation that may have changed something. For a COMMIT, the shape is that of its whole transaction.
@@ -165,9 +180,12 @@ func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 		switch {
 		case !IsChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
 			continue
-		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats.Has(e.Operation)):
-			changes = append(changes, Change{e.Operation, earlier.shape + shape})
 		case e.Has(history.CommitName):
+			hasWork := earlier.shape != ""
+			commitsOnlyHeartbeats := !hasWork && (earlier.beats || heartbeats.Has(e.Operation))
+			if !commitsOnlyHeartbeats {
+				changes = append(changes, Change{e.Operation, earlier.shape + shape})
+			}
 		case heartbeats.Has(e.Operation):
 			earlier.beats = true
 		default:
@@ -210,7 +228,8 @@ func readsOf(baseline history.History, without judge.Experiments) []*history.Ope
 		polls[op.Shape()] = true
 	}
 	return baseline.Where(func(op *history.Operation) bool {
-		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[op.Shape()]
+		onlyReads := op.Access == history.Reads || op.Access == history.Locks
+		return onlyReads && op.Replied() && !polls[op.Shape()]
 	}).Operations
 }
 
@@ -318,10 +337,8 @@ func (pl *Plan) isRoutine(s survey, each Change) bool {
 		return comesAnyway && excess >= 0
 	}
 	leavesWork := func(c Change) bool {
-		sharesTable := slices.ContainsFunc(
-			c.Writes,
-			func(table string) bool { return slices.Contains(each.Writes, table) },
-		)
+		isWritten := func(table string) bool { return slices.Contains(each.Writes, table) }
+		sharesTable := slices.ContainsFunc(c.Writes, isWritten)
 		return c.ID < each.ID && c.Reply.Sequence >= s.begins && sharesTable
 	}
 	onlyCleansUp := s.polls[each.Operation.Shape()] && !slices.ContainsFunc(s.changes, leavesWork)
@@ -339,7 +356,8 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 		}
 		beforeJob := isEarly && pl.Job.SQL[0] == ""
 		isRoutine := beforeJob || pl.isRoutine(s, each)
-		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+		isAfterStartUp := each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch
+		if isRoutine && isAfterStartUp {
 			pl.reasons[each.ID] = comesWithoutJob
 			continue
 		}
@@ -412,7 +430,8 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	case op.Kind == history.ServiceCall:
 		p.Place = AtRead
 	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
-		if p.Place = atStoreRead; op.Reply.Idle { // its request has had the next number
+		p.Place = atStoreRead
+		if op.Reply.Idle { // its request has had the next number
 			p.nth++
 		}
 	case op.Reply.InTransaction:
@@ -437,8 +456,9 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 		p.findCause(originOf(p.Operation, points), requests, deliveries)
 		p.mayHaveLock = p.hasSavedOrLocked(earlier, reads)
 		p.joinRequest(points[:i])
-		looksLikeClaim := p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != ""
-		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() && looksLikeClaim
+		isFirstOfSeveral := !p.Claimed && p.Sequel != ""
+		looksLikeClaim := p.Blocking || p.Handling == history.Receives || isFirstOfSeveral
+		p.takesJob = p.Place == AtWrite && !p.isAwaited() && looksLikeClaim
 	}
 	markRepeatable(requests)
 	seen := map[*JobRequest]bool{}
@@ -478,7 +498,8 @@ func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
 func (p *Point) lookAhead(later []Point) {
 	next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
 	commitsNext := next >= 0 && later[next].Has(history.CommitName)
-	p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) && (p.Place == AtWrite || commitsNext)
+	isNoCommit := p.Kind == history.Query && !p.Has(history.CommitName)
+	p.lastWrite = isNoCommit && (p.Place == AtWrite || commitsNext)
 	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
 	p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
 	p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
@@ -511,7 +532,8 @@ func (p Point) hasSavedOrLocked(earlier []Point, reads []*history.Operation) boo
 	}
 	saves := func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }
 	locks := func(read *history.Operation) bool {
-		return read.WorkerID == p.WorkerID && read.Access == history.Locks && arrival.ID < read.ID && read.ID < p.ID
+		isBetween := arrival.ID < read.ID && read.ID < p.ID
+		return read.WorkerID == p.WorkerID && read.Access == history.Locks && isBetween
 	}
 	return slices.ContainsFunc(earlier, saves) || slices.ContainsFunc(reads, locks)
 }
@@ -538,7 +560,8 @@ func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 			isOpen = p.Place == inTransaction
 		}
 		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
-		hasQueued = isOpen && (hasQueued || p.Handling == history.Publishes || p.PushesTo != "" || isScript)
+		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript
+		hasQueued = isOpen && (hasQueued || mayQueue)
 	}
 	return hasQueued
 }
@@ -552,7 +575,8 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	}
 	for i, p := range all {
 		shape, why := p.Worker+shapes[i], p.reach(pl)
-		if why == beforeReady(p.Worker) && pl.Job.Requests && p.Routine && p.Kind == history.Query {
+		isRoutineQuery := p.Routine && p.Kind == history.Query
+		if why == beforeReady(p.Worker) && pl.Job.Requests && isRoutineQuery {
 			why = ""
 			if p.Place != atRoutine {
 				pl.reasons[p.ID] = comesWithoutJob
@@ -571,7 +595,8 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		case p.isRead():
 			p.dullness += maxPointsPerShape
 		}
-		if why == inLaterRun(p.Worker) && !p.Routine && wanted && p.Place != atStoreRead {
+		suitsMeeting := wanted && !p.Routine && p.Place != atStoreRead
+		if why == inLaterRun(p.Worker) && suitsMeeting {
 			pl.later = append(pl.later, p)
 		}
 		switch {
@@ -628,8 +653,7 @@ func (pl *Plan) senderPoints() (points []Point) {
 			points, seen[each.Shape] = append(points, p), true
 		}
 		delete(begun, p.Session)
-		if p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
-			!p.Transactional {
+		if isKnownWrite(p.Operation) || isCommit(p) || !p.Transactional {
 			lasting = p.Reply.Sequence
 		}
 	}
@@ -639,9 +663,12 @@ func (pl *Plan) senderPoints() (points []Point) {
 // queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
 // from which the workers take them.
 func (pl *Plan) queuePoints() (points []Point) {
+	if pl.Job.Requests || len(pl.Job.After) > 0 {
+		return nil
+	}
 	first, workers := map[string]string{}, pl.Job.UnderTest(pl.Baseline())
 	for _, e := range pl.Baseline().Effects {
-		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests || len(pl.Job.After) > 0 {
+		if e.Kind != history.MessageEffect || e.Before == nil {
 			continue
 		}
 		queue, content := e.Place+" "+e.Object, fmt.Sprint(e.Before)
@@ -651,7 +678,8 @@ func (pl *Plan) queuePoints() (points []Point) {
 		})
 		hasPoint := slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place })
 		isSentByJob := func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }
-		if first[queue] != content && at >= 0 && !hasPoint && pl.Baseline().Any(isSentByJob) {
+		takesOtherMessage := first[queue] != content && at >= 0
+		if takesOtherMessage && !hasPoint && pl.Baseline().Any(isSentByJob) {
 			receipt := workers.Operations[at]
 			points = append(points, Point{Operation: receipt, Place: atQueue, Origin: receipt.Worker})
 		}
@@ -670,9 +698,8 @@ func (pl *Plan) senderChanges() []Change {
 		again = of(pl.Experiments.Two, SecondOf(JobProgram))
 	}
 	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
-		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other Change) bool {
-			return other.Label() == first.Label()
-		})
+		isSame := func(other Change) bool { return other.Label() == first.Label() }
+		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, isSame)
 	})
 }
 
@@ -689,7 +716,8 @@ func eventOf(
 	}
 	replied := func(counts func(*history.Operation) bool) []*history.Operation {
 		return h.Of(op.WorkerID).Where(func(other *history.Operation) bool {
-			return other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle && counts(other)
+			hasReplyByThen := other.Replied() && other.Reply.Sequence <= op.Reply.Sequence
+			return hasReplyByThen && !other.Reply.Idle && counts(other)
 		}).Operations
 	}
 	if len(op.Names) > 0 {

@@ -53,6 +53,9 @@ func (r *JobRequest) spans(op *history.Operation) bool {
 	return op.Request.Sequence > r.Request.Sequence && op.Request.Sequence < r.Reply.Sequence
 }
 
+// hasIdentity reports whether it has a key or an event's id, by which a worker can tell a copy.
+func (r *JobRequest) hasIdentity() bool { return r.Sent.HasKey || r.Sent.IsEvent }
+
 // CauseOf returns the request that has led to an operation: the one that its worker is handling, or else the last one
 // that is no GET. It returns nil if there is none.
 func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, inRequest bool) {
@@ -71,7 +74,9 @@ func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, 
 func markRepeatable(requests []*JobRequest) {
 	foundLast := false
 	for _, r := range slices.Backward(requests) {
-		r.repeatable = (r.reaches || r.changes) && (r.Sent.HasKey || r.Sent.IsEvent || r.changes && !foundLast)
+		isLastChange := r.changes && !foundLast
+		leadsToWork := r.reaches || r.changes
+		r.repeatable = isLastChange || leadsToWork && r.hasIdentity()
 		foundLast = foundLast || r.changes
 	}
 }
@@ -96,8 +101,8 @@ func (pl *Plan) requestPoints() (points []Point) {
 		route := LabelOf(r.Operation) + r.Sent.Document
 		p.dullness = seen[route]
 		seen[route]++
-		if p.dullness < maxPointsPerShape || r.Sent.IsEvent ||
-			pl.overtaker(r) != nil { // each event may be of another type
+		// Each event may be of another type.
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent || pl.overtaker(r) != nil {
 			points = append(points, p)
 		}
 	}
@@ -166,13 +171,13 @@ func mayFollowReply(pl *Plan, p Point) bool {
 	if pl.Job.IsStripes() {
 		return !p.isServed()
 	}
-	return (p.JobRequest != nil || p.Delivery != nil) && (p.lastOfRequest || !p.isServed())
+	return p.followsArrival() && (p.lastOfRequest || !p.isServed())
 }
 
 // isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.
 func isSentOnce(_ *Plan, p Point) bool {
-	return p.Sent.IsEvent && p.JobRequest.changes &&
-		!strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+	isOfCurl := strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+	return p.Sent.IsEvent && p.JobRequest.changes && !isOfCurl
 }
 
 // overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that goes
@@ -184,8 +189,9 @@ func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
 		return nil
 	}
 	next := later[at]
-	if next.To != r.To || LabelOf(next.Operation) != LabelOf(r.Operation) || next.Sent.Document != r.Sent.Document ||
-		next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL {
+	hasSameRoute := next.To == r.To && LabelOf(next.Operation) == LabelOf(r.Operation)
+	saysSame := next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL
+	if !hasSameRoute || next.Sent.Document != r.Sent.Document || saysSame {
 		return nil
 	}
 	return next
@@ -221,10 +227,8 @@ func usesReply(next *history.Sent, first *history.Operation) bool {
 		}
 	}
 	known, used := wordsOf(first.Sent), wordsOf(next)
-	return slices.ContainsFunc(
-		brought,
-		func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) },
-	)
+	isNewAndUsed := func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) }
+	return slices.ContainsFunc(brought, isNewAndUsed)
 }
 
 // valuesIn returns the texts and numbers of a plain JSON value, without its keys.
@@ -245,10 +249,15 @@ func valuesIn(value any) (values []string) {
 // precedesWebhook selects a call whose service may send the next request, as soon as it has done the work. That must be
 // its last call: the webhook may be about any of them.
 func precedesWebhook(pl *Plan, p Point) bool {
-	return p.InRequest && !p.JobRequest.Sent.IsEvent && p.JobRequest.Next != nil && p.JobRequest.Next.Sent.IsEvent &&
-		!pl.Baseline().Any(func(op *history.Operation) bool {
-			return op.ID > p.ID && op.To == p.To && IsServiceChange(op) && op.ID < p.JobRequest.Next.ID
-		})
+	if !keepsClientWaiting(pl, p) {
+		return false
+	}
+	next := p.JobRequest.Next
+	isLaterCall := func(op *history.Operation) bool {
+		isBetween := p.ID < op.ID && op.ID < next.ID
+		return isBetween && op.To == p.To && IsServiceChange(op)
+	}
+	return next != nil && next.Sent.IsEvent && !pl.Baseline().Any(isLaterCall)
 }
 
 // mayOverlap selects the points of a request, if the next request does not depend on the run.
@@ -259,20 +268,28 @@ func mayOverlap(pl *Plan, p Point) bool {
 	next := p.JobRequest.Next
 	// The client may first change something elsewhere that the next request needs, as with an upload to S3.
 	isPrepared := pl.Baseline().Of(next.WorkerID).Any(func(op *history.Operation) bool {
-		return op.ID > p.JobRequest.ID && op.ID < next.ID && op.Kind != history.PeerCall && IsChange(op)
+		isBetween := p.JobRequest.ID < op.ID && op.ID < next.ID
+		return isBetween && op.Kind != history.PeerCall && IsChange(op)
 	})
-	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(func(other *history.Operation) bool {
-		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
-		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
-			sameHeader("Cookie") && sameHeader("Authorization")
-	})
+	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(next.isSameAs)
+}
+
+// isSameAs reports whether an operation of another run is this request, with the same URL, body and login.
+func (r *JobRequest) isSameAs(other *history.Operation) bool {
+	if other.Sending != r.Sending {
+		return false
+	}
+	sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], r.Sent.Header[name]) }
+	saysSame := other.Sent.URL == r.Sent.URL && other.Sent.Body == r.Sent.Body
+	return saysSame && sameHeader("Cookie") && sameHeader("Authorization")
 }
 
 // RouteOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".
 func (pl *Plan) RouteOf(p Point) string {
-	if p.JobRequest == nil || !slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool {
+	hasOtherRoute := func(r *JobRequest) bool {
 		return r.reaches && LabelOf(r.Operation) != LabelOf(p.JobRequest.Operation)
-	}) {
+	}
+	if p.JobRequest == nil || !slices.ContainsFunc(pl.Requests, hasOtherRoute) {
 		return ""
 	}
 	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"

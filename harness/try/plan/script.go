@@ -156,7 +156,8 @@ func (s *Script) letFinish(j Job) {
 // with adds steps for another job.
 func (s *Script) with(other Job, add func()) {
 	own := s.Job
-	if s.Job = other; own.Database == "" { // there is only one
+	s.Job = other
+	if own.Database == "" { // there is only one
 		s.Job.Database = ""
 	}
 	add()
@@ -214,7 +215,8 @@ func (s *Script) addSender(n int, kind string) {
 	case kind == "run":
 		s.Add(kind, &step.Run{Program: start.Program, As: start.As, Args: start.Args})
 	default:
-		if s.Add(kind, start); s.Job.Works {
+		s.Add(kind, start)
+		if s.Job.Works {
 			s.commands = append(s.commands, start.As.Or(start.Program)...)
 		}
 	}
@@ -289,7 +291,8 @@ func (s *Script) HoldAt(p Point, phase string) {
 // awaitTimeOf lets the time pass after which a point comes. A program that exits is then started again.
 func (s *Script) awaitTimeOf(p Point) {
 	for i, length := range p.pauses {
-		if s.Rest(); i == len(p.pauses)-1 && p.since == idled {
+		s.Rest()
+		if i == len(p.pauses)-1 && p.since == idled {
 			s.mark(idled)
 		}
 		s.pause(length)
@@ -305,7 +308,8 @@ func (s *Script) breakAt(p Point, phase string) {
 	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
 	}
-	if breakpoint.Since = text(p.since); p.since == JobProgram {
+	breakpoint.Since = text(p.since)
+	if p.since == JobProgram {
 		breakpoint.Since = text(s.Job.worker())
 	}
 	s.Add("breakpoint", breakpoint)

@@ -21,7 +21,9 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 		return propose.Rest
 	}
 	worst := propose.Rest
-	if p.takesJob || p.endsPolling || p.Handling != "" || p.PushesTo != "" || p.LocksFor > 0 {
+	getsJob := p.takesJob || p.endsPolling
+	movesMessage := p.Handling != "" || p.PushesTo != ""
+	if getsJob || movesMessage || p.LocksFor > 0 {
 		worst = propose.Result // the job itself is on its way
 	}
 	for _, name := range append(pl.tablesWrittenBy(p.Operation), history.WithoutIDs(p.Item)) {
@@ -64,11 +66,13 @@ func spread(points []Point, from, direction int) {
 	p := points[from]
 	for at := from + direction; at >= 0 && at < len(points); at += direction {
 		other := &points[at]
-		if !other.isInSameWork(p) || other.isRead() || !p.IsCall() && other.To != p.To {
+		isAtOtherStore := !p.IsCall() && other.To != p.To
+		if !other.isInSameWork(p) || other.isRead() || isAtOtherStore {
 			continue
 		}
 		other.severity = min(other.severity, p.ownSeverity)
-		failsRequest := p.IsCall() && p.InRequest && other.InRequest && direction > 0
+		followsCall := p.IsCall() && direction > 0
+		failsRequest := followsCall && p.InRequest && other.InRequest
 		if other.Place == AtWrite && !failsRequest {
 			return
 		}
@@ -88,17 +92,15 @@ func (p Point) leadsTo(other Point) bool {
 }
 
 func (p Point) isInSameWork(other Point) bool {
-	return p.isOperation() && p.WorkerID == other.WorkerID && p.JobRequest == other.JobRequest &&
-		p.Routine == other.Routine
+	hasSameCause := p.JobRequest == other.JobRequest && p.Routine == other.Routine
+	return p.isOperation() && p.WorkerID == other.WorkerID && hasSameCause
 }
 
 // weighedAs returns a point with the severities that the plan has found for it.
 func (pl *Plan) weighedAs(p Point) Point {
 	p.severity, p.ownSeverity = propose.Result, propose.Result // a later run of a program has no other faults
-	if at := slices.IndexFunc(
-		pl.weighed(),
-		func(other Point) bool { return other.ID == p.ID && other.isOperation() },
-	); at >= 0 {
+	isSame := func(other Point) bool { return other.ID == p.ID && other.isOperation() }
+	if at := slices.IndexFunc(pl.weighed(), isSame); at >= 0 {
 		p.severity, p.ownSeverity = pl.weighed()[at].severity, pl.weighed()[at].ownSeverity
 	}
 	return p

@@ -18,12 +18,10 @@ import (
 // StripesJobsAfter returns the jobs of Stripe's that follow a job with a baseline. Each comes after the one that it follows.
 func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 	own := AfterPreparation(baseline)
+	prefix := cmp.Or(j.Prefix("-"), scenario.StripeName+"-")
 	add := func(name string, after Job, meets bool, acts ...stripe.Act) Job {
 		next := Job{
-			Name: cmp.Or(
-				j.Prefix("-"),
-				scenario.StripeName+"-",
-			) + name,
+			Name:      prefix + name,
 			Noun:      "job",
 			Database:  j.Database,
 			Acts:      acts,
@@ -50,12 +48,18 @@ func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 		add("late-renewal", declined, false, stripe.PayRetry)
 		add("failed-renewal", declined, false, stripe.FailRetries)
 		add("cancellation", j, true, stripe.Cancel, stripe.EndPeriod)
-	case own.Any(func(op *history.Operation) bool {
-		return op.To == scenario.StripeName && op.Call != nil && op.Call.Accepted && (op.Call.ByBuyer || op.Call.Done == "charged")
-	}):
+	case own.Any(isPaymentAtStripe):
 		add("refund", j, false, stripe.Refund)
 	}
 	return all
+}
+
+// isPaymentAtStripe reports whether Stripe has accepted a buyer's payment, or a call that charges.
+func isPaymentAtStripe(op *history.Operation) bool {
+	if op.To != scenario.StripeName || op.Call == nil {
+		return false
+	}
+	return op.Call.Accepted && (op.Call.ByBuyer || op.Call.Done == "charged")
 }
 
 // IsStripes reports whether it is one of Stripe's own jobs.
@@ -63,7 +67,8 @@ func (j Job) IsStripes() bool { return len(j.Acts) > 0 }
 
 // IsOfStripe reports whether a fault needs one of Stripe's jobs, or looks for a disagreement with Stripe.
 func (p Planned) IsOfStripe() bool {
-	return p.Test.IsAboutSubscription() || p.meetsStripe || p.of != nil && p.of.Job.IsStripes()
+	isInStripesJob := p.of != nil && p.of.Job.IsStripes()
+	return p.Test.IsAboutSubscription() || p.meetsStripe || isInStripesJob
 }
 
 func (s *Script) act(act stripe.Act, withhold bool) {
@@ -80,7 +85,9 @@ func (s *Script) addActs(j Job, withholdsLast bool) {
 		if i > 0 {
 			s.Rest()
 		}
-		if s.act(act, action == step.Reverse || withholdsLast && i == len(j.Acts)-1); action == step.Repeat {
+		isLast := i == len(j.Acts)-1
+		s.act(act, action == step.Reverse || withholdsLast && isLast)
+		if action == step.Repeat {
 			s.Rest()
 		}
 		if action != "" {
@@ -101,10 +108,8 @@ func (s *Script) OpenUnpaid() {
 
 // ownActs returns the steps of the baseline that are the job's acts.
 func (pl *Plan) ownActs() []history.Step {
-	all := slices.DeleteFunc(
-		slices.Clone(pl.Baseline().Steps),
-		func(s history.Step) bool { return s.Kind != history.StripeStep },
-	)
+	isNoAct := func(s history.Step) bool { return s.Kind != history.StripeStep }
+	all := slices.DeleteFunc(slices.Clone(pl.Baseline().Steps), isNoAct)
 	return all[max(0, len(all)-len(pl.Job.Acts)):]
 }
 
@@ -112,9 +117,8 @@ func (pl *Plan) ownActs() []history.Step {
 func (pl *Plan) eventsByAct() []int {
 	counts, acts := make([]int, len(pl.Job.Acts)), pl.ownActs()
 	for _, op := range Deliveries(pl.Baseline()) {
-		if before := len(
-			slices.DeleteFunc(slices.Clone(acts), func(s history.Step) bool { return s.After >= op.Request.Sequence }),
-		); before > 0 {
+		isLater := func(s history.Step) bool { return s.After >= op.Request.Sequence }
+		if before := len(slices.DeleteFunc(slices.Clone(acts), isLater)); before > 0 {
 			counts[before-1]++
 		}
 	}
@@ -143,9 +147,10 @@ func (pl *Plan) Events() map[string]bool {
 	for i, d := range deliveries {
 		types[d.Webhook.Type] = types[d.Webhook.Type] || slices.ContainsFunc(changes, func(c Change) bool {
 			_, isForClient := CauseOf(c.Operation, pl.Requests)
-			follows := c.ID > d.ID && (i+1 == len(deliveries) || c.ID < deliveries[i+1].ID) &&
-				c.Request.Time-d.Request.Time < step.FirstStretch
-			return history.IsServing(c.Operation, d) || follows && !isForClient && !anyway[c.Shape]
+			isBeforeNext := i+1 == len(deliveries) || c.ID < deliveries[i+1].ID
+			follows := c.ID > d.ID && isBeforeNext && c.Request.Time-d.Request.Time < step.FirstStretch
+			hasOtherCause := isForClient || anyway[c.Shape]
+			return history.IsServing(c.Operation, d) || follows && !hasOtherCause
 		})
 	}
 	return types
@@ -165,10 +170,10 @@ var (
 		Name:  Stripe,
 		at:    atSubscription,
 		needs: subscribes,
-		end: lifeOfSubscription(
-			judge.Ended,
-			func(s *Script) { s.openAndAct(stripe.Cancel); s.end(stripe.EndPeriod) },
-		),
+		end: lifeOfSubscription(judge.Ended, func(s *Script) {
+			s.openAndAct(stripe.Cancel)
+			s.end(stripe.EndPeriod)
+		}),
 		Words: "has a customer who cancels in the portal, until the subscription ends",
 		shows: "the customer keeps the plan",
 	}
@@ -176,10 +181,10 @@ var (
 		Name:  Stripe,
 		at:    atSubscription,
 		needs: subscribes,
-		end: lifeOfSubscription(
-			judge.Ended,
-			func(s *Script) { s.openAndAct(); s.end(stripe.FailRenewal, stripe.FailRetries) },
-		),
+		end: lifeOfSubscription(judge.Ended, func(s *Script) {
+			s.openAndAct()
+			s.end(stripe.FailRenewal, stripe.FailRetries)
+		}),
 		Words: "has a customer whose card fails, until the subscription ends",
 		shows: "the customer keeps the plan",
 	}

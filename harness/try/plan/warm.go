@@ -34,16 +34,16 @@ func (p Planned) MayRunWarm() bool {
 	case p.Routine:
 		return false
 	}
-	return p.Phase == history.Reply ||
-		!p.Blocking && p.Handling != history.Receives // a worker that waits has sent that request
+	waitsForJob := p.Blocking || p.Handling == history.Receives // such a worker has sent that request already
+	return p.Phase == history.Reply || !waitsForJob
 }
 
 // WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
 func WayTo(point *history.Operation, h history.History, heartbeats Heartbeats) map[string]int {
 	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
-		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) &&
-			!heartbeats.Has(op) {
+		isChangeOrCall := (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName)
+		if op.ID < point.ID && isChangeOrCall && !heartbeats.Has(op) {
 			way[stepOf(op)]++
 		}
 	}
@@ -60,11 +60,9 @@ func stepOf(op *history.Operation) string {
 
 // Way is WayTo for the point of a meeting, which may be in the baseline of the other job.
 func (p Planned) Way() map[string]int {
-	at := slices.IndexFunc(
-		p.of.Baseline().Operations,
-		func(op *history.Operation) bool { return op.ID == p.ID },
-	)
-	return WayTo(p.of.Baseline().Operations[at], p.of.Baseline(), p.of.Heartbeats)
+	baseline := p.of.Baseline()
+	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.ID == p.ID })
+	return WayTo(baseline.Operations[at], baseline, p.of.Heartbeats)
 }
 
 // AddAllJobs adds each job that a fault may need, so that a scenario's plan knows their programs.
@@ -79,7 +77,8 @@ func (pl *Plan) AddAllJobs(s *Script, all []*Plan) {
 
 // EventNames returns the name of each event at which a fault may hold a worker, or for which it may wait.
 func (pl *Plan) EventNames() (names []string) {
-	for _, p := range slices.Concat(pl.Points, pl.reads, pl.later, pl.requestPoints(), pl.senderPoints(), pl.paymentPoints()) {
+	ofWorkers := slices.Concat(pl.Points, pl.reads, pl.later)
+	for _, p := range slices.Concat(ofWorkers, pl.requestPoints(), pl.senderPoints(), pl.paymentPoints()) {
 		names = append(names, p.Event, p.Sequel)
 	}
 	return names

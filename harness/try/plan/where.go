@@ -20,7 +20,8 @@ func takesErrors(_ *Plan, p Point) bool { return !p.Opaque }
 
 func keepsErrors(pl *Plan, p Point) bool {
 	call, _ := pl.Loaded().Call(p.Event)
-	return p.Call != nil && p.Call.Key != "" && call.Key != nil && call.Key.KeepsErrors
+	sendsKey := p.Call != nil && p.Call.Key != ""
+	return sendsKey && call.Key != nil && call.Key.KeepsErrors
 }
 
 func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
@@ -28,7 +29,8 @@ func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
 // allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
 // worker is compared with two runs.
 func allowsSecond(pl *Plan, p Point) bool {
-	return (!pl.Job.Once || pl.RanTwoJobs()) && (!p.isServed() || p.IsCall())
+	canBeCompared := !pl.Job.Once || pl.RanTwoJobs()
+	return canBeCompared && (!p.isServed() || p.IsCall())
 }
 
 // hasMessage selects a write of a worker that has a message from a broker, which another one could get too.
@@ -53,7 +55,7 @@ func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Ack
 
 // isClaim selects a point after which a second worker could take the job over.
 func isClaim(pl *Plan, p Point) bool {
-	return p.Sequel != "" && !p.isServed() && !p.isCalled() && !pl.Job.Once
+	return p.Sequel != "" && !p.isAwaited() && !pl.Job.Once
 }
 
 func followsClaim(pl *Plan, p Point) bool { return p.Claimed && isClaim(pl, p) }
@@ -84,7 +86,8 @@ func mayDeadlock(_ *Plan, p Point) bool {
 
 // hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
 func hasRival(pl *Plan, _ Point) bool {
-	return pl.Job.IsAdded() && (pl.hasTwoJobs() || pl.RanTwoJobs() && pl.Job.IsMarked())
+	ranOtherJob := pl.RanTwoJobs() && pl.Job.IsMarked()
+	return pl.Job.IsAdded() && (ranOtherJob || pl.hasTwoJobs())
 }
 
 // mayRaceAlone leaves out a request, whose race has only one server anyway.
@@ -105,11 +108,8 @@ func precedesReply(pl *Plan, p Point) bool { return !mayFollowReply(pl, p) }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
 func differsFromKillBefore(pl *Plan, p Point) bool {
-	writesFiles := slices.ContainsFunc(
-		pl.Baseline().Effects,
-		func(e history.Effect) bool { return e.Kind == history.FileEffect },
-	)
-	return !p.afterChange || p.JobRequest != nil || p.Delivery != nil || writesFiles
+	isFile := func(e history.Effect) bool { return e.Kind == history.FileEffect }
+	return !p.afterChange || p.followsArrival() || slices.ContainsFunc(pl.Baseline().Effects, isFile)
 }
 
 // followsUnheldWrite selects a write after one at whose reply no kill can come.
@@ -158,10 +158,8 @@ func isAfterSuccess(p Point) bool { return p.isAfterSuccess }
 func isCommit(p Point) bool { return p.Has(history.CommitName) }
 
 func (pl *Plan) exitsByItself(worker history.WorkerID) bool {
-	return slices.ContainsFunc(
-		pl.Baseline().Workers,
-		func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() },
-	)
+	hasSucceeded := func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() }
+	return slices.ContainsFunc(pl.Baseline().Workers, hasSucceeded)
 }
 
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
@@ -187,10 +185,11 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 		}
 	}
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database))
-	byStatement := pl.Job.Command == "" && pl.Job.SQL[0] != "" &&
-		!target.Kind.Embedded // a file has one writer at a time
+	isOnlySQL := pl.Job.Command == "" && pl.Job.SQL[0] != ""
+	byStatement := isOnlySQL && !target.Kind.Embedded // a file has one writer at a time
 	byCommand := p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	if !byStatement && !byCommand || len(pl.Job.After) > 0 || !pl.RanTwoJobs() {
+	hasTransaction := byStatement || byCommand
+	if !hasTransaction || len(pl.Job.After) > 0 || !pl.RanTwoJobs() {
 		return p, false
 	}
 	return p, len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
