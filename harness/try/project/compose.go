@@ -94,10 +94,7 @@ func (c Compose) Read() (*Application, error) {
 		case slices.Contains(mailImages, repository):
 			becomes = "lostreply's mail server"
 		default:
-			a.Workers, lacks = append(
-				a.Workers,
-				Program{Name: nameOf(service.Name), Service: service.Name},
-			), service.Unsupported
+			a.Workers, lacks = append(a.Workers, programOf(service)), service.Unsupported
 			becomes = "a program, " + fromImage(service)
 			before := ", at localhost:"
 			for _, port := range slices.Sorted(maps.Keys(service.Published)) {
@@ -118,12 +115,10 @@ func (c Compose) Read() (*Application, error) {
 func (a *Application) Check() (err error) {
 	for _, service := range a.project.Services {
 		_, isSetup := a.system.Programs.Get(nameOf(service.Name))
-		if service.Err != nil &&
-			(isSetup || slices.Contains(a.Workers, Program{Name: nameOf(service.Name), Service: service.Name})) {
-			err = errors.Join(
-				err,
-				fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err),
-			)
+		isWorker := slices.Contains(a.Workers, programOf(service))
+		if service.Err != nil && (isSetup || isWorker) {
+			its := fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err)
+			err = errors.Join(err, its)
 		}
 	}
 	return err
@@ -147,27 +142,27 @@ func (a *Application) hosts() (hosts []string) {
 
 // whyOff is empty for a service that runs.
 func (c Compose) whyOff(project *compose.Project, service *compose.Service) string {
-	isOn := func(profile string) bool {
-		return slices.ContainsFunc(
-			slices.Concat(c.Profiles, project.Profiles),
-			func(on string) bool { return on == profile || on == "*" },
-		)
-	}
+	turnedOn := slices.Concat(c.Profiles, project.Profiles)
+	isOn := func(profile string) bool { return slices.Contains(turnedOn, profile) || slices.Contains(turnedOn, "*") }
+	lacksProfile := len(service.Profiles) > 0 && !slices.ContainsFunc(service.Profiles, isOn)
 	switch {
 	case slices.Contains(c.Without, service.Name):
 		return "--without names it"
-	case len(service.Profiles) > 0 && !slices.ContainsFunc(service.Profiles, isOn) && !slices.Contains(c.Setup, service.Name):
+	case lacksProfile && !slices.Contains(c.Setup, service.Name):
 		return "it needs --profile " + service.Profiles[0]
 	}
 	return ""
 }
 
+// isSetup reports whether --setup names a service, or another service waits for its end.
 func (c Compose) isSetup(project *compose.Project, service *compose.Service) bool {
-	return slices.Contains(c.Setup, service.Name) ||
-		slices.ContainsFunc(project.Services, func(other *compose.Service) bool {
-			return other.Awaits[service.Name] == compose.Completed &&
-				(c.whyOff(project, other) == "" || slices.Contains(c.Without, other.Name))
-		})
+	awaitsItsEnd := func(other *compose.Service) bool {
+		if other.Awaits[service.Name] != compose.Completed {
+			return false
+		}
+		return c.whyOff(project, other) == "" || slices.Contains(c.Without, other.Name)
+	}
+	return slices.Contains(c.Setup, service.Name) || slices.ContainsFunc(project.Services, awaitsItsEnd)
 }
 
 func fromImage(service *compose.Service) string {
@@ -188,13 +183,15 @@ func splitImage(image string) (repository, tag string) {
 func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 	repository, _ := splitImage(service.Images[0])
 	for _, kind := range all.Kinds {
-		if isHelper = slices.Contains(kind.Helpers, repository); isHelper || slices.Contains(kind.Images, repository) {
+		isHelper = slices.Contains(kind.Helpers, repository)
+		if isHelper || slices.Contains(kind.Images, repository) {
 			return kind, isHelper
 		}
 	}
 	for _, kind := range all.Kinds {
-		if !kind.SharesPorts && len(service.Ports) > 0 &&
-			!slices.ContainsFunc(service.Ports, func(port uint16) bool { return !slices.Contains(kind.Ports, port) }) {
+		isOtherPort := func(port uint16) bool { return !slices.Contains(kind.Ports, port) }
+		hasOnlyItsPorts := len(service.Ports) > 0 && !slices.ContainsFunc(service.Ports, isOtherPort)
+		if !kind.SharesPorts && hasOnlyItsPorts {
 			return kind, false
 		}
 	}
@@ -205,7 +202,8 @@ func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 func (c Compose) serversOf(project *compose.Project, kind *store.Kind) []*compose.Service {
 	return slices.DeleteFunc(slices.Clone(project.Services), func(service *compose.Service) bool {
 		its, isHelper := kindOf(service)
-		return its != kind || isHelper || c.whyOff(project, service) != "" || c.isSetup(project, service)
+		isServer := its == kind && !isHelper
+		return !isServer || c.whyOff(project, service) != "" || c.isSetup(project, service)
 	})
 }
 
@@ -216,6 +214,10 @@ func nameOf(service string) string {
 		return name + "_service"
 	}
 	return name
+}
+
+func programOf(service *compose.Service) Program {
+	return Program{Name: nameOf(service.Name), Service: service.Name}
 }
 
 // addStore puts lostreply's own server in place of a service. It returns the words for the plan.
@@ -252,13 +254,8 @@ func (a *Application) addStore(
 		case ".sql":
 			database.Schema = append(database.Schema, text(script))
 		case ".sh":
-			program, programName := scenario.Program{
-				Command: []yaml.Text{text("bash"), text(script)},
-			}, fmt.Sprint(
-				name,
-				"_init_",
-				len(database.Setup)+1,
-			)
+			program := scenario.Program{Command: []yaml.Text{text("bash"), text(script)}}
+			programName := fmt.Sprint(name, "_init_", len(database.Setup)+1)
 			for _, variable := range sortedKeys(service.Env) {
 				program.Env.Set(variable, text(fmt.Sprintf("${compose.%s.%s}", service.Name, variable)))
 			}
@@ -290,8 +287,9 @@ func (c Compose) placesOf(
 	hasTwin := kind.Key == "" && len(c.serversOf(project, kind)) > 1
 	add := func(host string, ports []uint16) {
 		for _, port := range ports {
-			if place := (scenario.Place{Host: host, Port: port}); (hasTwin || !slices.Contains(kind.Ports, port)) &&
-				!slices.Contains(places, place) {
+			place := scenario.Place{Host: host, Port: port}
+			mustBeListed := hasTwin || !slices.Contains(kind.Ports, port)
+			if mustBeListed && !slices.Contains(places, place) {
 				places = append(places, place)
 			}
 		}
@@ -311,7 +309,8 @@ func (a *Application) addPoolers(c Compose, helpers []*compose.Service) {
 			continue
 		}
 		servers := c.serversOf(a.project, kind)
-		name := a.stores[servers[max(slices.IndexFunc(servers, func(server *compose.Service) bool { return uses(helper, server) }), 0)].Name]
+		used := slices.IndexFunc(servers, func(server *compose.Service) bool { return uses(helper, server) })
+		name := a.stores[servers[max(used, 0)].Name]
 		database, _ := a.system.Databases.Get(name)
 		database.Places = append(database.Places, c.placesOf(a.project, helper, kind, kind.Ports)...)
 		a.system.Databases.Set(name, database)
@@ -321,8 +320,10 @@ func (a *Application) addPoolers(c Compose, helpers []*compose.Service) {
 // uses reports whether a service depends on a server, or has a variable with its host.
 func uses(service, server *compose.Service) bool {
 	for name, value := range service.Env {
-		if address, err := url.Parse(value); err == nil && slices.Contains(server.Hosts, address.Hostname()) ||
-			strings.Contains(name, "HOST") && slices.Contains(server.Hosts, value) {
+		address, err := url.Parse(value)
+		isItsURL := err == nil && slices.Contains(server.Hosts, address.Hostname())
+		isItsHost := strings.Contains(name, "HOST") && slices.Contains(server.Hosts, value)
+		if isItsURL || isItsHost {
 			return true
 		}
 	}
@@ -337,11 +338,9 @@ func portsOf(service *compose.Service) (ports []uint16) {
 	}
 	for i, word := range words[:max(len(words)-1, 0)] {
 		var port uint16
-		if _, err := fmt.Sscan(
-			words[i+1],
-			&port,
-		); err == nil && port != 0 &&
-			(word == "-p" || strings.HasSuffix(strings.ToLower(word), "port")) {
+		_, err := fmt.Sscan(words[i+1], &port)
+		setsPort := word == "-p" || strings.HasSuffix(strings.ToLower(word), "port")
+		if setsPort && err == nil && port != 0 {
 			ports = append(ports, port)
 		}
 	}
@@ -356,10 +355,8 @@ func initScripts(service *compose.Service, kind *store.Kind) (scripts []string) 
 	byName := map[string]string{}
 	for _, mount := range service.Mounts {
 		if path.Dir(mount.Target) == initFolder {
-			byName[path.Base(mount.Target)] = cmp.Or(
-				mount.Bind,
-				"the content of "+path.Base(mount.Target)+" in the Compose file",
-			)
+			name := path.Base(mount.Target)
+			byName[name] = cmp.Or(mount.Bind, "the content of "+name+" in the Compose file")
 		}
 		if entries, _ := os.ReadDir(mount.Bind); mount.Target == initFolder {
 			for _, entry := range entries {
@@ -368,13 +365,22 @@ func initScripts(service *compose.Service, kind *store.Kind) (scripts []string) 
 		}
 	}
 	for _, name := range sortedKeys(byName) {
-		isRun := strings.HasSuffix(name, ".sh") || kind.SQL && strings.Contains(name, ".sql") ||
-			!kind.SQL && strings.HasSuffix(name, ".js")
-		if file, err := relativeTo(".", byName[name]); err == nil && isRun {
+		if file, err := relativeTo(".", byName[name]); err == nil && isRunBy(kind, name) {
 			scripts = append(scripts, file)
 		}
 	}
 	return scripts
+}
+
+// isRunBy reports whether the image of a store runs a file in its initFolder, such as 01-tables.sql.gz.
+func isRunBy(kind *store.Kind, name string) bool {
+	switch {
+	case strings.HasSuffix(name, ".sh"):
+		return true
+	case kind.SQL:
+		return strings.Contains(name, ".sql")
+	}
+	return strings.HasSuffix(name, ".js")
 }
 
 // addSetups gives each service to the databases that it depends on, or else to the first.

@@ -138,12 +138,13 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file, text := f.FileOf(name), signed(comment, print(name))
 		old, err := os.ReadFile(file)
-		replaces := !f.shared && !f.written[file] && isOurs(old) &&
-			faultSteps.FindString(string(old)) == faultSteps.FindString(text)
+		mayBeReplaced := !f.shared && !f.written[file] && isOurs(old)
+		replaces := mayBeReplaced && faultSteps.FindString(string(old)) == faultSteps.FindString(text)
 		if err == nil && string(old) != text && !replaces {
 			continue
 		}
-		if f.written[file] = true; isOurs(old) && essenceOf(string(old)) == essenceOf(text) {
+		f.written[file] = true
+		if isOurs(old) && essenceOf(string(old)) == essenceOf(text) {
 			return file, nil
 		}
 		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
@@ -185,13 +186,18 @@ func (f *Folder) Findings(system *scenario.System) (tests []*scenario.Scenario) 
 
 // KeepOrder puts the earlier system.yaml back if the new one says the same. The calls that only faults lead to are found in any order.
 func (f *Folder) KeepOrder() error {
-	var before, after any
 	text, err := os.ReadFile(f.SystemFile())
-	if err != nil || plainyaml.Unmarshal(f.oldSystem, &before) != nil || plainyaml.Unmarshal(text, &after) != nil ||
-		!reflect.DeepEqual(before, after) || bytes.Equal(text, f.oldSystem) {
+	if err != nil || bytes.Equal(text, f.oldSystem) || !saySame(f.oldSystem, text) {
 		return err
 	}
 	return os.WriteFile(f.SystemFile(), f.oldSystem, 0o644)
+}
+
+// saySame reports whether two texts are valid YAML with equal values.
+func saySame(one, other []byte) bool {
+	var first, second any
+	areValid := plainyaml.Unmarshal(one, &first) == nil && plainyaml.Unmarshal(other, &second) == nil
+	return areValid && reflect.DeepEqual(first, second)
 }
 
 // RemoveStale removes old scenarios that name something that the system no longer has, such as a program. They would

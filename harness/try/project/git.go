@@ -152,8 +152,8 @@ func wordsIn(text string) (words []string) {
 
 // git returns what a command prints, without the last line's end. Its error has git's message.
 func git(ctx context.Context, folder string, arguments ...string) (string, error) {
-	output, err := exec.CommandContext(ctx, "git", append([]string{"--no-optional-locks", "-C", folder}, arguments...)...).
-		Output()
+	arguments = append([]string{"--no-optional-locks", "-C", folder}, arguments...)
+	output, err := exec.CommandContext(ctx, "git", arguments...).Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		return "", errors.New("git: " + strings.TrimSpace(string(failed.Stderr)))
 	}

@@ -82,15 +82,14 @@ func (s *System) needsCall(p pair, baseline history.History) bool {
 // takes reports whether a request fits the method and a path of a call.
 func takes(call scenario.Call, request history.Command) bool {
 	method, _ := call.Method()
-	return method == request.Verb &&
-		slices.ContainsFunc(call.Patterns(), func(path *regexp.Regexp) bool { return path.MatchString(request.Object) })
+	fits := func(path *regexp.Regexp) bool { return path.MatchString(request.Object) }
+	return method == request.Verb && slices.ContainsFunc(call.Patterns(), fits)
 }
 
 // requestsOf returns the calls that change something.
 func requestsOf(h history.History) []*history.Operation {
-	return h.Where(
-		func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.RequestCall },
-	).Operations
+	isRequest := func(op *history.Operation) bool { return op.Call != nil && op.Call.Kind == history.RequestCall }
+	return h.Where(isRequest).Operations
 }
 
 // pairsOf finds the nearest calls of the baseline for each path that only the other run has.
@@ -140,8 +139,10 @@ func patternOf(first, second string, inFirst, inSecond given) (pattern string, i
 			continue
 		}
 		ids++
-		switch before, after, found := aroundID(one, others[i], inFirst, inSecond); {
-		case isGuessed(one) && isGuessed(others[i]) && (before+after == "" || isGuessed(before+after)):
+		before, after, found := aroundID(one, others[i], inFirst, inSecond)
+		bothAreGuessed := isGuessed(one) && isGuessed(others[i])
+		switch around := before + after; {
+		case bothAreGuessed && (around == "" || isGuessed(around)): // the guess stays
 		case found:
 			parts[i], name = before+"{"+name+"}"+after, "next_"+name
 		default:
@@ -158,11 +159,9 @@ func aroundID(one, other string, inOne, inOther given) (before, after string, fo
 		for _, to := range slices.Backward(words[i:]) {
 			before, after = one[:from[0]], one[to[1]:]
 			rest, begins := strings.CutPrefix(other, before)
-			if id, ends := strings.CutSuffix(
-				rest,
-				after,
-			); begins && ends && inOne.has(one[from[0]:to[1]]) &&
-				inOther.has(id) {
+			id, ends := strings.CutSuffix(rest, after)
+			hasSameEnds := begins && ends
+			if hasSameEnds && inOne.has(one[from[0]:to[1]]) && inOther.has(id) {
 				return before, after, true
 			}
 		}

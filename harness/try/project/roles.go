@@ -22,12 +22,14 @@ import (
 //go:embed known.yaml
 var knownFile []byte
 
-var known = sync.OnceValue(func() (data struct {
+// knownData is the content of known.yaml.
+type knownData struct {
 	Undoing, Charging, Offering, Reserving, Listing []string
 	Keys                                            map[string]string
 	Roles                                           core.Roles
-},
-) {
+}
+
+var known = sync.OnceValue(func() (data knownData) {
 	if err := plainyaml.Unmarshal(knownFile, &data); err != nil {
 		panic(err) // it is a part of the program
 	}
@@ -73,11 +75,7 @@ func (s *System) Knowledge(baseline history.History) core.Knowledge {
 		if s.Scenario == nil && service.OpenAPI.Value == "" && !slices.ContainsFunc(baseline.Calls(name), hasKnownKey) {
 			k.UnknownKeys = append(k.UnknownKeys, name)
 		}
-		if s.Scenario == nil && !s.ExactlyOnce &&
-			!slices.ContainsFunc(
-				baseline.Calls(name),
-				func(op *history.Operation) bool { return knownKeyAt(op.Server) != "" },
-			) {
+		if s.Scenario == nil && !s.ExactlyOnce && !slices.ContainsFunc(baseline.Calls(name), isKnownToTakeKeys) {
 			k.MayBeKeyless = append(k.MayBeKeyless, name)
 		}
 	}
@@ -95,6 +93,8 @@ func hasKnownKey(op *history.Operation) bool {
 	name := knownKeyAt(op.Server)
 	return name != "" && strings.Contains(strings.ToLower(request), strings.ToLower(name))
 }
+
+func isKnownToTakeKeys(op *history.Operation) bool { return knownKeyAt(op.Server) != "" }
 
 // knownKeyAt returns the header or field in which a host takes idempotency keys; empty if that is not known.
 func knownKeyAt(server string) string {
@@ -182,7 +182,8 @@ func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, 
 		if i+2 < len(top) {
 			to = top[i+2].Line - 1
 		}
-		for strings.TrimSpace(lines[to-1]) == "" || strings.HasPrefix(lines[to-1], "#") { // these belong to what follows
+		// Empty lines and comments belong to what follows.
+		for strings.TrimSpace(lines[to-1]) == "" || strings.HasPrefix(lines[to-1], "#") {
 			to--
 		}
 	}
@@ -201,8 +202,7 @@ func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, 
 	var block bytes.Buffer
 	encoder := plainyaml.NewEncoder(&block)
 	encoder.SetIndent(2)
-	err := encoder.Encode(
-		&plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}},
-	)
+	whole := &plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}}
+	err := encoder.Encode(whole)
 	return []byte(strings.Join(lines[:from], "") + block.String() + strings.Join(lines[to:], "")), err
 }

@@ -31,8 +31,8 @@ func (s *System) AddCalls(
 ) error {
 	var warnings []string
 	err := s.change(func() error {
-		s.isMainUsed = s.isMainUsed || hasTables ||
-			h.Any(func(op *history.Operation) bool { return op.To == plan.MainDatabase })
+		usesMain := func(op *history.Operation) bool { return op.To == plan.MainDatabase }
+		s.isMainUsed = s.isMainUsed || hasTables || h.Any(usesMain)
 		for _, call := range refused {
 			if err := s.addRefused(call, refused, isLearning); err != nil {
 				return err
@@ -159,10 +159,11 @@ func (s *System) addDescribed(argument string) error {
 
 // answerFor returns the key of the --answer that fits a request; empty if none does. The longest wins.
 func (s *System) answerFor(request history.Command) (best string) {
+	label, pattern := request.Label(), request.Verb+" "+plan.PathPattern(request.Object)
 	for _, key := range sortedKeys(s.Answers) {
-		fits := core.Matches(key, request.Label()) ||
-			core.Matches(key, request.Verb+" "+plan.PathPattern(request.Object))
-		if fits && (key == request.Label() || best != request.Label() && len(key) > len(best)) {
+		fits := core.Matches(key, label) || core.Matches(key, pattern)
+		isBetter := key == label || best != label && len(key) > len(best)
+		if fits && isBetter {
 			best = key
 		}
 	}
@@ -194,10 +195,8 @@ func (s *System) Resume(earlier *scenario.System, used []string) error {
 func (s *System) giveAnswer(call *scenario.Call, request history.Command) {
 	body := s.AnswerTo(request)
 	if file, isFile := strings.CutPrefix(body, "@"); isFile {
-		call.File.Value, _ = relativeTo(
-			s.Folder.path,
-			file,
-		) // it fails without a working directory, as NewSystem would have
+		// This fails only without a working directory, as NewSystem would have.
+		call.File.Value, _ = relativeTo(s.Folder.path, file)
 	} else if body != "" {
 		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
 		if !LooksLikeJSON(body) {
@@ -247,10 +246,8 @@ func (s *System) addCallAt(name string, request history.Command, path string) {
 			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
 		}
 	}
-	base := strings.TrimLeft(
-		fakes.CallNameFor(strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")),
-		"_",
-	)
+	withoutID := strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")
+	base := strings.TrimLeft(fakes.CallNameFor(withoutID), "_")
 	if base == "NAME" || base == "" || !strings.Contains(strings.ToLower(s.secrets.Conceal(path)), base) {
 		base = strings.ToLower(request.Verb)
 	}
@@ -266,8 +263,8 @@ func (s *System) addCallAt(name string, request history.Command, path string) {
 func findCall(service scenario.Service, request history.Command) int {
 	return slices.IndexFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
 		method, paths := each.Value.Method()
-		return method == request.Verb && plan.PathPattern(paths[0]) == plan.PathPattern(request.Object) ||
-			takes(each.Value, request)
+		hasSamePattern := method == request.Verb && plan.PathPattern(paths[0]) == plan.PathPattern(request.Object)
+		return hasSamePattern || takes(each.Value, request)
 	})
 }
 
@@ -284,14 +281,8 @@ func (s *System) addRefs(h history.History) {
 				continue
 			}
 			readField, writeField := sharedField(read, write)
-			if r, w := findCall(
-				service,
-				read.Command,
-			), findCall(
-				service,
-				write.Command,
-			); readField != "" && r >= 0 &&
-				w >= 0 {
+			r, w := findCall(service, read.Command), findCall(service, write.Command)
+			if readField != "" && r >= 0 && w >= 0 {
 				calls := service.Calls.Entries
 				calls[r].Value.Ref = cmp.Or(calls[r].Value.Ref, readField)
 				calls[w].Value.Ref = cmp.Or(calls[w].Value.Ref, writeField)
@@ -305,8 +296,8 @@ func (s *System) addRefs(h history.History) {
 // services only the path counts, because unrelated calls there often share a field, such as the customer.
 func IsAbout(read, call *history.Operation) bool {
 	readField, _ := sharedField(read, call)
-	return read.Object == call.Object || strings.HasPrefix(read.Object, call.Object+"/") ||
-		readField != "" && !plan.IsReadyMade(call.To)
+	sharesPath := read.Object == call.Object || strings.HasPrefix(read.Object, call.Object+"/")
+	return sharesPath || readField != "" && !plan.IsReadyMade(call.To)
 }
 
 // commonValue matches values that many fields have: small numbers, and words such as "paid".
@@ -321,8 +312,8 @@ func sharedField(read, call *history.Operation) (readField, callField string) {
 			continue
 		}
 		for _, callField := range sortedKeys(call.Call.Fields) {
-			if fmt.Sprint(call.Call.Fields[callField]) == value &&
-				(strings.EqualFold(readField, callField) || !commonValue.MatchString(value)) {
+			isEqual := fmt.Sprint(call.Call.Fields[callField]) == value
+			if isEqual && (strings.EqualFold(readField, callField) || !commonValue.MatchString(value)) {
 				return readField, callField
 			}
 		}

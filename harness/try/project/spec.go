@@ -97,15 +97,13 @@ func ParseJobs(arguments []string) (jobs yaml.Map[scenario.Strings], after map[s
 	for _, each := range arguments {
 		name, part := plan.Unnamed, each
 		if match := namedJob.FindStringSubmatch(each); match != nil {
-			if name, part = match[1], match[3]; match[2] != "" && after[name] != "" && after[name] != match[2] {
-				return jobs, nil, NeedsInputf(
-					"job %s can follow only one job: keep %s or %s, and let that follow the other",
-					name,
-					after[name],
-					match[2],
-				)
-			} else if match[2] != "" {
-				after[name] = match[2]
+			name, part = match[1], match[3]
+			if before := match[2]; before != "" {
+				if after[name] != "" && after[name] != before {
+					const format = "job %s can follow only one job: keep %s or %s, and let that follow the other"
+					return jobs, nil, NeedsInputf(format, name, after[name], before)
+				}
+				after[name] = before
 			}
 		}
 		parts, _ := jobs.Get(name)

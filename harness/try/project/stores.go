@@ -15,14 +15,13 @@ import (
 func (s *System) addStore(call route.RefusedConnection, isLearning bool) {
 	kind := call.Store.Name
 	database, place := call.Store.NewDatabase(), scenario.Place{Database: call.Database}
+	isThere := func(each scenario.Store) bool { return slices.Contains(each.Places, place) }
 	switch {
 	case call.Store.Key != "":
 		s.described.AddServer(call.Store.Key)
 	case !s.described.Stores().Have(kind):
 		s.addDatabase(strings.ToLower(kind), database, isLearning)
-	case call.Database != "" && !slices.ContainsFunc(s.described.Stores(), func(each scenario.Store) bool {
-		return slices.Contains(each.Places, place)
-	}):
+	case call.Database != "" && !slices.ContainsFunc(s.described.Stores(), isThere):
 		s.isMainUsed, database.Places = true, scenario.Places{place}
 		s.addDatabase(call.Database, database, isLearning)
 	}

@@ -220,8 +220,7 @@ func (s *System) keep(earlier *scenario.System) {
 // KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a pager's.
 // This try may end before that fault, and the saved tests need them. A call that was a point, and is unknown now, is gone.
 func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
-	if s.Earlier == nil || s.Earlier.Try == nil || s.Given == nil ||
-		yaml.Print(yaml.Encode(s.Earlier.Try)) != yaml.Print(yaml.Encode(s.Given)) {
+	if !s.hasSameCommands() {
 		return nil
 	}
 	return s.change(func() error {
@@ -232,10 +231,12 @@ func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
 					service.Host = old.Value.Host
 				}
 				method, paths := call.Value.Method()
-				if len(paths) == 0 || wasPoint(old.Name+"."+call.Name) ||
-					slices.Contains(service.Calls.Names(), call.Name) ||
-					findCall(service, history.Command{Verb: method, Object: paths[0]}) >= 0 ||
-					!isKnown && slices.ContainsFunc(service.Host, s.isTaken) {
+				if len(paths) == 0 || wasPoint(old.Name+"."+call.Name) {
+					continue
+				}
+				request := history.Command{Verb: method, Object: paths[0]}
+				hasCall := slices.Contains(service.Calls.Names(), call.Name) || findCall(service, request) >= 0
+				if hasCall || !isKnown && slices.ContainsFunc(service.Host, s.isTaken) {
 					continue
 				}
 				service.Calls.Set(call.Name, call.Value)
@@ -244,6 +245,14 @@ func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
 		}
 		return nil
 	})
+}
+
+// hasSameCommands reports whether there is an earlier try that was given the same as this one.
+func (s *System) hasSameCommands() bool {
+	if s.Earlier == nil || s.Earlier.Try == nil || s.Given == nil {
+		return false
+	}
+	return yaml.Print(yaml.Encode(s.Earlier.Try)) == yaml.Print(yaml.Encode(s.Given))
 }
 
 // isTaken reports whether an address belongs to a service or a program, or is ignored.
@@ -298,10 +307,9 @@ func (s *System) change(edit func() error) error {
 	if err := edit(); err != nil {
 		return err
 	}
-	text := generatedHeader + "\n# It keeps what you write under `accept` and `roles`. Without a command, it repeats what is under `try`.\n" + withPlaceholders(
-		s.described,
-		s.secrets,
-	)
+	const header = generatedHeader + "\n# It keeps what you write under `accept` and `roles`. " +
+		"Without a command, it repeats what is under `try`.\n"
+	text := header + withPlaceholders(s.described, s.secrets)
 	if text == s.text {
 		return nil
 	}
