@@ -49,14 +49,17 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	if t.job.IsAdded() && !t.job.IsStripes() || t.job.Once {
 		group.Go(func() error {
 			two, err := t.run(during, (*plan.Script).OpenTwo, nil)
-			if err == nil && !t.job.Requests && t.hasFailedJob(two.History) {
+			switch {
+			case err != nil:
+				return err
+			case !t.job.Requests && t.hasFailedJob(two.History):
 				why = "the command of the second fails"
-			} else if err == nil && two.Problem == "" {
+			case two.Problem == "":
 				e.Two = two.History
-			} else if err == nil && t.job.IsMarked() {
+			case t.job.IsMarked():
 				why, _, _ = strings.Cut(two.Problem, "\n")
 			}
-			return err
+			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -86,36 +89,39 @@ func (t *learner) distrust(e judge.Experiments, points []plan.Point, without idl
 				"Give a job that changes something with --job",
 		)
 	}
-	for _, place := range slices.Sorted(maps.Keys(baseline.Incomplete)) {
-		unseen := slices.ContainsFunc(points, func(p plan.Point) bool {
-			return p.To == place && !p.Routine && slices.ContainsFunc(p.Writes, func(table string) bool {
-				return !slices.ContainsFunc(baseline.Effects, func(e history.Effect) bool {
-					return strings.HasSuffix(table, e.Object)
-				})
-			})
-		})
-		if unseen {
-			t.doubts = append(t.doubts, "the changes in "+place+": "+baseline.Incomplete[place])
+	for _, store := range slices.Sorted(maps.Keys(baseline.Incomplete)) {
+		if hasUnseenWrite(baseline, points, store) {
+			t.doubts = append(t.doubts, "the changes in "+store+": "+baseline.Incomplete[store])
 		} else {
-			t.notTested("some changes in " + place + " (" + baseline.Incomplete[place] + ")")
+			t.notTested("some changes in " + store + " (" + baseline.Incomplete[store] + ")")
 		}
 	}
-	for i, place := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
-		call := route.RefusedConnection{Host: place.Host, Port: place.Port}
-		if t.job.IsAdded() && i >= len(t.options.Ignore) && i < without.ignored && call.NeedsSidecar() == "" {
-			t.remarks.Notes = append(
-				t.remarks.Notes,
-				"a call to "+place.String()+" was refused. Your worker also makes it without a job",
-			)
+	for i, address := range t.system.Loaded().Ignore { // first those of --ignore, then those of the run without a job
+		call := route.RefusedConnection{Host: address.Host, Port: address.Port}
+		comesWithoutJob := t.job.IsAdded() && len(t.options.Ignore) <= i && i < without.ignored
+		if comesWithoutJob && call.NeedsSidecar() == "" {
+			note := "a call to " + address.String() + " was refused. Your worker also makes it without a job"
+			t.remarks.Notes = append(t.remarks.Notes, note)
 		} else {
-			t.notTested(place.String())
+			t.notTested(address.String())
 		}
 	}
-	if t.options.Scenario != nil &&
-		slices.ContainsFunc(t.options.Scenario.Steps, func(s scenario.Step) bool { return s.Kind == "send" }) {
+	sends := func(s scenario.Step) bool { return s.Kind == "send" }
+	if t.options.Scenario != nil && slices.ContainsFunc(t.options.Scenario.Steps, sends) {
 		t.notTested("a client that sends its request again (give the request as --job)")
 	}
 	return nil
+}
+
+// hasUnseenWrite reports whether the job writes a table of a store, and the baseline has no effect in that table.
+func hasUnseenWrite(baseline history.History, points []plan.Point, store string) bool {
+	lacksEffect := func(table string) bool {
+		isInTable := func(e history.Effect) bool { return strings.HasSuffix(table, e.Object) }
+		return !slices.ContainsFunc(baseline.Effects, isInTable)
+	}
+	return slices.ContainsFunc(points, func(p plan.Point) bool {
+		return p.To == store && !p.Routine && slices.ContainsFunc(p.Writes, lacksEffect)
+	})
 }
 
 // learnRefusal adds the run in which the job's payment is refused, if it has one. Without a result, nothing is known

@@ -42,9 +42,8 @@ func (t *learner) learnBaseline(ctx context.Context, without *idle) (_ *runs.Obs
 	}
 	unused := without.unusedServers(baseline.History)
 	if len(unused) > 0 && len(t.options.Programs) > 1 && t.options.Jobs.Len() < 2 {
-		t.notTested(
-			"requests to " + strings.Join(unused, " and ") + " (--job 'curl http://localhost:PORT/…' sends one)",
-		)
+		servers := strings.Join(unused, " and ")
+		t.notTested("requests to " + servers + " (--job 'curl http://localhost:PORT/…' sends one)")
 	}
 	return baseline, nil
 }
@@ -118,8 +117,8 @@ func leavesJobs(without idle) error {
 	for _, later := range without.restart.Effects {
 		same := func(e history.Effect) bool { return e.Object == later.Object && e.ID == later.ID }
 		other := func(e history.Effect) bool { return isUpdate(e) && e.Object == later.Object }
-		if isUpdate(later) && !slices.ContainsFunc(without.start.Effects, same) &&
-			slices.ContainsFunc(without.start.Effects, other) {
+		first := without.start.Effects
+		if isUpdate(later) && !slices.ContainsFunc(first, same) && slices.ContainsFunc(first, other) {
 			return project.NeedsInputf(
 				"your worker leaves jobs in table %s for its next run, so its runs can't be compared.\n"+
 					"Give a --setup that adds no jobs: lostreply then adds one",
@@ -190,7 +189,8 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*runs.Observat
 	isIgnored := errors.As(err, new(ignoredJob))
 	mayWorkItself := isIgnored || err == nil && t.options.Jobs.Len() > 1
 	isGiven := t.job.IsAdded() && t.job.Guessed == ""
-	mayBeSlow := !t.job.IsSlow && isGiven && !t.date.IsZero() && !without.exits()
+	mayWaitForTimer := !t.date.IsZero() && !without.exits()
+	mayBeSlow := !t.job.IsSlow && isGiven && mayWaitForTimer
 	switch {
 	case mayWorkItself && t.worksItself(r.History):
 		t.job.Works, t.job.Requests, t.job.Senders = true, true, nil
@@ -218,15 +218,20 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*runs.Observat
 // jobs, it is enough that it changes a row after a read.
 func (t *learner) worksItself(h history.History) bool {
 	own := h.Of(history.WorkerID{Worker: plan.JobProgram, Incarnation: 1})
-	if t.job.Works || t.options.Scenario != nil ||
-		own.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall }) {
+	isRequest := func(op *history.Operation) bool { return op.Kind == history.PeerCall }
+	if t.job.Works || t.options.Scenario != nil || own.Any(isRequest) {
 		return false
 	}
-	return own.Any(plan.IsServiceChange) || t.options.Jobs.Len() > 1 && own.Any(func(write *history.Operation) bool {
-		return plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete") &&
-			own.Any(func(read *history.Operation) bool {
-				return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
-			})
+	return own.Any(plan.IsServiceChange) || t.options.Jobs.Len() > 1 && changesAfterRead(own)
+}
+
+// changesAfterRead reports whether a history has a read of a table, and later an update or a delete there.
+func changesAfterRead(h history.History) bool {
+	return h.Any(func(write *history.Operation) bool {
+		changesRow := plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete")
+		return changesRow && h.Any(func(read *history.Operation) bool {
+			return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
+		})
 	})
 }
 

@@ -72,12 +72,14 @@ func (t *learner) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Job, 
 		return nil, err
 	}
 	before, after := added.Split(r.History)
+	isOfAddedRow := func(e history.Effect) bool {
+		return slices.ContainsFunc(before.Effects, func(row history.Effect) bool {
+			return row.Place == e.Place && row.Object == e.Object && row.ID == e.ID
+		})
+	}
 	jobs = slices.DeleteFunc(slices.Clone(jobs), func(j plan.Job) bool {
 		return !slices.ContainsFunc(after.Effects, func(e history.Effect) bool {
-			return e.Place == j.Database && e.Object == j.Guessed &&
-				slices.ContainsFunc(before.Effects, func(row history.Effect) bool {
-					return row.Place == e.Place && row.Object == e.Object && row.ID == e.ID
-				})
+			return e.Place == j.Database && e.Object == j.Guessed && isOfAddedRow(e)
 		})
 	})
 	// A job that needs other rows comes first: the workers may change those for its sake, as they do an account.

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lostreply/harness/fixture"
@@ -95,8 +93,7 @@ func (t *learner) runInOne(ctx context.Context) (without idle, _ *runs.Observati
 	// Without the job, the same addresses may be refused too. Only one that the job names is surely its mistake.
 	ignored := t.system.Loaded().Ignore
 	for without.ignored = len(t.options.Ignore); without.ignored < len(ignored); without.ignored++ {
-		if place := ignored[without.ignored]; place.IsLocal() &&
-			strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
+		if t.namesLocalPort(ignored[without.ignored]) {
 			break
 		}
 	}

@@ -48,8 +48,9 @@ func (i idle) requestAdvice() string {
 	if len(i.ports) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nYour server listens on port %s. Give the request that matters, or a script that logs in and "+
-		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
+	const format = "\nYour server listens on port %s. Give the request that matters, or a script that logs in and " +
+		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'"
+	return fmt.Sprintf(format, strings.Join(i.ports, " and "), i.ports[0])
 }
 
 // learnIdle finds out what the programs do without a job. That costs two starts and a day, and is the same for each job
@@ -219,7 +220,8 @@ func (t *learner) guessJobs(
 			guess.SQL[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
 		// A cron job reads many tables. Only one in which it finds nothing can be that of its jobs.
-		if guess.IsAdded() && len(guesses) < limit && (each.empty || each.count > maxCronReads) {
+		mayHaveJobs := each.empty || each.count > maxCronReads
+		if mayHaveJobs && guess.IsAdded() && len(guesses) < limit {
 			guesses = append(guesses, guess)
 		}
 	}
@@ -231,8 +233,8 @@ func (t *learner) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) &&
-				(op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
+			isKnownWrite := op.Access == history.Changes || len(op.Writes) > 0
+			return plan.IsChange(op) && (isKnownWrite || op.Kind == history.PeerCall)
 		})
 		if worker.Crashed() || worker.Succeeded() && changes {
 			senders = append(senders, worker.Program)

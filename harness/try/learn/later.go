@@ -17,8 +17,10 @@ const nearDate = runs.OtherDate - 365*24*time.Hour
 // pauses returns the pauses that may spare a second setup, the best first. The judge learns more from a second setup.
 // So there are none if that is quick, or if an earlier job has paid for it.
 func (t *learner) pauses() []time.Duration {
-	if t.date.IsZero() || !t.options.HasSetup() || !t.hadSlowSetup(t.date) ||
-		t.hadSlowSetup(t.date.Add(runs.OtherDate)) {
+	if t.date.IsZero() || !t.options.HasSetup() {
+		return nil
+	}
+	if !t.hadSlowSetup(t.date) || t.hadSlowSetup(t.date.Add(runs.OtherDate)) {
 		return nil
 	}
 	return []time.Duration{runs.OtherDate, nearDate}

@@ -21,15 +21,16 @@ func (t *learner) checkPayments(h history.History, heartbeats plan.Heartbeats) e
 	case len(failed) == 0:
 	case failed[0].To == "":
 		return project.NeedsInputf(
-			"%s can't deliver its webhooks: none of your programs listens at the address of %s. Change the port in --webhook",
+			"%s can't deliver its webhooks: none of your programs listens at the address of %s. "+
+				"Change the port in --webhook",
 			failed[0].Worker,
 			failed[0].Object,
 		)
 	case len(failed) == len(deliveries) && !sendsItsOwn:
 		return project.NeedsInputf(
 			"no webhook of %s succeeds, although there was no fault: %s gets %d.%s\nCheck the path in --webhook. "+
-				"Each event is signed with the variable that begins with whsec_, in the environment or in .env. If your program has its secret "+
-				"elsewhere, put it into any variable too",
+				"Each event is signed with the variable that begins with whsec_, in the environment or in .env. "+
+				"If your program has its secret elsewhere, put it into any variable too",
 			failed[0].Worker,
 			failed[0].Label(),
 			failed[0].Status,
@@ -46,39 +47,53 @@ func (t *learner) checkPayments(h history.History, heartbeats plan.Heartbeats) e
 			t.notTested(line)
 		}
 	}
-	if purchase != nil && !onlySavesCard(purchase) && !t.job.UnderTest(h).Any(func(op *history.Operation) bool {
+	changesAfterPurchase := func(op *history.Operation) bool {
 		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats.Has(op)
-	}) {
+	}
+	if purchase != nil && !onlySavesCard(purchase) && !t.job.UnderTest(h).Any(changesAfterPurchase) {
 		return project.NeedsInputf(
 			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n"+
-				"If a webhook makes the order, give its address with --webhook. If your success page does, follow the redirects, as curl -L does",
+				"If a webhook makes the order, give its address with --webhook. "+
+				"If your success page does, follow the redirects, as curl -L does",
 			printed(),
 		)
 	}
 	if purchase != nil && purchase.Observed && purchase.Call.Status == http.StatusSeeOther {
 		t.notTested("your success page (let the job open the session's url with curl -L)")
 	}
-	for _, op := range h.Where(plan.IsServiceChange).Operations {
-		switch isOffer := project.IsOffer(op); {
-		case sendsItsOwn || !isOffer && !project.TakesMoney(op) && op.Call.Subscription == nil:
-			continue
-		case len(deliveries) == 0 && len(t.system.Loaded().Webhooks) == 0:
-			t.notTested(op.Server + "'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
-		case isOffer && !h.Any(func(other *history.Operation) bool {
-			return other.To == op.To && other.Call != nil && other.Call.Does != ""
-		}):
-			t.notTested("the buyer's payment (let the job open the payment page, or end with the reply that names it)")
-		}
-		break
+	if !sendsItsOwn {
+		t.noteUntestedPayment(h)
 	}
 	return nil
+}
+
+// noteUntestedPayment notes if the webhooks or the buyer are missing after the first call that is about a payment.
+func (t *learner) noteUntestedPayment(h history.History) {
+	calls := h.Where(plan.IsServiceChange).Operations
+	at := slices.IndexFunc(calls, func(op *history.Operation) bool {
+		return project.IsOffer(op) || project.TakesMoney(op) || op.Call.Subscription != nil
+	})
+	if at < 0 {
+		return
+	}
+	first := calls[at]
+	hasEffectThere := func(op *history.Operation) bool {
+		return op.To == first.To && op.Call != nil && op.Call.Does != ""
+	}
+	switch {
+	case len(plan.Deliveries(h)) == 0 && len(t.system.Loaded().Webhooks) == 0:
+		t.notTested(first.Server + "'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
+	case project.IsOffer(first) && !h.Any(hasEffectThere):
+		t.notTested("the buyer's payment (let the job open the payment page, or end with the reply that names it)")
+	}
 }
 
 // onlySavesCard reports whether a buyer enters a card for later, as for a setup intent. Only Stripe need keep that.
 func onlySavesCard(purchase *history.Operation) bool {
 	var offer struct{ Amount *int }
 	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
-	return err == nil && offer.Amount != nil && *offer.Amount == 0 && purchase.Call.Subscription == nil
+	isFree := err == nil && offer.Amount != nil && *offer.Amount == 0
+	return isFree && purchase.Call.Subscription == nil
 }
 
 // undelivered returns the attempts for the events that never get a 2xx.

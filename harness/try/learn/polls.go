@@ -26,7 +26,9 @@ func (p poll) isRepeated() bool { return p.last-p.first > step.FirstStretch }
 func pollsOf(restart history.History) []poll {
 	var polls []poll
 	for _, op := range restart.Operations {
-		if op.Kind != history.Query || !op.Replied() || op.Reply.ErrorCode != "" || !op.Reply.Idle && op.MayChange() {
+		hasSucceeded := op.Kind == history.Query && op.Replied() && op.Reply.ErrorCode == ""
+		changes := !op.Reply.Idle && op.MayChange()
+		if !hasSucceeded || changes {
 			continue
 		}
 		for _, command := range op.Commands() {

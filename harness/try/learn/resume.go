@@ -58,9 +58,8 @@ func Resume(ctx context.Context, maker runs.Maker, jobs []Job, publish func([]Jo
 	if err := checkAll(ctx, maker, jobs[:own]); err != nil {
 		return err
 	}
-	options.Say(
-		"the other runs without a fault come from the last try, as the project has not changed (--fresh makes them again)",
-	)
+	options.Say("the other runs without a fault come from the last try, as the project has not changed " +
+		"(--fresh makes them again)")
 	publish(handedOver(jobs[:own])) // Stripe's jobs need not hold up the faults of the user's
 	if own == len(jobs) {
 		return nil
@@ -152,9 +151,8 @@ func Guard(ctx context.Context, maker runs.Maker, job Job) func() error {
 	return sync.OnceValue(func() error {
 		_, err := job.repeatBaseline(ctx, maker)
 		if errors.Is(err, ErrDiffers) {
-			return project.NeedsInputf(
-				"the verdict needs more runs, but the job no longer ends as in the last try: run `try` again. Your answers are saved",
-			)
+			return project.NeedsInputf("the verdict needs more runs, but the job no longer ends as in the last try: " +
+				"run `try` again. Your answers are saved")
 		}
 		return err
 	})

@@ -25,43 +25,24 @@ var valuesClause = regexp.MustCompile(`(?s) (default values|values \(.*?\))(;|$)
 
 // checkBaseline rejects a run in which the workers have not done the job.
 func (t *learner) checkBaseline(r *runs.Observation, without idle) error {
-	if why := r.Problem; t.job.Guessed != "" && len(r.History.Workers) == 0 {
-		return ignoredJob{
-			project.NeedsInput{Reason: fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
-				"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
-				why, t.job.Guessed, inDoubleQuotes(valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")))},
-		}
+	if t.job.Guessed != "" && len(r.History.Workers) == 0 {
+		insert := valuesClause.ReplaceAllString(t.job.SQL[0], " values (…)$2")
+		reason := fmt.Errorf("%s\nlostreply could not add a row to table %s. If your worker "+
+			"creates the table, give that command as --setup. Otherwise say how to add a row:\n  --job %s",
+			r.Problem, t.job.Guessed, inDoubleQuotes(insert))
+		return ignoredJob{project.NeedsInput{Reason: reason}}
 	}
 	if err := t.checkRun(r); err != nil {
 		return err
 	}
-	everyone := func(history.Worker) bool { return true }
 	if ignored := t.system.Loaded().Ignore; len(ignored) > without.ignored {
-		if place := ignored[without.ignored]; place.IsLocal() && t.job.Command != "" && len(without.ports) == 0 {
-			return project.NeedsInputf(
-				"the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
-					"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
-				place,
-				t.printed(r.History, everyone),
-			)
-		}
-		if place := ignored[without.ignored]; place.IsLocal() &&
-			strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
-			return project.NeedsInputf(
-				"the job calls %s, but your programs listen on port %s: change the port in --job",
-				place,
-				strings.Join(without.ports, " and "),
-			)
-		}
-		return project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
-			"If the job does not need it, add:  --ignore %[1]s", ignored[without.ignored], t.printed(r.History, everyone))
+		return t.explainRefusal(ignored[without.ignored], r.History, without)
 	}
 	mailOps := func(h history.History) int {
 		return len(h.Where(func(op *history.Operation) bool { return op.To == scenario.MailName }).Operations)
 	}
-	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(func(op *history.Operation) bool {
-		return op.To == scenario.MailName && plan.IsServiceChange(op)
-	}) {
+	sendsMail := func(op *history.Operation) bool { return op.To == scenario.MailName && plan.IsServiceChange(op) }
+	if mailOps(r.History) > mailOps(without.restart) && !r.History.Any(sendsMail) {
 		return project.NeedsInputf(
 			"your worker talks to the mail server, but sends no mail.%s\nlostreply's mail server "+
 				"takes any password. If the job lacks an address, give one with --job",
@@ -72,12 +53,39 @@ func (t *learner) checkBaseline(r *runs.Observation, without idle) error {
 		if err := t.checkRequests(r, without); err != nil {
 			return err
 		}
-		return ignoredJob{
-			project.NeedsInput{Reason: fmt.Errorf("your worker ignored the job. Add one that it handles: "+
-				"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))},
-		}
+		reason := fmt.Errorf("your worker ignored the job. Add one that it handles: "+
+			"--job \"insert into …\"%s%s", without.requestAdvice(), t.printed(r.History, everyone))
+		return ignoredJob{project.NeedsInput{Reason: reason}}
 	}
 	return nil
+}
+
+func everyone(history.Worker) bool { return true }
+
+// explainRefusal returns the error for a job that leads to a connection to an address where nothing listens.
+func (t *learner) explainRefusal(address scenario.Place, h history.History, without idle) error {
+	switch {
+	case address.IsLocal() && t.job.Command != "" && len(without.ports) == 0:
+		return project.NeedsInputf(
+			"the job leads to a connection to %[1]s, but none of your programs listens on a port.%[2]s\n"+
+				"Give the command that starts your server. If the job does not need it, add:  --ignore %[1]s",
+			address,
+			t.printed(h, everyone),
+		)
+	case t.namesLocalPort(address):
+		return project.NeedsInputf(
+			"the job calls %s, but your programs listen on port %s: change the port in --job",
+			address,
+			strings.Join(without.ports, " and "),
+		)
+	}
+	return project.NeedsInputf("the job leads to a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
+		"If the job does not need it, add:  --ignore %[1]s", address, t.printed(h, everyone))
+}
+
+// namesLocalPort reports whether an address is local, and the command of the job has its port, as in :8080.
+func (t *learner) namesLocalPort(address scenario.Place) bool {
+	return address.IsLocal() && strings.Contains(t.job.Command, fmt.Sprint(":", address.Port))
 }
 
 // noTable matches the error for a table that does not exist.
@@ -184,10 +192,11 @@ func (t *learner) checkRequests(baseline *runs.Observation, without idle) error 
 	changes := plan.ChangesOf(t.job.UnderTest(h), t.heartbeatsIn(h, without))
 	requests := plan.RequestsOf(h)
 	for _, r := range requests {
-		if r.Sent.IsEvent && logsError && !slices.ContainsFunc(changes, func(each plan.Change) bool {
+		isCaused := func(each plan.Change) bool {
 			cause, _ := plan.CauseOf(each.Operation, requests)
 			return cause == r
-		}) {
+		}
+		if r.Sent.IsEvent && logsError && !slices.ContainsFunc(changes, isCaused) {
 			return fails(
 				"the webhook %s is acknowledged, but changes nothing, and your program logs an error.",
 				r.Label(),
@@ -221,8 +230,11 @@ func (i idle) logs(line string) bool {
 
 // answerAdvice names the flag for the last reply that a fake had to guess, with a new line before it; or nothing.
 func (t *learner) answerAdvice(h history.History) string {
+	if t.options.Scenario != nil {
+		return ""
+	}
 	for _, op := range slices.Backward(h.Operations) {
-		if op.Call == nil || op.Story != "" || t.system.AnswerTo(op.Command) != "" || t.options.Scenario != nil {
+		if op.Call == nil || op.Story != "" || t.system.AnswerTo(op.Command) != "" {
 			continue
 		}
 		if t.system.MakesUp(op) || op.Call.Kind == history.ReadCall && op.Access == history.Reads {
@@ -252,11 +264,11 @@ func (t *learner) printed(h history.History, wanted func(history.Worker) bool) s
 	if whole.Len() == 0 {
 		return ""
 	}
-	place, err := runs.CacheAt(t.options.Folder, 0)
-	file := filepath.Join(place.Path(), "output.txt")
+	cache, err := runs.CacheAt(t.options.Folder, 0)
+	file := filepath.Join(cache.Path(), "output.txt")
 	err = cmp.Or(
 		err,
-		os.MkdirAll(place.Path(), 0o700),
+		os.MkdirAll(cache.Path(), 0o700),
 		os.WriteFile(file, []byte(t.system.Conceal(whole.String())), 0o600),
 	)
 	return shown.String() + "\nThe whole output: " + cmp.Or(errorText(err), file)

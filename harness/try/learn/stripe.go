@@ -145,17 +145,16 @@ func (t *learner) rejectsFollower(r *runs.Observation, user *Lessons) bool {
 		return true
 	}
 	for _, op := range undelivered(h) {
-		if why == "" && (op.Status == 0 || op.Status >= http.StatusInternalServerError) {
-			why = fmt.Sprintf(
-				"your program fails at each delivery of %s, although there was no fault. If the event lacks a field, see docs/STRIPE.md",
-				op.Webhook.Type,
-			)
+		if why != "" {
+			break
+		}
+		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
+			why = fmt.Sprintf("your program fails at each delivery of %s, although there was no fault. "+
+				"If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type)
 			t.say("%s%s", why, t.printed(h, func(w history.Worker) bool { return len(w.ErrorLines()) > 0 }))
-		} else if why == "" {
-			user.Remarks.NotTested = append(
-				user.Remarks.NotTested,
-				fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status),
-			)
+		} else {
+			line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status)
+			user.Remarks.NotTested = append(user.Remarks.NotTested, line)
 		}
 	}
 	if why != "" {
