@@ -58,8 +58,9 @@ func (q *queue) tellNews(j *trial) {
 		}
 	}
 	wishes := v.Wishes()
+	goesOn := len(wishes) > 0 || q.underWay > 0 || q.isLearning
 	for _, f := range v.Findings() {
-		if f.Tries > 0 && (len(wishes) > 0 || q.underWay > 0 || q.isLearning) && isNew("found", f.Name) {
+		if f.Tries > 0 && goesOn && isNew("found", f.Name) {
 			q.telling.Go(func() { q.options.Found(tell.Early(f, v, pl, system, lines)) })
 		}
 	}

@@ -72,7 +72,8 @@ func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.Takes
 
 // isAmongFirst reports whether the user waits for it more than for the rest.
 func (w wish) isAmongFirst() bool {
-	return w.isUrgent() || w.tier == plan.AtChange || w.tier <= plan.FirstOfRow && w.place < firstFaults
+	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.place < firstFaults
+	return w.isUrgent() || w.tier == plan.AtChange || beginsEarlyTier
 }
 
 // made is the result of a wish.
@@ -222,8 +223,9 @@ func byUrgency(a, b wish) int {
 // mustWait reports whether a run leaves a free turn to others. HasFaults is true while a fault waits for its first
 // run, and isHeldUp if one of the first faults waits for a batch.
 func (q *queue) mustWait(w wish, hasFaults, isHeldUp bool) bool {
+	hasOtherWork := q.isLearning || q.urgent > 0 || hasFaults
 	switch {
-	case w.TakesWeeks() && (q.isLearning || q.urgent > 0 || hasFaults):
+	case w.TakesWeeks() && hasOtherWork:
 		return true
 	case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
 		return true

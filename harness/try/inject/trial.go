@@ -141,7 +141,8 @@ func (j *trial) dropUnbegun() {
 	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
 		// A warm run that has failed a guard is no run.
 		lacksRun := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
-			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)
+			isFirstToCount := w.IsFirstRun() || w.IsRedone
+			return w.Fault == f.Key && !j.begun[w.Key] && isFirstToCount
 		})
 		followsInVain := f.Follows != "" && !j.begun[f.Key]
 		isLeft := f.Kind != "" && (lacksRun || followsInVain)

@@ -26,18 +26,21 @@ import (
 func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	fault, harm := pl.WithKey(test.Run.Fault.Key), test.Harm
 	fault.Variant = test.Run.Variant
-	guards = guards && harm.Kind == judge.Twice && fault.Phase != "" && fault.Family != plan.Race && !fault.BeforeJob
+	holdsOneJob := fault.Phase != "" && fault.Family != plan.Race && !fault.BeforeJob
+	guards = guards && harm.Kind == judge.Twice && holdsOneJob
 
 	call, isCall := s.System.Loaded().Call(harm.Subject)
 	hasKey := isCall && call.Key != nil
 	isReadyMade := isCall && plan.IsReadyMade(plan.ServiceOf(harm.Subject))
 	isTwiceOrNever := isReadyMade && !hasKey && fault.Event == harm.Subject
-	bothPhases := guards && fault.Family == plan.Crash && fault.Phase == history.Reply && !isTwiceOrNever
+	killsAtReply := fault.Family == plan.Crash && fault.Phase == history.Reply
+	bothPhases := guards && killsAtReply && !isTwiceOrNever
 	phase := string(fault.Phase)
 	if bothPhases {
 		phase = "${matrix.phase}"
 	}
-	hasSecondJob := guards && pl.RanTwoJobs() && s.Job.IsMarked() && len(test.AfterSecondJob) > 0
+	ranOtherJob := pl.RanTwoJobs() && s.Job.IsMarked()
+	hasSecondJob := guards && ranOtherJob && len(test.AfterSecondJob) > 0
 
 	checks := checksFor(s.Job, pl.Baseline(), test)
 	result := s.ScenarioOf(func(script *plan.Script) {

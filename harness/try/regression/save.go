@@ -116,8 +116,8 @@ func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
 // harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.
 func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
 	for _, o := range v.Outcomes() {
-		isLike := o.Fault.Key == fault.Key ||
-			fault.Family == plan.Crash && o.Fault.Family == plan.Crash && o.Fault.Operation <= fault.Operation
+		bothKill := fault.Family == plan.Crash && o.Fault.Family == plan.Crash
+		isLike := o.Fault.Key == fault.Key || bothKill && o.Fault.Operation <= fault.Operation
 		for _, d := range o.Harms {
 			if isLike && (d.Rule == "" || d.Rule == core.Accepted) {
 				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))

@@ -72,7 +72,8 @@ func NewBatches() Batches { return Batches{pool: &pool{}} }
 func (b Batches) Replan(s config.Setting, pl *plan.Plan, plans []*plan.Plan, faults []verdict.Fault) Batches {
 	b.setting, b.plan, b.plans, b.faults, b.most = s, pl, plans, map[string]plan.Planned{}, 0
 	pays := s.StartCost >= SlowStart || s.Options.Warm
-	if !pays || s.Options.Cold || s.IsRepeat || s.Date.IsZero() || b.pool.hasGivenUp {
+	mustBeCold := s.Options.Cold || s.IsRepeat || s.Date.IsZero()
+	if !pays || mustBeCold || b.pool.hasGivenUp {
 		return b
 	}
 	if why := pl.WhyCold(); why != "" {
@@ -113,17 +114,22 @@ func (b Batches) count(matches func(*batch) bool) (count int) {
 
 // Takes reports whether a wish is to get a warm run.
 func (b Batches) Takes(w verdict.Wish) bool {
+	if b.most == 0 || b.pool.hasGivenUp {
+		return false
+	}
 	if w.Experiment != nil { // it is not worth a batch of its own
-		return b.most > 0 && !b.pool.hasGivenUp && !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) &&
-			slices.ContainsFunc(b.pool.all, b.isOpen)
+		return !w.IsRedone && mayRunWarm(b.plan, *w.Experiment) && slices.ContainsFunc(b.pool.all, b.isOpen)
 	}
 	_, isListed := b.faults[w.Key]
-	return isListed && b.most > 0 && !b.pool.hasGivenUp
+	return isListed
 }
 
 // isOpen reports whether a batch may get a further run, now or when it is no longer busy.
 func (b Batches) isOpen(each *batch) bool {
-	return each.isBusy || !each.isOver && each.faults < batchSize && each.system == b.setting.System.Loaded()
+	if each.isBusy { // only its run may read the other fields now
+		return true
+	}
+	return !each.isOver && each.faults < batchSize && each.system == b.setting.System.Loaded()
 }
 
 // Assign returns the turn for one of the job's waiting wishes, whose batch is then busy until Release. It returns nil

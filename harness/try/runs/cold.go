@@ -109,10 +109,13 @@ func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.
 
 // guessesIn returns the reads of a run whose replies a fake had to guess.
 func guessesIn(s config.Setting, h, baseline history.History) (guesses []verdict.Guess) {
+	if s.Options.Scenario != nil {
+		return nil
+	}
 	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
 	for _, read := range h.Operations {
 		isRead := read.Call != nil && read.Call.Kind == history.ReadCall && read.To != scenario.MailName
-		if !isRead || s.Options.Scenario != nil || read.Call.Recalled || s.System.AnswerTo(read.Command) != "" {
+		if !isRead || read.Call.Recalled || s.System.AnswerTo(read.Command) != "" {
 			continue
 		}
 		guess := verdict.Guess{

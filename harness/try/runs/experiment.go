@@ -49,17 +49,13 @@ func (t *Runner) experiment(
 
 // knownResult returns the result of an experiment that needs no run, or nil.
 func knownResult(pl *plan.Plan, e judge.Experiment) *Observation {
-	nothingArrives := e.Jobs == nil && pl.Job.Requests && pl.Job.SQL[0] == "" &&
-		!slices.ContainsFunc(pl.Requests, func(r *plan.JobRequest) bool {
-			return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
-		})
-		// Only a client's requests can be withheld, or be late.
+	// Only a client's requests can be withheld, or be late.
 	lacksRequests := len(e.Withheld) > 0 && len(pl.Requests) == 0 || e.Late > len(pl.Requests)
 	switch {
-	case e.With != "" || e.At != 0 || e.Refuse != "":
+	case isOrder(e) || e.Refuse != "":
 	case lacksRequests:
 		return &Observation{}
-	case len(e.Withheld) > 0 && nothingArrives && e.Lasts == 0 && len(pl.Job.After) == 0:
+	case withholdsWholeJob(pl, e) && e.Lasts == 0 && len(pl.Job.After) == 0:
 		return observed(pl.Experiments.Start)
 	case e.Jobs != nil && !pl.Job.IsAdded(): // each run is a job, and all are alike
 		return observed(pl.Experiments.Two)
@@ -67,12 +63,30 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *Observation {
 	return nil
 }
 
+// isOrder reports whether another job comes in an experiment, or a task waits: see plan.Plan.WriteOrder.
+func isOrder(e judge.Experiment) bool { return e.With != "" || e.At != 0 }
+
+// withholdsWholeJob reports whether the job has nothing but requests, and an experiment withholds them all.
+func withholdsWholeJob(pl *plan.Plan, e judge.Experiment) bool {
+	if len(e.Withheld) == 0 || e.Jobs != nil {
+		return false
+	}
+	arrives := func(r *plan.JobRequest) bool {
+		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
+	}
+	return pl.Job.Requests && pl.Job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, arrives)
+}
+
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
 // weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
-	needsOwnStart := e.Apart || e.Next || len(e.Jobs) == 1 || e.With != "" || e.At != 0
+	hasOtherJobs := e.Apart || e.Next || len(e.Jobs) == 1
+	needsOwnStart := hasOtherJobs || isOrder(e) || e.Refuse != ""
 	needsOwnTime := e.Punctual || e.Lasts+e.Delay > 0
-	return pl.Job.Requests && e.Refuse == "" && !needsOwnStart && !needsOwnTime && knownResult(pl, e) == nil
+	if needsOwnStart || needsOwnTime {
+		return false
+	}
+	return pl.Job.Requests && knownResult(pl, e) == nil
 }
 
 func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
@@ -86,7 +100,7 @@ func stepsOf(pl *plan.Plan, e judge.Experiment) func(*plan.Script) {
 			s.Add("advance", &step.Advance{By: e.Delay, Pause: true})
 		}
 		switch {
-		case e.With != "" || e.At != 0:
+		case isOrder(e):
 			pl.WriteOrder(s, e)
 		case e.Next:
 			s.OpenWithNextJob(e.Delay)
@@ -138,14 +152,16 @@ func inTurns(e judge.Experiment) Probe {
 			request := judge.Request{Worker: worker, Nth: nth}
 			at := slices.Index(e.Order, request)
 			_, hasWaited := asked.LoadOrStore(request, true)
+			answersPrevious := func(op *history.Operation) bool {
+				previous := e.Order[at-1]
+				return op.Worker == previous.Worker && op.Sending == previous.Nth && op.Replied()
+			}
 			switch {
 			case slices.Contains(e.Withheld, request):
 				return fakes.Withhold
 			case at > 0 && e.Order[at-1].Worker != worker && !hasWaited:
 				return fakes.Wait
-			case at > 0 && !fx.History().Any(func(op *history.Operation) bool {
-				return op.Worker == e.Order[at-1].Worker && op.Sending == e.Order[at-1].Nth && op.Replied()
-			}):
+			case at > 0 && !fx.History().Any(answersPrevious):
 				return fakes.Wait
 			}
 			return fakes.Send

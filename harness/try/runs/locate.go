@@ -104,12 +104,8 @@ func Lines(ctx context.Context, maker Maker, s config.Setting, cached *Cache, pl
 		}
 		// The limit is round, so that the stories of one run share the located one.
 		until := last.Request.Time.Round(time.Hour) + time.Hour
-		run := maker.Locate(
-			ctx,
-			s,
-			cached,
-			Located{Key: o.Key, Write: stepsLike(o, p), Until: until, MustHold: o.WasHeld},
-		)
+		located := Located{Key: o.Key, Write: stepsLike(o, p), Until: until, MustHold: o.WasHeld}
+		run := maker.Locate(ctx, s, cached, located)
 		lines, _ := run.Match(o.History, wanted)
 		return lines, run.Minified
 	}
