@@ -62,9 +62,9 @@ func newQueue(in Input) *queue {
 type wish struct {
 	verdict.Wish
 	of *trial
-	// place counts the job's faults that come before it in its tier.
-	tier  plan.Tier
-	place int
+	// rank counts the job's faults that come before it in its tier.
+	tier plan.Tier
+	rank int
 }
 
 // isUrgent reports whether a run that was made waits for it.
@@ -72,7 +72,7 @@ func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.Takes
 
 // isAmongFirst reports whether the user waits for it more than for the rest.
 func (w wish) isAmongFirst() bool {
-	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.place < firstFaults
+	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.rank < firstFaults
 	return w.isUrgent() || w.tier == plan.AtChange || beginsEarlyTier
 }
 
@@ -216,7 +216,7 @@ func byUrgency(a, b wish) int {
 		plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()),
 		plan.CompareBools(b.isUrgent(), a.isUrgent()),
 		int(a.tier-b.tier),
-		a.place-b.place,
+		a.rank-b.rank,
 	)
 }
 
@@ -243,11 +243,11 @@ func (q *queue) positionsOf(job *trial) map[string]int {
 	for _, j := range q.trials {
 		counts := map[plan.Tier]int{}
 		for _, p := range j.chosen {
-			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, place: counts[p.Tier]})
+			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, rank: counts[p.Tier]})
 			counts[p.Tier]++
 		}
 	}
-	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.place-b.place) })
+	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.rank-b.rank) })
 	positions := map[string]int{}
 	for i, w := range all {
 		if w.of == job {

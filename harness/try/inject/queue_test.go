@@ -12,8 +12,8 @@ import (
 )
 
 // fault is the wish for the first run of a fault, which has some others of its job before it in its tier.
-func fault(key string, tier plan.Tier, place int) wish {
-	return wish{Wish: verdict.Wish{Key: key, Fault: key}, tier: tier, place: place}
+func fault(key string, tier plan.Tier, rank int) wish {
+	return wish{Wish: verdict.Wish{Key: key, Fault: key}, tier: tier, rank: rank}
 }
 
 var (

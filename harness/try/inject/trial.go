@@ -165,15 +165,15 @@ func (j *trial) waiting() (all []wish) {
 			wishes = append(wishes, verdict.Wish{Key: p.Key(), Fault: p.Key()})
 		}
 	}
-	places, counts := map[string]wish{}, map[plan.Tier]int{}
+	ranked, counts := map[string]wish{}, map[plan.Tier]int{}
 	for _, p := range j.chosen {
-		places[p.Key()] = wish{tier: p.Tier, place: counts[p.Tier]}
+		ranked[p.Key()] = wish{tier: p.Tier, rank: counts[p.Tier]}
 		counts[p.Tier]++
 	}
 	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
-		each := places[w.Key]
+		each := ranked[w.Key]
 		if w.CanWait {
-			each.place = firstFaults
+			each.rank = firstFaults
 		}
 		each.Wish, each.of = w, j
 		all = append(all, each)

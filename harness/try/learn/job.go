@@ -53,7 +53,7 @@ type FirstRun struct {
 	NotTested   []string
 }
 
-// makeCache gives the nth job, from 0, the place for its runs.
+// makeCache gives the nth job, from 0, a cache for its runs.
 func (j *Job) makeCache(nth int) (err error) {
 	j.Cache, err = runs.NewCache(j.Setting.Options.Folder, nth)
 	return err

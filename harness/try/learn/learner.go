@@ -156,7 +156,7 @@ func describeWork(points []plan.Point) string {
 	for _, p := range points {
 		part := story.QueryText(p.Operation)
 		switch {
-		case p.Place == plan.AtRead:
+		case p.PointKind == plan.AtRead:
 			continue
 		case p.Transactional:
 			for _, table := range p.Writes {

@@ -17,7 +17,7 @@ import (
 type Fault struct {
 	// Name is that of its kind, for --only and --skip. Several rows may share one. No code tests it.
 	Name string
-	at   place
+	at   pointKind
 	// needs says at which of those points it can happen at all. Nil means all.
 	needs predicate
 	// likely is a guess at which of them it can show something new. The others get it only with --all. Nil means all.
@@ -150,9 +150,9 @@ func completeAll(rows []Fault) []Fault {
 func (f Fault) appliesAt(pl *Plan, p Point) bool {
 	isAboutJob := f.Test != judge.OneJob && f.Test != judge.NoJob // about its order, or its outcome
 	switch {
-	case f.at&p.Place == 0, pl.Job.IsStripes() && !f.forStripe:
+	case f.at&p.PointKind == 0, pl.Job.IsStripes() && !f.forStripe:
 		return false
-	case p.Observed && p.Place != atBuyer, p.BeforeJob && isAboutJob:
+	case p.Observed && p.PointKind != atBuyer, p.BeforeJob && isAboutJob:
 		return false
 	}
 	return f.needs.holdsAt(pl, p)
@@ -257,7 +257,7 @@ func (p Planned) Where() string {
 	switch {
 	case p.at&atWholeJob != 0:
 		return "the worker"
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
 	case p.Kind == history.PeerCall:
 		where = LabelOf(p.Operation) + " of " + p.To

@@ -18,7 +18,7 @@ type footprint struct {
 }
 
 // thing is a table or a key of a store, or the id of an object at a service.
-type thing struct{ place, name string }
+type thing struct{ server, name string }
 
 // thingsOf returns what an operation names. A queue only carries the work, and so is none.
 func thingsOf(op *history.Operation) (things []thing) {
@@ -74,7 +74,7 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 		}
 	}
 	maps.DeleteFunc(f.writes, func(t thing, isWritten bool) bool {
-		return !isWritten || pl.Experiments.Known.Of(t.place, t.name) == core.Ignore
+		return !isWritten || pl.Experiments.Known.Of(t.server, t.name) == core.Ignore
 	})
 	return f
 }
@@ -87,7 +87,7 @@ func (f footprint) touches(t thing) bool {
 func (pl *Plan) touching(t thing) func(*history.Operation) bool {
 	names := pl.Experiments.NamesFor(t.name)
 	return func(op *history.Operation) bool {
-		if op.To != t.place {
+		if op.To != t.server {
 			return false
 		}
 		return op.Kind == history.Query && slices.ContainsFunc(names, op.Mentions) || slices.Contains(thingsOf(op), t)

@@ -302,7 +302,7 @@ func (pl *Plan) isInBackground(p Point) bool {
 	if p.Routine || p.Observed {
 		return false
 	}
-	return !p.isAwaited() && p.Worker != JobProgram && p.Place&anyOperation != 0
+	return !p.isAwaited() && p.Worker != JobProgram && p.PointKind&anyOperation != 0
 }
 
 // precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.

@@ -49,7 +49,7 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
 		interruptsJob := p.Test == judge.OneJob && p.Phase != "" && !p.Family.Overlaps()
-		isInFirstWork := !p.Routine && p.Place != atRequest && len(p.pauses) == 0
+		isInFirstWork := !p.Routine && p.PointKind != atRequest && len(p.pauses) == 0
 		return !interruptsJob || !isInFirstWork
 	})
 	// A broken connection shows most. A program that is started again forgets what the fault has done to it.

@@ -69,7 +69,7 @@ func (pl *Plan) indexByKey() map[string]Planned {
 	return index
 }
 
-// allPoints returns the points of every place, each with its severity.
+// allPoints returns the points of every kind, each with its severity.
 func (pl *Plan) allPoints() []Point {
 	points := slices.Concat(pl.Points, pl.reads)
 	slices.SortStableFunc(points, func(a, b Point) int { return a.Reply.Sequence - b.Reply.Sequence })
@@ -77,12 +77,12 @@ func (pl *Plan) allPoints() []Point {
 	begins := pl.Baseline().Marked(prepared).After
 	points = slices.DeleteFunc(points, func(p Point) bool { return p.Replied() && p.Reply.Sequence <= begins })
 	for i, p := range points {
-		if p.Place == atCall {
+		if p.PointKind == atCall {
 			points[i].word = pl.wordOf(p)
 		}
 	}
 	// A sender that queues its job before the commit has the fault sender-slow instead.
-	queuesEarly := slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.Place == AtSender })
+	queuesEarly := slices.ContainsFunc(points, func(p Point) bool { return p.straddles && p.PointKind == AtSender })
 	if p, ok := pl.jobPoint(); ok && !queuesEarly {
 		points = append(points, p)
 	}
@@ -227,14 +227,14 @@ func sorted(all []Planned) []Planned {
 
 // isRedundant reports whether a fault is likely to show the same as one at an earlier point.
 func (p Planned) isRedundant(points []Point) bool {
-	if !p.Family.Overlaps() || p.Place != inTransaction || p.at == atMeeting {
+	if !p.Family.Overlaps() || p.PointKind != inTransaction || p.at == atMeeting {
 		return false
 	}
 	// A rival sees nothing new between the first write of a transaction and its commit. The worker may read in between, though.
 	for _, earlier := range slices.Backward(points) {
 		if earlier.WorkerID == p.WorkerID && earlier.ID < p.ID && !earlier.Routine && earlier.isOperation() &&
 			!earlier.isRead() {
-			return earlier.Place == inTransaction && len(earlier.Writes) > 0 && !p.afterRead
+			return earlier.PointKind == inTransaction && len(earlier.Writes) > 0 && !p.afterRead
 		}
 	}
 	return false
@@ -246,7 +246,7 @@ func (pl *Plan) After(earlier []*Plan) { pl.earlier = earlier }
 // isTriedByEarlierJob reports whether another job has the same fault in the same work. A race is tried for each, since the
 // values of a job decide whether it can do harm: two withdrawals can overdraw an account, and two deposits can't.
 func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
-	if p.Family == Race || !p.isOperation() && p.Place != atRequest || p.Place == AtSender {
+	if p.Family == Race || !p.isOperation() && p.PointKind != atRequest || p.PointKind == AtSender {
 		return false
 	}
 	work := pl.works()[p.JobRequest]

@@ -23,11 +23,11 @@ func TestFailedFaultsComeFirst(t *testing.T) {
 func TestMoneyIsAtRiskFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 	t.Parallel()
 	var points []Point
-	for i, at := range []place{AtWrite, atStoreRead, AtWrite, atCall, inTransaction, AtWrite, atStoreRead, AtWrite, atJob} {
-		points = append(points, Point{Operation: &history.Operation{ID: i + 1}, Place: at})
+	for i, at := range []pointKind{AtWrite, atStoreRead, AtWrite, atCall, inTransaction, AtWrite, atStoreRead, AtWrite, atJob} {
+		points = append(points, Point{Operation: &history.Operation{ID: i + 1}, PointKind: at})
 	}
 	weigh(points, func(p Point) propose.Severity {
-		if p.Place == atCall {
+		if p.PointKind == atCall {
 			return propose.Money
 		}
 		return propose.Rest

@@ -57,7 +57,7 @@ func (pl *Plan) describe(p Point) (text string) {
 	default:
 		text = p.Event
 	}
-	if p.Place == inTransaction {
+	if p.PointKind == inTransaction {
 		text += ", in a transaction"
 	}
 	for _, op := range slices.Backward(pl.Baseline().Of(p.WorkerID).Operations) {
@@ -144,7 +144,7 @@ func (p Planned) hits(ids []int) bool {
 		return false
 	case p.at&atWholeJob != 0:
 		return true
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return slices.ContainsFunc(p.of.outlined(), func(other Point) bool {
 			return other.JobRequest == p.JobRequest && slices.Contains(ids, other.ID)
 		})

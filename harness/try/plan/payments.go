@@ -89,7 +89,7 @@ func (pl *Plan) paymentPoints() (points []Point) {
 	if op := Purchase(own); op != nil {
 		p := Point{
 			Operation:  op,
-			Place:      atBuyer,
+			PointKind:  atBuyer,
 			Event:      op.Names[0],
 			Origin:     op.Worker,
 			offerLasts: offerLasts(own, op),
@@ -101,7 +101,7 @@ func (pl *Plan) paymentPoints() (points []Point) {
 		points = append(points, p)
 	}
 	if all := Deliveries(own); len(all) > 0 {
-		points = append(points, Point{Operation: all[0], Place: atWebhooks})
+		points = append(points, Point{Operation: all[0], PointKind: atWebhooks})
 	}
 	if len(pl.Baseline().Subscriptions()) > 0 {
 		points = append(points, pl.wholeJobPoint(atSubscription))

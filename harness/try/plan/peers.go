@@ -60,7 +60,7 @@ func routeEventOf(h history.History, op *history.Operation) (name string, counte
 	return name, counted
 }
 
-func placeOfPeerCall(op *history.Operation) place {
+func kindOfPeerCall(op *history.Operation) pointKind {
 	if op.Verb == http.MethodGet || op.Verb == http.MethodHead {
 		return AtRead
 	}

@@ -14,35 +14,35 @@ import (
 	"lostreply/harness/step"
 )
 
-// place is a kind of point.
-type place int
+// pointKind is a kind of point.
+type pointKind int
 
 // The kinds of points.
 const (
-	atCall         place = 1 << iota // a call that changes something at a service
-	AtBatch                          // a later one of several such calls that are alike
-	atPeer                           // a call to another of the user's programs that may change something
-	AtRead                           // a call that only reads, and that the job causes
-	AtWrite                          // a write or a COMMIT that lasts
-	atRoutine                        // a write that lasts, and that the workers make without the job too
-	atStartUp                        // such a write before a server is ready
-	inTransaction                    // a write that a crash would roll back
-	atRequest                        // a request of the job to a worker
-	AtSender                         // a lasting change of the program that adds the job, after its first
-	atJob                            // no event, but the way in which jobs arrive
-	atQueue                          // no event, but the messages that the job has left in a broker
-	atBuyer                          // the payment on a service's own page
-	atStoreRead                      // the read of a table or a key that the job causes
-	atMeeting                        // a call, or a write that matters to another job
-	atOther                          // the point of another fault
-	atWebhooks                       // no event, but all that the services send
-	atSubscription                   // no event, but a subscription at Stripe
+	atCall         pointKind = 1 << iota // a call that changes something at a service
+	AtBatch                              // a later one of several such calls that are alike
+	atPeer                               // a call to another of the user's programs that may change something
+	AtRead                               // a call that only reads, and that the job causes
+	AtWrite                              // a write or a COMMIT that lasts
+	atRoutine                            // a write that lasts, and that the workers make without the job too
+	atStartUp                            // such a write before a server is ready
+	inTransaction                        // a write that a crash would roll back
+	atRequest                            // a request of the job to a worker
+	AtSender                             // a lasting change of the program that adds the job, after its first
+	atJob                                // no event, but the way in which jobs arrive
+	atQueue                              // no event, but the messages that the job has left in a broker
+	atBuyer                              // the payment on a service's own page
+	atStoreRead                          // the read of a table or a key that the job causes
+	atMeeting                            // a call, or a write that matters to another job
+	atOther                              // the point of another fault
+	atWebhooks                           // no event, but all that the services send
+	atSubscription                       // no event, but a subscription at Stripe
 )
 
 const atWholeJob = atJob | atQueue | atBuyer | atWebhooks | atSubscription
 
-// String names the places for the docs.
-func (p place) String() string {
+// String names the kinds for the docs.
+func (p pointKind) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request",
@@ -59,9 +59,9 @@ func (p place) String() string {
 // Point is where a fault can hurt: an operation of the baseline, and how a scenario gets there.
 type Point struct {
 	*history.Operation
-	Place place
-	Event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
-	nth   int    // of the worker's events with this name, from 1
+	PointKind pointKind
+	Event     string // as a scenario names it: "stripe.pay", "commit" or "update orders"
+	nth       int    // of the worker's events with this name, from 1
 	// since is the mark or the client from which nth counts; empty for the worker's start. How many events a start has may vary.
 	since string
 	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come too early.
@@ -131,12 +131,12 @@ func (p Point) isCalled() bool { return p.Origin != p.Worker }
 func (p Point) isAwaited() bool { return p.isServed() || p.isCalled() }
 
 // IsCall reports whether it may change something at a service, or at another program.
-func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
+func (p Point) IsCall() bool { return p.PointKind&(atCall|AtBatch|atPeer) != 0 }
 
 // isOperation reports whether it is a call, a write or a read of a worker.
-func (p Point) isOperation() bool { return p.Place&(atRequest|AtSender|atWholeJob) == 0 }
+func (p Point) isOperation() bool { return p.PointKind&(atRequest|AtSender|atWholeJob) == 0 }
 
-func (p Point) isRead() bool { return p.Place&(AtRead|atStoreRead) != 0 }
+func (p Point) isRead() bool { return p.PointKind&(AtRead|atStoreRead) != 0 }
 
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
 const dull = 100
@@ -201,7 +201,7 @@ func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 // maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
 const maxPointsPerShape = 2
 
-// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two places, so each gets some faults.
+// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two lines of code, so each gets some faults.
 const maxCallsInLoop = 8
 
 // routineOf returns, by shape, how much more often a change comes without the job than with it.
@@ -277,7 +277,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		}
 	}
 	for _, p := range pl.choose(all, shapes) {
-		if p.Place == atStoreRead {
+		if p.PointKind == atStoreRead {
 			pl.reads = append(pl.reads, p)
 		} else {
 			pl.Points = append(pl.Points, p)
@@ -373,8 +373,8 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 		p.readsAgain = slices.Contains(s.furtherReads, each)
 		if p.Kind != history.Query {
 			shape = seen.shapeOf(p)
-		} else if isRoutine && p.Place == AtWrite {
-			p.Place = atRoutine
+		} else if isRoutine && p.PointKind == AtWrite {
+			p.PointKind = atRoutine
 		}
 		if delivery, _ := deliveryOf(p.Operation, nil, s.deliveries); delivery != nil && pl.Job.IsStripes() {
 			shape += delivery.Webhook.Type // the same write for another type of event is no loop
@@ -409,7 +409,7 @@ func (pl *Plan) clientBegins(baseline history.History) int {
 }
 
 func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
-	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
+	p := Point{Operation: op, PointKind: AtWrite, Origin: op.Worker}
 	var earlier []*history.Operation
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
 	begins := pl.clientBegins(baseline)
@@ -424,18 +424,18 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	}
 	switch {
 	case op.Kind == history.PeerCall:
-		p.Place = placeOfPeerCall(op)
+		p.PointKind = kindOfPeerCall(op)
 	case op.Kind == history.ServiceCall && op.MayChange():
-		p.Place = atCall
+		p.PointKind = atCall
 	case op.Kind == history.ServiceCall:
-		p.Place = AtRead
+		p.PointKind = AtRead
 	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
-		p.Place = atStoreRead
+		p.PointKind = atStoreRead
 		if op.Reply.Idle { // its request has had the next number
 			p.nth++
 		}
 	case op.Reply.InTransaction:
-		p.Place = inTransaction
+		p.PointKind = inTransaction
 	}
 	if store, found := pl.Loaded().StoreOf(text(op.To)); found && op.Kind == history.Query {
 		p.store = store.Kind
@@ -458,12 +458,12 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 		p.joinRequest(points[:i])
 		isFirstOfSeveral := !p.Claimed && p.Sequel != ""
 		looksLikeClaim := p.Blocking || p.Handling == history.Receives || isFirstOfSeveral
-		p.takesJob = p.Place == AtWrite && !p.isAwaited() && looksLikeClaim
+		p.takesJob = p.PointKind == AtWrite && !p.isAwaited() && looksLikeClaim
 	}
 	markRepeatable(requests)
 	seen := map[*JobRequest]bool{}
 	for i, p := range slices.Backward(points) {
-		if p.Place == AtWrite {
+		if p.PointKind == AtWrite {
 			points[i].lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
 		}
 	}
@@ -482,10 +482,10 @@ func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
 	if len(earlier) > 0 {
 		previous := earlier[len(earlier)-1]
 		since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
-		p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
+		p.afterChange = previous.PointKind != inTransaction && !previous.Observed && !previous.OneWay
 	}
 	p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
-	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
+	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.PointKind == AtWrite || o.PointKind == atPeer })
 	if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
 		p.received = &earlier[at]
 	}
@@ -499,10 +499,10 @@ func (p *Point) lookAhead(later []Point) {
 	next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
 	commitsNext := next >= 0 && later[next].Has(history.CommitName)
 	isNoCommit := p.Kind == history.Query && !p.Has(history.CommitName)
-	p.lastWrite = isNoCommit && (p.Place == AtWrite || commitsNext)
-	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
+	p.lastWrite = isNoCommit && (p.PointKind == AtWrite || commitsNext)
+	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.PointKind == inTransaction })
 	p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
-	p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
+	p.isBeforeCommit = len(lasting) > 0 && lasting[0].PointKind == AtWrite
 	switch call := slices.IndexFunc(later, Point.IsCall); {
 	case p.IsCall():
 		p.Sequel = p.Event
@@ -530,7 +530,7 @@ func (p Point) hasSavedOrLocked(earlier []Point, reads []*history.Operation) boo
 	if arrival == nil {
 		return false
 	}
-	saves := func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }
+	saves := func(o Point) bool { return o.PointKind == AtWrite && o.ID > arrival.ID }
 	locks := func(read *history.Operation) bool {
 		isBetween := arrival.ID < read.ID && read.ID < p.ID
 		return read.WorkerID == p.WorkerID && read.Access == history.Locks && isBetween
@@ -549,7 +549,7 @@ func (p *Point) joinRequest(before []Point) {
 		request.calls = request.calls || p.IsCall() || p.Handling == history.Publishes
 	}
 	hasOne := slices.ContainsFunc(before, func(o Point) bool { return o.JobRequest == request && o.isAfterSuccess })
-	p.isAfterSuccess = !p.InRequest && p.Place == AtWrite && !hasOne
+	p.isAfterSuccess = !p.InRequest && p.PointKind == AtWrite && !hasOne
 }
 
 // queuesBefore reports whether a worker has queued something since the first write of the transaction that it now commits.
@@ -557,7 +557,7 @@ func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 	isOpen := false
 	for _, p := range earlier {
 		if p.To == commit.To && p.Session == commit.Session {
-			isOpen = p.Place == inTransaction
+			isOpen = p.PointKind == inTransaction
 		}
 		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
 		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript
@@ -578,11 +578,11 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		isRoutineQuery := p.Routine && p.Kind == history.Query
 		if why == beforeReady(p.Worker) && pl.Job.Requests && isRoutineQuery {
 			why = ""
-			if p.Place != atRoutine {
+			if p.PointKind != atRoutine {
 				pl.reasons[p.ID] = comesWithoutJob
 				continue
 			}
-			p.Place = atStartUp
+			p.PointKind = atStartUp
 		}
 		seen[shape]++
 		if why != "" && seen[shape] == 1 && !p.Observed {
@@ -595,7 +595,7 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		case p.isRead():
 			p.dullness += maxPointsPerShape
 		}
-		suitsMeeting := wanted && !p.Routine && p.Place != atStoreRead
+		suitsMeeting := wanted && !p.Routine && p.PointKind != atStoreRead
 		if why == inLaterRun(p.Worker) && suitsMeeting {
 			pl.later = append(pl.later, p)
 		}
@@ -613,12 +613,12 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 
 // rankInLoop sets the dullness of the nth of some points that are alike, from 1. It reports whether that gets faults.
 func (p *Point) rankInLoop(nth, total int) (isWanted bool) {
-	if p.Place != atCall || total <= maxPointsPerShape || nth == 1 {
+	if p.PointKind != atCall || total <= maxPointsPerShape || nth == 1 {
 		p.dullness = nth - 1
 		return nth <= maxPointsPerShape
 	}
 	isAmongLastTwo := nth >= total-1
-	p.Place, p.dullness = AtBatch, 2
+	p.PointKind, p.dullness = AtBatch, 2
 	if isAmongLastTwo {
 		p.dullness = 1
 	}
@@ -644,11 +644,11 @@ func (pl *Plan) senderPoints() (points []Point) {
 	seen := map[string]bool{}
 	for _, each := range pl.senderChanges() {
 		p := pl.pointAt(pl.Baseline(), each.Operation)
-		if p.Place == inTransaction {
+		if p.PointKind == inTransaction {
 			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
 			continue
 		}
-		p.Place, p.straddles = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
+		p.PointKind, p.straddles = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
 		if lasting > 0 && !seen[each.Shape] {
 			points, seen[each.Shape] = append(points, p), true
 		}
@@ -681,7 +681,7 @@ func (pl *Plan) queuePoints() (points []Point) {
 		takesOtherMessage := first[queue] != content && at >= 0
 		if takesOtherMessage && !hasPoint && pl.Baseline().Any(isSentByJob) {
 			receipt := workers.Operations[at]
-			points = append(points, Point{Operation: receipt, Place: atQueue, Origin: receipt.Worker})
+			points = append(points, Point{Operation: receipt, PointKind: atQueue, Origin: receipt.Worker})
 		}
 	}
 	return points
@@ -737,7 +737,7 @@ func eventOf(
 	return main.Label(), len(counted), counted
 }
 
-// reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If
+// reach finds where the point's breakpoint goes among the job's steps: before the step that waits while it comes. If
 // there is none, reach says where the point is.
 func (p *Point) reach(pl *Plan) (why string) {
 	opening := &Script{Job: pl.Job}

@@ -111,7 +111,7 @@ func (pl *Plan) requestPoints() (points []Point) {
 
 // RequestPoint returns the point at which a request of the job arrives.
 func (pl *Plan) RequestPoint(r *JobRequest) Point {
-	p := Point{Operation: r.Operation, Place: atRequest, JobRequest: r, Event: r.Names[0], Origin: r.Worker}
+	p := Point{Operation: r.Operation, PointKind: atRequest, JobRequest: r, Event: r.Names[0], Origin: r.Worker}
 	p.nth = r.At(history.Request).Nth(p.Event)
 	p.reach(pl) // the job starts last, so it always can
 	return p
@@ -300,6 +300,6 @@ func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.JobReq
 // followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
 func followsLastingWrite(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(pl.Points, func(earlier Point) bool {
-		return earlier.JobRequest == p.JobRequest && earlier.Place == AtWrite && earlier.ID < p.ID
+		return earlier.JobRequest == p.JobRequest && earlier.PointKind == AtWrite && earlier.ID < p.ID
 	})
 }

@@ -13,7 +13,7 @@ import (
 func (pl *Plan) severityOf(p Point) propose.Severity {
 	model := pl.model()
 	switch {
-	case p.Place&(atBuyer|atWebhooks|atSubscription) != 0, p.IsCall() && movesMoney(pl, p):
+	case p.PointKind&(atBuyer|atWebhooks|atSubscription) != 0, p.IsCall() && movesMoney(pl, p):
 		return propose.Money
 	case p.IsCall():
 		return propose.Outside
@@ -48,7 +48,7 @@ func weigh(points []Point, severityOf func(Point) propose.Severity) {
 		if p.IsCall() {
 			spread(points, i, -1)
 		}
-		if p.IsCall() || p.Place == inTransaction {
+		if p.IsCall() || p.PointKind == inTransaction {
 			spread(points, i, +1)
 		}
 	}
@@ -73,7 +73,7 @@ func spread(points []Point, from, direction int) {
 		other.severity = min(other.severity, p.ownSeverity)
 		followsCall := p.IsCall() && direction > 0
 		failsRequest := followsCall && p.InRequest && other.InRequest
-		if other.Place == AtWrite && !failsRequest {
+		if other.PointKind == AtWrite && !failsRequest {
 			return
 		}
 	}
@@ -85,10 +85,10 @@ func (p Point) leadsTo(other Point) bool {
 	switch {
 	case p.isRead():
 		return other.isInSameWork(p) && !other.isRead() && other.ID > p.ID
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return other.JobRequest == p.JobRequest
 	}
-	return slices.Contains([]place{AtSender, atJob, atQueue}, p.Place)
+	return slices.Contains([]pointKind{AtSender, atJob, atQueue}, p.PointKind)
 }
 
 func (p Point) isInSameWork(other Point) bool {

@@ -62,7 +62,7 @@ func followsClaim(pl *Plan, p Point) bool { return p.Claimed && isClaim(pl, p) }
 
 // mayFreeze selects the claims, or the calls after one that can't be held.
 func mayFreeze(pl *Plan, p Point) bool {
-	if p.Place == AtWrite {
+	if p.PointKind == AtWrite {
 		return isClaim(pl, p)
 	}
 	return p.AfterObserved && followsClaim(pl, p)
@@ -81,7 +81,7 @@ func mayDeadlock(_ *Plan, p Point) bool {
 	if !isStatement(p) || p.store.Deadlock == "" {
 		return false
 	}
-	return p.store.SQL || p.Place == inTransaction // otherwise the server tries again
+	return p.store.SQL || p.PointKind == inTransaction // otherwise the server tries again
 }
 
 // hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
@@ -129,7 +129,7 @@ func exitsByItself(pl *Plan, p Point) bool { return pl.exitsByItself(p.WorkerID)
 func isLastWrite(_ *Plan, p Point) bool { return p.lastWrite }
 
 // isLastInTransaction leaves out a statement that commits by itself. An outage at that point shows the same.
-func isLastInTransaction(_ *Plan, p Point) bool { return p.lastWrite && p.Place == inTransaction }
+func isLastInTransaction(_ *Plan, p Point) bool { return p.lastWrite && p.PointKind == inTransaction }
 
 // leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
 func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Baseline().Any(IsServiceChange) }
@@ -196,7 +196,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 }
 
 // wholeJobPoint returns a point that is no operation.
-func (pl *Plan) wholeJobPoint(at place) Point {
+func (pl *Plan) wholeJobPoint(at pointKind) Point {
 	worker := NameOf(pl.Job.Workers[0])
-	return Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: worker}}, Place: at, Origin: worker}
+	return Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: worker}}, PointKind: at, Origin: worker}
 }

@@ -111,7 +111,7 @@ func titleOf(job plan.Job, fault plan.Planned, harm judge.Harm) string {
 	case judge.WontStart:
 		promise = "the worker starts again"
 	}
-	if fault.Place == plan.AtSender {
+	if fault.PointKind == plan.AtSender {
 		return promise + ", although the sender " + fault.Words
 	}
 	return promise + ", although the worker " + fault.Words

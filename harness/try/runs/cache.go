@@ -27,13 +27,13 @@ type Cache struct {
 	err   error // the first error in writing a run
 }
 
-// CacheAt returns the place for the nth job, from 0, of a try that writes into a folder. It knows no run yet.
+// CacheAt returns the cache for the nth job, from 0, of a try that writes into a folder. It knows no run yet.
 func CacheAt(folder string, nth int) (*Cache, error) {
 	path, err := filepath.Abs(folder)
 	return &Cache{path: filepath.Join(cache.Folder(), "tries", project.Checksum(path), fmt.Sprint(nth))}, err
 }
 
-// NewCache is CacheAt, and makes that place.
+// NewCache is CacheAt, and makes its folder.
 func NewCache(folder string, nth int) (*Cache, error) {
 	c, err := CacheAt(folder, nth)
 	if err != nil {

@@ -56,7 +56,7 @@ func (r *teller) workIn(h history.History, o *outcome, harms []judge.Harm) map[i
 	hasQueue, savesNothing := h.Any(func(op *history.Operation) bool { return op.Pops }), unchanging(h)
 	for _, op := range h.Operations {
 		isOutside := op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected)
-		isOfHeldSender := op.Worker == plan.JobProgram && o.Place == plan.AtSender
+		isOfHeldSender := op.Worker == plan.JobProgram && o.PointKind == plan.AtSender
 		switch {
 		case op.Shown, op.Pops && op.Blocking && op.TakesJob(), isAboutAny(op, harms):
 			work[op.ID] = true
