@@ -56,7 +56,7 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 				why = "the command of the second fails"
 			case two.Problem == "":
 				e.Two = two.History
-			case t.job.IsMarked():
+			case t.job.DiffersEachTime():
 				why, _, _ = strings.Cut(two.Problem, "\n")
 			}
 			return nil
@@ -65,7 +65,7 @@ func (t *learner) runAgain(ctx context.Context, e *judge.Experiments) error {
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if (len(e.Two.Workers) == 0 || !t.job.IsMarked()) && !t.job.IsStripes() {
+	if (len(e.Two.Workers) == 0 || !t.job.DiffersEachTime()) && !t.job.IsStripes() {
 		t.notTested("whether two jobs get an effect each (" + why + ")")
 	}
 	return t.chooseLater(ctx, e, later, pauses)

@@ -131,8 +131,8 @@ func (t *learner) experimentsOf(without idle, baseline *runs.Observation) judge.
 		Seeded:   !t.job.IsAdded(),
 	}}
 	e.Known = t.system.Knowledge(e.Baseline)
-	if t.job.IsMarked() {
-		e.Marks = t.job.Marks()
+	if t.job.DiffersEachTime() {
+		e.Marks = t.job.OwnWords()
 	}
 	return e
 }

@@ -141,13 +141,13 @@ func text(value string) yaml.Text { return yaml.Text{Value: value} }
 // IsAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
 func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" || j.IsStripes() }
 
-// IsMarked reports whether a second job is another one, and not the same again.
-func (j Job) IsMarked() bool {
+// DiffersEachTime reports whether a second job is another one, and not the same again.
+func (j Job) DiffersEachTime() bool {
 	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, JobNumber)
 }
 
-// Marks returns the words that only the first job has.
-func (j Job) Marks() []string {
+// OwnWords returns the words that only the first job has.
+func (j Job) OwnWords() []string {
 	wordsOf := func(n int) []string {
 		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
 	}

@@ -22,7 +22,7 @@ var (
 	refusedForGood = action{reject, Traits{Family: Refusal, Test: judge.NextJob}}
 )
 
-func (pl *Plan) hasNextJob() bool { return pl.Job.IsAdded() && pl.Job.IsMarked() && pl.hasTwoJobs() }
+func (pl *Plan) hasNextJob() bool { return pl.Job.IsAdded() && pl.Job.DiffersEachTime() && pl.hasTwoJobs() }
 
 func addNextJob(s *Script) {
 	s.settle(&step.Settle{Briefly: true})

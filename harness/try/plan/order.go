@@ -48,7 +48,7 @@ func (pl *Plan) WithoutFault() []Planned {
 	if pl.Job.IsStripes() {
 		return nil
 	}
-	if !pl.RanTwoJobs() || !pl.Job.IsMarked() {
+	if !pl.RanTwoJobs() || !pl.Job.DiffersEachTime() {
 		return []Planned{OneJob}
 	}
 	sendsKey := pl.Baseline().Any(func(op *history.Operation) bool { return op.Call != nil && op.Call.Key != "" })
@@ -263,7 +263,7 @@ func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
 // describeWorks returns a text for each request, which is the same if another one leads to the same calls and statements.
 // All that no request has led to is under nil.
 func (pl *Plan) describeWorks() map[*JobRequest]string {
-	pl.weighed()                                      // it marks the requests that are repeated
+	pl.weighed()                                      // it notes which requests are repeated
 	works := map[*JobRequest]string{nil: pl.Job.Name} // a worker's job is never taken for another
 	for _, r := range pl.Requests {
 		works[r] = fmt.Sprintln(LabelOf(r.Operation), r.Sent.Document, r.repeatable)

@@ -88,7 +88,7 @@ type Point struct {
 	readsAgain    bool                // another read of its table or key is a point too, and comes first
 	// lockLasts is a little more than the lock of its request lasts. It is 0 if no run shows that.
 	lockLasts time.Duration
-	// These mark the windows in which work exists only in memory.
+	// These tell the windows in which work exists only in memory.
 	isBeforeCall, isBeforeCommit, isAfterSuccess, endsPolling bool
 	// Origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
 	Origin string
@@ -460,7 +460,7 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 		looksLikeClaim := p.Blocking || p.Handling == history.Receives || isFirstOfSeveral
 		p.takesJob = p.PointKind == AtWrite && !p.isAwaited() && looksLikeClaim
 	}
-	markRepeatable(requests)
+	noteRepeatable(requests)
 	seen := map[*JobRequest]bool{}
 	for i, p := range slices.Backward(points) {
 		if p.PointKind == AtWrite {

@@ -28,7 +28,7 @@ type JobRequest struct {
 	Next       *JobRequest // the next one that reaches a store or a service
 }
 
-// RequestsOf returns the job's requests. Which of them change something is not known yet: see markRepeatable.
+// RequestsOf returns the job's requests. Which of them change something is not known yet: see noteRepeatable.
 func RequestsOf(baseline history.History) (requests []*JobRequest) {
 	for _, op := range baseline.Operations {
 		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
@@ -70,8 +70,8 @@ func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, 
 	return cause, false
 }
 
-// markRepeatable marks the requests with a key or an event's id, and the last one that changes something.
-func markRepeatable(requests []*JobRequest) {
+// noteRepeatable sets repeatable for the requests with a key or an event's id, and the last one that changes something.
+func noteRepeatable(requests []*JobRequest) {
 	foundLast := false
 	for _, r := range slices.Backward(requests) {
 		isLastChange := r.changes && !foundLast
@@ -81,7 +81,7 @@ func markRepeatable(requests []*JobRequest) {
 	}
 }
 
-// repeatLastResult also marks the last request that changes a result. After a payment, a page may yet count its views.
+// repeatLastResult also sets it for the last request that changes a result. After a payment, a page may yet count its views.
 func repeatLastResult(points []Point) {
 	var last *JobRequest
 	for _, p := range points {

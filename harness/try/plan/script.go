@@ -80,7 +80,7 @@ func (s *Script) sender(n int) *step.Start {
 	if n > 1 {
 		start.As = scenario.Names{text(fmt.Sprint(s.Job.worker(), "-", n))}
 	}
-	if n > 1 && (Job{Command: s.Job.Command}).IsMarked() {
+	if n > 1 && (Job{Command: s.Job.Command}).DiffersEachTime() {
 		start.Args.Set("n", yaml.Value{Data: int64(n)})
 	}
 	return start

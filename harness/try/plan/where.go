@@ -86,7 +86,7 @@ func mayDeadlock(_ *Plan, p Point) bool {
 
 // hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
 func hasRival(pl *Plan, _ Point) bool {
-	ranOtherJob := pl.RanTwoJobs() && pl.Job.IsMarked()
+	ranOtherJob := pl.RanTwoJobs() && pl.Job.DiffersEachTime()
 	return pl.Job.IsAdded() && (ranOtherJob || pl.hasTwoJobs())
 }
 

@@ -39,7 +39,7 @@ func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *
 	if bothPhases {
 		phase = "${matrix.phase}"
 	}
-	ranOtherJob := pl.RanTwoJobs() && s.Job.IsMarked()
+	ranOtherJob := pl.RanTwoJobs() && s.Job.DiffersEachTime()
 	hasSecondJob := guards && ranOtherJob && len(test.AfterSecondJob) > 0
 
 	checks := checksFor(s.Job, pl.Baseline(), test)
