@@ -18,7 +18,7 @@ func (q *queue) tellProgress(ctx context.Context) {
 	done, planned, further := 0, 0, 0
 	for _, j := range q.complete() {
 		for _, f := range j.facts.Faults {
-			if f.Kind != "" {
+			if hasFault(f) {
 				planned++
 			}
 		}

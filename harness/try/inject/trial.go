@@ -103,8 +103,11 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 // wasInterruptedBefore reports whether a saved try has not got to a fault. A fault that follows another had no run if
 // that one was in question, and gets it after the answer.
 func (j *trial) wasInterruptedBefore(p plan.Planned) bool {
-	return p.Name != "" && !j.learned.Cache.Has(cmp.Or(p.Follows, p.Key())) && !j.learned.Cache.Has(p.Key())
+	return p.HasFault() && !j.learned.Cache.Has(cmp.Or(p.Follows, p.Key())) && !j.learned.Cache.Has(p.Key())
 }
+
+// hasFault is false for a run that is judged without any fault, such as that with two jobs.
+func hasFault(f verdict.Fault) bool { return f.Kind != "" }
 
 // KnownIn returns what the user accepts of a job.
 func KnownIn(system *project.System, job plan.Job) map[string]verdict.Known {
@@ -145,7 +148,7 @@ func (j *trial) dropUnbegun() {
 			return w.Fault == f.Key && !j.begun[w.Key] && isFirstToCount
 		})
 		followsInVain := f.Follows != "" && !j.begun[f.Key]
-		isLeft := f.Kind != "" && (lacksRun || followsInVain)
+		isLeft := hasFault(f) && (lacksRun || followsInVain)
 		if isLeft {
 			j.outOfTime = append(j.outOfTime, f.Key)
 		}

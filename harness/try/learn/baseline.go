@@ -245,7 +245,7 @@ func (t *learner) heartbeatsIn(h history.History, without idle) plan.Heartbeats 
 // tookJob reports whether the workers have changed something more often than they do without the job.
 func (t *learner) tookJob(h history.History, without idle) bool {
 	heartbeats, anyway, withoutJob := t.heartbeatsIn(h, without), map[string]int{}, without.start
-	if len(t.job.After) > 0 { // the start is over when it comes
+	if t.job.HasPredecessor() { // the start is over when it comes
 		withoutJob = without.restart
 	}
 	for _, each := range plan.ChangesOf(withoutJob, heartbeats) {

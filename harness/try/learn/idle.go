@@ -56,14 +56,14 @@ func (i idle) requestAdvice() string {
 // learnIdle finds out what the programs do without a job. That costs two starts and a day, and is the same for each job
 // that is only a command. So such a job takes it from an earlier one, if there is one.
 func (t *learner) learnIdle(ctx context.Context, earlier *Lessons) (idle, error) {
-	if earlier != nil && t.job.Command != "" && t.job.SQL[0] == "" {
+	if earlier != nil && t.job.Command != "" && !t.job.HasSQL() {
 		without := earlier.idle
 		without.ignored = len(t.system.Loaded().Ignore)
 		return without, nil
 	}
 	without, err := t.runIdle(ctx)
 	main, _ := t.system.Loaded().StoreOf(text(t.job.Database))
-	if t.job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
+	if t.job.HasSQL() && main.Kind != nil && !main.Kind.SQL {
 		return idle{}, project.NeedsInputf(
 			"%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'",
 			main.Kind.Name,
@@ -130,7 +130,7 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 			if err = cmp.Or(err, tablesErr); err == nil {
 				without.unseen, err = t.guessJobs(ctx, fx, tables, len(tables))
 			}
-		} else if t.job.SQL[0] != "" {
+		} else if t.job.HasSQL() {
 			t.job.Database = findDatabase(ctx, t.job, fx)
 		}
 		return err

@@ -52,8 +52,8 @@ var (
 	postponed = action{write: postpone}
 	frozen    = action{freeze, Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true}}
 
-	killed        = action{kill(0), Traits{Family: Crash}}
-	killedForLong = action{kill(downtime), Traits{Family: Crash}}
+	killed        = action{kill, Traits{Family: Crash}}
+	killedForLong = action{killForLong, Traits{Family: Crash}}
 	terminated    = action{terminate, Traits{Family: Crash, NeedsClock: true, needsOwnStart: true}}
 
 	severed           = action{sever, Traits{Family: Cut}}
@@ -132,24 +132,36 @@ func advanceBy(length time.Duration) func(*Script, Point) {
 	return func(s *Script, _ Point) { s.Add("advance", &step.Advance{By: length}) }
 }
 
-// kill kills the worker, and starts it again after a while.
-func kill(down time.Duration) func(*Script, Point) {
-	return func(s *Script, p Point) {
-		s.waitAMoment() // so the kill finds the same state in each run
-		s.Add("kill", &step.Kill{Target: target(p)})
-		if down > 0 && !s.variant.Prompt {
-			s.pause(down)
-		}
-		// A start step gives up on a server that fails to start, but settle goes on to a verdict.
-		if start := s.startOf(p.Worker); !s.Job.Requests {
-			s.Add("start", &start)
-		}
-		later := s.later
-		if slices.ContainsFunc(later, func(each scenario.Step) bool { return each.Kind == history.StripeStep }) {
-			s.later = nil // the events must come again before Stripe goes on
-			s.settle(&step.Settle{Briefly: true})
-			s.later = later
-		}
+// kill kills the worker, and starts it again at once.
+func kill(s *Script, p Point) {
+	s.kill(p)
+	s.restart(p)
+}
+
+// killForLong kills the worker, and starts it again after the downtime.
+func killForLong(s *Script, p Point) {
+	s.kill(p)
+	if !s.variant.Prompt {
+		s.pause(downtime)
+	}
+	s.restart(p)
+}
+
+func (s *Script) kill(p Point) {
+	s.waitAMoment() // so the kill finds the same state in each run
+	s.Add("kill", &step.Kill{Target: target(p)})
+}
+
+func (s *Script) restart(p Point) {
+	// A start step gives up on a server that fails to start, but settle goes on to a verdict.
+	if start := s.startOf(p.Worker); !s.Job.Requests {
+		s.Add("start", &start)
+	}
+	later := s.later
+	if slices.ContainsFunc(later, func(each scenario.Step) bool { return each.Kind == history.StripeStep }) {
+		s.later = nil // the events must come again before Stripe goes on
+		s.settle(&step.Settle{Briefly: true})
+		s.later = later
 	}
 }
 

@@ -123,6 +123,9 @@ func (f Family) Trigger() string {
 // Overlaps reports whether two pieces of work go on at the same time.
 func (f Family) Overlaps() bool { return f == Rival || f == Race }
 
+// HoldsPoint reports whether it holds a worker at its point. Otherwise its actions write the whole job.
+func (f Fault) HoldsPoint() bool { return f.Phase != "" }
+
 func (f Fault) actions() []action {
 	if f.end.write == nil {
 		return f.meanwhile
@@ -218,7 +221,7 @@ func (p Planned) Write(s *Script, phase string) {
 	sharesJobs := p.Test == judge.Race && p.hasTwoWorkers && !p.Paused && s.Job.TakesOneAtATime
 	s.twoAtOnce = p.twoAtOnce || sharesJobs
 	s.variant, s.ForTwo = p.Variant, p.Test == judge.Race
-	if p.Phase != "" && p.Test != judge.Meeting { // a meeting holds its points itself
+	if p.HoldsPoint() && p.Test != judge.Meeting { // a meeting holds its points itself
 		s.HoldAt(p.Point, phase)
 	}
 	for _, each := range p.actions() {
@@ -228,6 +231,9 @@ func (p Planned) Write(s *Script, phase string) {
 
 // Row returns the index of its row in Faults.
 func (p Planned) Row() int { return p.row }
+
+// HasFault is false for OneJob, TwoJobs and Twins.
+func (p Planned) HasFault() bool { return p.Name != "" }
 
 // Severity says what it puts at risk. One that only --all makes is unlikely to show anything, and so has the lowest.
 func (p Planned) Severity() propose.Severity {

@@ -139,7 +139,10 @@ func NameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Val
 func text(value string) yaml.Text { return yaml.Text{Value: value} }
 
 // IsAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
-func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" || j.IsStripes() }
+func (j Job) IsAdded() bool { return j.HasSQL() || j.Command != "" || j.IsStripes() }
+
+// HasSQL reports whether statements add the job, alone or with a command.
+func (j Job) HasSQL() bool { return j.SQL[0] != "" }
 
 // DiffersEachTime reports whether a second job is another one, and not the same again.
 func (j Job) DiffersEachTime() bool {
@@ -238,9 +241,12 @@ func (j Job) Named() Job {
 
 func (j Job) worker() string { return cmp.Or(j.As, JobProgram) }
 
+// HasPredecessor reports whether it follows another job.
+func (j Job) HasPredecessor() bool { return len(j.After) > 0 }
+
 // Predecessor returns the name of the job that it follows, or "".
 func (j Job) Predecessor() string {
-	if len(j.After) == 0 {
+	if !j.HasPredecessor() {
 		return ""
 	}
 	return j.After[len(j.After)-1].Name

@@ -42,7 +42,7 @@ func meeting(words, shows string) Fault {
 func meetingAt(f Fault, of *Plan, p Point, orders []judge.Experiment, write func(*Script)) Planned {
 	f.end = action{
 		func(s *Script, _ Point) { write(s) },
-		Traits{Family: Race, Test: judge.Meeting, NeedsClock: len(p.pauses) > 0},
+		Traits{Family: Race, Test: judge.Meeting, NeedsClock: p.isLate()},
 	}
 	p = of.weighedAs(p)
 	p.dullness = 0
@@ -103,7 +103,7 @@ func (pl *Plan) sharedWith(other *Plan) []thing {
 // comesLate reports whether an operation is part of the work that the job causes after some time.
 func (pl *Plan) comesLate(op *history.Operation) bool {
 	return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
-		return len(p.pauses) > 0 && !p.Routine && p.isCloseTo(op)
+		return p.isLate() && !p.Routine && p.isCloseTo(op)
 	})
 }
 
@@ -118,7 +118,7 @@ func (pl *Plan) outlastsClient(p Point) bool { return pl.isTaskOfRequest(p) && !
 
 // isTaskOfRequest reports whether a point is background work that follows a request of the job without a pause.
 func (pl *Plan) isTaskOfRequest(p Point) bool {
-	return p.JobRequest != nil && len(p.pauses) == 0 && pl.isInBackground(p)
+	return p.JobRequest != nil && !p.isLate() && pl.isInBackground(p)
 }
 
 func (p Point) isCloseTo(op *history.Operation) bool {
@@ -164,10 +164,9 @@ func (pl *Plan) meetings() (all []Planned) {
 func (pl *Plan) meetingsInOrder(order judge.Experiment, shared []thing) (all []Planned) {
 	held, comes := pl.sides(order)
 	for _, p := range held.holdsFor(shared) {
-		isLate := len(p.pauses) > 0
 		switch {
 		case held.Job.IsStripes() && !held.followsLastAct(p):
-		case !isLate:
+		case !p.isLate():
 			all = append(all, pl.heldFor(meetsJob, order, p, pl.Job.Name+" beside "+order.With))
 		case !held.Job.IsStripes() && !comes.Job.IsStripes() && held.startOfTask(p).ID != p.ID:
 			all = append(all, pl.heldFor(timeMeetsJob, order, p, comes.Job.Name+" beside time after "+held.Job.Name))
@@ -182,7 +181,7 @@ func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Plan
 	for _, p := range pl.holdsFor(shared) {
 		switch {
 		case pl.startOfTask(p).ID == p.ID: // the task has seen nothing yet
-		case len(p.pauses) > 0:
+		case p.isLate():
 			all = append(all, pl.heldFor(timeMeetsJob, order, p, follower.Job.Name+" beside time"))
 		case pl.outlastsClient(p):
 			all = append(all, pl.heldFor(meetsFollower, order, p, pl.Job.Name+" beside "+follower.Job.Name))
@@ -194,13 +193,13 @@ func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Plan
 // meetingsOfTime holds the job that follows this one, while the first work comes that this one has left for later.
 func (pl *Plan) meetingsOfTime(follower *Plan, shared []thing) (all []Planned) {
 	holds := pl.holdsFor(shared)
-	late := slices.IndexFunc(holds, func(p Point) bool { return len(p.pauses) > 0 })
+	late := slices.IndexFunc(holds, Point.isLate)
 	if late < 0 {
 		return nil
 	}
 	order, sweep := judge.Experiment{With: follower.Job.Name}, holds[late]
 	for _, p := range follower.holdsFor(shared) {
-		if len(p.pauses) > 0 {
+		if p.isLate() {
 			continue
 		}
 		write := func(s *Script) { holdBoth(s, pl.startOfTask(sweep), follower.Job.Named(), follower.asRival(p)) }
@@ -256,12 +255,12 @@ func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 	other.RivalFirst = !order.RivalFirst
 	waited.At = held.firstLike(p, func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) })
 	orders := []judge.Experiment{order, other}
-	switch isLate := len(p.pauses) > 0; {
-	case pl.isFollowedBy(comes) && isLate:
+	switch {
+	case pl.isFollowedBy(comes) && p.isLate():
 		orders[1] = waited
 	case pl.isFollowedBy(comes): // it can't come first
 		orders[1] = order
-	case isLate:
+	case p.isLate():
 		orders = append(orders, waited)
 	}
 	return append(orders, held.deferrals(p, order, held.needsSecond(p, comes))...)
@@ -317,7 +316,7 @@ func (pl *Plan) startOfTask(p Point) Point {
 	start := pl.pointAt(baseline, first)
 	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
 	// A poll before that time has the same number, as long as it finds nothing.
-	if len(p.pauses) > 0 && p.Incarnation == 1 {
+	if p.isLate() && p.Incarnation == 1 {
 		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
 		isOld := func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second }
 		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, isOld)))
@@ -373,7 +372,7 @@ func isWork(op *history.Operation, own history.History) bool {
 // needsSecond reports whether another job has background work for the worker that is held at a point. It may have only one thread.
 func (pl *Plan) needsSecond(p Point, other *Plan) bool {
 	needsSameWorker := func(theirs Point) bool {
-		return other.isInBackground(theirs) && theirs.Origin == p.Origin && len(theirs.pauses) == 0
+		return other.isInBackground(theirs) && theirs.Origin == p.Origin && !theirs.isLate()
 	}
 	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, needsSameWorker)
 }

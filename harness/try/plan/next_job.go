@@ -48,8 +48,8 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 		return nil
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
-		interruptsJob := p.Test == judge.OneJob && p.Phase != "" && !p.Family.Overlaps()
-		isInFirstWork := !p.Routine && p.PointKind != atRequest && len(p.pauses) == 0
+		interruptsJob := p.Test == judge.OneJob && p.HoldsPoint() && !p.Family.Overlaps()
+		isInFirstWork := !p.Routine && p.PointKind != atRequest && !p.isLate()
 		return !interruptsJob || !isInFirstWork
 	})
 	// A broken connection shows most. A program that is started again forgets what the fault has done to it.

@@ -95,7 +95,7 @@ func (pl *Plan) paymentPoints() (points []Point) {
 			offerLasts: offerLasts(own, op),
 		}
 		p.reach(pl)
-		if len(pl.Job.After) > 0 {
+		if pl.Job.HasPredecessor() {
 			p.since = prepared
 		}
 		points = append(points, p)

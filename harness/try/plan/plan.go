@@ -102,7 +102,7 @@ func (j Job) UnderTest(h history.History) history.History {
 // second job to another worker.
 func (pl *Plan) TakesOneAtATime() bool {
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return !p.Routine })
-	comesAfterStart := pl.Job.Requests || len(pl.Job.After) > 0
+	comesAfterStart := pl.Job.Requests || pl.Job.HasPredecessor()
 	if at < 0 || !pl.RanTwoJobs() || comesAfterStart {
 		return false
 	}

@@ -138,6 +138,9 @@ func (p Point) isOperation() bool { return p.PointKind&(atRequest|AtSender|atWho
 
 func (p Point) isRead() bool { return p.PointKind&(AtRead|atStoreRead) != 0 }
 
+// isLate reports whether time must pass after the job before it comes, as for a sweep that expires an order.
+func (p Point) isLate() bool { return len(p.pauses) > 0 }
+
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
 const dull = 100
 
@@ -351,10 +354,10 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 	seen, last := wordings{}, s.baseline.Marked(prepared).Time
 	for _, each := range s.changes {
 		isEarly := each.Reply.Sequence < s.begins
-		if isEarly && len(pl.Job.After) > 0 {
+		if isEarly && pl.Job.HasPredecessor() {
 			continue
 		}
-		beforeJob := isEarly && pl.Job.SQL[0] == ""
+		beforeJob := isEarly && !pl.Job.HasSQL()
 		isRoutine := beforeJob || pl.isRoutine(s, each)
 		isAfterStartUp := each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch
 		if isRoutine && isAfterStartUp {
@@ -398,7 +401,7 @@ func (w wordings) shapeOf(call Point) string {
 // clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
 // another, it is that of the first event after that one.
 func (pl *Plan) clientBegins(baseline history.History) int {
-	if len(pl.Job.After) > 0 {
+	if pl.Job.HasPredecessor() {
 		return baseline.Marked(prepared).After + 1
 	}
 	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
@@ -417,7 +420,7 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	for _, other := range earlier {
 		if followsBeginning && other.Replied() && other.Reply.Sequence < begins {
 			p.nth, p.since = p.nth-1, JobProgram
-			if len(pl.Job.After) > 0 {
+			if pl.Job.HasPredecessor() {
 				p.since = prepared
 			}
 		}
@@ -485,7 +488,7 @@ func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
 		p.afterChange = previous.PointKind != inTransaction && !previous.Observed && !previous.OneWay
 	}
 	p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
-	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.PointKind == AtWrite || o.PointKind == atPeer })
+	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.PointKind&(AtWrite|atPeer) != 0 })
 	if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
 		p.received = &earlier[at]
 	}
@@ -636,7 +639,7 @@ func (p Point) mayBeBesideJob() bool {
 // senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
 // job at all.
 func (pl *Plan) senderPoints() (points []Point) {
-	if pl.Job.Command == "" || pl.Job.Requests || len(pl.Job.After) > 0 {
+	if pl.Job.Command == "" || pl.Job.Requests || pl.Job.HasPredecessor() {
 		return nil
 	}
 	var lasting int           // the reply to the last change that lasts
@@ -663,7 +666,7 @@ func (pl *Plan) senderPoints() (points []Point) {
 // queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
 // from which the workers take them.
 func (pl *Plan) queuePoints() (points []Point) {
-	if pl.Job.Requests || len(pl.Job.After) > 0 {
+	if pl.Job.Requests || pl.Job.HasPredecessor() {
 		return nil
 	}
 	first, workers := map[string]string{}, pl.Job.UnderTest(pl.Baseline())

@@ -88,7 +88,7 @@ func (s *Script) sender(n int) *step.Start {
 
 // Open adds the jobs with these numbers, and starts the workers.
 func (s *Script) Open(jobs ...int) {
-	if len(s.Job.After) > 0 && len(jobs) > 0 {
+	if s.Job.HasPredecessor() && len(jobs) > 0 {
 		s.openChain(jobs)
 	} else {
 		s.open(jobs)
@@ -241,7 +241,7 @@ func (s *Script) openAfter(kind string, action scenario.Action) {
 
 // insertBeforeJob inserts a step after the jobs before this one. If there are none, it gets the given index.
 func (s *Script) insertBeforeJob(at int, kind string, action scenario.Action) {
-	if len(s.Job.After) > 0 {
+	if s.Job.HasPredecessor() {
 		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
 	}
 	s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: kind, Action: action})

@@ -25,9 +25,9 @@ func (pl *Plan) WhyCold() string {
 // MayRunWarm reports whether programs that run already can get the fault.
 func (p Planned) MayRunWarm() bool {
 	switch {
-	case p.Phase == "" || p.needsOwnStart: // it prepares something before they start
+	case !p.HoldsPoint() || p.needsOwnStart: // it prepares something before they start
 		return false
-	case p.Test == judge.Meeting && len(p.pauses) > 0: // timers that run already come at other times
+	case p.Test == judge.Meeting && p.isLate(): // timers that run already come at other times
 		return false
 	case p.IsOfStripe(): // a month passes in each run
 		return false

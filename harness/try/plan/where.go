@@ -185,11 +185,11 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 		}
 	}
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database))
-	isOnlySQL := pl.Job.Command == "" && pl.Job.SQL[0] != ""
+	isOnlySQL := pl.Job.Command == "" && pl.Job.HasSQL()
 	byStatement := isOnlySQL && !target.Kind.Embedded // a file has one writer at a time
-	byCommand := p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
+	byCommand := p.nth > 0 && !pl.Job.HasSQL() && !pl.Job.Requests
 	hasTransaction := byStatement || byCommand
-	if !hasTransaction || len(pl.Job.After) > 0 || !pl.RanTwoJobs() {
+	if !hasTransaction || pl.Job.HasPredecessor() || !pl.RanTwoJobs() {
 		return p, false
 	}
 	return p, len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
@@ -198,5 +198,6 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 // wholeJobPoint returns a point that is no operation.
 func (pl *Plan) wholeJobPoint(at pointKind) Point {
 	worker := NameOf(pl.Job.Workers[0])
-	return Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: worker}}, PointKind: at, Origin: worker}
+	op := &history.Operation{WorkerID: history.WorkerID{Worker: worker}}
+	return Point{Operation: op, PointKind: at, Origin: worker}
 }

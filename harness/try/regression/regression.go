@@ -26,7 +26,7 @@ import (
 func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	fault, harm := pl.WithKey(test.Run.Fault.Key), test.Harm
 	fault.Variant = test.Run.Variant
-	holdsOneJob := fault.Phase != "" && fault.Family != plan.Race && !fault.BeforeJob
+	holdsOneJob := fault.HoldsPoint() && fault.Family != plan.Race && !fault.BeforeJob
 	guards = guards && harm.Kind == judge.Twice && holdsOneJob
 
 	call, isCall := s.System.Loaded().Call(harm.Subject)

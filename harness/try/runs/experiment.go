@@ -55,7 +55,7 @@ func knownResult(pl *plan.Plan, e judge.Experiment) *Observation {
 	case isOrder(e) || e.Refuse != "":
 	case lacksRequests:
 		return &Observation{}
-	case withholdsWholeJob(pl, e) && e.Lasts == 0 && len(pl.Job.After) == 0:
+	case withholdsWholeJob(pl, e) && e.Lasts == 0 && !pl.Job.HasPredecessor():
 		return observed(pl.Experiments.Start)
 	case e.Jobs != nil && !pl.Job.IsAdded(): // each run is a job, and all are alike
 		return observed(pl.Experiments.Two)
@@ -74,7 +74,7 @@ func withholdsWholeJob(pl *plan.Plan, e judge.Experiment) bool {
 	arrives := func(r *plan.JobRequest) bool {
 		return !slices.Contains(e.Withheld, judge.Request{Worker: r.Worker, Nth: r.Sending})
 	}
-	return pl.Job.Requests && pl.Job.SQL[0] == "" && !slices.ContainsFunc(pl.Requests, arrives)
+	return pl.Job.Requests && !pl.Job.HasSQL() && !slices.ContainsFunc(pl.Requests, arrives)
 }
 
 // mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
