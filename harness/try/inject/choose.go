@@ -11,7 +11,8 @@ import (
 	"lostreply/harness/try/tell"
 )
 
-// chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks, and returns lines for the user.
+// chooseFaults chooses the faults, the most harmful first. It adds what it leaves out to the remarks, and returns lines
+// for the user.
 func (j *trial) chooseFaults() (lines []string) {
 	s, pl, remarks := j.learned.Setting, j.plan, j.learned.Lessons.Remarks
 	remarks.NotTested = slices.Concat(remarks.NotTested, pl.Unmet)

@@ -60,8 +60,8 @@ type Result struct {
 	IsCutShort bool
 }
 
-// Run makes the experiments, and meanwhile the runs that the verdicts wish for. It returns when no wish is left, or when
-// the context has ended. There is a result for each job that has all its experiments.
+// Run makes the experiments, and meanwhile the runs that the verdicts wish for. It returns when no wish is left, or
+// when the context has ended. There is a result for each job that has all its experiments.
 func Run(ctx context.Context, in Input, learning Learning) ([]Result, error) {
 	q := newQueue(in)
 	if err := q.run(ctx, learning); err != nil {

@@ -23,11 +23,12 @@ import (
 //  2. faults, by their tier, and within that each job in turn
 //  3. runs of up to 32 virtual days
 //
-// Faults begin while the experiments still go on. Each experiment may add faults, so the jobs are then planned anew. A run is known by
-// its key, and so it counts for the new plan too.
+// Faults begin while the experiments still go on. Each experiment may add faults, so the jobs are then planned anew. A
+// run is known by its key, and so it counts for the new plan too.
 
 const (
-	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows these down.
+	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows
+	// these down.
 	firstFaults = 10
 	// timeForWeeks is what the runs of 32 days get beyond --time.
 	timeForWeeks = 2 * time.Minute
@@ -299,8 +300,8 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	return true
 }
 
-// batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also keeps its memory
-// while it waits.
+// batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also
+// keeps its memory while it waits.
 func (q *queue) batchesFor(j *trial, waiting []wish) int {
 	jobs, ofOthers := 0, 0
 	for _, each := range q.trials {

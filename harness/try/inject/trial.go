@@ -159,8 +159,8 @@ func (j *trial) dropUnbegun() {
 	}
 }
 
-// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no verdict yet. Its first
-// faults can run all the same.
+// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no
+// verdict yet. Its first faults can run all the same.
 func (j *trial) waiting() (all []wish) {
 	wishes := j.verdict.Wishes()
 	if j.learned.Stage == learn.Experimenting && hasTime(j.learned.Setting.Options) {

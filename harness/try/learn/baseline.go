@@ -214,8 +214,8 @@ func (t *learner) runBaseline(ctx context.Context, without idle) (*runs.Observat
 	return r, nil
 }
 
-// worksItself reports whether the command of the job does more than to add one. It sends no request then, and calls a service. Beside other
-// jobs, it is enough that it changes a row after a read.
+// worksItself reports whether the command of the job does more than to add one. It sends no request then, and calls a
+// service. Beside other jobs, it is enough that it changes a row after a read.
 func (t *learner) worksItself(h history.History) bool {
 	own := h.Of(history.WorkerID{Worker: plan.JobProgram, Incarnation: 1})
 	isRequest := func(op *history.Operation) bool { return op.Kind == history.PeerCall }

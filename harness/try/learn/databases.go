@@ -46,8 +46,8 @@ func tablesOfFiles(ctx context.Context, fx *fixture.Fixture) (tables []poll, err
 	return tables, err
 }
 
-// findPolled returns the jobs for those tables of embedded databases in which the workers look for work. It finds them by
-// an experiment: each table gets a row, and the workers change or remove some.
+// findPolled returns the jobs for those tables of embedded databases in which the workers look for work. It finds them
+// by an experiment: each table gets a row, and the workers change or remove some.
 func (t *learner) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Job, error) {
 	t.options.Stage("running with a row in each table")
 	var added runs.Cut

@@ -54,8 +54,9 @@ func (t *learner) learnFromOneRun(ctx context.Context) (Lessons, error) {
 	return Lessons{Experiments: e, FirstRun: t.firstRunOf(baseline)}, nil
 }
 
-// runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not work for
-// them, as for a cron job, or for programs that don't start. Nor does it for a chain of jobs, in which it matters what comes late.
+// runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not
+// work for them, as for a cron job, or for programs that don't start. Nor does it for a chain of jobs, in which it
+// matters what comes late.
 func (t *learner) runInOne(ctx context.Context) (without idle, _ *runs.Observation, err error) {
 	if !t.job.IsAdded() || t.options.Scenario != nil || t.job.IsInChain {
 		return idle{}, nil, nil

@@ -25,7 +25,7 @@ type idle struct {
 	start, restart history.History
 	listening      []string            // the programs that listen on a port
 	ports          []string            // where they listen
-	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
+	addresses      map[string][]uint16 // the ports that each program has at every start, if there are several
 	guesses        []plan.Job          // jobs for the tables that they poll, the most likely first
 	unseen         []plan.Job          // jobs for the tables that they may poll unseen: see findPolled
 	startCost      time.Duration

@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/try/runs"
 )
 
-// nearDate replaces runs.OtherDate if the setup's data does not last that long. The year may then be the same. But the longest
-// runs have 32 days, so they don't reach another year either.
+// nearDate replaces runs.OtherDate if the setup's data does not last that long. The year may then be the same. But the
+// longest runs have 32 days, so they don't reach another year either.
 const nearDate = runs.OtherDate - 365*24*time.Hour
 
 // pauses returns the pauses that may spare a second setup, the best first. The judge learns more from a second setup.
@@ -26,8 +26,8 @@ func (t *learner) pauses() []time.Duration {
 	return []time.Duration{runs.OtherDate, nearDate}
 }
 
-// runLater runs the job after the first of the pauses. Without any, the setup runs at the later date too. Its queries are
-// slower: otherwise a duration that the job measures and saves would look like a constant.
+// runLater runs the job after the first of the pauses. Without any, the setup runs at the later date too. Its queries
+// are slower: otherwise a duration that the job measures and saves would look like a constant.
 func (t *learner) runLater(ctx context.Context, pauses []time.Duration) (*runs.Observation, error) {
 	return t.run(ctx, oneJob, func(s *scenario.Scenario) {
 		s.Clock.Slower = true
@@ -39,8 +39,8 @@ func (t *learner) runLater(ctx context.Context, pauses []time.Duration) (*runs.O
 	})
 }
 
-// chooseLater completes the experiments with the result of runLater. If the pause has changed what the job does, it takes
-// the next way to a later date.
+// chooseLater completes the experiments with the result of runLater. If the pause has changed what the job does, it
+// takes the next way to a later date.
 func (t *learner) chooseLater(
 	ctx context.Context,
 	e *judge.Experiments,

@@ -4,7 +4,8 @@
 // Start reading at [All]. The rest is in these files:
 //
 //   - job.go has the result, and learner.go the order of one job's experiments
-//   - idle.go runs the programs without a job. baseline.go finds the job and runs it. polls.go and databases.go guess one
+//   - idle.go runs the programs without a job. baseline.go finds the job and runs it. polls.go and databases.go guess
+//     one
 //   - sound.go and payments.go reject a baseline that has failed
 //   - again.go runs the job again, and later.go reaches another date for that
 //   - stripe.go adds the jobs that Stripe does by itself
@@ -36,7 +37,8 @@ type Input struct {
 var ErrHasIDs = errors.New("the experiments have shown an id in the path of a call, so they start over")
 
 // All makes the experiments of all jobs. The baselines come first, so a mistake in the last job shows soon.
-// Whenever it knows more, it calls publish with all jobs so far. Its error is NeedsInput if a job fails without a fault.
+// Whenever it knows more, it calls publish with all jobs so far. Its error is NeedsInput if a job fails without a
+// fault.
 func All(ctx context.Context, in Input, publish func([]Job)) error {
 	if err := runs.RemoveCaches(in.Setting.Options.Folder); err != nil {
 		return err
@@ -82,7 +84,8 @@ func All(ctx context.Context, in Input, publish func([]Job)) error {
 	return nil
 }
 
-// runBaselines returns the jobs that are tried, each with its baseline and its learner. It also runs those that they follow.
+// runBaselines returns the jobs that are tried, each with its baseline and its learner. It also runs those that they
+// follow.
 func (in Input) runBaselines(ctx context.Context) (jobs []Job, learners []*learner, _ error) {
 	options := in.Setting.Options
 	var earlier *Lessons

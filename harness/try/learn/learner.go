@@ -73,8 +73,8 @@ func (in Input) learnerFor(name string, before *Job) (_ *learner, err error) {
 	return t, nil
 }
 
-// begin makes the runs without a job, and the baseline. It stops if they can't be trusted. Earlier are the lessons of the job before
-// this one, or nil.
+// begin makes the runs without a job, and the baseline. It stops if they can't be trusted. Earlier are the lessons of
+// the job before this one, or nil.
 func (t *learner) begin(ctx context.Context, earlier *Lessons) (_ Lessons, err error) {
 	if t.without, err = t.learnIdle(ctx, earlier); err != nil {
 		return Lessons{}, err

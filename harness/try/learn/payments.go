@@ -12,7 +12,8 @@ import (
 	"lostreply/harness/try/project"
 )
 
-// checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about payments.
+// checkPayments returns an error if the webhooks of the baseline don't get through, and notes what it can't show about
+// payments.
 func (t *learner) checkPayments(h history.History, heartbeats plan.Heartbeats) error {
 	deliveries, purchase, failed := plan.Deliveries(h), plan.Purchase(h), undelivered(h)
 	printed := func() string { return t.printed(h, func(w history.Worker) bool { return !t.isJob(w) }) }

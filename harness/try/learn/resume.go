@@ -23,7 +23,8 @@ import (
 // ErrDiffers means that the saved experiments are of no use.
 var ErrDiffers = errors.New("the job does not end as in the last try, so all experiments run again")
 
-// Keep begins a new try with the jobs of the last one. It gives each a new cache, which has only the experiments of the old one.
+// Keep begins a new try with the jobs of the last one. It gives each a new cache, which has only the experiments of the
+// old one.
 func Keep(jobs []Job) (_ []Job, err error) {
 	old := make([]map[string]verdict.Observation, len(jobs))
 	for i, job := range jobs {
@@ -90,7 +91,8 @@ func checkAll(ctx context.Context, maker runs.Maker, jobs []Job) error {
 	return group.Wait()
 }
 
-// checkPoints runs the job again, and returns its old plan. It returns ErrDiffers unless the run has the same points and the same end.
+// checkPoints runs the job again, and returns its old plan. It returns ErrDiffers unless the run has the same points
+// and the same end.
 func (j Job) checkPoints(ctx context.Context, maker runs.Maker) (*plan.Plan, error) {
 	s, e := j.Setting, j.Lessons.Experiments
 	again, err := j.repeatBaseline(ctx, maker)
@@ -145,8 +147,8 @@ func (j Job) checkEnd(r *runs.Observation, err error, hasTwoJobs bool) error {
 	return nil
 }
 
-// Guard returns Job.MayRun for a try that is judged again. Its new runs are compared with the old baseline. That is wrong if
-// the code has changed since, or if the setup has drawn other ids.
+// Guard returns Job.MayRun for a try that is judged again. Its new runs are compared with the old baseline. That is
+// wrong if the code has changed since, or if the setup has drawn other ids.
 func Guard(ctx context.Context, maker runs.Maker, job Job) func() error {
 	return sync.OnceValue(func() error {
 		_, err := job.repeatBaseline(ctx, maker)

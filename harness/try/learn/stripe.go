@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/try/runs"
 )
 
-// learnStripesJobs adds Stripe's jobs that follow the user's, and change something: see plan.StripesJobsAfter. It returns all jobs. The first
-// gets the note about the events that change nothing.
+// learnStripesJobs adds Stripe's jobs that follow the user's, and change something: see plan.StripesJobsAfter. It
+// returns all jobs. The first gets the note about the events that change nothing.
 func (in Input) learnStripesJobs(ctx context.Context, jobs []Job, publish func([]Job)) ([]Job, error) {
 	all, events := slices.Clone(jobs), stripesEvents{}
 	for i, job := range jobs {
@@ -134,8 +134,8 @@ func (in Input) runFollowers(
 	return learners, baselines, group.Wait()
 }
 
-// rejectsFollower reports whether the baseline of one of Stripe's jobs is no use, and tells the user's job why. That is no reason to stop: the
-// user has not asked for it, and can't change it.
+// rejectsFollower reports whether the baseline of one of Stripe's jobs is no use, and tells the user's job why. That is
+// no reason to stop: the user has not asked for it, and can't change it.
 func (t *learner) rejectsFollower(r *runs.Observation, user *Lessons) bool {
 	h := r.History
 	why, _, _ := strings.Cut(r.Problem, "\n")

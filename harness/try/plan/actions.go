@@ -97,7 +97,8 @@ const (
 	connectTime = 3 * time.Second
 	// callTimeout is longer than most programs wait for one another.
 	callTimeout = 2 * time.Minute
-	// patienceOfClients ends just before a client gives up. If it did, the rest of its job would be missing, and look lost.
+	// patienceOfClients ends just before a client gives up. If it did, the rest of its job would be missing, and look
+	// lost.
 	patienceOfClients = history.ClientTimeout - 2*time.Second
 	// Moment lets other requests be handled while one is held, and no timeout expire.
 	Moment = 500 * time.Millisecond
@@ -117,8 +118,8 @@ func (s *Script) waitAMoment() { s.Add("wait", &step.Wait{Rest: true, Quiet: Mom
 // glance lets the programs finish what is under way. Without it, the next step would race with that.
 func (s *Script) glance() { s.Add("wait", &step.Wait{Rest: true, Quiet: step.Glance}) }
 
-// letOthersGoOn waits until the other workers have looked for work again. That takes too little time to expire a lease, but a
-// client with a short timeout may give up: see Variant.Brief.
+// letOthersGoOn waits until the other workers have looked for work again. That takes too little time to expire a lease,
+// but a client with a short timeout may give up: see Variant.Brief.
 func (s *Script) letOthersGoOn() {
 	if s.variant.Brief {
 		s.waitAMoment()
@@ -282,9 +283,9 @@ func outliveCaller(s *Script, _ Point) {
 	s.Rest()
 }
 
-// outliveLock waits until the lock of a request has expired, and sends the request again twice. The first copy may stop waiting for
-// the lock, and the second may find that it has expired. A webhook gets only the first copy, as there may be no event left to repeat
-// at the end. The service sends it again by itself when it has waited too long.
+// outliveLock waits until the lock of a request has expired, and sends the request again twice. The first copy may stop
+// waiting for the lock, and the second may find that it has expired. A webhook gets only the first copy, as there may
+// be no event left to repeat at the end. The service sends it again by itself when it has waited too long.
 func outliveLock(s *Script, p Point) {
 	length := cmp.Or(p.lockLasts, patienceOfClients)
 	if p.inDelivery {
@@ -297,8 +298,9 @@ func outliveLock(s *Script, p Point) {
 	resend(s, p)
 }
 
-// raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is there, and so takes
-// it with its first poll. If another thread of the first worker takes it, a mutex in that process hides the race: see Variant.Paused.
+// raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is
+// there, and so takes it with its first poll. If another thread of the first worker takes it, a mutex in that process
+// hides the race: see Variant.Paused.
 func raceSecondJob(s *Script, p Point) {
 	s.glance()
 	standAside(s, p)

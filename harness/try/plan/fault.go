@@ -33,8 +33,8 @@ type Fault struct {
 	meanwhile []action
 	end       action
 
-	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never connects again. By
-	// default, only the first of those gets it, and the points around a call.
+	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never
+	// connects again. By default, only the first of those gets it, and the points around a call.
 	oncePerServer bool
 	// isCalledFor is true if it applies only where the baseline shows the mistake already. It is then tried at once.
 	isCalledFor bool

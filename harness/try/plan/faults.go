@@ -6,7 +6,8 @@ import (
 	"lostreply/harness/store"
 )
 
-// Stripe is the kind of the runs that look for a disagreement with Stripe. For --only and --skip, it also stands for Stripe's jobs.
+// Stripe is the kind of the runs that look for a disagreement with Stripe. For --only and --skip, it also stands for
+// Stripe's jobs.
 const Stripe = "stripe"
 
 // The table uses these names to keep its rows short.
@@ -19,8 +20,8 @@ const (
 
 func during(actions ...action) []action { return actions }
 
-// Faults is the table of all faults. First come the rows that have most often found a bug where they apply. To add one, add a row.
-// The actions are in actions.go, and the predicates in where.go.
+// Faults is the table of all faults. First come the rows that have most often found a bug where they apply. To add one,
+// add a row. The actions are in actions.go, and the predicates in where.go.
 var Faults = completeAll([]Fault{
 	{
 		Name: "sender-slow", at: AtSender, needs: commitsAfterPush, isCalledFor: true, end: senderIsHeld,

@@ -48,7 +48,8 @@ func usesQueue(op *history.Operation) bool {
 	return takes || op.PushesTo != "" || op.Handling != ""
 }
 
-// footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of it.
+// footprintOf returns that of the job's operations that match. What the programs also do without the job is no part of
+// it.
 func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 	f, anyway, commits := footprint{writes: map[thing]bool{}, of: pl}, map[string]bool{}, pl.commits()
 	for _, op := range pl.Experiments.Restart.Operations {
@@ -83,7 +84,8 @@ func (f footprint) touches(t thing) bool {
 	return f.writes[t] || slices.ContainsFunc(f.operations, f.of.touching(t))
 }
 
-// touching returns a function that reports whether an operation uses a thing. A query may do so through a view or a function.
+// touching returns a function that reports whether an operation uses a thing. A query may do so through a view or a
+// function.
 func (pl *Plan) touching(t thing) func(*history.Operation) bool {
 	names := pl.Experiments.NamesFor(t.name)
 	return func(op *history.Operation) bool {
@@ -94,8 +96,8 @@ func (pl *Plan) touching(t thing) func(*history.Operation) bool {
 	}
 }
 
-// tablesWrittenBy returns the tables that a statement writes. Its text does not show all that a `with`, a function or a trigger
-// writes. The server's log has them, but only for the statement that commits.
+// tablesWrittenBy returns the tables that a statement writes. Its text does not show all that a `with`, a function or a
+// trigger writes. The server's log has them, but only for the statement that commits.
 func (pl *Plan) tablesWrittenBy(op *history.Operation) []string {
 	tables := slices.Clone(op.Writes)
 	for _, e := range pl.Baseline().Effects {
@@ -128,8 +130,12 @@ func (pl *Plan) Writes() (names []string) {
 	return names
 }
 
-// holdsFor returns the points at which the job is held for a rival: each call, and each transaction's first write of something shared.
-// If the transaction then reads such a thing, its next such write or its commit is one too: the rival may make that read untrue.
+// holdsFor returns the points at which the job is held for a rival: each call, and each transaction's first write of
+// something shared. If the transaction then reads such a thing, its next such write or its commit is one too: the
+// rival may make that read untrue.
+//
+// Suppose that two jobs share the table seats, and a transaction inserts a seat, counts the seats, and commits. It is
+// held at the insert, and at the commit.
 func (pl *Plan) holdsFor(shared []thing) (holds []Point) {
 	if len(shared) == 0 {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// Suppose that one helper charges an order, and also a rent each hour. Both calls have the same shape. But only the order's has
-// the values of the job, such as its customer cus_P3k1, which the run without a job has never sent.
+// Suppose that one helper charges an order, and also a rent each hour. Both calls have the same shape. But only the
+// order's has the values of the job, such as its customer cus_P3k1, which the run without a job has never sent.
 
 // Heartbeats tells the changes that timers make from those of the job. The zero value takes all for the job's.
 type Heartbeats struct {
@@ -39,7 +39,8 @@ func valuesOf(op *history.Operation) []string {
 	return slices.DeleteFunc(history.WordsOf(text), isNoValue)
 }
 
-// HeartbeatsIn learns them from the runs without a fault. It needs only those without a job, and knows more with each further one.
+// HeartbeatsIn learns them from the runs without a fault. It needs only those without a job, and knows more with each
+// further one.
 func (j Job) HeartbeatsIn(e judge.Experiments) Heartbeats {
 	if !j.IsAdded() && AllExit(e.Start) { // a start is the job, with all that it does
 		return Heartbeats{}
@@ -74,8 +75,8 @@ func (j Job) HeartbeatsIn(e judge.Experiments) Heartbeats {
 	return b
 }
 
-// firstMoments returns the calls of a run before its day begins. A timer's counter may go further in that day than it does
-// without the job.
+// firstMoments returns the calls of a run before its day begins. A timer's counter may go further in that day than it
+// does without the job.
 func firstMoments(h history.History) history.History {
 	day := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "settle" })
 	return h.Where(func(op *history.Operation) bool {

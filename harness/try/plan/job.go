@@ -21,12 +21,14 @@ type Job struct {
 	Name string // see ParseJobs
 	Noun string // what messages call it: order, letter, job, run
 
-	SQL      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
-	Database string             // where they run
-	Command  string             // see ProgramOfJob
-	Requests bool               // that program is a client or a test of the workers, so they must start first
-	Guessed  string             // the table for which lostreply has made up the statements
-	Works    bool               // that program does the work itself, as a cron job does. It is under test, and is no sender
+	// SQL has the statements that add the first job, the second, and for a guess the twin of the first.
+	SQL      [store.Twin]string
+	Database string // where they run
+	Command  string // see ProgramOfJob
+	Requests bool   // that program is a client or a test of the workers, so they must start first
+	Guessed  string // the table for which lostreply has made up the statements
+	// Works is true if that program does the work itself, as a cron job does. It is under test, and is no sender.
+	Works bool
 	// After are the jobs that come before it, the first one first.
 	After []Job `json:"-"`
 	// As is the worker that runs its command beside another job, or before one. Alone, that is JobProgram.
@@ -144,12 +146,13 @@ func (j Job) IsAdded() bool { return j.HasSQL() || j.Command != "" || j.IsStripe
 // HasSQL reports whether statements add the job, alone or with a command.
 func (j Job) HasSQL() bool { return j.SQL[0] != "" }
 
-// DiffersEachTime reports whether a second job is another one, and not the same again.
+// DiffersEachTime reports whether a second job is another one, and not the same again. That is so for
+// `curl -d order=${n}`, but not for `curl -d order=1`.
 func (j Job) DiffersEachTime() bool {
 	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, JobNumber)
 }
 
-// OwnWords returns the words that only the first job has.
+// OwnWords returns the words that only the first job has, such as ann1 for `curl -d user=ann${n}`.
 func (j Job) OwnWords() []string {
 	wordsOf := func(n int) []string {
 		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
@@ -228,7 +231,8 @@ func (j Job) Follower() int {
 	return 2
 }
 
-// Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
+// Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program
+// has that.
 func (j Job) Named() Job {
 	isWorker := slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name })
 	isMark := slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name)

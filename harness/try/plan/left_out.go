@@ -23,8 +23,8 @@ const (
 	hasNoFault      = "lostreply has no fault for it"
 )
 
-// storeReads returns the reads of stores that the job causes. Each table or key has one first read. That is the first that finds
-// something, if there is one: to take an error for "not found" matters most there.
+// storeReads returns the reads of stores that the job causes. Each table or key has one first read. That is the first
+// that finds something, if there is one: to take an error for "not found" matters most there.
 func (pl *Plan) storeReads(
 	baseline history.History,
 	reads []*history.Operation,
@@ -77,8 +77,8 @@ func targetOf(read *history.Operation) string {
 	return target
 }
 
-// dropHiddenReads keeps one of the reads that a breakpoint can't tell apart. A read that finds nothing gets no number, so its
-// request has the same as the next one.
+// dropHiddenReads keeps one of the reads that a breakpoint can't tell apart. A read that finds nothing gets no number,
+// so its request has the same as the next one.
 func (pl *Plan) dropHiddenReads() {
 	slices.SortStableFunc(pl.reads, func(a, b Point) int { return CompareBools(a.readsAgain, b.readsAgain) })
 	isTaken := map[string]bool{}
@@ -93,7 +93,8 @@ func (pl *Plan) dropHiddenReads() {
 	})
 }
 
-// noteTimersCharges says so if money moves, and no such call is known to be the job's. Otherwise a wrong guess would be silent.
+// noteTimersCharges says so if money moves, and no such call is known to be the job's. Otherwise a wrong guess would be
+// silent.
 func (pl *Plan) noteTimersCharges() {
 	for _, name := range pl.Experiments.Known.Charging {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.Event == name })

@@ -11,8 +11,9 @@ import (
 	"lostreply/harness/step"
 )
 
-// Suppose that the jobs pay and cancel both follow the job order. They then meet: one is held at a point, the other runs until it ends or
-// waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first job, so they share their serial runs.
+// Suppose that the jobs pay and cancel both follow the job order. They then meet: one is held at a point, the other
+// runs until it ends or waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first
+// job, so they share their serial runs.
 
 var (
 	meetsJob = meeting(
@@ -91,7 +92,8 @@ func (j Job) meetsUsersJobs() bool { return j.Meets && j.events[len(j.events)-1]
 
 func (pl *Plan) isFollowedBy(other *Plan) bool { return other.Job.Predecessor() == pl.Job.Name }
 
-// sharedWith returns what two jobs may race for. One that follows this job can only meet what this one leaves for later.
+// sharedWith returns what two jobs may race for. One that follows this job can only meet what this one leaves for
+// later.
 func (pl *Plan) sharedWith(other *Plan) []thing {
 	match := everything
 	if pl.isFollowedBy(other) {
@@ -107,7 +109,8 @@ func (pl *Plan) comesLate(op *history.Operation) bool {
 	})
 }
 
-// isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last reply.
+// isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last
+// reply.
 func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
 	_, isServed := CauseOf(op, pl.Requests)
 	isOfSameWork := func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) }
@@ -175,7 +178,8 @@ func (pl *Plan) meetingsInOrder(order judge.Experiment, shared []thing) (all []P
 	return all
 }
 
-// meetingsWithFollower holds what the job has left for the background or for later, while the job comes that follows it.
+// meetingsWithFollower holds what the job has left for the background or for later, while the job comes that follows
+// it.
 func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Planned) {
 	order := judge.Experiment{With: follower.Job.Name}
 	for _, p := range pl.holdsFor(shared) {
@@ -273,8 +277,8 @@ func (pl *Plan) firstLike(p Point, isLike func(a, b Point) bool) int {
 	return all[slices.IndexFunc(all, matches)].ID
 }
 
-// deferrals returns the orders in which the background task of a point waits for the other work. For the point of a request, that is
-// the next task, which the other work meets when the request has let go of its locks.
+// deferrals returns the orders in which the background task of a point waits for the other work. For the point of a
+// request, that is the next task, which the other work meets when the request has let go of its locks.
 func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []judge.Experiment {
 	all := slices.Concat(pl.Points, pl.later)
 	at := slices.IndexFunc(all, func(task Point) bool {
@@ -304,13 +308,15 @@ func (pl *Plan) isInBackground(p Point) bool {
 	return !p.isAwaited() && p.Worker != JobProgram && p.PointKind&anyOperation != 0
 }
 
-// precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.
+// precedesRequest reports whether a point is in the background, and the job goes on with a request that changes
+// something.
 func (pl *Plan) precedesRequest(p Point) bool {
 	isLaterChange := func(r *JobRequest) bool { return r.ID > p.ID && r.changes }
 	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, isLaterChange)
 }
 
-// startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has seen nothing yet.
+// startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has
+// seen nothing yet.
 func (pl *Plan) startOfTask(p Point) Point {
 	baseline, first := pl.Baseline(), pl.firstOperationOfTask(p)
 	start := pl.pointAt(baseline, first)
@@ -369,7 +375,8 @@ func isWork(op *history.Operation, own history.History) bool {
 	return op.Transactional || !own.Any(takesJobThere)
 }
 
-// needsSecond reports whether another job has background work for the worker that is held at a point. It may have only one thread.
+// needsSecond reports whether another job has background work for the worker that is held at a point. It may have only
+// one thread.
 func (pl *Plan) needsSecond(p Point, other *Plan) bool {
 	needsSameWorker := func(theirs Point) bool {
 		return other.isInBackground(theirs) && theirs.Origin == p.Origin && !theirs.isLate()
@@ -377,7 +384,8 @@ func (pl *Plan) needsSecond(p Point, other *Plan) bool {
 	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, needsSameWorker)
 }
 
-// openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's point.
+// openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's
+// point.
 func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) {
 	first, second := pl.sides(order)
 	if !order.RivalFirst {
@@ -431,7 +439,8 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	release(s, p)
 }
 
-// holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a point.
+// holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a
+// point.
 func holdBoth(s *Script, task Point, other Job, p Point) {
 	s.HoldAt(task, string(history.Request))
 	s.mark(joined)

@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// A worker may finish the job at hand after a fault, and never take another: it does not listen on its new connection, or it retries
-// one bad job for ever. Only a second job shows that.
+// A worker may finish the job at hand after a fault, and never take another: it does not listen on its new connection,
+// or it retries one bad job for ever. Only a second job shows that.
 
 var (
 	nextJob = Fault{
@@ -22,7 +22,9 @@ var (
 	refusedForGood = action{reject, Traits{Family: Refusal, Test: judge.NextJob}}
 )
 
-func (pl *Plan) hasNextJob() bool { return pl.Job.IsAdded() && pl.Job.DiffersEachTime() && pl.hasTwoJobs() }
+func (pl *Plan) hasNextJob() bool {
+	return pl.Job.IsAdded() && pl.Job.DiffersEachTime() && pl.hasTwoJobs()
+}
 
 func addNextJob(s *Script) {
 	s.settle(&step.Settle{Briefly: true})
@@ -41,8 +43,8 @@ func (s *Script) OpenWithNextJob(pause time.Duration) {
 	addNextJob(s)
 }
 
-// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind. By
-// default, each store and service gets only the first.
+// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each
+// kind. By default, each store and service gets only the first.
 func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	if !pl.hasNextJob() {
 		return nil
@@ -83,6 +85,8 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 func (p Planned) breaksConnections() bool { return p.Family == Cut && len(p.meanwhile) > 0 }
 
 // wordOf returns a word that a call has for the first job in each run, and that the second job's calls lack; or "".
+// Suppose that the first job charges the customer ann, and the second bob. The service can then refuse each call that
+// has ann.
 func (pl *Plan) wordOf(p Point) (best string) {
 	count := func(h history.History, word string) (all, with int) {
 		for _, op := range h.Calls(p.Event) {

@@ -13,7 +13,8 @@ import (
 
 // This file writes the points of a job as text, and finds those that have changed since an earlier text.
 
-// Outline returns a line for each point of the job, which stays the same from one try to the next: "web: update orders (3fa2)".
+// Outline returns a line for each point of the job, which stays the same from one try to the next: "web: update orders
+// (3fa2)".
 func (pl *Plan) Outline() (lines []string) {
 	for _, p := range pl.outlined() {
 		lines = append(lines, p.Worker+": "+pl.describe(p))
@@ -80,8 +81,8 @@ func (pl *Plan) Operations() (all []*history.Operation) {
 
 // ChangedSince returns the IDs of the points that differ from an earlier outline. Hide is applied to each new line.
 //
-// Threads may reach their points in another order each time. So a change counts only if all runs without a fault show one.
-// If the project's files are known to be the same, another order never counts.
+// Threads may reach their points in another order each time. So a change counts only if all runs without a fault show
+// one. If the project's files are known to be the same, another order never counts.
 func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSameFiles bool) (ids []int) {
 	changesIn := func(run *Plan) (lines []string, at []int) {
 		for _, line := range run.Outline() {
@@ -116,8 +117,9 @@ func isPermutation(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// changedLines returns the indexes of the lines that the earlier ones do not have after the same line. So the point after a
-// new or a removed one has changed too: a fault there now interrupts something else.
+// changedLines returns the indexes of the lines that the earlier ones do not have after the same line. So the point
+// after a new or a removed one has changed too: a fault there now interrupts something else. If a, b, c has become
+// a, x, b, c, then x and b have changed.
 func changedLines(earlier, lines []string) (changed []int) {
 	known, previous := map[[2]string]int{}, ""
 	for _, line := range earlier {
@@ -137,7 +139,8 @@ func changedLines(earlier, lines []string) (changed []int) {
 	return changed
 }
 
-// hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as a whole.
+// hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as
+// a whole.
 func (p Planned) hits(ids []int) bool {
 	switch {
 	case len(ids) == 0 || p.Follows != "" || p.Tier == Extra:
@@ -152,8 +155,9 @@ func (p Planned) hits(ids []int) bool {
 	return slices.Contains(ids, p.ID)
 }
 
-// ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes what
-// differs from the outline, where each point has one fault before any has a second. It returns how many it has moved.
+// ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes
+// what differs from the outline, where each point has one fault before any has a second. It returns how many it has
+// moved.
 func ChangedFirst(all []Planned) (moved int) {
 	turns, counts := map[string]int{}, map[int]int{}
 	for i, p := range all {

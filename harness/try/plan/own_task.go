@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// Suppose that a job uploads a sound, and then edits its description. A background task measures the sound. It may come before the edit or
-// after it, or overlap it. So it meets the edit as another job would: see meetings.go.
+// Suppose that a job uploads a sound, and then edits its description. A background task measures the sound. It may come
+// before the edit or after it, or overlap it. So it meets the edit as another job would: see meetings.go.
 
 var (
 	taskMeetsRequest = meeting(
@@ -71,7 +71,8 @@ func (pl *Plan) mayBeOfTask(op *history.Operation) bool {
 	return !isServed && slices.ContainsFunc(pl.Points, isTaskOfWorker)
 }
 
-// isQueuedBy reports whether a task comes after a request that is the first to queue something. It then can't meet that request.
+// isQueuedBy reports whether a task comes after a request that is the first to queue something. It then can't meet that
+// request.
 func (pl *Plan) isQueuedBy(r *JobRequest, task Point) bool {
 	at := slices.IndexFunc(pl.Baseline().Operations, func(op *history.Operation) bool {
 		return op.ID > pl.Requests[0].ID && (op.PushesTo != "" || op.Handling == history.Publishes)
@@ -79,7 +80,8 @@ func (pl *Plan) isQueuedBy(r *JobRequest, task Point) bool {
 	return task.ID > r.ID && at >= 0 && pl.Baseline().Operations[at].ID > r.ID
 }
 
-// before returns the point of a task as it is if that comes before a request. The events of the same name from then on don't count.
+// before returns the point of a task as it is if that comes before a request. The events of the same name from then on
+// don't count.
 func (pl *Plan) before(r *JobRequest, task Point) Point {
 	return pl.renumbered(task, func(op *history.Operation) bool {
 		_, isServed := CauseOf(op, pl.Requests)

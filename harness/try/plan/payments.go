@@ -66,8 +66,8 @@ func Purchase(h history.History) *history.Operation {
 	return nil
 }
 
-// deliveryOf returns the webhook that has led to an operation, or nil: the one that its worker is handling, or else the last one
-// since the job's request.
+// deliveryOf returns the webhook that has led to an operation, or nil: the one that its worker is handling, or else the
+// last one since the job's request.
 func deliveryOf(
 	op *history.Operation,
 	request *JobRequest,
@@ -160,10 +160,11 @@ func keepsBuyerWaiting(pl *Plan, p Point) bool {
 	return p.ID > page.ID && p.Request.Sequence < page.Reply.Sequence
 }
 
-// mayPrecedeWebhook selects a lasting write after which a late webhook could come between two transactions of a request.
+// mayPrecedeWebhook selects a lasting write after which a late webhook could come between two transactions of a
+// request.
 //
-// Suppose that the webhook and the buyer's request both book a payment, whichever comes first. In the baseline the webhook does, so
-// the request has no such write. But it will have the same one when the webhook is late.
+// Suppose that the webhook and the buyer's request both book a payment, whichever comes first. In the baseline the
+// webhook does, so the request has no such write. But it will have the same one when the webhook is late.
 func mayPrecedeWebhook(pl *Plan, p Point) bool {
 	deliveries := Deliveries(AfterPreparation(pl.Baseline()))
 	if !p.inDelivery {
@@ -206,7 +207,8 @@ func declineCall(s *Script, p Point) { s.Add("decline", &step.Decline{Call: text
 
 func declineBuyer(s *Script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
 
-// passHours lets time pass at once, and then lets each worker do what has come due. One that exits runs again, as by cron.
+// passHours lets time pass at once, and then lets each worker do what has come due. One that exits runs again, as by
+// cron.
 func (s *Script) passHours(length time.Duration) {
 	s.Rest()
 	s.pause(length)

@@ -3,11 +3,14 @@
 //
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
 //   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
-//   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do. next_job.go adds a job after a fault
+//   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do
+//   - next_job.go adds a job after a fault
 //   - stripe.go has the jobs that Stripe does by itself, and the runs that show where it and the programs disagree
 //   - left_out.go says why each other operation gets no fault
-//   - faults.go is the table of faults, and fault.go describes a row. actions.go has their steps, and where.go their conditions
-//   - heartbeats.go tells a timer's work from the job's, severity.go says what a point puts at risk, and order.go what comes first
+//   - faults.go is the table of faults, and fault.go describes a row. actions.go has their steps, and where.go their
+//     conditions
+//   - heartbeats.go tells a timer's work from the job's, severity.go says what a point puts at risk, and order.go what
+//     comes first
 package plan
 
 import (

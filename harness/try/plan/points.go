@@ -62,9 +62,11 @@ type Point struct {
 	PointKind pointKind
 	Event     string // as a scenario names it: "stripe.pay", "commit" or "update orders"
 	nth       int    // of the worker's events with this name, from 1
-	// since is the mark or the client from which nth counts; empty for the worker's start. How many events a start has may vary.
+	// since is the mark or the client from which nth counts; empty for the worker's start. Suppose that a server
+	// commits three or four times while it starts. The job's first commit is then the first since its client.
 	since string
-	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come too early.
+	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come
+	// too early.
 	BeforeJob bool
 
 	before  int             // how many of the job's steps come before the breakpoint
@@ -72,7 +74,8 @@ type Point struct {
 	Routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
-	// ownSeverity is that of what it changes itself, and severity that of all that a fault here puts at risk: see weigh.
+	// ownSeverity is that of what it changes itself, and severity that of all that a fault here puts at risk: see
+	// weigh.
 	ownSeverity, severity propose.Severity
 
 	store         *scenario.StoreKind // nil for a call
@@ -84,7 +87,7 @@ type Point struct {
 	received      *Point              // at which it has got the job from a broker; nil if it has not
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
-	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
+	takesJob      bool                // it takes the job from a queue, or is the first lasting change for a found one
 	readsAgain    bool                // another read of its table or key is a point too, and comes first
 	// lockLasts is a little more than the lock of its request lasts. It is 0 if no run shows that.
 	lockLasts time.Duration
@@ -204,10 +207,13 @@ func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 // maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
 const maxPointsPerShape = 2
 
-// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two lines of code, so each gets some faults.
+// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two lines of code, so
+// each gets some faults.
 const maxCallsInLoop = 8
 
-// routineOf returns, by shape, how much more often a change comes without the job than with it.
+// routineOf returns, by shape, how much more often a change comes without the job than with it. Suppose that a worker
+// updates its settings once at its start, and once more for the job. That shape then has -1. A change that never comes
+// without the job has no entry.
 func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[string]int {
 	anyway, routine := without.Restart, map[string]int{}
 	if pl.Job.IsAdded() {
@@ -236,8 +242,8 @@ func readsOf(baseline history.History, without judge.Experiments) []*history.Ope
 	}).Operations
 }
 
-// emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker learns from
-// them, so they count as reads: `insert … on conflict do nothing` asks whether a row is there.
+// emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker
+// learns from them, so they count as reads: `insert … on conflict do nothing` asks whether a row is there.
 func emptyWritesOf(baseline history.History, without judge.Experiments) []*history.Operation {
 	polls := pollsOf(without.Restart)
 	return baseline.Where(func(op *history.Operation) bool {
@@ -398,8 +404,8 @@ func (w wordings) shapeOf(call Point) string {
 	return fmt.Sprint(call.Event, slices.Index(w[call.Event], call.Shape()))
 }
 
-// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
-// another, it is that of the first event after that one.
+// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that
+// follows another, it is that of the first event after that one.
 func (pl *Plan) clientBegins(baseline history.History) int {
 	if pl.Job.HasPredecessor() {
 		return baseline.Marked(prepared).After + 1
@@ -555,7 +561,8 @@ func (p *Point) joinRequest(before []Point) {
 	p.isAfterSuccess = !p.InRequest && p.PointKind == AtWrite && !hasOne
 }
 
-// queuesBefore reports whether a worker has queued something since the first write of the transaction that it now commits.
+// queuesBefore reports whether a worker has queued something since the first write of the transaction that it now
+// commits.
 func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 	isOpen := false
 	for _, p := range earlier {
@@ -615,6 +622,7 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 }
 
 // rankInLoop sets the dullness of the nth of some points that are alike, from 1. It reports whether that gets faults.
+// Of 20 equal writes, the first two do. Of 20 equal calls, the first eight and the last two do.
 func (p *Point) rankInLoop(nth, total int) (isWanted bool) {
 	if p.PointKind != atCall || total <= maxPointsPerShape || nth == 1 {
 		p.dullness = nth - 1
@@ -706,8 +714,9 @@ func (pl *Plan) senderChanges() []Change {
 	})
 }
 
-// eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that count
-// for that name. A bare verb, such as set, could mean something else at another store. So with several, it names its store.
+// eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that
+// count for that name. A bare verb, such as set, could mean something else at another store. So with several, it names
+// its store.
 func eventOf(
 	h history.History,
 	op *history.Operation,

@@ -81,7 +81,8 @@ func noteRepeatable(requests []*JobRequest) {
 	}
 }
 
-// repeatLastResult also sets it for the last request that changes a result. After a payment, a page may yet count its views.
+// repeatLastResult also sets it for the last request that changes a result. After a payment, a page may yet count its
+// views.
 func repeatLastResult(points []Point) {
 	var last *JobRequest
 	for _, p := range points {
@@ -124,14 +125,15 @@ func isInRepeatable(_ *Plan, p Point) bool { return p.InRequest && p.JobRequest.
 // mayMissCopy selects the points at which a copy of the request can be missed, and the calls.
 func mayMissCopy(pl *Plan, p Point) bool { return mayMissRival(pl, p) || p.firstOfRequest }
 
-// mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something. That lock
-// may expire, or the copy may stop waiting for it.
+// mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something.
+// That lock may expire, or the copy may stop waiting for it.
 func mayLoseLock(pl *Plan, p Point) bool {
 	return p.mayHaveLock && (isInRepeatable(pl, p) || p.inDelivery)
 }
 
-// lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires. A date in a
-// row may be the end of a lease, or something else. So it only makes the hold longer than it would be anyway.
+// lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires:
+// one of 60 s gives 61 s. A date in a row may be the end of a lease, or something else. So it only makes the hold
+// longer than it would be anyway.
 func (pl *Plan) lockLastsAt(p Point, earlier []Point) (lasts time.Duration) {
 	for _, each := range earlier {
 		if p.arrival() == nil || each.arrival() != p.arrival() {
@@ -148,8 +150,8 @@ func (pl *Plan) lockLastsAt(p Point, earlier []Point) (lasts time.Duration) {
 	return lasts
 }
 
-// leaseSavedBy returns how far in the future the dates are that an operation commits. Of those that a slow request can outlast, it
-// takes the last.
+// leaseSavedBy returns how far in the future the dates are that an operation commits. Of those that a slow request can
+// outlast, it takes the last.
 func (pl *Plan) leaseSavedBy(op *history.Operation) (longest time.Duration) {
 	now := pl.Baseline().Start.Add(op.Reply.Time)
 	for _, e := range pl.Baseline().Effects {
@@ -180,8 +182,8 @@ func isSentOnce(_ *Plan, p Point) bool {
 	return p.Sent.IsEvent && p.JobRequest.changes && !isOfCurl
 }
 
-// overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that goes
-// to the same route or GraphQL operation, and says something else.
+// overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that
+// goes to the same route or GraphQL operation, and says something else.
 func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
 	later := pl.Requests[r.Sending:]
 	at := slices.IndexFunc(later, func(next *JobRequest) bool { return next.Verb == r.Verb })
@@ -209,8 +211,8 @@ func hasLaterRequest(pl *Plan, p Point) bool {
 	return next != nil && !hasLaterEvent(pl, p) && !usesReply(next.Sent, p.Operation)
 }
 
-// usesReply reports whether a request has a value that the reply to an earlier one has brought: in its JSON, in a cookie or
-// as its Location.
+// usesReply reports whether a request has a value that the reply to an earlier one has brought: in its JSON, in a
+// cookie or as its Location.
 func usesReply(next *history.Sent, first *history.Operation) bool {
 	wordsOf := func(s *history.Sent) []string {
 		return history.WordsOf(fmt.Sprintln(s.URL, s.Body, s.Header["Cookie"], s.Header["Authorization"]))
@@ -297,7 +299,8 @@ func (pl *Plan) RouteOf(p Point) string {
 
 func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.JobRequest.Sent.IsEvent }
 
-// followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
+// followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves
+// nothing.
 func followsLastingWrite(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(pl.Points, func(earlier Point) bool {
 		return earlier.JobRequest == p.JobRequest && earlier.PointKind == AtWrite && earlier.ID < p.ID

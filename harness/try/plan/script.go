@@ -22,8 +22,8 @@ type Script struct {
 	Until    time.Duration   // the same
 	extra    scenario.Names  // workers beside the job's that are started again if they end
 
-	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no worker
-	// has started by then.
+	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no
+	// worker has started by then.
 	BeforeJob, AfterJob []scenario.Step
 
 	// ForTwo is true if a second job will come. The jobs before that one then run at the beginning too.
@@ -31,7 +31,8 @@ type Script struct {
 	prepared []int          // the numbers of the jobs whose predecessors have run
 	commands scenario.Names // the workers of jobs that do the work themselves
 
-	lead     *Job   // one of Stripe's jobs that this one meets. Its time passes first, and its last events wait: see join
+	// lead is one of Stripe's jobs that this one meets. Its time passes first, and its last events wait: see join.
+	lead     *Job
 	onEvents string // step.Repeat or step.Reverse, for the events of each of Job.Acts; or empty
 
 	twoAtOnce bool // the workers find two jobs when they start

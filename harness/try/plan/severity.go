@@ -36,9 +36,9 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 
 // weigh sets the severity of each point, from what the points change themselves.
 //
-// Suppose that a worker saves a claim, charges a card, and then books the payment in a transaction. The money is at risk from
-// that claim up to that commit, so all these points have its severity. So has each read on the way to them. If a client waits, it is
-// at risk up to the reply: an error at the last write makes the buyer pay again.
+// Suppose that a worker saves a claim, charges a card, and then books the payment in a transaction. The money is at
+// risk from that claim up to that commit, so all these points have its severity. So has each read on the way to them.
+// If a client waits, it is at risk up to the reply: an error at the last write makes the buyer pay again.
 func weigh(points []Point, severityOf func(Point) propose.Severity) {
 	for i, p := range points {
 		points[i].ownSeverity = severityOf(p)
@@ -79,8 +79,8 @@ func spread(points []Point, from, direction int) {
 	}
 }
 
-// leadsTo reports whether all that another point risks is at risk at this one too. A request leads to its points, the job as a
-// whole to all, and a read to the changes that follow it.
+// leadsTo reports whether all that another point risks is at risk at this one too. A request leads to its points, the
+// job as a whole to all, and a read to the changes that follow it.
 func (p Point) leadsTo(other Point) bool {
 	switch {
 	case p.isRead():

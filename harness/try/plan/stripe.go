@@ -12,10 +12,11 @@ import (
 	"lostreply/harness/step"
 )
 
-// Suppose that a job subscribes. A month later, Stripe renews the subscription, and tells the programs by webhooks. That is a job like
-// any other, which follows the first. Its steps are Job.Acts.
+// Suppose that a job subscribes. A month later, Stripe renews the subscription, and tells the programs by webhooks.
+// That is a job like any other, which follows the first. Its steps are Job.Acts.
 
-// StripesJobsAfter returns the jobs of Stripe's that follow a job with a baseline. Each comes after the one that it follows.
+// StripesJobsAfter returns the jobs of Stripe's that follow a job with a baseline. Each comes after the one that it
+// follows.
 func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 	own := AfterPreparation(baseline)
 	prefix := cmp.Or(j.Prefix("-"), scenario.StripeName+"-")
@@ -43,7 +44,8 @@ func StripesJobsAfter(j Job, baseline history.History) (all []Job) {
 			paid = add("trial-end", j, true, stripe.EndPeriod)
 		}
 		add("renewal", paid, !hasTrial, stripe.EndPeriod)
-		// The decline is a job of its own. Otherwise the events of the retry would mend a wrong state that has lasted for days.
+		// The decline is a job of its own. Otherwise the events of the retry would mend a wrong state that has lasted
+		// for days.
 		declined := add("declined-renewal", paid, false, stripe.FailRenewal)
 		add("late-renewal", declined, false, stripe.PayRetry)
 		add("failed-renewal", declined, false, stripe.FailRetries)
@@ -135,8 +137,8 @@ func (pl *Plan) HasWork() bool {
 	return slices.ContainsFunc(pl.Points, func(p Point) bool { return !p.Routine && !p.isRead() })
 }
 
-// Events says for each type of webhook in the job whether the programs have changed anything for it. That is what they do before the next
-// event, unless they do it for a client, or without a job too.
+// Events says for each type of webhook in the job whether the programs have changed anything for it. That is what they
+// do before the next event, unless they do it for a client, or without a job too.
 func (pl *Plan) Events() map[string]bool {
 	types, anyway := map[string]bool{}, map[string]bool{}
 	for _, each := range ChangesOf(pl.Experiments.Restart, pl.Heartbeats) {
@@ -214,7 +216,8 @@ func (s *Script) OpenPunctual() {
 	s.end(stripe.EndPeriod)
 }
 
-// subscribes selects a job that starts a subscription, and hears of it. If the customer has another one, the plan may rightly stay.
+// subscribes selects a job that starts a subscription, and hears of it. If the customer has another one, the plan may
+// rightly stay.
 func subscribes(pl *Plan, _ Point) bool {
 	own := AfterPreparation(pl.Baseline())
 	return len(own.Subscriptions()) == 1 && len(pl.Baseline().Subscriptions()) == 1 && len(Deliveries(own)) > 0
@@ -248,8 +251,8 @@ func (s *Script) end(acts ...stripe.Act) {
 	}
 }
 
-// subscribeAgain runs the job once more for the same customer, two days later. So the new subscription does not renew in the day after
-// the old one ends. Its events would give the plan back.
+// subscribeAgain runs the job once more for the same customer, two days later. So the new subscription does not renew
+// in the day after the old one ends. Its events would give the plan back.
 func subscribeAgain(s *Script) {
 	s.openAndAct(stripe.Cancel)
 	s.Rest()

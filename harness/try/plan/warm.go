@@ -50,7 +50,8 @@ func WayTo(point *history.Operation, h history.History, heartbeats Heartbeats) m
 	return way
 }
 
-// stepOf tells two statements on one table apart. In a warm run, an hourly "update wallets" may come before the job's own.
+// stepOf tells two statements on one table apart. In a warm run, an hourly "update wallets" may come before the job's
+// own.
 func stepOf(op *history.Operation) string {
 	if statement, _ := op.Request.Content(); op.Transactional && len(op.Writes) > 0 {
 		return fmt.Sprint(op.To, " ", LabelOf(op), " ", checksumOf(statement))

@@ -9,7 +9,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file has the predicates of the table in faults.go. Those about requests and payments are in requests.go and payments.go.
+// This file has the predicates of the table in faults.go. Those about requests and payments are in requests.go and
+// payments.go.
 
 // What a fault needs. If one of these is false, the fault can't happen at a point.
 
@@ -119,8 +120,8 @@ func followsRead(_ *Plan, p Point) bool { return p.afterRead }
 
 func followsReadOrCalls(_ *Plan, p Point) bool { return p.afterRead || p.IsCall() }
 
-// mayBeStale selects a point at which the worker may go on with something that a rival has made untrue: it has just read, or is
-// about to commit. Any statement of a transaction may read, and none sees what another has not committed.
+// mayBeStale selects a point at which the worker may go on with something that a rival has made untrue: it has just
+// read, or is about to commit. Any statement of a transaction may read, and none sees what another has not committed.
 func mayBeStale(_ *Plan, p Point) bool { return p.afterRead || isCommit(p) }
 
 func exitsByItself(pl *Plan, p Point) bool { return pl.exitsByItself(p.WorkerID) }
@@ -138,8 +139,8 @@ func savesResult(_ *Plan, p Point) bool { return p.ownSeverity < propose.Rest }
 
 func movesMoney(pl *Plan, p Point) bool { return pl.model().OfGroup(p.Event) == propose.Money }
 
-// isLastWriteOrOfResult is for an error that undoes only one statement. If a program goes on after its debit has failed, the
-// rest of the transaction is committed without that.
+// isLastWriteOrOfResult is for an error that undoes only one statement. If a program goes on after its debit has
+// failed, the rest of the transaction is committed without that.
 func isLastWriteOrOfResult(pl *Plan, p Point) bool { return p.lastWrite || savesResult(pl, p) }
 
 // isFirstReadOrOfResult leaves out further reads of a table that is no result.

@@ -179,7 +179,8 @@ func splitImage(image string) (repository, tag string) {
 	return repository, tag
 }
 
-// kindOf returns the kind of store that a service is, or nil. An image with another name is one if it has only a store's ports.
+// kindOf returns the kind of store that a service is, or nil. An image with another name is one if it has only a
+// store's ports.
 func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 	repository, _ := splitImage(service.Images[0])
 	for _, kind := range all.Kinds {
@@ -275,8 +276,8 @@ func (a *Application) addStore(
 	return becomes, lacks
 }
 
-// placesOf returns the addresses of a service that must lead to a store. It may listen on the usual ports, or on those that
-// the file names.
+// placesOf returns the addresses of a service that must lead to a store. It may listen on the usual ports, or on those
+// that the file names.
 func (c Compose) placesOf(
 	project *compose.Project,
 	service *compose.Service,
@@ -410,7 +411,8 @@ func (a *Application) databasesOf(service *compose.Service) (names []string) {
 	return names
 }
 
-// describe returns the application as the beginning of a system.yaml. workDir leads from that file to the current folder.
+// describe returns the application as the beginning of a system.yaml. workDir leads from that file to the current
+// folder.
 func (a *Application) describe(c Compose, workDir string) scenario.System {
 	relative := func(file string) string {
 		if filepath.IsAbs(file) {

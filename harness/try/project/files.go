@@ -133,7 +133,8 @@ var incidental = regexp.MustCompile(`(?m)^(#|clock: \{start:|deadline:|finding:)
 func essenceOf(text string) string { return incidental.ReplaceAllString(text, "") }
 
 // Save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
-// try wrote with the same fault. If the name is taken by any other, it gets a number. One that does and checks the same stays as it is.
+// try wrote with the same fault. If the name is taken by any other, it gets a number. One that does and checks the same
+// stays as it is.
 func (f *Folder) Save(base, comment string, print func(name string) string) (string, error) {
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file, text := f.FileOf(name), signed(comment, print(name))
@@ -154,8 +155,8 @@ func (f *Folder) Save(base, comment string, print func(name string) string) (str
 	}
 }
 
-// Rewrite lets save replace the test with a name, whatever its fault. It reports whether the new one does or checks anything else. If not, the
-// old one stays.
+// Rewrite lets save replace the test with a name, whatever its fault. It reports whether the new one does or checks
+// anything else. If not, the old one stays.
 func (f *Folder) Rewrite(name string, save func() (file string, _ error)) (isNew bool, _ error) {
 	before, _ := os.ReadFile(f.FileOf(name)) // without it, the test is new
 	f.Remove(name)
@@ -184,7 +185,8 @@ func (f *Folder) Findings(system *scenario.System) (tests []*scenario.Scenario) 
 	return tests
 }
 
-// KeepOrder puts the earlier system.yaml back if the new one says the same. The calls that only faults lead to are found in any order.
+// KeepOrder puts the earlier system.yaml back if the new one says the same. The calls that only faults lead to are
+// found in any order.
 func (f *Folder) KeepOrder() error {
 	text, err := os.ReadFile(f.SystemFile())
 	if err != nil || bytes.Equal(text, f.oldSystem) || !saySame(f.oldSystem, text) {

@@ -14,7 +14,8 @@ import (
 	"lostreply/harness/source"
 )
 
-// Changes is what git knows about a project, compared with the commit that a pull request starts from. Without git, it is the zero value.
+// Changes is what git knows about a project, compared with the commit that a pull request starts from. Without git, it
+// is the zero value.
 type Changes struct {
 	// Base names that commit as the user does, such as origin/main.
 	Base string
@@ -29,11 +30,12 @@ type Changes struct {
 	affected func() map[string]bool // see usersOf
 }
 
-// usualBases are tried in this order, if the user names none. On the base branch itself, only what is not committed differs.
+// usualBases are tried in this order, if the user names none. On the base branch itself, only what is not committed
+// differs.
 var usualBases = []string{"origin/HEAD", "origin/main", "origin/master", "main", "master", "HEAD"}
 
-// ChangesSince asks git about the working folder. Base is a branch or a commit; if it is empty, the usual ones are tried.
-// The error is NeedsInput, and comes only for a base that is given.
+// ChangesSince asks git about the working folder. Base is a branch or a commit; if it is empty, the usual ones are
+// tried. The error is NeedsInput, and comes only for a base that is given.
 func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ error) {
 	top, err := git(ctx, ".", "rev-parse", "--show-toplevel")
 	commit := ""
@@ -86,9 +88,9 @@ func (f *Folder) ChangesSince(ctx context.Context, base string) (c Changes, _ er
 // HasCode reports whether a source file has changed.
 func (c Changes) HasCode() bool { return slices.ContainsFunc(c.Files, source.IsCode) }
 
-// Touch reports whether a change is in a file of a stack, or in one that such a file uses, also through others: a context manager or
-// the builder of a key is on no stack. If the stack is not known, or has a file that git does not track, such as a bundle, then any
-// source file counts. For the stack, see source.Run.StackOf.
+// Touch reports whether a change is in a file of a stack, or in one that such a file uses, also through others: a
+// context manager or the builder of a key is on no stack. If the stack is not known, or has a file that git does not
+// track, such as a bundle, then any source file counts. For the stack, see source.Run.StackOf.
 func (c Changes) Touch(stack []string) bool {
 	if len(stack) == 0 {
 		return c.HasCode()
@@ -103,8 +105,8 @@ func (c Changes) Touch(stack []string) bool {
 
 // usersOf returns some files, and each source file that uses one of them, also through others.
 //
-// A file uses another if it has that one's name as a word. That need not be in an import: Rails loads key_builder.rb where it meets
-// KeyBuilder. The word may mean something else, which only costs faults.
+// A file uses another if it has that one's name as a word. That need not be in an import: Rails loads key_builder.rb
+// where it meets KeyBuilder. The word may mean something else, which only costs faults.
 func usersOf(changed, tracked []string) map[string]bool {
 	filesWith := map[string][]string{}
 	for _, file := range tracked {
@@ -127,7 +129,8 @@ func usersOf(changed, tracked []string) map[string]bool {
 	return users
 }
 
-// moduleName returns the word by which other files name a file: keybuilder for key_builder.rb, and common for common/__init__.py.
+// moduleName returns the word by which other files name a file: keybuilder for key_builder.rb, and common for
+// common/__init__.py.
 func moduleName(file string) string {
 	name, _, _ := strings.Cut(filepath.Base(file), ".")
 	if name == "index" || name == "__init__" {

@@ -13,14 +13,14 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// This file finds the ids in the paths of calls. A part is an id if it differs between two jobs or two dates, and each run
-// was given its value. To differ is not enough: a second job that calls /refund in place of /pay may be a bug.
+// This file finds the ids in the paths of calls. A part is an id if it differs between two jobs or two dates, and each
+// run was given its value. To differ is not enough: a second job that calls /refund in place of /pay may be a bug.
 //
-// No run shows whether a part that never differs is an id, as both jobs may use one account. There, and for values that a
-// program makes up, the guess of plan.PathPattern stays.
+// No run shows whether a part that never differs is an id, as both jobs may use one account. There, and for values that
+// a program makes up, the guess of plan.PathPattern stays.
 
-// LearnIDs compares the calls of the baseline with those of other runs, such as that with two jobs. Paths that differ only
-// in ids become one call. It reports whether there were any: the earlier histories then name calls that are gone.
+// LearnIDs compares the calls of the baseline with those of other runs, such as that with two jobs. Paths that differ
+// only in ids become one call. It reports whether there were any: the earlier histories then name calls that are gone.
 func (s *System) LearnIDs(baseline history.History, others ...history.History) (found bool, _ error) {
 	err := s.change(func() error {
 		before := yaml.Print(yaml.Encode(s.described))
@@ -125,7 +125,9 @@ func pairsOf(baseline, other history.History) (pairs []pair) {
 	return pairs
 }
 
-// patternOf returns the pattern of two paths, and how many of their segments differ. That is 0 if they differ in more than ids.
+// patternOf returns the pattern of two paths, and how many of their segments differ. That is 0 if they differ in more
+// than ids. Suppose that one run was given ann, and the other bob. Then /users/ann/pay and /users/bob/pay have the
+// pattern /users/{path_id}/pay, and differ in one segment.
 func patternOf(first, second string, inFirst, inSecond given) (pattern string, ids int) {
 	ones, others := strings.Split(first, "/"), strings.Split(second, "/")
 	if len(ones) != len(others) {
@@ -152,7 +154,8 @@ func patternOf(first, second string, inFirst, inSecond given) (pattern string, i
 	return strings.Join(parts, "/"), ids
 }
 
-// aroundID returns what two segments have in common around their given values: "" and ":pay" for pm-one:pay and pm-two:pay.
+// aroundID returns what two segments have in common around their given values: "" and ":pay" for pm-one:pay and
+// pm-two:pay.
 func aroundID(one, other string, inOne, inOther given) (before, after string, found bool) {
 	words := word.FindAllStringIndex(one, -1)
 	for i, from := range words {
@@ -171,7 +174,8 @@ func aroundID(one, other string, inOne, inOther given) (before, after string, fo
 
 var word = regexp.MustCompile(`[\pL\pN]+`)
 
-// given has the words that the programs of a run did not choose themselves. So it also has ann-lee if they read "Ann Lee".
+// given has the words that the programs of a run did not choose themselves. So it also has ann-lee if they read "Ann
+// Lee".
 type given string
 
 func wordsOf(text string) string {

@@ -161,8 +161,8 @@ func saveEntries[V any](file, key string, entries map[string]V) error {
 	return nil
 }
 
-// withEntries returns the text of a system.yaml with more entries under a key. The file may be the user's, so all its other lines stay
-// as they are.
+// withEntries returns the text of a system.yaml with more entries under a key. The file may be the user's, so all its
+// other lines stay as they are.
 func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, error) {
 	var document plainyaml.Node
 	if err := plainyaml.Unmarshal(text, &document); err != nil || len(document.Content) == 0 {

@@ -180,7 +180,8 @@ func (s *System) HasUsed(key string) bool {
 	return s.usedAnswers[key]
 }
 
-// Resume goes on with what an earlier try with the same commands has found out. Used has the answers that its calls have got.
+// Resume goes on with what an earlier try with the same commands has found out. Used has the answers that its calls
+// have got.
 func (s *System) Resume(earlier *scenario.System, used []string) error {
 	return s.change(func() error {
 		for _, key := range used {

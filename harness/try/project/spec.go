@@ -20,7 +20,8 @@ import (
 type Spec struct {
 	// Programs are the workers, in the order in which they are started.
 	Programs []Program
-	// Compose has files if some of them are services. Application is what Compose.Read has made of it; nil in a saved try.
+	// Compose has files if some of them are services. Application is what Compose.Read has made of it; nil in a saved
+	// try.
 	Compose     Compose
 	Application *Application `json:"-"`
 	// Scenario is a scenario without faults. If it is set, it is the job, and its system is used as it is. Programs,
@@ -30,8 +31,9 @@ type Spec struct {
 	Variant string
 	// Setup is the command that makes the tables, such as 'npm run migrate'. It is empty if the worker makes them.
 	Setup string
-	// Jobs has, by its name, the SQL and the commands that together give the worker a job: see ParseJobs. In them, ${n} is
-	// the number of the job. Without any, Run finds out by itself. Selected names those that are tried; empty for all.
+	// Jobs has, by its name, the SQL and the commands that together give the worker a job: see ParseJobs. In them, ${n}
+	// is the number of the job. Without any, Run finds out by itself. Selected names those that are tried; empty for
+	// all.
 	Jobs     yaml.Map[scenario.Strings] `json:"-"`
 	Selected []string
 	// After has the job that each one follows, by its name.
@@ -90,8 +92,8 @@ func (o Spec) JobNamed(name string) (plan.Job, error) {
 // namedJob matches a --job with a name, as in a Procfile. No command and no SQL begins like that.
 var namedJob = regexp.MustCompile(`(?s)^([a-z][a-z0-9_-]*)(?: +after +([a-z][a-z0-9_-]*))?:\s+(.*)`)
 
-// ParseJobs reads the values of --job, such as 'refund after pay: curl …'. Those with the same name, or with none, are one job. It also
-// returns Spec.After.
+// ParseJobs reads the values of --job, such as 'refund after pay: curl …'. Those with the same name, or with none, are
+// one job. It also returns Spec.After.
 func ParseJobs(arguments []string) (jobs yaml.Map[scenario.Strings], after map[string]string, _ error) {
 	after = map[string]string{}
 	for _, each := range arguments {

@@ -1,5 +1,5 @@
-// Package project keeps what a try knows about the user's project, in the files that it writes: system.yaml and the saved
-// tests. It adds a store or a fake whenever a run has called one that is missing. Start reading at [NewSystem].
+// Package project keeps what a try knows about the user's project, in the files that it writes: system.yaml and the
+// saved tests. It adds a store or a fake whenever a run has called one that is missing. Start reading at [NewSystem].
 //
 //   - spec.go has what the user has given, compose.go reads a Compose file, and system.go describes the programs
 //   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
@@ -217,8 +217,9 @@ func (s *System) keep(earlier *scenario.System) {
 	s.described, s.isMainUsed = kept, true
 }
 
-// KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a pager's.
-// This try may end before that fault, and the saved tests need them. A call that was a point, and is unknown now, is gone.
+// KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a
+// pager's. This try may end before that fault, and the saved tests need them. A call that was a point, and is unknown
+// now, is gone.
 func (s *System) KeepCallsOfFaults(wasPoint func(call string) bool) error {
 	if !s.hasSameCommands() {
 		return nil
@@ -418,8 +419,8 @@ func refer(node *yaml.Node, secrets *secret.Set) (needsBlock bool) {
 	return needsBlock
 }
 
-// AddAddresses says in system.yaml where the programs listen. A call to one that is still starting then waits for it. The
-// result is true if a run has already made such a call, and has taken the program for a stranger.
+// AddAddresses says in system.yaml where the programs listen. A call to one that is still starting then waits for it.
+// The result is true if a run has already made such a call, and has taken the program for a stranger.
 func (s *System) AddAddresses(ports map[string][]uint16) (wasStranger bool, _ error) {
 	err := s.change(func() error {
 		for _, name := range sortedKeys(ports) {

@@ -13,7 +13,8 @@ import (
 	"lostreply/harness/try/plan"
 )
 
-// anyOrder returns the check that a meeting ends like one of the runs in which nothing overlaps. A fix may lead to any of them.
+// anyOrder returns the check that a meeting ends like one of the runs in which nothing overlaps. A fix may lead to any
+// of them.
 func anyOrder(all []judge.Serial, otherwise []scenario.Step) scenario.Step {
 	group := &step.Any{}
 	for _, each := range all {

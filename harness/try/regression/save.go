@@ -113,7 +113,8 @@ func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
 	return step.Breakpoint{}
 }
 
-// harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that too.
+// harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that
+// too.
 func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
 	for _, o := range v.Outcomes() {
 		bothKill := fault.Family == plan.Crash && o.Fault.Family == plan.Crash

@@ -17,7 +17,8 @@ import (
 // This file says which runs are warm. Whether one counts is for the verdict: see verdict/warm.go.
 
 const (
-	// batchSize limits the faults that the same programs get, and so those that run again if the programs turn out to have changed.
+	// batchSize limits the faults that the same programs get, and so those that run again if the programs turn out to
+	// have changed.
 	batchSize = 40
 	// SlowStart is the CPU time of a start from which warm runs pay.
 	SlowStart = 750 * time.Millisecond

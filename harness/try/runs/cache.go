@@ -18,7 +18,8 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-// Cache has the saved runs of one job of a folder's last try. It lies in the private cache, since histories have secrets.
+// Cache has the saved runs of one job of a folder's last try. It lies in the private cache, since histories have
+// secrets.
 type Cache struct {
 	path string
 

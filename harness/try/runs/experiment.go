@@ -18,7 +18,8 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-// OtherDate is added to the date of the second baseline. Each part of the two dates differs, and this one is in the morning.
+// OtherDate is added to the date of the second baseline. Each part of the two dates differs, and this one is in the
+// morning.
 const OtherDate = 398*24*time.Hour - 14*time.Hour - 17*time.Minute - 23*time.Second
 
 // experiment makes a cold run without a fault that the judge asks for.
@@ -77,8 +78,8 @@ func withholdsWholeJob(pl *plan.Plan, e judge.Experiment) bool {
 	return pl.Job.Requests && !pl.Job.HasSQL() && !slices.ContainsFunc(pl.Requests, arrives)
 }
 
-// mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes or
-// weeks of their own.
+// mayRunWarm reports whether an experiment only changes which requests come, or their order. Others need a start, fakes
+// or weeks of their own.
 func mayRunWarm(pl *plan.Plan, e judge.Experiment) bool {
 	hasOtherJobs := e.Apart || e.Next || len(e.Jobs) == 1
 	needsOwnStart := hasOtherJobs || isOrder(e) || e.Refuse != ""
@@ -143,8 +144,8 @@ func refuseForGood(s *scenario.Scenario, call string) {
 
 // inTurns makes the clients withhold some requests, and send each of the others when the one before it has its reply.
 //
-// A worker may still be busy after the reply to another client. This run would then have the very race for which it is to show
-// the right end. So such a request waits at least once: the clock moves on only when all programs are idle.
+// A worker may still be busy after the reply to another client. This run would then have the very race for which it is
+// to show the right end. So such a request waits at least once: the clock moves on only when all programs are idle.
 func inTurns(e judge.Experiment) Probe {
 	return func(_ context.Context, fx *fixture.Fixture) error {
 		var asked sync.Map

@@ -94,7 +94,8 @@ func Lines(ctx context.Context, maker Maker, s config.Setting, cached *Cache, pl
 		}
 		p := pl.WithKey(o.Fault.Key)
 		last := slices.MaxFunc(wanted, func(a, b *history.Operation) int { return a.ID - b.ID })
-		// Up to its fault, a run is the baseline. After it, the same request may come from another line, such as that of a sweep.
+		// Up to its fault, a run is the baseline. After it, the same request may come from another line, such as that
+		// of a sweep.
 		endsAtFault := last.ID <= o.Held && !p.Family.Overlaps() && !p.BeforeJob
 		if p.Test == judge.Alone || endsAtFault {
 			baseline := maker.Locate(ctx, s, cached, LocatedBaseline())

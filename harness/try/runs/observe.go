@@ -133,7 +133,8 @@ func (r *Observation) problem(result report.Result) string {
 	return ""
 }
 
-// tablesOf returns the tables that the setup has made in the main database, and whether there are any. If that is not known, there may be.
+// tablesOf returns the tables that the setup has made in the main database, and whether there are any. If that is not
+// known, there may be.
 func tablesOf(ctx context.Context, fx *fixture.Fixture) (tables []string, hasAny bool) {
 	database, canTell := fx.Stores.Get(text(plan.MainDatabase)).(store.Sampler)
 	if !canTell {
@@ -146,8 +147,8 @@ func tablesOf(ctx context.Context, fx *fixture.Fixture) (tables []string, hasAny
 	return tables, err != nil || len(tables) > 0
 }
 
-// viewsIn returns judge.Experiments.Views. After an error, it has what is known: a pair of jobs may then be missed, and is
-// listed as sharing nothing.
+// viewsIn returns judge.Experiments.Views. After an error, it has what is known: a pair of jobs may then be missed, and
+// is listed as sharing nothing.
 func viewsIn(ctx context.Context, fx *fixture.Fixture) map[string][]string {
 	views := map[string][]string{}
 	for _, each := range fx.System().Stores() {

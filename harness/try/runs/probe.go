@@ -30,7 +30,8 @@ func (p *Probe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	return nil, (*p)(ctx, fx)
 }
 
-// ErrDecided lets a probe end a run whose outcome is known. That spares it the day. Its history lacks the stores' effects.
+// ErrDecided lets a probe end a run whose outcome is known. That spares it the day. Its history lacks the stores'
+// effects.
 var ErrDecided = errors.New("the run has shown enough")
 
 // skippedIDs is how far each sequence is moved for the renumbered run. It is odd, and fits into the smallest columns.

@@ -15,7 +15,8 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-// runWarm makes a warm run: a fault, an experiment, or the control run that ends a batch. If that fails, the observation has a problem.
+// runWarm makes a warm run: a fault, an experiment, or the control run that ends a batch. If that fails, the
+// observation has a problem.
 func (t *Runner) runWarm(ctx context.Context, o Order) (r verdict.Observation, err error) {
 	defer t.meter.awaitTurn()()
 	b, in, w := o.Warm.of, o.Warm.batch, o.Wish
@@ -49,7 +50,8 @@ func (t *Runner) runWarm(ctx context.Context, o Order) (r verdict.Observation, e
 	return r, err
 }
 
-// control gives the jobs without a fault to programs that have all had them before. Only those can show that they remember one.
+// control gives the jobs without a fault to programs that have all had them before. Only those can show that they
+// remember one.
 func (t *Runner) control(ctx context.Context, turn *Turn) verdict.Observation {
 	in := turn.batch
 	numbers := []int{1, 2}[:in.jobs]
