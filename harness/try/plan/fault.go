@@ -218,7 +218,8 @@ type Variant struct {
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
 	// Such workers find both jobs at their start, and each takes one.
-	sharesJobs := p.Test == judge.Race && p.hasTwoWorkers && !p.Paused && s.Job.TakesOneAtATime
+	bothLookForWork := p.hasTwoWorkers && !p.Paused
+	sharesJobs := p.Test == judge.Race && bothLookForWork && s.Job.TakesOneAtATime
 	s.twoAtOnce = p.twoAtOnce || sharesJobs
 	s.variant, s.ForTwo = p.Variant, p.Test == judge.Race
 	if p.HoldsPoint() && p.Test != judge.Meeting { // a meeting holds its points itself
