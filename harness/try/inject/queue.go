@@ -23,11 +23,12 @@ import (
 //  2. faults, by their tier, and within that each job in turn
 //  3. runs of up to 32 virtual days
 //
-// Faults begin while the experiments still go on. Each experiment may add faults, so the jobs are then planned anew. A run is known by
-// its key, and so it counts for the new plan too.
+// Faults begin while the experiments still go on. Each experiment may add faults, so the jobs are then planned anew. A
+// run is known by its key, and so it counts for the new plan too.
 
 const (
-	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows these down.
+	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows
+	// these down.
 	firstFaults = 10
 	// timeForWeeks is what the runs of 32 days get beyond --time.
 	timeForWeeks = 2 * time.Minute
@@ -62,9 +63,9 @@ func newQueue(in Input) *queue {
 type wish struct {
 	verdict.Wish
 	of *trial
-	// place counts the job's faults that come before it in its tier.
-	tier  plan.Tier
-	place int
+	// rank counts the job's faults that come before it in its tier.
+	tier plan.Tier
+	rank int
 }
 
 // isUrgent reports whether a run that was made waits for it.
@@ -72,7 +73,8 @@ func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.Takes
 
 // isAmongFirst reports whether the user waits for it more than for the rest.
 func (w wish) isAmongFirst() bool {
-	return w.isUrgent() || w.tier == plan.AtChange || w.tier <= plan.FirstOfRow && w.place < firstFaults
+	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.rank < firstFaults
+	return w.isUrgent() || w.tier == plan.AtChange || beginsEarlyTier
 }
 
 // made is the result of a wish.
@@ -215,15 +217,16 @@ func byUrgency(a, b wish) int {
 		plan.CompareBools(a.TakesWeeks(), b.TakesWeeks()),
 		plan.CompareBools(b.isUrgent(), a.isUrgent()),
 		int(a.tier-b.tier),
-		a.place-b.place,
+		a.rank-b.rank,
 	)
 }
 
 // mustWait reports whether a run leaves a free turn to others. HasFaults is true while a fault waits for its first
 // run, and isHeldUp if one of the first faults waits for a batch.
 func (q *queue) mustWait(w wish, hasFaults, isHeldUp bool) bool {
+	hasOtherWork := q.isLearning || q.urgent > 0 || hasFaults
 	switch {
-	case w.TakesWeeks() && (q.isLearning || q.urgent > 0 || hasFaults):
+	case w.TakesWeeks() && hasOtherWork:
 		return true
 	case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
 		return true
@@ -241,11 +244,11 @@ func (q *queue) positionsOf(job *trial) map[string]int {
 	for _, j := range q.trials {
 		counts := map[plan.Tier]int{}
 		for _, p := range j.chosen {
-			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, place: counts[p.Tier]})
+			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, rank: counts[p.Tier]})
 			counts[p.Tier]++
 		}
 	}
-	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.place-b.place) })
+	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.rank-b.rank) })
 	positions := map[string]int{}
 	for i, w := range all {
 		if w.of == job {
@@ -297,8 +300,8 @@ func (q *queue) begin(ctx context.Context, w wish, waiting []wish) bool {
 	return true
 }
 
-// batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also keeps its memory
-// while it waits.
+// batchesFor returns how many open batches a job may have. Each costs a start, so the jobs share the cores. Each also
+// keeps its memory while it waits.
 func (q *queue) batchesFor(j *trial, waiting []wish) int {
 	jobs, ofOthers := 0, 0
 	for _, each := range q.trials {

@@ -103,8 +103,11 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 // wasInterruptedBefore reports whether a saved try has not got to a fault. A fault that follows another had no run if
 // that one was in question, and gets it after the answer.
 func (j *trial) wasInterruptedBefore(p plan.Planned) bool {
-	return p.Name != "" && !j.learned.Cache.Has(cmp.Or(p.Follows, p.Key())) && !j.learned.Cache.Has(p.Key())
+	return p.HasFault() && !j.learned.Cache.Has(cmp.Or(p.Follows, p.Key())) && !j.learned.Cache.Has(p.Key())
 }
+
+// hasFault is false for a run that is judged without any fault, such as that with two jobs.
+func hasFault(f verdict.Fault) bool { return f.Kind != "" }
 
 // KnownIn returns what the user accepts of a job.
 func KnownIn(system *project.System, job plan.Job) map[string]verdict.Known {
@@ -141,10 +144,11 @@ func (j *trial) dropUnbegun() {
 	j.facts.Faults = slices.DeleteFunc(slices.Clone(j.facts.Faults), func(f verdict.Fault) bool {
 		// A warm run that has failed a guard is no run.
 		lacksRun := slices.ContainsFunc(wishes, func(w verdict.Wish) bool {
-			return w.Fault == f.Key && !j.begun[w.Key] && (w.IsFirstRun() || w.IsRedone)
+			isFirstToCount := w.IsFirstRun() || w.IsRedone
+			return w.Fault == f.Key && !j.begun[w.Key] && isFirstToCount
 		})
 		followsInVain := f.Follows != "" && !j.begun[f.Key]
-		isLeft := f.Kind != "" && (lacksRun || followsInVain)
+		isLeft := hasFault(f) && (lacksRun || followsInVain)
 		if isLeft {
 			j.outOfTime = append(j.outOfTime, f.Key)
 		}
@@ -155,8 +159,8 @@ func (j *trial) dropUnbegun() {
 	}
 }
 
-// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no verdict yet. Its first
-// faults can run all the same.
+// waiting returns the runs that the job needs, and that have not begun. While its experiments go on, there is no
+// verdict yet. Its first faults can run all the same.
 func (j *trial) waiting() (all []wish) {
 	wishes := j.verdict.Wishes()
 	if j.learned.Stage == learn.Experimenting && hasTime(j.learned.Setting.Options) {
@@ -164,15 +168,15 @@ func (j *trial) waiting() (all []wish) {
 			wishes = append(wishes, verdict.Wish{Key: p.Key(), Fault: p.Key()})
 		}
 	}
-	places, counts := map[string]wish{}, map[plan.Tier]int{}
+	ranked, counts := map[string]wish{}, map[plan.Tier]int{}
 	for _, p := range j.chosen {
-		places[p.Key()] = wish{tier: p.Tier, place: counts[p.Tier]}
+		ranked[p.Key()] = wish{tier: p.Tier, rank: counts[p.Tier]}
 		counts[p.Tier]++
 	}
 	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
-		each := places[w.Key]
+		each := ranked[w.Key]
 		if w.CanWait {
-			each.place = firstFaults
+			each.rank = firstFaults
 		}
 		each.Wish, each.of = w, j
 		all = append(all, each)

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lostreply/harness/fixture"
@@ -56,8 +54,9 @@ func (t *learner) learnFromOneRun(ctx context.Context) (Lessons, error) {
 	return Lessons{Experiments: e, FirstRun: t.firstRunOf(baseline)}, nil
 }
 
-// runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not work for
-// them, as for a cron job, or for programs that don't start. Nor does it for a chain of jobs, in which it matters what comes late.
+// runInOne lets the same programs be idle for a day, and then gives them the job. It returns no run if that does not
+// work for them, as for a cron job, or for programs that don't start. Nor does it for a chain of jobs, in which it
+// matters what comes late.
 func (t *learner) runInOne(ctx context.Context) (without idle, _ *runs.Observation, err error) {
 	if !t.job.IsAdded() || t.options.Scenario != nil || t.job.IsInChain {
 		return idle{}, nil, nil
@@ -95,8 +94,7 @@ func (t *learner) runInOne(ctx context.Context) (without idle, _ *runs.Observati
 	// Without the job, the same addresses may be refused too. Only one that the job names is surely its mistake.
 	ignored := t.system.Loaded().Ignore
 	for without.ignored = len(t.options.Ignore); without.ignored < len(ignored); without.ignored++ {
-		if place := ignored[without.ignored]; place.IsLocal() &&
-			strings.Contains(t.job.Command, fmt.Sprint(":", place.Port)) {
+		if t.namesLocalPort(ignored[without.ignored]) {
 			break
 		}
 	}

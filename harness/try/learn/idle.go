@@ -25,7 +25,7 @@ type idle struct {
 	start, restart history.History
 	listening      []string            // the programs that listen on a port
 	ports          []string            // where they listen
-	addresses      map[string][]uint16 // by program, those ports that it has at each start; only if there are several programs
+	addresses      map[string][]uint16 // the ports that each program has at every start, if there are several
 	guesses        []plan.Job          // jobs for the tables that they poll, the most likely first
 	unseen         []plan.Job          // jobs for the tables that they may poll unseen: see findPolled
 	startCost      time.Duration
@@ -48,21 +48,22 @@ func (i idle) requestAdvice() string {
 	if len(i.ports) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\nYour server listens on port %s. Give the request that matters, or a script that logs in and "+
-		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'", strings.Join(i.ports, " and "), i.ports[0])
+	const format = "\nYour server listens on port %s. Give the request that matters, or a script that logs in and " +
+		"sends it:\n  --job 'curl -fsS http://localhost:%s/PATH -d order=${n}'"
+	return fmt.Sprintf(format, strings.Join(i.ports, " and "), i.ports[0])
 }
 
 // learnIdle finds out what the programs do without a job. That costs two starts and a day, and is the same for each job
 // that is only a command. So such a job takes it from an earlier one, if there is one.
 func (t *learner) learnIdle(ctx context.Context, earlier *Lessons) (idle, error) {
-	if earlier != nil && t.job.Command != "" && t.job.SQL[0] == "" {
+	if earlier != nil && t.job.Command != "" && !t.job.HasSQL() {
 		without := earlier.idle
 		without.ignored = len(t.system.Loaded().Ignore)
 		return without, nil
 	}
 	without, err := t.runIdle(ctx)
 	main, _ := t.system.Loaded().StoreOf(text(t.job.Database))
-	if t.job.SQL[0] != "" && main.Kind != nil && !main.Kind.SQL {
+	if t.job.HasSQL() && main.Kind != nil && !main.Kind.SQL {
 		return idle{}, project.NeedsInputf(
 			"%s takes no SQL. Give a command that adds a job:  --job 'COMMAND'",
 			main.Kind.Name,
@@ -129,7 +130,7 @@ func (t *learner) runIdle(ctx context.Context) (without idle, err error) {
 			if err = cmp.Or(err, tablesErr); err == nil {
 				without.unseen, err = t.guessJobs(ctx, fx, tables, len(tables))
 			}
-		} else if t.job.SQL[0] != "" {
+		} else if t.job.HasSQL() {
 			t.job.Database = findDatabase(ctx, t.job, fx)
 		}
 		return err
@@ -219,7 +220,8 @@ func (t *learner) guessJobs(
 			guess.SQL[i], err = sampler.Sample(ctx, each.object, i+1)
 		}
 		// A cron job reads many tables. Only one in which it finds nothing can be that of its jobs.
-		if guess.IsAdded() && len(guesses) < limit && (each.empty || each.count > maxCronReads) {
+		mayHaveJobs := each.empty || each.count > maxCronReads
+		if mayHaveJobs && guess.IsAdded() && len(guesses) < limit {
 			guesses = append(guesses, guess)
 		}
 	}
@@ -231,8 +233,8 @@ func (t *learner) findSenders(ctx context.Context, without idle) (idle, error) {
 	var senders []string
 	for _, worker := range without.restart.Workers {
 		changes := without.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
-			return plan.IsChange(op) &&
-				(op.Access == history.Changes || len(op.Writes) > 0 || op.Kind == history.PeerCall)
+			isKnownWrite := op.Access == history.Changes || len(op.Writes) > 0
+			return plan.IsChange(op) && (isKnownWrite || op.Kind == history.PeerCall)
 		})
 		if worker.Crashed() || worker.Succeeded() && changes {
 			senders = append(senders, worker.Program)

@@ -73,8 +73,8 @@ func (in Input) learnerFor(name string, before *Job) (_ *learner, err error) {
 	return t, nil
 }
 
-// begin makes the runs without a job, and the baseline. It stops if they can't be trusted. Earlier are the lessons of the job before
-// this one, or nil.
+// begin makes the runs without a job, and the baseline. It stops if they can't be trusted. Earlier are the lessons of
+// the job before this one, or nil.
 func (t *learner) begin(ctx context.Context, earlier *Lessons) (_ Lessons, err error) {
 	if t.without, err = t.learnIdle(ctx, earlier); err != nil {
 		return Lessons{}, err
@@ -131,8 +131,8 @@ func (t *learner) experimentsOf(without idle, baseline *runs.Observation) judge.
 		Seeded:   !t.job.IsAdded(),
 	}}
 	e.Known = t.system.Knowledge(e.Baseline)
-	if t.job.IsMarked() {
-		e.Marks = t.job.Marks()
+	if t.job.DiffersEachTime() {
+		e.Marks = t.job.OwnWords()
 	}
 	return e
 }
@@ -156,7 +156,7 @@ func describeWork(points []plan.Point) string {
 	for _, p := range points {
 		part := story.QueryText(p.Operation)
 		switch {
-		case p.Place == plan.AtRead:
+		case p.PointKind == plan.AtRead:
 			continue
 		case p.Transactional:
 			for _, table := range p.Writes {

@@ -18,8 +18,8 @@ import (
 	"lostreply/harness/try/runs"
 )
 
-// learnStripesJobs adds Stripe's jobs that follow the user's, and change something: see plan.StripesJobsAfter. It returns all jobs. The first
-// gets the note about the events that change nothing.
+// learnStripesJobs adds Stripe's jobs that follow the user's, and change something: see plan.StripesJobsAfter. It
+// returns all jobs. The first gets the note about the events that change nothing.
 func (in Input) learnStripesJobs(ctx context.Context, jobs []Job, publish func([]Job)) ([]Job, error) {
 	all, events := slices.Clone(jobs), stripesEvents{}
 	for i, job := range jobs {
@@ -134,8 +134,8 @@ func (in Input) runFollowers(
 	return learners, baselines, group.Wait()
 }
 
-// rejectsFollower reports whether the baseline of one of Stripe's jobs is no use, and tells the user's job why. That is no reason to stop: the
-// user has not asked for it, and can't change it.
+// rejectsFollower reports whether the baseline of one of Stripe's jobs is no use, and tells the user's job why. That is
+// no reason to stop: the user has not asked for it, and can't change it.
 func (t *learner) rejectsFollower(r *runs.Observation, user *Lessons) bool {
 	h := r.History
 	why, _, _ := strings.Cut(r.Problem, "\n")
@@ -145,17 +145,16 @@ func (t *learner) rejectsFollower(r *runs.Observation, user *Lessons) bool {
 		return true
 	}
 	for _, op := range undelivered(h) {
-		if why == "" && (op.Status == 0 || op.Status >= http.StatusInternalServerError) {
-			why = fmt.Sprintf(
-				"your program fails at each delivery of %s, although there was no fault. If the event lacks a field, see docs/STRIPE.md",
-				op.Webhook.Type,
-			)
+		if why != "" {
+			break
+		}
+		if op.Status == 0 || op.Status >= http.StatusInternalServerError {
+			why = fmt.Sprintf("your program fails at each delivery of %s, although there was no fault. "+
+				"If the event lacks a field, see docs/STRIPE.md", op.Webhook.Type)
 			t.say("%s%s", why, t.printed(h, func(w history.Worker) bool { return len(w.ErrorLines()) > 0 }))
-		} else if why == "" {
-			user.Remarks.NotTested = append(
-				user.Remarks.NotTested,
-				fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status),
-			)
+		} else {
+			line := fmt.Sprintf("the webhook %s, which gets %d even without a fault", op.Webhook.Type, op.Status)
+			user.Remarks.NotTested = append(user.Remarks.NotTested, line)
 		}
 	}
 	if why != "" {

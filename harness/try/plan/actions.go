@@ -52,8 +52,8 @@ var (
 	postponed = action{write: postpone}
 	frozen    = action{freeze, Traits{Family: Rival, NeedsClock: true, hasTwoWorkers: true}}
 
-	killed        = action{kill(0), Traits{Family: Crash}}
-	killedForLong = action{kill(downtime), Traits{Family: Crash}}
+	killed        = action{kill, Traits{Family: Crash}}
+	killedForLong = action{killForLong, Traits{Family: Crash}}
 	terminated    = action{terminate, Traits{Family: Crash, NeedsClock: true, needsOwnStart: true}}
 
 	severed           = action{sever, Traits{Family: Cut}}
@@ -97,7 +97,8 @@ const (
 	connectTime = 3 * time.Second
 	// callTimeout is longer than most programs wait for one another.
 	callTimeout = 2 * time.Minute
-	// patienceOfClients ends just before a client gives up. If it did, the rest of its job would be missing, and look lost.
+	// patienceOfClients ends just before a client gives up. If it did, the rest of its job would be missing, and look
+	// lost.
 	patienceOfClients = history.ClientTimeout - 2*time.Second
 	// Moment lets other requests be handled while one is held, and no timeout expire.
 	Moment = 500 * time.Millisecond
@@ -117,8 +118,8 @@ func (s *Script) waitAMoment() { s.Add("wait", &step.Wait{Rest: true, Quiet: Mom
 // glance lets the programs finish what is under way. Without it, the next step would race with that.
 func (s *Script) glance() { s.Add("wait", &step.Wait{Rest: true, Quiet: step.Glance}) }
 
-// letOthersGoOn waits until the other workers have looked for work again. That takes too little time to expire a lease, but a
-// client with a short timeout may give up: see Variant.Brief.
+// letOthersGoOn waits until the other workers have looked for work again. That takes too little time to expire a lease,
+// but a client with a short timeout may give up: see Variant.Brief.
 func (s *Script) letOthersGoOn() {
 	if s.variant.Brief {
 		s.waitAMoment()
@@ -132,24 +133,36 @@ func advanceBy(length time.Duration) func(*Script, Point) {
 	return func(s *Script, _ Point) { s.Add("advance", &step.Advance{By: length}) }
 }
 
-// kill kills the worker, and starts it again after a while.
-func kill(down time.Duration) func(*Script, Point) {
-	return func(s *Script, p Point) {
-		s.waitAMoment() // so the kill finds the same state in each run
-		s.Add("kill", &step.Kill{Target: target(p)})
-		if down > 0 && !s.variant.Prompt {
-			s.pause(down)
-		}
-		// A start step gives up on a server that fails to start, but settle goes on to a verdict.
-		if start := s.startOf(p.Worker); !s.Job.Requests {
-			s.Add("start", &start)
-		}
-		later := s.later
-		if slices.ContainsFunc(later, func(each scenario.Step) bool { return each.Kind == history.StripeStep }) {
-			s.later = nil // the events must come again before Stripe goes on
-			s.settle(&step.Settle{Briefly: true})
-			s.later = later
-		}
+// kill kills the worker, and starts it again at once.
+func kill(s *Script, p Point) {
+	s.kill(p)
+	s.restart(p)
+}
+
+// killForLong kills the worker, and starts it again after the downtime.
+func killForLong(s *Script, p Point) {
+	s.kill(p)
+	if !s.variant.Prompt {
+		s.pause(downtime)
+	}
+	s.restart(p)
+}
+
+func (s *Script) kill(p Point) {
+	s.waitAMoment() // so the kill finds the same state in each run
+	s.Add("kill", &step.Kill{Target: target(p)})
+}
+
+func (s *Script) restart(p Point) {
+	// A start step gives up on a server that fails to start, but settle goes on to a verdict.
+	if start := s.startOf(p.Worker); !s.Job.Requests {
+		s.Add("start", &start)
+	}
+	later := s.later
+	if slices.ContainsFunc(later, func(each scenario.Step) bool { return each.Kind == history.StripeStep }) {
+		s.later = nil // the events must come again before Stripe goes on
+		s.settle(&step.Settle{Briefly: true})
+		s.later = later
 	}
 }
 
@@ -270,9 +283,9 @@ func outliveCaller(s *Script, _ Point) {
 	s.Rest()
 }
 
-// outliveLock waits until the lock of a request has expired, and sends the request again twice. The first copy may stop waiting for
-// the lock, and the second may find that it has expired. A webhook gets only the first copy, as there may be no event left to repeat
-// at the end. The service sends it again by itself when it has waited too long.
+// outliveLock waits until the lock of a request has expired, and sends the request again twice. The first copy may stop
+// waiting for the lock, and the second may find that it has expired. A webhook gets only the first copy, as there may
+// be no event left to repeat at the end. The service sends it again by itself when it has waited too long.
 func outliveLock(s *Script, p Point) {
 	length := cmp.Or(p.lockLasts, patienceOfClients)
 	if p.inDelivery {
@@ -285,8 +298,9 @@ func outliveLock(s *Script, p Point) {
 	resend(s, p)
 }
 
-// raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is there, and so takes
-// it with its first poll. If another thread of the first worker takes it, a mutex in that process hides the race: see Variant.Paused.
+// raceSecondJob lets a second job be done while the first one is held. A second worker starts only when that job is
+// there, and so takes it with its first poll. If another thread of the first worker takes it, a mutex in that process
+// hides the race: see Variant.Paused.
 func raceSecondJob(s *Script, p Point) {
 	s.glance()
 	standAside(s, p)

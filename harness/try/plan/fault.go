@@ -17,7 +17,7 @@ import (
 type Fault struct {
 	// Name is that of its kind, for --only and --skip. Several rows may share one. No code tests it.
 	Name string
-	at   place
+	at   pointKind
 	// needs says at which of those points it can happen at all. Nil means all.
 	needs predicate
 	// likely is a guess at which of them it can show something new. The others get it only with --all. Nil means all.
@@ -33,8 +33,8 @@ type Fault struct {
 	meanwhile []action
 	end       action
 
-	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never connects again. By
-	// default, only the first of those gets it, and the points around a call.
+	// oncePerServer is true if it mostly shows the same at all points of one store, as a worker does that never
+	// connects again. By default, only the first of those gets it, and the points around a call.
 	oncePerServer bool
 	// alsoAtResults adds each write to a result to those. Suppose that a worker tries three times to book a transfer,
 	// and then saves it as done all the same. Only an outage that begins at this very write shows that.
@@ -126,6 +126,9 @@ func (f Family) Trigger() string {
 // Overlaps reports whether two pieces of work go on at the same time.
 func (f Family) Overlaps() bool { return f == Rival || f == Race }
 
+// HoldsPoint reports whether it holds a worker at its point. Otherwise its actions write the whole job.
+func (f Fault) HoldsPoint() bool { return f.Phase != "" }
+
 func (f Fault) actions() []action {
 	if f.end.write == nil {
 		return f.meanwhile
@@ -153,9 +156,9 @@ func completeAll(rows []Fault) []Fault {
 func (f Fault) appliesAt(pl *Plan, p Point) bool {
 	isAboutJob := f.Test != judge.OneJob && f.Test != judge.NoJob // about its order, or its outcome
 	switch {
-	case f.at&p.Place == 0, pl.Job.IsStripes() && !f.forStripe:
+	case f.at&p.PointKind == 0, pl.Job.IsStripes() && !f.forStripe:
 		return false
-	case p.Observed && p.Place != atBuyer, p.BeforeJob && isAboutJob:
+	case p.Observed && p.PointKind != atBuyer, p.BeforeJob && isAboutJob:
 		return false
 	}
 	return f.needs.holdsAt(pl, p)
@@ -218,10 +221,11 @@ type Variant struct {
 // Write adds the fault's steps to a script, with its breakpoint at a phase.
 func (p Planned) Write(s *Script, phase string) {
 	// Such workers find both jobs at their start, and each takes one.
-	sharesJobs := p.Test == judge.Race && p.hasTwoWorkers && !p.Paused && s.Job.TakesOneAtATime
+	bothLookForWork := p.hasTwoWorkers && !p.Paused
+	sharesJobs := p.Test == judge.Race && bothLookForWork && s.Job.TakesOneAtATime
 	s.twoAtOnce = p.twoAtOnce || sharesJobs
 	s.variant, s.ForTwo = p.Variant, p.Test == judge.Race
-	if p.Phase != "" && p.Test != judge.Meeting { // a meeting holds its points itself
+	if p.HoldsPoint() && p.Test != judge.Meeting { // a meeting holds its points itself
 		s.HoldAt(p.Point, phase)
 	}
 	for _, each := range p.actions() {
@@ -231,6 +235,9 @@ func (p Planned) Write(s *Script, phase string) {
 
 // Row returns the index of its row in Faults.
 func (p Planned) Row() int { return p.row }
+
+// HasFault is false for OneJob, TwoJobs and Twins.
+func (p Planned) HasFault() bool { return p.Name != "" }
 
 // Severity says what it puts at risk. One that only --all makes is unlikely to show anything, and so has the lowest.
 func (p Planned) Severity() propose.Severity {
@@ -260,7 +267,7 @@ func (p Planned) Where() string {
 	switch {
 	case p.at&atWholeJob != 0:
 		return "the worker"
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return fmt.Sprintf("%s, at request %d (%s)", p.To, p.Sending, p.Label())
 	case p.Kind == history.PeerCall:
 		where = LabelOf(p.Operation) + " of " + p.To

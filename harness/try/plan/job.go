@@ -21,12 +21,14 @@ type Job struct {
 	Name string // see ParseJobs
 	Noun string // what messages call it: order, letter, job, run
 
-	SQL      [store.Twin]string // the statements that add the first job, the second, and for a guess the twin of the first
-	Database string             // where they run
-	Command  string             // see ProgramOfJob
-	Requests bool               // that program is a client or a test of the workers, so they must start first
-	Guessed  string             // the table for which lostreply has made up the statements
-	Works    bool               // that program does the work itself, as a cron job does. It is under test, and is no sender
+	// SQL has the statements that add the first job, the second, and for a guess the twin of the first.
+	SQL      [store.Twin]string
+	Database string // where they run
+	Command  string // see ProgramOfJob
+	Requests bool   // that program is a client or a test of the workers, so they must start first
+	Guessed  string // the table for which lostreply has made up the statements
+	// Works is true if that program does the work itself, as a cron job does. It is under test, and is no sender.
+	Works bool
 	// After are the jobs that come before it, the first one first.
 	After []Job `json:"-"`
 	// As is the worker that runs its command beside another job, or before one. Alone, that is JobProgram.
@@ -108,10 +110,8 @@ func JobOf(s *scenario.Scenario) (Job, error) {
 				}
 				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
 				if each.Kind == "run" { // its next run does what is left
-					j.Workers = slices.DeleteFunc(
-						j.Workers,
-						func(other *step.Start) bool { return sameCommand(other, worker) },
-					)
+					isSame := func(other *step.Start) bool { return sameCommand(other, worker) }
+					j.Workers = slices.DeleteFunc(j.Workers, isSame)
 				}
 				j.Workers = append(j.Workers, worker)
 				w.Add("start", worker)
@@ -141,15 +141,19 @@ func NameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Val
 func text(value string) yaml.Text { return yaml.Text{Value: value} }
 
 // IsAdded reports whether a run can be made with and without the job. Otherwise the workers have their work anyway.
-func (j Job) IsAdded() bool { return j.SQL[0] != "" || j.Command != "" || j.IsStripes() }
+func (j Job) IsAdded() bool { return j.HasSQL() || j.Command != "" || j.IsStripes() }
 
-// IsMarked reports whether a second job is another one, and not the same again.
-func (j Job) IsMarked() bool {
+// HasSQL reports whether statements add the job, alone or with a command.
+func (j Job) HasSQL() bool { return j.SQL[0] != "" }
+
+// DiffersEachTime reports whether a second job is another one, and not the same again. That is so for
+// `curl -d order=${n}`, but not for `curl -d order=1`.
+func (j Job) DiffersEachTime() bool {
 	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, JobNumber)
 }
 
-// Marks returns the words that only the first job has.
-func (j Job) Marks() []string {
+// OwnWords returns the words that only the first job has, such as ann1 for `curl -d user=ann${n}`.
+func (j Job) OwnWords() []string {
 	wordsOf := func(n int) []string {
 		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
 	}
@@ -227,10 +231,13 @@ func (j Job) Follower() int {
 	return 2
 }
 
-// Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program has that.
+// Named returns the job as it runs beside or before another one. Its worker then has the job's name, unless a program
+// has that.
 func (j Job) Named() Job {
-	if j.As = j.Name; slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name }) ||
-		slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name) {
+	isWorker := slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name })
+	isMark := slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name)
+	j.As = j.Name
+	if isWorker || isMark {
 		j.As = JobProgram + "-" + j.Name
 	}
 	return j
@@ -238,9 +245,12 @@ func (j Job) Named() Job {
 
 func (j Job) worker() string { return cmp.Or(j.As, JobProgram) }
 
+// HasPredecessor reports whether it follows another job.
+func (j Job) HasPredecessor() bool { return len(j.After) > 0 }
+
 // Predecessor returns the name of the job that it follows, or "".
 func (j Job) Predecessor() string {
-	if len(j.After) == 0 {
+	if !j.HasPredecessor() {
 		return ""
 	}
 	return j.After[len(j.After)-1].Name
@@ -248,10 +258,8 @@ func (j Job) Predecessor() string {
 
 // Prepares reports whether a worker runs the command of a job that comes before this one.
 func (j Job) Prepares(worker string) bool {
-	return slices.ContainsFunc(
-		j.After,
-		func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) },
-	)
+	isRunByWorker := func(before Job) bool { return worker == before.As || worker == SecondOf(before.As) }
+	return slices.ContainsFunc(j.After, isRunByWorker)
 }
 
 // The marks in a script.

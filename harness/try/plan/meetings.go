@@ -11,8 +11,9 @@ import (
 	"lostreply/harness/step"
 )
 
-// Suppose that the jobs pay and cancel both follow the job order. They then meet: one is held at a point, the other runs until it ends or
-// waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first job, so they share their serial runs.
+// Suppose that the jobs pay and cancel both follow the job order. They then meet: one is held at a point, the other
+// runs until it ends or waits for a lock, and the first goes on. All meetings of a pair are in the plan of its first
+// job, so they share their serial runs.
 
 var (
 	meetsJob = meeting(
@@ -42,7 +43,7 @@ func meeting(words, shows string) Fault {
 func meetingAt(f Fault, of *Plan, p Point, orders []judge.Experiment, write func(*Script)) Planned {
 	f.end = action{
 		func(s *Script, _ Point) { write(s) },
-		Traits{Family: Race, Test: judge.Meeting, NeedsClock: len(p.pauses) > 0},
+		Traits{Family: Race, Test: judge.Meeting, NeedsClock: p.isLate()},
 	}
 	p = of.weighedAs(p)
 	p.dullness = 0
@@ -63,29 +64,36 @@ func (pl *Plan) Meet(others []*Plan) {
 	for _, other := range others {
 		isSibling := other.Job.Predecessor() == pl.Job.Predecessor()
 		switch {
-		case pl.Job.IsStripes() || other.Job.IsStripes() && (!isSibling || !other.Job.Meets || other.Job.events[len(other.Job.events)-1] == 0):
+		case pl.Job.IsStripes():
+		case other.Job.IsStripes() && !(isSibling && other.Job.meetsUsersJobs()):
 		case !isSibling && !pl.isFollowedBy(other):
-			if !pl.Job.Prepares(other.Job.Named().As) && !other.Job.Prepares(pl.Job.Named().As) &&
-				len(pl.sharedWith(other)) > 0 {
+			areInOneChain := pl.Job.Prepares(other.Job.Named().As) || other.Job.Prepares(pl.Job.Named().As)
+			if !areInOneChain && len(pl.sharedWith(other)) > 0 {
 				pl.Unmet = append(pl.Unmet, pl.pairWith(other)+", as they do not follow the same job")
 			}
 		case len(pl.sharedWith(other)) > 0:
-			if pl.rivals = append(pl.rivals, other); pl.Experiments.Rivals == nil {
-				pl.Experiments.Rivals = map[string]judge.OtherJob{}
-			}
-			pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{
-				Job:     other.Experiments.Job,
-				Senders: other.Job.Senders,
-			}
+			pl.addRival(other)
 		case isSibling && other != pl:
 			pl.strangers = append(pl.strangers, other.Job.Name)
 		}
 	}
 }
 
+func (pl *Plan) addRival(other *Plan) {
+	pl.rivals = append(pl.rivals, other)
+	if pl.Experiments.Rivals == nil {
+		pl.Experiments.Rivals = map[string]judge.OtherJob{}
+	}
+	pl.Experiments.Rivals[other.Job.Name] = judge.OtherJob{Job: other.Experiments.Job, Senders: other.Job.Senders}
+}
+
+// meetsUsersJobs reports whether one of Stripe's jobs gets meetings. Its last act must lead to a webhook for that.
+func (j Job) meetsUsersJobs() bool { return j.Meets && j.events[len(j.events)-1] > 0 }
+
 func (pl *Plan) isFollowedBy(other *Plan) bool { return other.Job.Predecessor() == pl.Job.Name }
 
-// sharedWith returns what two jobs may race for. One that follows this job can only meet what this one leaves for later.
+// sharedWith returns what two jobs may race for. One that follows this job can only meet what this one leaves for
+// later.
 func (pl *Plan) sharedWith(other *Plan) []thing {
 	match := everything
 	if pl.isFollowedBy(other) {
@@ -97,19 +105,23 @@ func (pl *Plan) sharedWith(other *Plan) []thing {
 // comesLate reports whether an operation is part of the work that the job causes after some time.
 func (pl *Plan) comesLate(op *history.Operation) bool {
 	return slices.ContainsFunc(slices.Concat(pl.Points, pl.later), func(p Point) bool {
-		return len(p.pauses) > 0 && !p.Routine && p.isCloseTo(op)
+		return p.isLate() && !p.Routine && p.isCloseTo(op)
 	})
 }
 
-// isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last reply.
+// isLeftForBackground reports whether an operation is part of the work that goes on after the job's client has its last
+// reply.
 func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
 	_, isServed := CauseOf(op, pl.Requests)
-	return !isServed &&
-		slices.ContainsFunc(pl.Points, func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) })
+	isOfSameWork := func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) }
+	return !isServed && slices.ContainsFunc(pl.Points, isOfSameWork)
 }
 
-func (pl *Plan) outlastsClient(p Point) bool {
-	return p.JobRequest != nil && len(p.pauses) == 0 && pl.isInBackground(p) && !pl.precedesRequest(p)
+func (pl *Plan) outlastsClient(p Point) bool { return pl.isTaskOfRequest(p) && !pl.precedesRequest(p) }
+
+// isTaskOfRequest reports whether a point is background work that follows a request of the job without a pause.
+func (pl *Plan) isTaskOfRequest(p Point) bool {
+	return p.JobRequest != nil && !p.isLate() && pl.isInBackground(p)
 }
 
 func (p Point) isCloseTo(op *history.Operation) bool {
@@ -144,9 +156,8 @@ func (pl *Plan) meetings() (all []Planned) {
 			continue
 		}
 		for _, rivalFirst := range []bool{false, true} {
-			all = append(
-				all,
-				pl.meetingsInOrder(judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}, shared)...)
+			order := judge.Experiment{With: rival.Job.Name, RivalFirst: rivalFirst}
+			all = append(all, pl.meetingsInOrder(order, shared)...)
 		}
 	}
 	return all
@@ -156,10 +167,9 @@ func (pl *Plan) meetings() (all []Planned) {
 func (pl *Plan) meetingsInOrder(order judge.Experiment, shared []thing) (all []Planned) {
 	held, comes := pl.sides(order)
 	for _, p := range held.holdsFor(shared) {
-		isLate := len(p.pauses) > 0
 		switch {
 		case held.Job.IsStripes() && !held.followsLastAct(p):
-		case !isLate:
+		case !p.isLate():
 			all = append(all, pl.heldFor(meetsJob, order, p, pl.Job.Name+" beside "+order.With))
 		case !held.Job.IsStripes() && !comes.Job.IsStripes() && held.startOfTask(p).ID != p.ID:
 			all = append(all, pl.heldFor(timeMeetsJob, order, p, comes.Job.Name+" beside time after "+held.Job.Name))
@@ -168,13 +178,14 @@ func (pl *Plan) meetingsInOrder(order judge.Experiment, shared []thing) (all []P
 	return all
 }
 
-// meetingsWithFollower holds what the job has left for the background or for later, while the job comes that follows it.
+// meetingsWithFollower holds what the job has left for the background or for later, while the job comes that follows
+// it.
 func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Planned) {
 	order := judge.Experiment{With: follower.Job.Name}
 	for _, p := range pl.holdsFor(shared) {
 		switch {
 		case pl.startOfTask(p).ID == p.ID: // the task has seen nothing yet
-		case len(p.pauses) > 0:
+		case p.isLate():
 			all = append(all, pl.heldFor(timeMeetsJob, order, p, follower.Job.Name+" beside time"))
 		case pl.outlastsClient(p):
 			all = append(all, pl.heldFor(meetsFollower, order, p, pl.Job.Name+" beside "+follower.Job.Name))
@@ -186,13 +197,13 @@ func (pl *Plan) meetingsWithFollower(follower *Plan, shared []thing) (all []Plan
 // meetingsOfTime holds the job that follows this one, while the first work comes that this one has left for later.
 func (pl *Plan) meetingsOfTime(follower *Plan, shared []thing) (all []Planned) {
 	holds := pl.holdsFor(shared)
-	late := slices.IndexFunc(holds, func(p Point) bool { return len(p.pauses) > 0 })
+	late := slices.IndexFunc(holds, Point.isLate)
 	if late < 0 {
 		return nil
 	}
 	order, sweep := judge.Experiment{With: follower.Job.Name}, holds[late]
 	for _, p := range follower.holdsFor(shared) {
-		if len(p.pauses) > 0 {
+		if p.isLate() {
 			continue
 		}
 		write := func(s *Script) { holdBoth(s, pl.startOfTask(sweep), follower.Job.Named(), follower.asRival(p)) }
@@ -216,7 +227,8 @@ func (pl *Plan) asPair(p Planned, order judge.Experiment, pair string) Planned {
 	first, second := pl.sides(order)
 	p.Words = strings.NewReplacer("JOB", first.Job.Name, "OTHER", second.Job.Name).Replace(p.Words)
 	p.Pair, p.meetsStripe = NameFrom(pair, "-"), first.Job.IsStripes() || second.Job.IsStripes()
-	if p.holdsRival = p.of != pl; p.holdsRival {
+	p.holdsRival = p.of != pl
+	if p.holdsRival {
 		p.Point = p.of.asRival(p.Point)
 	}
 	return p
@@ -233,7 +245,8 @@ func (pl *Plan) sides(order judge.Experiment) (first, second *Plan) {
 
 // asRival returns a point as it is when the job runs beside another one. Its command then has another worker.
 func (pl *Plan) asRival(p Point) Point {
-	if p.Operation = new(*p.Operation); p.Worker == JobProgram {
+	p.Operation = new(*p.Operation)
+	if p.Worker == JobProgram {
 		p.Worker, p.Origin = pl.Job.Named().As, pl.Job.Named().As
 	}
 	return p
@@ -243,17 +256,15 @@ func (pl *Plan) asRival(p Point) Point {
 func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 	held, comes := pl.sides(order)
 	other, waited := order, order
-	other.RivalFirst, waited.At = !order.RivalFirst, held.firstLike(
-		p,
-		func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) },
-	)
+	other.RivalFirst = !order.RivalFirst
+	waited.At = held.firstLike(p, func(a, b Point) bool { return slices.Equal(a.pauses, b.pauses) })
 	orders := []judge.Experiment{order, other}
-	switch isLate := len(p.pauses) > 0; {
-	case pl.isFollowedBy(comes) && isLate:
+	switch {
+	case pl.isFollowedBy(comes) && p.isLate():
 		orders[1] = waited
 	case pl.isFollowedBy(comes): // it can't come first
 		orders[1] = order
-	case isLate:
+	case p.isLate():
 		orders = append(orders, waited)
 	}
 	return append(orders, held.deferrals(p, order, held.needsSecond(p, comes))...)
@@ -262,24 +273,25 @@ func (pl *Plan) ordersFor(order judge.Experiment, p Point) []judge.Experiment {
 // firstLike returns the ID of the first point that is like p. So such points share their runs without a fault.
 func (pl *Plan) firstLike(p Point, isLike func(a, b Point) bool) int {
 	all := append(slices.Concat(pl.Points, pl.later), p)
-	return all[slices.IndexFunc(all, func(other Point) bool { return !other.Routine && !other.Observed && isLike(other, p) })].ID
+	matches := func(other Point) bool { return !other.Routine && !other.Observed && isLike(other, p) }
+	return all[slices.IndexFunc(all, matches)].ID
 }
 
-// deferrals returns the orders in which the background task of a point waits for the other work. For the point of a request, that is
-// the next task, which the other work meets when the request has let go of its locks.
+// deferrals returns the orders in which the background task of a point waits for the other work. For the point of a
+// request, that is the next task, which the other work meets when the request has let go of its locks.
 func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []judge.Experiment {
 	all := slices.Concat(pl.Points, pl.later)
 	at := slices.IndexFunc(all, func(task Point) bool {
-		return task.ID >= p.ID && pl.isInBackground(task) && !task.TakesJob() && slices.Equal(task.pauses, p.pauses)
+		followsSoon := task.ID >= p.ID && slices.Equal(task.pauses, p.pauses)
+		return followsSoon && pl.isInBackground(task) && !task.TakesJob()
 	})
 	if at < 0 {
 		return nil
 	}
 	order.Deferred, order.Alone = true, true
-	order.At = pl.firstLike(
-		all[at],
-		func(a, b Point) bool { return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID },
-	)
+	order.At = pl.firstLike(all[at], func(a, b Point) bool {
+		return pl.isInBackground(a) && pl.startOfTask(a).ID == pl.startOfTask(b).ID
+	})
 	if beside := order; hasSecond {
 		beside.Alone = false
 		return []judge.Experiment{order, beside}
@@ -287,70 +299,93 @@ func (pl *Plan) deferrals(p Point, order judge.Experiment, hasSecond bool) []jud
 	return []judge.Experiment{order}
 }
 
+// isInBackground reports whether a worker gets to a point for the job while nobody waits for it.
 func (pl *Plan) isInBackground(p Point) bool {
-	return !p.Routine && !p.Observed && !p.isServed() && !p.isCalled() && p.Worker != JobProgram &&
-		p.Place&(atCall|AtBatch|atPeer|AtRead|AtWrite|inTransaction|atStoreRead) != 0
+	const anyOperation = atCall | AtBatch | atPeer | AtRead | AtWrite | inTransaction | atStoreRead
+	if p.Routine || p.Observed {
+		return false
+	}
+	return !p.isAwaited() && p.Worker != JobProgram && p.PointKind&anyOperation != 0
 }
 
-// precedesRequest reports whether a point is in the background, and the job goes on with a request that changes something.
+// precedesRequest reports whether a point is in the background, and the job goes on with a request that changes
+// something.
 func (pl *Plan) precedesRequest(p Point) bool {
-	return p.JobRequest != nil && pl.isInBackground(p) &&
-		slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool { return r.ID > p.ID && r.changes })
+	isLaterChange := func(r *JobRequest) bool { return r.ID > p.ID && r.changes }
+	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, isLaterChange)
 }
 
-// startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has seen nothing yet.
+// startOfTask returns the first read, write or call of the background task that has a point. Held there, the task has
+// seen nothing yet.
 func (pl *Plan) startOfTask(p Point) Point {
-	baseline, first, polls := pl.Baseline(), p.Operation, map[string]bool{}
-	for _, op := range pl.Experiments.Restart.Operations {
-		polls[op.Shape()] = true
-	}
-	hasQueue := func(place string) bool {
-		return baseline.Of(p.WorkerID).Any(func(op *history.Operation) bool { return op.To == place && op.TakesJob() })
-	}
-	for _, op := range slices.Backward(baseline.Of(p.WorkerID).Operations) {
-		if op.ID >= p.ID {
-			continue
-		}
-		if _, isServed := CauseOf(
-			op,
-			pl.Requests,
-		); isServed || op.TakesJob() || op.Reply.Sequence < pl.clientBegins(baseline) ||
-			first.Request.Time-op.Request.Time > 2*step.FirstStretch {
-			break
-		}
-		isWork := op.Call != nil && len(op.Names) > 0 ||
-			op.Kind == history.Query && op.Object+op.Item != "" && (op.Transactional || !hasQueue(op.To))
-		if isWork && op.Replied() && op.Access != history.Configures && !op.Observed &&
-			!(polls[op.Shape()] && (op.Reply.Idle || pl.Heartbeats.Has(op) && op.MayChange())) {
-			first = op
-		}
-	}
+	baseline, first := pl.Baseline(), pl.firstOperationOfTask(p)
 	start := pl.pointAt(baseline, first)
 	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
-	if len(p.pauses) > 0 &&
-		p.Incarnation == 1 { // a poll before that time has the same number, as long as it finds nothing
+	// A poll before that time has the same number, as long as it finds nothing.
+	if p.isLate() && p.Incarnation == 1 {
 		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
-		start.since, start.nth = idled, max(
-			1,
-			len(
-				slices.DeleteFunc(
-					counted,
-					func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second },
-				),
-			),
-		)
+		isOld := func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second }
+		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, isOld)))
 	}
 	return start
 }
 
-// needsSecond reports whether another job has background work for the worker that is held at a point. It may have only one thread.
-func (pl *Plan) needsSecond(p Point, other *Plan) bool {
-	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, func(theirs Point) bool {
-		return other.isInBackground(theirs) && theirs.Origin == p.Origin && len(theirs.pauses) == 0
-	})
+// firstOperationOfTask goes back from a point until its worker has served a request, has taken a job, or has paused.
+// It returns the earliest operation on that way that is work, and no poll.
+func (pl *Plan) firstOperationOfTask(p Point) *history.Operation {
+	own, begins := pl.Baseline().Of(p.WorkerID), pl.clientBegins(pl.Baseline())
+	comesAnyway := map[string]bool{}
+	for _, op := range pl.Experiments.Restart.Operations {
+		comesAnyway[op.Shape()] = true
+	}
+	isRoutine := func(op *history.Operation) bool {
+		if !comesAnyway[op.Shape()] {
+			return false
+		}
+		return op.Reply.Idle || pl.Heartbeats.Has(op) && op.MayChange()
+	}
+	first := p.Operation
+	for _, op := range slices.Backward(own.Operations) {
+		if op.ID >= p.ID {
+			continue
+		}
+		_, isServed := CauseOf(op, pl.Requests)
+		isTooEarly := op.Reply.Sequence < begins || first.Request.Time-op.Request.Time > 2*step.FirstStretch
+		if isServed || op.TakesJob() || isTooEarly {
+			break
+		}
+		canBeHeld := op.Replied() && op.Access != history.Configures && !op.Observed
+		if isWork(op, own) && canBeHeld && !isRoutine(op) {
+			first = op
+		}
+	}
+	return first
 }
 
-// openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's point.
+// isWork reports whether an operation is a call with a name, or a query that names a table or a key. A query outside of
+// transactions does not count at a store from which the worker takes jobs. Own has all operations of that worker.
+func isWork(op *history.Operation, own history.History) bool {
+	if op.Call != nil && len(op.Names) > 0 {
+		return true
+	}
+	if op.Kind != history.Query || op.Object+op.Item == "" {
+		return false
+	}
+	takesJobThere := func(other *history.Operation) bool { return other.To == op.To && other.TakesJob() }
+	return op.Transactional || !own.Any(takesJobThere)
+}
+
+// needsSecond reports whether another job has background work for the worker that is held at a point. It may have only
+// one thread.
+func (pl *Plan) needsSecond(p Point, other *Plan) bool {
+	needsSameWorker := func(theirs Point) bool {
+		return other.isInBackground(theirs) && theirs.Origin == p.Origin && !theirs.isLate()
+	}
+	return pl.isInBackground(p) && p.Incarnation == 1 && slices.ContainsFunc(other.Points, needsSameWorker)
+}
+
+// openAs makes a script that of the job that comes first in an order. It returns the other job, and the first one's
+// point.
 func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) {
 	first, second := pl.sides(order)
 	if !order.RivalFirst {
@@ -360,7 +395,8 @@ func (pl *Plan) openAs(s *Script, order judge.Experiment, p Point) (Job, Point) 
 		return second.Job.Named(), p
 	}
 	own := s.Job
-	if s.Job = first.Job.Named(); own.Database == "" {
+	s.Job = first.Job.Named()
+	if own.Database == "" { // there is only one
 		s.Job.Database = ""
 	}
 	if p.Operation != nil {
@@ -390,7 +426,8 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	s.later = nil
 	s.Add("wait", &step.Wait{Rest: true, Quiet: Moment})
 	standAside(s, p)
-	if s.join(other); needsSecond {
+	s.join(other)
+	if needsSecond {
 		s.glance()
 		startSecond(s, p)
 	}
@@ -402,12 +439,14 @@ func (pl *Plan) writeMeeting(s *Script, order judge.Experiment, p Point, isAlone
 	release(s, p)
 }
 
-// holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a point.
+// holdBoth lets time pass until a task is due, and keeps that from beginning. It begins when another job is held at a
+// point.
 func holdBoth(s *Script, task Point, other Job, p Point) {
 	s.HoldAt(task, string(history.Request))
 	s.mark(joined)
 	s.join(other)
-	if p.since = joined; p.Worker == other.As {
+	p.since = joined
+	if p.Worker == other.As { // it has only just started
 		p.since = ""
 	}
 	s.breakAt(p, string(history.Request))
@@ -439,7 +478,8 @@ func (pl *Plan) WriteOrder(s *Script, order judge.Experiment) {
 		pl.writeMeeting(s, order, p, order.Alone)
 	default:
 		other, p := pl.openAs(s, order, p)
-		if s.Open(1); order.At != 0 {
+		s.Open(1)
+		if order.At != 0 {
 			s.awaitTimeOf(p)
 		}
 		if order.Order == nil {

@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/step"
 )
 
-// A worker may finish the job at hand after a fault, and never take another: it does not listen on its new connection, or it retries
-// one bad job for ever. Only a second job shows that.
+// A worker may finish the job at hand after a fault, and never take another: it does not listen on its new connection,
+// or it retries one bad job for ever. Only a second job shows that.
 
 var (
 	nextJob = Fault{
@@ -22,7 +22,9 @@ var (
 	refusedForGood = action{reject, Traits{Family: Refusal, Test: judge.NextJob}}
 )
 
-func (pl *Plan) hasNextJob() bool { return pl.Job.IsAdded() && pl.Job.IsMarked() && pl.hasTwoJobs() }
+func (pl *Plan) hasNextJob() bool {
+	return pl.Job.IsAdded() && pl.Job.DiffersEachTime() && pl.hasTwoJobs()
+}
 
 func addNextJob(s *Script) {
 	s.settle(&step.Settle{Briefly: true})
@@ -33,22 +35,24 @@ func addNextJob(s *Script) {
 
 // OpenWithNextJob gives the workers two jobs as the fault next-job does, but without a fault, and with a further pause.
 func (s *Script) OpenWithNextJob(pause time.Duration) {
-	if s.Open(1); pause > 0 {
+	s.Open(1)
+	if pause > 0 {
 		s.Rest()
 		s.pause(pause)
 	}
 	addNextJob(s)
 }
 
-// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each kind. By
-// default, each store and service gets only the first.
+// withNextJob returns some of the faults once more, with a second job after them: one at each point, and one of each
+// kind. By default, each store and service gets only the first.
 func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	if !pl.hasNextJob() {
 		return nil
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
-		interruptsJob := p.Test == judge.OneJob && p.Phase != "" && !p.Family.Overlaps()
-		return !interruptsJob || p.Routine || p.Place == atRequest || len(p.pauses) > 0
+		interruptsJob := p.Test == judge.OneJob && p.HoldsPoint() && !p.Family.Overlaps()
+		isInFirstWork := !p.Routine && p.PointKind != atRequest && !p.isLate()
+		return !interruptsJob || !isInFirstWork
 	})
 	// A broken connection shows most. A program that is started again forgets what the fault has done to it.
 	slices.SortStableFunc(all, func(a, b Planned) int {
@@ -81,10 +85,13 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 func (p Planned) breaksConnections() bool { return p.Family == Cut && len(p.meanwhile) > 0 }
 
 // wordOf returns a word that a call has for the first job in each run, and that the second job's calls lack; or "".
+// Suppose that the first job charges the customer ann, and the second bob. The service can then refuse each call that
+// has ann.
 func (pl *Plan) wordOf(p Point) (best string) {
 	count := func(h history.History, word string) (all, with int) {
 		for _, op := range h.Calls(p.Event) {
-			if all++; slices.Contains(op.CallWords(), word) {
+			all++
+			if slices.Contains(op.CallWords(), word) {
 				with++
 			}
 		}
@@ -97,7 +104,9 @@ func (pl *Plan) wordOf(p Point) (best string) {
 		one, own := count(pl.Baseline(), word)
 		two, shared := count(pl.Experiments.Two, word)
 		_, later := count(pl.Experiments.Later, word)
-		if two > one && shared == own && later == own && cmp.Or(len(word)-len(best), cmp.Compare(best, word)) > 0 {
+		isOnlyOfFirst, isInEachRun := two > one && shared == own, later == own
+		isBetter := cmp.Or(len(word)-len(best), cmp.Compare(best, word)) > 0 // the longest, then by the alphabet
+		if isOnlyOfFirst && isInEachRun && isBetter {
 			best = word
 		}
 	}
@@ -106,7 +115,10 @@ func (pl *Plan) wordOf(p Point) (best string) {
 
 // mayBeRejected selects the first call of each name.
 func mayBeRejected(pl *Plan, p Point) bool {
-	return p.word != "" && !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
+	if p.word == "" {
+		return false
+	}
+	return !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
 }
 
 func reject(s *Script, p Point) {

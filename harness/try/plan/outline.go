@@ -13,7 +13,8 @@ import (
 
 // This file writes the points of a job as text, and finds those that have changed since an earlier text.
 
-// Outline returns a line for each point of the job, which stays the same from one try to the next: "web: update orders (3fa2)".
+// Outline returns a line for each point of the job, which stays the same from one try to the next: "web: update orders
+// (3fa2)".
 func (pl *Plan) Outline() (lines []string) {
 	for _, p := range pl.outlined() {
 		lines = append(lines, p.Worker+": "+pl.describe(p))
@@ -23,10 +24,8 @@ func (pl *Plan) Outline() (lines []string) {
 
 // outlined returns the job's points program by program, as the order between programs may vary.
 func (pl *Plan) outlined() []Point {
-	points := slices.DeleteFunc(
-		slices.Concat(pl.Points, pl.reads, pl.senderPoints()),
-		func(p Point) bool { return p.Routine || p.readsAgain },
-	)
+	points := slices.Concat(pl.Points, pl.reads, pl.senderPoints())
+	points = slices.DeleteFunc(points, func(p Point) bool { return p.Routine || p.readsAgain })
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
 }
@@ -45,10 +44,11 @@ func checksumOf(query string) uint32 {
 }
 
 func (pl *Plan) describe(p Point) (text string) {
+	hasSameKey := func(op *history.Operation) bool { return op.Call.Key == p.Call.Key }
 	switch {
 	case p.Call != nil && p.Call.Key == "":
 		text = p.Event
-	case p.Call != nil && slices.ContainsFunc(pl.Experiments.Later.Calls(p.Event), func(op *history.Operation) bool { return op.Call.Key == p.Call.Key }):
+	case p.Call != nil && slices.ContainsFunc(pl.Experiments.Later.Calls(p.Event), hasSameKey):
 		text = p.Event + ", with the same key in each run"
 	case p.Call != nil:
 		text = p.Event + ", with another key in each run"
@@ -58,7 +58,7 @@ func (pl *Plan) describe(p Point) (text string) {
 	default:
 		text = p.Event
 	}
-	if p.Place == inTransaction {
+	if p.PointKind == inTransaction {
 		text += ", in a transaction"
 	}
 	for _, op := range slices.Backward(pl.Baseline().Of(p.WorkerID).Operations) {
@@ -81,8 +81,8 @@ func (pl *Plan) Operations() (all []*history.Operation) {
 
 // ChangedSince returns the IDs of the points that differ from an earlier outline. Hide is applied to each new line.
 //
-// Threads may reach their points in another order each time. So a change counts only if all runs without a fault show one.
-// If the project's files are known to be the same, another order never counts.
+// Threads may reach their points in another order each time. So a change counts only if all runs without a fault show
+// one. If the project's files are known to be the same, another order never counts.
 func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSameFiles bool) (ids []int) {
 	changesIn := func(run *Plan) (lines []string, at []int) {
 		for _, line := range run.Outline() {
@@ -101,10 +101,10 @@ func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSame
 		e := pl.Experiments
 		e.Baseline, e.Later = h, pl.Baseline()
 		others, at := changesIn(New(pl.Job, pl.Loaded, e))
+		onlyOrderDiffers := isPermutation(lines, earlier)
 		changed = slices.DeleteFunc(changed, func(i int) bool {
-			return len(at) == 0 ||
-				isPermutation(lines, earlier) &&
-					!slices.ContainsFunc(at, func(other int) bool { return others[other] == lines[i] })
+			isSameLine := func(other int) bool { return others[other] == lines[i] }
+			return len(at) == 0 || onlyOrderDiffers && !slices.ContainsFunc(at, isSameLine)
 		})
 	}
 	for _, i := range changed {
@@ -117,8 +117,9 @@ func isPermutation(a, b []string) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// changedLines returns the indexes of the lines that the earlier ones do not have after the same line. So the point after a
-// new or a removed one has changed too: a fault there now interrupts something else.
+// changedLines returns the indexes of the lines that the earlier ones do not have after the same line. So the point
+// after a new or a removed one has changed too: a fault there now interrupts something else. If a, b, c has become
+// a, x, b, c, then x and b have changed.
 func changedLines(earlier, lines []string) (changed []int) {
 	known, previous := map[[2]string]int{}, ""
 	for _, line := range earlier {
@@ -129,7 +130,8 @@ func changedLines(earlier, lines []string) (changed []int) {
 	for i, line := range lines {
 		pair := [2]string{previous, line}
 		isLastNow := i == len(lines)-1 && len(earlier) > 0 && earlier[len(earlier)-1] != line
-		if known[pair]--; known[pair] < 0 || isLastNow {
+		known[pair]--
+		if known[pair] < 0 || isLastNow {
 			changed = append(changed, i)
 		}
 		previous = line
@@ -137,14 +139,15 @@ func changedLines(earlier, lines []string) (changed []int) {
 	return changed
 }
 
-// hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as a whole.
+// hits reports whether a single fault is at one of some points, at the request that leads to one, or about their job as
+// a whole.
 func (p Planned) hits(ids []int) bool {
 	switch {
 	case len(ids) == 0 || p.Follows != "" || p.Tier == Extra:
 		return false
 	case p.at&atWholeJob != 0:
 		return true
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return slices.ContainsFunc(p.of.outlined(), func(other Point) bool {
 			return other.JobRequest == p.JobRequest && slices.Contains(ids, other.ID)
 		})
@@ -152,8 +155,9 @@ func (p Planned) hits(ids []int) bool {
 	return slices.Contains(ids, p.ID)
 }
 
-// ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes what
-// differs from the outline, where each point has one fault before any has a second. It returns how many it has moved.
+// ChangedFirst moves the faults that hit a changed point to the front, and gives them the tier AtChange. First comes
+// what differs from the outline, where each point has one fault before any has a second. It returns how many it has
+// moved.
 func ChangedFirst(all []Planned) (moved int) {
 	turns, counts := map[string]int{}, map[int]int{}
 	for i, p := range all {

@@ -3,11 +3,14 @@
 //
 //   - job.go says how the workers get a job, and script.go collects the steps of a scenario
 //   - points.go, requests.go, peers.go and payments.go find the points at which a fault can hurt
-//   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do. next_job.go adds a job after a fault
+//   - meetings.go lets two jobs meet, own_task.go a job and its background work, and footprint.go says which do
+//   - next_job.go adds a job after a fault
 //   - stripe.go has the jobs that Stripe does by itself, and the runs that show where it and the programs disagree
 //   - left_out.go says why each other operation gets no fault
-//   - faults.go is the table of faults, and fault.go describes a row. actions.go has their steps, and where.go their conditions
-//   - heartbeats.go tells a timer's work from the job's, severity.go says what a point puts at risk, and order.go what comes first
+//   - faults.go is the table of faults, and fault.go describes a row. actions.go has their steps, and where.go their
+//     conditions
+//   - heartbeats.go tells a timer's work from the job's, severity.go says what a point puts at risk, and order.go what
+//     comes first
 package plan
 
 import (
@@ -90,10 +93,11 @@ func (pl *Plan) RanTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
 // UnderTest returns a run without the programs that add the job, and without what the services do by themselves.
 func (j Job) UnderTest(h history.History) history.History {
 	return h.Where(func(op *history.Operation) bool {
-		return op.Webhook == nil && (op.Call == nil || !op.Call.ByService) &&
-			!slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-				return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
-			})
+		isOfService := op.Webhook != nil || op.Call != nil && op.Call.ByService
+		isItsSender := func(w history.Worker) bool {
+			return w.WorkerID == op.WorkerID && slices.Contains(j.Senders, w.Program)
+		}
+		return !isOfService && !slices.ContainsFunc(h.Workers, isItsSender)
 	})
 }
 
@@ -101,7 +105,8 @@ func (j Job) UnderTest(h history.History) history.History {
 // second job to another worker.
 func (pl *Plan) TakesOneAtATime() bool {
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return !p.Routine })
-	if at < 0 || !pl.RanTwoJobs() || pl.Job.Requests || len(pl.Job.After) > 0 {
+	comesAfterStart := pl.Job.Requests || pl.Job.HasPredecessor()
+	if at < 0 || !pl.RanTwoJobs() || comesAfterStart {
 		return false
 	}
 	count := func(h history.History) int {

@@ -14,39 +14,40 @@ import (
 	"lostreply/harness/step"
 )
 
-// place is a kind of point.
-type place int
+// pointKind is a kind of point.
+type pointKind int
 
 // The kinds of points.
 const (
-	atCall         place = 1 << iota // a call that changes something at a service
-	AtBatch                          // a later one of several such calls that are alike
-	atPeer                           // a call to another of the user's programs that may change something
-	AtRead                           // a call that only reads, and that the job causes
-	AtWrite                          // a write or a COMMIT that lasts
-	atRoutine                        // a write that lasts, and that the workers make without the job too
-	atStartUp                        // such a write before a server is ready
-	inTransaction                    // a write that a crash would roll back
-	atRequest                        // a request of the job to a worker
-	AtSender                         // a lasting change of the program that adds the job, after its first
-	atJob                            // no event, but the way in which jobs arrive
-	atQueue                          // no event, but the messages that the job has left in a broker
-	atBuyer                          // the payment on a service's own page
-	atStoreRead                      // the read of a table or a key that the job causes
-	atMeeting                        // a call, or a write that matters to another job
-	atOther                          // the point of another fault
-	atWebhooks                       // no event, but all that the services send
-	atSubscription                   // no event, but a subscription at Stripe
+	atCall         pointKind = 1 << iota // a call that changes something at a service
+	AtBatch                              // a later one of several such calls that are alike
+	atPeer                               // a call to another of the user's programs that may change something
+	AtRead                               // a call that only reads, and that the job causes
+	AtWrite                              // a write or a COMMIT that lasts
+	atRoutine                            // a write that lasts, and that the workers make without the job too
+	atStartUp                            // such a write before a server is ready
+	inTransaction                        // a write that a crash would roll back
+	atRequest                            // a request of the job to a worker
+	AtSender                             // a lasting change of the program that adds the job, after its first
+	atJob                                // no event, but the way in which jobs arrive
+	atQueue                              // no event, but the messages that the job has left in a broker
+	atBuyer                              // the payment on a service's own page
+	atStoreRead                          // the read of a table or a key that the job causes
+	atMeeting                            // a call, or a write that matters to another job
+	atOther                              // the point of another fault
+	atWebhooks                           // no event, but all that the services send
+	atSubscription                       // no event, but a subscription at Stripe
 )
 
 const atWholeJob = atJob | atQueue | atBuyer | atWebhooks | atSubscription
 
-// String names the places for the docs.
-func (p place) String() string {
+// String names the kinds for the docs.
+func (p pointKind) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request", "write of `--job`",
-		"the job", "the job", "the buyer", "read of a store", "call, shared write", "each point", "webhooks", "a subscription",
+		"call", "call", "own call", "read", "write", "write", "write before it listens", "write", "request",
+		"write of `--job`", "the job", "the job", "the buyer", "read of a store", "call, shared write", "each point",
+		"webhooks", "a subscription",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -58,12 +59,14 @@ func (p place) String() string {
 // Point is where a fault can hurt: an operation of the baseline, and how a scenario gets there.
 type Point struct {
 	*history.Operation
-	Place place
-	Event string // as a scenario names it: "stripe.pay", "commit" or "update orders"
-	nth   int    // of the worker's events with this name, from 1
-	// since is the mark or the client from which nth counts; empty for the worker's start. How many events a start has may vary.
+	PointKind pointKind
+	Event     string // as a scenario names it: "stripe.pay", "commit" or "update orders"
+	nth       int    // of the worker's events with this name, from 1
+	// since is the mark or the client from which nth counts; empty for the worker's start. Suppose that a server
+	// commits three or four times while it starts. The job's first commit is then the first since its client.
 	since string
-	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come too early.
+	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come
+	// too early.
 	BeforeJob bool
 
 	before  int             // how many of the job's steps come before the breakpoint
@@ -71,7 +74,8 @@ type Point struct {
 	Routine bool            // the workers do it without the job too
 	// dullness is higher for a point that is less likely to show something new.
 	dullness int
-	// ownSeverity is that of what it changes itself, and severity that of all that a fault here puts at risk: see weigh.
+	// ownSeverity is that of what it changes itself, and severity that of all that a fault here puts at risk: see
+	// weigh.
 	ownSeverity, severity propose.Severity
 
 	store         *scenario.StoreKind // nil for a call
@@ -83,11 +87,11 @@ type Point struct {
 	received      *Point              // at which it has got the job from a broker; nil if it has not
 	lastWrite     bool                // it is the last statement that writes before a commit, or commits by itself
 	straddles     bool                // it commits a transaction during which another change was made
-	takesJob      bool                // it takes the job from a queue, or is the first lasting change of a worker that has found one
+	takesJob      bool                // it takes the job from a queue, or is the first lasting change for a found one
 	readsAgain    bool                // another read of its table or key is a point too, and comes first
 	// lockLasts is a little more than the lock of its request lasts. It is 0 if no run shows that.
 	lockLasts time.Duration
-	// These mark the windows in which work exists only in memory.
+	// These tell the windows in which work exists only in memory.
 	isBeforeCall, isBeforeCommit, isAfterSuccess, endsPolling bool
 	// Origin is the worker that has set it off. That is another one if the worker serves its call: see isCalled.
 	Origin string
@@ -109,6 +113,9 @@ type Point struct {
 // isServed reports whether a client or a service waits for it. A second server never gets such work.
 func (p Point) isServed() bool { return p.InRequest || p.inDelivery }
 
+// followsArrival reports whether a request of the job or a webhook has led to it. That may have its reply already.
+func (p Point) followsArrival() bool { return p.JobRequest != nil || p.Delivery != nil }
+
 // arrival returns the request or the webhook that waits for it, or nil.
 func (p Point) arrival() *history.Operation {
 	switch {
@@ -123,25 +130,39 @@ func (p Point) arrival() *history.Operation {
 // isCalled reports whether another of the user's programs waits for it.
 func (p Point) isCalled() bool { return p.Origin != p.Worker }
 
+// isAwaited reports whether a client, a service or another program waits for it.
+func (p Point) isAwaited() bool { return p.isServed() || p.isCalled() }
+
 // IsCall reports whether it may change something at a service, or at another program.
-func (p Point) IsCall() bool { return p.Place&(atCall|AtBatch|atPeer) != 0 }
+func (p Point) IsCall() bool { return p.PointKind&(atCall|AtBatch|atPeer) != 0 }
 
 // isOperation reports whether it is a call, a write or a read of a worker.
-func (p Point) isOperation() bool { return p.Place&(atRequest|AtSender|atWholeJob) == 0 }
+func (p Point) isOperation() bool { return p.PointKind&(atRequest|AtSender|atWholeJob) == 0 }
 
-func (p Point) isRead() bool { return p.Place&(AtRead|atStoreRead) != 0 }
+func (p Point) isRead() bool { return p.PointKind&(AtRead|atStoreRead) != 0 }
+
+// isLate reports whether time must pass after the job before it comes, as for a sweep that expires an order.
+func (p Point) isLate() bool { return len(p.pauses) > 0 }
 
 // dull is added to the dullness of a point that may be no part of the job. Its faults come after all others.
 const dull = 100
 
 // IsChange reports whether an operation may have changed something.
 func IsChange(op *history.Operation) bool {
-	return op.Kind != history.Exit && op.Replied() && !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
+	if op.Kind == history.Exit || !op.Replied() {
+		return false
+	}
+	return !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
 }
 
 // IsServiceChange reports whether an operation is a call that may have changed something at a service.
 func IsServiceChange(op *history.Operation) bool {
 	return op.Kind == history.ServiceCall && IsChange(op)
+}
+
+// isKnownWrite reports whether a request itself shows that it writes. A query that calls a function may not.
+func isKnownWrite(op *history.Operation) bool {
+	return op.Access == history.Changes || len(op.Writes) > 0
 }
 
 // Change is an operation that may have changed something. For a COMMIT, the shape is that of its whole transaction.
@@ -165,9 +186,12 @@ func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 		switch {
 		case !IsChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
 			continue
-		case e.Has(history.CommitName) && (earlier.shape != "" || !earlier.beats && !heartbeats.Has(e.Operation)):
-			changes = append(changes, Change{e.Operation, earlier.shape + shape})
 		case e.Has(history.CommitName):
+			hasWork := earlier.shape != ""
+			commitsOnlyHeartbeats := !hasWork && (earlier.beats || heartbeats.Has(e.Operation))
+			if !commitsOnlyHeartbeats {
+				changes = append(changes, Change{e.Operation, earlier.shape + shape})
+			}
 		case heartbeats.Has(e.Operation):
 			earlier.beats = true
 		default:
@@ -183,10 +207,13 @@ func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
 // maxPointsPerShape limits the points for a call or a write that is repeated: more would show nothing new.
 const maxPointsPerShape = 2
 
-// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two places, so each gets some faults.
+// maxCallsInLoop limits them for calls. Two that differ only in a template's id may come from two lines of code, so
+// each gets some faults.
 const maxCallsInLoop = 8
 
-// routineOf returns, by shape, how much more often a change comes without the job than with it.
+// routineOf returns, by shape, how much more often a change comes without the job than with it. Suppose that a worker
+// updates its settings once at its start, and once more for the job. That shape then has -1. A change that never comes
+// without the job has no entry.
 func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[string]int {
 	anyway, routine := without.Restart, map[string]int{}
 	if pl.Job.IsAdded() {
@@ -210,12 +237,13 @@ func readsOf(baseline history.History, without judge.Experiments) []*history.Ope
 		polls[op.Shape()] = true
 	}
 	return baseline.Where(func(op *history.Operation) bool {
-		return (op.Access == history.Reads || op.Access == history.Locks) && op.Replied() && !polls[op.Shape()]
+		onlyReads := op.Access == history.Reads || op.Access == history.Locks
+		return onlyReads && op.Replied() && !polls[op.Shape()]
 	}).Operations
 }
 
-// emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker learns from
-// them, so they count as reads: `insert … on conflict do nothing` asks whether a row is there.
+// emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker
+// learns from them, so they count as reads: `insert … on conflict do nothing` asks whether a row is there.
 func emptyWritesOf(baseline history.History, without judge.Experiments) []*history.Operation {
 	polls := pollsOf(without.Restart)
 	return baseline.Where(func(op *history.Operation) bool {
@@ -258,7 +286,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 		}
 	}
 	for _, p := range pl.choose(all, shapes) {
-		if p.Place == atStoreRead {
+		if p.PointKind == atStoreRead {
 			pl.reads = append(pl.reads, p)
 		} else {
 			pl.Points = append(pl.Points, p)
@@ -318,10 +346,8 @@ func (pl *Plan) isRoutine(s survey, each Change) bool {
 		return comesAnyway && excess >= 0
 	}
 	leavesWork := func(c Change) bool {
-		sharesTable := slices.ContainsFunc(
-			c.Writes,
-			func(table string) bool { return slices.Contains(each.Writes, table) },
-		)
+		isWritten := func(table string) bool { return slices.Contains(each.Writes, table) }
+		sharesTable := slices.ContainsFunc(c.Writes, isWritten)
 		return c.ID < each.ID && c.Reply.Sequence >= s.begins && sharesTable
 	}
 	onlyCleansUp := s.polls[each.Operation.Shape()] && !slices.ContainsFunc(s.changes, leavesWork)
@@ -334,12 +360,13 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 	seen, last := wordings{}, s.baseline.Marked(prepared).Time
 	for _, each := range s.changes {
 		isEarly := each.Reply.Sequence < s.begins
-		if isEarly && len(pl.Job.After) > 0 {
+		if isEarly && pl.Job.HasPredecessor() {
 			continue
 		}
-		beforeJob := isEarly && pl.Job.SQL[0] == ""
+		beforeJob := isEarly && !pl.Job.HasSQL()
 		isRoutine := beforeJob || pl.isRoutine(s, each)
-		if isRoutine && (each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch) { // upkeep, and no start-up
+		isAfterStartUp := each.Incarnation > 1 || each.Request.Time > 2*step.FirstStretch
+		if isRoutine && isAfterStartUp {
 			pl.reasons[each.ID] = comesWithoutJob
 			continue
 		}
@@ -355,8 +382,8 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 		p.readsAgain = slices.Contains(s.furtherReads, each)
 		if p.Kind != history.Query {
 			shape = seen.shapeOf(p)
-		} else if isRoutine && p.Place == AtWrite {
-			p.Place = atRoutine
+		} else if isRoutine && p.PointKind == AtWrite {
+			p.PointKind = atRoutine
 		}
 		if delivery, _ := deliveryOf(p.Operation, nil, s.deliveries); delivery != nil && pl.Job.IsStripes() {
 			shape += delivery.Webhook.Type // the same write for another type of event is no loop
@@ -377,10 +404,10 @@ func (w wordings) shapeOf(call Point) string {
 	return fmt.Sprint(call.Event, slices.Index(w[call.Event], call.Shape()))
 }
 
-// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that follows
-// another, it is that of the first event after that one.
+// clientBegins returns the sequence of the first event of the job's client, or 0 if the job has none. For a job that
+// follows another, it is that of the first event after that one.
 func (pl *Plan) clientBegins(baseline history.History) int {
-	if len(pl.Job.After) > 0 {
+	if pl.Job.HasPredecessor() {
 		return baseline.Marked(prepared).After + 1
 	}
 	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.Worker == JobProgram })
@@ -391,7 +418,7 @@ func (pl *Plan) clientBegins(baseline history.History) int {
 }
 
 func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
-	p := Point{Operation: op, Place: AtWrite, Origin: op.Worker}
+	p := Point{Operation: op, PointKind: AtWrite, Origin: op.Worker}
 	var earlier []*history.Operation
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
 	begins := pl.clientBegins(baseline)
@@ -399,24 +426,25 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	for _, other := range earlier {
 		if followsBeginning && other.Replied() && other.Reply.Sequence < begins {
 			p.nth, p.since = p.nth-1, JobProgram
-			if len(pl.Job.After) > 0 {
+			if pl.Job.HasPredecessor() {
 				p.since = prepared
 			}
 		}
 	}
 	switch {
 	case op.Kind == history.PeerCall:
-		p.Place = placeOfPeerCall(op)
+		p.PointKind = kindOfPeerCall(op)
 	case op.Kind == history.ServiceCall && op.MayChange():
-		p.Place = atCall
+		p.PointKind = atCall
 	case op.Kind == history.ServiceCall:
-		p.Place = AtRead
+		p.PointKind = AtRead
 	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
-		if p.Place = atStoreRead; op.Reply.Idle { // its request has had the next number
+		p.PointKind = atStoreRead
+		if op.Reply.Idle { // its request has had the next number
 			p.nth++
 		}
 	case op.Reply.InTransaction:
-		p.Place = inTransaction
+		p.PointKind = inTransaction
 	}
 	if store, found := pl.Loaded().StoreOf(text(op.To)); found && op.Kind == history.Query {
 		p.store = store.Kind
@@ -437,13 +465,14 @@ func relate(points []Point, reads []*history.Operation, requests []*JobRequest, 
 		p.findCause(originOf(p.Operation, points), requests, deliveries)
 		p.mayHaveLock = p.hasSavedOrLocked(earlier, reads)
 		p.joinRequest(points[:i])
-		looksLikeClaim := p.Blocking || p.Handling == history.Receives || !p.Claimed && p.Sequel != ""
-		p.takesJob = p.Place == AtWrite && !p.isServed() && !p.isCalled() && looksLikeClaim
+		isFirstOfSeveral := !p.Claimed && p.Sequel != ""
+		looksLikeClaim := p.Blocking || p.Handling == history.Receives || isFirstOfSeveral
+		p.takesJob = p.PointKind == AtWrite && !p.isAwaited() && looksLikeClaim
 	}
-	markRepeatable(requests)
+	noteRepeatable(requests)
 	seen := map[*JobRequest]bool{}
 	for i, p := range slices.Backward(points) {
-		if p.Place == AtWrite {
+		if p.PointKind == AtWrite {
 			points[i].lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
 		}
 	}
@@ -462,10 +491,10 @@ func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
 	if len(earlier) > 0 {
 		previous := earlier[len(earlier)-1]
 		since, p.AfterObserved = previous.Reply.Sequence, previous.Observed
-		p.afterChange = previous.Place != inTransaction && !previous.Observed && !previous.OneWay
+		p.afterChange = previous.PointKind != inTransaction && !previous.Observed && !previous.OneWay
 	}
 	p.straddles = isCommit(*p) && queuesBefore(*p, earlier)
-	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.Place == AtWrite || o.Place == atPeer })
+	p.Claimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.PointKind&(AtWrite|atPeer) != 0 })
 	if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
 		p.received = &earlier[at]
 	}
@@ -478,10 +507,11 @@ func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
 func (p *Point) lookAhead(later []Point) {
 	next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
 	commitsNext := next >= 0 && later[next].Has(history.CommitName)
-	p.lastWrite = p.Kind == history.Query && !p.Has(history.CommitName) && (p.Place == AtWrite || commitsNext)
-	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.Place == inTransaction })
+	isNoCommit := p.Kind == history.Query && !p.Has(history.CommitName)
+	p.lastWrite = isNoCommit && (p.PointKind == AtWrite || commitsNext)
+	lasting := slices.DeleteFunc(slices.Clone(later), func(o Point) bool { return o.PointKind == inTransaction })
 	p.isBeforeCall = len(lasting) > 0 && (lasting[0].IsCall() || lasting[0].To != p.To)
-	p.isBeforeCommit = len(lasting) > 0 && lasting[0].Place == AtWrite
+	p.isBeforeCommit = len(lasting) > 0 && lasting[0].PointKind == AtWrite
 	switch call := slices.IndexFunc(later, Point.IsCall); {
 	case p.IsCall():
 		p.Sequel = p.Event
@@ -509,9 +539,10 @@ func (p Point) hasSavedOrLocked(earlier []Point, reads []*history.Operation) boo
 	if arrival == nil {
 		return false
 	}
-	saves := func(o Point) bool { return o.Place == AtWrite && o.ID > arrival.ID }
+	saves := func(o Point) bool { return o.PointKind == AtWrite && o.ID > arrival.ID }
 	locks := func(read *history.Operation) bool {
-		return read.WorkerID == p.WorkerID && read.Access == history.Locks && arrival.ID < read.ID && read.ID < p.ID
+		isBetween := arrival.ID < read.ID && read.ID < p.ID
+		return read.WorkerID == p.WorkerID && read.Access == history.Locks && isBetween
 	}
 	return slices.ContainsFunc(earlier, saves) || slices.ContainsFunc(reads, locks)
 }
@@ -527,18 +558,20 @@ func (p *Point) joinRequest(before []Point) {
 		request.calls = request.calls || p.IsCall() || p.Handling == history.Publishes
 	}
 	hasOne := slices.ContainsFunc(before, func(o Point) bool { return o.JobRequest == request && o.isAfterSuccess })
-	p.isAfterSuccess = !p.InRequest && p.Place == AtWrite && !hasOne
+	p.isAfterSuccess = !p.InRequest && p.PointKind == AtWrite && !hasOne
 }
 
-// queuesBefore reports whether a worker has queued something since the first write of the transaction that it now commits.
+// queuesBefore reports whether a worker has queued something since the first write of the transaction that it now
+// commits.
 func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
 	isOpen := false
 	for _, p := range earlier {
 		if p.To == commit.To && p.Session == commit.Session {
-			isOpen = p.Place == inTransaction
+			isOpen = p.PointKind == inTransaction
 		}
 		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
-		hasQueued = isOpen && (hasQueued || p.Handling == history.Publishes || p.PushesTo != "" || isScript)
+		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript
+		hasQueued = isOpen && (hasQueued || mayQueue)
 	}
 	return hasQueued
 }
@@ -552,13 +585,14 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	}
 	for i, p := range all {
 		shape, why := p.Worker+shapes[i], p.reach(pl)
-		if why == beforeReady(p.Worker) && pl.Job.Requests && p.Routine && p.Kind == history.Query {
+		isRoutineQuery := p.Routine && p.Kind == history.Query
+		if why == beforeReady(p.Worker) && pl.Job.Requests && isRoutineQuery {
 			why = ""
-			if p.Place != atRoutine {
+			if p.PointKind != atRoutine {
 				pl.reasons[p.ID] = comesWithoutJob
 				continue
 			}
-			p.Place = atStartUp
+			p.PointKind = atStartUp
 		}
 		seen[shape]++
 		if why != "" && seen[shape] == 1 && !p.Observed {
@@ -571,7 +605,8 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		case p.isRead():
 			p.dullness += maxPointsPerShape
 		}
-		if why == inLaterRun(p.Worker) && !p.Routine && wanted && p.Place != atStoreRead {
+		suitsMeeting := wanted && !p.Routine && p.PointKind != atStoreRead
+		if why == inLaterRun(p.Worker) && suitsMeeting {
 			pl.later = append(pl.later, p)
 		}
 		switch {
@@ -587,13 +622,14 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 }
 
 // rankInLoop sets the dullness of the nth of some points that are alike, from 1. It reports whether that gets faults.
+// Of 20 equal writes, the first two do. Of 20 equal calls, the first eight and the last two do.
 func (p *Point) rankInLoop(nth, total int) (isWanted bool) {
-	if p.Place != atCall || total <= maxPointsPerShape || nth == 1 {
+	if p.PointKind != atCall || total <= maxPointsPerShape || nth == 1 {
 		p.dullness = nth - 1
 		return nth <= maxPointsPerShape
 	}
 	isAmongLastTwo := nth >= total-1
-	p.Place, p.dullness = AtBatch, 2
+	p.PointKind, p.dullness = AtBatch, 2
 	if isAmongLastTwo {
 		p.dullness = 1
 	}
@@ -611,7 +647,7 @@ func (p Point) mayBeBesideJob() bool {
 // senderPoints returns the lasting changes of the --job command, apart from its first: a fault before that leaves no
 // job at all.
 func (pl *Plan) senderPoints() (points []Point) {
-	if pl.Job.Command == "" || pl.Job.Requests || len(pl.Job.After) > 0 {
+	if pl.Job.Command == "" || pl.Job.Requests || pl.Job.HasPredecessor() {
 		return nil
 	}
 	var lasting int           // the reply to the last change that lasts
@@ -619,17 +655,16 @@ func (pl *Plan) senderPoints() (points []Point) {
 	seen := map[string]bool{}
 	for _, each := range pl.senderChanges() {
 		p := pl.pointAt(pl.Baseline(), each.Operation)
-		if p.Place == inTransaction {
+		if p.PointKind == inTransaction {
 			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
 			continue
 		}
-		p.Place, p.straddles = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
+		p.PointKind, p.straddles = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
 		if lasting > 0 && !seen[each.Shape] {
 			points, seen[each.Shape] = append(points, p), true
 		}
 		delete(begun, p.Session)
-		if p.Access == history.Changes || len(p.Writes) > 0 || p.Has(history.CommitName) ||
-			!p.Transactional {
+		if isKnownWrite(p.Operation) || isCommit(p) || !p.Transactional {
 			lasting = p.Reply.Sequence
 		}
 	}
@@ -639,9 +674,12 @@ func (pl *Plan) senderPoints() (points []Point) {
 // queuePoints returns a point for each broker in which the --job command leaves different messages in one queue, and
 // from which the workers take them.
 func (pl *Plan) queuePoints() (points []Point) {
+	if pl.Job.Requests || pl.Job.HasPredecessor() {
+		return nil
+	}
 	first, workers := map[string]string{}, pl.Job.UnderTest(pl.Baseline())
 	for _, e := range pl.Baseline().Effects {
-		if e.Kind != history.MessageEffect || e.Before == nil || pl.Job.Requests || len(pl.Job.After) > 0 {
+		if e.Kind != history.MessageEffect || e.Before == nil {
 			continue
 		}
 		queue, content := e.Place+" "+e.Object, fmt.Sprint(e.Before)
@@ -651,9 +689,10 @@ func (pl *Plan) queuePoints() (points []Point) {
 		})
 		hasPoint := slices.ContainsFunc(points, func(p Point) bool { return p.To == e.Place })
 		isSentByJob := func(op *history.Operation) bool { return op.Worker == JobProgram && op.To == e.Place }
-		if first[queue] != content && at >= 0 && !hasPoint && pl.Baseline().Any(isSentByJob) {
+		takesOtherMessage := first[queue] != content && at >= 0
+		if takesOtherMessage && !hasPoint && pl.Baseline().Any(isSentByJob) {
 			receipt := workers.Operations[at]
-			points = append(points, Point{Operation: receipt, Place: atQueue, Origin: receipt.Worker})
+			points = append(points, Point{Operation: receipt, PointKind: atQueue, Origin: receipt.Worker})
 		}
 	}
 	return points
@@ -670,14 +709,14 @@ func (pl *Plan) senderChanges() []Change {
 		again = of(pl.Experiments.Two, SecondOf(JobProgram))
 	}
 	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
-		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, func(other Change) bool {
-			return other.Label() == first.Label()
-		})
+		isSame := func(other Change) bool { return other.Label() == first.Label() }
+		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, isSame)
 	})
 }
 
-// eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that count
-// for that name. A bare verb, such as set, could mean something else at another store. So with several, it names its store.
+// eventOf returns the name and the number by which a breakpoint finds an operation, and the operations up to it that
+// count for that name. A bare verb, such as set, could mean something else at another store. So with several, it names
+// its store.
 func eventOf(
 	h history.History,
 	op *history.Operation,
@@ -689,7 +728,8 @@ func eventOf(
 	}
 	replied := func(counts func(*history.Operation) bool) []*history.Operation {
 		return h.Of(op.WorkerID).Where(func(other *history.Operation) bool {
-			return other.Replied() && other.Reply.Sequence <= op.Reply.Sequence && !other.Reply.Idle && counts(other)
+			hasReplyByThen := other.Replied() && other.Reply.Sequence <= op.Reply.Sequence
+			return hasReplyByThen && !other.Reply.Idle && counts(other)
 		}).Operations
 	}
 	if len(op.Names) > 0 {
@@ -709,7 +749,7 @@ func eventOf(
 	return main.Label(), len(counted), counted
 }
 
-// reach finds the place among the job's steps for the point's breakpoint: before the step that waits while it comes. If
+// reach finds where the point's breakpoint goes among the job's steps: before the step that waits while it comes. If
 // there is none, reach says where the point is.
 func (p *Point) reach(pl *Plan) (why string) {
 	opening := &Script{Job: pl.Job}

@@ -28,7 +28,7 @@ type JobRequest struct {
 	Next       *JobRequest // the next one that reaches a store or a service
 }
 
-// RequestsOf returns the job's requests. Which of them change something is not known yet: see markRepeatable.
+// RequestsOf returns the job's requests. Which of them change something is not known yet: see noteRepeatable.
 func RequestsOf(baseline history.History) (requests []*JobRequest) {
 	for _, op := range baseline.Operations {
 		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
@@ -53,6 +53,9 @@ func (r *JobRequest) spans(op *history.Operation) bool {
 	return op.Request.Sequence > r.Request.Sequence && op.Request.Sequence < r.Reply.Sequence
 }
 
+// hasIdentity reports whether it has a key or an event's id, by which a worker can tell a copy.
+func (r *JobRequest) hasIdentity() bool { return r.Sent.HasKey || r.Sent.IsEvent }
+
 // CauseOf returns the request that has led to an operation: the one that its worker is handling, or else the last one
 // that is no GET. It returns nil if there is none.
 func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, inRequest bool) {
@@ -67,16 +70,19 @@ func CauseOf(op *history.Operation, requests []*JobRequest) (cause *JobRequest, 
 	return cause, false
 }
 
-// markRepeatable marks the requests with a key or an event's id, and the last one that changes something.
-func markRepeatable(requests []*JobRequest) {
+// noteRepeatable sets repeatable for the requests with a key or an event's id, and the last one that changes something.
+func noteRepeatable(requests []*JobRequest) {
 	foundLast := false
 	for _, r := range slices.Backward(requests) {
-		r.repeatable = (r.reaches || r.changes) && (r.Sent.HasKey || r.Sent.IsEvent || r.changes && !foundLast)
+		isLastChange := r.changes && !foundLast
+		leadsToWork := r.reaches || r.changes
+		r.repeatable = isLastChange || leadsToWork && r.hasIdentity()
 		foundLast = foundLast || r.changes
 	}
 }
 
-// repeatLastResult also marks the last request that changes a result. After a payment, a page may yet count its views.
+// repeatLastResult also sets it for the last request that changes a result. After a payment, a page may yet count its
+// views.
 func repeatLastResult(points []Point) {
 	var last *JobRequest
 	for _, p := range points {
@@ -96,8 +102,8 @@ func (pl *Plan) requestPoints() (points []Point) {
 		route := LabelOf(r.Operation) + r.Sent.Document
 		p.dullness = seen[route]
 		seen[route]++
-		if p.dullness < maxPointsPerShape || r.Sent.IsEvent ||
-			pl.overtaker(r) != nil { // each event may be of another type
+		// Each event may be of another type.
+		if p.dullness < maxPointsPerShape || r.Sent.IsEvent || pl.overtaker(r) != nil {
 			points = append(points, p)
 		}
 	}
@@ -106,7 +112,7 @@ func (pl *Plan) requestPoints() (points []Point) {
 
 // RequestPoint returns the point at which a request of the job arrives.
 func (pl *Plan) RequestPoint(r *JobRequest) Point {
-	p := Point{Operation: r.Operation, Place: atRequest, JobRequest: r, Event: r.Names[0], Origin: r.Worker}
+	p := Point{Operation: r.Operation, PointKind: atRequest, JobRequest: r, Event: r.Names[0], Origin: r.Worker}
 	p.nth = r.At(history.Request).Nth(p.Event)
 	p.reach(pl) // the job starts last, so it always can
 	return p
@@ -119,14 +125,15 @@ func isInRepeatable(_ *Plan, p Point) bool { return p.InRequest && p.JobRequest.
 // mayMissCopy selects the points at which a copy of the request can be missed, and the calls.
 func mayMissCopy(pl *Plan, p Point) bool { return mayMissRival(pl, p) || p.firstOfRequest }
 
-// mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something. That lock
-// may expire, or the copy may stop waiting for it.
+// mayLoseLock selects the points of a request or a webhook that can come twice, and that has saved or locked something.
+// That lock may expire, or the copy may stop waiting for it.
 func mayLoseLock(pl *Plan, p Point) bool {
 	return p.mayHaveLock && (isInRepeatable(pl, p) || p.inDelivery)
 }
 
-// lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires. A date in a
-// row may be the end of a lease, or something else. So it only makes the hold longer than it would be anyway.
+// lockLastsAt returns Point.lockLasts, from the earlier points of its request. A lock in Redis says when it expires:
+// one of 60 s gives 61 s. A date in a row may be the end of a lease, or something else. So it only makes the hold
+// longer than it would be anyway.
 func (pl *Plan) lockLastsAt(p Point, earlier []Point) (lasts time.Duration) {
 	for _, each := range earlier {
 		if p.arrival() == nil || each.arrival() != p.arrival() {
@@ -143,8 +150,8 @@ func (pl *Plan) lockLastsAt(p Point, earlier []Point) (lasts time.Duration) {
 	return lasts
 }
 
-// leaseSavedBy returns how far in the future the dates are that an operation commits. Of those that a slow request can outlast, it
-// takes the last.
+// leaseSavedBy returns how far in the future the dates are that an operation commits. Of those that a slow request can
+// outlast, it takes the last.
 func (pl *Plan) leaseSavedBy(op *history.Operation) (longest time.Duration) {
 	now := pl.Baseline().Start.Add(op.Reply.Time)
 	for _, e := range pl.Baseline().Effects {
@@ -166,17 +173,17 @@ func mayFollowReply(pl *Plan, p Point) bool {
 	if pl.Job.IsStripes() {
 		return !p.isServed()
 	}
-	return (p.JobRequest != nil || p.Delivery != nil) && (p.lastOfRequest || !p.isServed())
+	return p.followsArrival() && (p.lastOfRequest || !p.isServed())
 }
 
 // isSentOnce selects a webhook that one of the user's programs sends. curl stands for a sender that tries again.
 func isSentOnce(_ *Plan, p Point) bool {
-	return p.Sent.IsEvent && p.JobRequest.changes &&
-		!strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+	isOfCurl := strings.HasPrefix(http.Header(p.Sent.Header).Get("User-Agent"), "curl/")
+	return p.Sent.IsEvent && p.JobRequest.changes && !isOfCurl
 }
 
-// overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that goes
-// to the same route or GraphQL operation, and says something else.
+// overtaker returns the request that may overtake another, or nil. It is the next one with the same method, if that
+// goes to the same route or GraphQL operation, and says something else.
 func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
 	later := pl.Requests[r.Sending:]
 	at := slices.IndexFunc(later, func(next *JobRequest) bool { return next.Verb == r.Verb })
@@ -184,8 +191,9 @@ func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
 		return nil
 	}
 	next := later[at]
-	if next.To != r.To || LabelOf(next.Operation) != LabelOf(r.Operation) || next.Sent.Document != r.Sent.Document ||
-		next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL {
+	hasSameRoute := next.To == r.To && LabelOf(next.Operation) == LabelOf(r.Operation)
+	saysSame := next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL
+	if !hasSameRoute || next.Sent.Document != r.Sent.Document || saysSame {
 		return nil
 	}
 	return next
@@ -203,8 +211,8 @@ func hasLaterRequest(pl *Plan, p Point) bool {
 	return next != nil && !hasLaterEvent(pl, p) && !usesReply(next.Sent, p.Operation)
 }
 
-// usesReply reports whether a request has a value that the reply to an earlier one has brought: in its JSON, in a cookie or
-// as its Location.
+// usesReply reports whether a request has a value that the reply to an earlier one has brought: in its JSON, in a
+// cookie or as its Location.
 func usesReply(next *history.Sent, first *history.Operation) bool {
 	wordsOf := func(s *history.Sent) []string {
 		return history.WordsOf(fmt.Sprintln(s.URL, s.Body, s.Header["Cookie"], s.Header["Authorization"]))
@@ -221,10 +229,8 @@ func usesReply(next *history.Sent, first *history.Operation) bool {
 		}
 	}
 	known, used := wordsOf(first.Sent), wordsOf(next)
-	return slices.ContainsFunc(
-		brought,
-		func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) },
-	)
+	isNewAndUsed := func(word string) bool { return slices.Contains(used, word) && !slices.Contains(known, word) }
+	return slices.ContainsFunc(brought, isNewAndUsed)
 }
 
 // valuesIn returns the texts and numbers of a plain JSON value, without its keys.
@@ -245,10 +251,15 @@ func valuesIn(value any) (values []string) {
 // precedesWebhook selects a call whose service may send the next request, as soon as it has done the work. That must be
 // its last call: the webhook may be about any of them.
 func precedesWebhook(pl *Plan, p Point) bool {
-	return p.InRequest && !p.JobRequest.Sent.IsEvent && p.JobRequest.Next != nil && p.JobRequest.Next.Sent.IsEvent &&
-		!pl.Baseline().Any(func(op *history.Operation) bool {
-			return op.ID > p.ID && op.To == p.To && IsServiceChange(op) && op.ID < p.JobRequest.Next.ID
-		})
+	if !keepsClientWaiting(pl, p) {
+		return false
+	}
+	next := p.JobRequest.Next
+	isLaterCall := func(op *history.Operation) bool {
+		isBetween := p.ID < op.ID && op.ID < next.ID
+		return isBetween && op.To == p.To && IsServiceChange(op)
+	}
+	return next != nil && next.Sent.IsEvent && !pl.Baseline().Any(isLaterCall)
 }
 
 // mayOverlap selects the points of a request, if the next request does not depend on the run.
@@ -259,20 +270,28 @@ func mayOverlap(pl *Plan, p Point) bool {
 	next := p.JobRequest.Next
 	// The client may first change something elsewhere that the next request needs, as with an upload to S3.
 	isPrepared := pl.Baseline().Of(next.WorkerID).Any(func(op *history.Operation) bool {
-		return op.ID > p.JobRequest.ID && op.ID < next.ID && op.Kind != history.PeerCall && IsChange(op)
+		isBetween := p.JobRequest.ID < op.ID && op.ID < next.ID
+		return isBetween && op.Kind != history.PeerCall && IsChange(op)
 	})
-	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(func(other *history.Operation) bool {
-		sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], next.Sent.Header[name]) }
-		return other.Sending == next.Sending && other.Sent.URL == next.Sent.URL && other.Sent.Body == next.Sent.Body &&
-			sameHeader("Cookie") && sameHeader("Authorization")
-	})
+	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(next.isSameAs)
+}
+
+// isSameAs reports whether an operation of another run is this request, with the same URL, body and login.
+func (r *JobRequest) isSameAs(other *history.Operation) bool {
+	if other.Sending != r.Sending {
+		return false
+	}
+	sameHeader := func(name string) bool { return slices.Equal(other.Sent.Header[name], r.Sent.Header[name]) }
+	saysSame := other.Sent.URL == r.Sent.URL && other.Sent.Body == r.Sent.Body
+	return saysSame && sameHeader("Cookie") && sameHeader("Authorization")
 }
 
 // RouteOf returns a part of a finding's name if the job uses several routes, such as "post-webhook".
 func (pl *Plan) RouteOf(p Point) string {
-	if p.JobRequest == nil || !slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool {
+	hasOtherRoute := func(r *JobRequest) bool {
 		return r.reaches && LabelOf(r.Operation) != LabelOf(p.JobRequest.Operation)
-	}) {
+	}
+	if p.JobRequest == nil || !slices.ContainsFunc(pl.Requests, hasOtherRoute) {
 		return ""
 	}
 	return NameFrom(PathPattern(p.JobRequest.Object), "-") + "-"
@@ -280,9 +299,10 @@ func (pl *Plan) RouteOf(p Point) string {
 
 func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.JobRequest.Sent.IsEvent }
 
-// followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves nothing.
+// followsLastingWrite selects a write that a request makes after a lasting one. Before that, a cancellation leaves
+// nothing.
 func followsLastingWrite(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(pl.Points, func(earlier Point) bool {
-		return earlier.JobRequest == p.JobRequest && earlier.Place == AtWrite && earlier.ID < p.ID
+		return earlier.JobRequest == p.JobRequest && earlier.PointKind == AtWrite && earlier.ID < p.ID
 	})
 }

@@ -22,8 +22,8 @@ type Script struct {
 	Until    time.Duration   // the same
 	extra    scenario.Names  // workers beside the job's that are started again if they end
 
-	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no worker
-	// has started by then.
+	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no
+	// worker has started by then.
 	BeforeJob, AfterJob []scenario.Step
 
 	// ForTwo is true if a second job will come. The jobs before that one then run at the beginning too.
@@ -31,7 +31,8 @@ type Script struct {
 	prepared []int          // the numbers of the jobs whose predecessors have run
 	commands scenario.Names // the workers of jobs that do the work themselves
 
-	lead     *Job   // one of Stripe's jobs that this one meets. Its time passes first, and its last events wait: see join
+	// lead is one of Stripe's jobs that this one meets. Its time passes first, and its last events wait: see join.
+	lead     *Job
 	onEvents string // step.Repeat or step.Reverse, for the events of each of Job.Acts; or empty
 
 	twoAtOnce bool // the workers find two jobs when they start
@@ -80,7 +81,7 @@ func (s *Script) sender(n int) *step.Start {
 	if n > 1 {
 		start.As = scenario.Names{text(fmt.Sprint(s.Job.worker(), "-", n))}
 	}
-	if n > 1 && (Job{Command: s.Job.Command}).IsMarked() {
+	if n > 1 && (Job{Command: s.Job.Command}).DiffersEachTime() {
 		start.Args.Set("n", yaml.Value{Data: int64(n)})
 	}
 	return start
@@ -88,7 +89,7 @@ func (s *Script) sender(n int) *step.Start {
 
 // Open adds the jobs with these numbers, and starts the workers.
 func (s *Script) Open(jobs ...int) {
-	if len(s.Job.After) > 0 && len(jobs) > 0 {
+	if s.Job.HasPredecessor() && len(jobs) > 0 {
 		s.openChain(jobs)
 	} else {
 		s.open(jobs)
@@ -156,7 +157,8 @@ func (s *Script) letFinish(j Job) {
 // with adds steps for another job.
 func (s *Script) with(other Job, add func()) {
 	own := s.Job
-	if s.Job = other; own.Database == "" { // there is only one
+	s.Job = other
+	if own.Database == "" { // there is only one
 		s.Job.Database = ""
 	}
 	add()
@@ -214,7 +216,8 @@ func (s *Script) addSender(n int, kind string) {
 	case kind == "run":
 		s.Add(kind, &step.Run{Program: start.Program, As: start.As, Args: start.Args})
 	default:
-		if s.Add(kind, start); s.Job.Works {
+		s.Add(kind, start)
+		if s.Job.Works {
 			s.commands = append(s.commands, start.As.Or(start.Program)...)
 		}
 	}
@@ -239,7 +242,7 @@ func (s *Script) openAfter(kind string, action scenario.Action) {
 
 // insertBeforeJob inserts a step after the jobs before this one. If there are none, it gets the given index.
 func (s *Script) insertBeforeJob(at int, kind string, action scenario.Action) {
-	if len(s.Job.After) > 0 {
+	if s.Job.HasPredecessor() {
 		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
 	}
 	s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: kind, Action: action})
@@ -289,7 +292,8 @@ func (s *Script) HoldAt(p Point, phase string) {
 // awaitTimeOf lets the time pass after which a point comes. A program that exits is then started again.
 func (s *Script) awaitTimeOf(p Point) {
 	for i, length := range p.pauses {
-		if s.Rest(); i == len(p.pauses)-1 && p.since == idled {
+		s.Rest()
+		if i == len(p.pauses)-1 && p.since == idled {
 			s.mark(idled)
 		}
 		s.pause(length)
@@ -305,7 +309,8 @@ func (s *Script) breakAt(p Point, phase string) {
 	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
 	}
-	if breakpoint.Since = text(p.since); p.since == JobProgram {
+	breakpoint.Since = text(p.since)
+	if p.since == JobProgram {
 		breakpoint.Since = text(s.Job.worker())
 	}
 	s.Add("breakpoint", breakpoint)

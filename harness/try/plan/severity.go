@@ -13,7 +13,7 @@ import (
 func (pl *Plan) severityOf(p Point) propose.Severity {
 	model := pl.model()
 	switch {
-	case p.Place&(atBuyer|atWebhooks|atSubscription) != 0, p.IsCall() && movesMoney(pl, p):
+	case p.PointKind&(atBuyer|atWebhooks|atSubscription) != 0, p.IsCall() && movesMoney(pl, p):
 		return propose.Money
 	case p.IsCall():
 		return propose.Outside
@@ -21,7 +21,9 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 		return propose.Rest
 	}
 	worst := propose.Rest
-	if p.takesJob || p.endsPolling || p.Handling != "" || p.PushesTo != "" || p.LocksFor > 0 {
+	getsJob := p.takesJob || p.endsPolling
+	movesMessage := p.Handling != "" || p.PushesTo != ""
+	if getsJob || movesMessage || p.LocksFor > 0 {
 		worst = propose.Result // the job itself is on its way
 	}
 	for _, name := range append(pl.tablesWrittenBy(p.Operation), history.WithoutIDs(p.Item)) {
@@ -34,9 +36,9 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 
 // weigh sets the severity of each point, from what the points change themselves.
 //
-// Suppose that a worker saves a claim, charges a card, and then books the payment in a transaction. The money is at risk from
-// that claim up to that commit, so all these points have its severity. So has each read on the way to them. If a client waits, it is
-// at risk up to the reply: an error at the last write makes the buyer pay again.
+// Suppose that a worker saves a claim, charges a card, and then books the payment in a transaction. The money is at
+// risk from that claim up to that commit, so all these points have its severity. So has each read on the way to them.
+// If a client waits, it is at risk up to the reply: an error at the last write makes the buyer pay again.
 func weigh(points []Point, severityOf func(Point) propose.Severity) {
 	for i, p := range points {
 		points[i].ownSeverity = severityOf(p)
@@ -46,7 +48,7 @@ func weigh(points []Point, severityOf func(Point) propose.Severity) {
 		if p.IsCall() {
 			spread(points, i, -1)
 		}
-		if p.IsCall() || p.Place == inTransaction {
+		if p.IsCall() || p.PointKind == inTransaction {
 			spread(points, i, +1)
 		}
 	}
@@ -64,41 +66,41 @@ func spread(points []Point, from, direction int) {
 	p := points[from]
 	for at := from + direction; at >= 0 && at < len(points); at += direction {
 		other := &points[at]
-		if !other.isInSameWork(p) || other.isRead() || !p.IsCall() && other.To != p.To {
+		isAtOtherStore := !p.IsCall() && other.To != p.To
+		if !other.isInSameWork(p) || other.isRead() || isAtOtherStore {
 			continue
 		}
 		other.severity = min(other.severity, p.ownSeverity)
-		failsRequest := p.IsCall() && p.InRequest && other.InRequest && direction > 0
-		if other.Place == AtWrite && !failsRequest {
+		followsCall := p.IsCall() && direction > 0
+		failsRequest := followsCall && p.InRequest && other.InRequest
+		if other.PointKind == AtWrite && !failsRequest {
 			return
 		}
 	}
 }
 
-// leadsTo reports whether all that another point risks is at risk at this one too. A request leads to its points, the job as a
-// whole to all, and a read to the changes that follow it.
+// leadsTo reports whether all that another point risks is at risk at this one too. A request leads to its points, the
+// job as a whole to all, and a read to the changes that follow it.
 func (p Point) leadsTo(other Point) bool {
 	switch {
 	case p.isRead():
 		return other.isInSameWork(p) && !other.isRead() && other.ID > p.ID
-	case p.Place == atRequest:
+	case p.PointKind == atRequest:
 		return other.JobRequest == p.JobRequest
 	}
-	return slices.Contains([]place{AtSender, atJob, atQueue}, p.Place)
+	return slices.Contains([]pointKind{AtSender, atJob, atQueue}, p.PointKind)
 }
 
 func (p Point) isInSameWork(other Point) bool {
-	return p.isOperation() && p.WorkerID == other.WorkerID && p.JobRequest == other.JobRequest &&
-		p.Routine == other.Routine
+	hasSameCause := p.JobRequest == other.JobRequest && p.Routine == other.Routine
+	return p.isOperation() && p.WorkerID == other.WorkerID && hasSameCause
 }
 
 // weighedAs returns a point with the severities that the plan has found for it.
 func (pl *Plan) weighedAs(p Point) Point {
 	p.severity, p.ownSeverity = propose.Result, propose.Result // a later run of a program has no other faults
-	if at := slices.IndexFunc(
-		pl.weighed(),
-		func(other Point) bool { return other.ID == p.ID && other.isOperation() },
-	); at >= 0 {
+	isSame := func(other Point) bool { return other.ID == p.ID && other.isOperation() }
+	if at := slices.IndexFunc(pl.weighed(), isSame); at >= 0 {
 		p.severity, p.ownSeverity = pl.weighed()[at].severity, pl.weighed()[at].ownSeverity
 	}
 	return p

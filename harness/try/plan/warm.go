@@ -25,32 +25,33 @@ func (pl *Plan) WhyCold() string {
 // MayRunWarm reports whether programs that run already can get the fault.
 func (p Planned) MayRunWarm() bool {
 	switch {
-	case p.Phase == "" || p.needsOwnStart: // it prepares something before they start
+	case !p.HoldsPoint() || p.needsOwnStart: // it prepares something before they start
 		return false
-	case p.Test == judge.Meeting && len(p.pauses) > 0: // timers that run already come at other times
+	case p.Test == judge.Meeting && p.isLate(): // timers that run already come at other times
 		return false
 	case p.IsOfStripe(): // a month passes in each run
 		return false
 	case p.Routine:
 		return false
 	}
-	return p.Phase == history.Reply ||
-		!p.Blocking && p.Handling != history.Receives // a worker that waits has sent that request
+	waitsForJob := p.Blocking || p.Handling == history.Receives // such a worker has sent that request already
+	return p.Phase == history.Reply || !waitsForJob
 }
 
 // WayTo returns what a worker has done for the job up to an operation: its changes and its calls, without their ids.
 func WayTo(point *history.Operation, h history.History, heartbeats Heartbeats) map[string]int {
 	way := map[string]int{"at " + stepOf(point): 1}
 	for _, op := range h.Of(point.WorkerID).Operations {
-		if op.ID < point.ID && (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName) &&
-			!heartbeats.Has(op) {
+		isChangeOrCall := (IsChange(op) || op.Kind == history.ServiceCall) && !op.Has(history.CommitName)
+		if op.ID < point.ID && isChangeOrCall && !heartbeats.Has(op) {
 			way[stepOf(op)]++
 		}
 	}
 	return way
 }
 
-// stepOf tells two statements on one table apart. In a warm run, an hourly "update wallets" may come before the job's own.
+// stepOf tells two statements on one table apart. In a warm run, an hourly "update wallets" may come before the job's
+// own.
 func stepOf(op *history.Operation) string {
 	if statement, _ := op.Request.Content(); op.Transactional && len(op.Writes) > 0 {
 		return fmt.Sprint(op.To, " ", LabelOf(op), " ", checksumOf(statement))
@@ -60,11 +61,9 @@ func stepOf(op *history.Operation) string {
 
 // Way is WayTo for the point of a meeting, which may be in the baseline of the other job.
 func (p Planned) Way() map[string]int {
-	at := slices.IndexFunc(
-		p.of.Baseline().Operations,
-		func(op *history.Operation) bool { return op.ID == p.ID },
-	)
-	return WayTo(p.of.Baseline().Operations[at], p.of.Baseline(), p.of.Heartbeats)
+	baseline := p.of.Baseline()
+	at := slices.IndexFunc(baseline.Operations, func(op *history.Operation) bool { return op.ID == p.ID })
+	return WayTo(baseline.Operations[at], baseline, p.of.Heartbeats)
 }
 
 // AddAllJobs adds each job that a fault may need, so that a scenario's plan knows their programs.
@@ -79,7 +78,8 @@ func (pl *Plan) AddAllJobs(s *Script, all []*Plan) {
 
 // EventNames returns the name of each event at which a fault may hold a worker, or for which it may wait.
 func (pl *Plan) EventNames() (names []string) {
-	for _, p := range slices.Concat(pl.Points, pl.reads, pl.later, pl.requestPoints(), pl.senderPoints(), pl.paymentPoints()) {
+	ofWorkers := slices.Concat(pl.Points, pl.reads, pl.later)
+	for _, p := range slices.Concat(ofWorkers, pl.requestPoints(), pl.senderPoints(), pl.paymentPoints()) {
 		names = append(names, p.Event, p.Sequel)
 	}
 	return names

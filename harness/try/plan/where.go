@@ -9,7 +9,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file has the predicates of the table in faults.go. Those about requests and payments are in requests.go and payments.go.
+// This file has the predicates of the table in faults.go. Those about requests and payments are in requests.go and
+// payments.go.
 
 // What a fault needs. If one of these is false, the fault can't happen at a point.
 
@@ -20,7 +21,8 @@ func takesErrors(_ *Plan, p Point) bool { return !p.Opaque }
 
 func keepsErrors(pl *Plan, p Point) bool {
 	call, _ := pl.Loaded().Call(p.Event)
-	return p.Call != nil && p.Call.Key != "" && call.Key != nil && call.Key.KeepsErrors
+	sendsKey := p.Call != nil && p.Call.Key != ""
+	return sendsKey && call.Key != nil && call.Key.KeepsErrors
 }
 
 func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
@@ -28,7 +30,8 @@ func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
 // allowsSecond leaves out the writes of a request, which a second server never gets. Where each run is a job, a second
 // worker is compared with two runs.
 func allowsSecond(pl *Plan, p Point) bool {
-	return (!pl.Job.Once || pl.RanTwoJobs()) && (!p.isServed() || p.IsCall())
+	canBeCompared := !pl.Job.Once || pl.RanTwoJobs()
+	return canBeCompared && (!p.isServed() || p.IsCall())
 }
 
 // hasMessage selects a write of a worker that has a message from a broker, which another one could get too.
@@ -53,14 +56,14 @@ func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Ack
 
 // isClaim selects a point after which a second worker could take the job over.
 func isClaim(pl *Plan, p Point) bool {
-	return p.Sequel != "" && !p.isServed() && !p.isCalled() && !pl.Job.Once
+	return p.Sequel != "" && !p.isAwaited() && !pl.Job.Once
 }
 
 func followsClaim(pl *Plan, p Point) bool { return p.Claimed && isClaim(pl, p) }
 
 // mayFreeze selects the claims, or the calls after one that can't be held.
 func mayFreeze(pl *Plan, p Point) bool {
-	if p.Place == AtWrite {
+	if p.PointKind == AtWrite {
 		return isClaim(pl, p)
 	}
 	return p.AfterObserved && followsClaim(pl, p)
@@ -79,12 +82,13 @@ func mayDeadlock(_ *Plan, p Point) bool {
 	if !isStatement(p) || p.store.Deadlock == "" {
 		return false
 	}
-	return p.store.SQL || p.Place == inTransaction // otherwise the server tries again
+	return p.store.SQL || p.PointKind == inTransaction // otherwise the server tries again
 }
 
 // hasRival does not ask whether a second job that differs has effects: it may be refused, as for the last seat.
 func hasRival(pl *Plan, _ Point) bool {
-	return pl.Job.IsAdded() && (pl.hasTwoJobs() || pl.RanTwoJobs() && pl.Job.IsMarked())
+	ranOtherJob := pl.RanTwoJobs() && pl.Job.DiffersEachTime()
+	return pl.Job.IsAdded() && (ranOtherJob || pl.hasTwoJobs())
 }
 
 // mayRaceAlone leaves out a request, whose race has only one server anyway.
@@ -105,11 +109,8 @@ func precedesReply(pl *Plan, p Point) bool { return !mayFollowReply(pl, p) }
 
 // differsFromKillBefore leaves out a kill that leaves the same as one at the reply to the change before it.
 func differsFromKillBefore(pl *Plan, p Point) bool {
-	writesFiles := slices.ContainsFunc(
-		pl.Baseline().Effects,
-		func(e history.Effect) bool { return e.Kind == history.FileEffect },
-	)
-	return !p.afterChange || p.JobRequest != nil || p.Delivery != nil || writesFiles
+	isFile := func(e history.Effect) bool { return e.Kind == history.FileEffect }
+	return !p.afterChange || p.followsArrival() || slices.ContainsFunc(pl.Baseline().Effects, isFile)
 }
 
 // followsUnheldWrite selects a write after one at whose reply no kill can come.
@@ -119,8 +120,8 @@ func followsRead(_ *Plan, p Point) bool { return p.afterRead }
 
 func followsReadOrCalls(_ *Plan, p Point) bool { return p.afterRead || p.IsCall() }
 
-// mayBeStale selects a point at which the worker may go on with something that a rival has made untrue: it has just read, or is
-// about to commit. Any statement of a transaction may read, and none sees what another has not committed.
+// mayBeStale selects a point at which the worker may go on with something that a rival has made untrue: it has just
+// read, or is about to commit. Any statement of a transaction may read, and none sees what another has not committed.
 func mayBeStale(_ *Plan, p Point) bool { return p.afterRead || isCommit(p) }
 
 func exitsByItself(pl *Plan, p Point) bool { return pl.exitsByItself(p.WorkerID) }
@@ -129,7 +130,7 @@ func exitsByItself(pl *Plan, p Point) bool { return pl.exitsByItself(p.WorkerID)
 func isLastWrite(_ *Plan, p Point) bool { return p.lastWrite }
 
 // isLastInTransaction leaves out a statement that commits by itself. An outage at that point shows the same.
-func isLastInTransaction(_ *Plan, p Point) bool { return p.lastWrite && p.Place == inTransaction }
+func isLastInTransaction(_ *Plan, p Point) bool { return p.lastWrite && p.PointKind == inTransaction }
 
 // leavesHalf leaves out a kill that rolls back the job's rows, unless a call may be made without them.
 func leavesHalf(pl *Plan, p Point) bool { return !p.straddles || pl.Baseline().Any(IsServiceChange) }
@@ -138,8 +139,8 @@ func savesResult(_ *Plan, p Point) bool { return p.ownSeverity < propose.Rest }
 
 func movesMoney(pl *Plan, p Point) bool { return pl.model().OfGroup(p.Event) == propose.Money }
 
-// isLastWriteOrOfResult is for an error that undoes only one statement. If a program goes on after its debit has failed, the
-// rest of the transaction is committed without that.
+// isLastWriteOrOfResult is for an error that undoes only one statement. If a program goes on after its debit has
+// failed, the rest of the transaction is committed without that.
 func isLastWriteOrOfResult(pl *Plan, p Point) bool { return p.lastWrite || savesResult(pl, p) }
 
 // isFirstReadOrOfResult leaves out further reads of a table that is no result.
@@ -158,10 +159,8 @@ func isAfterSuccess(p Point) bool { return p.isAfterSuccess }
 func isCommit(p Point) bool { return p.Has(history.CommitName) }
 
 func (pl *Plan) exitsByItself(worker history.WorkerID) bool {
-	return slices.ContainsFunc(
-		pl.Baseline().Workers,
-		func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() },
-	)
+	hasSucceeded := func(w history.Worker) bool { return w.WorkerID == worker && w.Succeeded() }
+	return slices.ContainsFunc(pl.Baseline().Workers, hasSucceeded)
 }
 
 // hasTwoJobs reports whether two jobs leave more than one does, or change the same records more often.
@@ -187,17 +186,19 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 		}
 	}
 	target, _ := pl.Loaded().StoreOf(text(pl.Job.Database))
-	byStatement := pl.Job.Command == "" && pl.Job.SQL[0] != "" &&
-		!target.Kind.Embedded // a file has one writer at a time
-	byCommand := p.nth > 0 && pl.Job.SQL[0] == "" && !pl.Job.Requests
-	if !byStatement && !byCommand || len(pl.Job.After) > 0 || !pl.RanTwoJobs() {
+	isOnlySQL := pl.Job.Command == "" && pl.Job.HasSQL()
+	byStatement := isOnlySQL && !target.Kind.Embedded // a file has one writer at a time
+	byCommand := p.nth > 0 && !pl.Job.HasSQL() && !pl.Job.Requests
+	hasTransaction := byStatement || byCommand
+	if !hasTransaction || pl.Job.HasPredecessor() || !pl.RanTwoJobs() {
 		return p, false
 	}
 	return p, len(core.Facts(pl.Experiments.Two)) > len(core.Facts(pl.Baseline()))
 }
 
 // wholeJobPoint returns a point that is no operation.
-func (pl *Plan) wholeJobPoint(at place) Point {
+func (pl *Plan) wholeJobPoint(at pointKind) Point {
 	worker := NameOf(pl.Job.Workers[0])
-	return Point{Operation: &history.Operation{WorkerID: history.WorkerID{Worker: worker}}, Place: at, Origin: worker}
+	op := &history.Operation{WorkerID: history.WorkerID{Worker: worker}}
+	return Point{Operation: op, PointKind: at, Origin: worker}
 }
