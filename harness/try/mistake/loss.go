@@ -8,6 +8,8 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 	"lostreply/harness/try/plan"
 )
 
@@ -83,26 +85,28 @@ func (r *run) findLoss() *loss {
 	return l
 }
 
-// lacks reports whether nothing in the run stands for a change of the baseline. Other statements may: a request saves
-// an order as paid with one update, and the worker that finishes it after a crash has an update of its own.
+// lacks reports whether a run is without a change of the baseline that the job needs. Suppose that a worker finishes
+// an order after a crash, and only leaves out a flag for the statistics. That order is done.
 func (r *run) lacks(usual *change) bool {
 	if slices.ContainsFunc(r.changes, usual.sharesWrite) {
 		return false
 	}
-	later := filter(r.changes, func(c *change) bool { return !r.precedesFault(c) })
-	written := tablesWrittenBy(later...)
-	isUnwritten := func(table string) bool { return !slices.Contains(written, table) }
-	tables := tablesWrittenBy(usual)
-	return len(tables) == 0 || slices.ContainsFunc(tables, isUnwritten)
+	return usual.Call != nil || len(usual.effects) == 0 || slices.ContainsFunc(usual.effects, r.changesResult)
 }
 
-func tablesWrittenBy(changes ...*change) (tables []string) {
-	for _, c := range changes {
-		for _, op := range c.statements {
-			tables = append(tables, op.Writes...)
+// changesResult reports whether an effect adds or removes a result, or changes a column that is one.
+func (r *run) changesResult(e history.Effect) bool {
+	group := judge.GroupOf(e)
+	row, isRow := e.After.(map[string]any)
+	if !isRow || e.Before == nil {
+		return r.Severities.OfGroup(group) < propose.Rest
+	}
+	for column := range row {
+		if changesColumn(e, column) && r.Severities.IsResult(&core.Fact{Group: group}, column) {
+			return true
 		}
 	}
-	return tables
+	return false
 }
 
 func (r *run) jobs() int {
@@ -129,6 +133,29 @@ func (c *change) sharesWrite(other *change) bool {
 		isSame := func(like *history.Operation) bool { return op.Shape() == like.Shape() }
 		return len(op.Writes) > 0 && slices.ContainsFunc(other.statements, isSame)
 	})
+}
+
+// isPartOf reports whether a change does a part of what another one does to older rows, whatever its statements are.
+// One that saves a transfer as booked is a part of one that also raises the account's balance.
+func (c *change) isPartOf(whole *change) bool {
+	isExtra := func(e history.Effect) bool {
+		return !slices.ContainsFunc(whole.effects, func(other history.Effect) bool { return setsSameValues(e, other) })
+	}
+	return len(c.effects) > 0 && len(c.effects) < len(whole.effects) && !slices.ContainsFunc(c.effects, isExtra)
+}
+
+// setsSameValues reports whether an update of a row has a match: another effect leaves the same values in its columns.
+func setsSameValues(update, other history.Effect) bool {
+	row, isRow := update.After.(map[string]any)
+	if !isRow || update.Before == nil || update.Object != other.Object || update.ID != other.ID {
+		return false
+	}
+	for column := range row {
+		if changesColumn(update, column) && valueIn(update.After, column) != valueIn(other.After, column) {
+			return false
+		}
+	}
+	return true
 }
 
 // isNeverRetried reports whether the hit operation has ended with an error, and none like it has followed.
@@ -183,7 +210,7 @@ func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation
 	unusual := first(later, func(c *change) bool { return !r.isUsual(c) })
 	next := first(later, func(c *change) bool {
 		isLaterStep := func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) }
-		return slices.ContainsFunc(remaining, isLaterStep)
+		return slices.ContainsFunc(remaining, isLaterStep) || slices.ContainsFunc(remaining, c.isPartOf)
 	})
 	switch {
 	case r.harm.Shape == judge.Failed || r.harm.Shape == judge.Undone || r.harm.Topic == judge.AboutParking:

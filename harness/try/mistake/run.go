@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/propose"
 	"lostreply/harness/try/plan"
 )
 
@@ -21,6 +22,7 @@ type Run struct {
 	// Point is the ID in the baseline of the operation at which the run was disturbed; 0 if there is none.
 	Point      int
 	Heartbeats plan.Heartbeats
+	Severities *propose.Severities
 	// Keyless are the calls whose service is known to have no idempotency keys.
 	// Those in WithoutKey have no key in system.yaml, although their service may take one.
 	Keyless, WithoutKey []string

@@ -60,6 +60,7 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		Experiments: &d.Experiments,
 		Point:       o.Fault.Operation,
 		Heartbeats:  d.Job.Heartbeats,
+		Severities:  d.model.Severities,
 		TimedOut:    o.TimedOut,
 		Keyless:     slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless),
 		WithoutKey:  d.Job.WithoutKey,
