@@ -1,7 +1,8 @@
 // Package propose has the guesses of `try`, and above all that of what matters. [Guess] rates each call, table, key and
 // column of a job from its runs without a fault, and [Severities] adds the user's roles. The judge, the plan and the
-// dry run only read that. No guess can make a difference disappear: it chooses an order, some words, or between a
-// finding and a question.
+// dry run only read that. A guess excuses no difference that the core has found: it chooses an order, some words, or
+// between a finding and a question. A wrong one can still hide a bug, since it leaves faults to --all, and tells the
+// core's checks which fields are amounts and states.
 //
 //   - severity.go has the ratings, guess.go the signs of a result, and states.go those of the job's state
 //   - amounts.go finds the numbers that a job passes on

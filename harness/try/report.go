@@ -108,7 +108,8 @@ func (s *session) checkUse(jobs []*saved.Job, parts []tell.Part, isCutShort bool
 	lacksFaults := slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.Tried < p.Report.Planned })
 	isDone := options.Shards == 0 && hasAllJobs && !lacksFaults
 	isLimited := slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.BeyondLimit > 0 })
-	hasTriedAll := isDone && !isLimited && len(options.Only)+len(options.Skip) == 0
+	hasTriedDefault := isDone && !isLimited && len(options.Only)+len(options.Skip) == 0
+	hasMore := slices.ContainsFunc(parts, func(p tell.Part) bool { return p.Report.Extra > 0 })
 
 	if isDone && !s.setting.IsRepeat {
 		index.Unused = append(index.Unused, s.unusedAnswers()...)
@@ -117,7 +118,7 @@ func (s *session) checkUse(jobs []*saved.Job, parts []tell.Part, isCutShort bool
 	var notes []string
 	unused, err := saved.UnusedRoles(jobs, index.Facts.Experiments.Known.Declared)
 	for _, name := range unused {
-		if hasTriedAll {
+		if hasTriedDefault && !hasMore {
 			mistakes = append(mistakes, "the role of "+name+" in "+system.Folder.SystemFile()+": "+saved.MatchesNothing)
 		} else if options.HasAllJobs() { // a fault that was left out may lead to it
 			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
@@ -132,11 +133,12 @@ func (s *session) checkUse(jobs []*saved.Job, parts []tell.Part, isCutShort bool
 			gone = append(gone, each.Name)
 		}
 	}
-	if len(gone) > 0 && hasTriedAll {
-		notes = append(
-			notes,
-			"gone, so remove from `accept` in "+system.Folder.SystemFile()+": "+strings.Join(gone, ", "),
-		)
+	if len(gone) > 0 && hasTriedDefault {
+		note := "gone, so remove from `accept` in " + system.Folder.SystemFile() + ": " + strings.Join(gone, ", ")
+		if hasMore {
+			note += ". Try --all first"
+		}
+		notes = append(notes, note)
 		parts[0].Report.Gone = gone
 	}
 	parts[0].Remark(system, mistakes, notes)

@@ -205,8 +205,8 @@ func promote(all []Planned) {
 	isTaken := map[string]bool{}
 	for i, p := range all {
 		family := string(p.Family)
-		if p.Family == Crash &&
-			!p.IsCall() { // one in a call asks whether that is made again, and one after a write whether the rest is
+		// A crash in a call asks whether that is made again, and one after a write whether the rest is made at all.
+		if p.Family == Crash && !p.IsCall() {
 			family += " after a write"
 		}
 		switch {
@@ -239,8 +239,9 @@ func (p Planned) isRedundant(points []Point) bool {
 	}
 	// A rival sees nothing new between the first write of a transaction and its commit. The worker may read in between, though.
 	for _, earlier := range slices.Backward(points) {
-		if earlier.WorkerID == p.WorkerID && earlier.ID < p.ID && !earlier.Routine && earlier.isOperation() &&
-			!earlier.isRead() {
+		isEarlier := earlier.WorkerID == p.WorkerID && earlier.ID < p.ID
+		isChange := earlier.isOperation() && !earlier.isRead() && !earlier.Routine
+		if isEarlier && isChange {
 			return earlier.PointKind == inTransaction && len(earlier.Writes) > 0 && !p.afterRead
 		}
 	}
