@@ -144,13 +144,22 @@ func (t *learner) firstRunOf(baseline *runs.Observation) FirstRun {
 	}
 }
 
+// describeTables names a few tables, and counts many: "accounts and transfers", or "14 tables".
+func describeTables(tables []string) string {
+	const mostNamed = 3
+	if len(tables) > mostNamed {
+		return fmt.Sprint(len(tables), " tables")
+	}
+	return strings.Join(slices.Sorted(slices.Values(tables)), " and ")
+}
+
 // describeWork says what the workers do with a job: each thing once, in order.
 func describeWork(points []plan.Point) string {
 	var parts, tables []string
 	described := map[string]bool{}
 	flush := func() {
 		if len(tables) > 0 {
-			parts, tables = append(parts, "changes "+strings.Join(slices.Sorted(slices.Values(tables)), " and ")), nil
+			parts, tables = append(parts, "changes "+describeTables(tables)), nil
 		}
 	}
 	for _, p := range points {
