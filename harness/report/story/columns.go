@@ -24,13 +24,8 @@ func columnsOf(lines []Line) (c columns) {
 		}
 		c.who, c.sentence = max(c.who, width(each.Who())), max(c.sentence, width(each.sentence()))
 		if each.Location.File != "" {
-			c.result, c.location = max(
-				c.result,
-				width(each.result()),
-			), max(
-				c.location,
-				width(ShortLocation(each.Location)),
-			)
+			c.result = max(c.result, width(each.result()))
+			c.location = max(c.location, width(ShortLocation(each.Location)))
 		}
 	}
 	c.sentence = min(c.sentence, maxWidth)
@@ -41,16 +36,22 @@ func columnsOf(lines []Line) (c columns) {
 	return c
 }
 
-// format puts a line into the columns. A long sentence may take the room of a short result, and is cut only after that.
-func (c columns) format(l Line) string {
-	start, result, location := fmt.Sprintf("%-*s  ", c.who, l.Who()), l.result(), ShortLocation(l.Location)
-	room := lineWidth - width(start)
-	if location != "" {
+// roomFor returns how many characters a line's sentence may have. A long one may take the room of a short result.
+func (c columns) roomFor(l Line) int {
+	room := lineWidth - c.who - 2
+	if l.Location.File != "" {
 		room -= c.location + len(gap)
 	}
-	if result != "" {
-		room -= width(result) + len(gap)
+	if l.result() != "" {
+		room -= width(l.result()) + len(gap)
 	}
+	return room
+}
+
+// format puts a line into the columns, and cuts a sentence that has no room.
+func (c columns) format(l Line) string {
+	start, result, location := fmt.Sprintf("%-*s  ", c.who, l.Who()), l.result(), ShortLocation(l.Location)
+	room := c.roomFor(l)
 	text := fmt.Sprintf("%s%-*s%s%s", start, min(c.sentence, room), Cut(l.sentence(), room), gap, result)
 	if text = strings.TrimRight(text, " "); location == "" {
 		return text
@@ -64,11 +65,8 @@ func Cut(text string, most int) string {
 		return text
 	}
 	kept := string([]rune(text)[:max(most-1, 0)])
-	if at := strings.LastIndex(
-		kept,
-		", ",
-	); at > len(kept)/2 &&
-		strings.Count(kept[:at], "(") == strings.Count(kept[:at], ")") {
+	at := strings.LastIndex(kept, ", ")
+	if at > len(kept)/2 && strings.Count(kept[:at], "(") == strings.Count(kept[:at], ")") {
 		kept = kept[:at+2]
 	}
 	return kept + "…"

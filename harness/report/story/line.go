@@ -144,6 +144,11 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 	lines, omitted := condensed(all)
 	widths := columnsOf(lines)
 	for i, each := range lines {
+		hasSameLocation := func(earlier Line) bool { return earlier.Location == each.Location }
+		if width(each.sentence()) > widths.roomFor(each) && slices.ContainsFunc(lines[:i], hasSameLocation) {
+			each.Location = history.Location{} // the reader has seen it, and needs the words more
+			lines[i] = each
+		}
 		switch {
 		case !each.Fault && each.Worker == "":
 			texts = append(texts, each.What)
