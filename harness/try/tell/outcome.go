@@ -54,8 +54,9 @@ func (f Finding) Lines() [][2]string {
 
 // Ends returns what else a reader should know about how the finding's runs end, each with its heading. It returns at most some lines.
 func (f Finding) Ends(most int) (lines [][2]string) {
+	heading := "Want"
 	for _, each := range f.Serial {
-		lines = append(lines, [2]string{"Apart", each})
+		lines, heading = append(lines, [2]string{heading, "as after " + each}), "or"
 	}
 	if f.Books != "" {
 		lines = append(lines, [2]string{"End", f.Books})
