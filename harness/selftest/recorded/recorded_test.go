@@ -299,15 +299,9 @@ func TestChecks(t *testing.T) {
 		}
 	}
 	for _, check := range core.Checks {
-		knownMiss := ""
-		if check == core.Rejected {
-			knownMiss = "no program of the benchmark counts a refused job as done"
+		if !hasFound[check] {
+			t.Errorf("the check %s finds nothing in any broken program of the benchmark", check)
 		}
-		Expect(t, knownMiss, func(t testing.TB) {
-			if !hasFound[check] {
-				t.Errorf("the check %s finds nothing in any broken program of the benchmark", check)
-			}
-		})
 	}
 }
 
