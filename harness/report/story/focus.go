@@ -60,10 +60,8 @@ func FocusOf(h history.History, all []Line, effects []history.Effect) (f Focus) 
 				last++
 			}
 			if !slices.Contains(numbers[name], first-1) {
-				f.Operations = append(
-					f.Operations,
-					strings.TrimSuffix(fmt.Sprintf("%s #%d-%d", name, first, last), fmt.Sprint("-", first)),
-				)
+				span := fmt.Sprintf("%s #%d-%d", name, first, last)
+				f.Operations = append(f.Operations, strings.TrimSuffix(span, fmt.Sprint("-", first)))
 			}
 		}
 	}
@@ -110,10 +108,8 @@ func (f Focus) Tell(h history.History) []Line {
 		return Tell(h)
 	}
 	h = h.Edit(func(op *history.Operation) { op.Shown = isTold[op.ID] && op.Kind == history.Query })
-	h.Effects = Telling(
-		h,
-		func(e history.Effect, column string) bool { return slices.Contains(f.Values, valueName(e, column)) },
-	)
+	isInFocus := func(e history.Effect, column string) bool { return slices.Contains(f.Values, valueName(e, column)) }
+	h.Effects = Telling(h, isInFocus)
 	lines := Tell(h.Edit(func(op *history.Operation) {
 		if !isTold[op.ID] {
 			op.Request.Idle, op.Reply.Idle = true, true
@@ -122,5 +118,6 @@ func (f Focus) Tell(h history.History) []Line {
 	for i := range lines {
 		lines[i].Needed, lines[i].Main = true, true
 	}
-	return lines[max(0, slices.IndexFunc(lines, func(l Line) bool { return !l.TimePasses && l.Step != "sql" })):]
+	start := slices.IndexFunc(lines, func(l Line) bool { return !l.TimePasses && l.Step != "sql" })
+	return lines[max(0, start):]
 }

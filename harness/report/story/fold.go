@@ -15,15 +15,15 @@ func folded(all []Line) (lines []Line) {
 	for len(all) > 0 {
 		round, times, end := repeatsAt(all)
 		if times == 0 {
-			lines, all = append(lines, all[0]), all[1:]
+			lines = append(lines, all[0])
+			all = all[1:]
 			continue
 		}
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
 		for _, each := range all[:end] {
-			more.Main, more.Needed, more.Essential = more.Main ||
-				each.Main, more.Needed ||
-				each.Needed, more.Essential ||
-				each.Essential
+			more.Main = more.Main || each.Main
+			more.Needed = more.Needed || each.Needed
+			more.Essential = more.Essential || each.Essential
 			more.told = cmp.Or(each.told, more.told)
 			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}
@@ -31,12 +31,12 @@ func folded(all []Line) (lines []Line) {
 			round, times = 0, times+1
 		}
 		if all[0].sends {
-			more.What = strings.TrimSuffix(
-				fmt.Sprintf("sends it %d more times, and is told %s", times, more.told),
-				", and is told ",
-			)
+			text := fmt.Sprintf("sends it %d more times, and is told %s", times, more.told)
+			more.What = strings.TrimSuffix(text, ", and is told ")
 		}
-		lines, all = append(append(lines, all[:round]...), more), all[end:]
+		lines = append(lines, all[:round]...)
+		lines = append(lines, more)
+		all = all[end:]
 	}
 	return lines
 }
@@ -55,8 +55,8 @@ func repeatsAt(all []Line) (round, times, end int) {
 		if a.Again { // each such call has its own random key
 			a.Key = b.Key
 		}
-		mayDiffer := a.Done != "" && a.Done != ignoredRepeat && !a.Database &&
-			!a.Again // in what the line does not show
+		hasEffect := a.Done != "" && a.Done != ignoredRepeat
+		mayDiffer := hasEffect && !a.Database && !a.Again // in what the line does not show
 		return sameText(a, b) && !mayDiffer
 	}
 	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {

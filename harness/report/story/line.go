@@ -149,10 +149,11 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 			each.Location = history.Location{} // the reader has seen it, and needs the words more
 			lines[i] = each
 		}
+		followsSameWorker := i > 0 && lines[i-1].Who() == each.Who()
 		switch {
 		case !each.Fault && each.Worker == "":
 			texts = append(texts, each.What)
-		case each.Fault && each.Worker != "" && (i == 0 || lines[i-1].Who() != each.Who()):
+		case each.Fault && each.Worker != "" && !followsSameWorker:
 			texts = append(texts, Mark+each.Who()+": "+each.What)
 		case each.Fault:
 			texts = append(texts, Mark+each.What)
@@ -179,7 +180,8 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 // sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
 // EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is left out.
 func (l Line) sentence() string {
-	if l.To != "" && !l.Database && !strings.Contains(l.What, l.To) && !strings.HasPrefix(l.To, "the ") {
+	hasName := l.To != "" && !strings.HasPrefix(l.To, "the ")
+	if hasName && !l.Database && !strings.Contains(l.What, l.To) {
 		l.What += " at " + l.To
 	}
 	return l.Request()
@@ -207,7 +209,8 @@ func (l Line) String() string {
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
 	lines = slices.CompactFunc(folded(slices.DeleteFunc(slices.Clone(all), isSQL)), func(a, b Line) bool {
-		return sameText(a, b) && (!a.Main || a.Database || a.Done == "") // two such calls may be the finding
+		mayBeFinding := a.Main && !a.Database && a.Done != "" // if such a call is made twice
+		return sameText(a, b) && !mayBeFinding
 	})
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
@@ -225,7 +228,8 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			omitted++
 		}
 		lines = slices.Delete(lines, at, at+1)
-		if at > 0 && at < len(lines) && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
+		wasInside := at > 0 && at < len(lines)
+		if wasInside && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
 			lines[at].passed += lines[at-1].passed
 			lines[at].What = advanceText(lines[at].passed)
 			lines = slices.Delete(lines, at-1, at)
@@ -270,6 +274,10 @@ func farthest(lines []Line, mustStay func(Line) bool) int {
 
 // sameText reports whether two lines have the same text.
 func sameText(a, b Line) bool {
-	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
-		a.TimePasses == b.TimePasses && a.Location == b.Location
+	isSameKind := a.Fault == b.Fault && a.TimePasses == b.TimePasses
+	isSameSource := a.Who() == b.Who() && a.Location == b.Location
+	if !isSameKind || !isSameSource {
+		return false
+	}
+	return a.sentence() == b.sentence() && a.result() == b.result()
 }

@@ -23,9 +23,9 @@ func (t *teller) addSteps(sequence int) {
 		case "database", "outage", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
 		case history.StripeStep:
-			if line.What, line.Fault = atStripe[step.Text], step.Text == "second-card"; len(
-				t.steps,
-			) > 0 { // it happens when its time has passed
+			line.What = atStripe[step.Text]
+			line.Fault = step.Text == "second-card"
+			if len(t.steps) > 0 { // it happens when its time has passed
 				t.setTime(t.steps[0].Time)
 			}
 		case "restart": // of a server
@@ -179,23 +179,30 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 	return cmp.Or(words.reply, w.plain)
 }
 
+// isDelayTold reports whether a story says that a worker is slow at a held event. The lines of a client show in which
+// order it was served. And nobody waits for the reply to an acknowledgement.
+func isDelayTold(e history.Event) bool {
+	isOfClient := e.Sending > 0
+	isReplyToAcknowledgement := e.Handling == history.Acknowledges && e.Phase == history.Reply
+	return !isOfClient && !isDeclined(e) && !isReplyToAcknowledgement
+}
+
 // addStepAt adds the line of a step that acted on a held event, such as "killed before this arrives". Such a text
 // refers to the line above. So if the request has no line of its own, addStepAt adds that first.
 func (t *teller) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
-	// The lines of a client show in which order it was served. And nobody waits for the reply to an acknowledgement.
-	if !known ||
-		step.Kind == "release" &&
-			(e.Sending > 0 || e.Call != nil && e.Call.Declined || e.Handling == history.Acknowledges && e.Phase == history.Reply) {
+	if !known || step.Kind == "release" && !isDelayTold(e) {
 		return
 	}
-	lostRequest, lostReply := wording.loses && e.Phase == history.Request, wording.loses && e.Phase == history.Reply
+	lostRequest := wording.loses && e.Phase == history.Request
+	lostReply := wording.loses && e.Phase == history.Reply
 	// The event is a write, a COMMIT, or another statement of a transaction that has already written.
 	canLoseChanges := e.Transactional && len(t.unsaved[sessionOf(e)].with(e).tables) > 0
 	request, hasLine := t.heldRequest(e, canLoseChanges)
 	if !hasLine {
 		request.RequestLost = lostRequest
-		if e.Phase == history.Request && !lostRequest && (canLoseChanges || changesAtOnce(e)) {
+		isWaiting := e.Phase == history.Request && !lostRequest
+		if isWaiting && (canLoseChanges || changesAtOnce(e)) {
 			request.To = "" // no arrow: it has not gone out yet
 		}
 		t.add(request)

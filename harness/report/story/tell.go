@@ -102,10 +102,10 @@ func (t *teller) queryText(op *history.Operation) string {
 // addShown adds the line of a query that has changed nothing.
 func (t *teller) addShown(e history.Event) {
 	line := arrowLine(e, "reads "+cmp.Or(e.Object, e.Item))
-	if at := slices.IndexFunc(t.events, func(write history.Event) bool {
+	writesWhatItReads := func(write history.Event) bool {
 		return write.Shown && len(write.Writes) > 0 && e.Mentions(write.Writes[0])
-	}); at >= 0 &&
-		t.events[at].Writes[0] != e.Object {
+	}
+	if at := slices.IndexFunc(t.events, writesWhatItReads); at >= 0 && t.events[at].Writes[0] != e.Object {
 		if cmp.Or(e.Object, e.Item) != "" { // a select from a subquery has no table of its own
 			line.What += " with "
 		}
@@ -141,15 +141,25 @@ func (t *teller) add(line Line) {
 	if passed := t.timePassed(); passed > 0 {
 		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true, passed: passed})
 	}
-	t.lines, t.lineTime, t.advanced = append(t.lines, line), t.now, 0
+	t.lines = append(t.lines, line)
+	t.lineTime, t.advanced = t.now, 0
+}
+
+// repeatsLastLine reports whether the last line has the same worker and the same words as a new one.
+func (t *teller) repeatsLastLine(line Line) bool {
+	if len(t.lines) == 0 {
+		return false
+	}
+	last := t.lines[len(t.lines)-1]
+	return last.WorkerID == line.WorkerID && last.What == line.What
 }
 
 // addEvent adds the lines of one event, and of the step that acted on it.
 func (t *teller) addEvent(e history.Event) {
 	switch {
-	case e.Shown && e.Phase == history.Reply && (!e.MayChange() || e.ErrorCode != "") && !e.TakesJob():
+	case e.Shown && e.Phase == history.Reply && changesNothing(e):
 		t.addShown(e)
-	case e.Idle && e.RollsBack && e.Phase == history.Reply && !e.InTransaction:
+	case e.Idle && hasRolledBack(e):
 		delete(t.unsaved, sessionOf(e))
 	case e.Idle: // an empty poll
 	case e.Webhook != nil:
@@ -172,6 +182,16 @@ func (t *teller) addEvent(e history.Event) {
 	}
 }
 
+// changesNothing reports whether a query only reads or has failed, and takes no job.
+func changesNothing(e history.Event) bool {
+	return (!e.MayChange() || e.ErrorCode != "") && !e.TakesJob()
+}
+
+// hasRolledBack reports whether an event is the reply to a rollback of a whole transaction.
+func hasRolledBack(e history.Event) bool {
+	return e.RollsBack && e.Phase == history.Reply && !e.InTransaction
+}
+
 // addSending adds the line of a client's request. If a step has held the request, the line comes when that goes on.
 func (t *teller) addSending(e history.Event) {
 	release, held := t.stepAt[e.Request.Sequence]
@@ -190,7 +210,8 @@ func (t *teller) addSending(e history.Event) {
 	case t.postponed == id:
 		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
-	t.accepted[id], t.hasClient, line.Main, line.sends = true, true, true, true
+	t.accepted[id], t.hasClient = true, true
+	line.Main, line.sends = true, true
 	if held && release.Kind == "release" {
 		line.What += " late"
 		t.late[e.Sequence] = line
@@ -222,7 +243,8 @@ func (t *teller) addTold(e history.Event) {
 // addWebhook adds the line of an event that a program gets, and one for an error in its reply.
 func (t *teller) addWebhook(e history.Event) {
 	line := noteLine(e, "gets "+e.Webhook.Type+" from "+e.Worker)
-	switch line.WorkerID = t.peerLine(e, "").Receiver; {
+	line.WorkerID = t.peerLine(e, "").Receiver
+	switch {
 	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices:
 		return
 	case e.Phase == history.Reply:
@@ -267,7 +289,7 @@ func (t *teller) addPeerCall(e history.Event) {
 	case e.Phase == history.Reply && e.Status >= http.StatusBadRequest && e.Fault == "":
 		t.add(noteLine(e, fmt.Sprint("is told ", e.Status, " by ", e.To)))
 	case e.Phase == history.Reply:
-	case last >= 0 && t.lines[last].WorkerID == line.WorkerID && t.lines[last].What == line.What && e.Fault == "":
+	case t.repeatsLastLine(line) && e.Fault == "":
 		t.lines[last].Events = append(t.lines[last].Events, e.Sequence)
 	default:
 		line.RequestLost = e.Fault != "" && !e.Replied()
@@ -308,7 +330,8 @@ func (t *teller) addExit(e history.Event) {
 // call itself at the reply.
 func (t *teller) addCall(e history.Event) {
 	_, held := t.stepAt[e.Request.Sequence]
-	atRequest, delayed := e.Phase == history.Request, held && e.Replied() && !(e.Call != nil && e.Call.Declined)
+	atRequest := e.Phase == history.Request
+	delayed := held && e.Replied() && !isDeclined(e)
 	switch {
 	case !e.MayChange():
 	case e.Fault == history.OutageFault:
@@ -327,6 +350,8 @@ func (t *teller) addCall(e history.Event) {
 		t.addOutcome(e)
 	}
 }
+
+func isDeclined(e history.Event) bool { return e.Call != nil && e.Call.Declined }
 
 // callLine is the line of a call, without its outcome. It has the service's own words if the service has got a call of
 // this name in the run.
@@ -352,7 +377,8 @@ func (t *teller) addOutcome(e history.Event) {
 	fingerprint := strings.Join([]string{e.To, call.Name, call.Ref, call.Body}, "\n")
 	if isRandom(call.Key) { // a retry may have another random key; a key such as "job-17" says what it is for
 		const shown = 4
-		line.Key, fingerprint = "…"+call.Key[len(call.Key)-shown:], strings.ReplaceAll(fingerprint, call.Key, "")
+		line.Key = "…" + call.Key[len(call.Key)-shown:]
+		fingerprint = strings.ReplaceAll(fingerprint, call.Key, "")
 	}
 	switch done := cmp.Or(call.Done, "accepted"); {
 	case call.Replayed:
@@ -460,8 +486,9 @@ func (t *teller) addSaved(e history.Event) {
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
 	done := "saved"
-	if last := len(t.lines) - 1; last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id &&
-		t.timePassed() == 0 {
+	last := len(t.lines) - 1
+	followsOwnSave := last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id
+	if followsOwnSave && t.timePassed() == 0 {
 		if t.hasClient && e.Session != t.savedBy && written.String() == t.saved.String() {
 			done += " again" // for another request
 		} else {
@@ -491,14 +518,16 @@ func (t *teller) addChange(e history.Event) {
 	switch {
 	case t.lostReplies[line.What]:
 		line.Done, line.Again = "done again", true
-	case last >= 0 && t.lines[last].WorkerID == line.WorkerID && t.lines[last].What == line.What:
+	case t.repeatsLastLine(line):
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
 		return
 	}
 	// A worker may have a job before its sender has the reply.
 	taken := slices.IndexFunc(t.lines, func(l Line) bool { return l.takes && l.Events[0] > e.Request.Sequence })
-	if _, isHeld := t.stepAt[e.Sequence]; taken >= 0 && !isHeld && t.stepAt[e.Request.Sequence].Kind == "" &&
-		(e.PushesTo != "" || e.Handling == history.Publishes) {
+	_, isReplyHeld := t.stepAt[e.Sequence]
+	isHeld := isReplyHeld || t.stepAt[e.Request.Sequence].Kind != ""
+	queuesJob := e.PushesTo != "" || e.Handling == history.Publishes
+	if taken >= 0 && queuesJob && !isHeld {
 		t.lines = slices.Insert(t.lines, taken, line)
 		return
 	}

@@ -23,8 +23,8 @@ func addValues(lines []Line, h history.History) {
 	}
 	for i, line := range lines {
 		effects := slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
-			return e.Kind == history.CallEffect || e.Operation == 0 ||
-				!slices.Contains(line.Events, sequences[e.Operation])
+			isOfLine := e.Operation != 0 && slices.Contains(line.Events, sequences[e.Operation])
+			return e.Kind == history.CallEffect || !isOfLine
 		})
 		if len(effects) == 0 || line.Done == "" {
 			continue
@@ -129,14 +129,18 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 		overwrites := func(column string) bool {
 			return !changesWhatMatters(e, matters) && overwritesOther(e, column, telling, commits)
 		}
+		isWorthTelling := func(column string) bool {
+			return fmt.Sprint(after[column]) != fmt.Sprint(before[column]) || overwrites(column)
+		}
 		old, now := map[string]any{}, map[string]any{}
 		for name, value := range after {
 			_, isDocument := value.(map[string]any)
-			if matters(e, name) && !isDocument && (fmt.Sprint(value) != fmt.Sprint(before[name]) || overwrites(name)) {
+			if matters(e, name) && !isDocument && isWorthTelling(name) {
 				old[name], now[name] = before[name], value
 			}
 		}
-		if len(now) == 0 && (!matters(e, "") || e.Before != nil && e.After != nil) {
+		isUpdate := e.Before != nil && e.After != nil
+		if len(now) == 0 && (!matters(e, "") || isUpdate) {
 			continue
 		}
 		if e.Before != nil || e.Kind == history.KeyEffect {
@@ -172,8 +176,8 @@ func overwritesOther(e history.Effect, column string, earlier []history.Effect, 
 	isOthersChange := func(other history.Effect) bool {
 		values, _ := other.After.(map[string]any)
 		isSameRow := other.Object == e.Object && other.ID == e.ID
-		return isSameRow && other.Before != nil && values[column] != nil &&
-			commits.Of(other.Place, other.Transaction).Session != commit.Session
+		updatesColumn := isSameRow && other.Before != nil && values[column] != nil
+		return updatesColumn && commits.Of(other.Place, other.Transaction).Session != commit.Session
 	}
 	writesColumn := func(op *history.Operation) bool {
 		return op.Shown && slices.Contains(op.Writes, e.Object) && op.Mentions(column)
