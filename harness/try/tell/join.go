@@ -61,6 +61,10 @@ type shard struct {
 	Parts      []Part
 }
 
+func (s shard) isDamaged() bool {
+	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, Part.isDamaged)
+}
+
 // Part is the result of one job in one shard. Its texts have no secrets.
 type Part struct {
 	Report  Report
@@ -82,8 +86,8 @@ type findingDetail struct {
 }
 
 func (p Part) isDamaged() bool {
-	return len(p.Details) != len(p.Report.Findings) || len(p.Page.Questions) != len(p.Report.Questions) ||
-		len(p.Asked) != len(p.Report.Questions)
+	findings, questions := len(p.Report.Findings), len(p.Report.Questions)
+	return len(p.Details) != findings || len(p.Page.Questions) != questions || len(p.Asked) != questions
 }
 
 const shardFile = "shard-%v-of-%v.json"
@@ -99,9 +103,8 @@ func RemoveShard(folder string, number, of int) error {
 }
 
 func (o Output) saveShard(parts []Part) error {
-	text, err := json.Marshal(
-		shard{o.Shard, o.Shards, fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject))), parts},
-	)
+	subject := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject)))
+	text, err := json.Marshal(shard{Number: o.Shard, Of: o.Shards, Subject: subject, Parts: parts})
 	if err != nil {
 		return err
 	}
@@ -116,8 +119,7 @@ func readShards(folder string) (all []shard, err error) {
 		}
 		var each shard
 		text, err := input.ReadFile(path)
-		if err == nil &&
-			(json.Unmarshal(text, &each) != nil || len(each.Parts) == 0 || slices.ContainsFunc(each.Parts, Part.isDamaged)) {
+		if err == nil && (json.Unmarshal(text, &each) != nil || each.isDamaged()) {
 			err = fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)
@@ -180,11 +182,9 @@ func Join(folder string) (Report, error) {
 		for _, cell := range each.All {
 			if addCell(&page, cell) {
 				joined.Status = max(joined.Status, verdict.Inconclusive)
-				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf(
-					"%s, %s: no shard has tried it, as their runs without a fault differ",
-					strings.Replace(cell.Point, ": ", ", ", 1),
-					cell.Words,
-				))
+				const why = "no shard has tried it, as their runs without a fault differ"
+				point := strings.Replace(cell.Point, ": ", ", ", 1)
+				joined.Inconclusive = append(joined.Inconclusive, fmt.Sprintf("%s, %s: %s", point, cell.Words, why))
 			}
 		}
 	}
@@ -198,11 +198,9 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	for _, each := range parts {
 		r := each.Report
 		joined.WorkDir = r.WorkDir
-		joined.Status, joined.Warm = max(joined.Status, r.Status), joined.Warm+r.Warm
-		joined.Tried, joined.Planned, joined.Judged = joined.Tried+r.Tried, joined.Planned+r.Planned, joined.Judged+r.Judged
-		joined.BeyondLimit, joined.Impossible = joined.BeyondLimit+r.BeyondLimit, joined.Impossible+r.Impossible
+		joined.Status = max(joined.Status, r.Status)
 		joined.WorstGap = joined.WorstGap.Or(r.WorstGap)
-		joined.Extra, joined.SecondsForRest = joined.Extra+r.Extra, joined.SecondsForRest+r.SecondsForRest
+		joined.addCounts(r)
 		for i, list := range joined.Lists() {
 			*list = append(*list, *r.Lists()[i]...)
 		}
@@ -231,16 +229,12 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 				joined.Questions[at].add(s)
 			}
 		}
-		page.Project, page.Command, page.Faults = each.Page.Project, each.Page.Command, append(
-			page.Faults,
-			each.Page.Faults...)
+		page.Project, page.Command = each.Page.Project, each.Page.Command
+		page.Faults = append(page.Faults, each.Page.Faults...)
 	}
 	for i := len(joined.Findings) - 1; i >= 0; i-- {
 		f := joined.Findings[i]
-		if at := slices.IndexFunc(joined.Findings, func(other Finding) bool {
-			return verdict.Includes(other.cause, f.cause, other.subjects, f.subjects) &&
-				judge.Compare(other.difference, f.difference) <= 0
-		}); at >= 0 {
+		if at := slices.IndexFunc(joined.Findings, f.isPartOf); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
 			joined.Findings[at].Includes = joined.Findings[at].including(f)
 			joined.Findings[at].FirstFault = earlier(joined.Findings[at].FirstFault, f.FirstFault)
@@ -251,6 +245,18 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	tellApart(joined.Findings)
 	joined.tidy(func(text string) string { return text })
 	return joined, page
+}
+
+// addCounts adds the numbers of faults of another report, and the time for its rest.
+func (r *Report) addCounts(other Report) {
+	r.Tried += other.Tried
+	r.Planned += other.Planned
+	r.Judged += other.Judged
+	r.Warm += other.Warm
+	r.Impossible += other.Impossible
+	r.BeyondLimit += other.BeyondLimit
+	r.Extra += other.Extra
+	r.SecondsForRest += other.SecondsForRest
 }
 
 // tellApart adds the point of its fault to a finding whose headline and mistake an earlier one has.
@@ -264,6 +270,12 @@ func tellApart(findings []Finding) {
 		}
 		seen[text] = true
 	}
+}
+
+// isPartOf reports whether another finding includes this one, and its harm is at least as bad.
+func (f Finding) isPartOf(other Finding) bool {
+	isIncluded := verdict.Includes(other.cause, f.cause, other.subjects, f.subjects)
+	return isIncluded && judge.Compare(other.difference, f.difference) <= 0
 }
 
 // isSameAs reports whether another finding has the same mistake at the same point. It may be of another shard, another
@@ -303,8 +315,8 @@ func (f Finding) with(other Finding) Finding {
 
 // including returns Includes with another finding.
 func (f Finding) including(other Finding) []string {
-	names := slices.Compact(
-		slices.Sorted(slices.Values(slices.Concat(f.Includes, other.Includes, []string{other.Name}))),
-	)
+	names := slices.Concat(f.Includes, other.Includes, []string{other.Name})
+	slices.Sort(names)
+	names = slices.Compact(names)
 	return slices.DeleteFunc(names, func(name string) bool { return name == f.Name })
 }

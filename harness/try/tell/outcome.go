@@ -56,7 +56,8 @@ func (f Finding) Lines() [][2]string {
 func (f Finding) Ends(most int) (lines [][2]string) {
 	heading := "Want"
 	for _, each := range f.Serial {
-		lines, heading = append(lines, [2]string{heading, "as after " + each}), "or"
+		lines = append(lines, [2]string{heading, "as after " + each})
+		heading = "or"
 	}
 	if f.Books != "" {
 		lines = append(lines, [2]string{"End", f.Books})
@@ -98,7 +99,8 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	var questions []judge.Harm
 	faults := map[string]bool{}
 	for i, each := range found.Runs {
-		harms, questions = append(harms, each.Caused...), append(questions, each.Questions()...)
+		harms = append(harms, each.Caused...)
+		questions = append(questions, each.Questions()...)
 		if each.Fault.Kind != "" {
 			faults[each.Fault.Key] = true
 		}
@@ -111,10 +113,8 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 	f.Faults = len(faults)
 	slices.SortStableFunc(harms, judge.Compare)
 	told := map[string]bool{d.Table + d.Subject: true}
-	questions = slices.DeleteFunc(
-		questions,
-		func(each judge.Harm) bool { return judge.Answers(each)[1].Likely },
-	) // such as a counter
+	isLikelyHarmless := func(each judge.Harm) bool { return judge.Answers(each)[1].Likely } // such as a counter
+	questions = slices.DeleteFunc(questions, isLikelyHarmless)
 	for _, each := range slices.Concat(harms, questions) {
 		if !told[each.Table+each.Subject] {
 			text := hide(describeHarm(each))

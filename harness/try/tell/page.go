@@ -57,6 +57,7 @@ func listed(all []judge.Harm) (texts []string) {
 func (r *teller) triedCell(o *outcome) report.TrialFault {
 	cell := r.cellOf(o.Planned)
 	cell.Run = r.drawRun(o, nil, false)
+	hasNote := func(d judge.Harm) bool { return d.Note != "" }
 	switch {
 	case o.Doubt != "":
 		cell.Outcome = report.Unproved
@@ -65,7 +66,7 @@ func (r *teller) triedCell(o *outcome) report.TrialFault {
 	case len(o.Questions()) > 0:
 		cell.Outcome = report.Unsure
 	case o.NotTested != "":
-	case len(o.Accepted) > 0 || o.Note != "" || slices.ContainsFunc(o.Harms, func(d judge.Harm) bool { return d.Note != "" }):
+	case len(o.Accepted) > 0 || o.Note != "" || slices.ContainsFunc(o.Harms, hasNote):
 		cell.Outcome = report.Noted
 	default:
 		cell.Outcome = report.Passed
@@ -172,10 +173,8 @@ func addCell(page *report.Trial, cell report.TrialFault) (isNew bool) {
 	if !slices.Contains(page.Points, cell.Point) {
 		page.Points = append(page.Points, cell.Point)
 	}
-	if slices.ContainsFunc(
-		page.Faults,
-		func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words },
-	) {
+	isSame := func(c report.TrialFault) bool { return c.Point == cell.Point && c.Words == cell.Words }
+	if slices.ContainsFunc(page.Faults, isSame) {
 		return false
 	}
 	page.Faults = append(page.Faults, cell)
@@ -225,10 +224,7 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		{Heading: "Inconclusive", Items: r.Inconclusive}, {Heading: "Unused", Items: r.Unused},
 	}
 	page.Lists = []report.TrialList{
-		{
-			Heading: "Known",
-			Items:   r.Known,
-		},
+		{Heading: "Known", Items: r.Known},
 		{Heading: "Notes", Items: r.Notes},
 		{Heading: "Compared", Items: r.Compared},
 		{Heading: "Set aside", Items: r.SetAside},
@@ -242,18 +238,21 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		page.Class = check.Inconclusive.String()
 	}
 	r.Picture = filepath.Join(folder, pageFile)
-	// The page has the ids and times of its runs, so it is never the same twice.
-	if ignored, err := os.OpenFile(
-		filepath.Join(folder, ".gitignore"),
-		os.O_WRONLY|os.O_CREATE|os.O_EXCL,
-		0o644,
-	); err == nil {
-		_, _ = fmt.Fprintln(ignored, "/"+pageFile) // without it, git only shows one more file
-		_ = ignored.Close()
-	}
+	hidePageFromGit(folder)
 	file, err := os.Create(r.Picture)
 	if err != nil {
 		return fmt.Errorf("write the page: %w", err)
 	}
 	return errors.Join(page.Write(file), file.Close())
+}
+
+// hidePageFromGit writes a .gitignore, unless the folder has one. The page has the ids and times of its runs, so it is
+// never the same twice. An error does not matter: git then only shows one more file.
+func hidePageFromGit(folder string) {
+	file, err := os.OpenFile(filepath.Join(folder, ".gitignore"), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return
+	}
+	_, _ = fmt.Fprintln(file, "/"+pageFile)
+	_ = file.Close()
 }

@@ -57,12 +57,8 @@ func (p Printer) DryRun(previews []Preview) string {
 	if len(all.Meets) > 0 {
 		scope += ", " + counted(len(all.Meets), "pair")
 	}
-	heading := fmt.Sprintf(
-		"DRY RUN   %s. About %s, which take %s here",
-		scope,
-		Faults(all.Faults),
-		lengthOf(all.Seconds),
-	)
+	faults, length := Faults(all.Faults), lengthOf(all.Seconds)
+	heading := fmt.Sprintf("DRY RUN   %s. About %s, which take %s here", scope, faults, length)
 	if all.AllFaults > all.Faults {
 		heading += fmt.Sprintf(". All %d take %s (--all)", all.AllFaults, lengthOf(all.AllSeconds))
 	}
@@ -83,8 +79,10 @@ func joinPreviews(previews []Preview) (all Preview) {
 		}
 	}
 	for _, p := range previews {
-		all.Faults, all.Seconds = all.Faults+p.Faults, all.Seconds+p.Seconds
-		all.AllFaults, all.AllSeconds = all.AllFaults+p.AllFaults, all.AllSeconds+p.AllSeconds
+		all.Faults += p.Faults
+		all.Seconds += p.Seconds
+		all.AllFaults += p.AllFaults
+		all.AllSeconds += p.AllSeconds
 		all.Calls, all.Tables = withItems(all.Calls, p.Calls), withItems(all.Tables, p.Tables)
 		addNew(&all.Meets, p.Meets)
 		addNew(&all.Refused, p.Refused)
@@ -166,13 +164,8 @@ func (p Preview) results() []string {
 		if len(names[reason]) == 1 {
 			subject = "it"
 		}
-		lines = append(
-			lines,
-			story.Cut(
-				fmt.Sprintf("   %-*s   %s %s", column, listOf(names[reason], widestNames), subject, reason),
-				Width,
-			),
-		)
+		line := fmt.Sprintf("   %-*s   %s %s", column, listOf(names[reason], widestNames), subject, reason)
+		lines = append(lines, story.Cut(line, Width))
 	}
 	if len(reasons) == 0 {
 		lines = nil
@@ -248,10 +241,8 @@ func withRoles(items []Item) (rows []string) {
 		names, roles = max(names, width(each.Name)), max(roles, len(each.Role))
 	}
 	for _, each := range items {
-		rows = append(
-			rows,
-			fmt.Sprintf("%-*s   %-*s   %s", names, each.Name, roles, cmp.Or(string(each.Role), "no role"), each.Text),
-		)
+		role := cmp.Or(string(each.Role), "no role")
+		rows = append(rows, fmt.Sprintf("%-*s   %-*s   %s", names, each.Name, roles, role, each.Text))
 	}
 	return rows
 }

@@ -61,10 +61,9 @@ func (q Question) Roles(isBug bool) core.Roles {
 	}
 	choice, subjects := 1, q.Subjects
 	if isBug {
-		choice, subjects = 0, slices.DeleteFunc(
-			slices.Clone(subjects),
-			func(s Subject) bool { return s.Answers[1].Likely },
-		)
+		isLikelyHarmless := func(s Subject) bool { return s.Answers[1].Likely }
+		choice = 0
+		subjects = slices.DeleteFunc(slices.Clone(subjects), isLikelyHarmless)
 	}
 	if len(subjects) == 0 {
 		subjects = q.Subjects[:1]
@@ -118,16 +117,13 @@ func (r *teller) question(q verdict.Question) Question {
 		summary = Unfinished + ": " + summary
 	}
 	return Question{
-		Name:     q.Name,
-		Advice:   r.adviceOf(o, summary, at.story),
-		Headline: told[0].Headline(),
-		Summary:  summary,
-		Story:    at.story,
-		Where:    at.Where,
-		Subjects: SubjectsOf(
-			q,
-			r.System.Conceal,
-		),
+		Name:      q.Name,
+		Advice:    r.adviceOf(o, summary, at.story),
+		Headline:  told[0].Headline(),
+		Summary:   summary,
+		Story:     at.story,
+		Where:     at.Where,
+		Subjects:  SubjectsOf(q, r.System.Conceal),
 		Faults:    q.Faults,
 		run:       run,
 		cause:     q.Cause,

@@ -202,13 +202,10 @@ func (o Output) Tell(
 		Excused:        excusedIn(v.Outcomes()),
 		LeftOut:        pl.LeftOut(),
 		Inconclusive:   v.Doubts(),
-		Known: knownIn(
-			v,
-			system,
-		),
-		Notes:     slices.Clone(remarks.Notes),
-		NotTested: slices.Clone(remarks.NotTested),
-		WorkDir:   o.WorkDir,
+		Known:          knownIn(v, system),
+		Notes:          slices.Clone(remarks.Notes),
+		NotTested:      slices.Clone(remarks.NotTested),
+		WorkDir:        o.WorkDir,
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
@@ -222,7 +219,8 @@ func (o Output) Tell(
 	}
 	var cells []report.TrialFault
 	for _, each := range v.Outcomes() {
-		if r.count(each); each.Fault.Kind != "" {
+		r.count(each)
+		if each.Fault.Kind != "" {
 			cells = append(cells, t.triedCell(t.outcomeOf(each)))
 		}
 	}
@@ -272,10 +270,8 @@ func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
 	for _, o := range v.Outcomes() {
 		for _, each := range o.Accepted {
 			if known, _ := system.Loaded().Accept.Get(each.Name); !told[each.Name] {
-				lines, told[each.Name] = append(
-					lines,
-					fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason),
-				), true
+				lines = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason))
+				told[each.Name] = true
 			}
 		}
 	}

@@ -40,9 +40,8 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 	for i, line := range lines {
 		senders[i] = sendersOf(line, o.History, effects)
 	}
-	suspected := o.History.Where(
-		func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) },
-	).Operations
+	isSuspect := func(op *history.Operation) bool { return slices.Contains(suspects, op.ID) }
+	suspected := o.History.Where(isSuspect).Operations
 	known, minified := r.locate(o.Outcome, append(slices.Concat(senders...), suspected...))
 	hidden := func(s *history.Source) history.Location {
 		return history.Location{File: r.System.Conceal(s.File), Line: s.Line}
@@ -60,10 +59,8 @@ func (r *teller) locatedStory(o *outcome, harms []judge.Harm, suspects []int) (r
 		result.story[i] = story.Cut(line, Width-len(gap))
 	}
 	if len(known) == 0 && minified != "" {
-		result.story = append(
-			result.story,
-			"(no lines of your code: "+r.System.Conceal(minified)+" is minified. Build it with source maps)",
-		)
+		note := "(no lines of your code: " + r.System.Conceal(minified) + " is minified. Build it with source maps)"
+		result.story = append(result.story, note)
 	}
 	if main := mainSource(known, suspects); main != nil {
 		result.Location = hidden(main)
@@ -86,7 +83,7 @@ func mainSource(known source.Lines, suspects []int) *history.Source {
 func (r *teller) suspectsOf(o *outcome, harm judge.Harm) (ids []int) {
 	if len(o.Diagnosis.Operations) > 0 {
 		for _, id := range o.Diagnosis.Operations {
-			for _, op := range statementsOf(o.History.Where(func(op *history.Operation) bool { return op.ID == id }).Operations[0], o.History) {
+			for _, op := range statementsOf(operationWithID(id, o.History), o.History) {
 				ids = append(ids, op.ID)
 			}
 		}
@@ -110,6 +107,12 @@ func (r *teller) suspectsOf(o *outcome, harm judge.Harm) (ids []int) {
 		ids = append(ids, op.ID)
 	}
 	return ids
+}
+
+// operationWithID returns an operation of a run. The run must have it.
+func operationWithID(id int, h history.History) *history.Operation {
+	at := slices.IndexFunc(h.Operations, func(op *history.Operation) bool { return op.ID == id })
+	return h.Operations[at]
 }
 
 // sendersOf returns the operations that may have done what a line of a story shows first. The effects are the story's.
@@ -139,12 +142,14 @@ func sendersOf(line story.Line, h history.History, effects []history.Effect) (se
 
 // statementsOf returns the writes that a COMMIT saves. Any other operation stands for itself.
 func statementsOf(last *history.Operation, h history.History) (writes []*history.Operation) {
-	if !last.Transactional || len(last.Writes) > 0 || last.Verb != history.CommitName && !last.Has(history.CommitName) {
+	commits := last.Verb == history.CommitName || last.Has(history.CommitName)
+	if !last.Transactional || len(last.Writes) > 0 || !commits {
 		return []*history.Operation{last}
 	}
 	for _, op := range h.Operations {
+		isSameSession := op.WorkerID == last.WorkerID && op.To == last.To && op.Session == last.Session
 		switch {
-		case op.ID >= last.ID || op.WorkerID != last.WorkerID || op.To != last.To || op.Session != last.Session:
+		case op.ID >= last.ID || !isSameSession:
 		case !op.Reply.InTransaction && !op.Reply.AwaitsSync:
 			writes = nil
 		case op.MayChange() && !op.Reply.Idle && op.Reply.ErrorCode == "":
@@ -156,7 +161,7 @@ func statementsOf(last *history.Operation, h history.History) (writes []*history
 
 // writersOf returns the statements that may have made an effect which names its operation.
 func writersOf(e history.Effect, h history.History) []*history.Operation {
-	last := h.Operations[slices.IndexFunc(h.Operations, func(op *history.Operation) bool { return op.ID == e.Operation })]
+	last := operationWithID(e.Operation, h)
 	writers := slices.DeleteFunc(statementsOf(last, h), func(op *history.Operation) bool {
 		return op != last && len(op.Writes) > 0 && !slices.Contains(op.Writes, e.Object)
 	})
@@ -167,19 +172,20 @@ func writersOf(e history.Effect, h history.History) []*history.Operation {
 		case "update":
 			return e.Before != nil && e.After != nil
 		case "insert":
-			return e.Before == nil ||
-				e.After != nil && strings.Contains(strings.ToLower(op.Request.Text), " update ") // on a conflict
+			return e.Before == nil || e.After != nil && updatesOnConflict(op)
 		}
 		return true
 	})
 	if columns, _ := e.After.(map[string]any); len(columns) > 0 && e.Before != nil {
 		first := slices.Min(slices.Collect(maps.Keys(columns)))
-		writers = narrowed(
-			writers,
-			func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) },
-		)
+		namesColumn := func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) }
+		writers = narrowed(writers, namesColumn)
 	}
 	return writers
+}
+
+func updatesOnConflict(insert *history.Operation) bool {
+	return strings.Contains(strings.ToLower(insert.Request.Text), " update ")
 }
 
 // narrowed returns the operations that match, or all if none does.

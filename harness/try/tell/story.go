@@ -71,7 +71,10 @@ func (r *teller) workIn(h history.History, o *outcome, harms []judge.Harm) map[i
 
 // keepsBooksOfQueue selects the commands of a queue library that neither add nor take a job.
 func keepsBooksOfQueue(op *history.Operation) bool {
-	return op.Kind == history.Query && !op.Transactional && op.Object+op.Story+op.PushesTo == "" && !op.Pops
+	isCommand := op.Kind == history.Query && !op.Transactional
+	addsOrTakesJob := op.PushesTo != "" || op.Pops
+	hasSubject := op.Object != "" || op.Story != ""
+	return isCommand && !addsOrTakesJob && !hasSubject
 }
 
 // withTellingExits leaves out the exits of clients, which may fail after a fault. Of the exits of later starts, only one stays, and
@@ -80,8 +83,7 @@ func (r *teller) withTellingExits(h history.History, harms []judge.Harm) history
 	showsExit := len(harms) > 0 && harms[0].Kind == judge.WontStart
 	isClient := func(id history.WorkerID) bool {
 		return r.System.Scenario == nil && slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-			return w.WorkerID == id &&
-				(w.Program == plan.JobProgram || strings.HasPrefix(w.Program, plan.ProgramOfJob("")))
+			return w.WorkerID == id && addsJob(w.Program)
 		})
 	}
 	return h.Where(func(op *history.Operation) bool {
@@ -99,15 +101,21 @@ func (r *teller) withTellingExits(h history.History, harms []judge.Harm) history
 	})
 }
 
+// addsJob reports whether a program is the client of a job, and not under test.
+func addsJob(program string) bool {
+	return program == plan.JobProgram || strings.HasPrefix(program, plan.ProgramOfJob(""))
+}
+
 // isNoise reports whether an operation is no part of a story. Polls has the shapes of the calls that come without a job.
 func (r *teller) isNoise(op *history.Operation, h history.History, work map[int]bool, polls map[string]bool) bool {
 	switch {
 	case op.Webhook != nil: // most programs ignore most types
 		return !handles(h, op.Webhook.Type) && !handles(r.Baseline(), op.Webhook.Type)
 	case op.Kind == history.PeerCall:
-		isPoll := op.Sending == 0 && op.Replied() && op.Status < http.StatusBadRequest && polls[op.Shape()]
-		return isPoll &&
-			!h.Any(func(other *history.Operation) bool { return work[other.ID] && history.IsServing(other, op) })
+		hasSucceeded := op.Replied() && op.Status < http.StatusBadRequest
+		isPoll := op.Sending == 0 && hasSucceeded && polls[op.Shape()]
+		isWorkForIt := func(other *history.Operation) bool { return work[other.ID] && history.IsServing(other, op) }
+		return isPoll && !h.Any(isWorkForIt)
 	case op.Access == history.Reads && len(op.Writes) > 0: // a write that has found nothing: see History.WithKnownReads
 		return true
 	}
@@ -131,7 +139,8 @@ func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect
 		group := judge.GroupOf(e)
 		showsHarm := func(d judge.Harm) bool {
 			holdsItsMoney := column != "" && d.Money && r.Model.HoldsAmounts(group, column)
-			return holdsItsMoney || isOfSubject(e, d) && (d.Field == column || e.Kind == history.KeyEffect)
+			isItsField := d.Field == column || e.Kind == history.KeyEffect
+			return holdsItsMoney || isOfSubject(e, d) && isItsField
 		}
 		return column != "" && r.Model.ShowsProgress(group, column) || slices.ContainsFunc(harms, showsHarm)
 	})
@@ -181,7 +190,8 @@ func Focus(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.
 
 // isAboutAny reports whether an operation changes a queue or a bucket that is harmed.
 func isAboutAny(op *history.Operation, harms []judge.Harm) bool {
-	if op.Kind != history.Query || op.Transactional || op.Handling == "" && !op.MayChange() {
+	isCommand := op.Kind == history.Query && !op.Transactional
+	if !isCommand || op.Handling == "" && !op.MayChange() {
 		return false
 	}
 	return slices.ContainsFunc(harms, func(d judge.Harm) bool {
@@ -203,18 +213,17 @@ const fewCalls = 3
 
 // weightOf returns the weight of an operation in the run of a story.
 func (r *teller) weightOf(op *history.Operation, h history.History, o *outcome, harms []judge.Harm) weight {
+	isAccepted := op.Call != nil && op.Call.Accepted
 	shows := func(d judge.Harm) bool {
-		isCall := op.Has(d.Subject) && op.Call != nil && op.Call.Accepted &&
-			len(r.Baseline().Calls(d.Subject)) <= fewCalls
-		saves := slices.ContainsFunc(
-			h.Effects,
-			func(e history.Effect) bool { return e.Operation == op.ID && isOfSubject(e, d) },
-		)
+		isCall := op.Has(d.Subject) && isAccepted && len(r.Baseline().Calls(d.Subject)) <= fewCalls
+		savesSubject := func(e history.Effect) bool { return e.Operation == op.ID && isOfSubject(e, d) }
+		saves := slices.ContainsFunc(h.Effects, savesSubject)
 		return isCall || saves || isAboutAny(op, []judge.Harm{d})
 	}
-	isHit := op.Fault != "" && op.Fault != history.OutageFault || op.Call != nil && op.Call.Rejected
+	isRejected := op.Call != nil && op.Call.Rejected
+	isHit := op.Fault != "" && op.Fault != history.OutageFault || isRejected
 	isHitRequest := op.Sending > 0 && o.JobRequest != nil && (op.Sending == o.JobRequest.Sending || len(op.Names) == 0)
-	takesMoney := op.Call != nil && op.Call.Accepted && slices.ContainsFunc(r.Model.Known.Charging, op.Has)
+	takesMoney := isAccepted && slices.ContainsFunc(r.Model.Known.Charging, op.Has)
 	switch {
 	case isHit, slices.Contains(o.Diagnosis.Operations, op.ID), len(harms) > 0 && shows(harms[0]):
 		return essential
@@ -240,7 +249,8 @@ func (r *teller) weightsIn(h history.History, o *outcome, harms []judge.Harm) ma
 			continue
 		}
 		for _, op := range h.Operations {
-			if history.IsServing(op, call) || !call.Replied() && op.Worker == call.To && op.ID > call.ID {
+			followsOpenCall := !call.Replied() && op.Worker == call.To && op.ID > call.ID
+			if history.IsServing(op, call) || followsOpenCall {
 				weights[call.Request.Sequence] = max(weights[call.Request.Sequence], weights[op.Request.Sequence])
 			}
 		}
@@ -258,18 +268,19 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 		for _, sequence := range each.Events {
 			w = max(w, weights[sequence])
 		}
-		isHit := i+1 < len(lines) && lines[i+1].Fault && !each.TimePasses && each.Step == ""
-		isRepeated := slices.ContainsFunc(
-			lines[i:],
-			func(later story.Line) bool { return later.Again && later.What == each.What },
-		)
+		precedesFault := i+1 < len(lines) && lines[i+1].Fault
+		isHit := precedesFault && !each.TimePasses && each.Step == ""
+		repeatsIt := func(later story.Line) bool { return later.Again && later.What == each.What }
+		isRepeated := slices.ContainsFunc(lines[i:], repeatsIt)
 		switch {
 		case each.Fault, isHit, each.Step == history.MarkStep, each.Step == history.StripeStep:
 			w = essential
 		case isRepeated, each.Main && each.Receiver.Worker == "":
 			w = max(w, needed)
 		}
-		lines[i].Essential, lines[i].Needed, lines[i].Main = w == essential, w >= needed, w >= needed
+		lines[i].Essential = w == essential
+		lines[i].Needed = w >= needed
+		lines[i].Main = w >= needed
 	}
 	if o.Diagnosis.Mistake == "" {
 		keepLastSave(lines, o)
@@ -297,10 +308,12 @@ func (r *teller) withoutPredecessors(lines []story.Line, o *outcome) []story.Lin
 // withoutWorseRepeats removes the calls that are made again, if another finding tells that and is worse. A story about a second
 // mail must not show a second charge.
 func withoutWorseRepeats(lines []story.Line, o *outcome, harms []judge.Harm) []story.Line {
+	if len(harms) == 0 {
+		return lines
+	}
 	isOfOtherFinding := func(op *history.Operation) bool {
 		return slices.ContainsFunc(o.Findings(), func(d judge.Harm) bool {
-			return len(harms) > 0 && op.Has(d.Subject) && d.Subject != harms[0].Subject &&
-				judge.Compare(d, harms[0]) < 0
+			return op.Has(d.Subject) && d.Subject != harms[0].Subject && judge.Compare(d, harms[0]) < 0
 		})
 	}
 	return slices.DeleteFunc(lines, func(l story.Line) bool {
@@ -313,7 +326,11 @@ func withoutWorseRepeats(lines []story.Line, o *outcome, harms []judge.Harm) []s
 
 // keepLastSave marks what the worker has saved last before the fault. That is often the mistake.
 func keepLastSave(lines []story.Line, o *outcome) {
-	for i := slices.IndexFunc(lines, func(l story.Line) bool { return l.Fault }) - 1; i >= 0 && o.Operation != nil; i-- {
+	if o.Operation == nil {
+		return
+	}
+	fault := slices.IndexFunc(lines, func(l story.Line) bool { return l.Fault })
+	for i := fault - 1; i >= 0; i-- {
 		isQuery := o.History.Any(func(op *history.Operation) bool {
 			return op.Kind == history.Query && slices.Contains(lines[i].Events, op.Reply.Sequence)
 		})
@@ -345,8 +362,8 @@ var namedInWhy = regexp.MustCompile(`\b(?:the (?:write to|read of|message to|cal
 func FitsStory(why, headline string, lines []string) bool {
 	told := headline + "\n" + strings.Join(lines, "\n")
 	for _, match := range namedInWhy.FindAllStringSubmatch(why, -1) {
-		if !strings.Contains(told, match[1]) &&
-			match[1] != "the" { // as in "the mail server", which stories call by its mails
+		hasName := match[1] != "the" // "the mail server" has none: stories call it by its mails
+		if hasName && !strings.Contains(told, match[1]) {
 			return false
 		}
 	}

@@ -110,15 +110,8 @@ func commandsFor(rows []Row, judge string) (lines []string) {
 	if len(open) == 1 {
 		lines = append(lines, fmt.Sprintf("To answer:  %s --yes %s   or --no %[2]s", judge, open[0]))
 	} else if len(open) > 1 {
-		lines = append(
-			lines,
-			fmt.Sprintf(
-				"To answer:  %s --yes %s --no %s",
-				judge,
-				open[0],
-				strings.Join(open[1:min(3, len(open))], ","),
-			),
-		)
+		others := strings.Join(open[1:min(3, len(open))], ",")
+		lines = append(lines, fmt.Sprintf("To answer:  %s --yes %s --no %s", judge, open[0], others))
 	}
 	if needsTime {
 		lines = append(lines, "--time has ended before unfinished work had its 32 days. To run them now:  "+judge)
