@@ -37,7 +37,9 @@ func (s *session) report(results []inject.Result) (tell.Report, error) {
 	result, writeErr := s.setting.Options.Publish(parts)
 
 	index := &jobs[0].Index
-	index.Questions, index.Locatable, index.Includes = result.Questions, s.runner.Measured().Locatable, map[string][]string{}
+	index.Questions = result.Questions
+	index.Locatable = s.runner.Measured().Locatable
+	index.Includes = map[string][]string{}
 	for _, f := range result.Findings {
 		index.Includes[f.Name] = f.Includes
 	}
@@ -58,9 +60,8 @@ func (s *session) removeStaleTests() error {
 		return err
 	}
 	for _, file := range removed {
-		s.setting.Options.Say(
-			"removed " + file + ", which needs a program, a job or a call that system.yaml no longer has",
-		)
+		const why = "which needs a program, a job or a call that system.yaml no longer has"
+		s.setting.Options.Say("removed " + file + ", " + why)
 	}
 	return nil
 }

@@ -124,8 +124,8 @@ func (s *session) isUnchanged(ctx context.Context, systemSum string) bool {
 		return false
 	}
 	then := s.last.Stamp()
-	return then.System == systemSum && then.Commands == s.stamp.Commands &&
-		s.shared.Holds(ctx, then.Project, s.setting.System.Loaded())
+	hasSameSetup := then.System == systemSum && then.Commands == s.stamp.Commands
+	return hasSameSetup && s.shared.Holds(ctx, then.Project, s.setting.System.Loaded())
 }
 
 // learnAndTry makes all experiments, and tries the faults.

@@ -54,13 +54,11 @@ func (r *run) findLoss() *loss {
 	}
 	l, remaining := &loss{}, r.remaining()
 	l.done = last(r.changes, func(c *change) bool {
-		return c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c) &&
-			!(c.Call != nil && r.isNeverRetried() && r.harm.Kind == judge.Stuck)
+		isDoneBefore := c.WorkerID == r.hit.WorkerID && r.precedesFault(c) && r.isOfAttempt(c)
+		return isDoneBefore && (c.Call == nil || !r.isStuckWithoutRetry())
 	})
-	missing := filter(
-		remaining,
-		func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() },
-	)
+	isMissing := func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.usual)*r.jobs() }
+	missing := filter(remaining, isMissing)
 	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
 	if candidates := slices.Concat(r.makers(remaining), missing, altered); len(candidates) > 0 {
 		l.missing = candidates[0]
@@ -68,6 +66,7 @@ func (r *run) findLoss() *loss {
 	if r.harm.Shape == judge.Refused && !slices.ContainsFunc(remaining, r.lacks) { // the harm is that it is done
 		l.missing = nil
 	}
+	lacksNoWork := len(missing) == 0 && !r.harm.Money
 	switch {
 	case r.refusedRepeat() != nil:
 		l.reaction, l.sign = isRefused, r.refusedRepeat()
@@ -79,7 +78,7 @@ func (r *run) findLoss() *loss {
 		l.reaction = givesUp
 	case r.harm.Topic == judge.AboutParking:
 		l.reaction = handles
-	case len(missing) == 0 && r.harm.Kind == judge.Wrong && !r.harm.Money || r.gotError() && r.harm.Kind == judge.Wrong:
+	case r.harm.Kind == judge.Wrong && (lacksNoWork || r.gotError()):
 		return nil // it has done all of the work, in another way
 	}
 	return l
@@ -147,7 +146,8 @@ func (c *change) isPartOf(whole *change) bool {
 // setsSameValues reports whether an update of a row has a match: another effect leaves the same values in its columns.
 func setsSameValues(update, other history.Effect) bool {
 	row, isRow := update.After.(map[string]any)
-	if !isRow || update.Before == nil || update.Object != other.Object || update.ID != other.ID {
+	isSameRow := update.Object == other.Object && update.ID == other.ID
+	if !isRow || update.Before == nil || !isSameRow {
 		return false
 	}
 	for column := range row {
@@ -161,6 +161,11 @@ func setsSameValues(update, other history.Effect) bool {
 // isNeverRetried reports whether the hit operation has ended with an error, and none like it has followed.
 func (r *run) isNeverRetried() bool {
 	return r.gotError() && !r.History.Any(r.isRetry)
+}
+
+// isStuckWithoutRetry reports whether the job is stuck, and the operation that has got an error is never retried.
+func (r *run) isStuckWithoutRetry() bool {
+	return r.isNeverRetried() && r.harm.Kind == judge.Stuck
 }
 
 // isRetry reports whether an operation comes after the hit one, and sends the same command to the same server.

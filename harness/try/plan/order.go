@@ -31,9 +31,16 @@ const (
 // String returns a few words, such as "around money".
 func (t Tier) String() string {
 	return [...]string{
-		AtChange: "at a change", HasHarmed: "has done harm", AroundMoney: "first around money", OfPairs: "first of a pair",
-		FirstOfRow: "first of its row", AtMoney: "around money", AtOutside: "around a mail or a call", AtResult: "at a result",
-		Elsewhere: "elsewhere", Extra: "only with --all",
+		AtChange:    "at a change",
+		HasHarmed:   "has done harm",
+		AroundMoney: "first around money",
+		OfPairs:     "first of a pair",
+		FirstOfRow:  "first of its row",
+		AtMoney:     "around money",
+		AtOutside:   "around a mail or a call",
+		AtResult:    "at a result",
+		Elsewhere:   "elsewhere",
+		Extra:       "only with --all",
 	}[t]
 }
 
@@ -254,7 +261,8 @@ func (pl *Plan) After(earlier []*Plan) { pl.earlier = earlier }
 // isTriedByEarlierJob reports whether another job has the same fault in the same work. A race is tried for each, since the
 // values of a job decide whether it can do harm: two withdrawals can overdraw an account, and two deposits can't.
 func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
-	if p.Family == Race || !p.isOperation() && p.PointKind != atRequest || p.PointKind == AtSender {
+	isInWork := (p.isOperation() || p.PointKind == atRequest) && p.PointKind != AtSender
+	if p.Family == Race || !isInWork {
 		return false
 	}
 	work := pl.works()[p.JobRequest]

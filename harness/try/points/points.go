@@ -109,12 +109,13 @@ func Save(s config.Setting, pl *plan.Plan, c Changes, v verdict.Verdict) error {
 	_, isSaved := outlines[s.Job.Name]
 	isUntested := func(p plan.Planned) bool {
 		isAtPoint := func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID }
-		return p.Tier != plan.Extra && slices.Contains(c.Unsaved, p.OperationID()) &&
-			!slices.ContainsFunc(v.Outcomes(), isAtPoint)
+		isNeeded := p.Tier != plan.Extra && slices.Contains(c.Unsaved, p.OperationID())
+		return isNeeded && !slices.ContainsFunc(v.Outcomes(), isAtPoint)
 	}
 	isNew := len(c.Unsaved) > 0 || !isSaved
 	lacksFaults := slices.ContainsFunc(pl.Applicable(), isUntested) || len(v.Wishes()) > 0
-	if s.IsRepeat || s.Options.Shards > 0 || !isNew || lacksFaults {
+	isRepeatOrShard := s.IsRepeat || s.Options.Shards > 0
+	if isRepeatOrShard || !isNew || lacksFaults {
 		return nil
 	}
 	outlines[s.Job.Name] = pl.Outline()

@@ -41,7 +41,8 @@ func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	}
 	if len(names) == 0 {
 		return nil, project.NeedsInputf(
-			"%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. For a finding, use the command `accept`",
+			"%s: the last try has no open question. To change an answer, edit `roles` in %s, "+
+				"and run `judge` without flags. For a finding, use the command `accept`",
 			name,
 			filepath.Join(l.Options.Folder, scenario.SystemFile),
 		)
