@@ -197,7 +197,8 @@ func steadyValues(added, start, baseline []*Fact) map[string]map[string]bool {
 		before, beside := valuesOf(name, start...), valuesOf(name, baseline...)
 		isSteady := func(value string) bool {
 			mayCount := len(values) > 1 && history.HasDigit(value)
-			return value == "" || before[value] && beside[value] && !mayCount
+			isInAllRuns := before[value] && beside[value]
+			return value == "" || isInAllRuns && !mayCount
 		}
 		if !every(keysOf(values), isSteady) {
 			values = nil

@@ -121,8 +121,8 @@ func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name 
 	c.Differences = filter(c.Differences, func(d Difference) bool {
 		f := d.Fact()
 		isCall := f.Call != nil && d.Field == "" && len(run.Groups[f.Group]) == len(apart.Groups[f.Group])
-		return holdsAmounts(f.Group, d.Field) ||
-			isCall && slices.ContainsFunc(f.Fields(), func(name string) bool { return holdsAmounts(f.Group, name) })
+		isAmount := func(name string) bool { return holdsAmounts(f.Group, name) }
+		return isAmount(d.Field) || isCall && slices.ContainsFunc(f.Fields(), isAmount)
 	})
 	return c
 }

@@ -145,7 +145,10 @@ func (m *Model) GoesThrough(want, got *Fact, name string) bool {
 	isBehind := want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)
 	anyValueCounts := m.IsGenerated(want.Group, name) && value != "" && isBehind
 	return slices.ContainsFunc(want.States, func(s State) bool {
-		return s != nil && (canonical(s[name]) == canonical(value) || anyValueCounts && s[name] != "")
+		if s == nil {
+			return false
+		}
+		return canonical(s[name]) == canonical(value) || anyValueCounts && s[name] != ""
 	})
 }
 

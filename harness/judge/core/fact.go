@@ -214,7 +214,9 @@ func (b *builder) addKey(e history.Effect, key string) {
 	for _, item := range come {
 		b.add(e, key, "", nil, item)
 	}
-	if oldFields == nil && newFields == nil && oldItems == nil && newItems == nil {
+	isHash := oldFields != nil || newFields != nil
+	isList := oldItems != nil || newItems != nil
+	if !isHash && !isList {
 		b.add(e, key, e.Object, e.Before, e.After)
 	}
 }

@@ -43,13 +43,17 @@ func (m *Model) Payment(hasAmount func(*Fact) bool) *Fact {
 // reserves it if the baseline has another charge later, as a capture is.
 func (m *Model) ChargesIn(e *End) []*Fact {
 	takes := func(f *Fact) bool {
-		return f.Call != nil && slices.Contains(m.Known.Charging, f.Group) &&
-			!slices.Contains(m.Known.Reserving, f.Group)
+		isCharge := f.Call != nil && slices.Contains(m.Known.Charging, f.Group)
+		return isCharge && !slices.Contains(m.Known.Reserving, f.Group)
 	}
 	isCapture := func(f *Fact) bool { return takes(f) && !f.Call.Call.ByBuyer }
 	isCapturedLater := slices.ContainsFunc(m.Usual.Own(), isCapture)
 	return filter(e.Own(), func(f *Fact) bool {
-		return takes(f) && f.Final()[UndoneField] == "" && !(f.Call.Call.ByBuyer && isCapturedLater)
+		if !takes(f) {
+			return false
+		}
+		onlyReserves := f.Call.Call.ByBuyer && isCapturedLater
+		return f.Final()[UndoneField] == "" && !onlyReserves
 	})
 }
 
@@ -68,8 +72,8 @@ func (m *Model) savedAfter(call *Fact) (all []good) {
 	slices.SortStableFunc(own, func(a, b *Fact) int { return order(a) - order(b) })
 	for _, f := range filter(own, func(f *Fact) bool { return f.IsRecord() && f.Final() != nil }) {
 		for _, name := range slices.Concat([]string{""}, f.Changed()) {
-			isNew := name == "" && f.Added || name != "" && f.Final()[name] != f.States[0][name]
-			if g := (good{fact: f, name: name, savedBy: m.Usual.savedAt(f, name)}); isNew && g.comesAfter(call) {
+			g := good{fact: f, name: name, savedBy: m.Usual.savedAt(f, name)}
+			if g.isNew() && g.comesAfter(call) {
 				all = append(all, g)
 			}
 		}
@@ -85,6 +89,14 @@ func (e *End) savedAt(f *Fact, name string) *history.Operation {
 	return e.SavedBy(f, f.LastMove(name)).Operation
 }
 
+// isNew reports whether the job has added the record, or has left the field with another value.
+func (g good) isNew() bool {
+	if g.name == "" {
+		return g.fact.Added
+	}
+	return g.fact.Final()[g.name] != g.fact.States[0][g.name]
+}
+
 // comesAfter is true too if the commit is not known, unless the job may have brought the record itself.
 func (g good) comesAfter(call *Fact) bool {
 	if g.savedBy == nil {
@@ -97,13 +109,14 @@ func (g good) comesAfter(call *Fact) bool {
 // another job's, so it only must have changed.
 func (g good) holdersIn(e *End) []*Fact {
 	value := g.fact.Final()[g.name]
+	mustBeSame := IsWord(value) || (g.fact.Added || g.isState) && isNumber(value)
 	return filter(e.Own(), func(f *Fact) bool {
 		switch {
 		case f.Group != g.fact.Group || f.Final() == nil:
 			return false
 		case g.name == "":
 			return f.Added
-		case IsWord(value) || (g.fact.Added || g.isState) && isNumber(value):
+		case mustBeSame:
 			return f.Final()[g.name] == value
 		}
 		return f.Final()[g.name] != f.States[0][g.name]
@@ -135,8 +148,8 @@ func (c *Comparison) checkCharges(known []Difference) []Difference {
 			})
 		})
 		differs := slices.ContainsFunc(known, func(d Difference) bool {
-			return d.Want != nil &&
-				slices.ContainsFunc(goods, func(g good) bool { return g.fact.Group == d.Want.Group })
+			isAboutIt := func(g good) bool { return g.fact.Group == d.Want.Group }
+			return d.Want != nil && slices.ContainsFunc(goods, isAboutIt)
 		})
 		buysNothing := len(goods) > 0 && !isEarned && !c.isGivenBack(charge)
 		isAvoidable := differs || c.HasTwoJobs && hasAllRequests

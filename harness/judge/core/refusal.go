@@ -37,7 +37,8 @@ func (c *Comparison) checkSecondJob(two *End) (all []Difference) {
 			} else if countRecords(both[at]) > countRecords(one[at]) { // a late retry of the first job does not count
 				done = filter(done, func(f *Fact) bool { return !f.Added || !f.isBefore(0, next) })
 			}
-			if isTold[at] = len(done) == 0 || c.lacksCall(want, done); isTold[at] {
+			if len(done) == 0 || c.lacksCall(want, done) {
+				isTold[at] = true
 				all = append(all, Difference{Want: want, Got: want, Field: name, Lacks: true, Check: Next})
 			}
 		}
@@ -117,7 +118,9 @@ func changesIn(e *End, since history.Step) map[field][]*Fact {
 			}
 			for name := range state {
 				// If the first job has not added a row, the second adds it where it would have changed it.
-				if i == 0 && since.After > 0 || i > 0 && state[name] != f.States[i-1][name] {
+				isAddedLate := i == 0 && since.After > 0
+				isChanged := i > 0 && state[name] != f.States[i-1][name]
+				if isAddedLate || isChanged {
 					add(changeTo(f, name, state))
 				}
 			}
@@ -172,7 +175,9 @@ func (c *Comparison) statesAfter(call *Fact) []good {
 		isWord := IsWord(f.Final()[g.name]) && !c.IsGenerated(f.Group, g.name)
 		isStamp := f.States[0][g.name] == "" && f.IsStamp(g.name)
 		isState := g.name != "" && (isWord || isStamp || c.Results.IsState(f.Group, g.name))
-		isItsWebhook := func(op *history.Operation) bool { return op.Webhook != nil && history.IsServing(g.savedBy, op) }
+		isItsWebhook := func(op *history.Operation) bool {
+			return op.Webhook != nil && history.IsServing(g.savedBy, op)
+		}
 		return isState && g.savedBy != nil && !c.Baseline.Any(isItsWebhook) // a call that is refused leads to none
 	})
 	for i, g := range saved {

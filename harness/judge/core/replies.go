@@ -89,7 +89,9 @@ func hasRoute(e *End, f *Fact) bool {
 // pairReplies pairs the replies of each client by their routes.
 func (p *pairing) pairReplies(allowed, run *End) {
 	for _, got := range run.Replies {
-		isFree := func(f *Fact) bool { return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb }
+		isFree := func(f *Fact) bool {
+			return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb
+		}
 		hasSameRoute := func(f *Fact) bool { return isFree(f) && f.Group == got.Group }
 		// A path with a token is another one in each run.
 		hasOwnRoute := func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) }
@@ -114,12 +116,9 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
 			}
 		}
-		isOtherSuccess := len(got.Copies)+len(want.Copies) == 2 &&
-			got.Last().Meaning()/100 != want.Last().Meaning()/100 &&
-			c.Known.Of("", fmt.Sprint(got.Object, ":", got.Last().Meaning())) != Result
 		switch wanted := c.Told(want); {
 		case got.IsRead() && wanted != history.Unanswered && told == history.Acknowledged: // it may come at any time
-		case told == history.Acknowledged && (wanted != told || isOtherSuccess),
+		case told == history.Acknowledged && (wanted != told || c.hasOtherStatus(want, got)),
 			told == history.Refused && wanted == history.Acknowledged:
 			all = append(all, Difference{Want: want, Got: got, Field: StatusField})
 		case c.IsRace && want.Copies.ServerErrors() == 0 && slices.ContainsFunc(got.Copies, c.failsAtOnce):
@@ -127,6 +126,17 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 		}
 	}
 	return all
+}
+
+// hasOtherStatus reports whether two requests that were each sent once have statuses of different classes, such as 200
+// and 303. A status that has the role Result is as good as the wanted one.
+func (c *Comparison) hasOtherStatus(want, got *Fact) bool {
+	if len(got.Copies)+len(want.Copies) != 2 {
+		return false
+	}
+	status := got.Last().Meaning()
+	isOtherClass := status/100 != want.Last().Meaning()/100
+	return isOtherClass && c.Known.Of("", fmt.Sprint(got.Object, ":", status)) != Result
 }
 
 // failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and before the held

@@ -72,7 +72,8 @@ func (c *Comparison) AcceptedAs(d Difference) string {
 	for _, summary := range keysOf(c.Run.Accepted) {
 		known := ParseSummary(summary)
 		isSameCall := known.Which == d.Which || known.Which == "" && isLast
-		if known.Name == d.Name() && known.Direction == d.direction() && isSameCall && d.Times <= known.Times {
+		isSameHarm := known.Name == d.Name() && known.Direction == d.direction()
+		if isSameHarm && isSameCall && d.Times <= known.Times {
 			return c.Run.Accepted[summary]
 		}
 	}

@@ -54,12 +54,14 @@ func (c *Comparison) isAnswered(d Difference) bool {
 func (c *Comparison) IsHalfSaved(d Difference) bool {
 	commits := c.Baseline.Commits()
 	next := func(f *Fact) int { // the index of the first request or call after it
-		if f == nil || !f.Added || f.Kind != history.RowEffect || len(f.Transactions) == 0 {
+		isNewRow := f != nil && f.Added && f.Kind == history.RowEffect
+		if !isNewRow || len(f.Transactions) == 0 {
 			return -1
 		}
 		saved := commits.Of(f.Place, f.Transactions[0]).Operation
 		return slices.IndexFunc(c.Baseline.Operations, func(op *history.Operation) bool {
-			return saved != nil && op.ID > saved.ID && (op.Call != nil || op.Sending > 0)
+			isCallOrRequest := op.Call != nil || op.Sending > 0
+			return saved != nil && op.ID > saved.ID && isCallOrRequest
 		})
 	}
 	end := next(d.Want)

@@ -19,20 +19,29 @@ var compensated = Rule{
 func (m *Model) flagUndone(e *End) {
 	calls := filter(e.Facts(), func(f *Fact) bool { return f.Call != nil })
 	for _, undo := range calls {
-		if !slices.Contains(m.Known.Undoing, undo.Group) || len(m.Baseline.Calls(undo.Group)) > 0 ||
-			m.Declared(undo, "") == Result {
+		if !m.mayUndo(undo) {
 			continue
 		}
 		earlier := filter(calls, func(f *Fact) bool {
 			isPart := slices.ContainsFunc(keysOf(undo.Final()), func(name string) bool {
 				return isNumber(f.Final()[name]) && f.Final()[name] != undo.Final()[name]
 			})
-			return f.Place == undo.Place && f.Group != undo.Group && f.Final()[UndoneField] == "" && !isPart
+			isOtherCallThere := f.Place == undo.Place && f.Group != undo.Group
+			return isOtherCallThere && f.Final()[UndoneField] == "" && !isPart
 		})
 		if target := targetOf(undo, earlier); target != nil {
 			undo.Final()[UndoneField], target.Final()[UndoneField] = "true", "true"
 		}
 	}
+}
+
+// mayUndo reports whether a call is of a kind that undoes others, and is not the job's own work.
+func (m *Model) mayUndo(call *Fact) bool {
+	if !slices.Contains(m.Known.Undoing, call.Group) {
+		return false
+	}
+	isOwnWork := len(m.Baseline.Calls(call.Group)) > 0 || m.Declared(call, "") == Result
+	return !isOwnWork
 }
 
 // targetOf returns the call that another one undoes, or nil. The refund of a charge from before the run undoes none.
@@ -43,8 +52,8 @@ func targetOf(undo *Fact, calls []*Fact) *Fact {
 	// A session that the buyer has paid, or an invoice, has another id than its payment.
 	hasSameAmount := func(f *Fact) bool {
 		paid := cmp.Or(f.Final()["amount"], stateOf(f.Call.Call.Reply)["amount_paid"])
-		return paid != "" && paid == reply.Final()["amount"] &&
-			(f.Call.Call.ByBuyer || f.Final()["amount"] == "")
+		hasOtherID := f.Call.Call.ByBuyer || f.Final()["amount"] == ""
+		return hasOtherID && paid != "" && paid == reply.Final()["amount"]
 	}
 	return cmp.Or(first(calls, isNamed), first(calls, isNamedInReply), first(calls, hasSameAmount))
 }

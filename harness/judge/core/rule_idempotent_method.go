@@ -13,7 +13,10 @@ var samePut = Rule{
 	Broken:  "rules/old-put-comes-last",
 	excuses: func(c *Comparison, d Difference) bool {
 		isEarlier := func(f *Fact) bool {
-			return f != nil && isPut(f) && f.Final()[LastField] == "" && c.Declared(f, "") == ""
+			if f == nil || !isPut(f) {
+				return false
+			}
+			return f.Final()[LastField] == "" && c.Declared(f, "") == ""
 		}
 		isSpare := func(d Difference) bool {
 			if d.Want != nil || !isEarlier(d.Got) {
@@ -27,8 +30,8 @@ var samePut = Rule{
 		}
 		// In a race, one job may send the last PUT in place of its own earlier one.
 		replacesIt := func(other Difference) bool {
-			return isSpare(other) && other.Got.Call.Object == d.Want.Call.Object &&
-				c.CopyOf(other.Got).Final()[LastField] != ""
+			isSpareForURL := isSpare(other) && other.Got.Call.Object == d.Want.Call.Object
+			return isSpareForURL && c.CopyOf(other.Got).Final()[LastField] != ""
 		}
 		return isEarlier(d.Want) && slices.ContainsFunc(c.Differences, replacesIt)
 	},

@@ -48,9 +48,10 @@ func callInFlight(run history.History, fault *history.Operation, heartbeats map[
 		slices.Reverse(events)
 	}
 	for _, e := range events {
+		isQueryReply := e.Kind == history.Query && e.Phase == history.Reply
 		switch {
 		case heartbeats[e.Shape()]:
-		case e.Kind == history.Query && e.Phase == history.Reply && saves(e) && !isFrozen:
+		case isQueryReply && saves(e) && !isFrozen:
 			return nil
 		case e.Kind == history.ServiceCall && e.MayChange():
 			return e.Operation
@@ -64,5 +65,6 @@ func saves(e history.Event) bool {
 	onlyMovesMessage := e.Handling == history.Receives || e.Handling == history.Returns
 	changes := e.Access == history.Changes && !onlyMovesMessage
 	writes := e.Has(history.CommitName) || len(e.Writes) > 0 || changes
-	return writes && !e.Idle && !e.InTransaction && !e.FailedOrAwaitsSync()
+	isCommitted := !e.InTransaction && !e.FailedOrAwaitsSync()
+	return writes && !e.Idle && isCommitted
 }

@@ -25,13 +25,16 @@ var sameMessage = Rule{
 func (c *Comparison) hasSameContent(a, b *Fact) bool {
 	return a != b && every(keysOf(a.Final(), b.Final()), func(name string) bool {
 		one, other := a.Final()[name], b.Final()[name]
-		return one == other || name == IDField || IsTime(c.History, one) && IsTime(c.History, other)
+		if one == other || name == IDField {
+			return true
+		}
+		return IsTime(c.History, one) && IsTime(c.History, other)
 	})
 }
 
 // isRepeat reports whether an earlier call or message of the run has the same content.
 func (c *Comparison) isRepeat(f *Fact) bool {
 	earlier := c.Groups[f.Group][:slices.Index(c.Groups[f.Group], f)]
-	return (f.Call != nil || f.Kind == history.MessageEffect) &&
-		slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
+	isSent := f.Call != nil || f.Kind == history.MessageEffect
+	return isSent && slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
 }

@@ -56,7 +56,9 @@ func (m *Model) removedOwner(id string) *Fact {
 	prepared := m.Baseline.Marked(history.PreparedMark)
 	return first(m.Usual.Facts(), func(f *Fact) bool {
 		own := f.Since(prepared)
-		if f.Kind != history.RowEffect || f.Final() != nil || own == nil || own.Added {
+		isRemovedRow := f.Kind == history.RowEffect && f.Final() == nil
+		isFromBefore := own != nil && !own.Added
+		if !isRemovedRow || !isFromBefore {
 			return false
 		}
 		isNamed := !isNumber(f.ID) && slices.ContainsFunc(holders, func(h *Fact) bool { return h.Mentions(f.ID) })
@@ -75,7 +77,8 @@ func Holding(e *End, id string) []*Fact {
 // IsBilledTwice reports whether two charges take the same amount from one customer, for two subscriptions.
 func IsBilledTwice(one, other *Fact) bool {
 	same := func(name string) bool { return one.Final()[name] != "" && one.Final()[name] == other.Final()[name] }
-	return same("amount") && !same("subscription") && (same("customer") || same("email"))
+	isSamePayer := same("customer") || same("email")
+	return isSamePayer && same("amount") && !same("subscription")
 }
 
 // stateAt returns the state of a fact at a mark; nil if it had none.
@@ -161,7 +164,8 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 		keeps := func(f *Fact) bool {
 			// Each subscription may add its seats to a sum, and take them away when it ends.
 			hasOnePlan := hasMoved(f) && !m.IsGenerated(group, name) && !m.hasLess(d.Want, f, name)
-			return (f == had || has(f.Final())) && (hasOnePlan || !m.hasLess(before, f, name))
+			isHolder := f == had || has(f.Final())
+			return isHolder && (hasOnePlan || !m.hasLess(before, f, name))
 		}
 		if !slices.ContainsFunc(run.Groups[group], keeps) {
 			all = append(all, Difference{Want: d.Want, Got: had, Field: name, Check: Resubscribed})
@@ -182,10 +186,11 @@ func (m *Model) CheckRecovered(run Run, punctual *End) *Comparison {
 		count := func(e *End) int {
 			return len(filter(e.Groups[d.Want.Group], func(f *Fact) bool { return f.Final() != nil }))
 		}
-		isMissing := d.Field == "" && (count(run.End) < count(punctual) || !d.Want.Added && d.Want.Final() != nil)
+		keepsOldRecord := !d.Want.Added && d.Want.Final() != nil
+		isMissing := d.Field == "" && (count(run.End) < count(punctual) || keepsOldRecord)
+		hasLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field)
 		// A row that is added since may be the note of another event.
-		isLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field) &&
-			(d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
+		isLess := hasLess && (d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
 		if isMissing || isLess {
 			all = append(all, Difference{Want: d.Want, Got: d.Got, Field: d.Field, Check: Recovered})
 		}

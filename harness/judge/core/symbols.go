@@ -197,12 +197,13 @@ func (p *pairing) forLinks(want *Fact, do func(at, there position, other *Fact, 
 func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 	p.forLinks(want, func(at, there position, other *Fact, isShared bool) {
 		mine, theirs := p.symbols[got][at], p.symbols[p.partners[other]][there]
-		if theirs == "" || mine == "" && (got.Final()[at.name] == "" || got.Kind == ReplyKind) {
+		mayLackIt := got.Final()[at.name] == "" || got.Kind == ReplyKind
+		if theirs == "" || mine == "" && mayLackIt {
 			return // a missing value is a difference by itself, and the reply to a repeat may say less
 		}
 		hasIt := func() bool { // this is slow, and most symbols are not shared
-			return slices.Contains(wordsOf(got.Final()[at.name]), theirs) ||
-				slices.Contains(wordsOf(p.partners[other].Final()[there.name]), mine)
+			myValue, theirValue := got.Final()[at.name], p.partners[other].Final()[there.name]
+			return slices.Contains(wordsOf(myValue), theirs) || slices.Contains(wordsOf(theirValue), mine)
 		}
 		mustShare := isShared && (at != there || p.repeated[at])
 		mustDiffer := !isShared && at == there && want.Added

@@ -83,8 +83,8 @@ func IsTime(run history.History, value string) bool {
 // IsStamp reports whether a field ends with the time of one of the fact's own changes, as updated_at does.
 func (f *Fact) IsStamp(name string) bool {
 	value := DateOf(f.Final()[name])
-	return !value.IsZero() &&
-		slices.ContainsFunc(f.Dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
+	isNear := func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack }
+	return !value.IsZero() && slices.ContainsFunc(f.Dates, isNear)
 }
 
 // course is how a field has come to its last date.
@@ -114,8 +114,8 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 	hasSameStep := want.whole.length() != 0 && got.whole.isLike(want.whole, 0)
 	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
 	isRenewed := func(c, once course) bool {
-		return c.lastStep.isLike(once.lastStep, 0) ||
-			once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
+		liesAhead := once.lead.length() > 2*commitSlack
+		return c.lastStep.isLike(once.lastStep, 0) || liesAhead && c.lastStep.isLike(once.lead, commitSlack)
 	}
 	// A date that is set from the clock can only be as much later as its write is.
 	isWithinDelay := later.Abs() <= delay.Abs()+day
@@ -140,7 +140,8 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 // DaysLate returns how many days of the calendar later the run has saved or sent a number that depends on the date. It
 // is 0 for any other difference.
 func (m *Model) DaysLate(d Difference) int {
-	if d.Field == "" || d.Link != nil || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
+	isAboutValue := d.Field != "" && d.Link == nil
+	if !isAboutValue || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
 		return 0
 	}
 	want, got := d.Want.courseOf(d.Field).lead, d.Got.courseOf(d.Field).lead

@@ -222,10 +222,8 @@ func (v *variety) hasAlikeTexts(want, got string) bool {
 		return false
 	}
 	words := wordsOf(got)
-	hasFixedWords := every(
-		wordsOf(want),
-		func(word string) bool { return !v.fixed[word] || slices.Contains(words, word) },
-	)
+	isKept := func(word string) bool { return !v.fixed[word] || slices.Contains(words, word) }
+	hasFixedWords := every(wordsOf(want), isKept)
 	hasGrown := itemsIn(got) > max(v.items, itemsIn(want))
 	// A random id may have no digit by chance, but then it has the usual length.
 	hasLostDigits := history.HasDigit(want) && !history.HasDigit(got) && len(want) != len(got)
