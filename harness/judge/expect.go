@@ -101,7 +101,7 @@ func (b *Model) wholeFields(r *core.Fact) core.State {
 	values := maps.Clone(r.Final())
 	maps.DeleteFunc(values, func(name, _ string) bool {
 		isOnlyInEnd := name[0] == '(' && name != core.PathField && name != core.BodyField
-		return isOnlyInEnd || !b.isRepeatable(r, name) || b.IsBackground(r, name)
+		return isOnlyInEnd || !b.isRepeatable(r, name) || b.ChangesWithoutJob(r, name)
 	})
 	return values
 }
@@ -138,7 +138,7 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 	if subject == nil {
 		return Expectation{}
 	}
-	if name != "" && c.IsBackground(subject, name) { // its last value depends on the time that has passed
+	if name != "" && c.ChangesWithoutJob(subject, name) { // its last value depends on the time that has passed
 		choices = nil
 		isSubject := func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }
 		for _, r := range filter(c.All, isSubject) {

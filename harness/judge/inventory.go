@@ -116,7 +116,7 @@ func (b *Model) SetAside() []string {
 			}
 		case b.Ignores(r, ""):
 			ignored = append(ignored, r.Table())
-		case b.comesOrGoesWithoutJob(r):
+		case b.ComesOrGoesWithoutJob(r):
 			anyway = append(anyway, r.Name(""))
 		case b.IsUneven(r.Group):
 			uneven = append(uneven, r.Name(""))
@@ -126,7 +126,7 @@ func (b *Model) SetAside() []string {
 				switch {
 				case b.Ignores(r, name):
 					ignored = append(ignored, r.Name(column))
-				case b.IsBackground(r, name) && !b.comparesField(r.Group, name):
+				case b.ChangesWithoutJob(r, name) && !b.comparesField(r.Group, name):
 					anyway = append(anyway, r.Name(column))
 				case b.IsGenerated(r.Group, name) && !r.IsTransient() && !b.MovesByStep(r.Group, name):
 					generated = append(generated, r.Name(column))
@@ -147,9 +147,6 @@ func (b *Model) SetAside() []string {
 	add("files", files)
 	return lines
 }
-
-// comesOrGoesWithoutJob reports whether a fact like this one is added or removed without a job too.
-func (b *Model) comesOrGoesWithoutJob(f *core.Fact) bool { return b.IsBackground(f, "") }
 
 // comparesField reports whether the baseline's end has a field of a group, or the number of its changes.
 func (b *Model) comparesField(group, name string) bool {

@@ -260,7 +260,7 @@ func (c *comparison) fieldText(want, got *core.Fact, name string) string {
 	wanted, value := want.Final()[name], got.Final()[name]
 	_, isNumber := core.Number(wanted)
 	switch {
-	case c.IsBackground(want, name): // its value is not the real one, but has only the job's steps
+	case c.ChangesWithoutJob(want, name): // its value is not the real one, but has only the job's steps
 		return fmt.Sprintf("the %s moves %s by %.10g instead of %.10g",
 			c.Noun, want.Name(name), got.Distance(name), want.Distance(name))
 	case shown(value) == shown(c.LastValue(want, name)) && !strings.HasSuffix(shown(value), "…"):

@@ -55,13 +55,14 @@ func (f *Fact) target() target {
 	return target{f.Group, f.ID}
 }
 
-// IsBackground reports whether a field of a fact changes without a job too. For an empty name, it reports whether a
-// fact like this one is added or removed then.
-func (m *Model) IsBackground(f *Fact, name string) bool {
-	switch {
-	case name != "":
-		return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
-	case f.Added:
+// ChangesWithoutJob reports whether a field of a fact changes without a job too.
+func (m *Model) ChangesWithoutJob(f *Fact, name string) bool {
+	return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
+}
+
+// ComesOrGoesWithoutJob reports whether a fact like this one is added or removed without a job too.
+func (m *Model) ComesOrGoesWithoutJob(f *Fact) bool {
+	if f.Added {
 		return m.background.adds(f)
 	}
 	return f.Final() == nil && slices.ContainsFunc(m.background.removed[f.target()], f.hasHad)
@@ -90,7 +91,7 @@ func (m *Model) HasBackground(group string) bool { return m.background.added[gro
 // job's own steps stay.
 func (m *Model) withoutNoise(f *Fact, commits func() history.Commits) *Fact {
 	result := f.With(slices.Clone(f.States)...)
-	isNoise := func(name string) bool { return m.IsBackground(f, name) || m.Ignores(f, name) }
+	isNoise := func(name string) bool { return m.ChangesWithoutJob(f, name) || m.Ignores(f, name) }
 	for _, name := range filter(f.Fields(), isNoise) {
 		at := field{f.Group, name}
 		isOwn := func(text string) bool { return m.background.own[trait{at, text}] }
@@ -137,7 +138,7 @@ func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
 				if f.Added && m.HasBackground(f.Group) && isTelling {
 					traits[trait{field{f.Group, name}, value}] = true
 				}
-				for i := 1; i < len(f.States) && m.IsBackground(f, name); i++ {
+				for i := 1; i < len(f.States) && m.ChangesWithoutJob(f, name); i++ {
 					for _, text := range m.traitsAt(f, i, name, commits) {
 						traits[trait{field{f.Group, name}, text}] = true
 					}
@@ -249,7 +250,8 @@ func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 		unsigned := canonical(strings.TrimPrefix(each.text, "-"))
 		isNamed := slices.ContainsFunc(words, func(word string) bool { return canonical(word) == unsigned })
 		size, _ := Number(each.text)
-		isMoved := slices.ContainsFunc(baseline[each.group], func(f *Fact) bool { return m.IsBackground(f, each.name) })
+		changesAnyway := func(f *Fact) bool { return m.ChangesWithoutJob(f, each.name) }
+		isMoved := slices.ContainsFunc(baseline[each.group], changesAnyway)
 		isBeyondDrift := isMoved && size > drift[each.field]
 		if isNamed || isBeyondDrift || !anyway[each.withoutIDs()] {
 			m.background.own[each] = true
@@ -264,10 +266,12 @@ func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.t
 func (m *Model) countOf(facts []*Fact, name string) (count int) {
 	for _, f := range facts {
 		switch {
-		case f.IsTransient() || !m.IsBackground(f, name) || m.background.hasOwnSteps[field{f.Group, name}]:
+		case f.IsTransient() || m.background.hasOwnSteps[field{f.Group, name}]:
 		case name == "":
-			count++
-		default:
+			if m.ComesOrGoesWithoutJob(f) {
+				count++
+			}
+		case m.ChangesWithoutJob(f, name):
 			count += f.Moves(name)
 		}
 	}

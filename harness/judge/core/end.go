@@ -56,7 +56,7 @@ func (m *Model) EndOf(h history.History) *End {
 	lastAt := map[string]*Fact{}
 	for _, f := range e.All {
 		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, "") != Result
-		if isPlainFile || m.IsBackground(f, "") || m.Ignores(f, "") {
+		if isPlainFile || m.ComesOrGoesWithoutJob(f) || m.Ignores(f, "") {
 			continue
 		}
 		// A day later, a run that has lost such a row would look like one that has not.
