@@ -128,7 +128,7 @@ func (c *comparison) wordForTest(e *entry) {
 			e.Kind = Wrong
 		}
 		e.IsCause = e.d.Field == core.StatusField || c.IsState(e.Subject, e.Field)
-	case c.run.Test == NextJob && e.lacks && !c.IsMarked(e.d.Fact()): // the first job has passed by itself
+	case c.run.Test == NextJob && e.lacks && !c.NamesFirstJob(e.d.Fact()): // the first job has passed by itself
 		e.Kind, e.Shape, e.Text = Stuck, Blocks, fmt.Sprintf("the next %s is never done: %s", c.Noun, e.Text)
 	}
 }

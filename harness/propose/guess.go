@@ -117,7 +117,7 @@ func (j *job) needsPayment(c change) bool {
 func (j *job) rateCall(f *core.Fact) {
 	usual := j.Usual.Lasting(f.Group)
 	comesWithoutJob := !j.Seeded && len(j.Empty.Groups[f.Group]) >= len(usual)
-	comesAnyway := comesWithoutJob && !j.HasAmounts(f.Group) && !slices.ContainsFunc(usual, j.IsMarked)
+	comesAnyway := comesWithoutJob && !j.HasAmounts(f.Group) && !slices.ContainsFunc(usual, j.NamesFirstJob)
 	switch {
 	case comesAnyway, j.IsUneven(f.Group):
 	case slices.Contains(j.Known.MayRead, f.Group), slices.Contains(j.Known.Listing, f.Group):

@@ -75,7 +75,7 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 }
 
 // CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as often as
-// another such run does, if one is given. A row may serve both jobs, unless it has the first one's marks and is unchanged.
+// another such run does, if one is given. A row may serve both jobs, unless it names the first one and is unchanged.
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
@@ -89,9 +89,9 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 		}
 		missing, _ := Unmatched(one, got, m.Equal)
 		isFirstOnly := count <= wanted-len(one) && len(missing) == 0
-		isMarked := slices.ContainsFunc(one, m.IsMarked)
-		comesAnyway := len(m.Empty.Lasting(group)) >= count && !m.Seeded && !isMarked // as telemetry does
-		eachJobNeedsOne := f.Call != nil || like != nil || isFirstOnly && isMarked
+		namesFirstJob := slices.ContainsFunc(one, m.NamesFirstJob)
+		comesAnyway := len(m.Empty.Lasting(group)) >= count && !m.Seeded && !namesFirstJob // as telemetry does
+		eachJobNeedsOne := f.Call != nil || like != nil || isFirstOnly && namesFirstJob
 		switch {
 		case isFirstOnly && comesAnyway:
 		case count > wanted && f.Call != nil:
@@ -103,8 +103,8 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	return c.judged(all)
 }
 
-// IsMarked reports whether a fact has a word that only the first job has.
-func (m *Model) IsMarked(f *Fact) bool {
+// NamesFirstJob reports whether a fact has a word that only the first job has, such as the order number A7.
+func (m *Model) NamesFirstJob(f *Fact) bool {
 	return slices.ContainsFunc(m.Marks, f.Mentions)
 }
 

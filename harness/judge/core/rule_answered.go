@@ -39,7 +39,7 @@ func (c *Comparison) isAnswered(d Difference) bool {
 		return slices.ContainsFunc(c.Differences, func(other Difference) bool {
 			return c.Known.Of(other.Fact().Place, other.Name()) == Ignore
 		})
-	case d.Check == Batch: // a call that has the first job's key or marks can't serve the second
+	case d.Check == Batch: // a call that has the first job's key or words can't serve the second
 		servesBoth := isHarmless(d.Name()) && !c.IsOnlyForFirst(d.Want)
 		return servesBoth || f.Call == nil && isHarmless(f.Name(""))
 	case d.Check != "" || f.Final()[ReplayField] != "" || isFurtherReply:
@@ -90,5 +90,5 @@ func (c *Comparison) IsOnlyForFirst(f *Fact) bool {
 		return true
 	}
 	isUnchanged := func(got *Fact) bool { return c.Equal(bare(f), bare(got)) }
-	return c.IsMarked(f) && slices.ContainsFunc(c.Groups[f.Group], isUnchanged)
+	return c.NamesFirstJob(f) && slices.ContainsFunc(c.Groups[f.Group], isUnchanged)
 }
