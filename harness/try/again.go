@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/try/verdict"
 )
 
-// Judge judges a saved try again, with the roles that system.yaml has now. It makes only the runs that are not saved, such
-// as the one that confirms a new finding.
+// Judge judges a saved try again, with the roles that system.yaml has now. It makes only the runs that are not saved,
+// such as the one that confirms a new finding.
 func Judge(ctx context.Context, shared *prepare.Shared, last *saved.Last) (tell.Report, error) {
 	options, system, err := last.Open()
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/try/tell"
 )
 
-// DryRun runs each job once without a fault. It writes system.yaml only if no saved test depends on the old one. Its error is
-// NeedsInput if the job fails.
+// DryRun runs each job once without a fault. It writes system.yaml only if no saved test depends on the old one. Its
+// error is NeedsInput if the job fails.
 func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (_ []tell.Preview, err error) {
 	if err := options.CheckKinds(); err != nil {
 		return nil, err

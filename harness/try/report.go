@@ -102,7 +102,8 @@ func (s *session) addStamp(index *saved.Index) {
 }
 
 // checkUse finds each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
-// the verdict may then rest on something else than the user thinks. It adds that to the first part, with the accepted findings that are gone.
+// the verdict may then rest on something else than the user thinks. It adds that to the first part, with the accepted
+// findings that are gone.
 func (s *session) checkUse(jobs []*saved.Job, parts []tell.Part, isCutShort bool) error {
 	options, system, index := s.setting.Options, s.setting.System, &jobs[0].Index
 	hasAllJobs := !isCutShort && len(jobs) >= options.Jobs.Len() && options.HasAllJobs()

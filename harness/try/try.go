@@ -9,8 +9,8 @@
 //  4. inject makes those, the most urgent first
 //  5. tell words the result, and regression writes the tests: see report.go
 //
-// Package runs makes each run, and package saved keeps the try for later. Package config has what all stages read, project
-// keeps system.yaml, and points knows what a pull request has changed.
+// Package runs makes each run, and package saved keeps the try for later. Package config has what all stages read,
+// project keeps system.yaml, and points knows what a pull request has changed.
 //
 // again.go judges a saved try again. dry_run.go looks at the jobs before any fault, with package preview.
 package try

@@ -12,7 +12,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// background is what changes without a job. The job's own rows may be in the same table, so it must be described narrowly.
+// background is what changes without a job. The job's own rows may be in the same table, so it must be described
+// narrowly.
 type background struct {
 	// added has, by group and field, the values of the facts that it adds. A nil set allows any value.
 	added map[string]map[string]map[string]bool
@@ -87,8 +88,8 @@ func (b background) adds(f *Fact) bool {
 // HasBackground reports whether the programs add facts to a group without a job.
 func (m *Model) HasBackground(group string) bool { return m.background.added[group] != nil }
 
-// withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee, the
-// job's own steps stay.
+// withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee,
+// the job's own steps stay.
 func (m *Model) withoutNoise(f *Fact, commits func() history.Commits) *Fact {
 	result := f.With(slices.Clone(f.States)...)
 	isNoise := func(name string) bool { return m.ChangesWithoutJob(f, name) || m.Ignores(f, name) }
@@ -126,7 +127,8 @@ func (m *Model) traitsAt(f *Fact, i int, name string, commits func() history.Com
 	return traits
 }
 
-// traitsIn returns the traits of some runs where the background is at work: those of traitsAt, and the values of new facts.
+// traitsIn returns the traits of some runs where the background is at work: those of traitsAt, and the values of new
+// facts.
 func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
 	traits := map[trait]bool{}
 	for _, h := range runs {
@@ -229,9 +231,10 @@ func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 	}
 }
 
-// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest too. That is a trait
-// which both dates have, and no run without a job. So that a heartbeat's counter is none, it must differ from those by more
-// than numbers, be a step beyond all of theirs together, or occur in the job's text or in its other facts.
+// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest
+// too. That is a trait which both dates have, and no run without a job. So that a heartbeat's counter is none, it must
+// differ from those by more than numbers, be a step beyond all of theirs together, or occur in the job's text or in its
+// other facts.
 func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 	words, again := history.WordsOf(m.Job), m.traitsIn(m.Later)
 	for _, f := range m.EndOf(m.Baseline).Facts() {

@@ -27,8 +27,9 @@ const (
 // Checks has the names of all checks.
 var Checks = []string{Unpaid, Twice, Batch, Next, Rejected, Unearned, Deleted, Equal, Ended, Resubscribed, Recovered}
 
-// CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end
-// as it does with the money. So here a difference is something that is the same as in the baseline, or a second charge.
+// CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must
+// not end as it does with the money. So here a difference is something that is the same as in the baseline, or a second
+// charge.
 func (m *Model) CheckUnpaid(run Run, payment *Fact) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
 	isCharge := func(f *Fact) bool { return f.Group == payment.Group || slices.Contains(m.Known.Charging, f.Group) }
@@ -62,7 +63,8 @@ func (m *Model) LeavesTrace(f *Fact) bool {
 	return f.Lasts() || f.Final() != nil && slices.ContainsFunc(f.Changed(), movesByStep)
 }
 
-// CheckTwice judges the baseline itself: a job must not make two calls that say the same, and that their service takes for two.
+// CheckTwice judges the baseline itself: a job must not make two calls that say the same, and that their service takes
+// for two.
 func (m *Model) CheckTwice(run Run) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
 	var twice []Difference
@@ -74,8 +76,9 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 	return c.judged(twice)
 }
 
-// CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as often as
-// another such run does, if one is given. A row may serve both jobs, unless it names the first one and is unchanged.
+// CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as
+// often as another such run does, if one is given. A row may serve both jobs, unless it names the first one and is
+// unchanged.
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
@@ -114,8 +117,9 @@ func (f *Fact) Mentions(word string) bool {
 	return slices.ContainsFunc(keysOf(f.Final()), hasWord)
 }
 
-// CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the jobs. There
-// no job can meet the other, in a statement or in memory. Much else differs then, so it looks only at some fields.
+// CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the
+// jobs. There no job can meet the other, in a statement or in memory. Much else differs then, so it looks only at some
+// fields.
 func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name string) bool) *Comparison {
 	c := m.Compare(run, apart)
 	c.Differences = filter(c.Differences, func(d Difference) bool {
@@ -171,8 +175,8 @@ func (m *Model) showsProgress(f *Fact, name string) bool {
 	return IsWord(f.Final()[name]) || isNumber && !f.Added
 }
 
-// OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does not show that
-// the program knows of a decline.
+// OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does
+// not show that the program knows of a decline.
 func (d Difference) OnlyLacksReplyOf(call *Fact) bool {
 	if d.Field == "" || d.Got.Final()[d.Field] != "" {
 		return false

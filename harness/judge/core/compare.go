@@ -9,16 +9,18 @@ import (
 	"lostreply/harness/history"
 )
 
-// Difference is one way in which a run's end differs from an allowed one. Nothing changes it after the core has made it.
+// Difference is one way in which a run's end differs from an allowed one. Nothing changes it after the core has made
+// it.
 type Difference struct {
 	// Want is the fact of the allowed end, and Got that of the run. One is nil if a fact is missing, or is too much.
 	Want, Got *Fact
 	// Field is set if both are there, and differ in it.
 	Field string
-	// Link is set if the field has a symbol that refers to something else than in the allowed end. It is the fact that should have
-	// the symbol too, or that has it although it should have its own.
+	// Link is set if the field has a symbol that refers to something else than in the allowed end. It is the fact that
+	// should have the symbol too, or that has it although it should have its own.
 	Link *Fact
-	// Lacks is true if the run has only stopped early: a fact is missing or not yet removed, or a value is an earlier one.
+	// Lacks is true if the run has only stopped early: a fact is missing or not yet removed, or a value is an earlier
+	// one.
 	Lacks bool
 	// Check is the name of the check that has found it, if there is no allowed end: see checks.go.
 	Check string
@@ -101,7 +103,8 @@ func bare(f *Fact) *Fact {
 	return f.With(state)
 }
 
-// nearest returns the partner of a fact that no fact of the run is equal to: the same row, or else the new one that differs least.
+// nearest returns the partner of a fact that no fact of the run is equal to: the same row, or else the new one that
+// differs least.
 func (c *Comparison) nearest(want *Fact, others []*Fact) *Fact {
 	if !want.Added {
 		return first(others, func(f *Fact) bool {

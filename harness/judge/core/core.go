@@ -1,8 +1,9 @@
-// Package core says whether a run passes. Nothing else does: package judge only words the differences that are left here.
+// Package core says whether a run passes. Nothing else does: package judge only words the differences that are left
+// here.
 //
-// Suppose that a worker is killed after it has charged 49 EUR, and charges again. The run's [End] has two charges. An allowed
-// end, which is always that of a real run without a fault, has one. So [Model.Compare] returns one [Difference]. No rule
-// excuses it, and the run does not pass. Read the files in this order:
+// Suppose that a worker is killed after it has charged 49 EUR, and charges again. The run's [End] has two charges. An
+// allowed end, which is always that of a real run without a fault, has one. So [Model.Compare] returns one
+// [Difference]. No rule excuses it, and the run does not pass. Read the files in this order:
 //
 //  1. fact.go joins a run's effects to facts. end.go makes an end of them, without what background.go sets aside.
 //  2. values.go learns which values differ between runs without a fault, and says when two of those are alike.
@@ -22,8 +23,8 @@ import (
 
 // Samples are the runs without a fault from which the core learns what differs anyway.
 type Samples struct {
-	// Start and Restart are the halves of a run without a job. In the first, the programs do all that they do only once.
-	// In the second, they start again. So what happens there happens anyway: it is the background.
+	// Start and Restart are the halves of a run without a job. In the first, the programs do all that they do only
+	// once. In the second, they start again. So what happens there happens anyway: it is the background.
 	Start, Restart history.History
 	// Baseline is a run with the job. Later is the same at another date. In Renumbered, each sequence of ids starts
 	// elsewhere. Two has twice the work. The last two may be empty.
@@ -31,11 +32,13 @@ type Samples struct {
 	// Refusal is the job, but the service refuses its payment for good: see Model.Payment. It is empty if the job has
 	// no payment, and in a dry run.
 	Refusal history.History `json:",omitzero"`
-	// Before is the baseline of the job that this one follows; empty if it follows none. The runs with the job have that one too.
+	// Before is the baseline of the job that this one follows; empty if it follows none. The runs with the job have
+	// that one too.
 	Before history.History `json:",omitzero"`
 	// Other is set if Baseline has two different jobs. It has the samples with these in the other order.
 	Other *Samples `json:"-"`
-	// Job is the text of the job: its SQL, its command and its requests. Marks are the words of it that another job lacks.
+	// Job is the text of the job: its SQL, its command and its requests. Marks are the words of it that another job
+	// lacks.
 	Job   string
 	Marks []string
 	// Added has, by store, the last transaction of Baseline with which the job was added. It is nil for a request.
@@ -50,8 +53,8 @@ type Samples struct {
 // Model is what the samples have taught. It is safe for concurrent use.
 type Model struct {
 	Samples
-	// Usual is the end of Baseline, Again that of Later, and Empty that of Start. Idle is the end without the job: that of
-	// Before, or else Empty.
+	// Usual is the end of Baseline, Again that of Later, and Empty that of Start. Idle is the end without the job: that
+	// of Before, or else Empty.
 	Usual, Again, Empty, Idle *End
 	// Refused is the end of Refusal, or nil.
 	Refused    *End
@@ -63,7 +66,8 @@ type Model struct {
 	generated  map[field]*variety
 	notID      map[field]bool // fields that differ from the key of their row in some sample
 	links      map[position][]position
-	repeated   map[position]bool // two facts of one job have the same word there. If two jobs do, it may only name their worker
+	// repeated is true where two facts of one job have the same word. If two jobs do, it may only name their worker.
+	repeated   map[position]bool
 	purchases  []purchase
 	heartbeats func() map[string]bool
 	roles      sync.Map // by field
@@ -176,8 +180,8 @@ var Rules = []Rule{
 	accepted,
 }
 
-// judged returns the comparison with these differences, each with the first rule that excuses it. Each rule sees all of them
-// as they were found.
+// judged returns the comparison with these differences, each with the first rule that excuses it. Each rule sees all of
+// them as they were found.
 func (c Comparison) judged(differences []Difference) *Comparison {
 	c.Differences = differences
 	c.countAlike()

@@ -169,8 +169,8 @@ func (f *Fact) HasExpired() bool {
 // Expires reports whether the rows of a group count with their last values after they have expired.
 func (m *Model) Expires(group string) bool { return m.expiring[group] }
 
-// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also removed late,
-// but something else comes of that.
+// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also
+// removed late, but something else comes of that.
 func (m *Model) learnExpiring() {
 	facts, lastEffect := m.EndOf(m.Baseline).Facts(), time.Time{}
 	for _, f := range filter(facts, (*Fact).Lasts) {

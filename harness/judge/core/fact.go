@@ -13,11 +13,11 @@ import (
 	"lostreply/harness/history"
 )
 
-// Fact is one thing that a run has left, with each state that it went through: a row, a key, an element of a key's list or
-// hash, a message, a call that took effect, or a file. In an [End], a reply to a client and a program are facts too.
+// Fact is one thing that a run has left, with each state that it went through: a row, a key, an element of a key's list
+// or hash, a message, a call that took effect, or a file. In an [End], a reply to a client and a program are facts too.
 type Fact struct {
-	// Group is the same for facts that are compared with each other: main.orders, stripe.pay, redis.balances[ann]. It is
-	// Place, the store or the service, and Object. In the names of keys and files, # stands for an id.
+	// Group is the same for facts that are compared with each other: main.orders, stripe.pay, redis.balances[ann]. It
+	// is Place, the store or the service, and Object. In the names of keys and files, # stands for an id.
 	Group, Place, Object, ID string
 	Kind                     history.EffectKind
 	// Added is false if it existed before the run. The first of States is then the one that it had.
@@ -30,8 +30,8 @@ type Fact struct {
 	Copies       history.Sending    // nil unless it is a reply
 }
 
-// State has the fields of a fact as texts. Nested fields are named a.b. A null or an empty text is left out. The state of a
-// fact that was removed is nil.
+// State has the fields of a fact as texts. Nested fields are named a.b. A null or an empty text is left out. The state
+// of a fact that was removed is nil.
 type State map[string]string
 
 // The fields of a call beside those that it was sent with, and the only field of a plain value.

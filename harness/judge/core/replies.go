@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its ID the
-// client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
+// ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its
+// ID the client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
 const ReplyKind history.EffectKind = "reply"
 
 // The fields in which two replies can differ, beside those with symbols.
@@ -69,8 +69,9 @@ func (f *Fact) IsRead() bool { return f.Copies[0].Verb == http.MethodGet }
 // Last returns the last copy of a request.
 func (f *Fact) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 
-// Told returns what a client knows in the end: history.Acknowledged, Refused or Unanswered. A 409 or a 429 for a later copy says
-// nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the copy.
+// Told returns what a client knows in the end: history.Acknowledged, Refused or Unanswered. A 409 or a 429 for a later
+// copy says nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the
+// copy.
 func (m *Model) Told(reply *Fact) string {
 	status, outcome := reply.Last().Meaning(), reply.Copies.Outcome()
 	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests
@@ -139,8 +140,8 @@ func (c *Comparison) hasOtherStatus(want, got *Fact) bool {
 	return isOtherClass && c.Known.Of("", fmt.Sprint(got.Object, ":", status)) != Result
 }
 
-// failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and before the held
-// request goes on: its cause is lostreply.
+// failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and
+// before the held request goes on: its cause is lostreply.
 func (c *Comparison) failsAtOnce(op *history.Operation) bool {
 	const shortestTimeout = 100 * time.Millisecond // on the virtual clock, a call takes a millisecond
 	isLaterRelease := func(s history.Step) bool { return s.Kind == "release" && s.After >= op.Reply.Sequence }

@@ -49,8 +49,9 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	return isNewCall && isHarmless(d.Name()+":extra") || slices.ContainsFunc(c.Differences, isInstead)
 }
 
-// IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same request or call. A sign-up
-// that saves the user and not the team is such a half. That the buyer has not paid afterwards does not explain it.
+// IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same
+// request or call. A sign-up that saves the user and not the team is such a half. That the buyer has not paid
+// afterwards does not explain it.
 func (c *Comparison) IsHalfSaved(d Difference) bool {
 	commits := c.Baseline.Commits()
 	next := func(f *Fact) int { // the index of the first request or call after it
@@ -72,7 +73,8 @@ func (c *Comparison) IsHalfSaved(d Difference) bool {
 	return d.Got == nil && end >= 0 && slices.ContainsFunc(c.Allowed.All, isSavedWithIt)
 }
 
-// OriginalOf returns the fact of the allowed end or the baseline from which a further one differs at most in numbers, or nil.
+// OriginalOf returns the fact of the allowed end or the baseline from which a further one differs at most in numbers,
+// or nil.
 func (c *Comparison) OriginalOf(got *Fact) *Fact {
 	differsOnlyInNumbers := func(want *Fact) bool {
 		return every(c.Differing(bare(want), bare(got)), func(name string) bool {

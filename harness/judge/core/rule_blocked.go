@@ -46,7 +46,8 @@ const (
 	StoredError Obstacle = "stored error" // a service keeps an error under the job's key
 	OldCopy     Obstacle = "old copy"     // the copy of a request is refused for its age, even without a fault
 	Overtaken   Obstacle = "overtaken"    // a request is refused because a later one came first
-	Abandoned   Obstacle = "abandoned"    // a buyer has given up before the payment page. The allowed end is that of one who never pays
+	// Abandoned means that a buyer has given up before the payment page. The allowed end is that of one who never pays.
+	Abandoned Obstacle = "abandoned"
 )
 
 // notesAttempt reports whether a difference may only be the note of a failed attempt: a row in a table that the allowed
@@ -72,7 +73,8 @@ func (d Difference) lacksCallAbout(maker *Fact) bool {
 	return d.Want.Place == maker.Place && namesIt
 }
 
-// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it does not.
+// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it
+// does not.
 func (c *Comparison) isWaiting() bool {
 	shows := func(f *Fact, name string) bool { return IsWord(f.Final()[name]) || f.States[0][name] == "" }
 	showsProgress := func(f *Fact) bool {

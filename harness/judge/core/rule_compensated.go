@@ -15,7 +15,8 @@ var compensated = Rule{
 	},
 }
 
-// flagUndone sets UndoneField in each call that undoes all of another one, and in that one. A call that the baseline makes too undoes nothing.
+// flagUndone sets UndoneField in each call that undoes all of another one, and in that one. A call that the baseline
+// makes too undoes nothing.
 func (m *Model) flagUndone(e *End) {
 	calls := filter(e.Facts(), func(f *Fact) bool { return f.Call != nil })
 	for _, undo := range calls {

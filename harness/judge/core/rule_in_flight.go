@@ -23,7 +23,8 @@ var inFlight = Rule{
 	},
 }
 
-// WasInFlight reports whether a further call is a copy of an allowed one, and a fault came while one of them was in flight.
+// WasInFlight reports whether a further call is a copy of an allowed one, and a fault came while one of them was in
+// flight.
 func (c *Comparison) WasInFlight(got *Fact) bool {
 	copies := filter(c.Groups[got.Group], func(f *Fact) bool { return c.Equal(got, f) })
 	extra := filter(c.Differences, func(d Difference) bool { return d.Want == nil && slices.Contains(copies, d.Got) })
@@ -35,9 +36,9 @@ func (c *Comparison) WasInFlight(got *Fact) bool {
 	return len(extra) < len(copies) && len(extra) <= len(faults) && lacksIt == nil
 }
 
-// callInFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next write
-// commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no check
-// can come late enough to stop that.
+// callInFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next
+// write commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no
+// check can come late enough to stop that.
 func callInFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
 	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
 	isFrozen := fault.Fault == "" && fault.Kind == history.Query

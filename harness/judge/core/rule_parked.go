@@ -19,7 +19,8 @@ var parked = Rule{
 	},
 }
 
-// ParkingOf returns the name under which the user says that a job may stop with a new value or in a new place: orders.status:review.
+// ParkingOf returns the name under which the user says that a job may stop with a new value or in a new place:
+// orders.status:review.
 func (m *Model) ParkingOf(d Difference) string {
 	value := d.Got.Final()[d.Field]
 	isOneWord := !m.IsGenerated(d.Got.Group, d.Field) && len(history.WordsOf(value)) == 1
@@ -29,7 +30,8 @@ func (m *Model) ParkingOf(d Difference) string {
 	return d.Name() + ":parked"
 }
 
-// FollowsFrom reports whether a job that has stopped with one difference explains another: work is missing, or its rows say why.
+// FollowsFrom reports whether a job that has stopped with one difference explains another: work is missing, or its rows
+// say why.
 func (d Difference) FollowsFrom(stop Difference) bool {
 	if d == stop || d.Lacks {
 		return true

@@ -8,11 +8,11 @@ import (
 	"lostreply/harness/history"
 )
 
-// These checks judge runs without a fault in which a subscription lives on, or ends. No other run shows how they should end. So they
-// compare the programs' data with what the service does.
+// These checks judge runs without a fault in which a subscription lives on, or ends. No other run shows how they should
+// end. So they compare the programs' data with what the service does.
 
-// CheckBills finds each charge that a service has made by itself, although the job has deleted a record of its customer or its
-// subscription. It also finds a customer who pays the same amount for two subscriptions.
+// CheckBills finds each charge that a service has made by itself, although the job has deleted a record of its customer
+// or its subscription. It also finds a customer who pays the same amount for two subscriptions.
 func (m *Model) CheckBills(run Run) *Comparison {
 	var all []Difference
 	bills := filter(run.All, func(f *Fact) bool { return f.Call != nil && f.Call.Call.ByService })
@@ -91,7 +91,8 @@ func (f *Fact) stateAt(mark history.Step) (state State) {
 	return state
 }
 
-// plans returns each value that the subscribing job has saved, and that may say that the customer has a plan. It has no time stamps.
+// plans returns each value that the subscribing job has saved, and that may say that the customer has a plan. It has no
+// time stamps.
 func (m *Model) plans() (all []Difference) {
 	for _, f := range m.OfJob(m.Usual) {
 		if f.Call != nil || f.Kind == history.MessageEffect {
@@ -107,8 +108,9 @@ func (m *Model) plans() (all []Difference) {
 	return all
 }
 
-// CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may only log the event.
-// A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count it.
+// CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may
+// only log the event. A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count
+// it.
 func (m *Model) CheckEnded(run Run) *Comparison {
 	var all []Difference
 	if !slices.ContainsFunc(run.Facts(), func(f *Fact) bool { return m.notesEnding(run.History, f) }) {

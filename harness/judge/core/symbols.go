@@ -10,14 +10,16 @@ import (
 	"lostreply/harness/history"
 )
 
-// Suppose that a worker makes up a code, saves it and mails it. The code is another one in each run, so it can't be compared.
-// But in each run, the row and the mail must have the same. Such a word is a symbol. The samples show where symbols are, and
-// which of those positions share them. So the id 1 of an order and the id 1 of a payment are two symbols.
+// Suppose that a worker makes up a code, saves it and mails it. The code is another one in each run, so it can't be
+// compared. But in each run, the row and the mail must have the same. Such a word is a symbol. The samples show where
+// symbols are, and which of those positions share them. So the id 1 of an order and the id 1 of a payment are two
+// symbols.
 
 // position is where a fact has a symbol.
 type position struct {
 	field
-	// sort has the fact's plain words, as a table may refer to several others. fixed and skipped count the words before the symbol.
+	// sort has the fact's plain words, as a table may refer to several others. fixed and skipped count the words before
+	// the symbol.
 	sort           string
 	fixed, skipped int
 }
@@ -62,8 +64,8 @@ func isMeasurement(word string) bool {
 	return err == nil && strings.Contains(word, ".")
 }
 
-// learnLinks finds the positions that share a word in each sample, and another one in the renumbered run. A position counts as linked
-// with itself: two of its facts with two words must not get the same one.
+// learnLinks finds the positions that share a word in each sample, and another one in the renumbered run. A position
+// counts as linked with itself: two of its facts with two words must not get the same one.
 func (m *Model) learnLinks(samples ...*End) {
 	words := make([]map[position][]string, len(samples))
 	for i, e := range samples {
@@ -108,7 +110,8 @@ type pairing struct {
 	holders  map[position][]*Fact          // of the allowed end
 }
 
-// pair finds the facts that are equal. Of several equal ones, such as two payment pages, it takes the one whose symbols fit.
+// pair finds the facts that are equal. Of several equal ones, such as two payment pages, it takes the one whose symbols
+// fit.
 func (m *Model) pair(allowed, run *End) *pairing {
 	p := &pairing{
 		Model:    m,
@@ -149,7 +152,8 @@ func (m *Model) pair(allowed, run *End) *pairing {
 	return p
 }
 
-// equalsOf returns the facts of a run that may be the partner of one. If the run has changed the same old row, no other may.
+// equalsOf returns the facts of a run that may be the partner of one. If the run has changed the same old row, no other
+// may.
 func (m *Model) equalsOf(want *Fact, run *End) []*Fact {
 	candidates := run.Groups[want.Group]
 	isSameRow := func(got *Fact) bool { return !want.Added && want.ID != "" && got.ID == want.ID }
@@ -168,7 +172,8 @@ func (p *pairing) cost(want, got *Fact) int {
 	return cost
 }
 
-// isEqualRow is Equal, but a row that existed before must be the same row, unless the setup may have given it a random id.
+// isEqualRow is Equal, but a row that existed before must be the same row, unless the setup may have given it a random
+// id.
 func (m *Model) isEqualRow(want, got *Fact) bool {
 	if !m.Equal(want, got) {
 		return false
@@ -214,8 +219,8 @@ func (p *pairing) misfits(want, got *Fact) (all []Difference) {
 	return all
 }
 
-// conflicts returns a difference for each field whose symbol does not fit, unless that field differs anyway. Of two such
-// fields, it takes the one that refers to the other: a reply rather than a row, and anything rather than a key.
+// conflicts returns a difference for each field whose symbol does not fit, unless that field differs anyway. Of two
+// such fields, it takes the one that refers to the other: a reply rather than a row, and anything rather than a key.
 func (p *pairing) conflicts(known []Difference) (all []Difference) {
 	for _, want := range filter(p.wanted, func(f *Fact) bool { return p.partners[f] != nil }) {
 		for _, d := range p.misfits(want, p.partners[want]) {

@@ -15,8 +15,8 @@ func (s span) isKnown() bool { return !s.from.IsZero() && !s.to.IsZero() }
 
 func (s span) length() time.Duration { return s.to.Sub(s.from) }
 
-// months returns how many months of the calendar the span has, or 0 if that is no whole number. A month after January 31
-// is the end of February in SQL, and early March in Go, PHP and JavaScript.
+// months returns how many months of the calendar the span has, or 0 if that is no whole number. A month after January
+// 31 is the end of February in SQL, and early March in Go, PHP and JavaScript.
 func (s span) months(slack time.Duration) int {
 	const hoursPerMonth = 730.5
 	count := int(math.Round(s.length().Hours() / hoursPerMonth))
@@ -74,7 +74,8 @@ var dateLayouts = []string{
 
 func isDate(text string) bool { return !DateOf(text).IsZero() }
 
-// IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an amount.
+// IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an
+// amount.
 func IsTime(run history.History, value string) bool {
 	_, isNumber := Number(value)
 	return isDate(value) && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)

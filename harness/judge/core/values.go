@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// A value that all samples agree on is a literal, and must be the same in each run. Any other is generated. It is a time, a
-// number that the job moves by a step, or a text whose generated words are symbols: see symbols.go.
+// A value that all samples agree on is a literal, and must be the same in each run. Any other is generated. It is a
+// time, a number that the job moves by a step, or a text whose generated words are symbols: see symbols.go.
 
 // variety is how a field differs between the samples.
 type variety struct {
@@ -21,8 +21,8 @@ type variety struct {
 	isOptional bool            // some have no value
 	isDated    bool            // it depends on the date, and on nothing else
 	isNumbered bool            // it derives from a sequence
-	// byStep is true if the job moves it equally far from its old value at both dates. isNearClock is true for a date that is equally
-	// far from the time of its write, give or take a day. If the setup has saved now(), it is both.
+	// byStep is true if the job moves it equally far from its old value at both dates. isNearClock is true for a date
+	// that is equally far from the time of its write, give or take a day. If the setup has saved now(), it is both.
 	byStep, isNearClock bool
 	// anyWord is true if a generated word may lack a digit, as the name of a month does.
 	anyWord bool
@@ -230,8 +230,8 @@ func (v *variety) hasAlikeTexts(want, got string) bool {
 	return hasFixedWords && !hasGrown && (v.anyWord || !hasLostDigits)
 }
 
-// isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A quantity of 1 in
-// row 1 is no key.
+// isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A
+// quantity of 1 in row 1 is no key.
 func (m *Model) isID(f *Fact, name string) bool {
 	return f.Added && f.Final()[name] == f.ID && !m.notID[field{f.Group, name}]
 }

@@ -72,8 +72,8 @@ func Cut(text string, most int) string {
 	return kept + "…"
 }
 
-// ShortLocation returns a location as a story shows it. A file of a library begins with the name of its package, and a long path
-// loses folders from its middle: oscar/…/order/abstract_models.py:396.
+// ShortLocation returns a location as a story shows it. A file of a library begins with the name of its package, and a
+// long path loses folders from its middle: oscar/…/order/abstract_models.py:396.
 func ShortLocation(l history.Location) string {
 	const longest = 40
 	text := l.String()

@@ -87,7 +87,8 @@ func (l Line) tells(op *history.Operation) bool {
 	return slices.Contains(events, op.Request.Sequence) || slices.Contains(events, op.Reply.Sequence)
 }
 
-// Tell tells a run with the focus. If the run lacks one of its operations, the program has changed, and all of the run is told.
+// Tell tells a run with the focus. If the run lacks one of its operations, the program has changed, and all of the run
+// is told.
 func (f Focus) Tell(h history.History) []Line {
 	occurrences, isTold := occurrencesIn(h), map[int]bool{}
 	for _, each := range f.Operations {

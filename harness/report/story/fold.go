@@ -41,8 +41,8 @@ func folded(all []Line) (lines []Line) {
 	return lines
 }
 
-// repeatsAt looks whether the first lines come again at least twice. It returns how many they are, how often they come again,
-// and where that ends. Otherwise all three are 0.
+// repeatsAt looks whether the first lines come again at least twice. It returns how many they are, how often they come
+// again, and where that ends. Otherwise all three are 0.
 func repeatsAt(all []Line) (round, times, end int) {
 	var places []int
 	for i, each := range all {

@@ -43,7 +43,8 @@ type Line struct {
 	takes bool // it takes a job from a queue
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
-	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the Essential ones.
+	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the
+	// Essential ones.
 	Needed, Essential bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
@@ -128,8 +129,8 @@ const (
 	usualLines = 9
 	// MaxLines is the most lines that Text prints, with the one that counts the rest.
 	MaxLines = 12
-	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in characters. A reader
-	// has 120, and stories are indented.
+	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in
+	// characters. A reader has 120, and stories are indented.
 	maxWidth, lineWidth = 70, 117
 )
 
@@ -203,9 +204,9 @@ func (l Line) String() string {
 	return strings.TrimSpace(l.Who() + " " + l.sentence() + " " + l.result())
 }
 
-// condensed drops repeats and the scenario's own SQL. If more than usualLines are left, it first drops lines about saved
-// changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is complete
-// without the other dropped lines.
+// condensed drops repeats and the scenario's own SQL. If more than usualLines are left, it first drops lines about
+// saved changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is
+// complete without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
 	lines = slices.CompactFunc(folded(slices.DeleteFunc(slices.Clone(all), isSQL)), func(a, b Line) bool {
@@ -250,8 +251,8 @@ func leastNeeded(lines []Line) int {
 	return len(lines) - 2 // the last line shows how it ends
 }
 
-// farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such line. A line
-// that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
+// farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such
+// line. A line that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
 func farthest(lines []Line, mustStay func(Line) bool) int {
 	at, maxDistance := -1, -1
 	for i, each := range lines {

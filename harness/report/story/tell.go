@@ -278,8 +278,8 @@ func (t *teller) peerCallLine(e history.Event) Line {
 // isTold reports whether a peer call has a line even if no step acts on it.
 func isTold(e history.Event) bool { return e.IsRouted() && e.Verb != http.MethodGet }
 
-// addPeerCall adds the line of a call that may change something, and one for an error in its reply. Polls in a row share
-// a line.
+// addPeerCall adds the line of a call that may change something, and one for an error in its reply. Polls in a row
+// share a line.
 func (t *teller) addPeerCall(e history.Event) {
 	if !isTold(e) {
 		return

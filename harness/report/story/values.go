@@ -14,8 +14,8 @@ const (
 	maxValueBytes = 24 // of each
 )
 
-// addValues puts into the lines what their operations have changed: "saves orders.status: due → paid". It knows that for
-// the rows and keys whose effects name their operation.
+// addValues puts into the lines what their operations have changed: "saves orders.status: due → paid". It knows that
+// for the rows and keys whose effects name their operation.
 func addValues(lines []Line, h history.History) {
 	sequences := map[int]int{} // of the reply, by operation
 	for _, op := range h.Operations {
@@ -108,8 +108,8 @@ func valueText(value any) string {
 	return history.Truncate(strings.Join(strings.Fields(fmt.Sprint(value)), " "), maxValueBytes)
 }
 
-// Telling returns the effects whose values a story should have, each with its operation and with only the columns that matter.
-// A row that comes or goes and a whole key are asked about with an empty column.
+// Telling returns the effects whose values a story should have, each with its operation and with only the columns that
+// matter. A row that comes or goes and a whole key are asked about with an empty column.
 func Telling(h history.History, matters func(e history.Effect, column string) bool) (telling []history.Effect) {
 	commits := h.Commits()
 	for _, e := range h.Effects {

@@ -45,15 +45,16 @@ type Options struct {
 	Found func(tell.Finding) `json:"-"`
 	// Unfinished is called like Found, for work that is unfinished after a day. It has not had its 32 days yet.
 	Unfinished func(tell.Finding) `json:"-"`
-	// Stage is called when an experiment begins, and Progress before the first fault and after each run, with the number of
-	// further runs that are due, such as the repeats of findings. WaitsFor is called
-	// with what the oldest run waits for, whenever that changes. These two are called from any goroutine.
+	// Stage is called when an experiment begins, and Progress before the first fault and after each run, with the
+	// number of further runs that are due, such as the repeats of findings. WaitsFor is called with what the oldest run
+	// waits for, whenever that changes. These two are called from any goroutine.
 	Stage    func(name string)                `json:"-"`
 	Progress func(done, planned, further int) `json:"-"`
 	WaitsFor func(what string)                `json:"-"`
 }
 
-// LeavesOut applies Only and Skip. All that has to do with Stripe's own jobs is of the kind plan.Stripe too, and Only must name that.
+// LeavesOut applies Only and Skip. All that has to do with Stripe's own jobs is of the kind plan.Stripe too, and Only
+// must name that.
 func (o Options) LeavesOut(p plan.Planned) bool {
 	kind := p.Name
 	if p.IsOfStripe() {

@@ -149,7 +149,8 @@ func tierBySeverity(s propose.Severity) Tier {
 	return Elsewhere
 }
 
-// inTurn orders the faults of one row, and numbers them. Each store and service has its own turns, and so has each direction of a pair.
+// inTurn orders the faults of one row, and numbers them. Each store and service has its own turns, and so has each
+// direction of a pair.
 func inTurn(own []Planned) []Planned {
 	isPreferred := func(p Planned) bool { return p.prefers != nil && p.prefers(p.Point) }
 	slices.SortStableFunc(own, func(a, b Planned) int {
@@ -186,8 +187,8 @@ func (p Planned) isNeededOnce() bool {
 	return p.oncePerServer && !isAroundCall && !isAtResult
 }
 
-// limitElsewhere leaves only a few faults at each point that can't touch a result. They are of different families, and the first in
-// the table. The guess may be wrong, and a difference there is still a question.
+// limitElsewhere leaves only a few faults at each point that can't touch a result. They are of different families, and
+// the first in the table. The guess may be wrong, and a difference there is still a question.
 func limitElsewhere(all []Planned) {
 	type pointID struct {
 		of *Plan
@@ -244,7 +245,8 @@ func (p Planned) isRedundant(points []Point) bool {
 	if !p.Family.Overlaps() || p.PointKind != inTransaction || p.at == atMeeting {
 		return false
 	}
-	// A rival sees nothing new between the first write of a transaction and its commit. The worker may read in between, though.
+	// A rival sees nothing new between the first write of a transaction and its commit. The worker may read in between,
+	// though.
 	for _, earlier := range slices.Backward(points) {
 		isEarlier := earlier.WorkerID == p.WorkerID && earlier.ID < p.ID
 		isChange := earlier.isOperation() && !earlier.isRead() && !earlier.Routine
@@ -258,8 +260,8 @@ func (p Planned) isRedundant(points []Point) bool {
 // After tells the plan about the jobs that come before it in a try. Call it before any method that returns faults.
 func (pl *Plan) After(earlier []*Plan) { pl.earlier = earlier }
 
-// isTriedByEarlierJob reports whether another job has the same fault in the same work. A race is tried for each, since the
-// values of a job decide whether it can do harm: two withdrawals can overdraw an account, and two deposits can't.
+// isTriedByEarlierJob reports whether another job has the same fault in the same work. A race is tried for each, since
+// the values of a job decide whether it can do harm: two withdrawals can overdraw an account, and two deposits can't.
 func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
 	isInWork := (p.isOperation() || p.PointKind == atRequest) && p.PointKind != AtSender
 	if p.Family == Race || !isInWork {
@@ -276,8 +278,8 @@ func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
 	})
 }
 
-// describeWorks returns a text for each request, which is the same if another one leads to the same calls and statements.
-// All that no request has led to is under nil.
+// describeWorks returns a text for each request, which is the same if another one leads to the same calls and
+// statements. All that no request has led to is under nil.
 func (pl *Plan) describeWorks() map[*JobRequest]string {
 	pl.weighed()                                      // it notes which requests are repeated
 	works := map[*JobRequest]string{nil: pl.Job.Name} // a worker's job is never taken for another

@@ -22,7 +22,8 @@ import (
 
 // Changes has the IDs of the points of a job that a pull request has changed.
 type Changes struct {
-	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code on their stack.
+	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code
+	// on their stack.
 	Unsaved, Changed, Touched []int
 	// IsFirstTry is true if the points file lacks the job, both here and on the base branch.
 	IsFirstTry bool `json:",omitempty"`
@@ -101,8 +102,8 @@ func read(s config.Setting) map[string][]string {
 	return outlinesIn(text)
 }
 
-// Save writes a job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try
-// would pass where the first had no verdict.
+// Save writes a job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second
+// try would pass where the first had no verdict.
 func Save(s config.Setting, pl *plan.Plan, c Changes, v verdict.Verdict) error {
 	outlines := map[string][]string{}
 	maps.Copy(outlines, read(s))

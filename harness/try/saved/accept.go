@@ -27,8 +27,9 @@ type Acceptance struct {
 	Untried int
 }
 
-// Accept saves some of the try's findings and questions under `accept`, or all if no name is given. Its error is NeedsInput for a
-// name that the try does not have, and it then saves none. Before it saves questions with all, it calls warn.
+// Accept saves some of the try's findings and questions under `accept`, or all if no name is given. Its error is
+// NeedsInput for a name that the try does not have, and it then saves none. Before it saves questions with all, it
+// calls warn.
 func (l *Last) Accept(names []string, reason string, warn func([]tell.Question)) (result Acceptance, _ error) {
 	_, system, err := l.Open()
 	if err != nil {

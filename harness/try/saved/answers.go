@@ -24,8 +24,8 @@ func (l *Last) AsGuessed() core.Roles {
 	return roles
 }
 
-// Answer returns the roles that answer a question. It takes the number of a row in the table, or a name from the JSON. Its error is
-// NeedsInput if the try has no such question.
+// Answer returns the roles that answer a question. It takes the number of a row in the table, or a name from the JSON.
+// Its error is NeedsInput if the try has no such question.
 func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	if number, err := strconv.Atoi(name); err == nil {
 		return l.answerRow(number, isBug)

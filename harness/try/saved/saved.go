@@ -62,7 +62,8 @@ func LastIn(folder string) (*Last, error) {
 // Job returns its nth job, from 0. The index of the first also has what is about all jobs.
 func (l *Last) Job(nth int) *Job { return l.jobs[nth] }
 
-// Facts reads all that the verdict on a job rests on, or on the try's first job if it has none of this name. It may have secrets.
+// Facts reads all that the verdict on a job rests on, or on the try's first job if it has none of this name. It may
+// have secrets.
 func (l *Last) Facts(job string) (verdict.Facts, error) {
 	at := slices.IndexFunc(l.jobs, func(s *Job) bool { return s.Index.Job.Name == job })
 	return l.jobs[max(0, at)].facts()

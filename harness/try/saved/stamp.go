@@ -23,13 +23,15 @@ type Stamp struct {
 	Ended            time.Time
 }
 
-// CommandsOf returns Stamp.Commands. All runs of a try must have the same date, or the judge would take that for a difference.
+// CommandsOf returns Stamp.Commands. All runs of a try must have the same date, or the judge would take that for a
+// difference.
 func CommandsOf(o config.Options, today time.Time) string {
 	given, day := yaml.Print(yaml.Encode(o.Given)), today.UTC().Format(time.DateOnly)
 	return project.Checksum(fmt.Sprint(given, o.Programs, o.Setup, o.Selected, o.Skips(plan.Stripe), day))
 }
 
-// SystemIn returns the system.yaml that a try has written into a folder, and Stamp.System. It returns nil if there is none.
+// SystemIn returns the system.yaml that a try has written into a folder, and Stamp.System. It returns nil if there is
+// none.
 func SystemIn(folder string) (*scenario.System, string) {
 	system, err := project.Earlier(folder)
 	if system == nil || err != nil {
@@ -40,11 +42,12 @@ func SystemIn(folder string) (*scenario.System, string) {
 	return system, project.Checksum(yaml.Print(yaml.Encode(bare)))
 }
 
-// justNow is how long a try's result stands for the tests of its known bugs. No baseline runs then, to show a change outside the project.
+// justNow is how long a try's result stands for the tests of its known bugs. No baseline runs then, to show a change
+// outside the project.
 const justNow = 5 * time.Minute
 
-// MarkShown sets Scenario.WasShown for the tests whose accepted finding a try has just shown. A test that the user has changed may
-// check more, and so does the case that guards against a wrong fix. Those run.
+// MarkShown sets Scenario.WasShown for the tests whose accepted finding a try has just shown. A test that the user has
+// changed may check more, and so does the case that guards against a wrong fix. Those run.
 func MarkShown(ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario) {
 	shown := map[*scenario.System][]string{}
 	for _, s := range tests {

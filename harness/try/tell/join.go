@@ -92,8 +92,8 @@ func (p Part) isDamaged() bool {
 
 const shardFile = "shard-%v-of-%v.json"
 
-// RemoveShard removes the result that a shard has left in a folder. Call it first: if the shard then fails, Join must not
-// take the old result for the new one.
+// RemoveShard removes the result that a shard has left in a folder. Call it first: if the shard then fails, Join must
+// not take the old result for the new one.
 func RemoveShard(folder string, number, of int) error {
 	err := os.Remove(filepath.Join(folder, fmt.Sprintf(shardFile, number, of)))
 	if errors.Is(err, fs.ErrNotExist) || of == 0 {

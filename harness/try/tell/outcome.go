@@ -52,7 +52,8 @@ func (f Finding) Lines() [][2]string {
 	return slices.DeleteFunc(all, func(line [2]string) bool { return line[1] == "" })
 }
 
-// Ends returns what else a reader should know about how the finding's runs end, each with its heading. It returns at most some lines.
+// Ends returns what else a reader should know about how the finding's runs end, each with its heading. It returns at
+// most some lines.
 func (f Finding) Ends(most int) (lines [][2]string) {
 	heading := "Want"
 	for _, each := range f.Serial {

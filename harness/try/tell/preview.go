@@ -31,7 +31,8 @@ type Preview struct {
 	Followers []string `json:"followers,omitempty"`
 	// Unwritten are the tables that no job writes. Only the last job has them.
 	Unwritten []string `json:"unwritten,omitempty"`
-	// Faults and Seconds are estimates for a try on this machine, and the other two for one with --all. Each finding adds to the time.
+	// Faults and Seconds are estimates for a try on this machine, and the other two for one with --all. Each finding
+	// adds to the time.
 	Faults     int `json:"faults"`
 	Seconds    int `json:"seconds"`
 	AllFaults  int `json:"all_faults"`

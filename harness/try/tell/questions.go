@@ -26,7 +26,8 @@ type Question struct {
 	// Subjects are the tables, columns, keys and calls that would make it a finding.
 	Subjects []Subject `json:"subjects"`
 	Faults   int       `json:"faults"` // how many faults raise it; 0 if it needs none
-	// NeedsTime is true if the work was unfinished after a day, and --time has left no room for more. No role can answer that.
+	// NeedsTime is true if the work was unfinished after a day, and --time has left no room for more. No role can
+	// answer that.
 	NeedsTime bool `json:"needs_time,omitempty"`
 	Where
 
@@ -53,8 +54,9 @@ type Guess struct {
 	Why   string `json:"why"`
 }
 
-// Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless, such as
-// a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for the first.
+// Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless,
+// such as a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for
+// the first.
 func (q Question) Roles(isBug bool) core.Roles {
 	if q.NeedsTime {
 		return nil

@@ -1,7 +1,8 @@
 // Package tell turns a verdict into what the user reads. It decides nothing, and makes no run. Start reading at
 // [Output.Tell].
 //
-//   - outcome.go words a finding, and questions.go a question. story.go chooses the story, and source.go finds its lines of code
+//   - outcome.go words a finding, and questions.go a question. story.go chooses the story, and source.go finds its
+//     lines of code
 //   - text.go prints the result, table.go its questions, and preview.go a dry run. words.go fits them into the width
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
@@ -87,7 +88,8 @@ type Report struct {
 	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than --max-faults or --time allow.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
-	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would take.
+	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would
+	// take.
 	Extra          int `json:"extra,omitempty"`
 	SecondsForRest int `json:"seconds_for_rest,omitempty"`
 	// Findings has the worst first.

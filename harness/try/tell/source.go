@@ -79,7 +79,8 @@ func mainSource(known source.Lines, suspects []int) *history.Source {
 	return nil
 }
 
-// suspectsOf returns the IDs of the operations that show the mistake. Without one, they are those of the calls or writes that do a harm, the last first, and then of what the fault has hit.
+// suspectsOf returns the IDs of the operations that show the mistake. Without one, they are those of the calls or
+// writes that do a harm, the last first, and then of what the fault has hit.
 func (r *teller) suspectsOf(o *outcome, harm judge.Harm) (ids []int) {
 	if len(o.Diagnosis.Operations) > 0 {
 		for _, id := range o.Diagnosis.Operations {

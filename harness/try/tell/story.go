@@ -17,8 +17,8 @@ import (
 
 // This file chooses what the story of a run tells: the fault, the operations that show the mistake, and the harm.
 
-// forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as idle,
-// and not removed, because a step may refer to one.
+// forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as
+// idle, and not removed, because a step may refer to one.
 func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
 	h := o.marked()
 	work := r.workIn(h, o, harms)
@@ -77,8 +77,8 @@ func keepsBooksOfQueue(op *history.Operation) bool {
 	return isCommand && !addsOrTakesJob && !hasSubject
 }
 
-// withTellingExits leaves out the exits of clients, which may fail after a fault. Of the exits of later starts, only one stays, and
-// only if it is the finding.
+// withTellingExits leaves out the exits of clients, which may fail after a fault. Of the exits of later starts, only
+// one stays, and only if it is the finding.
 func (r *teller) withTellingExits(h history.History, harms []judge.Harm) history.History {
 	showsExit := len(harms) > 0 && harms[0].Kind == judge.WontStart
 	isClient := func(id history.WorkerID) bool {
@@ -106,7 +106,8 @@ func addsJob(program string) bool {
 	return program == plan.JobProgram || strings.HasPrefix(program, plan.ProgramOfJob(""))
 }
 
-// isNoise reports whether an operation is no part of a story. Polls has the shapes of the calls that come without a job.
+// isNoise reports whether an operation is no part of a story. Polls has the shapes of the calls that come without a
+// job.
 func (r *teller) isNoise(op *history.Operation, h history.History, work map[int]bool, polls map[string]bool) bool {
 	switch {
 	case op.Webhook != nil: // most programs ignore most types
@@ -132,8 +133,8 @@ func handles(h history.History, eventType string) bool {
 	return false
 }
 
-// tellingEffects returns the changes of the job's state and of what is harmed. What is harmed comes first in each transaction, since
-// a long line is cut.
+// tellingEffects returns the changes of the job's state and of what is harmed. What is harmed comes first in each
+// transaction, since a long line is cut.
 func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect {
 	effects := story.Telling(o.marked(), func(e history.Effect, column string) bool {
 		group := judge.GroupOf(e)
@@ -208,7 +209,8 @@ const (
 	essential        // the fault, the mistake, and the harm of the headline
 )
 
-// fewCalls is how many calls of one kind a job may make, for all of them to be told. Of more, a story tells the repeats.
+// fewCalls is how many calls of one kind a job may make, for all of them to be told. Of more, a story tells the
+// repeats.
 const fewCalls = 3
 
 // weightOf returns the weight of an operation in the run of a story.
@@ -305,8 +307,8 @@ func (r *teller) withoutPredecessors(lines []story.Line, o *outcome) []story.Lin
 	return lines[last+1:]
 }
 
-// withoutWorseRepeats removes the calls that are made again, if another finding tells that and is worse. A story about a second
-// mail must not show a second charge.
+// withoutWorseRepeats removes the calls that are made again, if another finding tells that and is worse. A story about
+// a second mail must not show a second charge.
 func withoutWorseRepeats(lines []story.Line, o *outcome, harms []judge.Harm) []story.Line {
 	if len(harms) == 0 {
 		return lines
@@ -341,8 +343,8 @@ func keepLastSave(lines []story.Line, o *outcome) {
 	}
 }
 
-// trimmed returns the lines from the first that is needed. Of a job with requests, that is the first that is essential: its cart
-// and its login are no part of the story. What the next hours bring is left out too, unless it is needed.
+// trimmed returns the lines from the first that is needed. Of a job with requests, that is the first that is essential:
+// its cart and its login are no part of the story. What the next hours bring is left out too, unless it is needed.
 func trimmed(lines []story.Line, o *outcome) []story.Line {
 	hasRequests := o.History.Any(func(op *history.Operation) bool { return op.Sending > 1 })
 	from := max(0, slices.IndexFunc(lines, func(l story.Line) bool { return l.Essential || l.Needed && !hasRequests }))
@@ -358,7 +360,8 @@ func trimmed(lines []story.Line, o *outcome) []story.Line {
 // namedInWhy matches a table, a queue or a service in the Why of a mistake.
 var namedInWhy = regexp.MustCompile(`\b(?:the (?:write to|read of|message to|call to)|value of|side reads) ([\w-]+)`)
 
-// FitsStory reports whether all that a Why names is in a story or its headline. Otherwise a reader would look for it in vain.
+// FitsStory reports whether all that a Why names is in a story or its headline. Otherwise a reader would look for it in
+// vain.
 func FitsStory(why, headline string, lines []string) bool {
 	told := headline + "\n" + strings.Join(lines, "\n")
 	for _, match := range namedInWhy.FindAllStringSubmatch(why, -1) {

@@ -197,7 +197,8 @@ func (r *Report) tally() string {
 	return findings + " and " + questions
 }
 
-// extent says how many faults were judged, and what the rest would take: "96 of 814 faults (--all takes about 3 h more)".
+// extent says how many faults were judged, and what the rest would take: "96 of 814 faults (--all takes about 3 h
+// more)".
 func (r *Report) extent() string {
 	all := r.Planned + r.BeyondLimit + r.Extra - r.Impossible
 	some := fmt.Sprintf("%d of %s", r.Judged, Faults(all))

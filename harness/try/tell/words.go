@@ -16,8 +16,8 @@ const gap = "   "
 
 func width(text string) int { return utf8.RuneCountInString(text) }
 
-// Wrap breaks a text at its spaces, so that no line is wider than Width. The first line begins with a prefix, and the others
-// begin a little further in.
+// Wrap breaks a text at its spaces, so that no line is wider than Width. The first line begins with a prefix, and the
+// others begin a little further in.
 func Wrap(prefix, text string) []string {
 	lines := wrap(prefix, text, Width-len(gap))
 	for i := range lines[1:] {
