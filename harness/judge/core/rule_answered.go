@@ -8,9 +8,11 @@ import (
 )
 
 var answered = Rule{
-	Name:    "answered",
-	Text:    "A difference that you have called harmless in the answer to a question may occur. Each answer covers only its own kind of difference.",
-	Example: "With `sentry.event:extra: ignore`, an alert that only a fault causes passes. A second copy of the job's own call does not.",
+	Name: "answered",
+	Text: "A difference that you have called harmless in the answer to a question may occur. Each answer covers only " +
+		"its own kind of difference.",
+	Example: "With `sentry.event:extra: ignore`, an alert that only a fault causes passes. A second copy of the " +
+		"job's own call does not.",
 	Broken:  "rules/alert-allowed-and-call-repeated",
 	excuses: (*Comparison).isAnswered,
 }

@@ -8,10 +8,10 @@ import (
 
 var inFlight = Rule{
 	Name: "in-flight",
-	Text: "At a service that has no idempotency keys, a call may be repeated once if it was in flight at the fault. Both calls must say the same, " +
-		"with the same codes and ids.",
-	Example: "A worker sends a mail, and is killed before its next write or call. No program can know whether that mail has arrived, so 2 mails pass." +
-		" `--exactly-once` turns this rule off. At an unknown service, `try` asks.",
+	Text: "At a service that has no idempotency keys, a call may be repeated once if it was in flight at the fault. " +
+		"Both calls must say the same, with the same codes and ids.",
+	Example: "A worker sends a mail, and is killed before its next write or call. No program can know whether that " +
+		"mail has arrived, so 2 mails pass. `--exactly-once` turns this rule off. At an unknown service, `try` asks.",
 	Broken: "core/mail-with-dead-code",
 	excuses: func(c *Comparison, d Difference) bool {
 		isFurtherCall := d.Want == nil && d.Got.Call != nil

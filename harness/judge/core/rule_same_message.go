@@ -7,8 +7,9 @@ import (
 )
 
 var sameMessage = Rule{
-	Name:    "same-message",
-	Text:    "A queue that none of your programs reads may get the same message twice, since each broker may deliver it twice anyway.",
+	Name: "same-message",
+	Text: "A queue that none of your programs reads may get the same message twice, since each broker may deliver it " +
+		"twice anyway.",
 	Example: "An outbox publishes `{\"order\": 1}` again after a crash. `--exactly-once` turns this rule off.",
 	Broken:  "rules/message-again-with-a-new-id",
 	excuses: func(c *Comparison, d Difference) bool {

@@ -4,9 +4,10 @@ import "slices"
 
 var sameSum = Rule{
 	Name: "sum",
-	Text: "A ledger whose amounts have the role `sum` may have other rows, if each account has the right sum. A sum of 0 excuses nothing.",
-	Example: "With `ledger.credits: sum`, the rows -50, +50 and -50 are as good as -50. Rows belong to one account if their other columns agree, " +
-		"apart from generated ones and those with the role `ignore`.",
+	Text: "A ledger whose amounts have the role `sum` may have other rows, if each account has the right sum. A sum " +
+		"of 0 excuses nothing.",
+	Example: "With `ledger.credits: sum`, the rows -50, +50 and -50 are as good as -50. Rows belong to one account " +
+		"if their other columns agree, apart from generated ones and those with the role `ignore`.",
 	Broken: "rules/ledger-debited-twice",
 	excuses: func(c *Comparison, d Difference) bool {
 		isBalanced := func(f *Fact) bool { return f == nil || c.hasRightSum(f) }

@@ -3,8 +3,9 @@ package core
 import "slices"
 
 var varyingCount = Rule{
-	Name:    "varying-count",
-	Text:    "If two runs without a fault leave a different number of rows, each number between the two may occur. A value that all their rows have must stay.",
+	Name: "varying-count",
+	Text: "If two runs without a fault leave a different number of rows, each number between the two may occur. A " +
+		"value that all their rows have must stay.",
 	Example: "A table of samples gets 3 rows in one run and 5 in another. 4 rows pass, and 6 are a question.",
 	Broken:  "rules/more-samples-than-ever",
 	excuses: func(c *Comparison, d Difference) bool {

@@ -84,8 +84,8 @@ func (l *Last) Declare(roles core.Roles) error {
 }
 
 // MatchesNothing is what the user is told about one of UnusedRoles.
-const MatchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, such as " +
-	"orders, orders.status or stripe.pay"
+const MatchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, " +
+	"such as orders, orders.status or stripe.pay"
 
 // UnusedRoles returns the names of the roles that match nothing in any run of some jobs.
 func UnusedRoles(jobs []*Job, roles core.Roles) ([]string, error) {
