@@ -102,7 +102,8 @@ func commandsFor(rows []Row, judge string) (lines []string) {
 		if !each.NeedsTime {
 			open = append(open, strconv.Itoa(each.Number))
 		}
-		hasGuess, needsTime = hasGuess || each.Guessed() != nil, needsTime || each.NeedsTime
+		hasGuess = hasGuess || each.Guessed() != nil
+		needsTime = needsTime || each.NeedsTime
 	}
 	if hasGuess {
 		lines = append(lines, "To agree with the guesses:  "+judge+" --as-guessed")
