@@ -128,7 +128,7 @@ func (c *comparison) wordForTest(e *entry) {
 			e.Kind = Wrong
 		}
 		e.IsCause = e.d.Field == core.StatusField || c.IsState(e.Subject, e.Field)
-	case c.run.Test == NextJob && e.lacks && !c.IsMarked(e.d.Fact()): // the first job has passed by itself
+	case c.run.Test == NextJob && e.lacks && !c.NamesFirstJob(e.d.Fact()): // the first job has passed by itself
 		e.Kind, e.Shape, e.Text = Stuck, Blocks, fmt.Sprintf("the next %s is never done: %s", c.Noun, e.Text)
 	}
 }
@@ -260,7 +260,7 @@ func (c *comparison) fieldText(want, got *core.Fact, name string) string {
 	wanted, value := want.Final()[name], got.Final()[name]
 	_, isNumber := core.Number(wanted)
 	switch {
-	case c.IsBackground(want, name): // its value is not the real one, but has only the job's steps
+	case c.ChangesWithoutJob(want, name): // its value is not the real one, but has only the job's steps
 		return fmt.Sprintf("the %s moves %s by %.10g instead of %.10g",
 			c.Noun, want.Name(name), got.Distance(name), want.Distance(name))
 	case shown(value) == shown(c.LastValue(want, name)) && !strings.HasSuffix(shown(value), "…"):

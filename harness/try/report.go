@@ -37,7 +37,9 @@ func (s *session) report(results []inject.Result) (tell.Report, error) {
 	result, writeErr := s.setting.Options.Publish(parts)
 
 	index := &jobs[0].Index
-	index.Questions, index.Locatable, index.Includes = result.Questions, s.runner.Measured().Locatable, map[string][]string{}
+	index.Questions = result.Questions
+	index.Locatable = s.runner.Measured().Locatable
+	index.Includes = map[string][]string{}
 	for _, f := range result.Findings {
 		index.Includes[f.Name] = f.Includes
 	}
@@ -58,9 +60,8 @@ func (s *session) removeStaleTests() error {
 		return err
 	}
 	for _, file := range removed {
-		s.setting.Options.Say(
-			"removed " + file + ", which needs a program, a job or a call that system.yaml no longer has",
-		)
+		const why = "which needs a program, a job or a call that system.yaml no longer has"
+		s.setting.Options.Say("removed " + file + ", " + why)
 	}
 	return nil
 }
@@ -101,7 +102,8 @@ func (s *session) addStamp(index *saved.Index) {
 }
 
 // checkUse finds each --answer that no run has used, and each role that matches nothing. Both are likely misspelt, and
-// the verdict may then rest on something else than the user thinks. It adds that to the first part, with the accepted findings that are gone.
+// the verdict may then rest on something else than the user thinks. It adds that to the first part, with the accepted
+// findings that are gone.
 func (s *session) checkUse(jobs []*saved.Job, parts []tell.Part, isCutShort bool) error {
 	options, system, index := s.setting.Options, s.setting.System, &jobs[0].Index
 	hasAllJobs := !isCutShort && len(jobs) >= options.Jobs.Len() && options.HasAllJobs()

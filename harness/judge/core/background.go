@@ -12,7 +12,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// background is what changes without a job. The job's own rows may be in the same table, so it must be described narrowly.
+// background is what changes without a job. The job's own rows may be in the same table, so it must be described
+// narrowly.
 type background struct {
 	// added has, by group and field, the values of the facts that it adds. A nil set allows any value.
 	added map[string]map[string]map[string]bool
@@ -55,13 +56,14 @@ func (f *Fact) target() target {
 	return target{f.Group, f.ID}
 }
 
-// IsBackground reports whether a field of a fact changes without a job too. For an empty name, it reports whether a
-// fact like this one is added or removed then.
-func (m *Model) IsBackground(f *Fact, name string) bool {
-	switch {
-	case name != "":
-		return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
-	case f.Added:
+// ChangesWithoutJob reports whether a field of a fact changes without a job too.
+func (m *Model) ChangesWithoutJob(f *Fact, name string) bool {
+	return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
+}
+
+// ComesOrGoesWithoutJob reports whether a fact like this one is added or removed without a job too.
+func (m *Model) ComesOrGoesWithoutJob(f *Fact) bool {
+	if f.Added {
 		return m.background.adds(f)
 	}
 	return f.Final() == nil && slices.ContainsFunc(m.background.removed[f.target()], f.hasHad)
@@ -86,11 +88,11 @@ func (b background) adds(f *Fact) bool {
 // HasBackground reports whether the programs add facts to a group without a job.
 func (m *Model) HasBackground(group string) bool { return m.background.added[group] != nil }
 
-// withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee, the
-// job's own steps stay.
+// withoutNoise removes the fields that change anyway or are ignored. Of a number such as a balance with an hourly fee,
+// the job's own steps stay.
 func (m *Model) withoutNoise(f *Fact, commits func() history.Commits) *Fact {
 	result := f.With(slices.Clone(f.States)...)
-	isNoise := func(name string) bool { return m.IsBackground(f, name) || m.Ignores(f, name) }
+	isNoise := func(name string) bool { return m.ChangesWithoutJob(f, name) || m.Ignores(f, name) }
 	for _, name := range filter(f.Fields(), isNoise) {
 		at := field{f.Group, name}
 		isOwn := func(text string) bool { return m.background.own[trait{at, text}] }
@@ -125,7 +127,8 @@ func (m *Model) traitsAt(f *Fact, i int, name string, commits func() history.Com
 	return traits
 }
 
-// traitsIn returns the traits of some runs where the background is at work: those of traitsAt, and the values of new facts.
+// traitsIn returns the traits of some runs where the background is at work: those of traitsAt, and the values of new
+// facts.
 func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
 	traits := map[trait]bool{}
 	for _, h := range runs {
@@ -137,7 +140,7 @@ func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
 				if f.Added && m.HasBackground(f.Group) && isTelling {
 					traits[trait{field{f.Group, name}, value}] = true
 				}
-				for i := 1; i < len(f.States) && m.IsBackground(f, name); i++ {
+				for i := 1; i < len(f.States) && m.ChangesWithoutJob(f, name); i++ {
 					for _, text := range m.traitsAt(f, i, name, commits) {
 						traits[trait{field{f.Group, name}, text}] = true
 					}
@@ -197,7 +200,8 @@ func steadyValues(added, start, baseline []*Fact) map[string]map[string]bool {
 		before, beside := valuesOf(name, start...), valuesOf(name, baseline...)
 		isSteady := func(value string) bool {
 			mayCount := len(values) > 1 && history.HasDigit(value)
-			return value == "" || before[value] && beside[value] && !mayCount
+			isInAllRuns := before[value] && beside[value]
+			return value == "" || isInAllRuns && !mayCount
 		}
 		if !every(keysOf(values), isSteady) {
 			values = nil
@@ -227,9 +231,10 @@ func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 	}
 }
 
-// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest too. That is a trait
-// which both dates have, and no run without a job. So that a heartbeat's counter is none, it must differ from those by more
-// than numbers, be a step beyond all of theirs together, or occur in the job's text or in its other facts.
+// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest
+// too. That is a trait which both dates have, and no run without a job. So that a heartbeat's counter is none, it must
+// differ from those by more than numbers, be a step beyond all of theirs together, or occur in the job's text or in its
+// other facts.
 func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 	words, again := history.WordsOf(m.Job), m.traitsIn(m.Later)
 	for _, f := range m.EndOf(m.Baseline).Facts() {
@@ -248,7 +253,8 @@ func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 		unsigned := canonical(strings.TrimPrefix(each.text, "-"))
 		isNamed := slices.ContainsFunc(words, func(word string) bool { return canonical(word) == unsigned })
 		size, _ := Number(each.text)
-		isMoved := slices.ContainsFunc(baseline[each.group], func(f *Fact) bool { return m.IsBackground(f, each.name) })
+		changesAnyway := func(f *Fact) bool { return m.ChangesWithoutJob(f, each.name) }
+		isMoved := slices.ContainsFunc(baseline[each.group], changesAnyway)
 		isBeyondDrift := isMoved && size > drift[each.field]
 		if isNamed || isBeyondDrift || !anyway[each.withoutIDs()] {
 			m.background.own[each] = true
@@ -263,10 +269,12 @@ func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.t
 func (m *Model) countOf(facts []*Fact, name string) (count int) {
 	for _, f := range facts {
 		switch {
-		case f.IsTransient() || !m.IsBackground(f, name) || m.background.hasOwnSteps[field{f.Group, name}]:
+		case f.IsTransient() || m.background.hasOwnSteps[field{f.Group, name}]:
 		case name == "":
-			count++
-		default:
+			if m.ComesOrGoesWithoutJob(f) {
+				count++
+			}
+		case m.ChangesWithoutJob(f, name):
 			count += f.Moves(name)
 		}
 	}

@@ -27,8 +27,9 @@ const (
 // Checks has the names of all checks.
 var Checks = []string{Unpaid, Twice, Batch, Next, Rejected, Unearned, Deleted, Equal, Ended, Resubscribed, Recovered}
 
-// CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must not end
-// as it does with the money. So here a difference is something that is the same as in the baseline, or a second charge.
+// CheckUnpaid judges a run in which the card of a payment was declined. No run shows how that should end. But it must
+// not end as it does with the money. So here a difference is something that is the same as in the baseline, or a second
+// charge.
 func (m *Model) CheckUnpaid(run Run, payment *Fact) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
 	isCharge := func(f *Fact) bool { return f.Group == payment.Group || slices.Contains(m.Known.Charging, f.Group) }
@@ -62,7 +63,8 @@ func (m *Model) LeavesTrace(f *Fact) bool {
 	return f.Lasts() || f.Final() != nil && slices.ContainsFunc(f.Changed(), movesByStep)
 }
 
-// CheckTwice judges the baseline itself: a job must not make two calls that say the same, and that their service takes for two.
+// CheckTwice judges the baseline itself: a job must not make two calls that say the same, and that their service takes
+// for two.
 func (m *Model) CheckTwice(run Run) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: m.Usual}
 	var twice []Difference
@@ -74,8 +76,9 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 	return c.judged(twice)
 }
 
-// CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as often as
-// another such run does, if one is given. A row may serve both jobs, unless it has the first one's marks and is unchanged.
+// CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as
+// often as another such run does, if one is given. A row may serve both jobs, unless it names the first one and is
+// unchanged.
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
@@ -89,9 +92,9 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 		}
 		missing, _ := Unmatched(one, got, m.Equal)
 		isFirstOnly := count <= wanted-len(one) && len(missing) == 0
-		isMarked := slices.ContainsFunc(one, m.IsMarked)
-		comesAnyway := len(m.Empty.Lasting(group)) >= count && !m.Seeded && !isMarked // as telemetry does
-		eachJobNeedsOne := f.Call != nil || like != nil || isFirstOnly && isMarked
+		namesFirstJob := slices.ContainsFunc(one, m.NamesFirstJob)
+		comesAnyway := len(m.Empty.Lasting(group)) >= count && !m.Seeded && !namesFirstJob // as telemetry does
+		eachJobNeedsOne := f.Call != nil || like != nil || isFirstOnly && namesFirstJob
 		switch {
 		case isFirstOnly && comesAnyway:
 		case count > wanted && f.Call != nil:
@@ -103,8 +106,8 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	return c.judged(all)
 }
 
-// IsMarked reports whether a fact has a word that only the first job has.
-func (m *Model) IsMarked(f *Fact) bool {
+// NamesFirstJob reports whether a fact has a word that only the first job has, such as the order number A7.
+func (m *Model) NamesFirstJob(f *Fact) bool {
 	return slices.ContainsFunc(m.Marks, f.Mentions)
 }
 
@@ -114,15 +117,16 @@ func (f *Fact) Mentions(word string) bool {
 	return slices.ContainsFunc(keysOf(f.Final()), hasWord)
 }
 
-// CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the jobs. There
-// no job can meet the other, in a statement or in memory. Much else differs then, so it looks only at some fields.
+// CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the
+// jobs. There no job can meet the other, in a statement or in memory. Much else differs then, so it looks only at some
+// fields.
 func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name string) bool) *Comparison {
 	c := m.Compare(run, apart)
 	c.Differences = filter(c.Differences, func(d Difference) bool {
 		f := d.Fact()
 		isCall := f.Call != nil && d.Field == "" && len(run.Groups[f.Group]) == len(apart.Groups[f.Group])
-		return holdsAmounts(f.Group, d.Field) ||
-			isCall && slices.ContainsFunc(f.Fields(), func(name string) bool { return holdsAmounts(f.Group, name) })
+		isAmount := func(name string) bool { return holdsAmounts(f.Group, name) }
+		return isAmount(d.Field) || isCall && slices.ContainsFunc(f.Fields(), isAmount)
 	})
 	return c
 }
@@ -171,8 +175,8 @@ func (m *Model) showsProgress(f *Fact, name string) bool {
 	return IsWord(f.Final()[name]) || isNumber && !f.Added
 }
 
-// OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does not show that
-// the program knows of a decline.
+// OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does
+// not show that the program knows of a decline.
 func (d Difference) OnlyLacksReplyOf(call *Fact) bool {
 	if d.Field == "" || d.Got.Final()[d.Field] != "" {
 		return false

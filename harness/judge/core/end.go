@@ -56,7 +56,7 @@ func (m *Model) EndOf(h history.History) *End {
 	lastAt := map[string]*Fact{}
 	for _, f := range e.All {
 		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, "") != Result
-		if isPlainFile || m.IsBackground(f, "") || m.Ignores(f, "") {
+		if isPlainFile || m.ComesOrGoesWithoutJob(f) || m.Ignores(f, "") {
 			continue
 		}
 		// A day later, a run that has lost such a row would look like one that has not.
@@ -169,8 +169,8 @@ func (f *Fact) HasExpired() bool {
 // Expires reports whether the rows of a group count with their last values after they have expired.
 func (m *Model) Expires(group string) bool { return m.expiring[group] }
 
-// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also removed late,
-// but something else comes of that.
+// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also
+// removed late, but something else comes of that.
 func (m *Model) learnExpiring() {
 	facts, lastEffect := m.EndOf(m.Baseline).Facts(), time.Time{}
 	for _, f := range filter(facts, (*Fact).Lasts) {

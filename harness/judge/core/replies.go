@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its ID the
-// client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
+// ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its
+// ID the client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
 const ReplyKind history.EffectKind = "reply"
 
 // The fields in which two replies can differ, beside those with symbols.
@@ -69,8 +69,9 @@ func (f *Fact) IsRead() bool { return f.Copies[0].Verb == http.MethodGet }
 // Last returns the last copy of a request.
 func (f *Fact) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 
-// Told returns what a client knows in the end: history.Acknowledged, Refused or Unanswered. A 409 or a 429 for a later copy says
-// nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the copy.
+// Told returns what a client knows in the end: history.Acknowledged, Refused or Unanswered. A 409 or a 429 for a later
+// copy says nothing about the first: the server has this request already (RFC 9110, 15.5.10), or has not looked at the
+// copy.
 func (m *Model) Told(reply *Fact) string {
 	status, outcome := reply.Last().Meaning(), reply.Copies.Outcome()
 	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests
@@ -89,7 +90,9 @@ func hasRoute(e *End, f *Fact) bool {
 // pairReplies pairs the replies of each client by their routes.
 func (p *pairing) pairReplies(allowed, run *End) {
 	for _, got := range run.Replies {
-		isFree := func(f *Fact) bool { return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb }
+		isFree := func(f *Fact) bool {
+			return p.partners[f] == nil && f.ID == got.ID && f.Last().Verb == got.Last().Verb
+		}
 		hasSameRoute := func(f *Fact) bool { return isFree(f) && f.Group == got.Group }
 		// A path with a token is another one in each run.
 		hasOwnRoute := func(f *Fact) bool { return isFree(f) && !hasRoute(run, f) && !hasRoute(allowed, got) }
@@ -114,12 +117,9 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
 			}
 		}
-		isOtherSuccess := len(got.Copies)+len(want.Copies) == 2 &&
-			got.Last().Meaning()/100 != want.Last().Meaning()/100 &&
-			c.Known.Of("", fmt.Sprint(got.Object, ":", got.Last().Meaning())) != Result
 		switch wanted := c.Told(want); {
 		case got.IsRead() && wanted != history.Unanswered && told == history.Acknowledged: // it may come at any time
-		case told == history.Acknowledged && (wanted != told || isOtherSuccess),
+		case told == history.Acknowledged && (wanted != told || c.hasOtherStatus(want, got)),
 			told == history.Refused && wanted == history.Acknowledged:
 			all = append(all, Difference{Want: want, Got: got, Field: StatusField})
 		case c.IsRace && want.Copies.ServerErrors() == 0 && slices.ContainsFunc(got.Copies, c.failsAtOnce):
@@ -129,8 +129,19 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 	return all
 }
 
-// failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and before the held
-// request goes on: its cause is lostreply.
+// hasOtherStatus reports whether two requests that were each sent once have statuses of different classes, such as 200
+// and 303. A status that has the role Result is as good as the wanted one.
+func (c *Comparison) hasOtherStatus(want, got *Fact) bool {
+	if len(got.Copies)+len(want.Copies) != 2 {
+		return false
+	}
+	status := got.Last().Meaning()
+	isOtherClass := status/100 != want.Last().Meaning()/100
+	return isOtherClass && c.Known.Of("", fmt.Sprint(got.Object, ":", status)) != Result
+}
+
+// failsAtOnce reports whether a request gets a 5xx that is no timeout. A timeout comes after time has passed, and
+// before the held request goes on: its cause is lostreply.
 func (c *Comparison) failsAtOnce(op *history.Operation) bool {
 	const shortestTimeout = 100 * time.Millisecond // on the virtual clock, a call takes a millisecond
 	isLaterRelease := func(s history.Step) bool { return s.Kind == "release" && s.After >= op.Reply.Sequence }

@@ -8,9 +8,11 @@ import (
 )
 
 var answered = Rule{
-	Name:    "answered",
-	Text:    "A difference that you have called harmless in the answer to a question may occur. Each answer covers only its own kind of difference.",
-	Example: "With `sentry.event:extra: ignore`, an alert that only a fault causes passes. A second copy of the job's own call does not.",
+	Name: "answered",
+	Text: "A difference that you have called harmless in the answer to a question may occur. Each answer covers only " +
+		"its own kind of difference.",
+	Example: "With `sentry.event:extra: ignore`, an alert that only a fault causes passes. A second copy of the " +
+		"job's own call does not.",
 	Broken:  "rules/alert-allowed-and-call-repeated",
 	excuses: (*Comparison).isAnswered,
 }
@@ -39,7 +41,7 @@ func (c *Comparison) isAnswered(d Difference) bool {
 		return slices.ContainsFunc(c.Differences, func(other Difference) bool {
 			return c.Known.Of(other.Fact().Place, other.Name()) == Ignore
 		})
-	case d.Check == Batch: // a call that has the first job's key or marks can't serve the second
+	case d.Check == Batch: // a call that has the first job's key or words can't serve the second
 		servesBoth := isHarmless(d.Name()) && !c.IsOnlyForFirst(d.Want)
 		return servesBoth || f.Call == nil && isHarmless(f.Name(""))
 	case d.Check != "" || f.Final()[ReplayField] != "" || isFurtherReply:
@@ -49,17 +51,20 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	return isNewCall && isHarmless(d.Name()+":extra") || slices.ContainsFunc(c.Differences, isInstead)
 }
 
-// IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same request or call. A sign-up
-// that saves the user and not the team is such a half. That the buyer has not paid afterwards does not explain it.
+// IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same
+// request or call. A sign-up that saves the user and not the team is such a half. That the buyer has not paid
+// afterwards does not explain it.
 func (c *Comparison) IsHalfSaved(d Difference) bool {
 	commits := c.Baseline.Commits()
 	next := func(f *Fact) int { // the index of the first request or call after it
-		if f == nil || !f.Added || f.Kind != history.RowEffect || len(f.Transactions) == 0 {
+		isNewRow := f != nil && f.Added && f.Kind == history.RowEffect
+		if !isNewRow || len(f.Transactions) == 0 {
 			return -1
 		}
 		saved := commits.Of(f.Place, f.Transactions[0]).Operation
 		return slices.IndexFunc(c.Baseline.Operations, func(op *history.Operation) bool {
-			return saved != nil && op.ID > saved.ID && (op.Call != nil || op.Sending > 0)
+			isCallOrRequest := op.Call != nil || op.Sending > 0
+			return saved != nil && op.ID > saved.ID && isCallOrRequest
 		})
 	}
 	end := next(d.Want)
@@ -70,7 +75,8 @@ func (c *Comparison) IsHalfSaved(d Difference) bool {
 	return d.Got == nil && end >= 0 && slices.ContainsFunc(c.Allowed.All, isSavedWithIt)
 }
 
-// OriginalOf returns the fact of the allowed end or the baseline from which a further one differs at most in numbers, or nil.
+// OriginalOf returns the fact of the allowed end or the baseline from which a further one differs at most in numbers,
+// or nil.
 func (c *Comparison) OriginalOf(got *Fact) *Fact {
 	differsOnlyInNumbers := func(want *Fact) bool {
 		return every(c.Differing(bare(want), bare(got)), func(name string) bool {
@@ -88,5 +94,5 @@ func (c *Comparison) IsOnlyForFirst(f *Fact) bool {
 		return true
 	}
 	isUnchanged := func(got *Fact) bool { return c.Equal(bare(f), bare(got)) }
-	return c.IsMarked(f) && slices.ContainsFunc(c.Groups[f.Group], isUnchanged)
+	return c.NamesFirstJob(f) && slices.ContainsFunc(c.Groups[f.Group], isUnchanged)
 }

@@ -12,12 +12,13 @@ const Blocked = "blocked"
 
 var blocked = Rule{
 	Name: Blocked,
-	Text: "Where the fault keeps any program from finishing the job, work may be missing. Nothing may be done twice. That is so while a service " +
-		"repeats a stored error for the job's key, when the old copy of a request has expired, when your program refuses a request that a later " +
-		"one has overtaken, and on the real clock. If a buyer gets an error before the payment page, the job may end as for a buyer who never " +
-		"pays, but without the id of the session, and the calls about that.",
-	Example: "Stripe charges the card, but replies with 500, and again for each retry. The order may stay `paying`. It must count neither as failed " +
-		"nor as done.",
+	Text: "Where the fault keeps any program from finishing the job, work may be missing. Nothing may be done twice. " +
+		"That is so while a service repeats a stored error for the job's key, when the old copy of a request has " +
+		"expired, when your program refuses a request that a later one has overtaken, and on the real clock. If a " +
+		"buyer gets an error before the payment page, the job may end as for a buyer who never pays, but without the " +
+		"id of the session, and the calls about that.",
+	Example: "Stripe charges the card, but replies with 500, and again for each retry. The order may stay `paying`. " +
+		"It must count neither as failed nor as done.",
 	Broken: "verdict/done-despite-stored-error",
 	excuses: func(c *Comparison, d Difference) bool {
 		isRefusal := d.Field == StatusField && c.Told(d.Got) == history.Refused
@@ -46,7 +47,8 @@ const (
 	StoredError Obstacle = "stored error" // a service keeps an error under the job's key
 	OldCopy     Obstacle = "old copy"     // the copy of a request is refused for its age, even without a fault
 	Overtaken   Obstacle = "overtaken"    // a request is refused because a later one came first
-	Abandoned   Obstacle = "abandoned"    // a buyer has given up before the payment page. The allowed end is that of one who never pays
+	// Abandoned means that a buyer has given up before the payment page. The allowed end is that of one who never pays.
+	Abandoned Obstacle = "abandoned"
 )
 
 // notesAttempt reports whether a difference may only be the note of a failed attempt: a row in a table that the allowed
@@ -72,7 +74,8 @@ func (d Difference) lacksCallAbout(maker *Fact) bool {
 	return d.Want.Place == maker.Place && namesIt
 }
 
-// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it does not.
+// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it
+// does not.
 func (c *Comparison) isWaiting() bool {
 	shows := func(f *Fact, name string) bool { return IsWord(f.Final()[name]) || f.States[0][name] == "" }
 	showsProgress := func(f *Fact) bool {

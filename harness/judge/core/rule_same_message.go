@@ -7,8 +7,9 @@ import (
 )
 
 var sameMessage = Rule{
-	Name:    "same-message",
-	Text:    "A queue that none of your programs reads may get the same message twice, since each broker may deliver it twice anyway.",
+	Name: "same-message",
+	Text: "A queue that none of your programs reads may get the same message twice, since each broker may deliver it " +
+		"twice anyway.",
 	Example: "An outbox publishes `{\"order\": 1}` again after a crash. `--exactly-once` turns this rule off.",
 	Broken:  "rules/message-again-with-a-new-id",
 	excuses: func(c *Comparison, d Difference) bool {
@@ -25,13 +26,16 @@ var sameMessage = Rule{
 func (c *Comparison) hasSameContent(a, b *Fact) bool {
 	return a != b && every(keysOf(a.Final(), b.Final()), func(name string) bool {
 		one, other := a.Final()[name], b.Final()[name]
-		return one == other || name == IDField || IsTime(c.History, one) && IsTime(c.History, other)
+		if one == other || name == IDField {
+			return true
+		}
+		return IsTime(c.History, one) && IsTime(c.History, other)
 	})
 }
 
 // isRepeat reports whether an earlier call or message of the run has the same content.
 func (c *Comparison) isRepeat(f *Fact) bool {
 	earlier := c.Groups[f.Group][:slices.Index(c.Groups[f.Group], f)]
-	return (f.Call != nil || f.Kind == history.MessageEffect) &&
-		slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
+	isSent := f.Call != nil || f.Kind == history.MessageEffect
+	return isSent && slices.ContainsFunc(earlier, func(other *Fact) bool { return c.hasSameContent(f, other) })
 }

@@ -8,11 +8,11 @@ import (
 	"lostreply/harness/history"
 )
 
-// These checks judge runs without a fault in which a subscription lives on, or ends. No other run shows how they should end. So they
-// compare the programs' data with what the service does.
+// These checks judge runs without a fault in which a subscription lives on, or ends. No other run shows how they should
+// end. So they compare the programs' data with what the service does.
 
-// CheckBills finds each charge that a service has made by itself, although the job has deleted a record of its customer or its
-// subscription. It also finds a customer who pays the same amount for two subscriptions.
+// CheckBills finds each charge that a service has made by itself, although the job has deleted a record of its customer
+// or its subscription. It also finds a customer who pays the same amount for two subscriptions.
 func (m *Model) CheckBills(run Run) *Comparison {
 	var all []Difference
 	bills := filter(run.All, func(f *Fact) bool { return f.Call != nil && f.Call.Call.ByService })
@@ -56,7 +56,9 @@ func (m *Model) removedOwner(id string) *Fact {
 	prepared := m.Baseline.Marked(history.PreparedMark)
 	return first(m.Usual.Facts(), func(f *Fact) bool {
 		own := f.Since(prepared)
-		if f.Kind != history.RowEffect || f.Final() != nil || own == nil || own.Added {
+		isRemovedRow := f.Kind == history.RowEffect && f.Final() == nil
+		isFromBefore := own != nil && !own.Added
+		if !isRemovedRow || !isFromBefore {
 			return false
 		}
 		isNamed := !isNumber(f.ID) && slices.ContainsFunc(holders, func(h *Fact) bool { return h.Mentions(f.ID) })
@@ -75,7 +77,8 @@ func Holding(e *End, id string) []*Fact {
 // IsBilledTwice reports whether two charges take the same amount from one customer, for two subscriptions.
 func IsBilledTwice(one, other *Fact) bool {
 	same := func(name string) bool { return one.Final()[name] != "" && one.Final()[name] == other.Final()[name] }
-	return same("amount") && !same("subscription") && (same("customer") || same("email"))
+	isSamePayer := same("customer") || same("email")
+	return isSamePayer && same("amount") && !same("subscription")
 }
 
 // stateAt returns the state of a fact at a mark; nil if it had none.
@@ -88,7 +91,8 @@ func (f *Fact) stateAt(mark history.Step) (state State) {
 	return state
 }
 
-// plans returns each value that the subscribing job has saved, and that may say that the customer has a plan. It has no time stamps.
+// plans returns each value that the subscribing job has saved, and that may say that the customer has a plan. It has no
+// time stamps.
 func (m *Model) plans() (all []Difference) {
 	for _, f := range m.OfJob(m.Usual) {
 		if f.Call != nil || f.Kind == history.MessageEffect {
@@ -104,8 +108,9 @@ func (m *Model) plans() (all []Difference) {
 	return all
 }
 
-// CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may only log the event.
-// A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count it.
+// CheckEnded finds programs that have changed none of their records when a subscription has ended. A new record may
+// only log the event. A time stamp that moves, an id that is replaced, or a number that goes up by one, may only count
+// it.
 func (m *Model) CheckEnded(run Run) *Comparison {
 	var all []Difference
 	if !slices.ContainsFunc(run.Facts(), func(f *Fact) bool { return m.notesEnding(run.History, f) }) {
@@ -161,7 +166,8 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 		keeps := func(f *Fact) bool {
 			// Each subscription may add its seats to a sum, and take them away when it ends.
 			hasOnePlan := hasMoved(f) && !m.IsGenerated(group, name) && !m.hasLess(d.Want, f, name)
-			return (f == had || has(f.Final())) && (hasOnePlan || !m.hasLess(before, f, name))
+			isHolder := f == had || has(f.Final())
+			return isHolder && (hasOnePlan || !m.hasLess(before, f, name))
 		}
 		if !slices.ContainsFunc(run.Groups[group], keeps) {
 			all = append(all, Difference{Want: d.Want, Got: had, Field: name, Check: Resubscribed})
@@ -182,10 +188,11 @@ func (m *Model) CheckRecovered(run Run, punctual *End) *Comparison {
 		count := func(e *End) int {
 			return len(filter(e.Groups[d.Want.Group], func(f *Fact) bool { return f.Final() != nil }))
 		}
-		isMissing := d.Field == "" && (count(run.End) < count(punctual) || !d.Want.Added && d.Want.Final() != nil)
+		keepsOldRecord := !d.Want.Added && d.Want.Final() != nil
+		isMissing := d.Field == "" && (count(run.End) < count(punctual) || keepsOldRecord)
+		hasLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field)
 		// A row that is added since may be the note of another event.
-		isLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field) &&
-			(d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
+		isLess := hasLess && (d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
 		if isMissing || isLess {
 			all = append(all, Difference{Want: d.Want, Got: d.Got, Field: d.Field, Check: Recovered})
 		}

@@ -15,8 +15,8 @@ func (s span) isKnown() bool { return !s.from.IsZero() && !s.to.IsZero() }
 
 func (s span) length() time.Duration { return s.to.Sub(s.from) }
 
-// months returns how many months of the calendar the span has, or 0 if that is no whole number. A month after January 31
-// is the end of February in SQL, and early March in Go, PHP and JavaScript.
+// months returns how many months of the calendar the span has, or 0 if that is no whole number. A month after January
+// 31 is the end of February in SQL, and early March in Go, PHP and JavaScript.
 func (s span) months(slack time.Duration) int {
 	const hoursPerMonth = 730.5
 	count := int(math.Round(s.length().Hours() / hoursPerMonth))
@@ -74,7 +74,8 @@ var dateLayouts = []string{
 
 func isDate(text string) bool { return !DateOf(text).IsZero() }
 
-// IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an amount.
+// IsTime reports whether a value is a date, or a Unix time near a run. Any other large number may be an id or an
+// amount.
 func IsTime(run history.History, value string) bool {
 	_, isNumber := Number(value)
 	return isDate(value) && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)
@@ -83,8 +84,8 @@ func IsTime(run history.History, value string) bool {
 // IsStamp reports whether a field ends with the time of one of the fact's own changes, as updated_at does.
 func (f *Fact) IsStamp(name string) bool {
 	value := DateOf(f.Final()[name])
-	return !value.IsZero() &&
-		slices.ContainsFunc(f.Dates, func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack })
+	isNear := func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack }
+	return !value.IsZero() && slices.ContainsFunc(f.Dates, isNear)
 }
 
 // course is how a field has come to its last date.
@@ -114,8 +115,8 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 	hasSameStep := want.whole.length() != 0 && got.whole.isLike(want.whole, 0)
 	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
 	isRenewed := func(c, once course) bool {
-		return c.lastStep.isLike(once.lastStep, 0) ||
-			once.lead.length() > 2*commitSlack && c.lastStep.isLike(once.lead, commitSlack)
+		liesAhead := once.lead.length() > 2*commitSlack
+		return c.lastStep.isLike(once.lastStep, 0) || liesAhead && c.lastStep.isLike(once.lead, commitSlack)
 	}
 	// A date that is set from the clock can only be as much later as its write is.
 	isWithinDelay := later.Abs() <= delay.Abs()+day
@@ -140,7 +141,8 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 // DaysLate returns how many days of the calendar later the run has saved or sent a number that depends on the date. It
 // is 0 for any other difference.
 func (m *Model) DaysLate(d Difference) int {
-	if d.Field == "" || d.Link != nil || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
+	isAboutValue := d.Field != "" && d.Link == nil
+	if !isAboutValue || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
 		return 0
 	}
 	want, got := d.Want.courseOf(d.Field).lead, d.Got.courseOf(d.Field).lead

@@ -43,7 +43,8 @@ type Line struct {
 	takes bool // it takes a job from a queue
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
-	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the Essential ones.
+	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the
+	// Essential ones.
 	Needed, Essential bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
@@ -128,8 +129,8 @@ const (
 	usualLines = 9
 	// MaxLines is the most lines that Text prints, with the one that counts the rest.
 	MaxLines = 12
-	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in characters. A reader
-	// has 120, and stories are indented.
+	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in
+	// characters. A reader has 120, and stories are indented.
 	maxWidth, lineWidth = 70, 117
 )
 
@@ -149,10 +150,11 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 			each.Location = history.Location{} // the reader has seen it, and needs the words more
 			lines[i] = each
 		}
+		followsSameWorker := i > 0 && lines[i-1].Who() == each.Who()
 		switch {
 		case !each.Fault && each.Worker == "":
 			texts = append(texts, each.What)
-		case each.Fault && each.Worker != "" && (i == 0 || lines[i-1].Who() != each.Who()):
+		case each.Fault && each.Worker != "" && !followsSameWorker:
 			texts = append(texts, Mark+each.Who()+": "+each.What)
 		case each.Fault:
 			texts = append(texts, Mark+each.What)
@@ -179,7 +181,8 @@ func Located(all []Line) (texts []string, locations []*history.Location) {
 // sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
 // EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is left out.
 func (l Line) sentence() string {
-	if l.To != "" && !l.Database && !strings.Contains(l.What, l.To) && !strings.HasPrefix(l.To, "the ") {
+	hasName := l.To != "" && !strings.HasPrefix(l.To, "the ")
+	if hasName && !l.Database && !strings.Contains(l.What, l.To) {
 		l.What += " at " + l.To
 	}
 	return l.Request()
@@ -201,13 +204,14 @@ func (l Line) String() string {
 	return strings.TrimSpace(l.Who() + " " + l.sentence() + " " + l.result())
 }
 
-// condensed drops repeats and the scenario's own SQL. If more than usualLines are left, it first drops lines about saved
-// changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is complete
-// without the other dropped lines.
+// condensed drops repeats and the scenario's own SQL. If more than usualLines are left, it first drops lines about
+// saved changes, and then the lines farthest from a fault. `omitted` counts only those farthest lines: the story is
+// complete without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
 	lines = slices.CompactFunc(folded(slices.DeleteFunc(slices.Clone(all), isSQL)), func(a, b Line) bool {
-		return sameText(a, b) && (!a.Main || a.Database || a.Done == "") // two such calls may be the finding
+		mayBeFinding := a.Main && !a.Database && a.Done != "" // if such a call is made twice
+		return sameText(a, b) && !mayBeFinding
 	})
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
@@ -225,7 +229,8 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			omitted++
 		}
 		lines = slices.Delete(lines, at, at+1)
-		if at > 0 && at < len(lines) && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
+		wasInside := at > 0 && at < len(lines)
+		if wasInside && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
 			lines[at].passed += lines[at-1].passed
 			lines[at].What = advanceText(lines[at].passed)
 			lines = slices.Delete(lines, at-1, at)
@@ -246,8 +251,8 @@ func leastNeeded(lines []Line) int {
 	return len(lines) - 2 // the last line shows how it ends
 }
 
-// farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such line. A line
-// that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
+// farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such
+// line. A line that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
 func farthest(lines []Line, mustStay func(Line) bool) int {
 	at, maxDistance := -1, -1
 	for i, each := range lines {
@@ -270,6 +275,10 @@ func farthest(lines []Line, mustStay func(Line) bool) int {
 
 // sameText reports whether two lines have the same text.
 func sameText(a, b Line) bool {
-	return a.Who() == b.Who() && a.sentence() == b.sentence() && a.result() == b.result() && a.Fault == b.Fault &&
-		a.TimePasses == b.TimePasses && a.Location == b.Location
+	isSameKind := a.Fault == b.Fault && a.TimePasses == b.TimePasses
+	isSameSource := a.Who() == b.Who() && a.Location == b.Location
+	if !isSameKind || !isSameSource {
+		return false
+	}
+	return a.sentence() == b.sentence() && a.result() == b.result()
 }

@@ -22,7 +22,8 @@ import (
 
 // Changes has the IDs of the points of a job that a pull request has changed.
 type Changes struct {
-	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code on their stack.
+	// Unsaved differ from the points file, and Changed from that or from the base branch's. Touched have changed code
+	// on their stack.
 	Unsaved, Changed, Touched []int
 	// IsFirstTry is true if the points file lacks the job, both here and on the base branch.
 	IsFirstTry bool `json:",omitempty"`
@@ -101,20 +102,21 @@ func read(s config.Setting) map[string][]string {
 	return outlinesIn(text)
 }
 
-// Save writes a job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second try
-// would pass where the first had no verdict.
+// Save writes a job's outline, if that has changed. It keeps the old one while a change lacks faults, or else a second
+// try would pass where the first had no verdict.
 func Save(s config.Setting, pl *plan.Plan, c Changes, v verdict.Verdict) error {
 	outlines := map[string][]string{}
 	maps.Copy(outlines, read(s))
 	_, isSaved := outlines[s.Job.Name]
 	isUntested := func(p plan.Planned) bool {
 		isAtPoint := func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID }
-		return p.Tier != plan.Extra && slices.Contains(c.Unsaved, p.OperationID()) &&
-			!slices.ContainsFunc(v.Outcomes(), isAtPoint)
+		isNeeded := p.Tier != plan.Extra && slices.Contains(c.Unsaved, p.OperationID())
+		return isNeeded && !slices.ContainsFunc(v.Outcomes(), isAtPoint)
 	}
 	isNew := len(c.Unsaved) > 0 || !isSaved
 	lacksFaults := slices.ContainsFunc(pl.Applicable(), isUntested) || len(v.Wishes()) > 0
-	if s.IsRepeat || s.Options.Shards > 0 || !isNew || lacksFaults {
+	isRepeatOrShard := s.IsRepeat || s.Options.Shards > 0
+	if isRepeatOrShard || !isNew || lacksFaults {
 		return nil
 	}
 	outlines[s.Job.Name] = pl.Outline()

@@ -24,8 +24,8 @@ func (l *Last) AsGuessed() core.Roles {
 	return roles
 }
 
-// Answer returns the roles that answer a question. It takes the number of a row in the table, or a name from the JSON. Its error is
-// NeedsInput if the try has no such question.
+// Answer returns the roles that answer a question. It takes the number of a row in the table, or a name from the JSON.
+// Its error is NeedsInput if the try has no such question.
 func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	if number, err := strconv.Atoi(name); err == nil {
 		return l.answerRow(number, isBug)
@@ -41,7 +41,8 @@ func (l *Last) Answer(name string, isBug bool) (core.Roles, error) {
 	}
 	if len(names) == 0 {
 		return nil, project.NeedsInputf(
-			"%s: the last try has no open question. To change an answer, edit `roles` in %s, and run `judge` without flags. For a finding, use the command `accept`",
+			"%s: the last try has no open question. To change an answer, edit `roles` in %s, "+
+				"and run `judge` without flags. For a finding, use the command `accept`",
 			name,
 			filepath.Join(l.Options.Folder, scenario.SystemFile),
 		)
@@ -83,8 +84,8 @@ func (l *Last) Declare(roles core.Roles) error {
 }
 
 // MatchesNothing is what the user is told about one of UnusedRoles.
-const MatchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, such as " +
-	"orders, orders.status or stripe.pay"
+const MatchesNothing = "no run has a call, a table, a key or a column of this name. Write it as a question does, " +
+	"such as orders, orders.status or stripe.pay"
 
 // UnusedRoles returns the names of the roles that match nothing in any run of some jobs.
 func UnusedRoles(jobs []*Job, roles core.Roles) ([]string, error) {

@@ -1,7 +1,8 @@
 // Package tell turns a verdict into what the user reads. It decides nothing, and makes no run. Start reading at
 // [Output.Tell].
 //
-//   - outcome.go words a finding, and questions.go a question. story.go chooses the story, and source.go finds its lines of code
+//   - outcome.go words a finding, and questions.go a question. story.go chooses the story, and source.go finds its
+//     lines of code
 //   - text.go prints the result, table.go its questions, and preview.go a dry run. words.go fits them into the width
 //   - page.go draws all of it, and join.go joins the results of several jobs and shards
 package tell
@@ -87,7 +88,8 @@ type Report struct {
 	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than --max-faults or --time allow.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
-	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would take.
+	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would
+	// take.
 	Extra          int `json:"extra,omitempty"`
 	SecondsForRest int `json:"seconds_for_rest,omitempty"`
 	// Findings has the worst first.
@@ -202,13 +204,10 @@ func (o Output) Tell(
 		Excused:        excusedIn(v.Outcomes()),
 		LeftOut:        pl.LeftOut(),
 		Inconclusive:   v.Doubts(),
-		Known: knownIn(
-			v,
-			system,
-		),
-		Notes:     slices.Clone(remarks.Notes),
-		NotTested: slices.Clone(remarks.NotTested),
-		WorkDir:   o.WorkDir,
+		Known:          knownIn(v, system),
+		Notes:          slices.Clone(remarks.Notes),
+		NotTested:      slices.Clone(remarks.NotTested),
+		WorkDir:        o.WorkDir,
 	}
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
@@ -222,7 +221,8 @@ func (o Output) Tell(
 	}
 	var cells []report.TrialFault
 	for _, each := range v.Outcomes() {
-		if r.count(each); each.Fault.Kind != "" {
+		r.count(each)
+		if each.Fault.Kind != "" {
 			cells = append(cells, t.triedCell(t.outcomeOf(each)))
 		}
 	}
@@ -272,10 +272,8 @@ func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
 	for _, o := range v.Outcomes() {
 		for _, each := range o.Accepted {
 			if known, _ := system.Loaded().Accept.Get(each.Name); !told[each.Name] {
-				lines, told[each.Name] = append(
-					lines,
-					fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason),
-				), true
+				lines = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Harm.Text, known.Reason))
+				told[each.Name] = true
 			}
 		}
 	}

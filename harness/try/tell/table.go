@@ -102,7 +102,8 @@ func commandsFor(rows []Row, judge string) (lines []string) {
 		if !each.NeedsTime {
 			open = append(open, strconv.Itoa(each.Number))
 		}
-		hasGuess, needsTime = hasGuess || each.Guessed() != nil, needsTime || each.NeedsTime
+		hasGuess = hasGuess || each.Guessed() != nil
+		needsTime = needsTime || each.NeedsTime
 	}
 	if hasGuess {
 		lines = append(lines, "To agree with the guesses:  "+judge+" --as-guessed")
@@ -110,15 +111,8 @@ func commandsFor(rows []Row, judge string) (lines []string) {
 	if len(open) == 1 {
 		lines = append(lines, fmt.Sprintf("To answer:  %s --yes %s   or --no %[2]s", judge, open[0]))
 	} else if len(open) > 1 {
-		lines = append(
-			lines,
-			fmt.Sprintf(
-				"To answer:  %s --yes %s --no %s",
-				judge,
-				open[0],
-				strings.Join(open[1:min(3, len(open))], ","),
-			),
-		)
+		others := strings.Join(open[1:min(3, len(open))], ",")
+		lines = append(lines, fmt.Sprintf("To answer:  %s --yes %s --no %s", judge, open[0], others))
 	}
 	if needsTime {
 		lines = append(lines, "--time has ended before unfinished work had its 32 days. To run them now:  "+judge)
