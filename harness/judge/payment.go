@@ -145,7 +145,7 @@ func (c *comparison) wordUnearned(e *entry) propose.Severity {
 	})
 	if e.Money = true; len(missing) == 0 { // the allowed end has such a charge too
 		e.Kind, e.Shape, e.lacks = Wrong, Unearned, false
-		e.Text = paid + "the buyer gets nothing for it in " + good.Table()
+		e.Text = paid + "there is nothing for it in " + good.Table()
 		return propose.Money
 	}
 	at := slices.IndexFunc(missing, func(d core.Difference) bool { return c.IsResult(d.Want, d.Field) })

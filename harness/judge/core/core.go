@@ -99,13 +99,13 @@ func Learn(s Samples) *Model {
 	}
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
+		m.purchases = slices.Concat(m.purchasesByJob(), other.purchasesByJob())
 		maps.Copy(m.background.own, other.background.own)
 		for at, has := range other.background.hasOwnSteps { // one order is enough to tell the job's steps
 			m.background.hasOwnSteps[at] = m.background.hasOwnSteps[at] || has
 		}
 		m.Usual, m.Again = m.Usual.with(other.Usual), m.Again.with(other.Again)
 		m.renumbered = m.renumbered.with(other.renumbered)
-		m.purchases = append(m.purchases, other.purchases...)
 	}
 	for _, f := range slices.Concat(m.Usual.All, m.renumbered.All, Facts(s.Two)) {
 		for name, value := range f.Final() {

@@ -63,6 +63,44 @@ func (m *Model) learnPurchases() {
 	}
 }
 
+// purchasesByJob returns the purchases of a baseline with two jobs in turn, each without what the next job saves.
+// Suppose that Ann donates, and then Bob buys a gift. The gift is saved after her charge too, but is not what she buys.
+func (m *Model) purchasesByJob() (all []purchase) {
+	for _, each := range m.purchases {
+		if begins, isFollowed := m.nextJobAfter(each.charge.Call); isFollowed {
+			each.goods = filter(each.goods, func(g good) bool {
+				return g.savedBy == nil || g.savedBy.Request.Sequence < begins
+			})
+		}
+		all = append(all, each)
+	}
+	return all
+}
+
+// nextJobAfter returns the sequence of the first event of a job that begins after an operation of the baseline. Such a
+// job has a sender of its own, or is added with SQL.
+func (m *Model) nextJobAfter(earlier *history.Operation) (sequence int, exists bool) {
+	isSender, hasBegun := map[string]bool{}, map[string]bool{}
+	for _, w := range m.Baseline.Workers {
+		isSender[w.Worker] = slices.Contains(m.Senders, w.Program)
+	}
+	for _, op := range m.Baseline.Operations {
+		if !isSender[op.Worker] || op.Kind == history.Exit {
+			continue
+		}
+		if op.ID > earlier.ID && !hasBegun[op.Worker] {
+			return op.Request.Sequence, true
+		}
+		hasBegun[op.Worker] = true
+	}
+	for _, step := range m.Baseline.Steps {
+		if step.Kind == "sql" && step.After >= earlier.Request.Sequence {
+			return step.After + 1, true
+		}
+	}
+	return 0, false
+}
+
 // savedAfter returns what the baseline saves in its stores after a call, in the order in which it touches them.
 func (m *Model) savedAfter(call *Fact) (all []good) {
 	own := m.Usual.Own()
