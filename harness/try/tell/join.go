@@ -292,6 +292,9 @@ func (f Finding) isSameAs(other Finding) bool {
 	case f.isStripes && !isPair: // one handler gets the events of all Stripe's jobs, and of the job that they follow
 		return f.Mistake != "" && f.Mistake == other.Mistake && harmsSame
 	}
+	if f.Mistake == "" && other.Mistake == "" {
+		return overlap(f.points, other.points) && harmsSame
+	}
 	return mistake.IsSame(f.Mistake, other.Mistake) && overlap(f.points, other.points) && (harmsSame || isPair)
 }
 

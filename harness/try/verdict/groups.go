@@ -19,12 +19,13 @@ type Finding struct {
 	Confirmation
 }
 
-// Points returns the shapes of the statements and calls that show its mistake, in any of its runs. It has no COMMIT, as
-// all of those look alike.
+// Points returns the shapes of the statements and calls that show its mistake, in any of its runs. If no mistake is
+// named, they are those that were held. It has no COMMIT, as all of those look alike.
 func (f Finding) Points() (shapes []string) {
 	for _, o := range f.Runs {
 		for _, op := range o.History.Operations {
-			if slices.Contains(o.Diagnosis.Operations, op.ID) && o.Cause == f.Run.Cause && op.Object != "" {
+			showsIt := slices.Contains(o.Diagnosis.Operations, op.ID) || o.Diagnosis.Mistake == "" && op.ID == o.Held
+			if showsIt && o.Cause == f.Run.Cause && op.Object != "" {
 				shapes = append(shapes, op.Shape())
 			}
 		}
