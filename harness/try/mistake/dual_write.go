@@ -21,8 +21,9 @@ var dualWrite = Mistake{
 		if !r.isHalfDone() || r.isOneStore(r.loss.done, r.loss.missing) {
 			return nil
 		}
-		done, missing := r.promise().firstWrite(), words(r.loss.missing.statement(r.harm.Table))
-		why := words(done) + " is made, but " + missing + " is not, and nothing makes up for it"
+		done, next := r.promise().firstWrite(), r.loss.missing.statement(r.harm.Table)
+		missing := words(next)
+		why := words(done) + " is made, but " + laterWords(next, done) + " is not, and nothing makes up for it"
 		if r.step.Kind == "delay" {
 			return r.advise(
 				"the program exits without waiting for its call",
