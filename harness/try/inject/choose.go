@@ -84,5 +84,5 @@ func countKinds(all []plan.Planned) string {
 
 // timeFor estimates how long some faults take on this machine.
 func (j *trial) timeFor(faults []plan.Planned) time.Duration {
-	return j.learned.TimeFor(j.plan, faults, j.maker.Measured().AtOnce())
+	return j.learned.TimeFor(faults, j.maker.Measured().AtOnce())
 }

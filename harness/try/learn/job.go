@@ -111,17 +111,14 @@ func guessesOf(jobs []Job) []propose.Guesses {
 }
 
 // TimeFor estimates how long some faults take with some runs at once, from the time of one run and of its start.
-func (j Job) TimeFor(pl *plan.Plan, faults []plan.Planned, atOnce int) (total time.Duration) {
+// It counts on no warm run, as only the faults show whether those can be trusted.
+func (j Job) TimeFor(faults []plan.Planned, atOnce int) (total time.Duration) {
 	if len(faults) == 0 {
 		return 0
 	}
 	run, start := j.Lessons.FirstRun.Took, j.Setting.StartCost
-	isWarm := !j.Setting.Options.Cold && start >= runs.SlowStart && pl.WhyCold() == ""
 	for _, each := range faults {
 		total += run
-		if isWarm && each.MayRunWarm() {
-			total -= min(start, run)
-		}
 		if each.Family == plan.Crash {
 			total += start / time.Duration(len(j.Setting.Job.Workers))
 		}

@@ -140,6 +140,6 @@ func estimate(job learn.Job, atOnce int, p *tell.Preview, pl *plan.Plan) {
 		chosen = chosen[:min(limit, len(chosen))]
 	}
 	learning := experiments * job.Lessons.FirstRun.Took / time.Duration(atOnce)
-	p.Faults, p.Seconds = len(chosen), tell.Seconds(learning+job.TimeFor(pl, chosen, atOnce))
-	p.AllFaults, p.AllSeconds = len(all), tell.Seconds(learning+job.TimeFor(pl, all, atOnce))
+	p.Faults, p.Seconds = len(chosen), tell.Seconds(learning+job.TimeFor(chosen, atOnce))
+	p.AllFaults, p.AllSeconds = len(all), tell.Seconds(learning+job.TimeFor(all, atOnce))
 }
