@@ -244,8 +244,9 @@ func (q *queue) positionsOf(job *trial) map[string]int {
 	for _, j := range q.trials {
 		counts := map[plan.Tier]int{}
 		for _, p := range j.chosen {
-			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: p.Tier, rank: counts[p.Tier]})
-			counts[p.Tier]++
+			round := p.Tier.Round()
+			all = append(all, wish{Wish: verdict.Wish{Key: p.Key()}, of: j, tier: round, rank: counts[round]})
+			counts[round]++
 		}
 	}
 	slices.SortStableFunc(all, func(a, b wish) int { return cmp.Or(int(a.tier-b.tier), a.rank-b.rank) })

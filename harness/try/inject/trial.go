@@ -170,8 +170,9 @@ func (j *trial) waiting() (all []wish) {
 	}
 	ranked, counts := map[string]wish{}, map[plan.Tier]int{}
 	for _, p := range j.chosen {
-		ranked[p.Key()] = wish{tier: p.Tier, rank: counts[p.Tier]}
-		counts[p.Tier]++
+		round := p.Tier.Round()
+		ranked[p.Key()] = wish{tier: round, rank: counts[round]}
+		counts[round]++
 	}
 	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
 		each := ranked[w.Key]

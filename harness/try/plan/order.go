@@ -19,7 +19,8 @@ const (
 	AtChange    Tier = iota // a pull request needs it: see ChangedFirst
 	HasHarmed               // in the last try
 	AroundMoney             // the first of its family around money, or one that the baseline calls for
-	OfPairs                 // the first for each direction of a pair of jobs, and Stripe's checks
+	OfPairs                 // the first for each direction of a pair of jobs
+	OfStripe                // Stripe's checks of a subscription
 	FirstOfRow              // the first of its row, if that can touch a result
 	AtMoney                 // any other around money
 	AtOutside               // any other around a mail or a call
@@ -35,6 +36,7 @@ func (t Tier) String() string {
 		HasHarmed:   "has done harm",
 		AroundMoney: "first around money",
 		OfPairs:     "first of a pair",
+		OfStripe:    "Stripe's checks",
 		FirstOfRow:  "first of its row",
 		AtMoney:     "around money",
 		AtOutside:   "around a mail or a call",
@@ -42,6 +44,16 @@ func (t Tier) String() string {
 		Elsewhere:   "elsewhere",
 		Extra:       "only with --all",
 	}[t]
+}
+
+// Round returns the tier in which the jobs take turns with a fault. A job's pairs follow its own faults around money,
+// but not those of the other jobs: a race of two jobs that only change an order's status must not wait for a dozen
+// faults at the checkout.
+func (t Tier) Round() Tier {
+	if t == OfPairs {
+		return AroundMoney
+	}
+	return t
 }
 
 // faultsElsewhere is how many faults a point gets by default if it can't touch a result.
@@ -221,8 +233,10 @@ func promote(all []Planned) {
 		case p.turn > 0 || p.Tier == Extra:
 		case p.isCalledFor:
 			all[i].Tier = AroundMoney
-		case p.Pair != "" && !isTaken[p.Words], p.Test.IsAboutSubscription():
+		case p.Pair != "" && !isTaken[p.Words]:
 			all[i].Tier, isTaken[p.Words] = OfPairs, true
+		case p.Test.IsAboutSubscription():
+			all[i].Tier = OfStripe
 		case p.Tier == AtMoney && p.Pair == "" && !isTaken[family]:
 			all[i].Tier, isTaken[family] = AroundMoney, true
 		case p.Tier != Elsewhere:
