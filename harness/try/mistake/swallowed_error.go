@@ -4,12 +4,22 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge/core"
 )
 
 var swallowedError = Mistake{
 	Name:           "swallowed-error",
 	LosesOrRepeats: true,
 	check: func(r *run) *Diagnosis {
+		if r.harm.Check == core.Rejected {
+			isRefused := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
+			call := first(r.History.Operations, isRefused)
+			return r.advise(
+				words(call)+" is refused for good, and the worker goes on as after a success",
+				"look at the reply, and save the JOB as failed after such a refusal",
+				call,
+			)
+		}
 		if r.staysInTransaction() {
 			return r.advise(
 				"this error undoes only its statement, and the worker goes on in the same transaction",
