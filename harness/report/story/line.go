@@ -248,6 +248,9 @@ func leastNeeded(lines []Line) int {
 	if at = farthest(lines, func(l Line) bool { return l.Essential }); at >= 0 {
 		return at
 	}
+	if at = slices.IndexFunc(lines[:len(lines)-1], func(l Line) bool { return l.told != "" }); at >= 0 {
+		return at // an early reply says less than what the program does
+	}
 	return len(lines) - 2 // the last line shows how it ends
 }
 
