@@ -51,7 +51,7 @@ var checkThenAct = Mistake{
 		}
 		return r.advise(
 			"both look whether the work is done before either has saved that, so both do it",
-			lockFix(stale, "lock the row that both are about, with select … for update, and look only after that. "+
+			lockFix(stale, "in one transaction, lock the row with select … for update, look, and write. "+
 				"If there is no row yet, add it first, under a unique index"),
 			shown...)
 	},
