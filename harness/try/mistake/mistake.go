@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 )
 
 // Mistake is a kind of bug.
@@ -42,9 +43,10 @@ const (
 	subscriptionLife              // nothing goes wrong on the way: a subscription is billed, or ends
 )
 
-func scopeOf(test judge.Test) scope {
+func scopeOf(test judge.Test, harm judge.Harm) scope {
+	isAboutFirstJob := harm.Check == core.Rejected
 	switch {
-	case test == judge.NextJob:
+	case test == judge.NextJob && !isAboutFirstJob:
 		return nextJob
 	case test.IsAboutSubscription():
 		return subscriptionLife
@@ -151,7 +153,7 @@ func (m Mistake) diagnose(r *run) *Diagnosis {
 	switch {
 	case r.Test == judge.Meeting && m.inMeeting != nil:
 		return m.inMeeting(r, r.meeting())
-	case r.Test == judge.Meeting, m.scope != scopeOf(r.Test):
+	case r.Test == judge.Meeting, m.scope != scopeOf(r.Test, r.harm):
 		return nil
 	}
 	return m.check(r)

@@ -66,6 +66,9 @@ var uncheckedPayment = Mistake{
 		case isUnpaid && !hasNoticed && mayBeFromPayer:
 			return r.advise(payment.Server+" declines the card, and the worker goes on as after a success",
 				"go on only after a 2xx. After a 402, save the JOB as declined", payment, result)
+		case isUnpaid && !r.harm.IsQuestion(): // as when it only reports the error
+			return r.advise("the worker notices the decline, and then goes on as after a success all the same",
+				"after a 402, save the JOB as declined, and stop there", payment, result)
 		case isHitAfterPaying && r.Test != judge.LatePayment && r.harm.Kind != judge.Twice:
 			return r.advise(
 				"the worker learns of the payment only if the buyer comes back",
