@@ -294,6 +294,7 @@ func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) 
 	}
 	pl.dropHiddenReads()
 	pl.noteTimersCharges()
+	pl.noteLateCommit()
 }
 
 // survey is what the workers do in a baseline, and how much of that they do without the job too.
