@@ -27,8 +27,8 @@ import (
 // run is known by its key, and so it counts for the new plan too.
 
 const (
-	// firstFaults is how many faults of a job may take turns from the experiments that are left. No later one slows
-	// these down.
+	// firstFaults is how many faults may take turns from the experiments that are left. The jobs share them: the tenth
+	// fault of one job must not delay the first of another.
 	firstFaults = 10
 	// timeForWeeks is what the runs of 32 days get beyond --time.
 	timeForWeeks = 2 * time.Minute
@@ -68,12 +68,16 @@ type wish struct {
 	rank int
 }
 
-// isUrgent reports whether a run that was made waits for it.
-func (w wish) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.TakesWeeks() }
+// isNewFault reports whether it asks for a fault that has had no run, or only a warm one that does not count.
+func (w wish) isNewFault() bool { return w.IsFirstRun() || w.IsRedone && w.Experiment == nil }
 
-// isAmongFirst reports whether the user waits for it more than for the rest.
-func (w wish) isAmongFirst() bool {
-	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.rank < firstFaults
+// isUrgent reports whether a run that was made waits for it.
+func (w wish) isUrgent() bool { return !w.isNewFault() && !w.CanWait && !w.TakesWeeks() }
+
+// isAmongFirst reports whether the user waits for a run more than for the rest.
+func (q *queue) isAmongFirst(w wish) bool {
+	share := max(1, firstFaults/max(1, len(q.trials)))
+	beginsEarlyTier := w.tier <= plan.FirstOfRow && w.rank < share
 	return w.isUrgent() || w.tier == plan.AtChange || beginsEarlyTier
 }
 
@@ -199,14 +203,14 @@ func (q *queue) advance(ctx context.Context) {
 	}
 	q.tellProgress(ctx)
 	slices.SortStableFunc(waiting, byUrgency)
-	hasFaults, isHeldUp := slices.ContainsFunc(waiting, wish.IsFirstRun), false
+	hasFaults, isHeldUp := slices.ContainsFunc(waiting, wish.isNewFault), false
 	for _, w := range waiting {
 		// One run more than can be made at once is ready to begin while the last one is judged.
 		if ctx.Err() != nil || q.underWay > q.maker.Measured().Parallel {
 			break
 		}
 		if !q.mustWait(w, hasFaults, isHeldUp) && !q.begin(ctx, w, waiting) {
-			isHeldUp = isHeldUp || w.IsFirstRun() && w.isAmongFirst()
+			isHeldUp = isHeldUp || w.IsFirstRun() && q.isAmongFirst(w)
 		}
 	}
 }
@@ -230,7 +234,7 @@ func (q *queue) mustWait(w wish, hasFaults, isHeldUp bool) bool {
 		return true
 	case q.isLearning && q.options.Shards > 0: // its share of the faults is not known yet
 		return true
-	case w.isAmongFirst():
+	case q.isAmongFirst(w):
 		return false
 	}
 	slowsExperiments := q.isLearning && q.underWay > 0

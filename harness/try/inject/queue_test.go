@@ -27,7 +27,7 @@ func TestOrderOfRuns(t *testing.T) {
 		fault("at a change", plan.AtChange, 3),
 		fault("first charge of job 1", plan.AroundMoney, 0),
 		fault("first charge of job 2", plan.AroundMoney, 0),
-		fault("second charge of job 1", plan.AroundMoney, 1),
+		{Wish: verdict.Wish{Key: "second charge of job 1, cold", IsRedone: true}, tier: plan.AroundMoney, rank: 1},
 		fault("a mail", plan.AtOutside, 0),
 		weeks,
 	}
@@ -54,8 +54,11 @@ func TestWhichRunsWait(t *testing.T) {
 		"32 days come last":                         {&queue{}, weeks, false, false},
 		"a first fault runs beside the experiments": {&queue{isLearning: true, underWay: 1}, early, true, false},
 		"a later fault does not slow them":          {&queue{isLearning: true, underWay: 1}, late, true, true},
-		"a later fault runs after them":             {&queue{underWay: 1}, late, true, false},
-		"a shard waits for its share":               {&queue{isLearning: true, options: ofShard}, early, true, true},
+		"four jobs share the first faults": {
+			&queue{isLearning: true, underWay: 1, trials: make([]*trial, 4)}, fault("third", plan.AroundMoney, 2), true, true,
+		},
+		"a later fault runs after them": {&queue{underWay: 1}, late, true, false},
+		"a shard waits for its share":   {&queue{isLearning: true, options: ofShard}, early, true, true},
 	} {
 		if got := c.queue.mustWait(c.wish, c.hasFaults, false); got != c.want {
 			t.Errorf("%s: it waits: %t, want %t", name, got, c.want)

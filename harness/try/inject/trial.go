@@ -176,6 +176,9 @@ func (j *trial) waiting() (all []wish) {
 	}
 	for _, w := range slices.DeleteFunc(wishes, func(w verdict.Wish) bool { return j.begun[w.Key] }) {
 		each := ranked[w.Key]
+		if w.IsRedone { // it gets its place back
+			each = ranked[w.Fault]
+		}
 		if w.CanWait {
 			each.rank = firstFaults
 		}
