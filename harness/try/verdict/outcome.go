@@ -77,14 +77,18 @@ func (d *decider) judgeAll() (outcomes []Outcome) {
 // outcomesOf returns the outcome of a fault, if it has all its runs. A second one follows if a kill must also be tried
 // without its downtime.
 func (d *decider) outcomesOf(f Fault) []Outcome {
-	first := Wish{Key: f.Key, Fault: f.Key}
-	if _, isRedone := d.Runs[coldRun(f).Key]; isRedone || d.Runs[f.Key].IsWarm() && !d.isSound(f, d.Runs[f.Key]) {
-		first = coldRun(f)
+	first, isKnown := d.runThatCounts(f)
+	if !isKnown {
+		return nil
 	}
 	o, isFinal := d.finalOutcome(f, first)
 	if !isFinal {
 		return nil
-	} else if !o.HasExpiredCopy {
+	}
+	if !o.IsWarm() && len(o.Findings()) > 0 {
+		d.confirms[o.Cause] = true
+	}
+	if !o.HasExpiredCopy {
 		return []Outcome{o}
 	}
 	again := Wish{Key: "prompt " + f.Key, Fault: f.Key, Variant: plan.Variant{Prompt: true}}

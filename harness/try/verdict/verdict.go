@@ -181,11 +181,12 @@ type decider struct {
 	wishes []Wish
 	lacks  *Wish // the first run that the current step has missed. What else it needs may depend on that one
 
-	unconfirmed []string // what no repeat has confirmed
+	unconfirmed []string       // what no repeat has confirmed
+	confirms    map[Cause]bool // those that a cold run shows, or is to show: see runThatCounts
 }
 
 func newDecider(facts Facts, cache *Cache) *decider {
-	d := &decider{Facts: facts, cache: cmp.Or(cache, &Cache{})}
+	d := &decider{Facts: facts, cache: cmp.Or(cache, &Cache{}), confirms: map[Cause]bool{}}
 	if d.cache.model == nil {
 		*d.cache = Cache{model: judge.Learn(facts.Experiments), results: map[string]result{}}
 	}

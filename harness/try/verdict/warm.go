@@ -27,8 +27,36 @@ const coldPrefix = "cold "
 // coldRun is the wish to make a warm run again.
 func coldRun(f Fault) Wish { return Wish{Key: coldPrefix + f.Key, Fault: f.Key, IsRedone: true} }
 
-// isSound applies the first two guards. Until the control run has come, it goes by the first.
-func (d *decider) isSound(f Fault, warm Observation) bool {
+// runThatCounts returns the wish for a fault's first run, or for the cold one that replaces it. It returns false if
+// that depends on a run that is lacking.
+//
+// Suppose that --time is over, and the control run fails. No fault of the batch is then made again, as if it had never
+// begun. But a bug that one has shown must not get lost. So the first run for each cause is confirmed all the same.
+func (d *decider) runThatCounts(f Fault) (_ Wish, isKnown bool) {
+	first, warm := Wish{Key: f.Key, Fault: f.Key}, d.Runs[f.Key]
+	if _, isRedone := d.Runs[coldRun(f).Key]; isRedone {
+		return coldRun(f), true
+	}
+	if !warm.IsWarm() {
+		return first, true
+	}
+	passesControl := d.isAsBefore(warm.Batch) // the wish for the control run also ends the batch
+	if !d.hasSameWay(f, warm) {
+		return coldRun(f), true
+	}
+	if passesControl {
+		return first, true
+	}
+	o, isFinal := d.outcomeOf(f, first)
+	if isFinal && len(o.Findings()) > 0 && !d.confirms[o.Cause] {
+		d.confirms[o.Cause] = true
+		return confirmingRun(f), true
+	}
+	return coldRun(f), isFinal
+}
+
+// hasSameWay applies the first guard.
+func (d *decider) hasSameWay(f Fault, warm Observation) bool {
 	hasSameWay, _ := cached(d, "way of "+f.Key, func() bool {
 		wanted, held := operationIn(d.Experiments.Baseline, f.Operation), operationIn(warm.History, warm.Held)
 		hasBothWays := held != nil && (wanted != nil || f.Way != nil)
@@ -49,12 +77,17 @@ func (d *decider) isSound(f Fault, warm Observation) bool {
 		}
 		return true
 	})
-	key := "control of batch " + warm.Batch
-	isAsBefore, isFinal := cached(d, key, func() bool {
-		control, found := d.run(Wish{Key: key, Control: warm.Batch})
-		return found && d.passesControl(control) && !d.remembersKey(warm.Batch)
+	return hasSameWay
+}
+
+// isAsBefore applies the second guard to a batch. It is true until the control run has come.
+func (d *decider) isAsBefore(batch string) bool {
+	key := "control of batch " + batch
+	passes, isFinal := cached(d, key, func() bool {
+		control, found := d.run(Wish{Key: key, Control: batch})
+		return found && d.passesControl(control) && !d.remembersKey(batch)
 	})
-	return hasSameWay && (isAsBefore || !isFinal)
+	return passes || !isFinal
 }
 
 // operationIn returns the operation with an ID, or nil.
