@@ -32,16 +32,17 @@ import (
 // Kind is PostgreSQL.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name:      "PostgreSQL",
-		Server:    "postgres",
-		Noun:      "the database",
-		SQL:       true,
-		Standby:   true,
-		Superuser: true,
-		ReadOnly:  "25006",
-		ReadFails: "57014",
-		Deadlock:  "40P01",
-		Fields:    []string{"host", "name", "password", "port", "url", "user"},
+		Name:       "PostgreSQL",
+		Server:     "postgres",
+		Noun:       "the database",
+		SQL:        true,
+		Standby:    true,
+		Superuser:  true,
+		ReadOnly:   "25006",
+		ReadFails:  "57014",
+		Deadlock:   "40P01",
+		HoldInsert: holdInsert,
+		Fields:     []string{"host", "name", "password", "port", "url", "user"},
 	},
 	Ports:         []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	Images:        slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
@@ -60,6 +61,22 @@ var Kind = &store.Kind{
 	},
 	Settings:  []string{cluster.DirectoryVariable},
 	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[versionKey]*version{}} },
+}
+
+// holdInsert implements scenario.StoreKind.HoldInsert with two advisory locks. The insert that gets the second one
+// waits for the first. Other inserts don't get it meanwhile, and go on.
+func holdInsert(table string) (prepare, hold string) {
+	const trigger = `create function lostreply_hold() returns trigger language plpgsql as $$ begin
+  if pg_try_advisory_xact_lock(7357, 2) then perform pg_advisory_xact_lock(7357, 1); end if;
+  return null;
+end $$;
+do $$ declare target regclass; begin
+  for target in select oid from pg_class where relname = '%s' and relkind in ('r', 'p') loop
+    execute 'create trigger lostreply_hold after insert on ' || target || ' execute function lostreply_hold()';
+  end loop;
+end $$`
+	name := table[strings.LastIndex(table, ".")+1:]
+	return fmt.Sprintf(trigger, strings.ReplaceAll(name, "'", "''")), "begin; select pg_advisory_xact_lock(7357, 1)"
 }
 
 var plainImages = []string{"pgautoupgrade", "postgres", "postgresql"}

@@ -94,10 +94,16 @@ func (r *run) skipsLateCommit() bool {
 	if r.Test != judge.Race || hasOtherStory || at < 0 {
 		return false
 	}
+	committed := r.History.Steps[at].After
+	if insert := plan.InsertWaitingAt(r.History, committed); insert != nil { // a request adds the job
+		return !r.History.Any(func(op *history.Operation) bool {
+			return op.Request.Sequence > committed && plan.IsPollThatFinds(op, insert.Object, r.Restart)
+		})
+	}
 	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats.Has(c.Operation) }
 	firstStep := first(r.usual, isWork)
 	begun := last(r.changes, func(c *change) bool { return firstStep != nil && countLike(firstStep, []*change{c}) > 0 })
-	return begun != nil && begun.Reply.Sequence <= r.History.Steps[at].After
+	return begun != nil && begun.Reply.Sequence <= committed
 }
 
 // endsWithOldEvent reports whether the harm is saved for the retry of a webhook, after it was right for a later one.

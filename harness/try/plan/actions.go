@@ -78,7 +78,6 @@ var (
 	killedAtStart    = action{killStartUp, Traits{Family: Crash, Test: judge.NoJob}}
 	senderIsKilled   = action{killSender, Traits{Family: Crash, Test: judge.KilledSender}}
 	senderIsHeld     = action{write: holdSender}
-	commitsReversed  = action{commitLate, Traits{Test: judge.Race}}
 	messagesReversed = action{reverseMessages, Traits{Test: judge.AnyOrder}}
 )
 
@@ -339,31 +338,6 @@ func addSecondJob(s *Script, _ Point) {
 	s.glance()
 	s.AddJob(2)
 	s.letOthersGoOn()
-}
-
-// commitLate adds two jobs, and commits the second before the first. A worker that looks only for higher ids than it
-// has seen never finds the first job.
-func commitLate(s *Script, p Point) {
-	const session = "early"
-	if s.Job.Command == "" {
-		s.runSQL(session, "begin; "+s.Job.SQL[0])
-		s.runSQL("", s.Job.SQL[1])
-	} else {
-		s.Add("start", s.sender(1))
-		s.Add("breakpoint", &step.Breakpoint{
-			Worker: scenario.Names{text(JobProgram)}, Event: text(history.CommitName), Nth: p.nth,
-			Phase: string(history.Request),
-		})
-		s.Add("start", s.sender(2))
-		s.Rest()
-	}
-	s.StartWorkers()
-	s.Rest()
-	if s.Job.Command == "" {
-		s.runSQL(session, "commit")
-	} else {
-		s.Add("release", &step.Release{HeldEvent: step.HeldEvent{Target: client()}})
-	}
 }
 
 // holdSender keeps the program that adds the job at a point, until the workers have done all that they can.

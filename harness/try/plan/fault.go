@@ -74,6 +74,8 @@ type Traits struct {
 	OutlivesLease bool `json:",omitempty"`
 	// FailsRead is true if a query gets an error in place of its result.
 	FailsRead bool `json:",omitempty"`
+	// HoldsInsert is true if the server makes an insert wait, and no breakpoint does.
+	HoldsInsert bool `json:",omitempty"`
 
 	isTold        bool // the worker knows that its request was not done: see judge.TestRun
 	needsOwnStart bool // programs that run already can't get it
@@ -89,6 +91,7 @@ func (t Traits) and(next Traits) Traits {
 		NeedsClock:    t.NeedsClock || next.NeedsClock,
 		OutlivesLease: t.OutlivesLease || next.OutlivesLease,
 		FailsRead:     t.FailsRead || next.FailsRead,
+		HoldsInsert:   t.HoldsInsert || next.HoldsInsert,
 		isTold:        t.isTold || next.isTold,
 		needsOwnStart: t.needsOwnStart || next.needsOwnStart,
 		twoAtOnce:     t.twoAtOnce || next.twoAtOnce,
@@ -125,6 +128,11 @@ func (f Family) Trigger() string {
 
 // Overlaps reports whether two pieces of work go on at the same time.
 func (f Family) Overlaps() bool { return f == Rival || f == Race }
+
+// HasTwoJobs reports whether a second job comes in its run.
+func (t Traits) HasTwoJobs() bool {
+	return t.Test == judge.Race || t.Test == judge.NextJob || t.Test == judge.Meeting
+}
 
 // HoldsPoint reports whether it holds a worker at its point. Otherwise its actions write the whole job.
 func (f Fault) HoldsPoint() bool { return f.Phase != "" }

@@ -489,10 +489,8 @@ var Faults = completeAll([]Fault{
 		shows: "one bad job blocks all others",
 	},
 	nextJob,
-	{
-		Name: "late-commit", at: atJob, end: commitsReversed,
-		Words: "gets two jobs that commit in reverse order", shows: "remembers the highest id",
-	},
+	jobCommitsLate,
+	rowCommitsLate,
 })
 
 // These runs have no fault, and may have a finding all the same.

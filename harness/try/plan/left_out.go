@@ -105,28 +105,6 @@ func (pl *Plan) noteTimersCharges() {
 	}
 }
 
-// noteLateCommit says so if a request adds a row, and background work then takes it from the table. Such a worker may
-// remember the highest id. But the fault for that needs a transaction that the job itself holds open.
-func (pl *Plan) noteLateCommit() {
-	if pl.Baseline().Any(func(op *history.Operation) bool { return op.Pops || op.Handling == history.Receives }) {
-		return // the work comes from a queue
-	}
-	for _, added := range pl.Points {
-		if !added.InRequest || added.Verb != "insert" {
-			continue
-		}
-		takesIt := func(p Point) bool {
-			isInBackground := !p.InRequest && !p.isLate()
-			return isInBackground && p.ID > added.ID && slices.Contains(p.Writes, added.Object)
-		}
-		if slices.ContainsFunc(pl.Points, takesIt) {
-			line := "two rows in " + added.Object + " that commit in reverse order (add them with SQL in --job)"
-			pl.Unreached = append(pl.Unreached, line)
-			return
-		}
-	}
-}
-
 // LeftOut returns a line for each reason, with the operations of the baseline that get no fault for it.
 func (pl *Plan) LeftOut() (lines []string) {
 	hasFault, polls := map[int]bool{}, map[string]bool{}

@@ -20,6 +20,8 @@ import (
 func (d *decider) whyImpossible(o Outcome) string {
 	if why := o.whyNoMeeting(); why != "" {
 		return why
+	} else if o.Fault.HoldsInsert {
+		return d.whyNoLateCommit(o)
 	} else if o.Problem == "" {
 		return d.whyNoOtherOrder(o)
 	}
@@ -67,6 +69,32 @@ func (d *decider) whyNoOtherOrder(o Outcome) string {
 	}
 	if !o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
 		return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first reply"
+	}
+	return ""
+}
+
+// whyNoLateCommit looks at a run in which the server was to hold an insert. That proves something only if a worker has
+// found the second row before the first was committed.
+func (d *decider) whyNoLateCommit(o Outcome) string {
+	table := operationIn(d.Experiments.Baseline, o.Fault.Operation).Object
+	what := "two rows in " + table + " that commit in reverse order, as "
+	at := slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "sql" && s.Text == "commit" })
+	if at < 0 {
+		return what + "no insert can be made to wait there"
+	}
+	committed := o.History.Steps[at].After
+	isEarly := func(op *history.Operation) bool { return op.Replied() && op.Reply.Sequence <= committed }
+	hasFailed := func(op *history.Operation) bool { return op.Sending > 0 && isEarly(op) && op.Status >= 500 }
+	findsSecond := func(op *history.Operation) bool {
+		return isEarly(op) && plan.IsPollThatFinds(op, table, d.Experiments.Restart)
+	}
+	switch {
+	case o.Problem != "":
+		return ""
+	case plan.InsertWaitingAt(o.History, committed) == nil || o.History.Any(hasFailed):
+		return what + "your program does not wait that long for its insert"
+	case !o.History.Any(findsSecond):
+		return what + "no worker takes the second while the first waits"
 	}
 	return ""
 }
