@@ -15,7 +15,7 @@ func (b *Model) Aged() string {
 	for _, group := range keysOf(b.Usual.Groups, b.Again.Groups) {
 		both := slices.Concat(b.Usual.Lasting(group), b.Again.Lasting(group))
 		if b.IsUneven(group) {
-			return both[0].Name("")
+			return both[0].Name(core.Whole)
 		}
 		for _, name := range filter(fieldsIn(both), func(name string) bool { return b.IsDated(group, name) }) {
 			// A subscription that has ended is renewed from now, and no longer from its end.

@@ -354,7 +354,7 @@ func (b *Model) mayEndAsRefused(requests []sending) bool {
 	keepsResult := func(f *core.Fact) bool {
 		isChanged := func(name string) bool { return f.Final()[name] != f.States[0][name] && b.IsResult(f, name) }
 		if f.Added {
-			return f.IsRecord() && !f.IsTransient() && b.IsResult(f, "")
+			return f.IsRecord() && !f.IsTransient() && b.IsResult(f, core.Whole)
 		}
 		return slices.ContainsFunc(f.Fields(), isChanged)
 	}

@@ -73,7 +73,7 @@ func Answers(d Harm) [2]Answer {
 		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"
 	default:
 		bug.If, fine.If = "it is a result of the job", "it is only a log or a counter"
-		if d.Field != "" && d.Kind == Twice {
+		if d.Field != core.Whole && d.Kind == Twice {
 			bug.If, fine.If = "it is a balance", "it only counts attempts"
 		}
 		bug.Likely, fine.Likely = propose.SoundsLikeMoney(d.Name), propose.SoundsLikeBookkeeping(d.Name)

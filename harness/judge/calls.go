@@ -140,7 +140,7 @@ func (c *comparison) wordExtraCall(e *entry) propose.Severity {
 			c.Noun, tally(len(c.Groups[other.Group]), other), other.Call.Server, got.Call.Server)
 		return c.severityOfFact(other)
 	}
-	e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, "")
+	e.Name, e.Expectation = e.Name+":extra", c.expect(nil, got, core.Whole)
 	e.Text = fmt.Sprintf("only after a fault, it calls %s at %s", got.Call.Label(), got.Call.Server)
 	if c.Known.MovesMoney(got.Group) {
 		return propose.Money
@@ -157,16 +157,16 @@ func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Sev
 	isPlainCall := got.Call.Verb != http.MethodPatch && !c.HasAmounts(got.Group) && got.Call.Call.Key == ""
 	mayBeKeyless := isPlainCall && severity < propose.Rest && slices.Contains(c.Known.MayBeKeyless, got.Group)
 	switch e.Topic = AboutRepeat; {
-	case mayBeKeyless && c.Role(got, "") == "" && c.result.WasInFlight(got):
+	case mayBeKeyless && c.Role(got, core.Whole) == "" && c.result.WasInFlight(got):
 		e.Topic, e.Name = AboutInFlight, e.Name+":in-flight"
 		return c.byAnswer(e)
 	case got.Call.Verb == http.MethodPatch && c.result.CopyOf(got) != nil:
-		return c.ByRole(got, "").Severity
+		return c.ByRole(got, core.Whole).Severity
 	case !slices.Contains(c.Known.Keyless, got.Group):
 		return severity
 	}
 	if _, saved := c.result.Unshared(got); saved != nil {
-		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name("")
+		e.Shape, e.Text = Varies, e.Text+", and one has a value that is not saved in "+saved.Name(core.Whole)
 	} else if names := c.Differing(original, got); len(names) > 0 {
 		value := shownApart(got.Final()[names[0]], original.Final()[names[0]])
 		e.Shape, e.Text = Varies, fmt.Sprintf("%s, and one has %s %s", e.Text, fieldOfCall(got, names[0]), value)
@@ -177,7 +177,7 @@ func (c *comparison) wordRepeatedCall(e *entry, original *core.Fact) propose.Sev
 // wordCalls describes a wrong number of calls like f.
 func (c *comparison) wordCalls(e *entry, kind Kind, f *core.Fact) {
 	wanted, got := countNew(c.Allowed, f.Group), countNew(c.End, f.Group)
-	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, "")
+	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, core.Whole)
 	switch moved, due := moneyIn(c.End, f.Group), moneyIn(c.Allowed, f.Group); {
 	case wanted == got && moved != due && moved.Amount*due.Amount != 0:
 		e.Text = fmt.Sprintf("%s is %s instead of %s", moved, f.Call.Call.Done, due)
@@ -284,7 +284,7 @@ func (c *comparison) wordCheck(e *entry) propose.Severity {
 	lacksSecondAmount := e.Money && (c.run.Test == Twins || isUnchanged)
 	hasRole := c.roleOfName(e.Name) != ""
 	if c.result.IsOnlyForFirst(f) || lacksSecondAmount && !hasRole { // nothing shows the second job
-		e.Name, e.Topic = f.Name(""), AboutValue
+		e.Name, e.Topic = f.Name(core.Whole), AboutValue
 		return c.severityOfFact(f)
 	}
 	return c.byAnswer(e)

@@ -151,7 +151,7 @@ func (c *comparison) findStop() (int, entry) {
 	}
 	got := e.d.Got
 	isLikeGot := func(f *core.Fact) bool {
-		return e.Field == "" || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
+		return e.Field == core.Whole || c.LastValue(f, e.Field) == c.LastValue(got, e.Field)
 	}
 	looksRefused := got.Final()[history.DeadField] != "" || slices.ContainsFunc(refused.Lasting(e.Subject), isLikeGot)
 	isDone := call != nil && countNew(c.End, call.Group) > countNew(refused, call.Group)
@@ -177,9 +177,9 @@ func (c *comparison) wordStop(e entry) entry {
 	e.Harm = e.Asking(AboutParking)
 	e.Kind, e.lacks, e.Name = Stuck, false, c.ParkingOf(e.d)
 	e.Field = cmp.Or(e.Field, c.newWordIn(got))
-	if e.d.Field != "" && strings.HasSuffix(e.Name, ":parked") {
+	if e.d.Field != core.Whole && strings.HasSuffix(e.Name, ":parked") {
 		e.Text = "it sets " + e.d.Name()
-	} else if e.Field != "" {
+	} else if e.Field != core.Whole {
 		e.Text = got.Name(e.Field) + " is " + shown(got.Final()[e.Field])
 	}
 	e.Expectation = c.expect(nil, got, e.Field) // to park the job in another state is a fix too
@@ -210,7 +210,7 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 // ends is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
 func (c *comparison) isNewEnd(e entry) bool {
 	isUsualEnd := func(f *core.Fact) bool {
-		return e.Field != "" && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)
+		return e.Field != core.Whole && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)
 	}
 	return e.isNew && !e.Follows && !slices.ContainsFunc(c.Usual.Groups[e.Subject], isUsualEnd)
 }
@@ -222,7 +222,7 @@ func (c *comparison) findNewState() int {
 		if !c.isNewEnd(e) {
 			continue
 		}
-		isDead := e.Field == "" && e.d.Got.Final()[history.DeadField] != ""
+		isDead := e.Field == core.Whole && e.d.Got.Final()[history.DeadField] != ""
 		isState := c.IsState(e.Subject, e.Field) && !c.IsGenerated(e.Subject, e.Field) && e.d.Got.Final()[e.Field] != ""
 		// The job goes through more states than the account of one attempt does.
 		if (isDead || isState) && (best < 0 || len(e.d.Got.States) > len(c.found[best].d.Got.States)) {
@@ -245,7 +245,7 @@ func (c *comparison) looksDone() bool {
 func (c *comparison) findOtherTrace() int {
 	mayBeJob := func(e entry) bool { return c.CameWithJob(e.Subject) || c.Added == nil }
 	isWordInNewRow := func(e entry) bool {
-		isInNewRow := c.isNewEnd(e) && e.d.Field != "" && e.d.Want.Added
+		isInNewRow := c.isNewEnd(e) && e.d.Field != core.Whole && e.d.Want.Added
 		return isInNewRow && c.hasWord(e.d.Want, e.Field) && c.hasWord(e.d.Got, e.Field)
 	}
 	isWordInQueue := func(e entry) bool {
@@ -254,7 +254,7 @@ func (c *comparison) findOtherTrace() int {
 	}
 	isOtherwiseNew := func(e entry) bool {
 		isNewQuestion := e.isNew && e.IsQuestion()
-		return isNewQuestion && (e.Field == "" || mayBeJob(e))
+		return isNewQuestion && (e.Field == core.Whole || mayBeJob(e))
 	}
 	for _, isTrace := range []func(entry) bool{isWordInNewRow, isWordInQueue, isOtherwiseNew} {
 		if at := slices.IndexFunc(c.found, isTrace); at >= 0 {

@@ -122,10 +122,10 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 	var choices []core.State
 	for _, r := range filter([]*core.Fact{want, got}, func(r *core.Fact) bool { return r != nil }) {
 		few := c.keyFields(r)
-		if name != "" && r == want && !c.isRepeatable(r, name) && r.Final()[name] != "" {
+		if name != core.Whole && r == want && !c.isRepeatable(r, name) && r.Final()[name] != "" {
 			continue // the right value differs in each run
 		}
-		if name != "" {
+		if name != core.Whole {
 			few = core.State{name: r.Final()[name]}
 		}
 		day := core.DateOf(few[name]).Format(time.DateOnly)
@@ -138,7 +138,7 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 	if subject == nil {
 		return Expectation{}
 	}
-	if name != "" && c.ChangesWithoutJob(subject, name) { // its last value depends on the time that has passed
+	if name != core.Whole && c.ChangesWithoutJob(subject, name) { // its last value depends on the time that has passed
 		choices = nil
 		isSubject := func(r *core.Fact) bool { return r.Group == subject.Group && r.ID == subject.ID }
 		for _, r := range filter(c.All, isSubject) {
@@ -177,14 +177,14 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		isSummed := func(name string) bool { return b.Role(r, name) == core.Sum }
 		switch {
 		case b.IsUneven(group) || group == finding.Expectation.Group || r.Final() == nil:
-		case slices.ContainsFunc(append(r.Fields(), ""), isSummed): // it may have any number of rows
+		case slices.ContainsFunc(append(r.Fields(), core.Whole), isSummed): // it may have any number of rows
 		case r.Call != nil && (count > 0 || finding.Kind != 0):
 			e.OrMore = count > e.Count || b.mayRepeat(r)
 			all = append(all, e)
 		case r.Kind == history.MessageEffect:
 			e.OrMore = true
 			others = append(others, e)
-		case r.Kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.IsResult(r, "")):
+		case r.Kind == history.RowEffect && count == e.Count && (len(e.With) > 0 || b.IsResult(r, core.Whole)):
 			if finding.Kind == Lost && finding.Call != nil { // the usual fix adds a state, such as "mailed"
 				e = b.counting(baseline, group, nil)
 			}
@@ -201,14 +201,14 @@ func (t Test) hasOwnEnd() bool {
 
 // mayRepeat reports whether a correct program may make a call twice after some fault.
 func (b *Model) mayRepeat(call *core.Fact) bool {
-	isIdempotent := call.Final()[core.LastField] != "" && b.Declared(call, "") == ""
+	isIdempotent := call.Final()[core.LastField] != "" && b.Declared(call, core.Whole) == ""
 	hasNoKeys := slices.Contains(b.Known.Keyless, call.Group) || b.roleOfName(call.Group+":in-flight") == core.Ignore
 	return isIdempotent || hasNoKeys || !b.mustNotRepeat(call)
 }
 
 // mustNotRepeat reports whether a second call like one would be a finding.
 func (b *Model) mustNotRepeat(call *core.Fact) bool {
-	return b.IsResult(call, "") && b.Role(call, "") != core.AtLeastOnce
+	return b.IsResult(call, core.Whole) && b.Role(call, core.Whole) != core.AtLeastOnce
 }
 
 // twice expects the facts like r that two jobs leave, if each has its own.
@@ -270,7 +270,7 @@ type booking struct {
 // bookingsAbout returns the baseline's bookings whose call or table is a subject.
 func (b *Model) bookingsAbout(subject string) (all []booking) {
 	for _, call := range b.callsOf(b.Usual) {
-		if slices.Contains(b.Known.Reserving, call.Group) || b.Role(call, "") == core.AtLeastOnce {
+		if slices.Contains(b.Known.Reserving, call.Group) || b.Role(call, core.Whole) == core.AtLeastOnce {
 			continue
 		}
 		groups := []string{subject}

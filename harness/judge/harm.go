@@ -22,7 +22,7 @@ type Harm struct {
 	IsCause bool `json:",omitempty"`
 	// BothWin is true for a call that each of two jobs has made, although one should have been refused.
 	BothWin bool `json:",omitempty"`
-	// Subject is the group of facts, or the program. Field is set if only that differs.
+	// Subject is the group of facts, or the program. Field is the one that differs, or else core.Whole.
 	Subject, Field string
 	// Text says it in a few words: "1 order, 2 charges".
 	Text string
@@ -271,7 +271,7 @@ func keysOf[M ~map[string]V, V any](all ...M) []string {
 
 // IsWording reports whether a call only has other words. That may follow from the hour, or from chance.
 func (d Harm) IsWording() bool {
-	isFieldOfCall := d.Call != nil && d.Field != ""
+	isFieldOfCall := d.Call != nil && d.Field != core.Whole
 	isPlainlyWrong := d.Kind == Wrong && d.Shape == General
 	return isFieldOfCall && isPlainlyWrong && !d.Money
 }

@@ -55,7 +55,7 @@ func (b *Model) Inventory() (items []Item) {
 			}
 		}
 	}
-	for _, f := range filter(b.Usual.All, func(f *core.Fact) bool { return b.Declared(f, "") == core.Ignore }) {
+	for _, f := range filter(b.Usual.All, func(f *core.Fact) bool { return b.Declared(f, core.Whole) == core.Ignore }) {
 		add(f, "", "not compared")
 	}
 	return items
@@ -114,12 +114,12 @@ func (b *Model) SetAside() []string {
 			if r.Lasts() && !slices.ContainsFunc(idle, func(other *core.Fact) bool { return other.Group == r.Group }) {
 				files = append(files, path.Base(r.Object))
 			}
-		case b.Ignores(r, ""):
+		case b.Ignores(r, core.Whole):
 			ignored = append(ignored, r.Table())
 		case b.ComesOrGoesWithoutJob(r):
-			anyway = append(anyway, r.Name(""))
+			anyway = append(anyway, r.Name(core.Whole))
 		case b.IsUneven(r.Group):
-			uneven = append(uneven, r.Name(""))
+			uneven = append(uneven, r.Name(core.Whole))
 		default:
 			for _, name := range r.Fields() {
 				column, _, _ := strings.Cut(name, ".") // one document can have hundreds of fields
@@ -161,7 +161,7 @@ func (b *Model) Uneven() []string {
 		if !b.IsUneven(group) {
 			return false
 		}
-		return r.Call != nil || b.Role(r, "") == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount)
+		return r.Call != nil || b.Role(r, core.Whole) == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount)
 	})
 }
 

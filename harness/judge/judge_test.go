@@ -212,10 +212,10 @@ func (c trial) learn(t *testing.T) *Model {
 			"2026-01-01",
 			strings.ReplaceAll(c.baseline, "SEQ", "4"),
 		),
-		Two:     historyOf(t, "2026-01-01", c.two),
-		Job:     c.job,
-		Senders: []string{"job"},
-		Marks:   []string{"4900", "A7"},
+		Two:      historyOf(t, "2026-01-01", c.two),
+		Job:      c.job,
+		Senders:  []string{"job"},
+		OwnWords: []string{"4900", "A7"},
 		Known: core.Knowledge{
 			Declared: c.roles,
 			Keyless:  []string{"smtp.send", "broker"},
@@ -892,7 +892,7 @@ func TestACallThatComesAnyway(t *testing.T) {
 			Baseline: baseline,
 			Later:    baseline,
 			Two:      two,
-			Marks:    []string{"A7"},
+			OwnWords: []string{"A7"},
 		}})
 		if got := verdict(
 			b.With(func(Experiment) history.History { return two }).Judge(TestRun{History: two, Test: TwoJobs}),

@@ -49,7 +49,7 @@ func (c *comparison) asksAboutSums() (all []ask) {
 func (c *comparison) askAboutSum(h Harm, f *core.Fact, amount string, implies [2]core.Roles) ask {
 	h = h.Asking(AboutSum)
 	h.Kind, h.Field, h.Name, h.Implies = Wrong, amount, f.Name(amount), implies
-	h.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(""), amount)
+	h.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(core.Whole), amount)
 	for _, name := range keysOf(implies[1]) {
 		h.Text += ", if " + name + " names no account"
 		if c.SummedIn(f) != "" {

@@ -163,7 +163,7 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 				return 0
 			case !e.IsQuestion():
 				return 1
-			case e.d.Field != "" && !b.IsGenerated(e.Subject, e.d.Field):
+			case e.d.Field != core.Whole && !b.IsGenerated(e.Subject, e.d.Field):
 				return 2
 			}
 			return 3
@@ -182,10 +182,10 @@ func (b *Model) serialOf(order Experiment, run TestRun, end, allowed *core.End) 
 			}
 		case f.Kind == core.ReplyKind || f.Kind == core.ProgramKind || e.d.Link != nil:
 			continue
-		case e.d.Field != "" && f.Call != nil:
+		case e.d.Field != core.Whole && f.Call != nil:
 			value := shown(b.LastValue(f, e.d.Field))
 			text = fmt.Sprintf("the %s has %s %s", nounOf(f), fieldOfCall(f, e.d.Field), value)
-		case e.d.Field != "":
+		case e.d.Field != core.Whole:
 			text = fmt.Sprintf("%s is %s", f.Name(e.d.Field), shown(b.LastValue(f, e.d.Field)))
 		case f.Call != nil: // a charge and its refund are both told
 			text = tally(len(allowed.Groups[f.Group]), f)

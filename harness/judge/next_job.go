@@ -57,7 +57,7 @@ func (c *comparison) wordNext(e *entry) propose.Severity {
 		return c.severityOf(f, name)
 	}
 	with, missing := core.State{}, "it gets no "+nounOf(f)
-	if name != "" {
+	if name != core.Whole {
 		with[name], missing = f.Final()[name], f.Name(name)+" stays as it was"
 	}
 	e.Expectation = c.counting(c.All, f.Group, with)
@@ -79,7 +79,7 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 	e.Kind, e.Shape, e.Money = Lost, Unpaid, c.HasAmounts(refused.Group)
 	value := shown(c.LastValue(f, name))
 	e.Text = fmt.Sprintf("%s refuses the call for good, but %s is %s", call.Server, f.Name(name), value)
-	if name == "" {
+	if name == core.Whole {
 		e.Text = fmt.Sprintf("%s refuses the call for good, but there is a %s", call.Server, nounOf(f))
 		e.Expectation = c.counting(c.Allowed.All, f.Group, nil)
 	} else if c.IsGenerated(f.Group, name) {
@@ -101,7 +101,7 @@ func (c *comparison) wordRejected(e *entry) propose.Severity {
 func (c *comparison) notesRefusal() bool {
 	return slices.ContainsFunc(c.Compare(core.Run{End: c.End}, c.two).Differences, func(d core.Difference) bool {
 		isNewGroup := d.Want == nil && len(c.two.Groups[d.Got.Group]) == 0
-		isNewValue := d.Field != "" && d.Link == nil && d.Want.Final()[d.Field] == ""
+		isNewValue := d.Field != core.Whole && d.Link == nil && d.Want.Final()[d.Field] == ""
 		return isNewGroup || isNewValue
 	})
 }

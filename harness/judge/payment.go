@@ -58,7 +58,7 @@ func (c *comparison) wordUnpaid(e *entry) propose.Severity {
 	want, got := e.d.Want, e.d.Got
 	with := c.wholeFields(got)
 	switch {
-	case e.Field != "":
+	case e.Field != core.Whole:
 		e.Text = want.Name(e.Field) + " is " + shown(got.Final()[e.Field])
 		with = core.State{e.Field: got.Final()[e.Field]}
 	case want == got:
@@ -128,7 +128,7 @@ func (c *comparison) isAsIfPaid(e entry, follows func(*core.Fact) bool) bool {
 	if want.Added && !c.CameWithJob(e.Subject) {
 		isAddedLater = follows(&core.Fact{Place: want.Place, Transactions: want.Transactions[:1]})
 	}
-	return e.Field != "" && !isAddedLater || len(c.Differing(want, e.d.Got)) == 0
+	return e.Field != core.Whole && !isAddedLater || len(c.Differing(want, e.d.Got)) == 0
 }
 
 // wordUnearned describes a charge that has bought nothing. It takes the words of the first thing that is missing.

@@ -16,7 +16,7 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 			names[history.WithoutIDs(op.Object)] = true
 		}
 		for _, f := range core.Facts(h) {
-			for _, field := range append(f.Fields(), "") {
+			for _, field := range append(f.Fields(), core.Whole) {
 				for _, name := range f.Names(field) {
 					names[name], names[f.Place+"."+name] = true, true
 				}

@@ -50,10 +50,10 @@ func (c *comparison) wordBill(e *entry) propose.Severity {
 		})
 	case keepsCustomer && holders(c.Usual, "subscription") < holders(c.Idle, "subscription"):
 		e.Text = fmt.Sprintf("%s goes on billing for a subscription that the %s has removed from %s",
-			bill.Call.Server, c.Noun, e.d.Want.Name(""))
+			bill.Call.Server, c.Noun, e.d.Want.Name(core.Whole))
 	default:
 		e.Text = fmt.Sprintf("%s goes on billing a customer whom the %s has removed from %s",
-			bill.Call.Server, c.Noun, e.d.Want.Name(""))
+			bill.Call.Server, c.Noun, e.d.Want.Name(core.Whole))
 	}
 	if isCertain || c.byAnswer(e) < propose.Rest {
 		return propose.Money
@@ -102,7 +102,7 @@ func (c *comparison) wordLostPlan(e *entry) propose.Severity {
 	e.Text = paid + ", but " + e.Text
 	// Any other word may only note that a payment has failed.
 	isGranted := slices.ContainsFunc(c.Usual.Own(), func(f *core.Fact) bool {
-		isAddedWithIt := f.Added && (name == "" || f.Final()[name] != "")
+		isAddedWithIt := f.Added && (name == core.Whole || f.Final()[name] != "")
 		return f.Group == want.Group && (isAddedWithIt || f.Moves(name) > 0)
 	})
 	if isGranted {

@@ -47,11 +47,11 @@ func (c *comparison) word(d core.Difference) entry {
 	return e
 }
 
-// severityOf returns the severity of a field, or of the fact itself if the name is empty.
+// severityOf returns the severity of a field, or of core.Whole.
 func (b *Model) severityOf(f *core.Fact, name string) propose.Severity { return b.Of(f, name).Severity }
 
 // severityOfFact returns the severity of a whole record or call.
-func (b *Model) severityOfFact(f *core.Fact) propose.Severity { return b.severityOf(f, "") }
+func (b *Model) severityOfFact(f *core.Fact) propose.Severity { return b.severityOf(f, core.Whole) }
 
 // roleOfName returns the role of a name that is in no store, such as that of a call or a route.
 func (b *Model) roleOfName(name string) core.Role { return b.Known.Of("", name) }
@@ -78,7 +78,7 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 	switch d, f := e.d, e.d.Fact(); {
 	case d.Field == core.CountField:
 		return c.wordChanges(e)
-	case d.Field != "":
+	case d.Field != core.Whole:
 		severity = c.wordField(e)
 	case d.Got == nil:
 		c.wordCount(e, Lost)
@@ -91,9 +91,9 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 	case f.Added:
 		e.Kind, e.Text = Stuck, fmt.Sprintf("1 %s is never removed", nounOf(f))
 		e.Expectation = Expectation{Group: f.Group}
-		severity = c.ByRole(f, "").Severity
+		severity = c.ByRole(f, core.Whole).Severity
 	default:
-		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, "")
+		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, core.Whole)
 		severity = c.severityOfFact(f)
 	}
 	if c.wordSum(e) {
@@ -117,7 +117,7 @@ func (c *comparison) wordChanges(e *entry) propose.Severity {
 	} else if f.Kind == history.RowEffect {
 		e.Text = fmt.Sprintf("%s rows in %s instead of %s", got, f.Object, wanted)
 	}
-	return c.ByRole(f, "").Severity
+	return c.ByRole(f, core.Whole).Severity
 }
 
 // wordForTest adds what follows from the kind of run.
@@ -180,7 +180,7 @@ func (c *comparison) wordCount(e *entry, kind Kind) {
 	case wanted == 0:
 		e.Text = "it leaves " + tally(got, f)
 	}
-	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, "")
+	e.Kind, e.Money, e.Expectation = kind, c.HasAmount(f), c.expect(f, nil, core.Whole)
 }
 
 // countNew counts the facts of a group that a run has added for good.
@@ -210,17 +210,17 @@ func (c *comparison) wordExtra(e *entry) propose.Severity {
 		}
 		return c.severityOfFact(f)
 	}
-	return c.ByRole(f, "").Severity // it says something else than the job's facts do, as a line about an error would
+	return c.ByRole(f, core.Whole).Severity // it says something else than the job's facts do, as a line about an error would
 }
 
 // wordLeftover describes a fact that the allowed end removes, such as a job in a queue.
 func (c *comparison) wordLeftover(e *entry) propose.Severity {
 	f := e.d.Got
-	e.Kind, e.Money, e.Text, e.Expectation = Stuck, false, "the job stays in "+f.Object, c.expect(nil, f, "")
+	e.Kind, e.Money, e.Text, e.Expectation = Stuck, false, "the job stays in "+f.Object, c.expect(nil, f, core.Whole)
 	if !maps.Equal(f.Final(), f.States[0]) {
 		e.Shape = Midway
 	}
-	if !c.IsResult(f, "") {
+	if !c.IsResult(f, core.Whole) {
 		e.Text = fmt.Sprintf("1 %s is never removed", nounOf(f))
 	}
 	return c.severityOfFact(f)

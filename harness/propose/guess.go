@@ -21,7 +21,7 @@ func Guess(m *core.Model) Guesses {
 			j.rateCall(f)
 			continue
 		}
-		for _, name := range slices.Concat([]string{""}, f.Fields()) {
+		for _, name := range slices.Concat([]string{core.Whole}, f.Fields()) {
 			j.rateBySigns(j.changeOf(f, name))
 		}
 	}
@@ -60,7 +60,7 @@ func (j *job) ownIn(e *core.End) (own []*core.Fact) {
 	return j.OfJob(e)
 }
 
-// change is a field of one of the job's facts. With an empty name, it is the fact itself.
+// change is a field of one of the job's facts. With core.Whole, it is the fact itself.
 type change struct {
 	*core.Fact
 	name string
@@ -72,7 +72,7 @@ type change struct {
 
 func (j *job) changeOf(f *core.Fact, name string) change {
 	c := change{Fact: f, name: name, from: f.States[0][name], to: f.Final()[name]}
-	if name == "" && f.Added {
+	if name == core.Whole && f.Added {
 		c.commit = j.Usual.SavedBy(f, 0)
 	} else {
 		c.commit = j.Usual.SavedBy(f, f.LastMove(name))
@@ -81,7 +81,7 @@ func (j *job) changeOf(f *core.Fact, name string) change {
 }
 
 // isUpdate reports whether a field ends with another value than it has had first.
-func (c change) isUpdate() bool { return c.name != "" && c.Final() != nil && c.from != c.to }
+func (c change) isUpdate() bool { return c.name != core.Whole && c.Final() != nil && c.from != c.to }
 
 func (c change) isFlag() bool { return c.to == "true" || c.to == "false" }
 
@@ -106,7 +106,7 @@ func (j *job) needsPayment(c change) bool {
 		switch {
 		case f.Group != c.Group || (f.Final() == nil) != (c.Final() == nil):
 			return false
-		case c.name == "" || c.name == Copy:
+		case c.name == core.Whole || c.name == Copy:
 			return true
 		}
 		return j.Alike(c.Fact, f, c.name)
@@ -148,7 +148,7 @@ func (j *job) rateBySigns(c change) {
 	if j.IsUneven(c.Group) {
 		return
 	}
-	if c.name == "" && c.Kind == history.MessageEffect && !c.IsTransient() {
+	if c.name == core.Whole && c.Kind == history.MessageEffect && !c.IsTransient() {
 		j.rate(c, Rating{Severity: Outside, Reason: "is a message that none of your programs reads"})
 	} else if at := slices.IndexFunc(signs, func(s sign) bool { return s.holds(j, c) }); at >= 0 {
 		j.rate(c, Rating{Severity: Result, Reason: signs[at].reason})
@@ -158,7 +158,7 @@ func (j *job) rateBySigns(c change) {
 // getsAmount selects a balance that moves by the job's amount, and a new row that has it. A row that is there after a
 // refusal too may be a log of attempts. An amount that lies unchanged in a document only carries a request.
 func (j *job) getsAmount(c change) bool {
-	if c.name == "" || !j.IsAmountField(c.Fact, c.name) {
+	if c.name == core.Whole || !j.IsAmountField(c.Fact, c.name) {
 		return false
 	}
 	isInDocument := c.Kind == history.RowEffect && strings.Contains(c.name, ".") && c.Moves(c.name) == 0
@@ -215,13 +215,13 @@ func (j *job) getsClientsText(c change) bool {
 // hasJob selects the job's entry in a queue or a table.
 func (j *job) hasJob(c change) bool {
 	mayBeJob := c.Kind == history.MessageEffect || j.CameWithJob(c.Group)
-	return c.name == "" && c.IsTransient() && mayBeJob
+	return c.name == core.Whole && c.IsTransient() && mayBeJob
 }
 
 // rateRecords rates a new record by its fields, and its second copy by the run with two jobs.
 func (j *job) rateRecords() {
 	for _, f := range filter(j.own, func(f *core.Fact) bool { return f.Call == nil && f.Added && f.Final() != nil }) {
-		whole := j.changeOf(f, "")
+		whole := j.changeOf(f, core.Whole)
 		for _, name := range j.AmountFields(f) {
 			if j.isRated(f.Group, name) || j.hasState(f) && !strings.Contains(name, ".") {
 				j.rate(whole, Rating{Severity: Result, Reason: "gets the job's amount"})
@@ -247,7 +247,7 @@ func (j *job) ratePurpose() {
 	if slices.ContainsFunc(things, func(c change) bool { return j.isRated(c.Group, c.name) }) {
 		return
 	}
-	if named := filter(things, func(c change) bool { return c.name == "" && j.IsReferredTo(c.Fact) }); len(named) > 0 {
+	if named := filter(things, func(c change) bool { return c.name == core.Whole && j.IsReferredTo(c.Fact) }); len(named) > 0 {
 		j.rateThings(named, "is what the job makes and refers to")
 		return
 	}
@@ -259,7 +259,7 @@ func (j *job) ratePurpose() {
 		}
 	}
 	j.rateThings(largest, "is in the job's largest commit, and it has no other result")
-	hasClientsWords := func(c change) bool { return c.name == "" && slices.ContainsFunc(j.said, c.Mentions) }
+	hasClientsWords := func(c change) bool { return c.name == core.Whole && slices.ContainsFunc(j.said, c.Mentions) }
 	if filled := filter(things, hasClientsWords); len(largest) == 0 && len(filled) == 1 {
 		j.rateThings(filled, "is the only record with the words of the job")
 	}
@@ -275,7 +275,7 @@ func (j *job) things() (all []change) {
 			return !f.Added && f.Final() != nil && hasOtherValue
 		})
 		if f.Added != (f.Final() == nil) {
-			names = []string{""}
+			names = []string{core.Whole}
 		}
 		for _, name := range names {
 			if !slices.ContainsFunc(all, func(c change) bool { return c.Group == f.Group && c.name == name }) {
@@ -289,7 +289,7 @@ func (j *job) things() (all []change) {
 func (j *job) rateThings(things []change, reason string) {
 	for _, c := range filter(things, func(c change) bool { return c.Call == nil && !j.IsUneven(c.Group) }) {
 		j.rate(c, Rating{Severity: Result, Reason: reason})
-		if c.Kind == history.KeyEffect && c.name == "" {
+		if c.Kind == history.KeyEffect && c.name == core.Whole {
 			j.rate(j.changeOf(c.Fact, core.ValueField), Rating{Severity: Result, Reason: reason})
 		}
 	}

@@ -100,10 +100,10 @@ func failures(h history.History) (all []string) {
 		for _, name := range r.Changed() {
 			value := r.Final()[name]
 			if len(wordsOf(value)) <= 2 && soundsBroken(value) {
-				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(""), name, value))
+				all = append(all, fmt.Sprintf("sets %s.%s to %s", r.Name(core.Whole), name, value))
 			}
 		}
-		key, _, _ := strings.Cut(r.Name(""), "[")
+		key, _, _ := strings.Cut(r.Name(core.Whole), "[")
 		keepsFailedJobs := soundsBroken(key) && !ends(key, bookkeeping)
 		if r.Final()[history.DeadField] == "true" || keepsFailedJobs {
 			all = append(all, "puts the job into "+key)

@@ -31,8 +31,8 @@ type Rating struct {
 	NeedsPayment bool `json:",omitempty"`
 }
 
-// Guesses has ratings by group and field, with a space between them: "main.orders status". The field is empty for the
-// fact itself. It has nothing that is only the rest.
+// Guesses has ratings by group and field, with a space between them: "main.orders status". The field may be
+// core.Whole. It has nothing that is only the rest.
 type Guesses map[string]Rating
 
 // Copy stands for a field in [Severities.Of], to ask how bad a second copy of a record is.
@@ -74,14 +74,14 @@ func New(model *core.Model, guesses Guesses) *Severities {
 	return &Severities{Amounts: amountsOf(model), model: model, guesses: guesses}
 }
 
-// Of returns the rating of a field, or of the fact itself if the field is empty. A role wins over a guess.
+// Of returns the rating of a field, or of core.Whole. A role wins over a guess.
 func (s *Severities) Of(f *core.Fact, field string) Rating {
 	if f.Call != nil {
-		field = "" // its fields matter as much as the call
+		field = core.Whole // its fields matter as much as the call
 	}
 	guess := cmp.Or(s.guesses[keyOf(f.Group, field)], Rating{Severity: Rest})
 	if field == Copy {
-		guess, field = cmp.Or(s.guesses[keyOf(f.Group, "")], guess), ""
+		guess, field = cmp.Or(s.guesses[keyOf(f.Group, core.Whole)], guess), core.Whole
 	}
 	if byRole := s.ByRole(f, field); byRole.Severity < guess.Severity {
 		guess.Severity, guess.Reason = byRole.Severity, byRole.Reason
@@ -92,7 +92,7 @@ func (s *Severities) Of(f *core.Fact, field string) Rating {
 // ByRole is Of without the guesses. It is for what only a fault brings, such as a row with an error.
 func (s *Severities) ByRole(f *core.Fact, field string) Rating {
 	role := s.model.Role(f, field)
-	if field == "" && s.model.HasResultField(f) {
+	if field == core.Whole && s.model.HasResultField(f) {
 		role = core.Result
 	}
 	if role == "" {
@@ -116,7 +116,7 @@ func (s *Severities) IfItMatters(f *core.Fact) Severity {
 func (s *Severities) OfGroup(group string) Severity {
 	worst := Rest
 	for key, r := range s.guesses {
-		if field, isOfGroup := strings.CutPrefix(key, keyOf(group, "")); isOfGroup && field != Copy {
+		if field, isOfGroup := strings.CutPrefix(key, keyOf(group, core.Whole)); isOfGroup && field != Copy {
 			worst = min(worst, r.Severity)
 		}
 	}
@@ -132,6 +132,6 @@ func (s *Severities) IsState(group, field string) bool { return s.guesses[keyOf(
 // HasState reports whether any field of a group is a state.
 func (s *Severities) HasState(group string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(s.guesses)), func(key string) bool {
-		return strings.HasPrefix(key, keyOf(group, "")) && s.guesses[key].IsState
+		return strings.HasPrefix(key, keyOf(group, core.Whole)) && s.guesses[key].IsState
 	})
 }

@@ -215,7 +215,7 @@ func steadyValues(added, start, baseline []*Fact) map[string]map[string]bool {
 func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 	later, two := groupsOf(Facts(m.Later)), groupsOf(Facts(m.Two))
 	for group, facts := range baseline {
-		for _, name := range append(fieldsOf(facts), "") {
+		for _, name := range append(fieldsOf(facts), Whole) {
 			count, f := m.countOf(facts, name), facts[0]
 			if count == 0 || f.Kind == history.FileEffect || m.Ignores(f, name) {
 				continue
@@ -223,7 +223,7 @@ func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 			perJob := count - m.countOf(start[group], name)
 			isSteady := m.countOf(later[group], name) == count
 			growsWithJobs := perJob > 0 && isSteady && m.countOf(two[group], name) == count+perJob
-			isDeclared := m.Declared(f, name) == Result && (name != "" || count == len(facts))
+			isDeclared := m.Declared(f, name) == Result && (name != Whole || count == len(facts))
 			if isDeclared || growsWithJobs && !isDate(f.Final()[name]) {
 				m.background.counted[field{group, name}] = f
 			}
@@ -265,12 +265,12 @@ func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 
 func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.text)} }
 
-// countOf returns how often the background changes a field of some facts, or how many it adds if the name is empty.
+// countOf returns how often the background changes a field of some facts, or, for Whole, how many it adds.
 func (m *Model) countOf(facts []*Fact, name string) (count int) {
 	for _, f := range facts {
 		switch {
 		case f.IsTransient() || m.background.hasOwnSteps[field{f.Group, name}]:
-		case name == "":
+		case name == Whole:
 			if m.ComesOrGoesWithoutJob(f) {
 				count++
 			}

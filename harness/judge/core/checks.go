@@ -108,7 +108,7 @@ func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 
 // NamesFirstJob reports whether a fact has a word that only the first job has, such as the order number A7.
 func (m *Model) NamesFirstJob(f *Fact) bool {
-	return slices.ContainsFunc(m.Marks, f.Mentions)
+	return slices.ContainsFunc(m.OwnWords, f.Mentions)
 }
 
 // Mentions reports whether a field of the fact has a word.
@@ -124,7 +124,7 @@ func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name 
 	c := m.Compare(run, apart)
 	c.Differences = filter(c.Differences, func(d Difference) bool {
 		f := d.Fact()
-		isCall := f.Call != nil && d.Field == "" && len(run.Groups[f.Group]) == len(apart.Groups[f.Group])
+		isCall := f.Call != nil && d.Field == Whole && len(run.Groups[f.Group]) == len(apart.Groups[f.Group])
 		isAmount := func(name string) bool { return holdsAmounts(f.Group, name) }
 		return isAmount(d.Field) || isCall && slices.ContainsFunc(f.Fields(), isAmount)
 	})
@@ -178,7 +178,7 @@ func (m *Model) showsProgress(f *Fact, name string) bool {
 // OnlyLacksReplyOf reports whether a field only lacks a part of a call's reply, such as the id of a charge. That does
 // not show that the program knows of a decline.
 func (d Difference) OnlyLacksReplyOf(call *Fact) bool {
-	if d.Field == "" || d.Got.Final()[d.Field] != "" {
+	if d.Field == Whole || d.Got.Final()[d.Field] != "" {
 		return false
 	}
 	wanted := d.Want.Final()[d.Field]

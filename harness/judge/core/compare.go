@@ -14,7 +14,7 @@ import (
 type Difference struct {
 	// Want is the fact of the allowed end, and Got that of the run. One is nil if a fact is missing, or is too much.
 	Want, Got *Fact
-	// Field is set if both are there, and differ in it.
+	// Field is the one in which they differ. It is Whole if one of them is missing.
 	Field string
 	// Link is set if the field has a symbol that refers to something else than in the allowed end. It is the fact that
 	// should have the symbol too, or that has it although it should have its own.

@@ -37,10 +37,10 @@ type Samples struct {
 	Before history.History `json:",omitzero"`
 	// Other is set if Baseline has two different jobs. It has the samples with these in the other order.
 	Other *Samples `json:"-"`
-	// Job is the text of the job: its SQL, its command and its requests. Marks are the words of it that another job
-	// lacks.
-	Job   string
-	Marks []string
+	// Job is the text of the job: its SQL, its command and its requests.
+	Job string
+	// OwnWords are the words of that text which the second job lacks, such as ann1. Recordings have its older name.
+	OwnWords []string `json:"Marks"`
 	// Added has, by store, the last transaction of Baseline with which the job was added. It is nil for a request.
 	Added map[string]int
 	// Senders are the programs that add the job. They are not under test.
@@ -99,7 +99,7 @@ func Learn(s Samples) *Model {
 	}
 	if s.Other != nil { // each order may leave facts that the other lacks
 		other := Learn(*s.Other)
-		m.purchases = slices.Concat(m.purchasesByJob(), other.purchasesByJob())
+		m.purchases = slices.Concat(m.purchasesByJob(other), other.purchasesByJob(m))
 		maps.Copy(m.background.own, other.background.own)
 		for at, has := range other.background.hasOwnSteps { // one order is enough to tell the job's steps
 			m.background.hasOwnSteps[at] = m.background.hasOwnSteps[at] || has
@@ -135,7 +135,7 @@ type Run struct {
 
 // Results says which facts matter. It is a guess, so it only directs the checks, and no rule reads it.
 type Results interface {
-	// IsResult reports whether a field matters, or the fact itself if the name is empty.
+	// IsResult reports whether a field, or Whole, matters.
 	IsResult(f *Fact, field string) bool
 	// IsState reports whether a field of a group says how far a job is.
 	IsState(group, field string) bool

@@ -55,8 +55,8 @@ func (m *Model) EndOf(h history.History) *End {
 	e := &End{History: h, All: Facts(h), Groups: map[string][]*Fact{}, commits: sync.OnceValue(h.Commits)}
 	lastAt := map[string]*Fact{}
 	for _, f := range e.All {
-		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, "") != Result
-		if isPlainFile || m.ComesOrGoesWithoutJob(f) || m.Ignores(f, "") {
+		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, Whole) != Result
+		if isPlainFile || m.ComesOrGoesWithoutJob(f) || m.Ignores(f, Whole) {
 			continue
 		}
 		// A day later, a run that has lost such a row would look like one that has not.

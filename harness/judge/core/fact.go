@@ -41,6 +41,10 @@ const (
 	ValueField = "value"
 )
 
+// Whole stands in for the name of a field, and means the fact itself: that a row is there, or that a call was made. For
+// example, Role(order, "status") is the role of one column, and Role(order, Whole) that of the table.
+const Whole = ""
+
 // Final returns the state at the end of the run.
 func (f *Fact) Final() State { return f.States[len(f.States)-1] }
 
@@ -51,13 +55,13 @@ func (f *Fact) With(states ...State) *Fact {
 	return &changed
 }
 
-// Name is what roles and messages call a field, such as orders.status, or the fact's group if the field is empty.
+// Name is what roles and messages call a field, such as orders.status, or orders for Whole.
 func (f *Fact) Name(field string) string {
 	name := f.Object
 	if f.Call != nil {
 		name = f.Group
 	}
-	if field == "" || field == ValueField && f.Kind == history.KeyEffect {
+	if field == Whole || field == ValueField && f.Kind == history.KeyEffect {
 		return name
 	}
 	return name + "." + field
@@ -65,7 +69,7 @@ func (f *Fact) Name(field string) string {
 
 // Table is its name without the field of a hash: balances for balances[ann].
 func (f *Fact) Table() string {
-	name, _, _ := strings.Cut(f.Name(""), "[")
+	name, _, _ := strings.Cut(f.Name(Whole), "[")
 	return name
 }
 

@@ -19,7 +19,7 @@ type purchase struct {
 // good is a record that a job adds, or the last value of a field that it changes.
 type good struct {
 	fact *Fact
-	name string // of the field; empty for a new record
+	name string // of the field; Whole for a new record
 	// savedBy is its commit; nil if that is not known.
 	savedBy *history.Operation
 	// isState is true if a number in it names a state, as 3 for paid. Any other number is then another state.
@@ -65,11 +65,16 @@ func (m *Model) learnPurchases() {
 
 // purchasesByJob returns the purchases of a baseline with two jobs in turn, each without what the next job saves.
 // Suppose that Ann donates, and then Bob buys a gift. The gift is saved after her charge too, but is not what she buys.
-func (m *Model) purchasesByJob() (all []purchase) {
+// Reversed has the two in the other order, and so it shows that Bob's job saves the gift by itself. What comes late for
+// another reason, as a parcel does that is shipped after an hour, stays with Ann's charge.
+func (m *Model) purchasesByJob(reversed *Model) (all []purchase) {
+	begins := m.jobBegins()
 	for _, each := range m.purchases {
-		if begins, isFollowed := m.nextJobAfter(each.charge.Call); isFollowed {
+		next := slices.IndexFunc(begins, func(at int) bool { return at > each.charge.Call.Request.Sequence })
+		if next >= 0 {
+			isOfPair := next == len(begins)-1 // and not of a job that both follow
 			each.goods = filter(each.goods, func(g good) bool {
-				return g.savedBy == nil || g.savedBy.Request.Sequence < begins
+				return g.savedBy == nil || g.isSavedBefore(begins[next]) || isOfPair && !reversed.firstJobSaves(g)
 			})
 		}
 		all = append(all, each)
@@ -77,41 +82,55 @@ func (m *Model) purchasesByJob() (all []purchase) {
 	return all
 }
 
-// nextJobAfter returns the sequence of the first event of a job that begins after an operation of the baseline. Such a
-// job has a sender of its own, or is added with SQL.
-func (m *Model) nextJobAfter(earlier *history.Operation) (sequence int, exists bool) {
-	isSender, hasBegun := map[string]bool{}, map[string]bool{}
-	for _, w := range m.Baseline.Workers {
-		isSender[w.Worker] = slices.Contains(m.Senders, w.Program)
+// firstJobSaves reports whether the baseline saves something like a good before its last job begins.
+func (m *Model) firstJobSaves(g good) bool {
+	begins := m.jobBegins()
+	if len(begins) == 0 {
+		return false
 	}
-	for _, op := range m.Baseline.Operations {
-		if !isSender[op.Worker] || op.Kind == history.Exit {
-			continue
-		}
-		if op.ID > earlier.ID && !hasBegun[op.Worker] {
-			return op.Request.Sequence, true
-		}
-		hasBegun[op.Worker] = true
-	}
-	for _, step := range m.Baseline.Steps {
-		if step.Kind == "sql" && step.After >= earlier.Request.Sequence {
-			return step.After + 1, true
-		}
-	}
-	return 0, false
+	return slices.ContainsFunc(m.goods(), func(other good) bool {
+		isAlike := other.fact.Group == g.fact.Group && other.name == g.name
+		return isAlike && other.isSavedBefore(begins[len(begins)-1])
+	})
 }
 
-// savedAfter returns what the baseline saves in its stores after a call, in the order in which it touches them.
-func (m *Model) savedAfter(call *Fact) (all []good) {
+// jobBegins returns the sequence of the first event of each job of the baseline, in order. A job has a sender of its
+// own, or is added with SQL.
+func (m *Model) jobBegins() (all []int) {
+	awaitsFirst := map[string]bool{}
+	for _, w := range m.Baseline.Workers {
+		awaitsFirst[w.Worker] = slices.Contains(m.Senders, w.Program)
+	}
+	for _, op := range m.Baseline.Operations {
+		if awaitsFirst[op.Worker] && op.Kind != history.Exit {
+			all, awaitsFirst[op.Worker] = append(all, op.Request.Sequence), false
+		}
+	}
+	for _, step := range m.Baseline.Steps {
+		if step.Kind == "sql" {
+			all = append(all, step.After+1)
+		}
+	}
+	slices.Sort(all)
+	return all
+}
+
+// savedAfter returns the goods that come after a call.
+func (m *Model) savedAfter(call *Fact) []good {
+	return filter(m.goods(), func(g good) bool { return g.comesAfter(call) })
+}
+
+// goods returns what the baseline saves in its stores, in the order in which it touches them.
+func (m *Model) goods() (all []good) {
 	own := m.Usual.Own()
 	order := func(f *Fact) int {
 		return slices.IndexFunc(m.Usual.All, func(other *Fact) bool { return other.Group == f.Group })
 	}
 	slices.SortStableFunc(own, func(a, b *Fact) int { return order(a) - order(b) })
 	for _, f := range filter(own, func(f *Fact) bool { return f.IsRecord() && f.Final() != nil }) {
-		for _, name := range slices.Concat([]string{""}, f.Changed()) {
+		for _, name := range slices.Concat([]string{Whole}, f.Changed()) {
 			g := good{fact: f, name: name, savedBy: m.Usual.savedAt(f, name)}
-			if g.isNew() && g.comesAfter(call) {
+			if g.isNew() {
 				all = append(all, g)
 			}
 		}
@@ -121,7 +140,7 @@ func (m *Model) savedAfter(call *Fact) (all []good) {
 
 // savedAt returns the commit that has added a record, or has given a field its last value; nil if that is not known.
 func (e *End) savedAt(f *Fact, name string) *history.Operation {
-	if name == "" {
+	if name == Whole {
 		return e.SavedBy(f, 0).Operation
 	}
 	return e.SavedBy(f, f.LastMove(name)).Operation
@@ -129,16 +148,20 @@ func (e *End) savedAt(f *Fact, name string) *history.Operation {
 
 // isNew reports whether the job has added the record, or has left the field with another value.
 func (g good) isNew() bool {
-	if g.name == "" {
+	if g.name == Whole {
 		return g.fact.Added
 	}
 	return g.fact.Final()[g.name] != g.fact.States[0][g.name]
 }
 
+func (g good) isSavedBefore(sequence int) bool {
+	return g.savedBy != nil && g.savedBy.Request.Sequence < sequence
+}
+
 // comesAfter is true too if the commit is not known, unless the job may have brought the record itself.
 func (g good) comesAfter(call *Fact) bool {
 	if g.savedBy == nil {
-		return g.name != "" || g.fact.Kind != history.RowEffect
+		return g.name != Whole || g.fact.Kind != history.RowEffect
 	}
 	return g.savedBy.Reply.Sequence > call.Call.Request.Sequence
 }
@@ -152,7 +175,7 @@ func (g good) holdersIn(e *End) []*Fact {
 		switch {
 		case f.Group != g.fact.Group || f.Final() == nil:
 			return false
-		case g.name == "":
+		case g.name == Whole:
 			return f.Added
 		case mustBeSame:
 			return f.Final()[g.name] == value
@@ -208,7 +231,7 @@ func (c *Comparison) goodsFor(charge *Fact) []good {
 		}
 	}
 	all = filter(all, func(g good) bool { return !c.IsUneven(g.fact.Group) })
-	isField := func(g good) bool { return g.name != "" }
+	isField := func(g good) bool { return g.name != Whole }
 	all = slices.Concat(slices.DeleteFunc(slices.Clone(all), isField), filter(all, isField)) // a new order says most
 	results := filter(all, func(g good) bool { return c.Results.IsResult(g.fact, g.name) })
 	if len(results) > 0 || !charge.Call.Call.ByBuyer {

@@ -26,7 +26,7 @@ func (c *Comparison) checkSecondJob(two *End) (all []Difference) {
 		if c.IsUneven(want.Group) || !c.LeavesTrace(want) {
 			continue
 		}
-		for _, name := range append(want.Changed(), "") {
+		for _, name := range append(want.Changed(), Whole) {
 			at := changeTo(want, name, want.Final())
 			if len(alone[at]) == 0 || isTold[at] || c.IsGenerated(want.Group, name) {
 				continue
@@ -101,8 +101,8 @@ func changeTo(f *Fact, name string, state State) field {
 	return field{f.Group, name}
 }
 
-// changesIn lists a fact for each change that the programs make to it after a mark. The empty name has additions and
-// removals.
+// changesIn lists a fact for each change that the programs make to it after a mark. Additions and removals are
+// under Whole.
 func changesIn(e *End, since history.Step) map[field][]*Fact {
 	changes := map[field][]*Fact{}
 	for _, f := range e.Facts() {
@@ -158,7 +158,7 @@ func (c *Comparison) statesFor(call *Fact) []good {
 	states := c.statesAfter(call)
 	charges, isNotice := c.ChargesIn(c.Usual), slices.Contains(c.Known.Keyless, call.Group)
 	if len(states) == 0 && !isNotice { // a new row in payouts says it too
-		return filter(c.savedAfter(call), func(g good) bool { return g.name == "" && c.Results.IsResult(g.fact, "") })
+		return filter(c.savedAfter(call), func(g good) bool { return g.name == Whole && c.Results.IsResult(g.fact, Whole) })
 	}
 	if len(charges) == 0 || !isNotice {
 		return states
@@ -174,7 +174,7 @@ func (c *Comparison) statesAfter(call *Fact) []good {
 		f := g.fact
 		isWord := IsWord(f.Final()[g.name]) && !c.IsGenerated(f.Group, g.name)
 		isStamp := f.States[0][g.name] == "" && f.IsStamp(g.name)
-		isState := g.name != "" && (isWord || isStamp || c.Results.IsState(f.Group, g.name))
+		isState := g.name != Whole && (isWord || isStamp || c.Results.IsState(f.Group, g.name))
 		isItsWebhook := func(op *history.Operation) bool {
 			return op.Webhook != nil && history.IsServing(g.savedBy, op)
 		}

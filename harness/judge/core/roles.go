@@ -84,7 +84,7 @@ func (k Knowledge) Of(place string, names ...string) Role {
 // Names returns the names that give a fact or one of its fields a role, the most exact first.
 func (f *Fact) Names(field string) []string {
 	names := []string{f.Name(field)}
-	if table, _, _ := strings.Cut(names[0], "["); names[0] == f.Name("") {
+	if table, _, _ := strings.Cut(names[0], "["); names[0] == f.Name(Whole) {
 		return append(names, table)
 	}
 	for at := strings.LastIndex(field, "."); at > 0; at = strings.LastIndex(field[:at], ".") {
@@ -93,7 +93,7 @@ func (f *Fact) Names(field string) []string {
 	return names
 }
 
-// Role returns the role that is declared or known for a field, or for the fact itself if the name is empty.
+// Role returns the role that is declared or known for a field, or for Whole.
 func (m *Model) Role(f *Fact, name string) Role {
 	role, isKnown := m.roles.Load(field{f.Group, name}) // a document has hundreds of fields
 	if !isKnown {
@@ -114,8 +114,8 @@ func (m *Model) HasResultField(f *Fact) bool {
 	return len(m.Known.Declared) > 0 && slices.ContainsFunc(f.Fields(), matters)
 }
 
-// Ignores reports whether a field has the role Ignore, or a whole fact if the name is empty. The role of a column wins
+// Ignores reports whether a field, or Whole, has the role Ignore. The role of a column wins
 // over that of its table.
 func (m *Model) Ignores(f *Fact, name string) bool {
-	return cmp.Or(m.Role(f, name), m.Role(f, "")) == Ignore && (name != "" || !m.HasResultField(f))
+	return cmp.Or(m.Role(f, name), m.Role(f, Whole)) == Ignore && (name != Whole || !m.HasResultField(f))
 }

@@ -44,9 +44,9 @@ func (d Difference) direction() string {
 	switch {
 	case d.Got == nil:
 		return "fewer"
-	case d.Want == nil || d.Field == "" && d.Want.Final() == nil:
+	case d.Want == nil || d.Field == Whole && d.Want.Final() == nil:
 		return "more"
-	case d.Field == "":
+	case d.Field == Whole:
 		return "fewer"
 	case d.Link != nil:
 		return "other id"
@@ -108,12 +108,12 @@ func (c *Comparison) countAlike() {
 	counts := map[string]int{}
 	for i, d := range c.Differences {
 		d.Which, d.Times = c.which(d.Fact()), 1
-		if c.Differences[i] = d; d.Field == "" {
+		if c.Differences[i] = d; d.Field == Whole {
 			counts[d.Summary()]++
 		}
 	}
 	for i, d := range c.Differences {
-		if d.Field == "" {
+		if d.Field == Whole {
 			c.Differences[i].Times = counts[d.Summary()]
 		} else if d.Check == "" && d.IsBeyond() {
 			c.Differences[i].Times = d.Got.Moves(d.Field) - d.Want.Moves(d.Field)

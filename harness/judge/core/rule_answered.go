@@ -22,11 +22,11 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	isHarmless := func(name string) bool { return c.Known.Of(f.Place, name) == Ignore }
 	isInstead := func(other Difference) bool {
 		missing, extra := cmp.Or(d.Want, other.Want), cmp.Or(d.Got, other.Got)
-		areWhole := d.Field == "" && other.Field == ""
+		areWhole := d.Field == Whole && other.Field == Whole
 		if !areWhole || missing == nil || extra == nil {
 			return false
 		}
-		return isHarmless(extra.Name("") + ":instead-of-" + missing.Name(""))
+		return isHarmless(extra.Name(Whole) + ":instead-of-" + missing.Name(Whole))
 	}
 	isUnreached := func(other Difference) bool { // the buyer never got to the payment page
 		lacksPayment := other.Got == nil && other.Want.Call != nil && other.Want.Call.Call.ByBuyer
@@ -43,7 +43,7 @@ func (c *Comparison) isAnswered(d Difference) bool {
 		})
 	case d.Check == Batch: // a call that has the first job's key or words can't serve the second
 		servesBoth := isHarmless(d.Name()) && !c.IsOnlyForFirst(d.Want)
-		return servesBoth || f.Call == nil && isHarmless(f.Name(""))
+		return servesBoth || f.Call == nil && isHarmless(f.Name(Whole))
 	case d.Check != "" || f.Final()[ReplayField] != "" || isFurtherReply:
 		return isHarmless(d.Name())
 	}

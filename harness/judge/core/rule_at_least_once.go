@@ -12,13 +12,13 @@ var atLeastOnce = Rule{
 	Broken:  "rules/repeat-allowed-and-lost",
 	excuses: func(c *Comparison, d Difference) bool {
 		f := d.Fact()
-		if d.Field != "" {
+		if d.Field != Whole {
 			return c.Role(f, d.Field) == AtLeastOnce && d.IsBeyond()
 		}
 		if d.Want != nil || d.Lacks {
 			return false
 		}
-		role := c.Known.Of(f.Place, f.Name(""), strings.TrimSuffix(f.Name(""), ":key"))
+		role := c.Known.Of(f.Place, f.Name(Whole), strings.TrimSuffix(f.Name(Whole), ":key"))
 		// The allowed end has none if its request has failed, but the baseline has.
 		isOfJob := len(c.Allowed.Groups[f.Group]) > 0 || len(c.Usual.Groups[f.Group]) > 0
 		return role == AtLeastOnce && (isOfJob || f.Final()[ReplayField] != "")

@@ -33,7 +33,7 @@ var blocked = Rule{
 				return f.Call != nil && (d.OnlyLacksReplyOf(f) || d.lacksCallAbout(f))
 			})
 		case Overtaken:
-			return d.Want != nil && (d.Field == "" || !d.IsBeyond())
+			return d.Want != nil && (d.Field == Whole || !d.IsBeyond())
 		}
 		return d.Lacks || isRefusal
 	},
@@ -58,7 +58,7 @@ func (c *Comparison) notesAttempt(d Difference) bool {
 	if !isSaved || c.Role(d.Got, d.Field) == Result {
 		return false
 	}
-	if d.Field == "" {
+	if d.Field == Whole {
 		return len(c.Allowed.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == ""
 	}
 	isUnusedText := d.Want.Moves(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field])
@@ -90,7 +90,7 @@ func (c *Comparison) isWaiting() bool {
 		case d.Got == nil:
 			return showsProgress(d.Want)
 		}
-		return d.Field != "" && shows(d.Want, d.Field)
+		return d.Field != Whole && shows(d.Want, d.Field)
 	}
 	return !slices.ContainsFunc(c.OfJob(c.Allowed), showsProgress) || slices.ContainsFunc(c.Differences, showsWaiting)
 }

@@ -41,7 +41,7 @@ func (m *Model) mayUndo(call *Fact) bool {
 	if !slices.Contains(m.Known.Undoing, call.Group) {
 		return false
 	}
-	isOwnWork := len(m.Baseline.Calls(call.Group)) > 0 || m.Declared(call, "") == Result
+	isOwnWork := len(m.Baseline.Calls(call.Group)) > 0 || m.Declared(call, Whole) == Result
 	return !isOwnWork
 }
 

@@ -16,7 +16,7 @@ var samePut = Rule{
 			if f == nil || !isPut(f) {
 				return false
 			}
-			return f.Final()[LastField] == "" && c.Declared(f, "") == ""
+			return f.Final()[LastField] == "" && c.Declared(f, Whole) == ""
 		}
 		isSpare := func(d Difference) bool {
 			if d.Want != nil || !isEarlier(d.Got) {

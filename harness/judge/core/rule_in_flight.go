@@ -15,7 +15,7 @@ var inFlight = Rule{
 	Broken: "core/mail-with-dead-code",
 	excuses: func(c *Comparison, d Difference) bool {
 		isFurtherCall := d.Want == nil && d.Got.Call != nil
-		if !isFurtherCall || c.Declared(d.Got, "") != "" {
+		if !isFurtherCall || c.Declared(d.Got, Whole) != "" {
 			return false
 		}
 		hasNoKeys := slices.Contains(c.Known.Keyless, d.Got.Group) || c.Known.Of("", d.Name()+":in-flight") == Ignore

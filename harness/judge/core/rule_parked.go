@@ -36,7 +36,7 @@ func (d Difference) FollowsFrom(stop Difference) bool {
 	if d == stop || d.Lacks {
 		return true
 	}
-	isSavedValue := d.Field != "" && d.Got.Call == nil && d.Got.Kind != ReplyKind
+	isSavedValue := d.Field != Whole && d.Got.Call == nil && d.Got.Kind != ReplyKind
 	if !isSavedValue || d.IsBeyond() {
 		return false
 	}

@@ -10,7 +10,7 @@ var refunded = Rule{
 		"`payments.status` to `refunded` instead of `not-charged`.",
 	Broken: "rules/refunded-and-delivered",
 	excuses: func(c *Comparison, d Difference) bool {
-		isSavedValue := d.Field != "" && d.Check == "" && d.Got.IsRecord()
+		isSavedValue := d.Field != Whole && d.Check == "" && d.Got.IsRecord()
 		if !isSavedValue || c.Allowed == c.Usual {
 			return false
 		}

@@ -16,7 +16,7 @@ var sameMessage = Rule{
 		if d.Want != nil || d.Got.Kind != history.MessageEffect {
 			return false
 		}
-		mayRepeat := slices.Contains(c.Known.Keyless, d.Got.Place) && c.Declared(d.Got, "") == ""
+		mayRepeat := slices.Contains(c.Known.Keyless, d.Got.Place) && c.Declared(d.Got, Whole) == ""
 		isTwin := func(f *Fact) bool { return c.hasSameContent(d.Got, f) }
 		return mayRepeat && c.CopyOf(d.Got) != nil && slices.ContainsFunc(c.Lasting(d.Got.Group), isTwin)
 	},

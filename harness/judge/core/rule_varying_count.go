@@ -32,7 +32,7 @@ func (c *Comparison) breaksConstant(d Difference) bool {
 		return false
 	}
 	return slices.ContainsFunc(fieldsOf(samples), func(name string) bool {
-		isAboutIt := d.Field == name || d.Field == "" && c.Allowed == c.Usual
+		isAboutIt := d.Field == name || d.Field == Whole && c.Allowed == c.Usual
 		isConstant := every(samples, func(f *Fact) bool { return f.Final()[name] == samples[0].Final()[name] })
 		return isAboutIt && isConstant && !c.Alike(samples[0], d.Got, name)
 	})

@@ -189,8 +189,8 @@ func (m *Model) CheckRecovered(run Run, punctual *End) *Comparison {
 			return len(filter(e.Groups[d.Want.Group], func(f *Fact) bool { return f.Final() != nil }))
 		}
 		keepsOldRecord := !d.Want.Added && d.Want.Final() != nil
-		isMissing := d.Field == "" && (count(run.End) < count(punctual) || keepsOldRecord)
-		hasLess := d.Field != "" && m.hasLess(d.Want, d.Got, d.Field)
+		isMissing := d.Field == Whole && (count(run.End) < count(punctual) || keepsOldRecord)
+		hasLess := d.Field != Whole && m.hasLess(d.Want, d.Got, d.Field)
 		// A row that is added since may be the note of another event.
 		isLess := hasLess && (d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
 		if isMissing || isLess {

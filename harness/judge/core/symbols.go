@@ -279,5 +279,5 @@ func (c *Comparison) lacksSymbol(there position, word string, referrer *Fact) bo
 		return true
 	}
 	hasIt := func(f *Fact) bool { return f.Mentions(word) || f.ID == word }
-	return c.Role(facts[0], "") != AtLeastOnce && !slices.ContainsFunc(c.All, hasIt)
+	return c.Role(facts[0], Whole) != AtLeastOnce && !slices.ContainsFunc(c.All, hasIt)
 }

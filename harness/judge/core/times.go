@@ -141,7 +141,7 @@ func (v *variety) hasAlikeDates(want, got course, more int) bool {
 // DaysLate returns how many days of the calendar later the run has saved or sent a number that depends on the date. It
 // is 0 for any other difference.
 func (m *Model) DaysLate(d Difference) int {
-	isAboutValue := d.Field != "" && d.Link == nil
+	isAboutValue := d.Field != Whole && d.Link == nil
 	if !isAboutValue || !m.IsDated(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
 		return 0
 	}

@@ -119,6 +119,9 @@ func (j Job) TimeFor(faults []plan.Planned, atOnce int) (total time.Duration) {
 	run, start := j.Lessons.FirstRun.Took, j.Setting.StartCost
 	for _, each := range faults {
 		total += run
+		if each.HasTwoJobs() {
+			total += run
+		}
 		if each.Family == plan.Crash {
 			total += start / time.Duration(len(j.Setting.Job.Workers))
 		}

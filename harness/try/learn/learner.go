@@ -132,7 +132,7 @@ func (t *learner) experimentsOf(without idle, baseline *runs.Observation) judge.
 	}}
 	e.Known = t.system.Knowledge(e.Baseline)
 	if t.job.DiffersEachTime() {
-		e.Marks = t.job.OwnWords()
+		e.OwnWords = t.job.OwnWords()
 	}
 	return e
 }

@@ -6,6 +6,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 )
 
 var lostUpdate = Mistake{
@@ -65,7 +66,7 @@ https://github.com/diefenbach/django-lfs/issues/203`,
 // overwrite returns a write whose value rests on a read from before another write, that read, and the other write with
 // its read; or nil.
 func (r *run) overwrite() []*history.Operation {
-	isWrongColumn := r.harm.Field != "" && r.harm.Call == nil && r.harm.Kind != judge.Twice
+	isWrongColumn := r.harm.Field != core.Whole && r.harm.Call == nil && r.harm.Kind != judge.Twice
 	if !isWrongColumn || !r.overlaps() {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/try/plan"
 )
 
@@ -209,7 +210,7 @@ func (r *run) needsKey() bool {
 // addsDouble reports whether a change adds a row or an amount that the run has too often.
 func (r *run) addsDouble(c *change) bool {
 	return c.Call == nil && slices.ContainsFunc(r.Harms, func(harm judge.Harm) bool {
-		return harm.Kind == judge.Twice && (harm.Field == "" || harm.Money) && c.makes(harm)
+		return harm.Kind == judge.Twice && (harm.Field == core.Whole || harm.Money) && c.makes(harm)
 	})
 }
 

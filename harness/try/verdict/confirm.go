@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 )
@@ -241,7 +242,7 @@ func (d *decider) judgeRepeat(first, again Outcome, harm judge.Harm) Outcome {
 // withoutCleanup returns a run in which the rows that d misses are not deleted after its first day. A log that is
 // written late, and cleaned up after 30 days, would otherwise seem to be lost in the repeat too.
 func withoutCleanup(h history.History, d judge.Harm) history.History {
-	if d.Kind == judge.Lost && d.Field == "" {
+	if d.Kind == judge.Lost && d.Field == core.Whole {
 		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
 			deletesRow := e.Kind == history.RowEffect && e.After == nil && judge.GroupOf(e) == d.Subject
 			return deletesRow && d.Expectation.Count > 0 && e.Committed.After(h.Start.Add(endOfDay(h)))
