@@ -33,9 +33,10 @@ type StoreKind struct {
 	ReadFails string
 	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for none.
 	LockTimeout string
-	// HoldInsert returns statements that make the next insert into a table wait when it has its id. Prepare commits by
-	// itself. Hold begins a transaction, and the insert goes on when that ends. It is nil if the store can't do this.
-	HoldInsert func(table string) (prepare, hold string)
+	// HoldInsert returns statements that make an insert into a table wait when it has its id: the nth from then on, from
+	// 1. Prepare commits by itself. Hold begins a transaction, and the insert goes on when that ends. It is nil if the
+	// store can't do this.
+	HoldInsert func(table string, nth int) (prepare, hold string)
 	// Codes is true if its errors have codes other than an SQLSTATE.
 	Codes bool
 	// Broker is true if it has queues. Rebalances is true if it may take a consumer's messages away at any time, and Forgets if

@@ -65,18 +65,18 @@ func (m *Model) learnPurchases() {
 
 // purchasesByJob returns the purchases of a baseline with two jobs in turn, each without what the next job saves.
 // Suppose that Ann donates, and then Bob buys a gift. The gift is saved after her charge too, but is not what she buys.
-// Reversed has the two in the other order, and so it shows that Bob's job saves the gift by itself. What comes late for
-// another reason, as a parcel does that is shipped after an hour, stays with Ann's charge.
+// The model reversed has the two jobs in the other order, and so it shows that Bob's job saves the gift by itself. A
+// parcel that is shipped to Ann an hour later stays with her charge.
 func (m *Model) purchasesByJob(reversed *Model) (all []purchase) {
 	begins := m.jobBegins()
 	for _, each := range m.purchases {
 		next := slices.IndexFunc(begins, func(at int) bool { return at > each.charge.Call.Request.Sequence })
-		if next >= 0 {
-			isOfPair := next == len(begins)-1 // and not of a job that both follow
-			each.goods = filter(each.goods, func(g good) bool {
-				return g.savedBy == nil || g.isSavedBefore(begins[next]) || isOfPair && !reversed.firstJobSaves(g)
-			})
+		isOfPair := next == len(begins)-1 // and not of a job that both follow
+		isOfNextJob := func(g good) bool {
+			comesAfterNext := next >= 0 && g.savedBy != nil && !g.isSavedBefore(begins[next])
+			return comesAfterNext && (!isOfPair || reversed.firstJobSaves(g))
 		}
+		each.goods = slices.DeleteFunc(slices.Clone(each.goods), isOfNextJob)
 		all = append(all, each)
 	}
 	return all
@@ -97,17 +97,19 @@ func (m *Model) firstJobSaves(g good) bool {
 // jobBegins returns the sequence of the first event of each job of the baseline, in order. A job has a sender of its
 // own, or is added with SQL.
 func (m *Model) jobBegins() (all []int) {
-	awaitsFirst := map[string]bool{}
+	isSender, hasBegun := map[string]bool{}, map[string]bool{}
 	for _, w := range m.Baseline.Workers {
-		awaitsFirst[w.Worker] = slices.Contains(m.Senders, w.Program)
+		isSender[w.Worker] = slices.Contains(m.Senders, w.Program)
 	}
 	for _, op := range m.Baseline.Operations {
-		if awaitsFirst[op.Worker] && op.Kind != history.Exit {
-			all, awaitsFirst[op.Worker] = append(all, op.Request.Sequence), false
+		if isSender[op.Worker] && !hasBegun[op.Worker] && op.Kind != history.Exit {
+			all, hasBegun[op.Worker] = append(all, op.Request.Sequence), true
 		}
 	}
-	for _, step := range m.Baseline.Steps {
-		if step.Kind == "sql" {
+	steps := m.Baseline.Steps
+	for i, step := range steps {
+		hasSenderToo := i+1 < len(steps) && isSender[steps[i+1].Worker]
+		if step.Kind == "sql" && !hasSenderToo {
 			all = append(all, step.After+1)
 		}
 	}

@@ -63,11 +63,11 @@ var Kind = &store.Kind{
 	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[versionKey]*version{}} },
 }
 
-// holdInsert implements scenario.StoreKind.HoldInsert with two advisory locks. The insert that gets the second one
-// waits for the first. Other inserts don't get it meanwhile, and go on.
-func holdInsert(table string) (prepare, hold string) {
-	const trigger = `create function lostreply_hold() returns trigger language plpgsql as $$ begin
-  if pg_try_advisory_xact_lock(7357, 2) then perform pg_advisory_xact_lock(7357, 1); end if;
+// holdInsert implements scenario.StoreKind.HoldInsert. A trigger counts the inserts, and lets one wait for a lock.
+func holdInsert(table string, nth int) (prepare, hold string) {
+	const trigger = `create sequence public.lostreply_inserts;
+create function lostreply_hold() returns trigger language plpgsql security definer as $$ begin
+  if nextval('public.lostreply_inserts') = %d then perform pg_advisory_xact_lock(7357, 1); end if;
   return null;
 end $$;
 do $$ declare target regclass; begin
@@ -75,8 +75,8 @@ do $$ declare target regclass; begin
     execute 'create trigger lostreply_hold after insert on ' || target || ' execute function lostreply_hold()';
   end loop;
 end $$`
-	name := table[strings.LastIndex(table, ".")+1:]
-	return fmt.Sprintf(trigger, strings.ReplaceAll(name, "'", "''")), "begin; select pg_advisory_xact_lock(7357, 1)"
+	name := strings.ReplaceAll(table[strings.LastIndex(table, ".")+1:], "'", "''")
+	return fmt.Sprintf(trigger, nth, name), "begin; select pg_advisory_xact_lock(7357, 1)"
 }
 
 var plainImages = []string{"pgautoupgrade", "postgres", "postgresql"}

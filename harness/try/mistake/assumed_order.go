@@ -95,9 +95,11 @@ func (r *run) skipsLateCommit() bool {
 		return false
 	}
 	committed := r.History.Steps[at].After
-	if insert := plan.InsertWaitingAt(r.History, committed); insert != nil { // a request adds the job
+	insert := first(r.Baseline.Operations, func(op *history.Operation) bool { return op.ID == r.Point })
+	if insert != nil && insert.Verb == "insert" { // a request adds the job
+		polls := plan.PollsAfter(insert, *r.Experiments)
 		return !r.History.Any(func(op *history.Operation) bool {
-			return op.Request.Sequence > committed && plan.IsPollThatFinds(op, insert.Object, r.Restart)
+			return op.Request.Sequence > committed && plan.FindsLike(op, polls)
 		})
 	}
 	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats.Has(c.Operation) }

@@ -59,7 +59,7 @@ func holdInsert(s *Script, p Point) {
 	sql := func(session, statements string) scenario.Step {
 		return scenario.Step{Kind: "sql", Action: &step.SQL{Database: text(p.To), Session: session, Run: statements}}
 	}
-	prepare, hold := p.store.HoldInsert(p.Object)
+	prepare, hold := p.store.HoldInsert(p.Object, p.nth)
 	s.BeforeJob = []scenario.Step{sql("", prepare), sql(earlySession, hold)}
 	s.Open(1)
 	s.waitAMoment()
@@ -72,38 +72,48 @@ func mayHoldInsert(pl *Plan, p Point) bool {
 	return pl.addsPolledRow(p) && p.store.HoldInsert != nil
 }
 
-// addsPolledRow reports whether a request of the job adds a row here, and a worker's poll then finds something in that
-// table.
+// addsPolledRow reports whether a request of the job adds a row here, and a worker then finds it.
 func (pl *Plan) addsPolledRow(p Point) bool {
 	isInsertOfRequest := p.InRequest && p.Transactional && p.Verb == "insert" && p.Origin != JobProgram
 	if !isInsertOfRequest || pl.Job.HasPredecessor() || !hasRival(pl, p) {
 		return false
 	}
-	return pl.Baseline().Any(func(op *history.Operation) bool {
-		return op.ID > p.ID && IsPollThatFinds(op, p.Object, pl.Experiments.Restart)
-	})
+	return len(PollsAfter(p.Operation, pl.Experiments)) > 0
 }
 
-// IsPollThatFinds reports whether a query finds something in a table, and finds nothing in a run without a job.
-func IsPollThatFinds(op *history.Operation, table string, withoutJob history.History) bool {
-	if !op.Replied() || op.Reply.Idle || !op.Mentions(table) {
-		return false
-	}
-	return withoutJob.Any(func(poll *history.Operation) bool { return poll.Reply.Idle && poll.Shape() == op.Shape() })
-}
-
-// InsertWaitingAt returns an insert that has no reply yet after some events of a run, or nil.
-func InsertWaitingAt(h history.History, events int) *history.Operation {
-	for _, op := range h.Operations {
-		if op.Verb == "insert" && op.Request.Sequence <= events && op.Reply.Sequence > events {
-			return op
+// PollsAfter returns the queries with which background work finds the row of an insert in the baseline. Each finds
+// something in its table, and does not without a job.
+func PollsAfter(insert *history.Operation, e judge.Experiments) []*history.Operation {
+	polls, findsAnyway := map[string]bool{}, map[string]bool{}
+	for _, op := range e.Restart.Operations {
+		if op.Reply.Idle {
+			polls[op.Shape()] = true
+		} else {
+			findsAnyway[op.Shape()] = true
 		}
 	}
-	return nil
+	arrivals := e.Baseline.Where(func(op *history.Operation) bool { return op.Sending > 0 || op.Webhook != nil })
+	return e.Baseline.Where(func(op *history.Operation) bool {
+		findsRow := op.ID > insert.ID && op.Replied() && !op.Reply.Idle && op.Mentions(insert.Object)
+		if !findsRow || op.Verb == "insert" && op.Object == insert.Object {
+			return false
+		}
+		isServed := arrivals.Any(func(arrival *history.Operation) bool { return history.IsServing(op, arrival) })
+		return polls[op.Shape()] || !isServed && !findsAnyway[op.Shape()]
+	}).Operations
+}
+
+// FindsLike reports whether a query is like one of some polls, and has found something.
+func FindsLike(op *history.Operation, polls []*history.Operation) bool {
+	isAlike := func(poll *history.Operation) bool { return poll.Shape() == op.Shape() }
+	return op.Replied() && !op.Reply.Idle && slices.ContainsFunc(polls, isAlike)
 }
 
 // noteLateCommit says so if a store can't hold the insert of a row that a worker polls for.
 func (pl *Plan) noteLateCommit() {
+	if pl.Baseline().Any(func(op *history.Operation) bool { return op.Pops || op.Handling == history.Receives }) {
+		return // the work comes from a queue
+	}
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return pl.addsPolledRow(p) && !mayHoldInsert(pl, p) })
 	if at >= 0 && !pl.Points[at].store.Embedded { // a file has one writer at a time
 		line := "two rows in " + pl.Points[at].Object + " that commit in reverse order (add them with SQL in --job)"

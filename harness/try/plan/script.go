@@ -22,8 +22,8 @@ type Script struct {
 	Until    time.Duration   // the same
 	extra    scenario.Names  // workers beside the job's that are started again if they end
 
-	// These are probes, or nil. The first comes just before the job. The second comes when the job is added, if no
-	// worker has started by then.
+	// BeforeJob has steps that come just before the job. Those of AfterJob come when the job is added, if no worker has
+	// started by then.
 	BeforeJob, AfterJob []scenario.Step
 
 	// ForTwo is true if a second job will come. The jobs before that one then run at the beginning too.

@@ -76,25 +76,29 @@ func (d *decider) whyNoOtherOrder(o Outcome) string {
 // whyNoLateCommit looks at a run in which the server was to hold an insert. That proves something only if a worker has
 // found the second row before the first was committed.
 func (d *decider) whyNoLateCommit(o Outcome) string {
-	table := operationIn(d.Experiments.Baseline, o.Fault.Operation).Object
-	what := "two rows in " + table + " that commit in reverse order, as "
-	at := slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "sql" && s.Text == "commit" })
-	if at < 0 {
+	insert := operationIn(d.Experiments.Baseline, o.Fault.Operation)
+	what := "two rows in " + insert.Object + " that commit in reverse order, as "
+	if o.Problem != "" && o.stoppedAt() == "sql" {
 		return what + "no insert can be made to wait there"
 	}
-	committed := o.History.Steps[at].After
-	isEarly := func(op *history.Operation) bool { return op.Replied() && op.Reply.Sequence <= committed }
-	hasFailed := func(op *history.Operation) bool { return op.Sending > 0 && isEarly(op) && op.Status >= 500 }
-	findsSecond := func(op *history.Operation) bool {
-		return isEarly(op) && plan.IsPollThatFinds(op, table, d.Experiments.Restart)
-	}
-	switch {
-	case o.Problem != "":
+	at := slices.IndexFunc(o.History.Steps, func(s history.Step) bool { return s.Kind == "sql" && s.Text == "commit" })
+	if o.Problem != "" || at < 0 {
 		return ""
-	case plan.InsertWaitingAt(o.History, committed) == nil || o.History.Any(hasFailed):
-		return what + "your program does not wait that long for its insert"
+	}
+	holdEnds, polls := o.History.Steps[at].After, plan.PollsAfter(insert, d.Experiments)
+	isOver := func(op *history.Operation) bool { return op.Replied() && op.Reply.Sequence <= holdEnds }
+	isHeld := func(op *history.Operation) bool {
+		return op.Shape() == insert.Shape() && op.Request.Sequence <= holdEnds && !isOver(op)
+	}
+	isFailedRequest := func(op *history.Operation) bool { return op.Sending > 0 && isOver(op) && op.Status >= 500 }
+	findsSecond := func(op *history.Operation) bool { return isOver(op) && plan.FindsLike(op, polls) }
+	switch {
+	case o.History.Any(isFailedRequest):
+		return what + "a request fails while the first one waits"
+	case !o.History.Any(isHeld):
+		return what + "the first one does not wait that long"
 	case !o.History.Any(findsSecond):
-		return what + "no worker takes the second while the first waits"
+		return what + "no worker takes the second while the first one waits"
 	}
 	return ""
 }

@@ -85,8 +85,8 @@ func (d *decider) outcomesOf(f Fault) []Outcome {
 	if !isFinal {
 		return nil
 	}
-	if !o.IsWarm() && len(o.Findings()) > 0 {
-		d.confirms[o.Cause] = true
+	if !o.IsWarm() {
+		d.noteCauses(o)
 	}
 	if !o.HasExpiredCopy {
 		return []Outcome{o}

@@ -27,11 +27,11 @@ const coldPrefix = "cold "
 // coldRun is the wish to make a warm run again.
 func coldRun(f Fault) Wish { return Wish{Key: coldPrefix + f.Key, Fault: f.Key, IsRedone: true} }
 
-// runThatCounts returns the wish for a fault's first run, or for the cold one that replaces it. It returns false if
-// that depends on a run that is lacking.
+// runThatCounts returns the wish for a fault's first run, or for the cold one that replaces it. It returns false while
+// the warm run can't be judged yet.
 //
-// Suppose that --time is over, and the control run fails. No fault of the batch is then made again, as if it had never
-// begun. But a bug that one has shown must not get lost. So the first run for each cause is confirmed all the same.
+// If a control run fails, each fault of its batch gets a coldRun, which is left out once --time is over. But a bug that
+// was seen must not get lost. So the first fault that has shown it gets a confirmingRun, which is made in any case.
 func (d *decider) runThatCounts(f Fault) (_ Wish, isKnown bool) {
 	first, warm := Wish{Key: f.Key, Fault: f.Key}, d.Runs[f.Key]
 	if _, isRedone := d.Runs[coldRun(f).Key]; isRedone {
@@ -40,19 +40,31 @@ func (d *decider) runThatCounts(f Fault) (_ Wish, isKnown bool) {
 	if !warm.IsWarm() {
 		return first, true
 	}
-	passesControl := d.isAsBefore(warm.Batch) // the wish for the control run also ends the batch
+	hasFailedControl := d.hasFailedControl(warm.Batch) // the wish for the control run also ends the batch
 	if !d.hasSameWay(f, warm) {
 		return coldRun(f), true
 	}
-	if passesControl {
+	if !hasFailedControl {
 		return first, true
 	}
 	o, isFinal := d.outcomeOf(f, first)
-	if isFinal && len(o.Findings()) > 0 && !d.confirms[o.Cause] {
-		d.confirms[o.Cause] = true
+	if !isFinal {
+		return Wish{}, false
+	}
+	if d.noteCauses(o) {
 		return confirmingRun(f), true
 	}
-	return coldRun(f), isFinal
+	return coldRun(f), true
+}
+
+// noteCauses notes that a cold run shows the causes of an outcome, or is to show them. It reports whether one is new.
+func (d *decider) noteCauses(o Outcome) (isNew bool) {
+	for _, each := range o.Blames {
+		if len(o.Findings()) > 0 && !d.confirms[each.Cause] {
+			d.confirms[each.Cause], isNew = true, true
+		}
+	}
+	return isNew
 }
 
 // hasSameWay applies the first guard.
@@ -80,14 +92,14 @@ func (d *decider) hasSameWay(f Fault, warm Observation) bool {
 	return hasSameWay
 }
 
-// isAsBefore applies the second guard to a batch. It is true until the control run has come.
-func (d *decider) isAsBefore(batch string) bool {
+// hasFailedControl applies the second guard to a batch.
+func (d *decider) hasFailedControl(batch string) bool {
 	key := "control of batch " + batch
 	passes, isFinal := cached(d, key, func() bool {
 		control, found := d.run(Wish{Key: key, Control: batch})
 		return found && d.passesControl(control) && !d.remembersKey(batch)
 	})
-	return passes || !isFinal
+	return isFinal && !passes
 }
 
 // operationIn returns the operation with an ID, or nil.
