@@ -8,9 +8,12 @@ import (
 	"lostreply/harness/judge/core"
 )
 
-// Aged is for a Later that began with the data of Baseline, which was old by then. It names a fact or a field that may
-// differ because something has expired, or returns "". Such a Later must not be used: what differs would not be
-// compared.
+// Aged returns the name of a fact or a field that may differ in Later only because the setup's data was old by then,
+// such as orders.total. It returns "" if there is none.
+//
+// Suppose that the setup is slow, so that Later uses the data of Baseline, and only moves the clock on. A voucher has
+// expired by then, and the total is 49 instead of 44. The total would count as generated, and a wrong one could pass.
+// So such a Later must not be used.
 func (b *Model) Aged() string {
 	for _, group := range keysOf(b.Usual.Groups, b.Again.Groups) {
 		both := slices.Concat(b.Usual.Lasting(group), b.Again.Lasting(group))

@@ -264,7 +264,9 @@ func (b *Model) allowedEnds(run TestRun, end *core.End) (ends []allowance) {
 		switch {
 		case run.Test == Race || run.Test == NextJob:
 			ends = append(ends, b.endsOfTwo(run, requests, withheld)...)
-		case len(withheld) == 0 && run.Lasted > 0: // a job that was done late may not have aged yet
+		case len(withheld) == 0 && run.Lasted > 0:
+			// Suppose that the run has lasted 30 days, and has done its job only on the last one. Its rows are then
+			// fresh, as in the usual baseline, and not as in one that lasts 30 days. So both ends are allowed.
 			add(Experiment{})
 			ends = append(ends, known(b.Usual, nil))
 		default:
@@ -295,7 +297,9 @@ func (b *Model) endsOfTwo(run TestRun, requests []sending, withheld []Request) (
 		e.Lasts, e.Withheld = run.Lasted, withheld
 		ends = append(ends, b.allowing(e))
 	}
-	if run.Test == NextJob { // a server that fails for ever has no excuse in that
+	if run.Test == NextJob {
+		// Suppose that a server answers 500 to each request after the fault, also to that of the second job. That must
+		// not pass. So only a client that has begun before the second job may have requests without effects.
 		next := run.History.Marked(history.NextMark).After
 		withheld = filter(withheld, func(r Request) bool {
 			return slices.ContainsFunc(requests, func(s sending) bool {
@@ -327,7 +331,11 @@ func (b *Model) endsOfTwo(run TestRun, requests []sending, withheld []Request) (
 }
 
 // hasDiscardedItsWork reports whether a request has worked, its repeats fail for that reason, and its result is
-// removed. It can never succeed. So to have no effects is no way out for it.
+// removed.
+//
+// Suppose that an upload is completed at S3, and the reply is lost. The client tries again, and S3 refuses, as the
+// upload is complete already. The program deletes the file, and answers 500. A request that ends with a 500 may usually
+// have no effects. But this one can never succeed, so the end without it is not allowed.
 func (b *Model) hasDiscardedItsWork(end *core.End, requests []sending) bool {
 	return slices.ContainsFunc(requests, func(s sending) bool {
 		refused := end.History.RefusedRepeat(s.copies)
@@ -446,9 +454,12 @@ func workersOf(requests []sending) map[string]bool {
 
 func (s sending) route() string { return history.WithoutIDs(s.copies[0].Label()) }
 
-// counterparts returns for each request of a run the same one of a client in another run, or nil. A client may poll any
-// number of times, leave a step out or repeat one, and a browser reads in any order. So a change is the next one of its
-// route, and a read is the last one of its route before the next change.
+// counterparts returns for each of the requests the same one among others, which are from another run; or nil.
+//
+// Their numbers don't tell that. A client may poll any number of times, leave a step out or repeat one, and a browser
+// reads in any order. So a GET is paired with the last one of its route before the next request that is no GET. Any
+// other request is paired with the next one of its route. Suppose that others has POST /orders, and then GET /orders/1
+// twice. If a run polls five times after its POST, each poll is paired with the second GET.
 func (b *Model) counterparts(requests, others []sending) []*sending {
 	later := b.requestsOf(b.Later)
 	likes, next := make([]*sending, len(requests)), map[string]int{} // by worker, where its next change may be

@@ -90,7 +90,10 @@ func (c *comparison) stuckJob() (int, func(entry) bool) {
 	isStuck := func(e entry) bool { return e.Kind == Stuck && !e.IsQuestion() && e.Shape != Hangs }
 	at := c.worst(isStuck)
 	return at, func(e entry) bool {
-		if e.d.Check == core.Unearned { // a job that was begun may still be finished, but no buyer comes again
+		if e.d.Check == core.Unearned {
+			// Suppose that the card is charged, and the order stays `paying`. It may still be finished, so the charge
+			// is told as a part of the stuck job. But nobody comes back if the buyer has paid on the payment page, or
+			// if a client has sent the job and it is still in its first state.
 			hasLeft := len(c.Replies) > 0 && c.found[at].Shape != Midway
 			return !hasLeft && !e.d.Charge.Call.Call.ByBuyer
 		}
@@ -206,8 +209,11 @@ func (c *comparison) newWordIn(got *core.Fact) string {
 	return ""
 }
 
-// isNewEnd reports whether a harm has a value, a table or a key that no whole job has. The state in which the baseline
-// ends is new only beside an end without the request. Such a job is half done, and has not stopped anywhere.
+// isNewEnd reports whether a harm has a value, a table or a key that no whole job has.
+//
+// Suppose that a client gets 400, so that the allowed end lacks its request, and has the order `open`. In the run, the
+// order is `paid`. The allowed end never has that value, but the baseline ends with it. So this job is half done, and
+// has not stopped in a state of its own.
 func (c *comparison) isNewEnd(e entry) bool {
 	isUsualEnd := func(f *core.Fact) bool {
 		return e.Field != core.Whole && f.ID == e.d.Got.ID && c.LastValue(f, e.Field) == c.LastValue(e.d.Got, e.Field)
@@ -224,7 +230,8 @@ func (c *comparison) findNewState() int {
 		}
 		isDead := e.Field == core.Whole && e.d.Got.Final()[history.DeadField] != ""
 		isState := c.IsState(e.Subject, e.Field) && !c.IsGenerated(e.Subject, e.Field) && e.d.Got.Final()[e.Field] != ""
-		// The job goes through more states than the account of one attempt does.
+		// Suppose that both orders.status and attempts.status end as `failed`. The row that has changed more often is
+		// likely the job itself, and the other only the note of one attempt.
 		if (isDead || isState) && (best < 0 || len(e.d.Got.States) > len(c.found[best].d.Got.States)) {
 			best = i
 		}

@@ -96,7 +96,7 @@ const (
 	Revoked          // the end of an old subscription has taken it away
 )
 
-// Topic is what a question is about. Each is answered with a [Role].
+// Topic is what a question is about. Each is answered with a [core.Role].
 type Topic int
 
 // The topics of questions.

@@ -161,7 +161,8 @@ func (b *Model) Uneven() []string {
 		if !b.IsUneven(group) {
 			return false
 		}
-		return r.Call != nil || b.Role(r, core.Whole) == core.Result || slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount)
+		return r.Call != nil || b.Role(r, core.Whole) == core.Result ||
+			slices.ContainsFunc(b.Usual.Groups[group], b.HasAmount)
 	})
 }
 

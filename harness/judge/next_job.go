@@ -26,7 +26,8 @@ func (b *Model) judgeNextJob(run TestRun, checked core.Run) Judgement {
 	return j
 }
 
-// hasGivenFirstJobUp reports whether a run may have passed without its second job as one whose payment is refused.
+// hasGivenFirstJobUp reports whether the first job of a run may rightly have ended without its payment. That is so if a
+// charge is refunded, if the client is told of a refusal such as 402, or if the buyer has never paid.
 func (b *Model) hasGivenFirstJobUp(h history.History) bool {
 	next := h.Marked(history.NextMark).After
 	first := h.Where(func(op *history.Operation) bool { return op.Request.Sequence <= next })

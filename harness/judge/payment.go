@@ -76,8 +76,11 @@ func (c *comparison) wordUnpaid(e *entry) propose.Severity {
 	return c.byAnswer(e)
 }
 
-// judgeUnpaid makes findings of what surely needs the money. That is all if nothing shows that the program knows of
-// the decline. If only a log does, it is each result that the job lacks when its payment is refused.
+// judgeUnpaid turns those harms after a declined card into findings that surely need the money.
+//
+// Suppose that the baseline saves a ticket and sends a mail after its charge, and that the run has both without the
+// charge. If nothing else differs, the program has not noticed the decline, and both are findings. If a row in a log
+// differs too, the program may know. Then only the results that need the payment are findings.
 func (c *comparison) judgeUnpaid(payment *core.Fact) {
 	signs := filter(c.Compare(core.Run{End: c.End}, c.Usual).Differences, func(d core.Difference) bool {
 		f := d.Fact()

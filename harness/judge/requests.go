@@ -75,9 +75,12 @@ func (b *Model) lateFailure(h history.History) (late, like *sending) {
 	return nil, nil
 }
 
-// judgeLateCopy judges a run in which the copy of a request has failed after a downtime. The copy may have a signature
-// or a token that a real client would have made anew. If so, it also fails without any fault. But so does a request for
-// a reservation that has expired. To know that, a program must look something up.
+// judgeLateCopy judges a run in which the copy of a request has failed after a downtime.
+//
+// Suppose that the copy comes 15 minutes late, and gets 401 because its signature is too old. A real client would have
+// signed it anew, so that is no bug. An experiment shows this: the late copy gets 401 without any fault too. But so it
+// would fail if its reservation had expired, which may be a bug. To refuse it for that reason, the program must look
+// something up. So if it does that before it replies, the user is asked.
 func (b *Model) judgeLateCopy(run TestRun, end *core.End, late, like *sending) Judgement {
 	name := requestName(late.last(), "expires")
 	role := b.roleOfName(name)

@@ -93,7 +93,14 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 		e.Expectation = Expectation{Group: f.Group}
 		severity = c.ByRole(f, core.Whole).Severity
 	default:
-		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf("1 %s is not removed", nounOf(f)), c.expect(nil, d.Got, core.Whole)
+		e.Kind, e.Text, e.Expectation = Lost, fmt.Sprintf(
+			"1 %s is not removed",
+			nounOf(f),
+		), c.expect(
+			nil,
+			d.Got,
+			core.Whole,
+		)
 		severity = c.severityOfFact(f)
 	}
 	if c.wordSum(e) {
@@ -210,7 +217,10 @@ func (c *comparison) wordExtra(e *entry) propose.Severity {
 		}
 		return c.severityOfFact(f)
 	}
-	return c.ByRole(f, core.Whole).Severity // it says something else than the job's facts do, as a line about an error would
+	return c.ByRole(
+		f,
+		core.Whole,
+	).Severity // it says something else than the job's facts do, as a line about an error would
 }
 
 // wordLeftover describes a fact that the allowed end removes, such as a job in a queue.

@@ -247,7 +247,12 @@ func (j *job) ratePurpose() {
 	if slices.ContainsFunc(things, func(c change) bool { return j.isRated(c.Group, c.name) }) {
 		return
 	}
-	if named := filter(things, func(c change) bool { return c.name == core.Whole && j.IsReferredTo(c.Fact) }); len(named) > 0 {
+	if named := filter(
+		things,
+		func(c change) bool { return c.name == core.Whole && j.IsReferredTo(c.Fact) },
+	); len(
+		named,
+	) > 0 {
 		j.rateThings(named, "is what the job makes and refers to")
 		return
 	}

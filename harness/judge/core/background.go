@@ -24,10 +24,11 @@ type background struct {
 	// own has the traits that only the job has there. Suppose that the job pays 49 into a ledger that also gets
 	// interest each hour: then it has the amount 49.
 	own map[trait]bool
-	// hasOwnSteps has the numbers that both move, and in which the job's steps can be told from the others.
+	// hasOwnSteps has the numbers that both the job and the background move, if the job's steps can be told from the
+	// others. For example, a wallet pays 3 cents an hour, and the job adds 5000.
 	hasOwnSteps map[field]bool
-	// counted has what the job changes too, although nothing tells its part from the rest. An end has the number of
-	// changes.
+	// counted has what both change, if nothing tells the job's part from the rest. Suppose that a counter goes up by 1
+	// at each start, and by 1 for each job. An end then has the number of its changes: see addCounts.
 	counted map[field]*Fact
 }
 
@@ -231,10 +232,13 @@ func (m *Model) learnCounted(start, baseline map[string][]*Fact) {
 	}
 }
 
-// learnOwn finds what the job does in the midst of the background, such as a payment in a ledger that gets interest
-// too. That is a trait which both dates have, and no run without a job. So that a heartbeat's counter is none, it must
-// differ from those by more than numbers, be a step beyond all of theirs together, or occur in the job's text or in its
-// other facts.
+// learnOwn finds the job's traits in the fields where the background is at work. The map anyway has the traits of the
+// runs without a job.
+//
+// Suppose that the job pays 49 into a ledger that also gets interest. The amount 49 is the job's own, because Baseline
+// and Later have it, and no run without a job does. But the same may be true of a heartbeat with the number 17. So a
+// trait that differs from the background's only in its numbers needs more proof. It must occur in the job's text or in
+// its other facts, or be a larger step than the background's different steps together.
 func (m *Model) learnOwn(baseline map[string][]*Fact, anyway map[trait]bool) {
 	words, again := history.WordsOf(m.Job), m.traitsIn(m.Later)
 	for _, f := range m.EndOf(m.Baseline).Facts() {

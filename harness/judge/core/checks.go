@@ -76,9 +76,13 @@ func (m *Model) CheckTwice(run Run) *Comparison {
 	return c.judged(twice)
 }
 
-// CheckBatch judges a run with twice the work and no fault. It must make each of the job's calls twice as often, or as
-// often as another such run does, if one is given. A row may serve both jobs, unless it names the first one and is
-// unchanged.
+// CheckBatch judges a run with two jobs and no fault.
+//
+// Suppose that one job makes 1 charge. Two jobs must then make 2. One row may serve both, as a daily total does. But if
+// the only row has the first job's order number A7, and is just as one job leaves it, the second job's row is missing.
+//
+// The end like may be nil. Otherwise it is that of another run with two jobs. This run must then make the job's calls
+// as often as that one, and add at least as many of its rows.
 func (m *Model) CheckBatch(run Run, like *End) *Comparison {
 	c := Comparison{Model: m, Run: run, Allowed: cmp.Or(like, m.Usual)}
 	var all []Difference
@@ -117,9 +121,12 @@ func (f *Fact) Mentions(word string) bool {
 	return slices.ContainsFunc(keysOf(f.Final()), hasWord)
 }
 
-// CheckAmounts compares a run with twice the work and no fault with one whose programs were started again between the
-// jobs. There no job can meet the other, in a statement or in memory. Much else differs then, so it looks only at some
-// fields.
+// CheckAmounts compares the amounts in a run with two jobs and no fault with those in apart. That is the end of the
+// same jobs, with the programs started again between them.
+//
+// Suppose that a worker keeps a total in memory, and never resets it. It charges 49 for the first order, and 102 for
+// the second. In apart, the second charge is 53. A restart changes much else, so only the fields that holdsAmounts
+// selects count, and the calls that have such a field.
 func (m *Model) CheckAmounts(run Run, apart *End, holdsAmounts func(group, name string) bool) *Comparison {
 	c := m.Compare(run, apart)
 	c.Differences = filter(c.Differences, func(d Difference) bool {

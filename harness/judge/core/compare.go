@@ -120,7 +120,9 @@ func (c *Comparison) nearest(want *Fact, others []*Fact) *Fact {
 		if isSameRow || c.Equal(bare(want), bare(f)) {
 			return true
 		}
-		return c.CopyOf(f) == nil && !c.isRepeat(f) // a duplicate stands for nothing else
+		// Suppose that the run sends the receipt twice, and the welcome mail never. The second receipt is then one mail
+		// too many, and not a welcome mail with the wrong words.
+		return c.CopyOf(f) == nil && !c.isRepeat(f)
 	})
 	if len(others) == 0 {
 		return nil
@@ -144,7 +146,9 @@ func (m *Model) differences(want, got *Fact) (all []Difference) {
 // GoesThrough reports whether one fact has had at some time the value with which another one ends.
 func (m *Model) GoesThrough(want, got *Fact, name string) bool {
 	value := got.Final()[name]
-	// A generated value is another one in each run. So any counts, if the field has not come as far.
+	// A generated value, such as the token of a lock, differs in each run, so it can't be looked up in want. Any value
+	// counts as an earlier one if want ends without a value, or if got is an older row whose field has changed less
+	// often.
 	isBehind := want.Final()[name] == "" || !want.Added && got.Moves(name) < want.Moves(name)
 	anyValueCounts := m.IsGenerated(want.Group, name) && value != "" && isBehind
 	return slices.ContainsFunc(want.States, func(s State) bool {

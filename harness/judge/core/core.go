@@ -66,7 +66,9 @@ type Model struct {
 	generated  map[field]*variety
 	notID      map[field]bool // fields that differ from the key of their row in some sample
 	links      map[position][]position
-	// repeated is true where two facts of one job have the same word. If two jobs do, it may only name their worker.
+	// repeated is true where two facts of the baseline have the same symbol, as two rows with the batch id b7. Such
+	// facts must share it in each run. Elsewhere they need not: the rows of two jobs may both have w1 only because one
+	// worker has done both.
 	repeated   map[position]bool
 	purchases  []purchase
 	heartbeats func() map[string]bool

@@ -59,7 +59,8 @@ func (m *Model) EndOf(h history.History) *End {
 		if isPlainFile || m.ComesOrGoesWithoutJob(f) || m.Ignores(f, Whole) {
 			continue
 		}
-		// A day later, a run that has lost such a row would look like one that has not.
+		// Suppose that a program deletes its receipts after 12 hours. At the end of the run, a receipt that was never
+		// saved would look like one that was cleaned up. So an expired row counts with its last values.
 		if m.expiring[f.Group] && f.HasExpired() {
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
@@ -169,8 +170,10 @@ func (f *Fact) HasExpired() bool {
 // Expires reports whether the rows of a group count with their last values after they have expired.
 func (m *Model) Expires(group string) bool { return m.expiring[group] }
 
-// learnExpiring finds the rows that the baseline deletes long after the job. A job that waits in a queue is also
-// removed late, but something else comes of that.
+// learnExpiring finds the groups whose rows the baseline deletes long after the job's last lasting change.
+//
+// Suppose that a job waits in a queue for an hour. Its row is also removed long after it was written. But the order is
+// paid at that time, so this is no expiry.
 func (m *Model) learnExpiring() {
 	facts, lastEffect := m.EndOf(m.Baseline).Facts(), time.Time{}
 	for _, f := range filter(facts, (*Fact).Lasts) {

@@ -129,8 +129,11 @@ func changesIn(e *End, since history.Step) map[field][]*Fact {
 	return changes
 }
 
-// checkFirstJob returns the states by which the refused job counts as done. It does so if it has reached each one that
-// the baseline saves after the call. A queue's row that is `completed` beside an order that is `failed` is right.
+// checkFirstJob returns a difference for each state by which the refused job counts as done.
+//
+// Suppose that after the charge, the baseline sets the order to `paid`, and its row in the queue to `completed`. If the
+// refused job has both states, both are returned. If its order is `failed`, nothing is: `completed` then only says that
+// the queue is finished with it.
 func (c *Comparison) checkFirstJob() (all []Difference) {
 	at := slices.IndexFunc(c.History.Operations, func(op *history.Operation) bool {
 		return op.Call != nil && op.Call.Rejected
@@ -143,7 +146,8 @@ func (c *Comparison) checkFirstJob() (all []Difference) {
 		return nil
 	}
 	for _, state := range c.statesFor(call) {
-		// Of three mails, the two that were not refused are rightly saved as sent.
+		// Suppose that each job sends 3 mails, and saves each as `sent`. If one is refused, 5 rows rightly have that
+		// state. Only 6 would be wrong.
 		if state.countIn(c.End) < state.countIn(c.Allowed)+state.countIn(c.Usual) {
 			return nil
 		}
@@ -152,13 +156,18 @@ func (c *Comparison) checkFirstJob() (all []Difference) {
 	return all
 }
 
-// statesFor returns the states with which the baseline says that a call has succeeded. If a receipt is mailed between
-// a charge and the state `paid`, that stands for the charge, and not for the mail.
+// statesFor returns the states with which the baseline says that a call has succeeded.
+//
+// Suppose that it charges, mails a receipt, and then sets the order to `paid`. That state is returned for the charge,
+// but not for the mail. An order is rightly paid even if its receipt is refused.
 func (c *Comparison) statesFor(call *Fact) []good {
 	states := c.statesAfter(call)
 	charges, isNotice := c.ChargesIn(c.Usual), slices.Contains(c.Known.Keyless, call.Group)
 	if len(states) == 0 && !isNotice { // a new row in payouts says it too
-		return filter(c.savedAfter(call), func(g good) bool { return g.name == Whole && c.Results.IsResult(g.fact, Whole) })
+		return filter(
+			c.savedAfter(call),
+			func(g good) bool { return g.name == Whole && c.Results.IsResult(g.fact, Whole) },
+		)
 	}
 	if len(charges) == 0 || !isNotice {
 		return states

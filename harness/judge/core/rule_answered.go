@@ -37,7 +37,9 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	switch {
 	case mayNeedBuyer && slices.ContainsFunc(c.Differences, isUnreached) && !c.IsHalfSaved(d):
 		return true
-	case d.Check == Ended: // a program that asks the service each time goes by none of its values
+	case d.Check == Ended:
+		// Suppose that users.plan and users.status both stay after the subscription has ended. If the user has said for
+		// one of them that the program asks Stripe each time, that covers the other too.
 		return slices.ContainsFunc(c.Differences, func(other Difference) bool {
 			return c.Known.Of(other.Fact().Place, other.Name()) == Ignore
 		})

@@ -31,7 +31,8 @@ func (d Difference) IsBeyond() bool {
 		return false
 	}
 	excess := d.Got.Distance(d.Field) - d.Want.Distance(d.Field)
-	// An earlier job may have moved it the other way, as an order takes from the stock what a cancellation gives back.
+	// Suppose that an order takes the stock from 10 to 9, and that the job cancels it, which gives 10 again. In all,
+	// the stock has not moved. So the last step gives the direction, and a run that goes on to 11 is beyond.
 	way := cmp.Or(d.Want.Distance(d.Field), d.Want.stepTo(d.Want.LastMove(d.Field), d.Field))
 	return way*excess > 0 || isDate(d.Want.Final()[d.Field]) && d.IsHigher()
 }

@@ -74,8 +74,11 @@ func (d Difference) lacksCallAbout(maker *Fact) bool {
 	return d.Want.Place == maker.Place && namesIt
 }
 
-// isWaiting reports whether the run does not show the job as done. Without a word or a queue that could show it, it
-// does not.
+// isWaiting reports whether the run leaves its job visibly unfinished. Suppose that the allowed end has the order
+// `paid`. The run is waiting if the order is still `paying`, or if the job is still in its queue.
+//
+// Some jobs have no such sign: they change no field to a word, fill no empty field, and pass through no queue. Nothing
+// then says that the job is done, so the result is true.
 func (c *Comparison) isWaiting() bool {
 	shows := func(f *Fact, name string) bool { return IsWord(f.Final()[name]) || f.States[0][name] == "" }
 	showsProgress := func(f *Fact) bool {

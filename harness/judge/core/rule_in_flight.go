@@ -37,8 +37,11 @@ func (c *Comparison) WasInFlight(got *Fact) bool {
 }
 
 // callInFlight returns the call that was in flight at a fault, or nil. A call is in flight until its worker's next
-// write commits, or its next changing call begins. For a worker that is frozen after a write, it is the next call: no
-// check can come late enough to stop that.
+// write commits, or its next changing call begins.
+//
+// Suppose that a worker claims a job, and is frozen at that query until its lease has expired. A second worker sends
+// the mail. Then the first wakes up, and sends it too. No check can prevent that, as the worker may be frozen just
+// after the check. So for a worker that is frozen at a query, the result is its next changing call.
 func callInFlight(run history.History, fault *history.Operation, heartbeats map[string]bool) *history.Operation {
 	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
 	isFrozen := fault.Fault == "" && fault.Kind == history.Query

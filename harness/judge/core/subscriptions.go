@@ -38,9 +38,12 @@ func (m *Model) forgotten(id string) *Fact {
 	return nil
 }
 
-// removedOwner returns a row that the job has removed, and that belongs to a record with an id; or nil. Suppose that
-// the table customers has (cus_1, ann). Then the user ann belongs to it, and so does a row that was there before the
-// subscription, and has changed with it.
+// removedOwner returns an older row that the job has removed, and that stands for the owner of an id such as cus_1; or
+// nil.
+//
+// Suppose that the job deletes the user ann, and that the table customers still has (cus_1, ann). Her row is returned,
+// because that record names its key. A key such as 1 would prove nothing. So a row also counts if it was there before
+// the subscription began, and has changed since, as when its plan has become pro.
 func (m *Model) removedOwner(id string) *Fact {
 	holders := Holding(m.Usual, id)
 	start := slices.IndexFunc(m.Baseline.Operations, func(op *history.Operation) bool {
@@ -134,7 +137,9 @@ func (m *Model) notesEnding(h history.History, f *Fact) bool {
 	}
 	return slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
 		old, now := before[name], f.Final()[name]
-		isStamp := f.IsStamp(name) && DateOf(old).Before(h.Start.Add(ending.Time)) // paid_until = now() is none
+		// An updated_at that moves says nothing. But suppose that paid_until is cut from next month to now. It ends
+		// like a time stamp, and yet is a real change. So the old value of a stamp must lie before the ending.
+		isStamp := f.IsStamp(name) && DateOf(old).Before(h.Start.Add(ending.Time))
 		isID := m.IsGenerated(f.Group, name) && now != "" && !isDate(now)
 		isReplaced := old != "" && (isStamp || isID)
 		isCounter := f.With(before, f.Final()).shift(name) == 1
@@ -142,9 +147,11 @@ func (m *Model) notesEnding(h history.History, f *Fact) bool {
 	})
 }
 
-// CheckResubscribed judges a run in which an old subscription has ended beside a new one. It compares the end with the
-// state just before that. Whatever the job saves for a subscription, and some record has had then, some record must
-// still have.
+// CheckResubscribed judges a run in which a customer has subscribed again, and then the old subscription ends.
+//
+// Suppose that the webhook for that end sets users.plan from pro to free, although the new subscription is paid. To
+// find that, it looks at each value that the job saves for a subscription. If some record had it just before the old
+// one ended, some record must still have it.
 func (m *Model) CheckResubscribed(run Run) *Comparison {
 	var all []Difference
 	mark := run.History.Marked(history.EndingMark)

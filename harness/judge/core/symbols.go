@@ -18,8 +18,11 @@ import (
 // position is where a fact has a symbol.
 type position struct {
 	field
-	// sort has the fact's plain words, as a table may refer to several others. fixed and skipped count the words before
-	// the symbol.
+	// sort has the words of a row that never change. Suppose that comments.target_id refers to a post or to a photo,
+	// and that comments.target_type says which. The two kinds of rows then have different positions.
+	//
+	// fixed counts the words without a digit that come before the symbol, and that all samples have. skipped counts the
+	// words since the last of those. In "Order 7 has code 4711", they are 1 and 1 for 7, and 3 and 1 for 4711.
 	sort           string
 	fixed, skipped int
 }
@@ -64,8 +67,11 @@ func isMeasurement(word string) bool {
 	return err == nil && strings.Contains(word, ".")
 }
 
-// learnLinks finds the positions that share a word in each sample, and another one in the renumbered run. A position
-// counts as linked with itself: two of its facts with two words must not get the same one.
+// learnLinks finds the positions that share a symbol. The last of the samples must be the renumbered run.
+//
+// Suppose that orders.id, payments.order_id and payments.id are all 1 in the baseline, and are 4, 4 and 9 in the
+// renumbered run. Then only the first two are linked. Each position is also linked with itself: if two new rows have
+// two codes in the allowed end, they must not get the same code in a run.
 func (m *Model) learnLinks(samples ...*End) {
 	words := make([]map[position][]string, len(samples))
 	for i, e := range samples {

@@ -106,14 +106,18 @@ func (f *Fact) courseOf(name string) course {
 	return c
 }
 
-// hasAlikeDates compares two generated dates, of which the second has moved some more times.
+// hasAlikeDates compares two generated dates. If the job extends expires_at by a month, got may begin at another date
+// than want, but must not move by two months. The number more says how many more times got has changed than want. It is
+// negative if got has changed less often.
 func (v *variety) hasAlikeDates(want, got course, more int) bool {
 	later, delay := got.lead.to.Sub(want.lead.to), got.lead.from.Sub(want.lead.from)
 	days := got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))
 	hasSameLead := got.lead.isLike(want.lead, commitSlack) || later == days // the last as with current_date + 30
 	followsClock := want.lead.isKnown() && got.lead.isKnown() && hasSameLead
 	hasSameStep := want.whole.length() != 0 && got.whole.isLike(want.whole, 0)
-	// The first renewal of a subscription that has ended counts from now, and only the second one from the old value.
+	// Suppose that a subscription has run out on March 1, and is renewed for a month on March 10. That counts from now,
+	// and gives April 10. A second renewal counts from the old value, and gives May 10. So the last step of c may be as
+	// long as that of once, or as long as the date of once lies ahead of its write.
 	isRenewed := func(c, once course) bool {
 		liesAhead := once.lead.length() > 2*commitSlack
 		return c.lastStep.isLike(once.lastStep, 0) || liesAhead && c.lastStep.isLike(once.lead, commitSlack)

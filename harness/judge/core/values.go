@@ -21,8 +21,9 @@ type variety struct {
 	isOptional bool            // some have no value
 	isDated    bool            // it depends on the date, and on nothing else
 	isNumbered bool            // it derives from a sequence
-	// byStep is true if the job moves it equally far from its old value at both dates. isNearClock is true for a date
-	// that is equally far from the time of its write, give or take a day. If the setup has saved now(), it is both.
+	// byStep is true if the job moves it equally far from its old value at both dates, as with expires_at + 30 days.
+	// isNearClock is true for a date that is equally far from the time of its write, give or take a day, as with now()
+	// + 30 days. If the setup has saved now() as the old value, no sample tells these apart, and both are true.
 	byStep, isNearClock bool
 	// anyWord is true if a generated word may lack a digit, as the name of a month does.
 	anyWord bool
@@ -56,7 +57,8 @@ func (m *Model) IsUneven(group string) bool {
 	return len(m.Usual.Lasting(group)) != len(m.Again.Lasting(group))
 }
 
-// statesIn is the same for two ends whose facts have as many fields after as many changes.
+// statesIn returns a rough size of an end: the number of states and of last fields in its facts. If the renumbered run
+// has another size than the baseline, its job has taken another course.
 func (m *Model) statesIn(e *End) (count int) {
 	for _, f := range filter(e.Facts(), func(f *Fact) bool { return !m.IsUneven(f.Group) }) {
 		count += len(f.States) + len(f.Final())
@@ -76,7 +78,9 @@ func (m *Model) learnValues(usual, again, renumbered *End) {
 	for _, group := range keysOf(groupsOf(slices.Concat(usual.Facts(), usual.Replies))) {
 		in := func(e *End) []*Fact { return append(slices.Clone(e.Groups[group]), groupsOf(e.Replies)[group]...) }
 		facts, laters, same, other := in(usual), in(again), in(usual), in(renumbered)
-		if !isIntact { // the job names an id, and has failed halfway. Its new facts still began as they should
+		if !isIntact {
+			// Suppose that the job's text names order 1, which has the id 4 in the renumbered run. The job then fails
+			// halfway, and last values differ for that reason alone. So only the first states of new facts count.
 			same, other = beginnings(same), beginnings(other)
 		}
 		if len(same) != len(other) {
@@ -230,8 +234,11 @@ func (v *variety) hasAlikeTexts(want, got string) bool {
 	return hasFixedWords && !hasGrown && (v.anyWord || !hasLostDigits)
 }
 
-// isID reports whether a field is the key of a new row. A table without a sequence may still count its rows up. A
-// quantity of 1 in row 1 is no key.
+// isID reports whether a field is the key of a new row. The key need not be generated: a program may count its rows up
+// itself, so that the baseline always has row 1.
+//
+// Suppose that row 1 has the quantity 1. That equals the key only by chance. So a field is no key if it differs from
+// the key in any row of the baseline, the renumbered run or the run with two jobs.
 func (m *Model) isID(f *Fact, name string) bool {
 	return f.Added && f.Final()[name] == f.ID && !m.notID[field{f.Group, name}]
 }

@@ -52,6 +52,17 @@ func (t *teller) addSteps(sequence int) {
 	}
 }
 
+// meanings explains the error codes that are only a number: see appendix A of PostgreSQL's manual, and MariaDB's list
+// of error codes.
+var meanings = map[string]string{
+	"25006": " (read-only)",
+	"40001": " (conflict with another transaction)",
+	"40P01": " (deadlock)",
+	"57014": " (query cancelled)",
+	"70100": " (query cancelled)",
+	"1205":  " (timeout on a lock)",
+}
+
 // atStripe words the steps at Stripe.
 var atStripe = map[string]string{
 	"end-period":   "the period ends at Stripe",
@@ -218,7 +229,7 @@ func (t *teller) addStepAt(e history.Event, step history.Step) {
 	case step.Kind == "release" && e.Call != nil && e.Call.ByBuyer:
 		line.What = "the buyer stays on the page for a long time"
 	case step.Kind == "fail" && step.Text != "":
-		line.What = strings.Replace(line.What, "an error", "error "+step.Text, 1)
+		line.What = strings.Replace(line.What, "an error", "error "+step.Text+meanings[step.Text], 1)
 	case step.Kind == "delay" && e.Fault != "":
 		line.What += ", and the worker ends before this arrives"
 	}

@@ -223,7 +223,7 @@ func (r *run) reactionToError(remaining []*change) (reaction, *history.Operation
 		return givesUp, cmp.Or(maker, unusual).statement(r.harm.Table)
 	case unusual != nil && unusual.Handling == history.Publishes: // a dead letter
 		return givesUp, unusual.Operation
-	case unusual != nil && unusual.Call != nil && strings.HasSuffix(r.harm.Name, ":instead"):
+	case unusual != nil && unusual.Call != nil && strings.Contains(r.harm.Name, ":instead-of-"):
 		return handles, unusual.Operation
 	case request != nil && !succeeded(request) && request.Meaning() < http.StatusInternalServerError:
 		return givesUp, request

@@ -201,7 +201,9 @@ func (r *run) needsKey() bool {
 	key := p.first.Call.Key
 	isEarlierDouble := func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) }
 	followsDouble := (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, isEarlierDouble)
-	if key != "" { // it may well be built from the id of an order, which is there twice
+	if key != "" {
+		// Suppose that a repeated request adds the orders 1 and 2, and charges with the keys order-1 and order-2. Those
+		// keys differ, but they are right. The mistake is the second order.
 		return key != p.again.Call.Key && !followsDouble
 	}
 	return r.takesKeys() || r.wasInFlight() && !followsDouble

@@ -66,7 +66,11 @@ func newRun(facts Run, harm judge.Harm) *run {
 	return r
 }
 
-// findMoment allows for what a program does between the hit operation and its end.
+// findMoment moves the moment of the fault to the exit of the hit program, if the fault has ended that. Suppose that a
+// worker gets SIGTERM during a call, and still saves the order before it exits. That write then counts as made before
+// the fault.
+//
+// It also sets TimedOut if the program has answered its own client since the fault.
 func (r *run) findMoment() {
 	isExit := func(op *history.Operation) bool { return op.Kind == history.Exit }
 	exit := first(r.History.Of(r.hit.WorkerID).Operations, isExit)

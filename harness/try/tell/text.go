@@ -3,6 +3,7 @@ package tell
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -141,8 +142,15 @@ func (r *Report) gapLine() string {
 	if others := len(r.NotTested) - 1; others > 0 {
 		more = fmt.Sprintf(", and %d more (-v)", others)
 	}
-	return story.Cut("Not tested: "+r.WorstGap.Text, Width-len(more)) + more
+	line, room := "Not tested: "+r.WorstGap.Text, Width-len(more)
+	if story.Cut(line, room) != line { // what happens says more than where
+		line = pointOfGap.ReplaceAllString(line, "")
+	}
+	return story.Cut(line, room) + more
 }
+
+// pointOfGap matches ", at POST /charges," in a text of GapOf.
+var pointOfGap = regexp.MustCompile(`, at [^,]*,`)
 
 // restLine counts what else -v would list.
 func (r *Report) restLine() string {
@@ -153,7 +161,7 @@ func (r *Report) restLine() string {
 		}
 	}
 	if len(r.Findings) > 0 {
-		add(len(r.Inconclusive), "inconclusive run")
+		add(len(r.Inconclusive), "inconclusive result")
 	}
 	add(len(r.Known), "known bug")
 	add(len(r.Gone), "fixed bug")

@@ -78,7 +78,8 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		if i == 0 || harm.Kind == judge.Twice {
 			b.Diagnosis = mistake.Diagnose(run, harm)
 		}
-		// A default that is saved after a failed read has a catch of its own.
+		// Suppose that a read fails, and the program catches the error and saves the price 0. That needs a fix of its
+		// own. So the Kind keeps it apart from the runs in which the same mistake loses work.
 		isDefault := harm.Kind == judge.Wrong && o.Fault.FailsRead
 		if b.Cause.Mistake = b.Diagnosis.Mistake; o.Fault.Pair != "" {
 			b.Cause.Route = o.Fault.Pair + "-"

@@ -273,9 +273,11 @@ func (o Observation) Lasted() (age time.Duration) {
 	return age.Truncate(time.Hour)
 }
 
-// differsByTime reports whether two runs with one fault have ended differently because the first got more time. They
-// then have made the same changes until their clocks took different ways, and the first has gone on after that.
-// Otherwise the cause is chance.
+// differsByTime reports whether two runs with the same fault have ended differently only because longer got more time.
+//
+// Suppose that both leave an order `paying` at first, and that a sweep finishes it after a week in longer. Both have
+// then made the same kinds of changes up to the first pause of the step settle, and longer has made further ones. It
+// also counts if a worker has timed out only in longer. If the runs differ before that pause, the cause is chance.
 func (d *decider) differsByTime(longer, shorter Outcome) bool {
 	split := func(h history.History) (before map[string]bool, goesOn bool) {
 		parting := step.FirstStretch

@@ -1,6 +1,6 @@
 // Package verdict decides what a try has shown. Only [Decide] does that. It is a pure function of [Facts],
-// so recorded runs give the same verdict without a server. Package try makes the runs that it wishes for, and package
-// tell prints it.
+// so recorded runs give the same verdict without a server. Package inject makes the runs that it wishes for, and
+// package tell prints it.
 //
 //   - facts.go has its input, outcome.go judges one run, and accept.go applies `accept`
 //   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
