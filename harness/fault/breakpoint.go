@@ -22,6 +22,9 @@ type Address struct {
 	Empty bool
 	// Since is another worker or a mark, or empty. Nth then counts only from that worker's first event on, or from Gate.Mark.
 	Since string
+	// Contains is a text that the request must have, or empty. The first such event from Nth on is then held. So a poll
+	// with the same name can't take its place: see counters.
+	Contains string
 }
 
 // String writes an address as it appears in output: "a.1 stripe.pay#2 reply".
@@ -185,6 +188,7 @@ func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
 	for _, address := range AddressesOf(e) {
 		key := address
 		key.WorkerID = b.swaps.of(e.WorkerID) // the winner of a race gets the breakpoints of the worker listed first
+		key = b.withText(key, e)
 		breakpoint := b.byAddress[key]
 		if breakpoint == nil {
 			continue
@@ -197,6 +201,19 @@ func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
 		}
 	}
 	return first
+}
+
+// withText returns the address of a breakpoint with Address.Contains that holds an event. If there is none, it returns
+// the event's own address.
+func (b *BreakpointSet) withText(own Address, e history.Event) Address {
+	for wanted := range b.byAddress {
+		like := own
+		like.Nth, like.Contains = wanted.Nth, wanted.Contains
+		if wanted.Contains != "" && wanted == like && own.Nth >= wanted.Nth && e.Operation.Contains(wanted.Contains) {
+			return wanted
+		}
+	}
+	return own
 }
 
 // number gives the breakpoints their true numbers that count since the worker of an event. A server that has had 12 commits

@@ -176,6 +176,12 @@ func (op *Operation) IsRouted() bool {
 	return op.Kind == PeerCall && op.Object != "" && (!op.Opaque || op.Verb == http.MethodPost)
 }
 
+// Contains reports whether its request has a text. Any white space counts as one space.
+func (op *Operation) Contains(text string) bool {
+	own, _ := op.Request.Content()
+	return strings.Contains(strings.Join(strings.Fields(own), " "), strings.Join(strings.Fields(text), " "))
+}
+
 // Mentions reports whether a query has the name of a table or a column anywhere, such as in a join.
 func (op *Operation) Mentions(name string) bool {
 	return op.Object == name || op.Transactional && slices.Contains(op.names(), name)

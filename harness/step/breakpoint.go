@@ -16,14 +16,15 @@ import (
 // Breakpoint holds one event of a worker at a phase. The breakpoint is set before the worker starts. The step waits
 // until the event comes.
 type Breakpoint struct {
-	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
-	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
-	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Since  yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
-	Phase  string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
-	Empty  bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
-	Fails  string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
+	At       yaml.Position  `key:"-"`
+	Worker   scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
+	Event    yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
+	Nth      int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
+	Since    yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
+	Phase    string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: nothing is done yet; reply: it is done, and the worker does not know."`
+	Contains string         `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
+	Empty    bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
+	Fails    string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
 
 	breakpoint *scenario.Breakpoint
 }
@@ -78,8 +79,11 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	if s.Since.Value != "" {
 		s.planSince(p)
 	}
+	if s.Contains != "" && (len(s.Worker) > 1 || s.Empty) {
+		p.Problemf(s.At, "contains is for the numbered events of one worker: leave it out")
+	}
 	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
-		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty, Since: s.Since.Value,
+		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty, Since: s.Since.Value, Contains: s.Contains,
 	})
 	p.ValidateReachable(s.Worker[0], s.Event)
 }
