@@ -65,6 +65,8 @@ type Point struct {
 	// since is the mark or the client from which nth counts; empty for the worker's start. Suppose that a server
 	// commits three or four times while it starts. The job's first commit is then the first since its client.
 	since string
+	// unlikePolls is a part of its statement that no poll with the same name has: see textUnlikePolls.
+	unlikePolls string
 	// BeforeJob is true if the point itself comes before the job's client. Its faults get no job, as that would come
 	// too early.
 	BeforeJob bool
@@ -422,6 +424,7 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	p := Point{Operation: op, PointKind: AtWrite, Origin: op.Worker}
 	var earlier []*history.Operation
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
+	p.unlikePolls = textUnlikePolls(op, pl.Experiments)
 	begins := pl.clientBegins(baseline)
 	followsBeginning := max(op.Request.Sequence, op.Reply.Sequence-1) >= begins
 	for _, other := range earlier {

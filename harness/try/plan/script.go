@@ -309,6 +309,9 @@ func (s *Script) breakAt(p Point, phase string) {
 	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // it may be in any of several databases
 		breakpoint.Nth = p.nth
 	}
+	if phase != string(history.Reply) { // a saved test may have a placeholder for both phases
+		breakpoint.Contains = p.unlikePolls
+	}
 	breakpoint.Since = text(p.since)
 	if p.since == JobProgram {
 		breakpoint.Since = text(s.Job.worker())

@@ -103,6 +103,22 @@ func (d *decider) whyNoLateCommit(o Outcome) string {
 	return ""
 }
 
+// hasHeldBackground reports whether a run has held something that the programs do without a job too, in place of its
+// point. A breakpoint goes by names and numbers, so a timer's "update orders" can be taken for that of the job.
+func (d *decider) hasHeldBackground(o Outcome) bool {
+	point, held := operationIn(d.Experiments.Baseline, o.Fault.Operation), operationIn(o.History, o.Held)
+	if point == nil || held == nil || o.Fault.Judged.Test == judge.Meeting || point.Command != held.Command {
+		return false
+	}
+	comesWithoutJob := func(op *history.Operation) bool {
+		shape := op.Shape()
+		return d.Experiments.Restart.Any(func(other *history.Operation) bool {
+			return other.Command == op.Command && other.Shape() == shape
+		})
+	}
+	return point.Shape() != held.Shape() && comesWithoutJob(held) && !comesWithoutJob(point)
+}
+
 // whyNoSecondJob looks at a run in which the second job may have waited for a lock of the first.
 func (o Outcome) whyNoSecondJob() string {
 	test, hasStarted := o.Fault.Judged.Test, len(o.History.Workers) > 0

@@ -163,6 +163,8 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 		o.Doubt = guessedReply(o.Guesses, open[0])
 	} else if d.secondFailed(o) {
 		o.NotTested = cannotStartSecond
+	} else if o.Passes && d.hasHeldBackground(o) {
+		o.NotTested = "some faults at " + o.Fault.Event + ", which have hit a poll or a timer with that name instead"
 	}
 	if harms := o.Proven(); len(harms) > 0 {
 		o.Blames = d.blamesOf(o, harms)
