@@ -99,13 +99,20 @@ func (c Case) BaselinesFile() string {
 
 // Write saves the facts of a job, with each run that was made. It leaves out what a verdict does not read.
 func Write(file string, all verdict.Facts) error {
-	whole := all.Runs
+	whole, experiments := all.Runs, all.Experiments
 	differs := map[string]bool{}
 	for _, o := range verdict.Decide(all, nil).Outcomes() {
 		differs[o.Key] = len(o.Open())+len(o.Accepted) > 0
 		differs[o.Fault.Key] = differs[o.Key]
 	}
 	Edit(&all, func(h history.History) history.History { return trimmed(h, false) })
+	for _, f := range all.Faults {
+		if f.HoldsInsert { // only the polls show whether it has happened
+			differs[f.Key] = true
+			all.Experiments.Baseline = trimmed(experiments.Baseline, true)
+			all.Experiments.Restart = trimmed(experiments.Restart, true)
+		}
+	}
 	for key, run := range all.Runs {
 		if differs[key] || strings.HasPrefix(key, "repeat") { // its reads may show the mistake
 			run.History = trimmed(whole[key].History, true)
