@@ -33,8 +33,9 @@ func (s *System) AddCalls(
 	err := s.change(func() error {
 		usesMain := func(op *history.Operation) bool { return op.To == plan.MainDatabase }
 		s.isMainUsed = s.isMainUsed || hasTables || h.Any(usesMain)
+		hasRequest := func(call route.RefusedConnection) bool { return call.Request.Verb != "" }
 		for _, call := range refused {
-			if err := s.addRefused(call, refused, isLearning); err != nil {
+			if err := s.addRefused(call, slices.ContainsFunc(refused, hasRequest), isLearning); err != nil {
 				return err
 			}
 			if name := call.NeedsSidecar(); name != "" {
@@ -59,11 +60,9 @@ func (s *System) AddCalls(
 }
 
 // addRefused adds what one of a run's refused connections was meant for, or else ignores its address from now on.
-func (s *System) addRefused(call route.RefusedConnection, all []route.RefusedConnection, isLearning bool) error {
+// If the run has had a call without a fake, it was ended there, and starts over.
+func (s *System) addRefused(call route.RefusedConnection, startsOver, isLearning bool) error {
 	place := scenario.Place{Host: call.Host, Port: call.Port}
-	hasRequest := func(other route.RefusedConnection) bool {
-		return other.Host == call.Host && other.Port == call.Port && other.Request.Verb != ""
-	}
 	switch {
 	case call.Distrust != "":
 		return NeedsInputf("TLS to %s failed; the worker probably rejects lostreply's certificate: %s\n"+
@@ -78,7 +77,9 @@ func (s *System) addRefused(call route.RefusedConnection, all []route.RefusedCon
 		s.addStore(call, isLearning)
 	case call.Request.Verb != "":
 		s.addCall(s.serviceAt(call), call.Request)
-	case slices.ContainsFunc(all, hasRequest): // a retry, which the end of the run has cut off before its request
+	case startsOver:
+		// Suppose that a charge is refused, and the worker retries it or sends an alert. The end of the run may cut that
+		// off before its request. The next run shows whether the address matters.
 	case !s.described.Ignore.Match(call.Host, call.Port): // it does not speak HTTP, and will be refused again
 		s.described.Ignore = append(s.described.Ignore, place)
 	}

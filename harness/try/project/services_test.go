@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/route"
+
 	"lostreply/harness/history"
 	"lostreply/harness/route"
 	"lostreply/harness/sandbox/secret"
@@ -35,5 +37,16 @@ func TestEachPathHasItsOwnCall(t *testing.T) {
 	service, _ := s.described.Services.Get("shop")
 	if got := strings.Join(service.Calls.Names(), " "); got != "payment_intents shipping_labels shipping_labels_2 a" {
 		t.Errorf("the calls are %s", got)
+	}
+}
+
+// A worker sends an alert when its charge is refused, and the end of the run cuts that off.
+func TestACutOffConnectionIsNotIgnored(t *testing.T) {
+	var s System
+	if err := s.addRefused(route.RefusedConnection{Host: "alerts.example", Port: 443}, true, true); err != nil {
+		t.Fatal(err)
+	}
+	if len(s.described.Ignore) > 0 {
+		t.Errorf("%v is ignored from now on, although it may speak HTTP", s.described.Ignore)
 	}
 }
