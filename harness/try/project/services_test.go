@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/route"
-
 	"lostreply/harness/history"
 	"lostreply/harness/route"
 	"lostreply/harness/sandbox/secret"
