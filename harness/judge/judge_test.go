@@ -430,9 +430,13 @@ func TestVerdicts(t *testing.T) {
 			baseline: charge + `diary 1 {"line": "attempt 1"}`, want: "diary?",
 			run: charge + `diary 1 {"line": "attempt 1"}; diary 2 {"line": "attempt 2"}`,
 		},
-		"a row after an error": {baseline: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
-		"a skipped id":         {baseline: strings.Replace(payment, " 1 ", " SEQ ", 1), run: strings.Replace(payment, " 1 ", " 2 ", 1)},
-		"a row never":          {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments"},
+		"a row after an error":                   {baseline: charge, run: charge + `oops 1 {"text": "reset"}`, want: "oops?"},
+		"a skipped id, if no sample has another": {baseline: payment, run: strings.Replace(payment, " 1 ", " 2 ", 1)},
+		"a skipped id hides no other order": {
+			baseline: payment, run: `lease_payments 2 {"order_id": 3, "cents": 4900}`, want: "lease_payments.order_id?",
+		},
+		"a skipped id": {baseline: strings.Replace(payment, " 1 ", " SEQ ", 1), run: strings.Replace(payment, " 1 ", " 2 ", 1)},
+		"a row never":  {job: "4900", baseline: due + paid + payment, run: due + paid, want: "LOST: no row in lease_payments"},
 		"a balance twice": {
 			baseline: `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}`,
 			run:      `wallets 7* {"data": {"balance": 149}}|{"data": {"balance": 100}}; wallets 7 {"data": {"balance": 198}}`,

@@ -82,6 +82,9 @@ func (m *Model) EndOf(h history.History) *End {
 			f.Final()[LastField] = "true"
 		}
 	}
+	for _, group := range e.Groups {
+		flagNotID(group)
+	}
 	m.addReplays(e)
 	m.flagUndone(e)
 	m.addCounts(e)

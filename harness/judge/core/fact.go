@@ -28,6 +28,8 @@ type Fact struct {
 	Transactions []int
 	Call         *history.Operation // nil unless it is a call
 	Copies       history.Sending    // nil unless it is a reply
+
+	notID map[string]bool // of a new row: the fields that differ from the key in some new row of its group and end
 }
 
 // State has the fields of a fact as texts. Nested fields are named a.b. A null or an empty text is left out. The state

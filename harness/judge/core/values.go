@@ -173,6 +173,11 @@ func (m *Model) Alike(want, got *Fact, name string) bool {
 	mayBeOtherKey := v != nil || isNumber(a) || want.Kind != history.RowEffect
 	switch {
 	case m.isID(want, name) && got.ID != "" && mayBeOtherKey:
+		// Suppose that each sample has note 1 for order 1. For all that they tell, order_id may be the key. If a
+		// rollback makes it note 2, the run shows that order_id is no key. It is then a literal, and must stay 1.
+		if v == nil && got.notID[name] {
+			return a == b
+		}
 		return m.isID(got, name)
 	case canonical(a) == canonical(b):
 		return true
@@ -241,6 +246,17 @@ func (v *variety) hasAlikeTexts(want, got string) bool {
 // the key in any row of the baseline, the renumbered run or the run with two jobs.
 func (m *Model) isID(f *Fact, name string) bool {
 	return f.Added && f.Final()[name] == f.ID && !m.notID[field{f.Group, name}]
+}
+
+// flagNotID tells each new row of a group which fields differ from the key in any of them.
+func flagNotID(group []*Fact) {
+	notID := map[string]bool{}
+	for _, f := range filter(group, func(f *Fact) bool { return f.Added && f.Kind == history.RowEffect }) {
+		f.notID = notID
+		for name, value := range f.Final() {
+			notID[name] = notID[name] || value != f.ID
+		}
+	}
 }
 
 // Differing returns the fields that are not alike in two facts.
