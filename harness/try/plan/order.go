@@ -201,6 +201,9 @@ func (p Planned) isNeededOnce() bool {
 
 // limitElsewhere leaves only a few faults at each point that can't touch a result. They are of different families, and
 // the first in the table. The guess may be wrong, and a difference there is still a question.
+//
+// A fault that a store gets only once stays too. Suppose that a program keeps its receipts in Redis, and ignores each
+// error there. If Redis were never down, no run would lose a receipt.
 func limitElsewhere(all []Planned) {
 	type pointID struct {
 		of *Plan
@@ -208,7 +211,7 @@ func limitElsewhere(all []Planned) {
 	}
 	families := map[pointID][]Family{}
 	for i, p := range all {
-		if p.Tier != Elsewhere || p.isCalledFor {
+		if p.Tier != Elsewhere || p.isCalledFor || p.oncePerServer {
 			continue
 		}
 		at := pointID{p.of, p.ID}

@@ -48,11 +48,13 @@ func TestEachFamilyComesOnceAroundMoneyBeforeAnyOtherFault(t *testing.T) {
 	}
 	pair := at("pair", Race, AtResult, 0)
 	pair.Pair = "pay-beside-cancel"
+	outage := at("the log's store is down", Cut, Elsewhere, 0)
+	outage.oncePerServer = true
 	all := []Planned{
 		at("kill at the charge", Crash, AtMoney, 0), at("kill at the mail", Crash, AtOutside, 1),
 		at("kill at the commit", Crash, AtMoney, 0), pair, at("cut at the charge", Cut, AtMoney, 0),
 		at("kill at the log", Crash, Elsewhere, 0), at("second kill there", Crash, Elsewhere, 0),
-		at("cut at the log", Cut, Elsewhere, 0), at("error at the log", Error, Elsewhere, 0),
+		at("cut at the log", Cut, Elsewhere, 0), at("error at the log", Error, Elsewhere, 0), outage,
 	}
 	limitElsewhere(all)
 	promote(all)
@@ -70,6 +72,7 @@ func TestEachFamilyComesOnceAroundMoneyBeforeAnyOtherFault(t *testing.T) {
 		"kill at the mail",
 		"kill at the log",
 		"cut at the log",
+		"the log's store is down",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
