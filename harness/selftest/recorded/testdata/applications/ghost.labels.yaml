@@ -1,7 +1,12 @@
 findings:
   donate-smtp-send-no-deduplication: harmful. A donation is saved and mailed again for each copy of its webhook
+  gift-smtp-send-dual-write: harmful. The gift is paid, and after a crash its buyer never gets the mail with the link
+  gift-smtp-send-swallowed-error: harmful. A temporary error of the mail server is only logged, so that mail about the gift is lost
+  donate-stripe-prices-check-then-act: harmless. Two first donations at once leave a spare price. Both are charged rightly
 questions:
   donate-brute-unchecked-payment: harmless. The rate limiter and the price for donations rightly stay if the buyer does not pay
+  donate-brute-count-no-deduplication: harmless. The rate limiter counts the repeat, and Stripe gets a spare product. Its row about donation_payment_events repeats the first finding
   donate-brute-no-retry: harmless. The buyer is told of the error before any payment. Only the rate limiter and the price stay
-  gift-milestones-id-no-retry: false. Ghost adds that row after a delay that it draws at each start. The fault has nothing to do with it
-  gift-refund-milestones-lost: false. It is that row again, which comes by chance
+  donate-stripe-prices-unknown-as-failure: harmless. The price is saved although the buyer gets an error, and the next donation uses it
+  donate-stripe-price-no-idempotency-key: harmless. Stripe gets a spare price
+  gift-gifts-no-deduplication: harmless. A repeated request leaves a second gift, which nobody pays and which stays pending

@@ -1,6 +1,11 @@
 findings:
-  cancel-stripe-cancel-unknown-as-failure: harmful. The payment is cancelled at Stripe and the order is not. The outage is answered with 401, so the client gives up
-  cancel-stripe-cancel-split-transaction: harmful. The payment is cancelled at Stripe. A pending change of the order stays, and makes Medusa refuse the repeat
+  capture-beside-cancel-check-then-act: harmful. The order is cancelled while its payment is captured, and nothing is refunded
+  capture-stripe-capture-dual-write: harmful. The money is captured at Stripe, Medusa does not know it, and refuses the repeat
+  cancel-stripe-cancel-unknown-as-failure: harmless. The order is cancelled, and the repeat is refused for just that reason
+  cancel-stripe-cancel-swallowed-error: harmful. The order is cancelled, but the buyer's money stays reserved, and can still be captured
+  capture-beside-cancel-lost-update: repeated. It is the race of the first finding, the other way round
+  cancel-order-change-action-no-deduplication: harmful. The repeat credits the order again, so its totals are wrong
+  refund-order-credit-line-check-then-act: harmful. Two refunds at once are each booked twice
+  refund-refund-status-orphaned-job: harmful. Stripe has made the refund, Medusa shows it as pending for ever, and refuses the repeat
 questions:
   refund-refund-twice-dual-write: harmful. The refund stays pending, Stripe never gets it, and the repeat is refused
-  cancel-payment-data-swallowed-error: harmful. The order is cancelled, but its payment still shows as one that can be captured
