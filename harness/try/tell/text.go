@@ -72,11 +72,12 @@ func (p Printer) testCommand(f Finding) string {
 // Announcement is the one line with which a log tells of a finding while the try goes on.
 func (f Finding) Announcement() string { return f.Headline + ": " + f.Title() }
 
-// headlineOf puts a mistake at the end of the first line of a headline.
+// headlineOf puts a mistake after the last line of a headline, so that it does not interrupt the sentence.
 func headlineOf(capitals, summary, mistake string) []string {
 	const mistakeColumn = 64
 	lines := wrap(capitals+"   ", summary, Width-len(mistake)-len(gap))
-	lines[0] = strings.TrimRight(fmt.Sprintf("%-*s%s%s", mistakeColumn, lines[0], gap, mistake), " ")
+	last := len(lines) - 1
+	lines[last] = strings.TrimRight(fmt.Sprintf("%-*s%s%s", mistakeColumn, lines[last], gap, mistake), " ")
 	return lines
 }
 
