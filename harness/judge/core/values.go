@@ -158,10 +158,23 @@ func (v *variety) hasGenerated(text string) bool {
 var clockTime = regexp.MustCompile(`\d{4}-\d\d-\d\d(T|\b)|\d?\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d(:?\d\d)?)?`)
 
 func wordsOf(text string) []string {
-	if strings.ContainsAny(text, "-:") { // the pattern is slow
+	if mayHaveClockTime(text) {
 		text = clockTime.ReplaceAllString(text, " ")
 	}
 	return history.WordsOf(text)
+}
+
+// mayHaveClockTime reports whether a text has a part like 6-12 or 9:30, as each match of clockTime does. That pattern
+// is slow on long texts, such as a signed session.
+func mayHaveClockTime(text string) bool {
+	isDigit := func(at int) bool { return '0' <= text[at] && text[at] <= '9' }
+	for i := 1; i+2 < len(text); i++ {
+		isSeparator := text[i] == '-' || text[i] == ':'
+		if isSeparator && isDigit(i-1) && isDigit(i+1) && isDigit(i+2) {
+			return true
+		}
+	}
+	return false
 }
 
 func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(text, ",", " "))) }
