@@ -66,6 +66,18 @@ func (p Planned) Way() map[string]int {
 	return WayTo(baseline.Operations[at], baseline, p.of.Heartbeats)
 }
 
+// KeysOfRivals returns the idempotency keys in the baselines of the other jobs that this one meets.
+func (pl *Plan) KeysOfRivals() (keys []string) {
+	for _, rival := range pl.rivals {
+		for _, op := range rival.Baseline().Operations {
+			if op.Call != nil && op.Call.Key != "" {
+				keys = append(keys, op.Call.Key)
+			}
+		}
+	}
+	return keys
+}
+
 // AddAllJobs adds each job that a fault may need, so that a scenario's plan knows their programs.
 func (pl *Plan) AddAllJobs(s *Script, all []*Plan) {
 	s.AddJob(1)

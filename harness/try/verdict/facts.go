@@ -31,11 +31,12 @@ type Job struct {
 	Requests            int // how many the baseline has
 	Heartbeats          plan.Heartbeats
 	Keyless, WithoutKey []string `json:",omitempty"` // see mistake.Run
+	KeysOfRivals        []string `json:",omitempty"` // see plan.Plan.KeysOfRivals
 }
 
 // JobOf returns the facts about a plan's job.
 func JobOf(pl *plan.Plan) Job {
-	job := Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats}
+	job := Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats, KeysOfRivals: pl.KeysOfRivals()}
 	for _, name := range pl.Loaded().CallNames() {
 		if call, _ := pl.Loaded().Call(name); call.Key == nil && plan.IsReadyMade(plan.ServiceOf(name)) {
 			job.Keyless = append(job.Keyless, name)

@@ -134,7 +134,8 @@ func (d *decider) remembersKey(batch string) bool {
 	}
 	isUsual := func(key string) bool {
 		hasIt := func(op *history.Operation) bool { return op.Call != nil && op.Call.Key == key }
-		return d.Experiments.Baseline.Any(hasIt) || d.Experiments.Two.Any(hasIt)
+		isOwn := d.Experiments.Baseline.Any(hasIt) || d.Experiments.Two.Any(hasIt)
+		return isOwn || slices.Contains(d.Job.KeysOfRivals, key)
 	}
 	isUsed := map[[2]string]bool{}
 	for _, run := range d.Runs {
