@@ -187,6 +187,7 @@ func (s *session) earlier(nth int, name string) inject.Earlier {
 	return inject.Earlier{
 		Failed:     index.FailedBefore,
 		OutOfTime:  index.OutOfTime,
+		Pace:       index.Pace,
 		Changes:    index.Changes,
 		HasNoWeeks: index.Facts.HasNoWeeks,
 	}

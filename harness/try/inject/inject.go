@@ -9,8 +9,10 @@
 package inject
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"lostreply/harness/try/config"
 	"lostreply/harness/try/learn"
@@ -35,6 +37,7 @@ type Earlier struct {
 	Failed []string
 	// These are set only if that try is judged again. They are as in Result, and in its facts.
 	OutOfTime  []string
+	Pace       time.Duration
 	Changes    points.Changes
 	HasNoWeeks bool
 }
@@ -56,6 +59,8 @@ type Result struct {
 	// OutOfTime has the keys of the faults that --time has left. LacksChanges is true if a change needs one of them.
 	OutOfTime    []string
 	LacksChanges bool
+	// Pace is the real time that each fault has taken until --time ran out; 0 if that is not known.
+	Pace time.Duration
 	// IsCutShort is true for the first job if the try was interrupted before the experiments of other jobs.
 	IsCutShort bool
 }
@@ -95,10 +100,11 @@ func (q *queue) conclude() (results []Result) {
 			j.facts.Doubts = append(j.facts.Doubts, "the other jobs: the try was interrupted before their experiments")
 		}
 		j.remarks.Positions = q.positionsOf(j)
+		pace := cmp.Or(j.earlier.Pace, q.pace())
 		results = append(results, Result{
 			Job: j.learned, Plan: j.plan, Changes: j.changes,
 			Facts: j.facts, Verdict: verdict.Decide(j.facts, j.cache),
-			Remarks: j.withTimeLimit(), Lines: j.lines,
+			Remarks: j.withTimeLimit(pace), Pace: pace, Lines: j.lines,
 			OutOfTime: j.outOfTime, LacksChanges: len(j.leftAtChanges()) > 0, IsCutShort: j.isCutShort,
 		})
 	}

@@ -24,12 +24,16 @@ func (j *trial) leftByTime() []plan.Planned {
 	return slices.DeleteFunc(slices.Clone(j.chosen), wasBegun)
 }
 
-// withTimeLimit returns the remarks, with the faults that --time has left.
-func (j *trial) withTimeLimit() tell.Remarks {
+// withTimeLimit returns the remarks, with the faults that --time has left. For pace, see queue.pace.
+func (j *trial) withTimeLimit(pace time.Duration) tell.Remarks {
 	remarks, left := j.remarks, j.leftByTime()
 	remarks.Planned -= len(left)
 	remarks.BeyondLimit += len(left)
+	remarks.IsOutOfTime = len(left) > 0
 	remarks.TimeForRest += j.timeFor(left)
+	if pace > 0 {
+		remarks.TimeForRest = pace * time.Duration(remarks.BeyondLimit+remarks.Extra)
+	}
 	j.noteLeftOut(&remarks, left, "for which --time was too short")
 	return remarks
 }
@@ -48,13 +52,23 @@ func (j *trial) doubtAboutChanges(enough time.Duration) []string {
 	}
 	advice := "Give it --time " + yaml.DurationText(enough)
 	if j.changes.IsFirstTry {
-		const format = "job %s: no try has finished yet, and --time has ended before its last faults. %s"
+		const format = "job %s: --time ran out before its last faults, and a project's first try must make them all. %s"
 		return []string{fmt.Sprintf(format, j.plan.Job.Name, advice)}
 	}
 	return []string{
 		fmt.Sprintf("%s%s: this is new or has changed, and --time has ended before %s that the change needs (%s). %s",
 			j.plan.Job.Prefix(", "), left[0].Where(), tell.Faults(len(left)), countKinds(left), advice),
 	}
+}
+
+// pace returns the real time that each fault has taken until --time ran out: 6 s, if 150 faults took 15 minutes. Unlike
+// the time of a baseline, that includes the runs that a fault is compared with, and the repeats of findings. It is 0 if
+// the time has not run out, or if there were too few faults to tell.
+func (q *queue) pace() time.Duration {
+	if q.timeUp.IsZero() || q.finished < firstFaults {
+		return 0
+	}
+	return q.timeUp.Sub(q.firstBegan) / time.Duration(q.finished)
 }
 
 // enoughTime returns a --time in which the faults at all changes would begin, at the pace of this try.
@@ -66,9 +80,8 @@ func (q *queue) enoughTime() time.Duration {
 	}
 	spent := realtime.Since(q.options.Began())
 	each := spent / firstFaults // the experiments take about as long as these
-	if q.finished >= firstFaults {
-		spent = q.timeUp.Sub(q.options.Began())
-		each = q.timeUp.Sub(q.firstBegan) / time.Duration(q.finished)
+	if pace := q.pace(); pace > 0 {
+		spent, each = q.timeUp.Sub(q.options.Began()), pace
 	}
 	return time.Duration(math.Ceil(margin*(spent+time.Duration(left)*each).Minutes())) * time.Minute
 }

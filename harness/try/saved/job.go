@@ -41,9 +41,10 @@ type Index struct {
 	Needs        timeline.Needs
 	// Failed has the keys of the faults that have done harm, and FailedBefore those of the try before.
 	Failed, FailedBefore []string
-	OutOfTime            []string // the keys of the faults that --time has left
-	Untried              int      // how many faults were not tried, for any reason
-	Accepted             []string // the names under `accept` that a run has shown
+	OutOfTime            []string      // the keys of the faults that --time has left
+	Pace                 time.Duration // see inject.Result
+	Untried              int           // how many faults were not tried, for any reason
+	Accepted             []string      // the names under `accept` that a run has shown
 	Changes              points.Changes
 	Doubts               []string // those of the experiments
 	Remarks              tell.Remarks
@@ -107,7 +108,7 @@ func NewJob(r inject.Result, needs timeline.Needs, failedBefore []string) *Job {
 	index := Index{
 		Options: s.Options, Job: savedJobOf(s.Job),
 		Date: s.Date, Deadline: s.Deadline, StartCost: s.StartCost, Needs: needs,
-		FailedBefore: failedBefore, OutOfTime: r.OutOfTime, Changes: r.Changes,
+		FailedBefore: failedBefore, OutOfTime: r.OutOfTime, Pace: r.Pace, Changes: r.Changes,
 		Doubts: lessons.Doubts, Remarks: lessons.Remarks, FirstRun: lessons.FirstRun,
 		Sent: [2]map[int]*history.Sent{sentOf(lessons.Experiments.Baseline), sentOf(lessons.Experiments.Later)},
 	}

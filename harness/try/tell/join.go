@@ -255,6 +255,7 @@ func (r *Report) addCounts(other Report) {
 	r.Warm += other.Warm
 	r.Impossible += other.Impossible
 	r.BeyondLimit += other.BeyondLimit
+	r.IsOutOfTime = r.IsOutOfTime || other.IsOutOfTime
 	r.Extra += other.Extra
 	r.SecondsForRest += other.SecondsForRest
 }

@@ -88,6 +88,8 @@ type Report struct {
 	Impossible int `json:"impossible,omitempty"`
 	// BeyondLimit is how many more faults there are than --max-faults or --time allow.
 	BeyondLimit int `json:"beyond_limit,omitempty"`
+	// IsOutOfTime is true if --time has left some of those.
+	IsOutOfTime bool `json:"out_of_time,omitempty"`
 	// Extra is how many more faults --all would make. SecondsForRest estimates how long those and BeyondLimit would
 	// take.
 	Extra          int `json:"extra,omitempty"`
@@ -156,6 +158,7 @@ func GapOf(job plan.Job, left []plan.Planned) Gap {
 type Remarks struct {
 	Notes, NotTested            []string
 	Planned, BeyondLimit, Extra int
+	IsOutOfTime                 bool `json:"-"`
 	TimeForRest                 time.Duration
 	WorstGap                    Gap `json:"-"`
 	// Positions has Turn.Position for the key of each fault.
@@ -196,6 +199,7 @@ func (o Output) Tell(
 		Status:         v.Status(),
 		Planned:        remarks.Planned,
 		BeyondLimit:    remarks.BeyondLimit,
+		IsOutOfTime:    remarks.IsOutOfTime,
 		Extra:          remarks.Extra,
 		SecondsForRest: Seconds(remarks.TimeForRest),
 		Findings:       []Finding{},

@@ -145,7 +145,7 @@ func (r *Report) gapLine() string {
 	}
 	line, room := "Not tested: "+r.WorstGap.Text, Width-len(more)
 	if story.Cut(line, room) != line { // what happens says more than where
-		line = pointOfGap.ReplaceAllString(line, "")
+		line = strings.Replace(pointOfGap.ReplaceAllString(line, ""), " is slow here", " is slow", 1)
 	}
 	return story.Cut(line, room) + more
 }
@@ -211,15 +211,19 @@ func (r *Report) tally() string {
 func (r *Report) extent() string {
 	all := r.Planned + r.BeyondLimit + r.Extra - r.Impossible
 	some := fmt.Sprintf("%d of %s", r.Judged, Faults(all))
+	why := ""
+	if r.IsOutOfTime {
+		why = "--time ran out; "
+	}
 	switch {
 	case r.Judged == all:
 		return Faults(all)
 	case r.Tried < r.Planned && r.Status != verdict.Unfinished:
 		return some + " (try was interrupted)"
 	case r.Extra > 0:
-		return fmt.Sprintf("%s (--all takes about %s more)", some, lengthOf(r.SecondsForRest))
+		return fmt.Sprintf("%s (%s--all takes about %s more)", some, why, lengthOf(r.SecondsForRest))
 	case r.BeyondLimit > 0:
-		return fmt.Sprintf("%s (the rest take about %s)", some, lengthOf(r.SecondsForRest))
+		return fmt.Sprintf("%s (%sthe rest take about %s)", some, why, lengthOf(r.SecondsForRest))
 	}
 	return some
 }
