@@ -200,7 +200,9 @@ func (r *run) hasRecovered() bool {
 	}
 	isLike := func(c *change) bool {
 		isRefusedCall := c.Call != nil && c.Call.Status >= http.StatusBadRequest
-		return c.Shape == usual.Shape && c.Fault == "" && !isRefusedCall
+		// An hourly rent may have the shape of the order's charge, but it is no further attempt at that.
+		hasSameOrigin := r.Heartbeats.Has(c.Operation) == r.Heartbeats.Has(usual.Operation)
+		return c.Shape == usual.Shape && hasSameOrigin && c.Fault == "" && !isRefusedCall
 	}
 	return len(filter(r.changes, isLike)) >= len(filter(r.usual, isLike))*r.jobs()
 }
