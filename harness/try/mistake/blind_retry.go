@@ -85,7 +85,8 @@ func (r *run) isBlind() bool {
 	case !r.isSequel():
 		return false
 	case r.repeat.again.Call != nil:
-		return r.wasInFlight()
+		// With another key, the program has taken it for other work, or it needs a stable key.
+		return r.wasInFlight() && r.repeat.first.Call.Key == r.repeat.again.Call.Key
 	}
 	return r.retriesCommit()
 }

@@ -49,10 +49,11 @@ https://github.com/knadh/listmonk/issues/2313`,
 
 // startsOver reports whether an interrupted program has repeated a call whose success it had seen. If a request or a
 // message has come again, its first attempt must have had further calls to make. One note for the whole request would
-// not help then.
+// not help then. If the copy has added a second order, its calls are those of that order.
 func (r *run) startsOver() bool {
 	if !r.isSequel() || r.repeat.again.Call == nil || r.hit == nil {
 		return false
 	}
-	return r.repeat.resent == nil || r.hit.WorkerID == r.repeat.first.WorkerID && r.hit.Kind == history.ServiceCall
+	isInterruptedAtCall := r.hit.WorkerID == r.repeat.first.WorkerID && r.hit.Kind == history.ServiceCall
+	return r.repeat.resent == nil || isInterruptedAtCall && !r.followsDouble()
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"net/http"
 	"slices"
+	"strings"
+	"unicode"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
@@ -199,21 +201,38 @@ func (r *run) needsKey() bool {
 		return false
 	}
 	key := p.first.Call.Key
-	isEarlierDouble := func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) }
-	followsDouble := (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, isEarlierDouble)
 	if key != "" {
 		// Suppose that a repeated request adds the orders 1 and 2, and charges with the keys order-1 and order-2. Those
 		// keys differ, but they are right. The mistake is the second order.
-		return key != p.again.Call.Key && !followsDouble
+		return key != p.again.Call.Key && !r.followsDouble()
 	}
-	return r.takesKeys() || r.wasInFlight() && !followsDouble
+	return r.takesKeys() || r.wasInFlight() && !r.followsDouble()
 }
 
-// addsDouble reports whether a change adds a row or an amount that the run has too often.
+// followsDouble reports whether a copy of the job, or a rival, has added a second row or amount before the repeat.
+func (r *run) followsDouble() bool {
+	p := r.repeat
+	isEarlierDouble := func(c *change) bool { return c.ID < p.again.ID && r.addsDouble(c) }
+	return (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, isEarlierDouble)
+}
+
+// addsDouble reports whether a change adds a row or an amount that the run has too often. A second order explains a
+// second charge, but a second page view does not. So what is only a question explains a finding only if the repeat's
+// key is built from it.
 func (r *run) addsDouble(c *change) bool {
 	return c.Call == nil && slices.ContainsFunc(r.Harms, func(harm judge.Harm) bool {
-		return harm.Kind == judge.Twice && (harm.Field == core.Whole || harm.Money) && c.makes(harm)
+		isDouble := harm.Kind == judge.Twice && (harm.Field == core.Whole || harm.Money)
+		mayExplain := !harm.IsQuestion() || r.harm.IsQuestion() || slices.ContainsFunc(c.effects, r.repeat.hasKeyFrom)
+		return isDouble && mayExplain && c.makes(harm)
 	})
+}
+
+// hasKeyFrom reports whether only the second call has the id of a row in its key, as refund-2 after refund-1.
+func (p *repeat) hasKeyFrom(row history.Effect) bool {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	spaced := func(text string) string { return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " " }
+	hasID := func(c *change) bool { return c.Call != nil && strings.Contains(spaced(c.Call.Key), spaced(row.ID)) }
+	return row.ID != "" && hasID(p.again) && !hasID(p.first)
 }
 
 // takesKeys reports whether the harmed call's service is known to honour idempotency keys.
