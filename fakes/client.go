@@ -267,10 +267,11 @@ var ErrNothingSent = errors.New("it has sent no HTTP request to another program"
 func (s *Server) Resend() error {
 	s.Client.mutex.Lock()
 	defer s.Client.mutex.Unlock()
-	request := s.Client.last
-	if request == nil {
+	if s.Client.last == nil {
 		return ErrNothingSent
 	}
+	request := new(*s.Client.last)
+	request.op.Injected = true
 	beside(s.Client.Work, func() { s.resendUntilAnswered(s.ctx, request, s.sendCopy(s.ctx, request)) })
 	return nil
 }

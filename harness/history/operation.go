@@ -77,6 +77,8 @@ type Operation struct {
 	// Sending numbers the requests of a client, from 1: a program whose peer calls lostreply may send again. All copies of
 	// a request have the same number. It is 0 for any other operation.
 	Sending int `json:"sending,omitempty"`
+	// Injected is true for a copy that the step resend has set off. The client never gets its reply.
+	Injected bool `json:"injected,omitempty"`
 	// Webhook is set if a service delivers an event to a program. Its Worker is then the service, as people call it.
 	Webhook *Webhook `json:"webhook,omitempty"`
 	// Sent is the exact request of a client. It may have secrets, so it is never saved.

@@ -12,7 +12,7 @@ import (
 )
 
 // ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its
-// ID the client. Its fields are those of the first success's body, and its Location. Only their symbols are compared.
+// ID the client. Its fields are the body and the Location of the reply that counts. Only their symbols are compared.
 const ReplyKind history.EffectKind = "reply"
 
 // The fields in which two replies can differ, beside those with symbols.
@@ -30,7 +30,7 @@ func (m *Model) repliesOf(h history.History) (all []*Fact) {
 	}
 	for _, copies := range h.Sendings(isSender) {
 		original, route := copies[0], history.WithoutIDs(copies[0].Object)
-		state := contentOf(cmp.Or(first(copies, isSuccess), original))
+		state := contentOf(replyThatCounts(copies))
 		f := &Fact{
 			Kind:   ReplyKind,
 			Group:  original.Verb + " " + route,
@@ -47,6 +47,15 @@ func (m *Model) repliesOf(h history.History) (all []*Fact) {
 		all = append(all, f)
 	}
 	return all
+}
+
+// replyThatCounts returns the copy of a request with whose reply the client goes on, or else any success.
+//
+// Suppose that a checkout fails with 500. A double click gets the payment page cs_1, and the client's retry gets cs_2.
+// The client then pays on cs_2, so that is the page which its order must have.
+func replyThatCounts(copies history.Sending) *history.Operation {
+	isOwnSuccess := func(op *history.Operation) bool { return isSuccess(op) && !op.Injected }
+	return cmp.Or(first(copies, isOwnSuccess), first(copies, isSuccess), copies[0])
 }
 
 func isSuccess(op *history.Operation) bool {
@@ -112,8 +121,8 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 			}
 			continue
 		}
-		for i, op := range filter(got.Copies, isSuccess) { // a further success must name something that exists, too
-			if name, other := c.Unshared(got.With(contentOf(op))); i > 0 && other != nil {
+		for _, op := range filter(got.Copies, isSuccess) { // a further success must name something that exists, too
+			if name, other := c.Unshared(got.With(contentOf(op))); op != replyThatCounts(got.Copies) && other != nil {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
 			}
 		}
