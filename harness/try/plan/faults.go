@@ -361,7 +361,7 @@ var Faults = completeAll([]Fault{
 		Words: "is killed before this arrives", shows: "a queue in memory",
 	},
 	{
-		Name: "read-fails", at: atStoreRead, likely: isFirstReadOrOfResult, Phase: request, end: readFails,
+		Name: "read-fails", at: atStoreRead, likely: mayDecideResult, Phase: request, end: readFails,
 		Words: "gets an error instead of the result", shows: `takes the error for "not found"`,
 	},
 	{
@@ -435,8 +435,10 @@ var Faults = completeAll([]Fault{
 		Phase: request, meanwhile: during(outage), end: severed,
 		Words: "finds the store down for minutes", shows: "drops the job, or never connects again",
 	},
+	jobCommitsLate,
+	rowCommitsLate,
 	{
-		Name: "hang", at: AtWrite, likely: savesResult, oncePerServer: true,
+		Name: "hang", at: AtWrite, likely: savesResult,
 		Phase: reply, meanwhile: during(almostTimesOut), end: released,
 		Words: "waits for half a minute to hear that this is saved", shows: "takes its own timeout for a failure",
 	},
@@ -489,8 +491,6 @@ var Faults = completeAll([]Fault{
 		shows: "one bad job blocks all others",
 	},
 	nextJob,
-	jobCommitsLate,
-	rowCommitsLate,
 })
 
 // These runs have no fault, and may have a finding all the same.

@@ -68,6 +68,11 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 		for _, each := range thingsOf(op) {
 			f.writes[each] = f.writes[each] || writes
 		}
+		if !usesQueue(op) {
+			for _, key := range pl.resultKeysOf(op) {
+				f.writes[key] = true
+			}
+		}
 	}
 	for _, e := range pl.Baseline().Effects { // a function or a trigger may write tables that no statement names
 		if e.Kind == history.RowEffect && slices.Contains(f.operations, commits.Of(e.Place, e.Transaction).Operation) {
@@ -92,7 +97,8 @@ func (pl *Plan) touching(t thing) func(*history.Operation) bool {
 		if op.To != t.server {
 			return false
 		}
-		return op.Kind == history.Query && slices.ContainsFunc(names, op.Mentions) || slices.Contains(thingsOf(op), t)
+		mentionsIt := op.Kind == history.Query && slices.ContainsFunc(names, op.Mentions)
+		return mentionsIt || slices.Contains(thingsOf(op), t) || slices.Contains(pl.resultKeysOf(op), t)
 	}
 }
 

@@ -43,8 +43,9 @@ func (pl *Plan) storeReads(
 		}
 		read := Change{op, targetOf(op)}
 		at := slices.IndexFunc(first, func(other Change) bool { return other.Shape == read.Shape })
+		comesAnyway := anyway[op.Shape()] >= 0 && !pl.readsForRequest(op)
 		switch {
-		case anyway[op.Shape()] >= 0 || op.Reply.Sequence < begins || pl.isUpkeep(op, without):
+		case comesAnyway || op.Reply.Sequence < begins || pl.isUpkeep(op, without):
 			pl.reasons[op.ID] = comesWithoutJob
 		case at < 0:
 			first = append(first, read)

@@ -279,9 +279,9 @@ func (pl *Plan) After(earlier []*Plan) { pl.earlier = earlier }
 
 // isTriedByEarlierJob reports whether another job has the same fault in the same work. A race is tried for each, since
 // the values of a job decide whether it can do harm: two withdrawals can overdraw an account, and two deposits can't.
+// So is a fault of the request itself: a unique index on the customer stops a member's repeat, but not a guest's NULL.
 func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
-	isInWork := (p.isOperation() || p.PointKind == atRequest) && p.PointKind != AtSender
-	if p.Family == Race || !isInWork {
+	if p.Family == Race || !p.isOperation() {
 		return false
 	}
 	work := pl.works()[p.JobRequest]

@@ -232,16 +232,25 @@ func (pl *Plan) routineOf(changes []Change, without judge.Experiments) map[strin
 	return routine
 }
 
-// readsOf returns the requests that only read, and that the workers do not make without the job.
-func readsOf(baseline history.History, without judge.Experiments) []*history.Operation {
+// readsOf returns the requests that only read, and that the job causes.
+func (pl *Plan) readsOf(baseline history.History, without judge.Experiments) []*history.Operation {
 	polls := map[string]bool{}
 	for _, op := range without.Restart.Operations {
 		polls[op.Shape()] = true
 	}
 	return baseline.Where(func(op *history.Operation) bool {
 		onlyReads := op.Access == history.Reads || op.Access == history.Locks
-		return onlyReads && op.Replied() && !polls[op.Shape()]
+		return onlyReads && op.Replied() && (!polls[op.Shape()] || pl.readsForRequest(op))
 	}).Operations
+}
+
+// readsForRequest reports whether a query finds something in a table or a key while a request of the job waits for its
+// program. It is then the job's, even if the same helper also runs at the start, or on a timer.
+func (pl *Plan) readsForRequest(op *history.Operation) bool {
+	findsData := op.Kind == history.Query && op.Object+op.Item != "" && !op.Reply.Idle
+	return findsData && slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool {
+		return r.To == op.Worker && history.IsServing(op, r.Operation)
+	})
 }
 
 // emptyWritesOf returns the writes that find nothing to change, and are no polls. What they find is all that a worker
@@ -275,8 +284,8 @@ func pollsOf(idle history.History) map[string]bool {
 
 // findPoints finds the requests and the points of the baseline, in order.
 func (pl *Plan) findPoints(baseline history.History, without judge.Experiments) {
-	s := pl.surveyOf(baseline, without)
 	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
+	s := pl.surveyOf(baseline, without)
 	all, shapes := pl.candidates(s)
 	relate(all, s.reads, pl.Requests, s.deliveries)
 	for i := range all {
@@ -312,7 +321,7 @@ type survey struct {
 
 func (pl *Plan) surveyOf(baseline history.History, without judge.Experiments) survey {
 	workers := pl.Job.UnderTest(baseline)
-	changes, reads := ChangesOf(workers, pl.Heartbeats), readsOf(workers, without)
+	changes, reads := ChangesOf(workers, pl.Heartbeats), pl.readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
 	ofJob := slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
 		excess, comesAnyway := routine[each.Shape]

@@ -122,7 +122,12 @@ func followsReadOrCalls(_ *Plan, p Point) bool { return p.afterRead || p.IsCall(
 
 // mayBeStale selects a point at which the worker may go on with something that a rival has made untrue: it has just
 // read, or is about to commit. Any statement of a transaction may read, and none sees what another has not committed.
-func mayBeStale(_ *Plan, p Point) bool { return p.afterRead || isCommit(p) }
+//
+// A result that is saved outside a transaction counts too. Its value may come from a write that has returned a row, or
+// from memory.
+func mayBeStale(pl *Plan, p Point) bool {
+	return p.afterRead || isCommit(p) || p.PointKind == AtWrite && savesResult(pl, p)
+}
 
 func exitsByItself(pl *Plan, p Point) bool { return pl.exitsByItself(p.WorkerID) }
 
@@ -143,9 +148,18 @@ func movesMoney(pl *Plan, p Point) bool { return pl.model().OfGroup(p.Event) == 
 // failed, the rest of the transaction is committed without that.
 func isLastWriteOrOfResult(pl *Plan, p Point) bool { return p.lastWrite || savesResult(pl, p) }
 
-// isFirstReadOrOfResult leaves out further reads of a table that is no result.
-func isFirstReadOrOfResult(pl *Plan, p Point) bool {
-	return !p.readsAgain || pl.model().OfGroup(p.To+"."+p.Object) < propose.Rest
+// mayDecideResult selects the first read of each table, each read of a result, and each different query on the way to
+// one. Suppose that a shop reads a customer's card, and then the discount. No job writes that table, but an error at
+// the second read can still change the price.
+func mayDecideResult(pl *Plan, p Point) bool {
+	if !p.readsAgain || pl.model().OfGroup(p.To+"."+p.Object) < propose.Rest {
+		return true
+	}
+	shape := p.Shape()
+	isSameQuery := func(other Point) bool {
+		return other.ID < p.ID && other.isInSameWork(p) && other.Command == p.Command && other.Shape() == shape
+	}
+	return p.severity < propose.Rest && !slices.ContainsFunc(pl.reads, isSameQuery)
 }
 
 // Which point gets a fault first. At these, work exists only in memory.
