@@ -161,6 +161,8 @@ func answer(all verdict.Facts, asked verdict.Verdict, isBug bool) verdict.Verdic
 	cache := &verdict.Cache{}
 	for _, w := range verdict.Decide(all, cache).Wishes() {
 		switch {
+		case w.Variant.Brief: // only a race that passes gets this run, so the recording can't have it
+			all.Runs[w.Key] = all.Runs[w.Fault]
 		case w.Experiment == nil:
 		case w.Experiment.Delay > 0: // no case with a question depends on the hour
 			all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
