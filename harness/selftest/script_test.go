@@ -193,6 +193,7 @@ var varying = []struct {
 	{regexp.MustCompile(`127\.0\.0\.1:\d+`), "127.0.0.1:PORT"},
 	{regexp.MustCompile(`\b(t\d+_\w+)_\d+\b`), "${1}_NUMBER"},
 	{regexp.MustCompile(`took [0-9.]+[mµ]?s`), "took DURATION"},
+	{regexp.MustCompile(`takes about \d+ min`), "takes about DURATION"},
 	{regexp.MustCompile(`(?m)^ *\d+ s  `), "NOW  "},
 	{regexp.MustCompile(`key …\w{4}`), "key …KEY"},
 	{regexp.MustCompile(`"duration_ns": \d+`), `"duration_ns": 0`},
