@@ -227,12 +227,20 @@ func (r *run) addsDouble(c *change) bool {
 	})
 }
 
-// hasKeyFrom reports whether only the second call has the id of a row in its key, as refund-2 after refund-1.
+// hasKeyFrom reports whether only the second call has the id of a row in its key, as refund-2 after refund-1. A random
+// key may have a 2 within a word too, so refund2 counts only if the rest of both keys is the same.
 func (p *repeat) hasKeyFrom(row history.Effect) bool {
+	if row.ID == "" || p.first.Call == nil || p.again.Call == nil {
+		return false
+	}
+	firstKey, key := p.first.Call.Key, p.again.Call.Key
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	spaced := func(text string) string { return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " " }
-	hasID := func(c *change) bool { return c.Call != nil && strings.Contains(spaced(c.Call.Key), spaced(row.ID)) }
-	return row.ID != "" && hasID(p.again) && !hasID(p.first)
+	hasWord := func(key string) bool { return strings.Contains(spaced(key), spaced(row.ID)) }
+	before, after, hasID := strings.Cut(key, row.ID)
+	differsOnlyInID := hasID && key != firstKey && strings.HasPrefix(firstKey, before) &&
+		strings.HasSuffix(firstKey, after)
+	return hasWord(key) && !hasWord(firstKey) || differsOnlyInID
 }
 
 // takesKeys reports whether the harmed call's service is known to honour idempotency keys.
