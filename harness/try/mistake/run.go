@@ -323,8 +323,13 @@ func (r *run) hasStableKey(call *history.Operation) bool {
 	})
 }
 
-// lockFix returns a Fix that asks for a lock. If the read has one already, that is released too early.
+// lockFix returns a Fix that asks for a lock. If the read has one already, that is released too early. A key has no
+// select … for update.
 func lockFix(read *history.Operation, fix string) string {
+	if read != nil && read.Item != "" {
+		return "let the store check and write in one step, before any call. " +
+			"In Redis, use SET … NX or a script, or WATCH the key before you read it"
+	}
 	if read != nil && read.Access == history.Locks {
 		return "the read takes a lock, but that does not cover the write. Make both in one transaction, on one connection, and lock a row that exists and that both sides share"
 	}
