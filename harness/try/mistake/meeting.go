@@ -102,10 +102,12 @@ func (r *run) undoneIn(m meeting) (write, other *history.Operation, column strin
 	return nil, nil, ""
 }
 
-// harmsColumn reports whether any harm of the run is in a column of a group.
+// harmsColumn reports whether any harm of the run is in a column of a group. What is only a question explains no
+// finding: a counter of baskets that has lost an update is not why a buyer is charged for nothing.
 func (r *run) harmsColumn(group, column string) bool {
 	return slices.ContainsFunc(r.Harms, func(h judge.Harm) bool {
-		return h.Subject == group && strings.Split(h.Field, ".")[0] == column
+		mayExplain := !h.IsQuestion() || r.harm.IsQuestion()
+		return mayExplain && h.Subject == group && strings.Split(h.Field, ".")[0] == column
 	})
 }
 
