@@ -296,7 +296,20 @@ func (f Finding) isSameAs(other Finding) bool {
 	if f.Mistake == "" && other.Mistake == "" {
 		return overlap(f.points, other.points) && harmsSame
 	}
-	return mistake.IsSame(f.Mistake, other.Mistake) && overlap(f.points, other.points) && (harmsSame || isPair)
+	// A job that lacks a lock does other harm beside each job that it meets. But two refunds at once need a lock of their
+	// own, even if they read the payment as a capture beside a cancellation does.
+	sharesJob := f.isStripes || other.isStripes || overlap(f.jobs(), other.jobs())
+	needsSameFix := harmsSame || isPair && sharesJob
+	return mistake.IsSame(f.Mistake, other.Mistake) && overlap(f.points, other.points) && needsSameFix
+}
+
+// jobs returns the names of its jobs, as they are in the name of a pair.
+func (f Finding) jobs() []string {
+	names := strings.Split(strings.Replace(f.Job, " beside time after ", " beside ", 1), " beside ")
+	for i, name := range names {
+		names[i] = plan.NameFrom(cmp.Or(name, plan.Unnamed), "-")
+	}
+	return names
 }
 
 // with returns one finding for two that are the same. The one with the worse harm tells it, but one of Stripe's jobs

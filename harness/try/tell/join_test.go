@@ -6,6 +6,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/verdict"
 )
 
 func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
@@ -26,5 +27,28 @@ func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	}
 	if tried != len(all) {
 		t.Errorf("the shards try %d of %d faults", tried, len(all))
+	}
+}
+
+// All these races have one read in common, as each job loads the payment with the same code.
+func TestARaceIsToldWithThatOfAPairOnlyIfTheyShareAJob(t *testing.T) {
+	t.Parallel()
+	race := func(job, subject string) Finding {
+		cause := verdict.Cause{Route: plan.NameFrom(job, "-") + "-", Mistake: "check-then-act"}
+		points := []string{"select payment"}
+		advice := Advice{Mistake: cause.Mistake}
+		return Finding{Job: job, Advice: advice, cause: cause, subjects: []string{subject}, points: points}
+	}
+	pair := race("capture beside cancel", "payment")
+	for job, want := range map[string]bool{
+		"capture":                       true,
+		"refund beside cancel":          true,
+		"edit beside time after cancel": true,
+		"refund":                        false,
+		"refund beside edit":            false,
+	} {
+		if got := race(job, "credit_line").isSameAs(pair); got != want {
+			t.Errorf("is the race of %s the same as that of %s: got %t, want %t", job, pair.Job, got, want)
+		}
 	}
 }
