@@ -361,12 +361,13 @@ func trimmed(lines []story.Line, o *outcome) []story.Line {
 var namedInWhy = regexp.MustCompile(`\b(?:the (?:write to|read of|message to|call to)|value of|side reads) ([\w-]+)`)
 
 // FitsStory reports whether all that a Why names is in a story or its headline. Otherwise a reader would look for it in
-// vain.
+// vain. Nobody looks for a write of which the Why says that it is never made.
 func FitsStory(why, headline string, lines []string) bool {
 	told := headline + "\n" + strings.Join(lines, "\n")
 	for _, match := range namedInWhy.FindAllStringSubmatch(why, -1) {
 		hasName := match[1] != "the" // "the mail server" has none: stories call it by its mails
-		if hasName && !strings.Contains(told, match[1]) {
+		isAbsent := strings.Contains(why, match[0]+" is never made")
+		if hasName && !isAbsent && !strings.Contains(told, match[1]) {
 			return false
 		}
 	}

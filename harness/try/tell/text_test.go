@@ -17,7 +17,8 @@ func TestAWhyNamesOnlyWhatIsInItsStory(t *testing.T) {
 	for why, want := range map[string]bool{
 		"the call to Stripe ends with an error":             true,
 		"both read the same value of wallets.cents":         true,
-		"the write to orders is never made":                 true, // the headline has it
+		"the write to orders is not":                        true, // the headline has it
+		"the write to gifts is never made":                  true,
 		"one side does not see the write to gifts":          false,
 		"events come in any order, and the last one wins":   true,
 		"the call to the mail server ends with an error":    true,
