@@ -69,8 +69,8 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 			f.writes[each] = f.writes[each] || writes
 		}
 		if !usesQueue(op) {
-			for _, key := range pl.resultKeysOf(op) {
-				f.writes[key] = true
+			for _, key := range pl.keysWrittenBy(op) {
+				f.writes[thing{key.Place, key.Table()}] = true
 			}
 		}
 	}
@@ -98,8 +98,25 @@ func (pl *Plan) touching(t thing) func(*history.Operation) bool {
 			return false
 		}
 		mentionsIt := op.Kind == history.Query && slices.ContainsFunc(names, op.Mentions)
-		return mentionsIt || slices.Contains(thingsOf(op), t) || slices.Contains(pl.resultKeysOf(op), t)
+		isIt := func(key *core.Fact) bool { return key.Table() == t.name }
+		return mentionsIt || slices.Contains(thingsOf(op), t) || slices.ContainsFunc(pl.keysWrittenBy(op), isIt)
 	}
+}
+
+// keysWrittenBy returns those of the baseline's keys that a command may write. `HSET wallet:7 cents 4900` writes
+// wallet:#. An EXEC names no key, and a script need not name all of its own. So these may write any key of their store.
+func (pl *Plan) keysWrittenBy(op *history.Operation) (keys []*core.Fact) {
+	if op.Kind != history.Query || op.Transactional || !IsChange(op) {
+		return nil
+	}
+	mayWriteAny := op.Item == "" || op.Access == history.Unknown
+	for _, f := range pl.model().Usual.All {
+		isKeyOfStore := f.Kind == history.KeyEffect && f.Place == op.To
+		if isKeyOfStore && (mayWriteAny || f.Table() == history.WithoutIDs(op.Item)) {
+			keys = append(keys, f)
+		}
+	}
+	return keys
 }
 
 // tablesWrittenBy returns the tables that a statement writes. Its text does not show all that a `with`, a function or a

@@ -49,7 +49,6 @@ type Plan struct {
 	weighed    func() []Point
 	works      func() map[*JobRequest]string
 	commits    func() history.Commits
-	resultKeys func() []thing
 	model      func() *judge.Model
 }
 
@@ -73,7 +72,6 @@ func New(job Job, loaded func() *scenario.System, e judge.Experiments) *Plan {
 	}
 	pl.applicable, pl.byKey = sync.OnceValue(pl.placeFaults), sync.OnceValue(pl.indexByKey)
 	pl.weighed, pl.works = sync.OnceValue(pl.allPoints), sync.OnceValue(pl.describeWorks)
-	pl.resultKeys = sync.OnceValue(pl.findResultKeys)
 	pl.model = sync.OnceValue(func() *judge.Model {
 		e.Known.Declared = nil // an answer must not change which faults come first
 		return judge.Learn(e)

@@ -26,8 +26,10 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 	if getsJob || movesMessage || p.LocksFor > 0 {
 		worst = propose.Result // the job itself is on its way
 	}
-	if len(pl.resultKeysOf(p.Operation)) > 0 {
-		worst = propose.Result
+	for _, key := range pl.keysWrittenBy(p.Operation) {
+		if model.OfGroup(key.Group) < propose.Rest {
+			worst = propose.Result
+		}
 	}
 	for _, name := range append(pl.tablesWrittenBy(p.Operation), history.WithoutIDs(p.Item)) {
 		if group := p.To + "." + name; model.OfGroup(group) < propose.Rest || model.CameWithJob(group) {
@@ -35,32 +37,6 @@ func (pl *Plan) severityOf(p Point) propose.Severity {
 		}
 	}
 	return worst
-}
-
-// findResultKeys returns the keys that the baseline changes, and that are results or have one in a field.
-func (pl *Plan) findResultKeys() (keys []thing) {
-	for _, f := range pl.model().Usual.All {
-		key := thing{f.Place, f.Table()}
-		if f.Kind == history.KeyEffect && !slices.Contains(keys, key) && pl.model().OfGroup(f.Group) < propose.Rest {
-			keys = append(keys, key)
-		}
-	}
-	return keys
-}
-
-// resultKeysOf returns those of findResultKeys that a command may write. `HSET wallet:7 cents 4900` writes wallet:#.
-// An EXEC names no key, and a script need not name all of its own. So these may write any key of their store.
-func (pl *Plan) resultKeysOf(op *history.Operation) (keys []thing) {
-	if op.Kind != history.Query || op.Transactional || !IsChange(op) {
-		return nil
-	}
-	mayWriteAny := op.Item == "" || op.Access == history.Unknown
-	for _, key := range pl.resultKeys() {
-		if key.server == op.To && (mayWriteAny || key.name == history.WithoutIDs(op.Item)) {
-			keys = append(keys, key)
-		}
-	}
-	return keys
 }
 
 // weigh sets the severity of each point, from what the points change themselves.
