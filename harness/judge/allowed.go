@@ -196,20 +196,27 @@ type nearest struct {
 }
 
 // add prefers a judgement that passes, and then one with only questions, and few of them. Findings are told against
-// the first end, as that is the one which was meant.
+// the first end, as that is the one which was meant. The exception is an end with the same results as the run, in which
+// a charge buys nothing too: the first end would tell that only as other amounts and fewer rows.
 func (n *nearest) add(j Judgement) {
 	isBetter := func(old *Judgement) bool {
 		switch {
 		case old.Passes:
 			return false
-		case len(j.Findings()) > 0: // unless the run is just like this end, and both have a charge for nothing
-			return len(old.Findings()) > 0 && len(j.Open()) == 1 && j.Open()[0].Shape == Unearned
+		case len(j.Findings()) > 0:
+			return len(old.Findings()) > 0 && j.hasOnlyUnearned() && !old.hasOnlyUnearned()
 		}
 		return len(old.Findings()) > 0 || len(j.Questions()) < len(old.Questions())
 	}
 	if n.best == nil || isBetter(n.best) {
 		n.best = &j
 	}
+}
+
+// hasOnlyUnearned reports whether its one finding is a charge for nothing, which the allowed end has too.
+func (j Judgement) hasOnlyUnearned() bool {
+	findings := j.Findings()
+	return len(findings) == 1 && findings[0].Shape == Unearned
 }
 
 func (n *nearest) result() Judgement {

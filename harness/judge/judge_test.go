@@ -186,6 +186,7 @@ func (s *scribe) row(table, id, fields string) {
 		e.After = row
 	}
 	s.query("write", table)
+	s.Operations[len(s.Operations)-1].To = e.Place // so it is known which query has saved the row
 	s.Effects, s.values[table+id] = append(s.Effects, e), e.After
 }
 
@@ -197,6 +198,7 @@ type trial struct {
 	reverse             string // two jobs in the other order, if that differs
 	job                 string
 	late                string // an old copy of a request
+	charging            string // the calls that take money
 	roles               core.Roles
 }
 
@@ -218,6 +220,7 @@ func (c trial) learn(t *testing.T) *Model {
 		OwnWords: []string{"4900", "A7"},
 		Known: core.Knowledge{
 			Declared: c.roles,
+			Charging: strings.Fields(c.charging),
 			Keyless:  []string{"smtp.send", "broker"},
 			Undoing:  []string{"stripe.refund"},
 			Listing:  []string{"stripe.price"},

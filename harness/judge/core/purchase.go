@@ -1,6 +1,7 @@
 package core
 
 import (
+	"math"
 	"slices"
 
 	"lostreply/harness/history"
@@ -24,6 +25,8 @@ type good struct {
 	savedBy *history.Operation
 	// isState is true if a number in it names a state, as 3 for paid. Any other number is then another state.
 	isState bool
+	// isPerCharge is true for a record of which each charge adds one, as a ticket. A wallet is added only once.
+	isPerCharge bool
 }
 
 // Payment returns the call of the baseline that a run should refuse, to show what depends on the money; or nil. That
@@ -58,8 +61,18 @@ func (m *Model) ChargesIn(e *End) []*Fact {
 }
 
 func (m *Model) learnPurchases() {
-	for _, charge := range m.ChargesIn(m.Usual) {
-		m.purchases = append(m.purchases, purchase{charge, m.savedAfter(charge)})
+	charges := m.ChargesIn(m.Usual)
+	if len(charges) == 0 {
+		return
+	}
+	two := m.EndOf(m.Two)
+	for _, charge := range charges {
+		goods := m.savedAfter(charge)
+		for i, g := range goods {
+			isInBoth := g.countIn(m.Usual) >= len(charges) && g.countIn(two) >= len(m.ChargesIn(two))
+			goods[i].isPerCharge = g.name == Whole && isInBoth
+		}
+		m.purchases = append(m.purchases, purchase{charge, goods})
 	}
 }
 
@@ -203,24 +216,75 @@ func (c *Comparison) checkCharges(known []Difference) []Difference {
 	hasAllRequests := !slices.ContainsFunc(c.Allowed.Replies, func(f *Fact) bool { return f.Last().Status == 0 })
 	for _, charge := range charges {
 		goods := c.goodsFor(charge)
-		isEarned := slices.ContainsFunc(goods, func(g good) bool {
-			holders := g.holdersIn(c.End)
-			return len(holders) >= len(charges) || slices.ContainsFunc(holders, func(f *Fact) bool {
-				saved := c.savedAt(f, g.name)
-				return saved == nil || saved.Reply.Sequence > charge.Call.Request.Sequence
-			})
-		})
+		lacking := filter(goods, func(g good) bool { return g.isPerCharge && !c.hasForEach(g, charge, charges) })
 		differs := slices.ContainsFunc(known, func(d Difference) bool {
 			isAboutIt := func(g good) bool { return g.fact.Group == d.Want.Group }
 			return d.Want != nil && slices.ContainsFunc(goods, isAboutIt)
 		})
-		buysNothing := len(goods) > 0 && !isEarned && !c.isGivenBack(charge)
 		isAvoidable := differs || c.HasTwoJobs && hasAllRequests
-		if buysNothing && isAvoidable {
+		if len(goods) == 0 || !isAvoidable || c.isGivenBack(charge) {
+			continue
+		}
+		switch {
+		case len(lacking) > 0 && c.HasTwoJobs && c.hasRefusal(): // a row in `payments` is not what the buyer has paid for
+			return []Difference{{Want: lacking[0].fact, Lacks: true, Check: Unearned, Charge: charge}}
+		case !c.isEarned(charge, charges, goods):
 			return []Difference{{Want: goods[0].fact, Lacks: true, Check: Unearned, Charge: charge}}
 		}
 	}
 	return nil
+}
+
+// hasRefusal reports whether a client is told that its change is refused.
+func (c *Comparison) hasRefusal() bool {
+	return slices.ContainsFunc(c.Replies, func(f *Fact) bool { return !f.IsRead() && c.Told(f) == history.Refused })
+}
+
+// isEarned reports whether a run has one of the goods for each of its charges, or has saved one after this charge.
+//
+// Suppose that Ann is charged, then Bob, and then one commit follows. If that credits a wallet, it may be for both.
+// But if each charge needs a ticket of its own, it is only for Bob, with all that it saves beside that ticket.
+func (c *Comparison) isEarned(charge *Fact, charges []*Fact, goods []good) bool {
+	from, until := charge.Call.Request.Sequence, math.MaxInt
+	if slices.ContainsFunc(goods, func(g good) bool { return g.isPerCharge }) {
+		for _, other := range charges {
+			if at := other.Call.Request.Sequence; at > from {
+				until = min(until, at)
+			}
+		}
+	}
+	return slices.ContainsFunc(goods, func(g good) bool {
+		return c.hasForEach(g, charge, charges) || slices.ContainsFunc(g.holdersIn(c.End), func(f *Fact) bool {
+			saved := c.savedAt(f, g.name)
+			return saved == nil || from < saved.Reply.Sequence && saved.Reply.Sequence < until
+		})
+	})
+}
+
+// hasForEach reports whether a run has a good of one charge for each of its charges. One voucher of 98 counts for two
+// charges of 49.
+func (c *Comparison) hasForEach(g good, charge *Fact, charges []*Fact) bool {
+	holders := g.holdersIn(c.End)
+	if len(holders) >= len(charges) {
+		return true
+	}
+	var charged float64
+	for _, each := range charges {
+		charged += float64(each.Call.Call.Money().Amount)
+	}
+	price := float64(charge.Call.Call.Money().Amount)
+	addsUp := func(name string) bool {
+		usual, _ := Number(g.fact.Final()[name]) // the table may have euros, and Stripe cents
+		var saved float64
+		for _, f := range holders {
+			amount, _ := Number(f.Final()[name])
+			saved += amount
+		}
+		return usual*price != 0 && rounded(saved/usual) >= rounded(charged/price)
+	}
+	return g.isPerCharge && slices.ContainsFunc(g.fact.Fields(), func(name string) bool {
+		return c.Results.HoldsAmounts(g.fact.Group, name) && addsUp(name)
+	})
 }
 
 // goodsFor returns the results that a charge like this one buys without a fault. If none is known for a buyer's

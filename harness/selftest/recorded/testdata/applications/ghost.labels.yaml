@@ -7,6 +7,7 @@ questions:
   donate-brute-unchecked-payment: harmless. The rate limiter and the price for donations rightly stay if the buyer does not pay
   donate-brute-count-no-deduplication: harmless. The rate limiter counts the repeat, and Stripe gets a spare product. Its row about donation_payment_events repeats the first finding
   donate-brute-no-retry: harmless. The buyer is told of the error before any payment. Only the rate limiter and the price stay
-  donate-stripe-prices-unknown-as-failure: harmless. The price is saved although the buyer gets an error, and the next donation uses it
+  donate-milestones-unknown-as-failure: harmless. A timer of Ghost's notes a milestone, whatever becomes of the request
+  donate-stripe-prices-wrong: harmless. The price is saved although the buyer gets an error, and the next donation uses it
   donate-stripe-price-no-idempotency-key: harmless. Stripe gets a spare price
   gift-gifts-no-deduplication: harmless. A repeated request leaves a second gift, which nobody pays and which stays pending
