@@ -181,6 +181,7 @@ func (c *comparison) wordCalls(e *entry, kind Kind, f *core.Fact) {
 	switch moved, due := moneyIn(c.End, f.Group), moneyIn(c.Allowed, f.Group); {
 	case wanted == got && moved != due && moved.Amount*due.Amount != 0:
 		e.Text = fmt.Sprintf("%s is %s instead of %s", moved, f.Call.Call.Done, due)
+		e.IsNoRepeat = kind == Twice && moved.Amount < due.Amount
 	case wanted == got:
 		e.Text = fmt.Sprintf("one %s is made twice, and another never", nounOf(f)+detailOf(f))
 	case wanted == 0:

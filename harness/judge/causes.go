@@ -129,7 +129,7 @@ func (e *entry) wordBothWinners(refusal *history.Operation) {
 		return
 	}
 	_, calls, _ := strings.Cut(e.Text, ", ")
-	e.BothWin = true
+	e.IsNoRepeat = true
 	calls = cmp.Or(calls, e.Text)
 	e.Text = "both jobs succeed, with " + calls + "; one after the other, one is told " + refusal.StatusText()
 }

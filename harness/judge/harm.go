@@ -20,8 +20,9 @@ type Harm struct {
 	Severity propose.Severity
 	// IsCause is true for the state or the reply that shows which of two jobs has won.
 	IsCause bool `json:",omitempty"`
-	// BothWin is true for a call that each of two jobs has made, although one should have been refused.
-	BothWin bool `json:",omitempty"`
+	// IsNoRepeat is true for a call that is too much, but for which nobody has paid twice. Each of two jobs has made it,
+	// although one should have been refused, or should have paid more.
+	IsNoRepeat bool `json:",omitempty"`
 	// Subject is the group of facts, or the program. Field is the one that differs, or else core.Whole.
 	Subject, Field string
 	// Text says it in a few words: "1 order, 2 charges".
@@ -127,7 +128,7 @@ const (
 // Headline is the difference in capitals: CHARGED TWICE.
 func (d Harm) Headline() string {
 	switch {
-	case d.BothWin:
+	case d.IsNoRepeat:
 		return "WRONG"
 	case d.Kind == Twice && d.Call != nil && d.Call.Call.Done != "":
 		return strings.ToUpper(d.Call.Call.Done) + " TWICE"
