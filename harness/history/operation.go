@@ -225,6 +225,9 @@ func (op *Operation) TakesJob() bool {
 // Replied reports whether the other side has replied.
 func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }
 
+// HasKeyConflict reports whether it is a call that was refused because another request had used its idempotency key.
+func (op *Operation) HasKeyConflict() bool { return op.Call != nil && op.Call.Conflict }
+
 // MayChange reports whether the request may change data. To lock rows is no change.
 func (op *Operation) MayChange() bool { return op.Access <= Changes }
 

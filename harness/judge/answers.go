@@ -41,6 +41,8 @@ func Answers(d Harm) [2]Answer {
 		bug.If, fine.If = "once is enough", "both are meant"
 	case AboutBatch:
 		bug.If, fine.If = "each job needs its own", "one call serves both"
+	case AboutSharedKey:
+		bug.If, fine.If = "each job needs its own call", "both want the same thing, and only one may get it"
 	case AboutInFlight:
 		bug.If = "the service takes idempotency keys, or twice is worse than never"
 		fine.If = "nothing can avoid this repeat"

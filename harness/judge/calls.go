@@ -315,7 +315,7 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 	requests := b.requestsOf(run.History)
 	hasRefusal := slices.ContainsFunc(requests, func(s sending) bool { return s.told != history.Acknowledged })
 	if hasRefusal && len(b.choices(requests)[0]) > 0 {
-		return Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
+		return b.judgeRefusedSecond(run, end)
 	}
 	var like *core.End
 	if run.Test == Twins {
@@ -350,4 +350,26 @@ func (b *Model) judgeTwoJobs(run TestRun, end core.Run) Judgement {
 		}
 	}
 	return first
+}
+
+// judgeRefusedSecond judges two jobs of which the second is refused. That is right for the last seat.
+//
+// But suppose that Stripe has refused the second charge, as it has the key of the first. If that key is `order-{id}`,
+// only one buyer a day can pay. If it is `seat-A7`, it rightly keeps the seat from being sold twice. So the user is
+// asked.
+func (b *Model) judgeRefusedSecond(run TestRun, end core.Run) Judgement {
+	notTested := Judgement{NotTested: "whether two jobs get an effect each, as the second is refused"}
+	hasConflict := (*history.Operation).HasKeyConflict
+	conflicts := run.History.Where(hasConflict).Operations
+	if len(conflicts) == 0 || b.Baseline.Any(hasConflict) {
+		return notTested
+	}
+	name, j := conflicts[0].Names[0]+":shared-key", b.tell(run, b.CheckBatch(end, nil), nil)
+	switch role := b.roleOfName(name); {
+	case role == core.Ignore || j.Passes:
+		return notTested
+	case role == core.Result:
+		return j
+	}
+	return askInstead(j, name, AboutSharedKey, "with one idempotency key for both")
 }

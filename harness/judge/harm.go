@@ -123,6 +123,7 @@ const (
 	AboutEnding                     // does the program learn in another way that a subscription has ended?
 	AboutPlan                       // does this value give the customer the plan?
 	AboutTime                       // would the work be finished with more than a day?
+	AboutSharedKey                  // is one idempotency key meant to keep the second job out?
 )
 
 // Headline is the difference in capitals: CHARGED TWICE.

@@ -9,6 +9,13 @@ var sharedKey = Mistake{
 	Name: "shared-key",
 	check: func(r *run) *Diagnosis {
 		calls := r.History.Calls(r.harm.Subject)
+		if refused := first(
+			r.History.Operations,
+			(*history.Operation).HasKeyConflict,
+		); refused != nil &&
+			len(calls) == 0 {
+			calls = r.History.Calls(refused.Names[0]) // the harm is in a table, such as an order that has failed
+		}
 		second := first(calls, func(op *history.Operation) bool {
 			return op.Call.Replayed && !op.Call.SetsSame || op.Call.Conflict
 		})
