@@ -1,0 +1,1 @@
+create table tickets (seat text primary key, buyer text not null);
