@@ -29,17 +29,9 @@ func (c *acceptCommand) Run() error {
 		return err
 	}
 	result, err := last.Accept(c.Names, strings.TrimSpace(c.Reason), func(questions []tell.Question) {
-		fmt.Println(
-			"An answer is better than an accepted question: it holds after each fault, and hides no new bug. If these are harmless, say so instead:",
-		)
-		for _, q := range questions {
-			fmt.Printf(
-				"   %s --no %s   # %s\n",
-				tell.JudgeCommand(commandName(), c.Out),
-				q.Name,
-				q.Subjects[0].Answers[1].If,
-			)
-		}
+		const advice = "This also accepts %s as known bugs, but only after the faults that have shown them.\n" +
+			"An answer would hold after any fault: see %s --help\n"
+		fmt.Printf(advice, tell.Questions(len(questions)), commandName()+" judge")
 	})
 	accepted, untried := slices.Concat(result.Findings, result.Questions), result.Untried
 	if err != nil {

@@ -4,14 +4,11 @@ import (
 	"bufio"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"golang.org/x/term"
 
@@ -26,13 +23,12 @@ import (
 
 // judgeCommand judges the last try again, and takes the answers to its questions.
 type judgeCommand struct {
-	Yes       []string `help:"Answer the questions with these numbers: it is a bug." placeholder:"N"`
-	No        []string `help:"Answer the questions with these numbers: it does no harm." placeholder:"N"`
-	AsGuessed bool     `help:"Answer each question that has a guess with that. --yes, --no and --role win."`
-	Role      []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
-	Out       string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose   bool     `short:"v" help:"Tell the story of each question, and list what is not tested and what each rule has excused."`
-	JSON      bool     `name:"json" help:"Print the findings and questions as JSON."`
+	Yes     []string `help:"Answer these questions, such as 2,3.1: it is a bug." placeholder:"LIST"`
+	No      []string `help:"Answer these questions, such as 1,4-9: it is harmless. An answer covers one name in one direction." placeholder:"LIST"`
+	Role    []string `help:"Give a call, table, key or column a role, and save that in system.yaml. The roles are result, at-least-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
+	Out     string   `help:"The folder into which try has written. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Verbose bool     `short:"v" help:"Tell the story of each question, and list what is not tested and what each rule has excused."`
+	JSON    bool     `name:"json" help:"Print the findings and questions as JSON."`
 }
 
 func (c *judgeCommand) Run(ctx context.Context) error {
@@ -40,7 +36,8 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	asks := !c.JSON && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
+	hasAnswers := len(c.Yes)+len(c.No)+len(c.Role) > 0
+	asks := !c.JSON && !hasAnswers && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 	for input := bufio.NewScanner(os.Stdin); ; {
 		last, err := saved.LastIn(c.Out)
 		if err == nil {
@@ -53,13 +50,8 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 			return err
 		}
 		for _, name := range slices.Sorted(maps.Keys(roles)) {
-			fmt.Fprintf(
-				os.Stderr,
-				"saved in %s: %s has the role %s\n",
-				filepath.Join(c.Out, scenario.SystemFile),
-				name,
-				roles[name],
-			)
+			file := filepath.Join(c.Out, scenario.SystemFile)
+			fmt.Fprintf(os.Stderr, "saved in %s: %s\n", file, describeRole(name, roles[name]))
 		}
 		result, err := withNarrator(
 			ctx,
@@ -75,7 +67,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 		}
 		roles = nil
 		if asks && ctx.Err() == nil {
-			roles = ask(ctx, result.Questions, input, os.Stdout)
+			roles, asks = review(ctx, result.Questions, input, os.Stdout)
 		}
 		if len(roles) == 0 {
 			return conclusion{
@@ -88,70 +80,21 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 
 // takeAnswers adds the roles for --yes and --no, once. A --role wins over them.
 func (c *judgeCommand) takeAnswers(last *saved.Last, roles core.Roles) error {
-	for _, name := range slices.Concat(c.Yes, c.No) {
-		if slices.Contains(c.Yes, name) && slices.Contains(c.No, name) {
-			return usageError{fmt.Errorf("%s has both --yes and --no: give one of them", name)}
-		}
-		answer, err := last.Answer(name, slices.Contains(c.Yes, name))
-		if err != nil {
-			return err
-		}
-		for subject, role := range answer {
-			roles[subject] = cmp.Or(roles[subject], role)
-		}
+	answers, err := last.Answer(c.Yes, c.No)
+	for name, role := range answers {
+		roles[name] = cmp.Or(roles[name], role)
 	}
-	if c.AsGuessed {
-		for subject, role := range last.AsGuessed() {
-			roles[subject] = cmp.Or(roles[subject], role)
-		}
-	}
-	c.Yes, c.No, c.AsGuessed = nil, nil, false
-	return nil
+	c.Yes, c.No = nil, nil
+	return err
 }
 
-// ask asks about each subject of each question, until the input ends. It returns the answers.
-func ask(ctx context.Context, questions []tell.Question, input *bufio.Scanner, out io.Writer) core.Roles {
-	roles := core.Roles{}
-	for _, q := range questions {
-		if fmt.Fprintln(out, q.Text()); q.NeedsTime {
-			continue
-		}
-		for _, s := range q.Subjects {
-			fmt.Fprintf(out, "\n   %s\n", s.Text)
-			for i, each := range s.Answers {
-				if each.Likely {
-					each.If += " (likely)"
-				}
-				fmt.Fprintf(out, "   %d  %s: %s\n", i+1, []string{"A bug", "No bug"}[i], each.If)
-			}
-			choice, err := choose(ctx, input, out)
-			if err != nil {
-				return roles
-			}
-			if choice > 0 {
-				maps.Copy(roles, s.Roles(choice-1))
-			}
-		}
+// describeRole says what an entry under `roles` means.
+func describeRole(name string, role core.Role) string {
+	switch {
+	case core.IsClass(name) && role == core.Ignore:
+		return fmt.Sprintf("%q is harmless, after any fault and for any count", name)
+	case core.IsClass(name) && role == core.Result:
+		return fmt.Sprintf("%q is a bug", name)
 	}
-	return roles
-}
-
-// choose reads 1 or 2, or an empty line for 0. It fails at the end of the input, and after Ctrl-C.
-func choose(ctx context.Context, input *bufio.Scanner, out io.Writer) (int, error) {
-	for {
-		fmt.Fprint(out, "   1, 2, or Enter to decide later: ")
-		read := make(chan bool, 1)
-		go func() { read <- input.Scan() }() // nothing can interrupt it, but the command then ends
-		select {
-		case <-ctx.Done():
-			return 0, ctx.Err()
-		case ok := <-read:
-			if !ok {
-				return 0, errors.Join(io.EOF, input.Err())
-			}
-		}
-		if choice, valid := map[string]int{"": 0, "1": 1, "2": 2}[strings.TrimSpace(input.Text())]; valid {
-			return choice, nil
-		}
-	}
+	return fmt.Sprintf("%s has the role %s", name, role)
 }

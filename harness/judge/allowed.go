@@ -139,7 +139,9 @@ func (b *Model) EndsLikeBaseline(h history.History, hasTwoJobs bool) bool {
 	if hasTwoJobs {
 		wanted = b.two
 	}
-	result := b.Compare(core.Run{End: b.EndOf(h)}, wanted)
+	run := b.toCheck(TestRun{History: h}, b.EndOf(h))
+	run.Results = nil // it is only compared
+	result := b.Compare(run, wanted)
 	return result.Passes() && !slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Lacks })
 }
 

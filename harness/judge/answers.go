@@ -1,7 +1,7 @@
 package judge
 
 import (
-	"strings"
+	"slices"
 
 	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
@@ -14,8 +14,6 @@ type Answer struct {
 	Role core.Role `json:"role"`
 	// Also has the roles that it gives to other names.
 	Also core.Roles `json:"also,omitempty"`
-	// Likely is true if the name speaks for it.
-	Likely bool `json:"likely,omitempty"`
 }
 
 // Answers returns the two answers to a question: first the one that makes it a finding.
@@ -24,19 +22,15 @@ func Answers(d Harm) [2]Answer {
 	switch d.Topic {
 	case AboutCall:
 		bug.If, fine.If = "it changes something that matters", "it only reads or reports"
-		fine.Likely = d.Call != nil && propose.MayRead(d.Call.Object)
 	case AboutRepeat:
 		bug.If = "a repeat does harm"
 		fine.If = "it only reads, sets the same again, or leaves a spare that nobody uses"
-		fine.Role, fine.Likely = core.AtLeastOnce, true
 	case AboutKey:
-		bug.If, fine.If, fine.Likely = "the service does not know such keys", "it ignores the repeat", true
+		bug.If, fine.If = "the service does not know such keys", "it ignores the repeat"
 	case AboutInstead:
 		bug.If, fine.If = "that is only a message", "that does the same work"
 	case AboutParking:
 		bug.If, fine.If = "nothing takes it up again", "somebody looks after such jobs"
-		state := d.Name[strings.LastIndex(d.Name, ".")+1:]
-		fine.Likely = propose.SoundsParked(state) && !strings.HasSuffix(d.Name, ":parked")
 	case AboutEquals:
 		bug.If, fine.If = "once is enough", "both are meant"
 	case AboutBatch:
@@ -47,7 +41,7 @@ func Answers(d Harm) [2]Answer {
 		bug.If = "the service takes idempotency keys, or twice is worse than never"
 		fine.If = "nothing can avoid this repeat"
 	case AboutSum:
-		bug.If, fine.If, fine.Role, fine.Likely = "each row matters", "only each account's sum matters", core.Sum, true
+		bug.If, fine.If, fine.Role = "each row matters", "only each account's sum matters", core.Sum
 	case AboutStatus:
 		bug.If, fine.If = "a client takes this for a success", "it tells the client that nothing was done"
 	case AboutOrder:
@@ -70,29 +64,59 @@ func Answers(d Harm) [2]Answer {
 	case AboutUnreached:
 		bug.If = "the buyer believes that the purchase is done, or can't try again"
 		fine.If = "the last page lets the buyer try again"
-		fine.Likely = true
 	case AboutExpiry:
 		bug.If, fine.If = "a real client's repeat would be refused too", "it would have a new signature or token"
 	default:
-		bug.If, fine.If = "it is a result of the job", "it is only a log or a counter"
-		if d.Field != core.Whole && d.Kind == Twice {
-			bug.If, fine.If = "it is a balance", "it only counts attempts"
-		}
-		bug.Likely, fine.Likely = propose.SoundsLikeMoney(d.Name), propose.SoundsLikeBookkeeping(d.Name)
+		bug.If, fine.If = "a customer or your code depends on it", "nothing depends on it"
 	}
 	return [2]Answer{bug, fine}
 }
 
-// Guess returns the index of the answer in [Answers] that is likelier, and why. It is not known if nothing speaks for
-// either.
-func Guess(d Harm) (choice int, why string, isKnown bool) {
-	switch answers := Answers(d); {
-	case answers[1].Likely:
-		return 1, answers[1].If, true
-	case answers[0].Likely:
-		return 0, answers[0].If, true
-	case d.IsApart && (d.Topic == AboutValue || d.Topic == AboutUnpaid):
-		return 1, "no result depends on it", true
+// AnswerKey is the key under `roles` at which the answer to a question is saved. Questions with the same key are asked
+// once. It is a name with a direction, such as "invite_codes: more", or with an aspect, such as partner.pay:key.
+func (d Harm) AnswerKey() string {
+	if d.hasAspect || d.Class == "" {
+		return d.Name
 	}
-	return 0, "", false
+	return d.Class
+}
+
+// stakeOf returns Harm.Stake. It only orders the questions, so it may guess from the name.
+func (c *comparison) stakeOf(e entry) propose.Severity {
+	f := e.d.Fact()
+	switch {
+	case !f.IsRecord():
+		return c.IfItMatters(f)
+	case propose.SoundsLikeBookkeeping(e.d.Name()) || propose.SoundsIncidental(e.d.Name()):
+		return propose.Rest
+	case c.HoldsAmounts(f.Group, e.d.Field) || propose.SoundsLikeMoney(e.d.Name()):
+		return propose.Money
+	}
+	return propose.Result
+}
+
+// withStop returns a comparison in which no answer covers the difference that shows where a job has stopped.
+//
+// Suppose that an extra row in dead_letters is harmless, as it was after a retry that succeeded. In a run that also
+// lacks the job's result, that row says that the job was given up. The answer was not about that.
+func (b *Model) withStop(run TestRun, result *core.Comparison) *core.Comparison {
+	isAnswered := func(d core.Difference) bool { return d.Rule == core.Harmless }
+	if result.Passes() || !slices.ContainsFunc(result.Differences, isAnswered) {
+		return result
+	}
+	c := b.comparisonOf(run, result)
+	for _, d := range result.Differences {
+		if d.Rule == "" || isAnswered(d) {
+			c.found = append(c.found, c.word(d))
+		}
+	}
+	at, stop := c.findStop()
+	if at < 0 || !isAnswered(stop.d) {
+		return result
+	}
+	stricter := result.Run
+	stricter.IsQuestion = func(c *core.Comparison, d core.Difference) bool {
+		return d.Class() != stop.Class && result.IsQuestion(c, d)
+	}
+	return b.Compare(stricter, result.Allowed)
 }

@@ -163,6 +163,7 @@ func (c *comparison) findStop() (int, entry) {
 	givesUpEarly := lacksWork && !inOutage && (looksRefused || c.run.Told)
 	switch {
 	case c.Known.Of(got.Place, e.Name) != "":
+		e.IsDeclared = true
 		e.rate(propose.Result)
 	case looksRefused && isDone, givesUpEarly:
 		e.Kind, e.Shape = Lost, Failed

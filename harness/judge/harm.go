@@ -31,8 +31,10 @@ type Harm struct {
 	Call *history.Operation
 	// Money is true if the subject carries an amount.
 	Money bool
-	// IsApart is true if nothing in its table or key is known to be a result.
-	IsApart bool `json:",omitempty"`
+	// IsDeclared is true if the user has said that it matters, by an answer or with the role result.
+	IsDeclared bool `json:"-"`
+	// Stake is the severity by which it is sorted among the questions.
+	Stake propose.Severity `json:"-"`
 	// Name is the name whose role decides about it, such as accounts.credits. Table is its table, key or call.
 	Name, Table string
 	// Topic is zero for a finding.
@@ -43,6 +45,10 @@ type Harm struct {
 	Check string `json:"-"`
 	// Summary is that of its difference, as `accept` saves it.
 	Summary string
+	// Class is its name and direction: see core.Difference.Class.
+	Class string `json:"-"`
+	// hasAspect is true if Name ends with the one thing that a question asks about, as partner.pay:key does.
+	hasAspect bool
 	// Rule is the core's rule that excuses it; empty if none does. Note is what the summary should say about that, if
 	// anything.
 	Rule, Note string
@@ -186,12 +192,13 @@ func (d Harm) IsQuestion() bool { return d.Topic != 0 }
 // Asking returns it as a question.
 func (d Harm) Asking(topic Topic) Harm {
 	d.Topic, d.Severity = topic, propose.Rest
+	d.hasAspect = d.hasAspect || topic != AboutChance && topic != AboutTime
 	return d
 }
 
 // saysSameAs reports whether a reader would learn nothing from another harm that no rule excuses.
 func (d Harm) saysSameAs(other Harm) bool {
-	isAlike := d.Text == other.Text && d.Name == other.Name && d.Summary == other.Summary
+	isAlike := d.Text == other.Text && d.Name == other.Name && d.Summary == other.Summary && d.Class == other.Class
 	return isAlike && d.Topic == other.Topic && d.Follows == other.Follows && other.Rule == ""
 }
 

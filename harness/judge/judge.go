@@ -244,7 +244,12 @@ type entry struct {
 
 // toCheck returns a run as the core takes it.
 func (b *Model) toCheck(run TestRun, end *core.End) core.Run {
-	return core.Run{End: end, Accepted: run.Accepted, Results: b.Severities}
+	isQuestion := func(result *core.Comparison, d core.Difference) bool {
+		e := b.comparisonOf(run, result).word(d)
+		mayBeChance := e.IsWording() && !e.IsDeclared // only the repeats of a run make that a question
+		return e.IsQuestion() || mayBeChance
+	}
+	return core.Run{End: end, Accepted: run.Accepted, Results: b.Severities, IsQuestion: isQuestion}
 }
 
 // compare judges a run as if only one end were allowed.
@@ -254,7 +259,7 @@ func (b *Model) compare(run TestRun, end, allowed *core.End, obstacle core.Obsta
 	checked.HasTwoJobs = checked.IsRace && (run.Test == Race || b.Other != nil)
 	var asks []ask
 	var delay time.Duration
-	j := b.tell(run, b.Compare(checked, allowed), func(c *comparison) {
+	j := b.tell(run, b.withStop(run, b.Compare(checked, allowed)), func(c *comparison) {
 		asks, delay = c.asks(), c.delay()
 		c.explain()
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
@@ -50,8 +51,10 @@ func (c *comparison) askAboutSum(h Harm, f *core.Fact, amount string, implies [2
 	h = h.Asking(AboutSum)
 	h.Kind, h.Field, h.Name, h.Implies = Wrong, amount, f.Name(amount), implies
 	h.Text = fmt.Sprintf("%s has other rows, but %s adds up to the same", f.Name(core.Whole), amount)
+	if len(implies[1]) > 0 {
+		h.Text += ", if it ignores " + strings.Join(keysOf(implies[1]), ", ")
+	}
 	for _, name := range keysOf(implies[1]) {
-		h.Text += ", if " + name + " names no account"
 		if c.SummedIn(f) != "" {
 			h.Implies[0][name] = core.Result
 		}

@@ -25,7 +25,7 @@ func askInstead(j Judgement, name string, topic Topic, when string) Judgement {
 			continue
 		}
 		if !hasFinding {
-			d.Implies = [2]core.Roles{{d.Name: core.Result}}
+			d.Implies = [2]core.Roles{{d.AnswerKey(): core.Result}}
 		}
 		d.Name, d.Text = name, when+", "+d.Text
 		j.Harms[i] = d.Asking(topic)

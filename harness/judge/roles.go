@@ -25,6 +25,9 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 	}
 	known := keysOf(names)
 	return filter(keysOf(roles), func(pattern string) bool {
+		if core.IsClass(pattern) { // an answer stays true after a fix has removed its difference
+			return false
+		}
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
 		return !slices.ContainsFunc(known, func(name string) bool {
 			isFieldOfRoute := strings.HasPrefix(name, "/") && strings.HasPrefix(pattern, name+".")

@@ -18,7 +18,7 @@ func (c *comparison) word(d core.Difference) entry {
 	e := entry{d: d, lacks: d.Lacks, Harm: Harm{
 		Kind: Wrong, Topic: AboutValue, Subject: f.Group, Field: d.Field, Call: f.Call,
 		Name: d.Name(), Table: f.Table(), Summary: d.Summary(),
-		IsApart: f.IsRecord() && c.OfGroup(f.Group) == propose.Rest && !c.HasAmount(f),
+		Class: d.Class(),
 	}}
 	var severity propose.Severity
 	switch {
@@ -39,6 +39,12 @@ func (c *comparison) word(d core.Difference) entry {
 	if c.DaysLate(d) != 0 && !d.IsBeyond() { // on that day, it may be right
 		severity = propose.Rest
 	}
+	isConfirmed := c.AnswerTo(d) == core.Result
+	if isConfirmed {
+		severity = min(severity, c.IfItMatters(f))
+	}
+	e.IsDeclared = isConfirmed || c.Known.Declared.Of(f.Place, e.Name) == core.Result
+	e.Stake = c.stakeOf(e)
 	e.rate(severity)
 	if d.Check == "" {
 		c.wordForTest(&e)
@@ -58,6 +64,7 @@ func (b *Model) roleOfName(name string) core.Role { return b.Known.Of("", name) 
 
 // byAnswer returns the severity of what only the user can know. It is a question until its name has a role.
 func (c *comparison) byAnswer(e *entry) propose.Severity {
+	e.hasAspect = true
 	if f := e.d.Fact(); c.Known.Of(f.Place, e.Name) != "" {
 		return c.IfItMatters(f)
 	}

@@ -87,7 +87,7 @@ func (c change) isFlag() bool { return c.to == "true" || c.to == "false" }
 
 // rate notes that a change is a result. A name such as analytics leaves it with the rest.
 func (j *job) rate(c change, r Rating) {
-	if c.IsRecord() && isIncidental(c.Name(c.name)) {
+	if c.IsRecord() && SoundsIncidental(c.Name(c.name)) {
 		return
 	}
 	r.NeedsPayment = j.needsPayment(c)

@@ -19,16 +19,13 @@ import (
 	"lostreply/harness/judge/core"
 )
 
-// The words of a name that speak for an answer.
+// The words of a name that hint at how much it matters.
 var (
 	bookkeeping = words(`attempt(s|ed)? tries retr(y|ies|ied) errors? exceptions? failures? version revision ` +
 		`(lock|lease|claim)(e?d|s)? owner workers? pid logs? history audits? runs executions heartbeats? stats? metrics? ` +
 		`sessions? tokens? cache duration elapsed`)
 	money = words(
 		`amounts? balances? cents credits? ledger payments? prices? stock totals? wallets? orders? invoices?`,
-	)
-	parked = words(
-		`unknown uncertain unclear unconfirmed review manual doubt parked hold attention ambiguous dead dlq`,
 	)
 	incidental = words(`analytics telemetry thumbnails? cache pixel`)
 	// Unlike "cancelled", these are never the purpose of a job.
@@ -61,15 +58,12 @@ func SoundsLikeMoney(name string) bool { return ends(name, money) }
 // SoundsLikeBookkeeping reports whether a name ends with a word such as attempts or log.
 func SoundsLikeBookkeeping(name string) bool { return ends(name, bookkeeping) }
 
-// SoundsParked reports whether a state has a word such as review or unknown.
-func SoundsParked(state string) bool { return slices.ContainsFunc(wordsOf(state), parked.MatchString) }
-
 // soundsBroken reports whether a text has a word such as failed or dead.
 func soundsBroken(text string) bool { return slices.ContainsFunc(wordsOf(text), broken.MatchString) }
 
-// isIncidental reports whether any word of a name says that it is no result, as in analytics_tracked. A difference in
+// SoundsIncidental reports whether any word of a name says that it is no result, as in analytics_tracked. A difference in
 // it is then still a question.
-func isIncidental(name string) bool {
+func SoundsIncidental(name string) bool {
 	return slices.ContainsFunc(wordsOf(name), incidental.MatchString)
 }
 

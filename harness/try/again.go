@@ -72,16 +72,16 @@ func (r *Replay) DryRun() []tell.Preview {
 	return preview.Of(r.jobs[:own], replayCores)
 }
 
-// Report judges the saved runs, and writes the tests and the page. It also returns the runs that the verdict wishes
-// for in vain. The report is then that of an interrupted try.
-func (r *Replay) Report(ctx context.Context) (_ tell.Report, lacking []verdict.Wish, _ error) {
+// Report judges the saved runs, and writes the tests and the page. It also returns the verdict on each job. If one
+// lacks a run, the report is that of an interrupted try.
+func (r *Replay) Report(ctx context.Context) (_ tell.Report, verdicts []verdict.Verdict, _ error) {
 	results, err := inject.Replay(ctx, r.session.injectInput(), r.jobs)
 	if err != nil {
 		return tell.Report{}, nil, err
 	}
 	for _, each := range results {
-		lacking = append(lacking, each.Verdict.Wishes()...)
+		verdicts = append(verdicts, each.Verdict)
 	}
 	report, err := r.session.report(results)
-	return report, lacking, err
+	return report, verdicts, err
 }

@@ -133,6 +133,9 @@ type Run struct {
 	Accepted map[string]string
 	// Results is nil if the run is only compared, and gets no check.
 	Results Results
+	// IsQuestion reports whether the user would be asked about a difference. It limits what an answer covers. If it is
+	// nil, no answer about a [Difference.Class] applies.
+	IsQuestion func(*Comparison, Difference) bool
 }
 
 // Results says which facts matter. It is a guess, so it only directs the checks, and no rule reads it.
@@ -179,6 +182,7 @@ var Rules = []Rule{
 	refunded,
 	blocked,
 	varyingCount,
+	harmless,
 	accepted,
 }
 

@@ -19,7 +19,7 @@ const (
 
 // Roles has roles by name. A name is that of a call, a table, a key or a column: stripe.pay, orders, balances[ann],
 // orders.status. It may begin with the name of its store, and * in it stands for any text. A question may add a part
-// after a colon, such as the state in orders.status:review.
+// after a colon, such as the state in orders.status:review. The key of an answer may also be a [Difference.Class].
 type Roles map[string]Role
 
 // Knowledge is what is known about services and libraries, and what the user has declared.

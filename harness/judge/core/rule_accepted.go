@@ -30,14 +30,12 @@ const timesPrefix = " x"
 // Summary says what differs, in which direction, and how often if that is more than once: "smtp.send (Welcome): fewer",
 // "accounts.credits: higher", "stripe.pay: more x3".
 func (d Difference) Summary() string {
-	name := d.Name()
-	if d.Which != "" {
-		name += " (" + d.Which + ")"
-	}
-	if d.Times > 1 {
-		return fmt.Sprint(name, ": ", d.direction(), timesPrefix, d.Times)
-	}
-	return name + ": " + d.direction()
+	return SummaryParts{Name: d.Name(), Which: d.Which, Direction: d.direction(), Times: d.Times}.String()
+}
+
+// directions are the results of Difference.direction.
+var directions = []string{
+	"more", "fewer", "higher", "lower", "unfinished", "other id", "other numbers", "other words",
 }
 
 func (d Difference) direction() string {
@@ -84,6 +82,21 @@ func (c *Comparison) AcceptedAs(d Difference) string {
 type SummaryParts struct {
 	Name, Which, Direction string // smtp.send, Some tips, more
 	Times                  int    // 3; it is 1 if the summary has none
+}
+
+// IsNumeric reports whether a number or a date differs.
+func (p SummaryParts) IsNumeric() bool { return p.Direction == "higher" || p.Direction == "lower" }
+
+// String is the inverse of [ParseSummary].
+func (p SummaryParts) String() string {
+	name := p.Name
+	if p.Which != "" {
+		name += " (" + p.Which + ")"
+	}
+	if p.Times > 1 {
+		return fmt.Sprint(name, ": ", p.Direction, timesPrefix, p.Times)
+	}
+	return name + ": " + p.Direction
 }
 
 // ParseSummary reads a Difference.Summary. Any other text has no Direction, and so covers nothing.

@@ -2,9 +2,9 @@ package generated
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
+
+	"lostreply/harness/judge/core"
 )
 
 // Answers returns the flags with which the program's owner would answer some questions. The owner knows what each
@@ -23,37 +23,25 @@ func (p Program) Answers(questions []Question) (flags []string, _ error) {
 	return flags, nil
 }
 
-// answer says yes or no. If only some subjects matter, either would be a lie, so it gives each its role.
-func (p Program) answer(q Question) ([]string, error) {
-	var roles []string
-	mattering := 0
+// answer says yes or no to each subject of a question.
+func (p Program) answer(q Question) (flags []string, _ error) {
 	for _, s := range q.Subjects {
 		matters, err := p.matters(s)
 		if err != nil {
 			return nil, err
 		}
-		chosen := s.Answers[1]
 		if matters {
-			chosen = s.Answers[0]
-			mattering++
-		}
-		roles = append(roles, "--role="+s.Name+"="+chosen.Role)
-		for _, name := range slices.Sorted(maps.Keys(chosen.Also)) {
-			roles = append(roles, "--role="+name+"="+chosen.Also[name])
+			flags = append(flags, "--yes="+s.Number)
+		} else {
+			flags = append(flags, "--no="+s.Number)
 		}
 	}
-	switch mattering {
-	case 0:
-		return list("--no=" + q.Name), nil
-	case len(q.Subjects):
-		return list("--yes=" + q.Name), nil
-	}
-	return roles, nil
+	return flags, nil
 }
 
 // matters reports whether a difference does harm. The parts after a colon are those of docs/RULES.md.
 func (p Program) matters(s Subject) (bool, error) {
-	name, aspect, _ := strings.Cut(s.Name, ":")
+	name, aspect, _ := strings.Cut(core.ParseSummary(s.Name).Name, ":")
 	if isHarmlessAspect(aspect) {
 		return false, nil
 	}

@@ -15,7 +15,7 @@ func programWith(isMeaningless bool, habits ...string) Program {
 func asking(text string, names ...string) []Question {
 	q := Question{Name: "q"}
 	for _, name := range names {
-		q.Subjects = append(q.Subjects, Subject{name, text, [2]Answer{{Role: "result"}, {Role: "ignore"}}})
+		q.Subjects = append(q.Subjects, Subject{Number: "q", Name: name, Text: text})
 	}
 	return []Question{q}
 }
@@ -27,8 +27,8 @@ func TestAnswers(t *testing.T) {
 		{"orders.status", "", "--yes=q"},
 		{"orders.amount_cents", "", "--yes=q"},
 		{"orders.attempts", "", "--no=q"},
-		{"attempt_log attempt_log.outcome stats[calls]", "", "--no=q"},
-		{"orders.attempts receipts", "", "--role=orders.attempts=ignore --role=receipts=result"},
+		{"attempt_log attempt_log.outcome stats[calls]", "", "--no=q --no=q --no=q"},
+		{"orders.attempts receipts", "", "--no=q --yes=q"},
 		{"orders.status:failed", "", "--yes=q"},
 		{"orders:unpaid", "", "--no=q"},
 		{"orders.status:unpaid", "", "--yes=q"},
@@ -51,7 +51,7 @@ func TestAnswers(t *testing.T) {
 func TestOwnerKnowsMeaninglessNames(t *testing.T) {
 	p := programWith(true, "counter")
 	for name, want := range map[string]string{"orders.attempts": "--no=q", "orders.status": "--yes=q"} {
-		if got, err := p.Answers(asking("", p.spell(name))); strings.Join(got, " ") != want {
+		if got, err := p.Answers(asking("", p.spell(name)+": higher")); strings.Join(got, " ") != want {
 			t.Errorf("%s: got %v, %v; want %s", name, got, err, want)
 		}
 	}

@@ -37,15 +37,9 @@ type Question struct {
 	NeedsTime bool      `json:"needs_time,omitempty"`
 }
 
-// Subject is a name about which a question asks. The first of its Answers makes it a finding.
+// Subject is what one answer covers, such as "orders.attempts: higher".
 type Subject struct {
-	Name    string    `json:"name"`
-	Text    string    `json:"text"`
-	Answers [2]Answer `json:"answers"`
-}
-
-// Answer has the role that it gives its subject, and those for further names.
-type Answer struct {
-	Role string            `json:"role"`
-	Also map[string]string `json:"also,omitempty"`
+	Number string `json:"number"`
+	Name   string `json:"name"`
+	Text   string `json:"text"`
 }

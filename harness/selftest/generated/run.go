@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"syscall"
@@ -55,17 +56,17 @@ func (p *project) judgeAgain(ctx context.Context) error {
 
 // answerAll answers until no question is left, or until the answers change nothing.
 func (p *project) answerAll(ctx context.Context) error {
-	var before []string
-	for round := range maxRounds {
+	var before []Question
+	for range maxRounds {
 		questions := p.try.Reports[len(p.try.Reports)-1].Questions
 		answers, err := p.try.Program.Answers(questions)
-		if err != nil || len(questions) == 0 || round > 0 && slices.Equal(answers, before) {
+		if err != nil || len(questions) == 0 || reflect.DeepEqual(questions, before) {
 			return err
 		}
 		if err := p.run(ctx, append(list("judge"), answers...)); err != nil {
 			return err
 		}
-		before = answers
+		before = questions
 	}
 	return nil
 }

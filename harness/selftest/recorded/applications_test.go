@@ -35,13 +35,16 @@ func TestApplications(t *testing.T) {
 			expectGolden(t, applicationFile(name, ".dry-run.txt"), dryRun)
 			expectSize(t, "the dry run", dryRun, 40)
 
-			report, lacking, err := replay.Report(t.Context())
+			report, verdicts, err := replay.Report(t.Context())
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, each := range lacking {
-				t.Errorf("the verdict needs a run that is not recorded, see README.md: %s", strings.TrimSpace(each.Key))
+			for _, v := range verdicts {
+				for _, each := range v.Wishes() {
+					t.Errorf("this run is not recorded, see README.md: %s", strings.TrimSpace(each.Key))
+				}
 			}
+			expectAllReported(t, verdicts, report)
 			expectPicturesFit(t, report.Picture)
 			report.Picture = strings.TrimPrefix(report.Picture, project+"/")
 			for i, f := range report.Findings {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/propose"
 	"lostreply/harness/try/mistake"
 	"lostreply/harness/try/verdict"
 )
@@ -25,7 +26,9 @@ func TestMistakes(t *testing.T) {
 			told = append(told, f.Run)
 		}
 		for _, q := range v.Questions() {
-			told = append(told, q.Run)
+			if q.Stake() < propose.Rest || q.Cause.Mistake == want { // not the advice for a mere counter
+				told = append(told, q.Run)
+			}
 		}
 		for _, o := range told {
 			if got := o.Cause.Mistake; got != "" && got != want &&

@@ -84,7 +84,7 @@ func describe(v verdict.Verdict) string {
 		for _, d := range q.Subjects {
 			lines = append(
 				lines,
-				fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.Name, d.Text, q.Run.Fault.Title),
+				fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.AnswerKey(), d.Text, q.Run.Fault.Title),
 			)
 		}
 	}
@@ -132,12 +132,12 @@ func TestAnswers(t *testing.T) {
 		})
 		for _, isBug := range []bool{true, false} {
 			all.Experiments.Known.Declared = core.Roles{}
-			v, want := answer(all, asked, isBug), verdict.Passed
+			v, want := answer(all, asked.Questions(), isBug), verdict.Passed
 			switch {
 			case isBug:
 				want = verdict.Failed
 				if v.Status() == verdict.Unsure { // another allowed end may be the nearest now, with a question of its own
-					v = answer(all, v, isBug)
+					v = answer(all, v.Questions(), isBug)
 				}
 			case !slices.ContainsFunc(v.Outcomes(), verdict.Outcome.IsJudged):
 				want = verdict.Empty // the answer says that its only fault can't happen
@@ -151,10 +151,10 @@ func TestAnswers(t *testing.T) {
 	})
 }
 
-// answer gives each question of a verdict the same answer, and decides again. It adds the roles to the facts, and the
+// answer gives some questions the same answer, and decides again. It adds the roles to the facts, and the
 // runs that they make necessary.
-func answer(all verdict.Facts, asked verdict.Verdict, isBug bool) verdict.Verdict {
-	for _, q := range asked.Questions() {
+func answer(all verdict.Facts, questions []verdict.Question, isBug bool) verdict.Verdict {
+	for _, q := range questions {
 		question := tell.Question{Subjects: tell.SubjectsOf(q, func(text string) string { return text })}
 		maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
 	}

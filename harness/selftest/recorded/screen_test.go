@@ -37,7 +37,7 @@ func expectSize(t *testing.T, what, text string, most int) {
 // expectOneScreen checks that a busy user can read a result.
 func expectOneScreen(t *testing.T, printer tell.Printer, r tell.Report) {
 	t.Helper()
-	expectSize(t, "the result", printer.Result(r), 20*len(r.Findings)+len(tell.Rows(r.Questions))+10)
+	expectSize(t, "the result", printer.Result(r), 20*len(r.Findings)+2*len(r.Questions)+10)
 	isTold := map[string]bool{}
 	for _, f := range r.Findings {
 		expectSize(t, f.Name, printer.Finding(f), 20)

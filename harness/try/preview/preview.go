@@ -63,11 +63,6 @@ func previewOf(job learn.Job, e judge.Experiments) tell.Preview {
 	}
 	for _, each := range judge.Learn(e).Inventory() {
 		item := tell.Item{Name: hide(each.Name), Text: hide(each.Text), Role: each.Role, Reason: each.Reason}
-		for _, answer := range judge.Answers(each.Harm) {
-			if answer.Likely && item.Role == "" {
-				item.Likely = answer.Role
-			}
-		}
 		if each.Call == nil {
 			p.Tables = append(p.Tables, item)
 			continue

@@ -69,7 +69,6 @@ func (s shard) isDamaged() bool {
 type Part struct {
 	Report  Report
 	Details []findingDetail     // one for each finding
-	Asked   []verdict.Cause     // one for each question
 	Page    report.Trial        // with its faults, and the run of each question
 	All     []report.TrialFault // of all shards, as this one sees them
 }
@@ -87,7 +86,7 @@ type findingDetail struct {
 
 func (p Part) isDamaged() bool {
 	findings, questions := len(p.Report.Findings), len(p.Report.Questions)
-	return len(p.Details) != findings || len(p.Page.Questions) != questions || len(p.Asked) != questions
+	return len(p.Details) != findings || len(p.Page.Questions) != questions
 }
 
 const shardFile = "shard-%v-of-%v.json"
@@ -215,19 +214,8 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			}
 		}
 		for i, q := range r.Questions {
-			q.cause = each.Asked[i]
-			at := slices.IndexFunc(joined.Questions, func(other Question) bool {
-				return other.cause == q.cause || other.Name == q.Name || other.Subjects[0].Name == q.Subjects[0].Name
-			})
-			if at < 0 {
-				q.run = each.Page.Questions[i].Run
-				joined.Questions = append(joined.Questions, q)
-				continue
-			}
-			joined.Questions[at].Faults += q.Faults
-			for _, s := range q.Subjects {
-				joined.Questions[at].add(s)
-			}
+			q.run = each.Page.Questions[i].Run
+			joined.Questions = joinQuestions(joined.Questions, q)
 		}
 		page.Project, page.Command = each.Page.Project, each.Page.Command
 		page.Faults = append(page.Faults, each.Page.Faults...)
@@ -236,6 +224,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 		f := joined.Findings[i]
 		if at := slices.IndexFunc(joined.Findings, f.isPartOf); at >= 0 {
 			joined.Findings[at].Faults += f.Faults
+			joined.Findings[at].addDifferences(f)
 			joined.Findings[at].Includes = joined.Findings[at].including(f)
 			joined.Findings[at].FirstFault = earlier(joined.Findings[at].FirstFault, f.FirstFault)
 			joined.Findings = slices.Delete(joined.Findings, i, i+1)
@@ -243,6 +232,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 	}
 	slices.SortStableFunc(joined.Findings, CompareFindings)
 	tellApart(joined.Findings)
+	numberQuestions(joined.Questions)
 	joined.tidy(func(text string) string { return text })
 	return joined, page
 }
@@ -288,6 +278,8 @@ func (f Finding) isSameAs(other Finding) bool {
 	isPair := strings.Contains(f.cause.Route+other.cause.Route, plan.Beside)
 	harmsSame := f.cause.Kind == other.cause.Kind && overlap(f.subjects, other.subjects)
 	switch {
+	case f.cause.IsInOtherProgram(other.cause):
+		return false
 	case f.cause.Route == other.cause.Route:
 		return verdict.IsShared(other.cause, f.cause, other.subjects, f.subjects)
 	case f.isStripes && !isPair: // one handler gets the events of all Stripe's jobs, and of the job that they follow
@@ -321,6 +313,8 @@ func (f Finding) with(other Finding) Finding {
 	f.Faults, f.FirstFault = f.Faults+other.Faults, earlier(f.FirstFault, other.FirstFault)
 	f.subjects, f.points = slices.Concat(f.subjects, other.subjects), slices.Concat(f.points, other.points)
 	f.Includes = f.including(other)
+	f.addDifferences(other)
+	f.cause.Program = cmp.Or(f.cause.Program, other.cause.Program)
 	harmOf := func(f Finding) string { return strings.ToLower(f.Headline) + ": " + f.Summary }
 	for _, harm := range append([]string{harmOf(other)}, other.Also...) {
 		if !slices.Contains(f.Also, harm) && harm != harmOf(f) {
@@ -336,4 +330,14 @@ func (f Finding) including(other Finding) []string {
 	slices.Sort(names)
 	names = slices.Compact(names)
 	return slices.DeleteFunc(names, func(name string) bool { return name == f.Name })
+}
+
+// addDifferences adds those of a finding that is merged into it.
+func (f *Finding) addDifferences(other Finding) {
+	for _, each := range other.Differences {
+		if !slices.ContainsFunc(f.Differences, func(own Difference) bool { return own.Name == each.Name }) {
+			each.IsHeadline = false
+			f.Differences = append(slices.Clip(f.Differences), each)
+		}
+	}
 }

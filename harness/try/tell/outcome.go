@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/judge"
+	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
@@ -53,7 +54,7 @@ func (f Finding) Lines() [][2]string {
 }
 
 // Ends returns what else a reader should know about how the finding's runs end, each with its heading. It returns at
-// most some lines.
+// most some lines, and beyond those each difference of which the user has said that it matters.
 func (f Finding) Ends(most int) (lines [][2]string) {
 	heading := "Want"
 	for _, each := range f.Serial {
@@ -63,16 +64,24 @@ func (f Finding) Ends(most int) (lines [][2]string) {
 	if f.Books != "" {
 		lines = append(lines, [2]string{"End", f.Books})
 	}
+	var declared [][2]string
+	for _, each := range f.Differences {
+		if each.IsDeclared && !each.IsHeadline {
+			declared = append(declared, [2]string{"Also", each.Text})
+			f.Also = slices.DeleteFunc(slices.Clone(f.Also), func(text string) bool { return text == each.Text })
+		}
+	}
+	most -= len(declared)
 	const usualOthers = 2 // they are in order, the worst first
 	others := slices.Clone(f.Also[:max(0, min(len(f.Also), usualOthers, most-len(lines)))])
-	if last, more := len(others)-1, len(f.Also)-len(others); last >= 0 && more > 0 {
+	if last, more := len(others)-1, len(f.Differences)-1-len(declared)-len(others); last >= 0 && more > 0 {
 		count := fmt.Sprintf("; %d more on the page", more)
 		others[last] = story.Cut(others[last], Width-len("   Also  ")-len(count)) + count
 	}
 	for _, each := range others {
 		lines = append(lines, [2]string{"Also", each})
 	}
-	return lines[:max(0, min(len(lines), most))]
+	return append(lines[:max(0, min(len(lines), most))], declared...)
 }
 
 // finding words a finding whose test is in a file.
@@ -97,11 +106,8 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 			f.Serial = append(f.Serial, order+": "+hide(each.Text))
 		}
 	}
-	var questions []judge.Harm
 	faults := map[string]bool{}
 	for i, each := range found.Runs {
-		harms = append(harms, each.Caused...)
-		questions = append(questions, each.Questions()...)
 		if each.Fault.Kind != "" {
 			faults[each.Fault.Key] = true
 		}
@@ -112,22 +118,30 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		}
 	}
 	f.Faults = len(faults)
-	slices.SortStableFunc(harms, judge.Compare)
-	told := map[string]bool{d.Table + d.Subject: true}
-	isLikelyHarmless := func(each judge.Harm) bool { return judge.Answers(each)[1].Likely } // such as a counter
-	questions = slices.DeleteFunc(questions, isLikelyHarmless)
-	for _, each := range slices.Concat(harms, questions) {
-		if !told[each.Table+each.Subject] {
-			text := hide(describeHarm(each))
-			isSame := func(own judge.Harm) bool { return own.Text == each.Text }
-			if !slices.ContainsFunc(found.Run.Open(), isSame) && !slices.ContainsFunc(found.Run.Caused, isSame) {
-				text = "after another fault, " + text // it may contradict the story
-			}
-			f.Also = append(f.Also, text)
-		}
-		told[each.Table+each.Subject] = true
-	}
+	f.Differences, f.Also = differencesOf(found, hide)
 	return f
+}
+
+// differencesOf returns Finding.Differences and Finding.Also, with hide applied to their texts.
+func differencesOf(found verdict.Finding, hide func(string) string) (all []Difference, also []string) {
+	isTold := map[string]bool{found.Harm.Table + found.Harm.Subject: true}
+	for _, each := range found.Harms() {
+		text := hide(describeHarm(each))
+		if !slices.ContainsFunc(found.Run.Harms, func(own judge.Harm) bool { return own.Text == each.Text }) {
+			text = "after another fault, " + text // it may contradict the story
+		}
+		all = append(all, Difference{
+			Name:       hide(each.AnswerKey()),
+			Text:       text,
+			IsHeadline: each.AnswerKey() == found.Harm.AnswerKey(),
+			IsDeclared: each.IsDeclared && !each.IsQuestion(),
+		})
+		isMinor := each.IsQuestion() && (each.Stake == propose.Rest || each.Call != nil)
+		if !each.Follows && !isMinor && !isTold[each.Table+each.Subject] {
+			also, isTold[each.Table+each.Subject] = append(also, text), true
+		}
+	}
+	return all, also
 }
 
 // repeatsOf returns Finding.Repeats.

@@ -124,7 +124,6 @@ func (r *teller) part(result Report, cells []report.TrialFault, o Output) Part {
 	}
 	for _, q := range result.Questions {
 		p.Page.Questions = append(p.Page.Questions, report.TrialQuestion{Run: q.run})
-		p.Asked = append(p.Asked, q.cause)
 	}
 	for _, each := range inOrder(o.InShard(r.Applicable())) {
 		addCell(&p.Page, r.cellOf(each))
@@ -203,19 +202,17 @@ const pageFile = "report.html"
 // writePage adds the verdict to a page with findings and faults, and writes it into a folder.
 func (r *Report) writePage(folder string, page *report.Trial, lostreply string) error {
 	for _, f := range r.Findings {
-		others := f.Also
 		f.Also = nil
 		f.drawn.Summary, f.drawn.Also = f.Title(), append(f.Ends(math.MaxInt), f.Lines()...)
-		for _, each := range others {
-			f.drawn.Also = append(f.drawn.Also, [2]string{"Also", each})
+		for _, each := range f.Differences {
+			if !each.IsHeadline && !each.IsDeclared { // those are shown above
+				f.drawn.Also = append(f.drawn.Also, [2]string{"Also", each.Text})
+			}
 		}
 		page.Findings = append(page.Findings, f.drawn)
 	}
 	for _, q := range r.Questions {
-		rows := slices.DeleteFunc(Rows(r.Questions), func(row Row) bool {
-			return !slices.ContainsFunc(q.Subjects, func(s Subject) bool { return s.Name == row.Name })
-		})
-		table := tableOf(rows, JudgeCommand(lostreply, folder))
+		table := tableOf([]Question{q}, JudgeCommand(lostreply, folder))
 		page.Questions = append(page.Questions, report.TrialQuestion{Summary: q.Summary, Table: table, Run: q.run})
 	}
 	page.Verdict, page.Class, page.Kinds = r.Verdict(), check.Pass.String(), plan.Kinds()

@@ -3,13 +3,11 @@ package tell
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"lostreply/harness/judge/core"
 	"lostreply/harness/report/story"
-	"lostreply/harness/scenario"
 )
 
 // Preview is what one run without a fault shows about a job. It has no secrets.
@@ -44,9 +42,8 @@ type Item struct {
 	// Name is as `roles` in system.yaml takes it.
 	Name string `json:"name"`
 	Text string `json:"text"`
-	// Role is empty if try would have to ask. Likely is then a guess from the name, or empty.
-	Role   core.Role `json:"role,omitempty"`
-	Likely core.Role `json:"likely,omitempty"`
+	// Role is empty if try would have to ask.
+	Role core.Role `json:"role,omitempty"`
 	// Reason says why it has its role: "gets the job's amount".
 	Reason string `json:"reason,omitempty"`
 }
@@ -204,7 +201,7 @@ func (p Preview) rest() (lines []string) {
 	return lines
 }
 
-// details lists all requests, calls and tables, and proposes roles.
+// details lists all requests, calls and tables.
 func (p Printer) details(previews []Preview, all Preview) (lines []string) {
 	list := func(heading string, items []string) {
 		if len(items) > 0 {
@@ -221,18 +218,7 @@ func (p Printer) details(previews []Preview, all Preview) (lines []string) {
 	list("Tables and keys", withRoles(all.Tables))
 	list("Races", all.Meets)
 	list("No job writes these tables. If one matters, add a job for it", all.Unwritten)
-	var proposals []string
-	for _, each := range slices.Concat(all.Calls, all.Tables) {
-		if each.Role == "" {
-			proposals = append(proposals, each.proposal())
-		}
-	}
-	if len(proposals) == 0 {
-		return lines
-	}
-	advice := "To answer now, check these guesses, and add them to " + filepath.Join(p.Folder, scenario.SystemFile) +
-		". A result matters; a log or a counter gets ignore."
-	return slices.Concat(lines, []string{""}, wrap("", advice, Width), []string{"", "roles:"}, proposals)
+	return lines
 }
 
 // withRoles returns a row for each item.
@@ -246,12 +232,4 @@ func withRoles(items []Item) (rows []string) {
 		rows = append(rows, fmt.Sprintf("%-*s   %-*s   %s", names, each.Name, roles, role, each.Text))
 	}
 	return rows
-}
-
-// proposal returns its line for `roles` in system.yaml. Without a guess, that is a comment.
-func (i Item) proposal() string {
-	if i.Likely == "" {
-		return fmt.Sprintf("  # %q: result or ignore?", i.Name)
-	}
-	return fmt.Sprintf("  %q: %s", i.Name, i.Likely)
 }

@@ -1,20 +1,27 @@
 package tell
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 	"lostreply/harness/report"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
 )
 
-// Question is a mistake of which no experiment can tell whether it does harm.
+// Question is one fact of which only the user knows whether it is a bug.
 type Question struct {
+	// Number is its position, from 1. Questions are sorted by Severity, of which 1 is the worst.
+	Number   int              `json:"number"`
+	Severity propose.Severity `json:"severity"`
 	// Name and Headline are those of the finding that it would be. `judge --yes` and `judge --no` take the name.
 	Name     string `json:"name"`
 	Headline string `json:"headline"`
@@ -31,56 +38,43 @@ type Question struct {
 	NeedsTime bool `json:"needs_time,omitempty"`
 	Where
 
-	run   report.TrialRun
-	cause verdict.Cause
+	run report.TrialRun
 }
 
 // Unfinished says what is known about work that may yet be done.
 const Unfinished = "unfinished after a day"
 
-// Subject is a name that needs a role.
+// Subject is what one answer covers: a name with a direction or an aspect.
 type Subject struct {
-	Name string `json:"name"` // accounts.credits
-	Text string `json:"text"` // accounts.credits is 98, and not 99
-	// Answers has first the one that makes it a finding.
+	// Number selects it in `judge --yes` and `judge --no`: "3", or "3.2" if question 3 has several subjects.
+	Number string `json:"number"`
+	Name   string `json:"name"` // "accounts.credits: lower"; see judge.Harm.AnswerKey
+	Text   string `json:"text"` // accounts.credits is 98 instead of 99
+	// Topic is the kind of question.
+	Topic judge.Topic `json:"topic"`
+	// Answers has "yes, a bug" and then "no".
 	Answers [2]judge.Answer `json:"answers"`
-	// Guess is nil if nothing speaks for either answer.
-	Guess *Guess `json:"guess,omitempty"`
 }
 
-// Guess is the answer that is likelier. Only the user can agree with it.
-type Guess struct {
-	IsBug bool   `json:"is_bug"`
-	Why   string `json:"why"`
-}
-
-// Roles returns what an answer declares. "No" holds for all subjects. "Yes" leaves out those that are likely harmless,
-// such as a count of attempts beside a balance: they would still be findings after the fix. If all are, it holds for
-// the first.
+// Roles returns what one answer for all its subjects declares. That is nothing if it needs time.
 func (q Question) Roles(isBug bool) core.Roles {
-	if q.NeedsTime {
-		return nil
-	}
-	choice, subjects := 1, q.Subjects
-	if isBug {
-		isLikelyHarmless := func(s Subject) bool { return s.Answers[1].Likely }
-		choice = 0
-		subjects = slices.DeleteFunc(slices.Clone(subjects), isLikelyHarmless)
-	}
-	if len(subjects) == 0 {
-		subjects = q.Subjects[:1]
-	}
 	roles := core.Roles{}
-	for _, s := range subjects {
-		maps.Copy(roles, s.Roles(choice))
+	for _, s := range q.Subjects {
+		if !q.NeedsTime {
+			maps.Copy(roles, s.Roles(isBug))
+		}
 	}
 	return roles
 }
 
-// Roles returns what the first or the second answer declares, for the choice 0 or 1.
-func (s Subject) Roles(choice int) core.Roles {
-	roles := core.Roles{s.Name: s.Answers[choice].Role}
-	maps.Copy(roles, s.Answers[choice].Also)
+// Roles returns what an answer declares.
+func (s Subject) Roles(isBug bool) core.Roles {
+	answer := s.Answers[1]
+	if isBug {
+		answer = s.Answers[0]
+	}
+	roles := core.Roles{s.Name: answer.Role}
+	maps.Copy(roles, answer.Also)
 	return roles
 }
 
@@ -92,13 +86,7 @@ func (q Question) Text() string {
 // SubjectsOf returns the subjects of a question, with hide applied to their texts.
 func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subject) {
 	for _, d := range q.Subjects {
-		if d.Topic == judge.AboutTime && q.Subjects[0].Topic != judge.AboutTime { // the answer would give it a role
-			continue
-		}
-		s := Subject{Name: hide(d.Name), Text: hide(d.Text), Answers: judge.Answers(d)}
-		if choice, why, isKnown := judge.Guess(d); isKnown {
-			s.Guess = &Guess{IsBug: choice == 0, Why: why}
-		}
+		s := Subject{Name: hide(d.AnswerKey()), Text: hide(d.Text), Topic: d.Topic, Answers: judge.Answers(d)}
 		for i, implied := range d.Implies {
 			s.Answers[i].Also = core.Roles{}
 			for name, role := range implied {
@@ -111,11 +99,11 @@ func SubjectsOf(q verdict.Question, hide func(string) string) (subjects []Subjec
 }
 
 func (r *teller) question(q verdict.Question) Question {
-	o, told := r.outcomeOf(q.Run), q.Subjects[:1]
+	o, told := r.outcomeOf(q.Run), q.Subjects
 	at, run := r.locatedStory(o, told, r.suspectsOf(o, told[0])), r.drawRun(o, told, true)
 	run.Source = at.excerpt
 	summary := r.System.Conceal(told[0].Text)
-	if told[0].Topic == judge.AboutTime {
+	if q.NeedsTime() {
 		summary = Unfinished + ": " + summary
 	}
 	return Question{
@@ -128,8 +116,8 @@ func (r *teller) question(q verdict.Question) Question {
 		Subjects:  SubjectsOf(q, r.System.Conceal),
 		Faults:    q.Faults,
 		run:       run,
-		cause:     q.Cause,
-		NeedsTime: told[0].Topic == judge.AboutTime,
+		Severity:  q.Stake(),
+		NeedsTime: q.NeedsTime(),
 	}
 }
 
@@ -138,8 +126,35 @@ func FindLines(q verdict.Question, v verdict.Verdict, pl *plan.Plan, system *pro
 	(&teller{Plan: pl, Model: v.Model(), System: system, locate: locate}).question(q)
 }
 
-func (q *Question) add(s Subject) {
-	if !slices.ContainsFunc(q.Subjects, func(other Subject) bool { return other.Name == s.Name }) {
-		q.Subjects = append(q.Subjects, s)
+// joinQuestions adds a question of another job or shard to those that are asked. No subject is asked about twice.
+func joinQuestions(asked []Question, q Question) []Question {
+	for i, other := range asked {
+		isAsked := func(s Subject) bool {
+			hasIt := slices.ContainsFunc(other.Subjects, func(each Subject) bool { return each.Name == s.Name })
+			return hasIt && other.NeedsTime == q.NeedsTime
+		}
+		if slices.ContainsFunc(q.Subjects, isAsked) {
+			asked[i].Faults += q.Faults
+			q.Subjects = slices.DeleteFunc(slices.Clone(q.Subjects), isAsked)
+		}
+	}
+	if len(q.Subjects) == 0 {
+		return asked
+	}
+	return append(asked, q)
+}
+
+// numberQuestions sorts questions by severity, and numbers them and their subjects.
+func numberQuestions(asked []Question) {
+	slices.SortStableFunc(asked, func(a, b Question) int { return cmp.Compare(a.Severity, b.Severity) })
+	for i := range asked {
+		q := &asked[i]
+		q.Number, q.Subjects = i+1, slices.Clone(q.Subjects)
+		for j := range q.Subjects {
+			q.Subjects[j].Number = strconv.Itoa(q.Number)
+			if len(q.Subjects) > 1 {
+				q.Subjects[j].Number = fmt.Sprintf("%d.%d", q.Number, j+1)
+			}
+		}
 	}
 }

@@ -37,6 +37,8 @@ type Finding struct {
 	Serial []string `json:"serial,omitempty"`
 	// Also has the further harm that the mistake does, in this run or in others, the worst first.
 	Also []string `json:"also,omitempty"`
+	// Differences is the complete list of what differs in any of its runs. Also is a selection for the terminal.
+	Differences []Difference `json:"differences"`
 	// Repeats says why its test may not fail each time; empty if it has repeated.
 	Repeats string `json:"repeats,omitempty"`
 	Advice
@@ -58,6 +60,16 @@ type Finding struct {
 	difference judge.Harm
 	rank       int // of the run that tells it: see verdict.Fault.Order
 	drawn      report.TrialFinding
+}
+
+// Difference is one way in which the runs of a finding differ from a valid outcome.
+type Difference struct {
+	Name string `json:"name"` // "wallets.cents: lower"; see judge.Harm.AnswerKey
+	Text string `json:"text"` // "done twice: wallets.cents is 40 instead of 70"
+	// IsHeadline is true for the one in the finding's headline.
+	IsHeadline bool `json:"headline,omitempty"`
+	// IsDeclared is true if the user has said that it matters. It is then always printed.
+	IsDeclared bool `json:"declared,omitempty"`
 }
 
 // Turn says when a fault is tried.

@@ -53,11 +53,11 @@ func (p Printer) Finding(f Finding) string {
 		advice = append(advice, "   Test  "+p.testCommand(f))
 	}
 	room := linesOfFinding - len(lines) - len(advice)
-	for _, each := range f.Ends(room) {
-		lines = append(lines, story.Cut(fmt.Sprintf("   %-5s %s", each[0], each[1]), Width))
-	}
 	if room < 0 {
 		lines = lines[:len(lines)-1] // the empty one
+	}
+	for _, each := range f.Ends(room) {
+		lines = append(lines, story.Cut(fmt.Sprintf("   %-5s %s", each[0], each[1]), Width))
 	}
 	return strings.TrimRight(strings.Join(append(lines, advice...), "\n"), "\n")
 }
@@ -196,7 +196,7 @@ func (r *Report) isComplete() bool { return r.Status == verdict.Passed && len(r.
 
 // tally returns a text such as "1 finding and 3 questions".
 func (r *Report) tally() string {
-	findings, questions := counted(len(r.Findings), "finding"), counted(len(Rows(r.Questions)), "question")
+	findings, questions := counted(len(r.Findings), "finding"), counted(len(r.Questions), "question")
 	switch {
 	case len(r.Questions) == 0:
 		return findings

@@ -1,12 +1,9 @@
 package tell
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
-	"lostreply/harness/judge"
-	"lostreply/harness/judge/core"
 	"lostreply/harness/propose"
 	"lostreply/harness/try/verdict"
 )
@@ -27,24 +24,6 @@ func TestAWhyNamesOnlyWhatIsInItsStory(t *testing.T) {
 		if got := FitsStory(why, "no row in orders", lines); got != want {
 			t.Errorf("%q fits: %t, want %t", why, got, want)
 		}
-	}
-}
-
-func TestOnlyAGuessIsAgreedWith(t *testing.T) {
-	t.Parallel()
-	answers := judge.Answers(judge.Harm{})
-	counter := Subject{Name: "orders.attempts", Answers: answers, Guess: &Guess{}}
-	questions := []Question{
-		{Subjects: []Subject{counter, {Name: "wallets.credits", Answers: answers, Guess: &Guess{IsBug: true}}}},
-		{Subjects: []Subject{{Name: "refunds", Answers: answers}, counter}},
-		{Subjects: []Subject{{Name: "orders.state", Answers: answers, Guess: &Guess{}}}, NeedsTime: true},
-	}
-	var got []core.Role
-	for _, row := range Rows(questions) {
-		got = append(got, row.Guessed()[row.Name])
-	}
-	if want := []core.Role{core.Ignore, core.Result, "", ""}; !slices.Equal(got, want) {
-		t.Errorf("the rows declare %q, want %q", got, want)
 	}
 }
 

@@ -19,6 +19,8 @@ type Cause struct {
 	Route string
 	// Mistake is a name from package mistake. It is empty if the operations show none.
 	Mistake string
+	// Program is the one whose code has the mistake. It is empty if that is not known, and for two concurrent jobs.
+	Program string `json:",omitempty"`
 	// Kind is that of the harm, if that is a repeat or has no mistake.
 	Kind judge.Kind `json:",omitempty"`
 }
@@ -26,10 +28,44 @@ type Cause struct {
 // isMeeting reports whether its route names two jobs that meet.
 func (c Cause) isMeeting() bool { return strings.Contains(c.Route, plan.Beside) }
 
+// IsInOtherProgram reports whether two causes are known to be in different programs. They are then never merged.
+func (c Cause) IsInOtherProgram(other Cause) bool {
+	return c.Program != other.Program && c.Program != "" && other.Program != ""
+}
+
+// programOf returns Cause.Program: the program with the first operation that shows a mistake, or else the one that got
+// the fault. A request from outside stands for the program that has received it.
+func (d *decider) programOf(o Outcome, harm judge.Harm, diagnosis mistake.Diagnosis) string {
+	programs := map[string]string{} // under test, by worker
+	for _, w := range o.History.Workers {
+		if d.isUnderTest(w.Program) {
+			programs[w.Worker] = w.Program
+		}
+	}
+	if harm.Shape == judge.Failed { // the error may come from anywhere, but one program has given up
+		for _, op := range slices.Backward(o.History.Operations) {
+			if slices.Contains(op.Writes, harm.Table) && !op.Reply.Idle && programs[op.Worker] != "" {
+				return programs[op.Worker]
+			}
+		}
+	}
+	for _, id := range append(slices.Clone(diagnosis.Operations), o.Held) {
+		if op := operationIn(o.History, id); op != nil && programs[op.Worker]+programs[op.To] != "" {
+			return cmp.Or(programs[op.Worker], programs[op.To])
+		}
+	}
+	return cmp.Or(programs[o.Fault.Origin], programs[o.Fault.To])
+}
+
+// isUnderTest reports whether a program also runs without a job, unlike a job's client.
+func (d *decider) isUnderTest(program string) bool {
+	return slices.ContainsFunc(d.Experiments.Start.Workers, func(w history.Worker) bool { return w.Program == program })
+}
+
 // IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a
 // charge, and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
-	if a != b {
+	if a.Route != b.Route || a.Mistake != b.Mistake || a.Kind != b.Kind || a.IsInOtherProgram(b) {
 		return false
 	}
 	m, _ := mistake.Named(a.Mistake)
@@ -71,7 +107,7 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 	}
 	leading := Leading(harms)
 	for i, harm := range slices.Insert(slices.Clone(harms), 0, leading) {
-		if i > 0 && harm.Name == leading.Name && harm.Text == leading.Text {
+		if i > 0 && harm.Class == leading.Class && harm.Text == leading.Text {
 			continue
 		}
 		b := Blame{Cause: Cause{Route: o.Fault.Route}}
@@ -86,7 +122,13 @@ func (d *decider) blamesOf(o Outcome, harms []judge.Harm) (blames []Blame) {
 		} else if b.Cause.Mistake == "" || harm.Kind == judge.Twice || isDefault {
 			b.Cause.Kind = harm.Kind
 		}
-		coversIt := func(other Blame) bool { return other.Cause.Mistake == b.Cause.Mistake || b.Cause.Mistake == "" }
+		if o.Fault.Pair == "" {
+			b.Cause.Program = d.programOf(o, harm, b.Diagnosis)
+		}
+		coversIt := func(other Blame) bool {
+			isSameMistake := other.Cause.Mistake == b.Cause.Mistake && !other.Cause.IsInOtherProgram(b.Cause)
+			return isSameMistake || b.Cause.Mistake == ""
+		}
 		at := slices.IndexFunc(blames, coversIt)
 		if at < 0 {
 			at, blames = len(blames), append(blames, b)

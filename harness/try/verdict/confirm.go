@@ -123,7 +123,7 @@ func (d *decider) confirm(test Test) Confirmation {
 	}
 	if harm.IsWording() && c.Shown < c.Tries { // the words may be chosen by chance, with or without a fault
 		c.instead = d.asking(o, judge.AboutChance, func(each judge.Harm) bool {
-			return each.IsWording() && each.Subject == harm.Subject && d.Experiments.Known.Of("", each.Name) == ""
+			return each.IsWording() && each.Subject == harm.Subject && !each.IsDeclared
 		})
 	}
 	if c.Shown == 1 && c.instead == nil {

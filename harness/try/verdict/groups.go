@@ -2,11 +2,11 @@ package verdict
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"lostreply/harness/judge"
 	"lostreply/harness/try/mistake"
+	"lostreply/harness/try/plan"
 )
 
 // Finding is a mistake, with the runs that have shown it.
@@ -31,6 +31,28 @@ func (f Finding) Points() (shapes []string) {
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(shapes)))
+}
+
+// Harms returns one harm for each class of difference in any of its runs, the most severe first. That includes those
+// which follow from another harm, and those which would be questions. So merging runs into a finding drops none.
+func (f Finding) Harms() (all []judge.Harm) {
+	var candidates []judge.Harm
+	for _, o := range f.Runs {
+		candidates = append(candidates, o.Caused...)
+		for _, h := range o.Harms {
+			if h.Rule == "" && (h.Follows || h.IsQuestion()) {
+				candidates = append(candidates, h)
+			}
+		}
+	}
+	slices.SortStableFunc(candidates, judge.Compare)
+	isListed := map[string]bool{}
+	for _, h := range candidates {
+		if key := h.Class + h.AnswerKey(); !isListed[key] {
+			all, isListed[key] = append(all, h), true
+		}
+	}
+	return all
 }
 
 // Test is what a scenario needs to make a run again, and to check for its harm.
@@ -74,7 +96,8 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 				joined.Subjects = append(joined.Subjects, harm.Subject)
 			}
 			found = slices.DeleteFunc(found, func(f Finding) bool {
-				isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects)
+				isSame := IsShared(f.Runs[0].Cause, o.Cause, f.Subjects, joined.Subjects) &&
+					!spanPrograms(f.Runs, joined.Runs)
 				if isSame {
 					joined.Runs = append(f.Runs, joined.Runs...)
 					joined.Subjects = append(f.Subjects, joined.Subjects...)
@@ -102,10 +125,23 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	return found
 }
 
+// nameByProgram adds the program to the names of findings that differ only in that.
+func (d *decider) nameByProgram(found []Finding) {
+	before := slices.Clone(found)
+	for i, f := range before {
+		isNamesake := func(other Finding) bool {
+			return other.Name == f.Name && f.Run.Cause.IsInOtherProgram(other.Run.Cause)
+		}
+		if slices.ContainsFunc(before, isNamesake) {
+			found[i].Name = d.unaccepted(f.Name + "-in-" + plan.NameFrom(f.Run.Cause.Program, "-"))
+		}
+	}
+}
+
 // isIncludedIn reports whether a finding is told as a part of another one. The runs of both must be sorted.
 func (f Finding) isIncludedIn(other Finding) bool {
 	own, theirs := f.Runs[0], other.Runs[0]
-	if !Includes(theirs.Cause, own.Cause, other.Subjects, f.Subjects) {
+	if !Includes(theirs.Cause, own.Cause, other.Subjects, f.Subjects) || spanPrograms(f.Runs, other.Runs) {
 		return false
 	}
 	return own.Fault.Pair != "" || judge.Compare(theirs.Caused[0], own.Caused[0]) <= 0
@@ -115,7 +151,7 @@ func (f Finding) isIncludedIn(other Finding) bool {
 // no mistake, or one that the first Fix removes. If it stays after that Fix, the next try reports it. A second one
 // whose harm is worse is told all the same.
 func Includes(first, second Cause, subjects, others []string) bool {
-	if first.Route != second.Route {
+	if first.Route != second.Route || first.IsInOtherProgram(second) {
 		return false
 	}
 	onlyFirstHasMistake := first.Mistake != "" && second.Mistake == ""
@@ -129,76 +165,9 @@ func Includes(first, second Cause, subjects, others []string) bool {
 	return isMended && hasFittingKind && !harmsMore
 }
 
-// Question is a mistake of which only the user can say whether it does harm.
-type Question struct {
-	// Name is that of the finding which it would be.
-	Name  string
-	Cause Cause
-	// Subjects has a difference for each name that needs a role. The first is the one that Run tells.
-	Subjects []judge.Harm
-	Run      Outcome
-	// Faults counts those that raise it.
-	Faults int
-}
-
-// Asks reports whether one of the question's subjects has the name of a difference.
-func (q Question) Asks(d judge.Harm) bool {
-	return slices.ContainsFunc(q.Subjects, func(subject judge.Harm) bool { return subject.Name == d.Name })
-}
-
-// questionsOf groups the questions by their cause, and asks about each name once. The questions of a run with a finding
-// are told with that finding, as they may only follow from it.
-func (d *decider) questionsOf(all []Outcome) (asked []Question) {
-	all = slices.DeleteFunc(slices.Clone(all), func(o Outcome) bool { return o.Doubt != "" || len(o.Findings()) > 0 })
-	slices.SortStableFunc(all, func(a, b Outcome) int { return a.Fault.Order - b.Fault.Order })
-	// What is likely harmless comes last, so that it does not give its headline to a question about a balance.
-	for _, isHarmless := range []bool{false, true} {
-		for _, o := range all {
-			asked = d.ask(asked, o, slices.DeleteFunc(o.Questions(), func(each judge.Harm) bool {
-				return judge.Answers(each)[1].Likely != isHarmless
-			}))
-		}
-	}
-	for i, q := range asked {
-		for _, o := range all {
-			if o.Counts() && slices.ContainsFunc(o.Questions(), q.Asks) {
-				asked[i].Faults++
-			}
-		}
-	}
-	return asked
-}
-
-// isToldBy reports whether a yes would only lead to a finding that is there already.
-func (q Question) isToldBy(f Finding) bool {
-	isUnnamed := f.Run.Cause == Cause{Route: q.Cause.Route, Kind: q.Subjects[0].Kind}
-	return (q.Name == f.Name || isUnnamed) && !slices.ContainsFunc(q.Subjects, func(asked judge.Harm) bool {
-		return !slices.ContainsFunc(f.Run.Findings(), func(found judge.Harm) bool { return found.Name == asked.Name })
+// spanPrograms reports whether two lists of runs blame different programs. A run that blames none must not link them.
+func spanPrograms(one, other []Outcome) bool {
+	return slices.ContainsFunc(one, func(a Outcome) bool {
+		return slices.ContainsFunc(other, func(b Outcome) bool { return a.Cause.IsInOtherProgram(b.Cause) })
 	})
-}
-
-// ask adds some questions of a run to those that are asked.
-func (d *decider) ask(asked []Question, o Outcome, open []judge.Harm) []Question {
-	open = slices.DeleteFunc(open, func(each judge.Harm) bool {
-		return slices.ContainsFunc(asked, func(q Question) bool { return q.Asks(each) })
-	})
-	if len(open) == 0 {
-		return asked
-	}
-	first := Leading(open)
-	blame := func() Blame { return d.blamesOf(o, []judge.Harm{first})[0] }
-	o.Blame, _ = cached(d, fmt.Sprint("cause of ", o.Key, first.Name), blame)
-	q := Question{Name: d.nameOf(o.Cause, first), Cause: o.Cause, Subjects: []judge.Harm{first}, Run: o}
-	at := slices.IndexFunc(asked, func(other Question) bool {
-		return other.Cause == q.Cause || other.Name == q.Name || other.Run.Key == o.Key
-	})
-	if at < 0 {
-		at, asked = len(asked), append(asked, q)
-	}
-	for _, each := range open {
-		if !asked[at].Asks(each) {
-			asked[at].Subjects = append(asked[at].Subjects, each)
-		}
-	}
-	return asked
 }

@@ -173,7 +173,7 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 }
 
 // id tells a run of one finding from the same run of another.
-func (o Outcome) id() string { return o.Key + o.Cause.Mistake }
+func (o Outcome) id() string { return o.Key + o.Cause.Mistake + o.Cause.Program }
 
 // hasMet reports whether any program has used a store or a service while one was held.
 func (o Outcome) hasMet() bool {

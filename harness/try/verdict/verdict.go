@@ -3,7 +3,8 @@
 // package tell prints it.
 //
 //   - facts.go has its input, outcome.go judges one run, and accept.go applies `accept`
-//   - cause.go says which mistake a run shows, and groups.go makes one finding or question of each
+//   - cause.go says which mistake a run shows, and groups.go makes one finding of each
+//   - questions.go groups and orders the questions
 //   - confirm.go looks at the repeats of a finding, and warm.go says when a warm run counts
 package verdict
 
@@ -74,7 +75,7 @@ func (v Verdict) Outcomes() []Outcome { return slices.Clone(v.outcomes) }
 // Findings returns one finding for each mistake.
 func (v Verdict) Findings() []Finding { return slices.Clone(v.findings) }
 
-// Questions returns one question for each mistake that may do harm.
+// Questions returns the open questions, the most severe first.
 func (v Verdict) Questions() []Question { return slices.Clone(v.questions) }
 
 // Accepted returns the names under `accept` that a run has shown.
@@ -107,6 +108,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v := Verdict{model: d.cache.model, doubts: slices.Clone(facts.Doubts)}
 	v.findings, v.outcomes = d.confirmAll(d.withColdQuestions(d.judgeAll()))
 	v.outcomes, v.doubts = d.withoutLateWork(v.outcomes), append(v.doubts, d.unconfirmed...)
+	d.nameByProgram(v.findings)
 	v.told = d.questionsOf(v.outcomes)
 	isToldByFinding := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) }
 	v.questions = slices.DeleteFunc(slices.Clone(v.told), isToldByFinding)

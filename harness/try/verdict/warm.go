@@ -160,7 +160,7 @@ func (d *decider) withColdQuestions(all []Outcome) []Outcome {
 	asksAnew := func(o Outcome) (isNew bool) {
 		for _, each := range o.Questions() {
 			if len(o.Findings()) == 0 && o.Doubt == "" {
-				isNew, asked[each.Name] = isNew || !asked[each.Name], true
+				isNew, asked[each.AnswerKey()] = isNew || !asked[each.AnswerKey()], true
 			}
 		}
 		return isNew

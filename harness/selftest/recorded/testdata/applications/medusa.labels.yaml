@@ -15,3 +15,5 @@ questions:
   capture-capture-split-transaction: harmful. The payment is captured, Medusa deletes its capture, and the repeat is told 200. --time has ended before its 32 days
   cancel-payment-data-swallowed-error: harmful. The order is cancelled, but the buyer's money stays reserved, and can still be captured. --time has ended before its 32 days
   cancel-order-status-dual-write: repeated. The payment is cancelled and the order stays pending, as in a finding
+  cancel-stripe-cancel-swallowed-error: repeated. The buyer's money stays reserved, as in another question
+  refund-order-change-status-orphaned-job: repeated. The refund stays pending, as in another question

@@ -14,3 +14,9 @@ questions:
   order-beside-rival-check-then-act: harmless. It only counts how often the voucher was put into a basket
   order-beside-rival-race: harmless. It is a cache, whose rows differ by chance
   process-order-ordernote-check-then-act: harmless. The order's history has one note twice
+  order-checkout-paid-id-thumbnail-kvstore-split-transaction: harmless. It is a cache
+  order-checkout-paid-id-thumbnail-kvstore-split-transaction-2: harmless. It is a cache
+  order-checkout-paid-id-thumbnail-kvstore-split-transaction-3: harmless. It is a cache
+  order-checkout-paid-id-thumbnail-kvstore-wrong: harmless. It is a cache
+  order-voucher-voucher-num-basket-additions-unchecked-payment: harmless. It only counts how often the voucher was put into a basket
+  order-basket-basket-vouchers-unchecked-payment: harmless. The basket and the session rightly stay if the buyer does not pay
