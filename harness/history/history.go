@@ -34,6 +34,8 @@ type History struct {
 	Incomplete map[string]string `json:"incomplete,omitempty"`
 	// Steps are the steps and checks of the scenario that ran, in order.
 	Steps []Step `json:"steps,omitzero"`
+	// Invariants has the result of each invariant after the run has settled. Only `try` sets it.
+	Invariants []Invariant `json:"invariants,omitzero"`
 }
 
 // WorkerID identifies one incarnation of a worker: the worker from one start to its end.
@@ -195,6 +197,10 @@ func (h History) Final(hide func(string) string) History {
 	h.Steps = mapped(h.Steps, func(s Step) Step {
 		texts(&s.Text)
 		return s
+	})
+	h.Invariants = mapped(h.Invariants, func(i Invariant) Invariant {
+		i.Problem, i.Rows, i.Identifiers = text(i.Problem), mapped(i.Rows, text), mapped(i.Identifiers, text)
+		return i
 	})
 	h.Incomplete = maps.Clone(h.Incomplete)
 	for store, why := range h.Incomplete {

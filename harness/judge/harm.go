@@ -70,11 +70,12 @@ const (
 	Wrong                     // a value that no allowed end has
 	WontStart                 // a program fails at every start
 	Stuck                     // the job is in a state that the baseline only passes through
+	Violated                  // an invariant of the user's does not hold
 )
 
 // String returns the kind as a part of a file's name.
 func (k Kind) String() string {
-	return [...]string{"", "twice", "lost", "wrong", "wont-start", "stuck"}[k]
+	return [...]string{"", "twice", "lost", "wrong", "wont-start", "stuck", "violated"}[k]
 }
 
 // Shape says more exactly what a difference is.

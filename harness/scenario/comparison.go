@@ -99,6 +99,11 @@ func comparisonsFor(worker bool) string {
 // ValidateComparison reports the mistakes of a subject and its comparison.
 func (p *Plan) ValidateComparison(at yaml.Position, subject *Subject, comparison *Comparison) {
 	validateSubject(p, at, subject)
+	p.validateExpected(at, subject, comparison)
+}
+
+// validateExpected reports the mistakes of a comparison.
+func (p *Plan) validateExpected(at yaml.Position, subject *Subject, comparison *Comparison) {
 	kinds := comparison.kinds()
 	isWorker := len(subject.Worker) > 0
 	countsForWorker := isWorker && len(kinds) == 2 && kinds[0] == "count" && (kinds[1] == "event" || kinds[1] == "line")

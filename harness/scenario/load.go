@@ -54,6 +54,7 @@ type loader struct {
 	folders     []string                 // the folders whose scenario files were all loaded
 	fixedSystem *System                  // the system of every scenario; nil to search for the system files
 	loaded      map[string]bool          // scenario files, by absolute path
+	isDraft     bool                     // see LoadDraft
 }
 
 func newLoader(steps []yaml.Kind) *loader {
@@ -249,6 +250,9 @@ func (l *loader) loadSystem(file string) *System {
 	system.completePrograms(&l.problems)
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
+	if !l.isDraft {
+		l.problems.add(system.ValidateQueries())
+	}
 	l.suite.Systems = append(l.suite.Systems, system)
 	return system
 }

@@ -48,6 +48,8 @@ type System struct {
 	Try       *Try                 `key:"try" doc:"What lostreply try repeats if it gets no command."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
+	Invariants yaml.Map[Invariant] `key:"invariants" doc:"What must hold whenever a run has settled, by name."`
+
 	// File is the path of the system file, and Folder is its folder.
 	File   string `key:"-"`
 	Folder string `key:"-"`
@@ -217,8 +219,8 @@ func (s *System) validate(problems *problemList) {
 	for _, entry := range s.Events.Entries {
 		validateEvent(s, problems, entry)
 	}
-	for _, entry := range s.Facts.Entries {
-		validateFact(s, problems, entry)
+	for _, entry := range s.Invariants.Entries {
+		validateInvariant(s, problems, entry)
 	}
 	for _, entry := range s.Accept.Entries {
 		if strings.TrimSpace(entry.Value.Reason) == "" {
@@ -401,8 +403,8 @@ func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, n
 var quotedOrComment = regexp.MustCompile(
 	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
 
-// validateFact reports a fact that can't be read, or that does not have exactly one query.
-func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
+// validateFact reports a fact that can't be read, or that does not have exactly one query. Messages call it noun.
+func validateFact(s *System, problems *problemList, noun string, entry yaml.Entry[Fact]) {
 	fact := entry.Value
 	if fact.Queue != "" {
 		s.Stores().broker(problems, fact.At, fact.Database)
@@ -413,12 +415,13 @@ func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 	}
 	if len(fact.Redis) > 0 {
 		if fact.Database.Value != "" {
-			problems.addf(fact.At, "fact %s is read from Redis: leave database out", entry.Name)
+			problems.addf(fact.At, "%s %s is read from Redis: leave database out", noun, entry.Name)
 		}
 		if s.Servers[RedisName] == nil {
 			problems.addf(
 				fact.At,
-				"fact %s is read from Redis, but the system has none: add redis: {} to it",
+				"%s %s is read from Redis, but the system has none: add redis: {} to it",
+				noun,
 				entry.Name,
 			)
 		}
@@ -442,9 +445,9 @@ func validateFact(s *System, problems *problemList, entry yaml.Entry[Fact]) {
 	}
 	switch {
 	case statements == 0:
-		problems.addf(fact.At, "fact %s has no query: add one, such as select …", entry.Name)
+		problems.addf(fact.At, "%s %s has no query: add one, such as select …", noun, entry.Name)
 	case statements > 1:
-		problems.addf(fact.At, "fact %s has %d statements: write one fact for each", entry.Name, statements)
+		problems.addf(fact.At, "%s %s has %d statements: write one %[1]s for each", noun, entry.Name, statements)
 	}
 }
 

@@ -36,6 +36,7 @@ type Check struct {
 	Exposes string        `key:"exposes" doc:"In a negative control: the damage that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
+	Invariants yaml.Text `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
 }
 
 // Doc is the step's line in the reference.
@@ -48,6 +49,10 @@ func (s *Check) extraTime() time.Duration { return s.Within }
 // Plan checks the comparison, and tells the plan that the scenario has a check.
 func (s *Check) Plan(p *scenario.Plan) {
 	p.CountCheck(s.Line != nil)
+	if s.Invariants.Value != "" {
+		s.planInvariants(p)
+		return
+	}
 	if s.Exposes != "" {
 		p.MarkExposed()
 	}
@@ -127,6 +132,9 @@ func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 
 // evaluate reads the subject once, and compares it.
 func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+	if step.Invariants.Value != "" {
+		return checkInvariants(ctx, fx, step), nil
+	}
 	if len(step.Worker) > 0 {
 		return evaluateWorkers(fx, step)
 	}
@@ -137,13 +145,20 @@ func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Li
 	if step.As != "" {
 		fx.Remember(step.As, table)
 	}
+	return compareTable(ctx, fx, step, table, step.fresh())
+}
+
+// compareTable compares the subject of a check, which has been read.
+func compareTable(
+	ctx context.Context, fx *fixture.Fixture, step *Check, table check.Table, fresh bool,
+) ([]check.Line, error) {
 	comparison, err := comparisonOf(fx, step.Field, &step.Comparison)
 	if err != nil {
 		return nil, err
 	}
 	expectation := check.Expectation{Comparison: comparison, Title: step.Title, Exposes: step.Exposes}
 	if step.Of.Value != "" {
-		existing, err := fx.Fact(ctx, step.Of.Value, step.fresh())
+		existing, err := fx.Fact(ctx, step.Of.Value, fresh)
 		if err != nil {
 			return nil, err
 		}

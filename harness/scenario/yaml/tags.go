@@ -134,6 +134,9 @@ func (l layout) nearestField(word string, pairs []pair) (field, bool) {
 	return l.find(nearest)
 }
 
+// KeysOf returns the keys that a struct accepts, sorted.
+func KeysOf[T any]() []string { return layoutOf(reflect.TypeFor[T]()).keys() }
+
 // keys returns the valid keys, sorted.
 func (l layout) keys() []string {
 	keys := make([]string, 0, len(l.fields))

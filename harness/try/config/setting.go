@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 )
@@ -30,6 +31,16 @@ type Setting struct {
 	StartCost time.Duration
 	// Deadline bounds each step: see timeline.Timeline.WithDeadline. It is generous until the programs are measured.
 	Deadline time.Duration
+
+	invariant string // see Awaiting
+	until     time.Duration
+}
+
+// Awaiting returns a setting whose scenarios check an invariant, and get more time while it is violated. For until,
+// see step.Settle.
+func (s Setting) Awaiting(invariant string, until time.Duration) Setting {
+	s.invariant, s.until = invariant, until
+	return s
 }
 
 // firstDeadline is for programs that have not been measured yet.
@@ -88,6 +99,11 @@ func (s Setting) ScenarioOf(write func(*plan.Script)) *scenario.Scenario {
 		script.Job.Database = ""
 	}
 	write(script)
+	var checks []scenario.Step
+	if s.invariant != "" {
+		script.Thorough, script.Until = true, s.until
+		checks = []scenario.Step{{Kind: "check", Action: &step.Check{Invariants: yaml.Text{Value: s.invariant}}}}
+	}
 	script.Settle()
 	result := &scenario.Scenario{
 		ID: yaml.Text{
@@ -97,6 +113,7 @@ func (s Setting) ScenarioOf(write func(*plan.Script)) *scenario.Scenario {
 		Deadline: s.Deadline,
 		Patience: Patience,
 		Steps:    script.Steps,
+		Expect:   checks,
 	}
 	if s.Job.IsSlow {
 		result.Patience = plan.TrueMinutes

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/fixture"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
+	"lostreply/harness/try/points"
 	"lostreply/harness/try/runs"
 )
 
@@ -31,7 +32,14 @@ func Baselines(ctx context.Context, in Input) (jobs []Job, _ error) {
 			jobs = append(jobs, *jobOf[name])
 		}
 	}
-	return jobs, nil
+	if system := in.Setting.System; system.Loaded().Invariants.Len() > 0 { // one may name a call that needs a fault
+		wasPoint := func(call string) bool { return points.HadCall(in.Setting, call) }
+		if err := system.KeepCallsOfFaults(wasPoint); err != nil {
+			return nil, err
+		}
+	}
+	_, err := in.checkInvariants(ctx, jobs)
+	return jobs, err
 }
 
 // learnFromOneRun makes the baseline, and the run without a job if it can't be a part of that.

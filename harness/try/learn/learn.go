@@ -6,7 +6,7 @@
 //   - job.go has the result, and learner.go the order of one job's experiments
 //   - idle.go runs the programs without a job. baseline.go finds the job and runs it. polls.go and databases.go guess
 //     one
-//   - sound.go and payments.go reject a baseline that has failed
+//   - sound.go and payments.go reject a baseline that has failed, and invariants.go an invalid invariant
 //   - again.go runs the job again, and later.go reaches another date for that
 //   - stripe.go adds the jobs that Stripe does by itself
 //   - resume.go takes the experiments of the last try, and dry_run.go makes as few as it can
@@ -51,6 +51,11 @@ func All(ctx context.Context, in Input, publish func([]Job)) error {
 	if err := in.Setting.System.KeepCallsOfFaults(wasPoint); err != nil {
 		return err
 	}
+	unaffected, err := in.checkInvariants(ctx, jobs)
+	if err != nil {
+		return err
+	}
+	learners[0].notTested(unaffected...)
 	hasIDs := false
 	for i := range jobs {
 		job := &jobs[i]

@@ -77,12 +77,12 @@ func (pl *Plan) WithoutFault() []Planned {
 	return []Planned{OneJob, TwoJobs}
 }
 
-// WithKey returns the fault with a key. It must be one of Applicable or WithoutFault.
+// WithKey returns the fault with a key. It must be one of Applicable, or have no fault.
 func (pl *Plan) WithKey(key string) Planned { return pl.byKey()[key] }
 
 func (pl *Plan) indexByKey() map[string]Planned {
 	index := map[string]Planned{}
-	for _, p := range slices.Backward(slices.Concat(pl.applicable(), pl.WithoutFault())) {
+	for _, p := range slices.Backward(slices.Concat(pl.applicable(), []Planned{OneJob, TwoJobs, Twins})) {
 		index[p.Key()] = p
 	}
 	return index

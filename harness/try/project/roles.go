@@ -131,22 +131,6 @@ func SaveAccepted(file string, all map[string]scenario.Acceptance) error {
 	return saveEntries(file, "accept", all)
 }
 
-// acceptanceIn reads an entry under `accept` of a system.yaml that can't be loaded yet.
-func acceptanceIn(node plainyaml.Node) (known scenario.Acceptance, err error) {
-	plain := struct {
-		Reason, Job string
-		After       map[string][]string
-	}{Reason: node.Value}
-	if node.Kind == plainyaml.MappingNode {
-		err = node.Decode(&plain)
-	}
-	known.Reason, known.Job = plain.Reason, plain.Job
-	for _, fault := range sortedKeys(plain.After) {
-		known.After.Set(fault, plain.After[fault])
-	}
-	return known, err
-}
-
 func saveEntries[V any](file, key string, entries map[string]V) error {
 	text, err := os.ReadFile(file)
 	if err == nil {

@@ -3,6 +3,7 @@
 //
 //   - spec.go has what the user has given, compose.go reads a Compose file, and system.go describes the programs
 //   - services.go adds fakes, stores.go adds stores, and roles.go says what is known about both
+//   - own.go keeps what the user has written in system.yaml, and checks the invariants there
 //   - paths.go finds the ids in the paths of calls
 //   - files.go writes the tests, and never replaces a file of the user's
 //   - git.go finds the files that a pull request has changed
@@ -37,6 +38,7 @@ type System struct {
 	Folder *Folder
 
 	isFixed bool // the file is the user's, or that of an earlier try
+	own     ownText
 
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's
@@ -159,36 +161,26 @@ func (s *System) describeJobs(workDir string) {
 	}
 }
 
-// keepAnswers takes the name, the roles and the accepted findings from the old system.yaml. It returns a text with the
-// names that are committed. These must stay as they are if a variable happens to have one, such as a branch's name.
-func (s *System) keepAnswers() (committed string, _ error) {
-	var old struct {
-		System string
-		Roles  map[string]string
-		Accept map[string]plainyaml.Node
+// keepAnswers takes the name and the user's own blocks from the old system.yaml. It returns a text with the names that
+// are committed. These must stay as they are if a variable happens to have one, such as a branch's name.
+func (s *System) keepAnswers() (committed string, err error) {
+	file, source := s.Folder.SystemFile(), s.Folder.oldSystem
+	if s.Earlier != nil && source == nil { // it writes into another folder, as a shard does
+		file = s.Earlier.File
+		if source, err = os.ReadFile(file); err != nil {
+			return "", err
+		}
 	}
-	if err := plainyaml.Unmarshal(s.Folder.oldSystem, &old); err != nil {
-		return "", fmt.Errorf("%s: %w", s.Folder.SystemFile(), err)
-	}
-	if s.Earlier != nil && s.Folder.oldSystem == nil { // it writes into another folder, as a shard does
-		s.described.Name, s.described.Accept, s.described.Roles = s.Earlier.Name, s.Earlier.Accept, s.Earlier.Roles
+	var old struct{ System string }
+	s.own, err = ownTextIn(file, source)
+	if err = cmp.Or(plainyaml.Unmarshal(source, &old), err); err != nil {
+		return "", fmt.Errorf("%s: %w", file, err)
 	}
 	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
 		s.described.Name = text(old.System)
 	}
-	for _, name := range sortedKeys(old.Accept) {
-		known, err := acceptanceIn(old.Accept[name])
-		if err != nil {
-			return "", fmt.Errorf("%s: accept: %s: %w", s.Folder.SystemFile(), name, err)
-		}
-		s.described.Accept.Set(name, known)
-		committed += fmt.Sprintln(known.After.Entries)
-	}
-	for _, name := range sortedKeys(old.Roles) {
-		s.described.Roles.Set(name, text(old.Roles[name]))
-	}
 	points, _ := os.ReadFile(s.Folder.PointsFile()) // a first try has none
-	return committed + fmt.Sprintln(sortedKeys(old.Accept), sortedKeys(old.Roles), string(points)), nil
+	return "\n" + s.own.text + string(points), nil
 }
 
 // keep keeps what an earlier try has found out. The tests of the jobs that are not tried now need that.
@@ -308,20 +300,20 @@ func (s *System) change(edit func() error) error {
 	if err := edit(); err != nil {
 		return err
 	}
-	const header = generatedHeader + "\n# It keeps what you write under `accept` and `roles`. " +
+	const header = generatedHeader + "\n" + keepsHeader + "`invariants`, `facts`, `roles` and `accept`. " +
 		"Without a command, it repeats what is under `try`.\n"
-	text := header + withPlaceholders(s.described, s.secrets)
+	text := header + withPlaceholders(withoutOwn(s.described), s.secrets) + s.own.text
 	if text == s.text {
 		return nil
 	}
 	if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
 		return fmt.Errorf("write system.yaml: %w", err)
 	}
-	loaded, err := scenario.LoadSystem(s.Folder.path)
+	loaded, err := scenario.LoadDraft(s.Folder.path)
 	if err == nil {
 		s.text, s.current = text, loaded
 	}
-	return err
+	return s.own.relocate(err, text)
 }
 
 // Label is LabelOf for the user. A secret in the path must be hidden while it is still whole.
@@ -396,11 +388,6 @@ func (s *System) Print(value *scenario.Scenario) string {
 func withPlaceholders(value any, secrets *secret.Set) string {
 	node := yaml.Encode(value)
 	refer(node, secrets)
-	for i := 1; i < len(node.Content); i += 2 {
-		if node.Content[i-1].Value == "accept" {
-			node.Content[i].Style = 0 // each has its own line, which the user deletes after a fix
-		}
-	}
 	return yaml.Print(node)
 }
 

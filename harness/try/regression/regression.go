@@ -26,6 +26,9 @@ import (
 func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
 	fault, harm := pl.WithKey(test.Run.Fault.Key), test.Harm
 	fault.Variant = test.Run.Variant
+	if harm.Kind == judge.Violated {
+		return invariantScenario(s, fault, test)
+	}
 	holdsOneJob := fault.HoldsPoint() && fault.Family != plan.Race && !fault.BeforeJob
 	guards = guards && harm.Kind == judge.Twice && holdsOneJob
 
@@ -61,6 +64,17 @@ func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *
 	}
 	result.ID, result.Title = text(test.Name), titleOf(s.Job, fault, harm)
 	result.SystemName, result.Expect = text(s.System.Loaded().Name.Value), checks
+	return result
+}
+
+// invariantScenario returns the scenario that checks for the violation of an invariant.
+func invariantScenario(s config.Setting, fault plan.Planned, test verdict.Test) *scenario.Scenario {
+	result := s.Awaiting(test.Harm.Name, test.Until()).ScenarioOf(func(script *plan.Script) {
+		giveTime(script, fault, test)
+		fault.Write(script, string(fault.Phase))
+	})
+	result.ID, result.Title = text(test.Name), test.Harm.Name
+	result.SystemName = text(s.System.Loaded().Name.Value)
 	return result
 }
 

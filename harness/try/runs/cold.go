@@ -42,6 +42,8 @@ func (t *Runner) runCold(ctx context.Context, o Order) (_ verdict.Observation, e
 		return verdict.Observation{Problem: "the try was interrupted before this run"}, nil
 	case w.Experiment != nil:
 		r, err = t.experiment(ctx, s, pl, *w.Experiment)
+	case w.Repeat != nil && w.Repeat.Run.Fault.Experiment != nil:
+		r, err = t.experiment(ctx, s.Awaiting(w.Repeat.Harm.Name, w.Repeat.Until()), pl, *w.Repeat.Run.Fault.Experiment)
 	case w.Repeat != nil:
 		s.Options.Stage("running each finding again")
 		printed := s.System.Print(regression.Scenario(s, pl, *w.Repeat, false))

@@ -173,5 +173,6 @@ func inTurns(e judge.Experiment) Probe {
 
 // observed returns what is known of a run that has ended well.
 func observed(h history.History) *Observation {
+	h.Invariants = nil // it is judged under its own name, or has no job
 	return &Observation{Observation: verdict.Observation{History: h, Complete: true}}
 }

@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/step"
 	"lostreply/harness/store"
 	"lostreply/harness/try/config"
 	"lostreply/harness/try/plan"
@@ -37,6 +38,7 @@ func (t *Runner) observe(
 	defer stop(nil)
 	var running *fixture.Fixture
 	var began time.Time
+	var invariants []history.Invariant
 	watch := Probe(func(during context.Context, fx *fixture.Fixture) error {
 		running = fx
 		if s.IsLearning {
@@ -66,6 +68,7 @@ func (t *Runner) observe(
 		StoreFailed: func(err error) { r.storeFailure = err },
 		End: func(during context.Context, fx *fixture.Fixture) (err error) {
 			r.Complete, r.TimedOut = true, hasTimedOut(fx)
+			invariants = step.Invariants(during, fx)
 			if s.IsLearning {
 				t.meter.note(fx.Time.Needs())
 				r.Took, r.NeverCalled = realtime.Since(began), fx.NeverCalled()
@@ -81,6 +84,7 @@ func (t *Runner) observe(
 		r.refused = append(r.refused, call)
 	}
 	r.takeResult(result, s.Job)
+	r.History.Invariants = invariants
 	return r
 }
 

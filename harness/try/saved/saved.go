@@ -99,6 +99,9 @@ func (l *Last) Open() (config.Options, *project.System, error) {
 func (l *Last) Learned(base config.Setting, runner *runs.Runner) (jobs []learn.Job, err error) {
 	for _, each := range l.jobs {
 		s, index := base, each.Index
+		if err := s.System.RequireSameInvariants(index.Facts.Experiments.Baseline); err != nil {
+			return nil, err
+		}
 		if s.Job, err = index.Job.restore(s.Options); err != nil {
 			return nil, project.NeedsInput{Reason: err}
 		}

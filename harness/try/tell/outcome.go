@@ -96,6 +96,9 @@ func (r *teller) finding(found verdict.Finding, file string) Finding {
 		drawn: report.TrialFinding{Run: r.drawRun(o, harms, true)},
 	}
 	f.drawn.Run.Source = at.excerpt
+	if d.Kind == judge.Violated {
+		return r.withViolation(f, found)
+	}
 	if o.Pair != "" {
 		f.Job = plan.PairText(o.Pair)
 	}

@@ -204,6 +204,9 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 	for _, f := range r.Findings {
 		f.Also = nil
 		f.drawn.Summary, f.drawn.Also = f.Title(), append(f.Ends(math.MaxInt), f.Lines()...)
+		for _, row := range f.Rows {
+			f.drawn.Also = append(f.drawn.Also, [2]string{"Row", row})
+		}
 		for _, each := range f.Differences {
 			if !each.IsHeadline && !each.IsDeclared { // those are shown above
 				f.drawn.Also = append(f.drawn.Also, [2]string{"Also", each.Text})

@@ -31,6 +31,8 @@ type Finding struct {
 	Headline string   `json:"headline"`      // CHARGED TWICE
 	Summary  string   `json:"summary"`       // 1 order, 2 charges
 	Story    []string `json:"story"`         // what the workers did, and what went wrong, line by line
+	// Rows show how an invariant is violated. Summary is then its name.
+	Rows []string `json:"rows,omitempty"`
 	// Books says how a table and a service disagree about an amount; empty if they don't.
 	Books string `json:"books,omitempty"`
 	// Serial says how two jobs that have met end one after the other, in a line for each order.

@@ -44,7 +44,11 @@ func (p Printer) Result(r Report) string {
 
 // Finding returns all that a finding says, after an empty line.
 func (p Printer) Finding(f Finding) string {
-	lines := slices.Concat([]string{""}, headlineOf(f.Headline, f.Title(), f.Mistake), indented(f.Story), []string{""})
+	lines := append([]string{""}, headlineOf(f.Headline, f.Title(), f.Mistake)...)
+	for _, row := range f.Rows {
+		lines = append(lines, story.Cut("   | "+row, Width))
+	}
+	lines = slices.Concat(lines, indented(f.Story), []string{""})
 	var advice []string
 	for _, each := range f.Lines() {
 		advice = append(advice, labelled(each)...)

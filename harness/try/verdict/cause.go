@@ -23,6 +23,8 @@ type Cause struct {
 	Program string `json:",omitempty"`
 	// Kind is that of the harm, if that is a repeat or has no mistake.
 	Kind judge.Kind `json:",omitempty"`
+	// Invariant is the name of the one that is violated, if any.
+	Invariant string `json:",omitempty"`
 }
 
 // isMeeting reports whether its route names two jobs that meet.
@@ -65,7 +67,8 @@ func (d *decider) isUnderTest(program string) bool {
 // IsShared reports whether runs with these causes and harmed subjects are one finding. If one fault repeats only a
 // charge, and another only a debit, each needs its own fix.
 func IsShared(a, b Cause, subjects, others []string) bool {
-	if a.Route != b.Route || a.Mistake != b.Mistake || a.Kind != b.Kind || a.IsInOtherProgram(b) {
+	isAlike := a.Route == b.Route && a.Mistake == b.Mistake && a.Kind == b.Kind && a.Invariant == b.Invariant
+	if !isAlike || a.IsInOtherProgram(b) {
 		return false
 	}
 	m, _ := mistake.Named(a.Mistake)

@@ -32,11 +32,13 @@ type Job struct {
 	Heartbeats          plan.Heartbeats
 	Keyless, WithoutKey []string `json:",omitempty"` // see mistake.Run
 	KeysOfRivals        []string `json:",omitempty"` // see plan.Plan.KeysOfRivals
+	Name                string   `json:",omitempty"` // empty if it has none
 }
 
 // JobOf returns the facts about a plan's job.
 func JobOf(pl *plan.Plan) Job {
 	job := Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats, KeysOfRivals: pl.KeysOfRivals()}
+	job.Name = pl.Job.Prefix("")
 	for _, name := range pl.Loaded().CallNames() {
 		if call, _ := pl.Loaded().Call(name); call.Key == nil && plan.IsReadyMade(plan.ServiceOf(name)) {
 			job.Keyless = append(job.Keyless, name)
@@ -69,6 +71,9 @@ type Fault struct {
 	// Pair and Follows are as in plan.Planned. Way is set for a meeting: see plan.Planned.Way.
 	Pair, Follows string         `json:",omitempty"`
 	Way           map[string]int `json:",omitempty"`
+
+	// Experiment is set if it stands for a variation of the baseline, in which only invariants are judged.
+	Experiment *judge.Experiment `json:"-"`
 }
 
 // FaultOf returns the facts about a planned fault.

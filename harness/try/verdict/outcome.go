@@ -24,6 +24,8 @@ type Outcome struct {
 	Blame
 	// Accepted is what it has shown of the names under `accept`.
 	Accepted []Accepted
+	// Violations are the invariants that a run with its fault violates. They are not among its Harms.
+	Violations []judge.Harm
 	plan.Variant
 	// HadMoreTime is true if it replaces a run that has left work unfinished. WorksLate is true if that took more than
 	// a day.
@@ -37,7 +39,7 @@ func (o Outcome) Proven() []judge.Harm {
 	if o.Doubt != "" {
 		return nil
 	}
-	return o.Findings()
+	return append(o.Findings(), o.Violations...)
 }
 
 // Counts reports whether it is the outcome by which a fault is counted.

@@ -6,6 +6,7 @@
 //   - cause.go says which mistake a run shows, and groups.go makes one finding of each
 //   - questions.go groups and orders the questions
 //   - confirm.go looks at the repeats of a finding, and warm.go says when a warm run counts
+//   - invariants.go makes a finding of each invariant that is violated
 package verdict
 
 import (
@@ -112,6 +113,7 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	v.told = d.questionsOf(v.outcomes)
 	isToldByFinding := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) }
 	v.questions = slices.DeleteFunc(slices.Clone(v.told), isToldByFinding)
+	d.addViolations(&v)
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. "+
 			"If they don't matter, give them the role ignore")
@@ -173,6 +175,7 @@ type Cache struct {
 type result struct {
 	value any
 	lacks *Wish
+	used  []Wish // the runs that it rests on
 }
 
 // decider is one call of Decide.
@@ -181,7 +184,8 @@ type decider struct {
 	cache  *Cache
 	model  *judge.Model
 	wishes []Wish
-	lacks  *Wish // the first run that the current step has missed. What else it needs may depend on that one
+	lacks  *Wish  // the first run that the current step has missed. What else it needs may depend on that one
+	used   []Wish // the runs that the steps have looked at
 
 	unconfirmed []string       // what no repeat has confirmed
 	confirms    map[Cause]bool // those that a cold run shows, or is to show: see runThatCounts
@@ -199,7 +203,9 @@ func newDecider(facts Facts, cache *Cache) *decider {
 // run returns a run, or notes that it is lacking.
 func (d *decider) run(w Wish) (_ Observation, found bool) {
 	r, found := d.Runs[w.Key]
-	if !found && d.lacks == nil {
+	if found {
+		d.used = append(d.used, w)
+	} else if d.lacks == nil {
 		d.lacks = &w
 	}
 	return r, found
@@ -237,10 +243,13 @@ func cached[T any](d *decider, key string, step func() T) (_ T, isFinal bool) {
 		_, hasCome := d.Runs[known.lacks.Key]
 		isKnown = !hasCome
 	}
-	if !isKnown {
+	if isKnown {
+		d.used = append(d.used, known.used...)
+	} else {
+		before := len(d.used)
 		d.lacks = nil
 		known.value = step()
-		known.lacks = d.lacks
+		known.lacks, known.used = d.lacks, slices.Clone(d.used[before:])
 		d.cache.results[key] = known
 	}
 	if known.lacks != nil {
