@@ -6,7 +6,7 @@ package generated
 type bug struct {
 	name string
 	// mistakes are those whose page in docs/MISTAKES.md describes it, and whose fix removes it. They are chosen from
-	// the code, and never from what `try` says.
+	// the code, and never from what `try` says. A bug without any must violate an invariant.
 	mistakes []string
 	// designs and ways are those that it fits; empty for all. It needs a habit, unless that is empty.
 	designs, ways []string
@@ -40,4 +40,7 @@ var sharedBugs = []bug{
 	{name: "key-of-the-minute", mistakes: list("new-key-per-attempt"), designs: charging},
 
 	{name: "revenue-apart", mistakes: list("split-transaction"), needs: "revenue"},
+
+	// The baseline has this bug too, so only an invariant shows it.
+	{name: "ledger-is-net", needs: declaresInvariants},
 }

@@ -47,7 +47,7 @@ func TestEachMistakeHasABugOrAReason(t *testing.T) {
 	}
 	var covered []string
 	for _, b := range allBugs() {
-		covered = append(covered, b.mistakes[0])
+		covered = append(covered, b.mistakes[:min(1, len(b.mistakes))]...)
 		for _, name := range b.mistakes {
 			if _, exists := mistake.Named(name); !exists {
 				t.Errorf("the bug %s expects %s, which is no mistake", b.name, name)
@@ -91,7 +91,8 @@ func TestShopAndListsHaveTheSameNames(t *testing.T) {
 		}
 	}
 	for _, h := range habits {
-		if isInSchema := h.data != nil || h.name == "numbers"; !asked[h.name] && !isInSchema {
+		needsNoCode := h.data != nil || h.name == "numbers" || h.name == declaresInvariants
+		if !asked[h.name] && !needsNoCode {
 			t.Errorf("the habit %s has no code", h.name)
 		}
 	}

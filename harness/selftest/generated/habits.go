@@ -60,6 +60,8 @@ var habits = []habit{
 	{name: "rates", designs: charging}, // it asks for exchange rates, and can do without them
 	{name: "quick-retry", designs: charging},
 	{name: "charges-api", designs: charging},
+
+	{name: declaresInvariants, needs: "ledger"},
 }
 
 var (

@@ -22,6 +22,7 @@ func (p Program) write(folder, shop string) error {
 		return err
 	}
 	return errors.Join(
+		p.writeInvariants(folder),
 		os.Link(shop, filepath.Join(folder, "shop")),
 		os.WriteFile(filepath.Join(folder, "variant.json"), variant, 0o644),
 		os.WriteFile(filepath.Join(folder, "schema.sql"), []byte(p.Schema()), 0o644),

@@ -19,6 +19,9 @@ const (
 
 // Finding is a finding of `try`. Its Mistake may be empty.
 type Finding struct {
+	// Rows is set for a violated invariant.
+	Rows []string
+
 	Name       string `json:"name"`
 	Mistake    string `json:"mistake,omitempty"`
 	FirstFault Fault  `json:"first_fault"`

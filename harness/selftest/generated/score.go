@@ -122,7 +122,9 @@ func whyNoVerdict(r Report) string {
 
 func (s Score) outcome(asksMoreThanTwin bool) Outcome {
 	isBroken := s.Program.Bug != ""
-	namesMistake := func(f Finding) bool { return slices.Contains(s.Program.Mistakes, f.Mistake) }
+	namesMistake := func(f Finding) bool {
+		return slices.Contains(s.Program.Mistakes, f.Mistake) || len(s.Program.Mistakes) == 0 && len(f.Rows) > 0
+	}
 	switch {
 	case !isBroken && len(s.Findings) > 0:
 		return FalseFinding

@@ -148,6 +148,9 @@ func addToLedger(tx database, o order) error {
 	if bug("ledger-apart") {
 		tx = db
 	}
+	if bug("ledger-is-net") {
+		o.cents -= 30
+	}
 	return tx.exec(`insert into ledger (order_id, cents) values ($1, $2)`, o.id, o.cents)
 }
 
