@@ -44,6 +44,10 @@ func Answers(d Harm) [2]Answer {
 		bug.If, fine.If, fine.Role = "each row matters", "only each account's sum matters", core.Sum
 	case AboutStatus:
 		bug.If, fine.If = "a client takes this for a success", "it tells the client that nothing was done"
+	case AboutResponse:
+		bug.If, fine.If = "a client relies on that field", "either response will do"
+	case AboutInvented:
+		bug.If, fine.If = "what the job does depends on that response", "any response will do"
 	case AboutOrder:
 		bug.If, fine.If = "these requests can overtake each other, as webhooks do", "their client waits for each reply"
 	case AboutUnpaid:

@@ -93,7 +93,7 @@ func (e Expectation) Holds(h history.History) bool {
 // counting expects as many facts with these values as there are among some.
 func (b *Model) counting(records []*core.Fact, group string, with core.State) Expectation {
 	e := Expectation{Group: group, With: with, Expired: b.Expires(group)}
-	e.Count = len(e.Matching(records))
+	e.Count = len(b.WithoutDuplicates(b.Usual, e.Matching(records)))
 	return e
 }
 
@@ -159,6 +159,7 @@ func (c *comparison) expect(want, got *core.Fact, name string) Expectation {
 func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 	if finding.Expectation.Group != "" {
 		all = append(all, finding.Expectation)
+		all[0].OrMore = all[0].OrMore || finding.Kind != Twice && all[0].Count > 0 && b.HasDuplicate(all[0].Group)
 	}
 	endsLikeBaseline := !run.Test.hasOwnEnd() && !slices.Contains([]Test{Alone, NoJob, Decline}, run.Test)
 	if !endsLikeBaseline || finding.Shape == Refused {
@@ -179,7 +180,7 @@ func (b *Model) Expectations(run TestRun, finding Harm) (all []Expectation) {
 		case b.IsUneven(group) || group == finding.Expectation.Group || r.Final() == nil:
 		case slices.ContainsFunc(append(r.Fields(), core.Whole), isSummed): // it may have any number of rows
 		case r.Call != nil && (count > 0 || finding.Kind != 0):
-			e.OrMore = count > e.Count || b.mayRepeat(r)
+			e.OrMore = count > e.Count || b.mayRepeat(r) || b.HasDuplicate(group)
 			all = append(all, e)
 		case r.Kind == history.MessageEffect:
 			e.OrMore = true

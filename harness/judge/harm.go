@@ -58,6 +58,8 @@ type Harm struct {
 	Follows bool
 	// Expectation holds for the allowed end, and not for the run. Its Group is empty if no effect shows the difference.
 	Expectation Expectation
+	// Response is set instead if only a response shows it.
+	Response *WrongResponse `json:",omitempty"`
 }
 
 // Kind is what has gone wrong.
@@ -131,7 +133,12 @@ const (
 	AboutPlan                       // does this value give the customer the plan?
 	AboutTime                       // would the work be finished with more than a day?
 	AboutSharedKey                  // is one idempotency key meant to keep the second job out?
+	AboutResponse                   // may the response of this route differ?
+	AboutInvented                   // does the job depend on the response to this read?
 )
+
+// InventedAspect ends the name of a question with the topic AboutInvented.
+const InventedAspect = ":invented"
 
 // Headline is the difference in capitals: CHARGED TWICE.
 func (d Harm) Headline() string {

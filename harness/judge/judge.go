@@ -191,6 +191,8 @@ type Judgement struct {
 	Doubt string
 	// NotTested says what this run can't show; empty for nothing.
 	NotTested string
+	// NeedsVirtualClock is true if missing work is excused only because the clock is real.
+	NeedsVirtualClock bool
 	// HasExpiredCopy is true if the fault must also be tried without its downtime: see core.OldCopy.
 	HasExpiredCopy bool
 	// Serial has the ends of two jobs one after the other, if a Meeting does not pass.
@@ -295,6 +297,7 @@ func (b *Model) tell(run TestRun, result *core.Comparison, relate func(*comparis
 	slices.SortStableFunc(j.Harms, Compare)
 	isBlocked := slices.ContainsFunc(result.Differences, func(d core.Difference) bool { return d.Rule == core.Blocked })
 	if run.History.RealTime && isBlocked {
+		j.NeedsVirtualClock = result.Obstacle == noObstacle
 		j.NotTested = "work that is unfinished after a few seconds, as the clock is real (" + j.Excused()[0].Text + ")"
 	}
 	return j

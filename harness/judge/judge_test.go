@@ -26,6 +26,7 @@ import (
 //	fault                  kills the worker at the last reply
 //	start, crash, exit     begin and end an incarnation of the worker
 //	request STATUS [ROUTE] is a request of the job's sender; "again STATUS" is a copy of the last one
+//	… ROUTE => BODY        gives it a response body
 //	rival STATUS [ROUTE]   is the request of a second job's sender
 //	step KIND TEXT         is a step of the scenario
 func historyOf(t *testing.T, date, script string) history.History {
@@ -117,6 +118,10 @@ func (s *scribe) request(kind, status, route string) {
 		op.Worker = "job-2"
 		s.Workers = append(s.Workers, history.Worker{WorkerID: op.WorkerID, Program: "job"})
 	}
+	route, body, _ := strings.Cut(route, " => ")
+	if body != "" {
+		op.Reply.Text = status + "\n\n" + body
+	}
 	op.Verb, op.Object, _ = strings.Cut(route, " ")
 	_, _ = fmt.Sscan(status, &op.Status)
 }
@@ -133,6 +138,7 @@ func (s *scribe) call(verb, fullName, fields string) {
 		Call:    &history.Call{Name: name, Accepted: true},
 	})
 	op.Call.ID = fmt.Sprint("ch_", len(s.Calls(fullName)))
+	op.Call.ByBuyer = fullName == "stripe.buy"
 	switch verb {
 	case "REFUSED":
 		op.Call.Accepted = false

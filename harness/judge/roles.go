@@ -15,6 +15,9 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 		for _, op := range h.Where(func(op *history.Operation) bool { return op.Sending > 0 }).Operations {
 			names[history.WithoutIDs(op.Object)] = true
 		}
+		for _, op := range h.Where(func(op *history.Operation) bool { return op.Call != nil }).Operations {
+			names[op.To+".*"+InventedAspect] = true // a read is no fact, and may have no name in system.yaml
+		}
 		for _, f := range core.Facts(h) {
 			for _, field := range append(f.Fields(), core.Whole) {
 				for _, name := range f.Names(field) {
@@ -31,7 +34,8 @@ func UnusedRoles(roles core.Roles, runs ...history.History) []string {
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
 		return !slices.ContainsFunc(known, func(name string) bool {
 			isFieldOfRoute := strings.HasPrefix(name, "/") && strings.HasPrefix(pattern, name+".")
-			return core.Matches(pattern, name) || core.Matches(stem, name) || isFieldOfRoute
+			isRead := strings.HasSuffix(name, InventedAspect) && core.Matches(name, pattern)
+			return core.Matches(pattern, name) || core.Matches(stem, name) || isFieldOfRoute || isRead
 		})
 	})
 }

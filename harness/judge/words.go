@@ -27,6 +27,8 @@ func (c *comparison) word(d core.Difference) entry {
 	case d.Check != "":
 		e.Check = d.Check
 		severity = c.wordCheck(&e)
+	case d.InResponse:
+		severity = c.wordResponse(&e)
 	case d.Link != nil:
 		severity = c.wordLink(&e)
 	case f.Kind == core.ReplyKind:

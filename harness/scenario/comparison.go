@@ -19,8 +19,8 @@ type Subject struct {
 	Worker   Names     `key:"worker" one:"subject" doc:"A worker."`
 	File     yaml.Text `key:"file" one:"subject" min:"1" doc:"A file as the run's workers see it. A relative path is looked up in ${scratch}, beside system.yaml, and then in the folders of the programs."`
 	Field    string    `key:"field" doc:"The column to compare. Default: the only one."`
-	// With is for Effects.
-	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, an empty text is no value, and * stands for any text."`
+	// With is for Effects and Requests.
+	With yaml.Map[string] `key:"with" doc:"Only the effects with these values, as texts. a.b is a nested field, an empty text is no value, and * stands for any text. With requests: only those with such a successful response; (route) is the method and path."`
 	// Expired is for Effects.
 	Expired bool   `key:"expired" doc:"With effects: also count the rows that were deleted a minute or more after their last change."`
 	Sum     string `key:"sum" doc:"With effects: compare only the sum of this column, as one row with one text."`
@@ -168,8 +168,8 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 	}
 	if subject.Effects.Value != "" {
 		validateEffects(p, subject.Effects)
-	} else if subject.With.Len() > 0 {
-		p.Problemf(subject.With.At, "with is for effects: leave it out")
+	} else if subject.With.Len() > 0 && subject.Requests.Value == "" {
+		p.Problemf(subject.With.At, "with is for effects and requests: leave it out")
 	} else if subject.Expired {
 		p.Problemf(at, "expired is for effects: leave it out")
 	} else if subject.Sum != "" {

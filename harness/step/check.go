@@ -206,7 +206,9 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 	case subject.Requests.Value != "":
 		table := check.Table{Columns: []string{"request", "outcome", "errors"}}
 		for _, s := range fx.History().Sendings(func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }) {
-			table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome(), int64(s.ServerErrors())})
+			if subject.With.Len() == 0 || core.HasResponse(s, wantedEffects(subject).With) {
+				table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome(), int64(s.ServerErrors())})
+			}
 		}
 		return table, nil
 	default:

@@ -19,6 +19,11 @@ type Difference struct {
 	// Link is set if the field has a symbol that refers to something else than in the allowed end. It is the fact that
 	// should have the symbol too, or that has it although it should have its own.
 	Link *Fact
+	// InResponse is true for a stable field of a response. If that contradicts the run's own data, Stored and Column say
+	// where.
+	InResponse bool
+	Stored     *Fact
+	Column     string
 	// Lacks is true if the run has only stopped early: a fact is missing or not yet removed, or a value is an earlier
 	// one.
 	Lacks bool
@@ -40,6 +45,9 @@ func (d Difference) Fact() *Fact { return cmp.Or(d.Want, d.Got) }
 // Name is the name whose role decides about it, such as accounts.credits. Of a document, that is its column.
 func (d Difference) Name() string {
 	column, _, _ := strings.Cut(d.Field, ".")
+	if d.InResponse && d.Stored == nil {
+		return d.Fact().Name(Whole) + ":response"
+	}
 	if d.Check != "" {
 		return d.Fact().Name(column) + ":" + d.Check
 	}

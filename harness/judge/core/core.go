@@ -59,10 +59,12 @@ type Model struct {
 	// Refused is the end of Refusal, or nil.
 	Refused    *End
 	renumbered *End
+	two        func() *End
 
 	background background
 	expiring   map[string]bool // groups whose rows are deleted when they are old
 	jobGroups  map[string]bool // see CameWithJob
+	duplicated map[string]bool // see HasDuplicate
 	generated  map[field]*variety
 	notID      map[field]bool // fields that differ from the key of their row in some sample
 	links      map[position][]position
@@ -88,6 +90,7 @@ func Learn(s Samples) *Model {
 		repeated:  map[position]bool{},
 	}
 	m.heartbeats = sync.OnceValue(s.Restart.Heartbeats)
+	m.two = sync.OnceValue(func() *End { return m.EndOf(s.Two) })
 	m.learnBackground()
 	m.learnExpiring()
 	m.Usual, m.Again = m.EndOf(s.Baseline), m.EndOf(s.Later)
@@ -117,6 +120,7 @@ func Learn(s Samples) *Model {
 	m.learnValues(m.Usual, m.Again, m.renumbered)
 	m.learnLinks(m.Usual, m.Again, m.renumbered)
 	m.learnJobGroups()
+	m.learnDuplicates()
 	return m
 }
 
@@ -182,6 +186,7 @@ var Rules = []Rule{
 	refunded,
 	blocked,
 	varyingCount,
+	baselineDuplicate,
 	harmless,
 	accepted,
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // ReplyKind is the kind of a fact about what a client was told. Its Object is the route, such as /orders/#/pay, and its
-// ID the client. Its fields are the body and the Location of the reply that counts. Only their symbols are compared.
+// ID the client. Its fields are the body and the Location of the reply that counts. See also responses.go.
 const ReplyKind history.EffectKind = "reply"
 
 // The fields in which two replies can differ, beside those with symbols.
@@ -133,6 +133,8 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 			all = append(all, Difference{Want: want, Got: got, Field: StatusField})
 		case c.IsRace && want.Copies.ServerErrors() == 0 && slices.ContainsFunc(got.Copies, c.failsAtOnce):
 			all = append(all, Difference{Want: want, Got: got, Field: ErrorField})
+		default:
+			all = append(all, c.compareResponses(p, want, got)...)
 		}
 	}
 	return all

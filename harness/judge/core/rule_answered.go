@@ -30,13 +30,15 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	}
 	isUnreached := func(other Difference) bool { // the buyer never got to the payment page
 		lacksPayment := other.Got == nil && other.Want.Call != nil && other.Want.Call.Call.ByBuyer
-		return lacksPayment && isHarmless(other.Name()+":unreached")
+		return lacksPayment && isHarmless(other.Name()+":unreached") && c.isExplainedBy(other.Want, d)
 	}
-	mayNeedBuyer := (d.Lacks || f.Kind == ReplyKind) && d.Check == ""
+	mayNeedBuyer := (d.Lacks || f.Kind == ReplyKind) && d.Check == "" && d.Stored == nil
 	isFurtherReply := d.Want == nil && f.Kind == ReplyKind
 	switch {
-	case mayNeedBuyer && slices.ContainsFunc(c.Differences, isUnreached) && !c.IsHalfSaved(d):
+	case mayNeedBuyer && slices.ContainsFunc(c.Differences, isUnreached):
 		return true
+	case d.InResponse:
+		return d.Stored == nil && isHarmless(d.Name())
 	case d.Check == Ended:
 		// Suppose that users.plan and users.status both stay after the subscription has ended. If the user has said for
 		// one of them that the program asks Stripe each time, that covers the other too.
@@ -51,6 +53,21 @@ func (c *Comparison) isAnswered(d Difference) bool {
 	}
 	isNewCall := d.Want == nil && f.Call != nil && c.OriginalOf(f) == nil
 	return isNewCall && isHarmless(d.Name()+":extra") || slices.ContainsFunc(c.Differences, isInstead)
+}
+
+// isExplainedBy reports whether a difference may follow from a buyer's payment that was never made.
+func (c *Comparison) isExplainedBy(payment *Fact, d Difference) bool {
+	f := d.Fact()
+	if f.Call != nil && !f.Call.Call.ByBuyer && slices.Contains(c.Known.Charging, f.Group) {
+		// The program's own charge needs that payment only if it completes it, as a capture does, or reacts to it.
+		isCompletion := history.WithoutIDs(f.Call.Object) != f.Call.Object
+		hasOwnRequest := slices.ContainsFunc(c.Allowed.Replies, func(request *Fact) bool {
+			return !request.IsRead() && history.IsServing(f.Call, request.Last())
+		})
+		return f.Call.ID > payment.Call.ID && (isCompletion || !hasOwnRequest)
+	}
+	saved := c.Allowed.savedAt(f, Whole)
+	return saved != nil && saved.ID > payment.Call.ID || !c.IsHalfSaved(d)
 }
 
 // IsHalfSaved reports whether a row is missing, although another is there that the baseline adds before the same

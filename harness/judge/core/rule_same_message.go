@@ -23,13 +23,13 @@ var sameMessage = Rule{
 }
 
 // hasSameContent reports whether two facts of the run have exactly the same values, apart from times.
-func (c *Comparison) hasSameContent(a, b *Fact) bool {
+func (e *End) hasSameContent(a, b *Fact) bool {
 	return a != b && every(keysOf(a.Final(), b.Final()), func(name string) bool {
 		one, other := a.Final()[name], b.Final()[name]
 		if one == other || name == IDField {
 			return true
 		}
-		return IsTime(c.History, one) && IsTime(c.History, other)
+		return IsTime(e.History, one) && IsTime(e.History, other)
 	})
 }
 

@@ -67,6 +67,10 @@ func isHarmlessAspect(aspect string) bool {
 		return true
 	case "in-flight": // the others can't avoid a repeat
 		return true
+	case "invented": // no result depends on the exchange rates
+		return true
+	case "response": // the client reads only the status
+		return true
 	case "order": // the client waits for each reply
 		return true
 	case "unreached": // the buyer gets an error, and can try again

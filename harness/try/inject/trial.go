@@ -82,6 +82,7 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 		Experiments: j.plan.Experiments, Job: verdict.JobOf(j.plan), Doubts: j.learned.Lessons.Doubts, Runs: j.runs,
 		Known: KnownIn(s.System, s.Job), Conceal: s.System.Conceal,
 	}
+	j.facts.Guesses = runs.GuessesIn(s, j.plan.Baseline(), j.plan.Baseline())
 	faults := j.chosen
 	if s.Options.Shard <= 1 {
 		faults = append(j.plan.WithoutFault(), faults...)

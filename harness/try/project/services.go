@@ -14,6 +14,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/judge/core"
+	"lostreply/harness/propose"
 	"lostreply/harness/route"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -31,6 +32,9 @@ func (s *System) AddCalls(
 ) error {
 	var warnings []string
 	err := s.change(func() error {
+		if err := s.checkHTTPDatabases(h); err != nil {
+			return err
+		}
 		usesMain := func(op *history.Operation) bool { return op.To == plan.MainDatabase }
 		s.isMainUsed = s.isMainUsed || hasTables || h.Any(usesMain)
 		hasRequest := func(call route.RefusedConnection) bool { return call.Request.Verb != "" }
@@ -76,6 +80,9 @@ func (s *System) addRefused(call route.RefusedConnection, startsOver, isLearning
 	case call.Store != nil:
 		s.addStore(call, isLearning)
 	case call.Request.Verb != "":
+		if err := checkHTTPDatabase(place, call.Request.Object, ""); err != nil {
+			return err
+		}
 		s.addCall(s.serviceAt(call), call.Request)
 	case startsOver:
 		// Suppose that a charge is refused, and the worker retries it or sends an alert. The end of the run may cut that
@@ -330,4 +337,17 @@ func (s *System) MakesUp(op *history.Operation) bool {
 		return s.AnswerTo(op.Command) == ""
 	}
 	return call.Answer == nil && call.File.Value == "" && !plan.IsReadyMade(op.To)
+}
+
+// IsInventedRead reports whether a call reads, or may read, and has got a response that comes neither from the user nor
+// from what earlier calls have stored.
+func (s *System) IsInventedRead(op *history.Operation) bool {
+	if op.Call == nil || op.To == scenario.MailName || op.Call.Recalled || s.AnswerTo(op.Command) != "" {
+		return false
+	}
+	if plan.IsReadyMade(op.To) {
+		return op.Call.Kind == history.ReadCall || s.MakesUp(op)
+	}
+	mayRead := op.Call.Kind == history.ReadCall || op.Access == history.Reads || propose.MayRead(op.Object)
+	return mayRead && s.MakesUp(op)
 }

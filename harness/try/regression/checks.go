@@ -97,6 +97,14 @@ func outcomesCheck(baseline history.History) scenario.Step {
 	return scenario.Step{Kind: "check", Action: check}
 }
 
+// responseCheck checks that a client does not get a wrong response.
+func responseCheck(wrong judge.WrongResponse) scenario.Step {
+	counting := checksOf([]judge.Expectation{{With: wrong.With, Count: wrong.Allowed}})[0]
+	check := counting.Action.(*step.Check)
+	check.Title, check.Requests = "requests with the wrong response", text(wrong.Client)
+	return counting
+}
+
 // errorChecks checks that no request of a run's clients gets a 5xx.
 func errorChecks(h history.History) (checks []scenario.Step) {
 	for _, client := range []string{plan.JobProgram, plan.SecondOf(plan.JobProgram)} {

@@ -82,6 +82,8 @@ func invariantScenario(s config.Setting, fault plan.Planned, test verdict.Test) 
 func checksFor(job plan.Job, baseline history.History, test verdict.Test) []scenario.Step {
 	harm, checks := test.Harm, checksOf(test.Checks)
 	switch {
+	case harm.Response != nil:
+		return []scenario.Step{responseCheck(*harm.Response)}
 	case harm.Shape == judge.Refused:
 		checks = []scenario.Step{outcomesCheck(baseline)}
 	case harm.Shape == judge.Rival:

@@ -60,7 +60,7 @@ func (t *Runner) runCold(ctx context.Context, o Order) (_ verdict.Observation, e
 	} else if err != nil {
 		return verdict.Observation{}, err
 	}
-	r.Guesses = guessesIn(s, r.History, pl.Baseline())
+	r.Guesses = GuessesIn(s, r.History, pl.Baseline())
 	return r.Observation, nil
 }
 
@@ -109,24 +109,18 @@ func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.
 	})
 }
 
-// guessesIn returns the reads of a run whose replies a fake had to guess.
-func guessesIn(s config.Setting, h, baseline history.History) (guesses []verdict.Guess) {
-	if s.Options.Scenario != nil {
-		return nil
-	}
+// GuessesIn returns the reads of a run whose replies a fake had to guess.
+func GuessesIn(s config.Setting, h, baseline history.History) (guesses []verdict.Guess) {
 	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
-	for _, read := range h.Operations {
-		isRead := read.Call != nil && read.Call.Kind == history.ReadCall && read.To != scenario.MailName
-		if !isRead || read.Call.Recalled || s.System.AnswerTo(read.Command) != "" {
+	for _, read := range s.Job.UnderTest(h).Where(s.System.IsInventedRead).Operations {
+		guess := verdict.Guess{Server: read.Server, Label: s.System.Label(read), InScenario: s.Options.Scenario != nil}
+		if guess.InScenario || read.Call.Kind != history.ReadCall {
+			guesses = append(guesses, guess)
 			continue
 		}
-		guess := verdict.Guess{
-			Server: read.Server,
-			Label:  s.System.Label(read),
-			IsNew: !baseline.Any(func(op *history.Operation) bool {
-				return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
-			}),
-		}
+		guess.IsNew = !baseline.Any(func(op *history.Operation) bool {
+			return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
+		})
 		for _, call := range calls {
 			if call.Call != nil && call.To == read.To && project.IsAbout(read, call) {
 				guess.About = append(guess.About, call.Names...)

@@ -109,7 +109,7 @@ func (t *Runner) runSteps(ctx context.Context, turn *Turn, jobs int, write func(
 	if hasEnded || mayHang { // such a program is replaced
 		in.seen = 0
 	}
-	r.Batch, r.Guesses = in.name, guessesIn(b.setting, r.History, b.plan.Baseline())
+	r.Batch, r.Guesses = in.name, GuessesIn(b.setting, r.History, b.plan.Baseline())
 	return r.Observation
 }
 

@@ -230,6 +230,7 @@ func (r *Report) writePage(folder string, page *report.Trial, lostreply string) 
 		{Heading: "Set aside", Items: r.SetAside},
 		{Heading: "Excused, by rule", Items: r.Excused},
 		{Heading: "No fault, because", Items: r.LeftOut},
+		{Heading: inventedHeading, Items: r.Invented},
 		{Heading: "Replies made up", Items: r.MadeUp},
 	}
 	if len(r.Findings) > 0 {

@@ -131,6 +131,8 @@ type Report struct {
 	LeftOut []string `json:"left_out,omitempty"`
 	// MadeUp are the calls whose replies lostreply has made up.
 	MadeUp []string `json:"made_up,omitempty"`
+	// Invented are the reads of any run whose responses were made up, each as "SERVICE: HOW TO SUPPLY IT".
+	Invented []string `json:"invented,omitempty"`
 	// Notes are differences that do no harm.
 	Notes []string `json:"notes,omitempty"`
 	// NotTested is what was left out, such as an address for which there is no fake.
@@ -220,6 +222,7 @@ func (o Output) Tell(
 		Compared:       t.Model.Compared(),
 		SetAside:       t.Model.SetAside(),
 		Excused:        excusedIn(v.Outcomes()),
+		Invented:       v.Invented(),
 		LeftOut:        pl.LeftOut(),
 		Inconclusive:   v.Doubts(),
 		Known:          knownIn(v, system),
@@ -328,6 +331,7 @@ func (r *Report) Lists() []*[]string {
 		&r.Excused,
 		&r.LeftOut,
 		&r.MadeUp,
+		&r.Invented,
 		&r.Notes,
 		&r.NotTested,
 		&r.Inconclusive,

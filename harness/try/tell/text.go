@@ -88,6 +88,8 @@ func headlineOf(capitals, summary, mistake string) []string {
 // labelled returns the lines for a heading such as Why, and its text.
 func labelled(line [2]string) []string { return wrap(fmt.Sprintf("   %-5s ", line[0]), line[1], Width) }
 
+const inventedHeading = "Reads with an invented response, and how to supply the real one"
+
 // grounds returns what keeps a try from a verdict. With Verbose, it also lists all that the verdict rests on.
 func (p Printer) grounds(r Report) (lines []string) {
 	list := func(heading string, items ...string) {
@@ -110,6 +112,9 @@ func (p Printer) grounds(r Report) (lines []string) {
 		list("Known:", r.Known...)
 	} else if len(r.Findings) > 0 { // the findings come first, and the last lines count these
 		doubts = nil
+	}
+	if len(r.Invented) > 0 { // not wrapped, so that each flag can be copied
+		lines = slices.Concat(lines, []string{"   " + inventedHeading + ":"}, indented(indented(r.Invented)))
 	}
 	list("Inconclusive:", doubts...)
 	list("Unused:", r.Unused...)

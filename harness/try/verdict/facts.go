@@ -20,6 +20,8 @@ type Facts struct {
 	Runs map[string]Observation
 	// Doubts say what the runs can't show although they should, each as "WHAT: REASON".
 	Doubts []string
+	// Guesses are those of the baseline.
+	Guesses []Guess `json:",omitempty"`
 	// HasNoWeeks is true if no further run may take weeks: see Wish.TakesWeeks. Unfinished work is then a question.
 	HasNoWeeks bool `json:",omitempty"`
 	// Conceal removes secrets from the name of a finding. It may be nil.
@@ -136,9 +138,11 @@ func (o Observation) IsWarm() bool { return o.Batch != "" }
 type Guess struct {
 	Server, Label string
 	// IsNew is true if the baseline has no such read. About has the calls whose effect it asks about, such as
-	// partner.pay.
+	// partner.pay. Both are set only for a plain read that --answer can reply to.
 	IsNew bool
 	About []string
+	// InScenario is true if the job is a scenario, whose responses come from system.yaml and not from --answer.
+	InScenario bool `json:",omitempty"`
 }
 
 // Wish is a run that a verdict needs.

@@ -60,6 +60,7 @@ type Verdict struct {
 	questions []Question
 	told      []Question // with those that a finding tells already
 	doubts    []string
+	invented  []string
 	passing   *Test
 }
 
@@ -114,6 +115,8 @@ func Decide(facts Facts, cache *Cache) Verdict {
 	isToldByFinding := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isToldBy) }
 	v.questions = slices.DeleteFunc(slices.Clone(v.told), isToldByFinding)
 	d.addViolations(&v)
+	d.addInventedReads(&v)
+	v.doubts = append(v.doubts, d.blindSpots(v.outcomes)...)
 	for _, group := range d.model.Uneven() {
 		v.doubts = append(v.doubts, group+": two runs without a fault have a different number of these. "+
 			"If they don't matter, give them the role ignore")

@@ -1,0 +1,74 @@
+package judge
+
+import (
+	"strings"
+	"testing"
+
+	"lostreply/harness/judge/core"
+)
+
+func TestResponseFields(t *testing.T) {
+	t.Parallel()
+	const (
+		body     = `{"seat": "12A", "status": "paid", "cents": 49, "day": "DAY"}`
+		baseline = `bookings 1 {"seat": "12A", "status": "paid", "cents": 49}; request 200 POST /book => ` + body
+		wrong    = "WRONG: the response to POST /book has seat 12B, but bookings.seat is 12A"
+	)
+	for _, each := range []struct {
+		old, new string
+		answer   core.Role
+		want     string
+	}{
+		{"DAY", "9", "", ""},
+		{"12A", "12B", "", wrong},
+		{"12A", "12B", core.Ignore, wrong},
+		{"12A", "", "", "/book:response?"},
+		{"49", "0", "", "/book:response?"},
+		{"paid", "duplicate", "", "/book:response?"},
+		{"paid", "duplicate", core.Ignore, ""},
+		{"paid", "duplicate", core.Result, "WRONG: the response to POST /book has status duplicate instead of paid"},
+	} {
+		model := trial{baseline: baseline, roles: core.Roles{"/book:response": each.answer}}.learn(t)
+		retry := "; again 200 POST /book => " + strings.Replace(body, each.old, each.new, 1)
+		if got := verdict(model.Judge(TestRun{History: historyOf(t, "2026-01-01", baseline+retry)})); got != each.want {
+			t.Errorf("%+v: got %q", each, got)
+		}
+	}
+}
+
+func TestDuplicateInBaseline(t *testing.T) {
+	t.Parallel()
+	const ann, bob = `POST smtp.send {"to": "ann"};`, `POST smtp.send {"to": "bob"};`
+	for _, each := range []struct {
+		run    string
+		answer core.Role
+		passes bool
+	}{
+		{ann + bob, "", true},
+		{ann + bob, core.Result, true},
+		{ann + bob, core.Ignore, false},
+		{ann + ann, "", false},
+		{bob, "", false},
+	} {
+		model := trial{baseline: ann + ann + bob, roles: core.Roles{"smtp.send:twice": each.answer}}.learn(t)
+		run := TestRun{History: historyOf(t, "2026-01-01", each.run)}
+		if j := model.Judge(run); j.Passes != each.passes {
+			t.Errorf("%+v: got %q", each, verdict(j))
+		}
+		for _, e := range model.Expectations(run, Harm{}) {
+			if each.passes && !(e.Holds(run.History) && e.Holds(model.Baseline)) {
+				t.Errorf("%+v: a saved test would demand %+v", each, e)
+			}
+		}
+	}
+}
+
+func TestUnreachedBuyerExcusesNoOwnCharge(t *testing.T) {
+	t.Parallel()
+	const fee, purchase = `POST stripe.pay {"amount": 500};`, `POST stripe.buy {"amount": 4900}; ledger 1 {"cents": 4900}`
+	roles := core.Roles{"stripe.buy:unreached": core.Ignore}
+	model := trial{baseline: fee + purchase, charging: "stripe.pay", roles: roles}.learn(t)
+	if j := model.Judge(TestRun{History: historyOf(t, "2026-01-01", "")}); !strings.HasPrefix(verdict(j), "LOST") {
+		t.Errorf("without the program's own charge, got %q", verdict(j))
+	}
+}
