@@ -91,7 +91,9 @@ func (c *comparison) wordRecord(e *entry) (severity propose.Severity) {
 		severity = c.wordField(e)
 	case d.Got == nil:
 		c.wordCount(e, Lost)
-		severity = c.severityOfFact(f)
+		if severity = c.severityOfFact(f); severity == propose.Rest && c.result.HasDanglingKey(f) {
+			severity, e.Text = propose.Result, e.Text+", although its key was sent out"
+		}
 	case d.Want == nil:
 		severity = c.wordExtra(e)
 	case d.Got.Final() == nil:

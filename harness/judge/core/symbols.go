@@ -106,6 +106,24 @@ func (m *Model) IsReferredTo(f *Fact) bool {
 	return false
 }
 
+// HasDanglingKey reports whether a run lacks a row, and has still made the call that passes its key on. The link in such
+// a mail leads nowhere. A row that is saved only after the call may be a mere log of it, and does not count.
+func (c *Comparison) HasDanglingKey(missing *Fact) bool {
+	saved := c.Allowed.SavedBy(missing, 0).Operation
+	passesItOn := func(there position) bool {
+		calls := c.Allowed.Groups[there.group]
+		comesLater := func(f *Fact) bool { return f.Call != nil && f.Call.ID > saved.ID && f.Mentions(missing.ID) }
+		hasAllCalls := len(c.Groups[there.group]) >= len(calls)
+		return there.name != IDField && hasAllCalls && slices.ContainsFunc(calls, comesLater)
+	}
+	for at := range c.symbolsOf(missing) {
+		if saved != nil && c.isID(missing, at.name) && slices.ContainsFunc(c.links[at], passesItOn) {
+			return true
+		}
+	}
+	return false
+}
+
 // pairing gives the facts of an allowed end their partners in a run.
 type pairing struct {
 	*Model
