@@ -65,7 +65,8 @@ func TestDuplicateInBaseline(t *testing.T) {
 
 func TestUnreachedBuyerExcusesNoOwnCharge(t *testing.T) {
 	t.Parallel()
-	const fee, purchase = `POST stripe.pay {"amount": 500};`, `POST stripe.buy {"amount": 4900}; ledger 1 {"cents": 4900}`
+	const fee = `POST stripe.pay {"amount": 500};`
+	const purchase = `POST stripe.buy {"amount": 4900}; ledger 1 {"cents": 4900}`
 	roles := core.Roles{"stripe.buy:unreached": core.Ignore}
 	model := trial{baseline: fee + purchase, charging: "stripe.pay", roles: roles}.learn(t)
 	if j := model.Judge(TestRun{History: historyOf(t, "2026-01-01", "")}); !strings.HasPrefix(verdict(j), "LOST") {

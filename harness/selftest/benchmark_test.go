@@ -235,7 +235,7 @@ func (c benchCopy) checkVerdict(output string, status int) error {
 			return fmt.Errorf("exit status %d, want 2 and %s", status, c.Keys["asks"])
 		}
 	case finds == recorded.Nothing:
-		if status != 0 {
+		if status != c.ExitIfCorrect() {
 			return fmt.Errorf("exit status %d for a correct program", status)
 		}
 	case status != 1 || !slices.ContainsFunc(findings, regexp.MustCompile(finds).MatchString):

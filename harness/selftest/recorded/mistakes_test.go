@@ -96,7 +96,7 @@ func TestAccept(t *testing.T) {
 			}
 			return verdict.Decide(facts, nil)
 		}
-		if v := accepting(""); len(v.Findings())+len(v.Questions()) > 0 {
+		if v := accepting(""); len(v.Findings()) > 0 || slices.ContainsFunc(v.Questions(), isAboutDifference) {
 			t.Errorf("after accept --all:\n%s", describe(v))
 		}
 		if found := before.Findings(); len(found) > 1 {

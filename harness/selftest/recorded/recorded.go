@@ -4,6 +4,7 @@ package recorded
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -82,6 +83,12 @@ func (c Case) Finds(fixed bool) string {
 		return Nothing
 	}
 	return c.Keys["finds"]
+}
+
+// ExitIfCorrect returns the exit status that its correct program must get.
+func (c Case) ExitIfCorrect() (status int) {
+	_, _ = fmt.Sscanf(c.Keys["correct exits"], "%d", &status) // the key is optional
+	return status
 }
 
 // File is the name of the recording of the broken program, or of the fixed one.

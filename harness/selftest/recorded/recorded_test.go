@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/judge"
 	"lostreply/harness/judge/core"
 	"lostreply/harness/try/tell"
 	"lostreply/harness/try/verdict"
@@ -105,7 +106,7 @@ func TestVerdicts(t *testing.T) {
 		case len(v.Wishes()) > 0:
 			t.Fatal("the verdict needs a run that is not recorded: see README.md") // no known miss covers that
 		case status == 4 && c.Keys["unsure"] != "":
-		case finds == "NOTHING" && status != 0:
+		case finds == "NOTHING" && status != c.ExitIfCorrect():
 			t.Errorf("exit status %d for a correct program", status)
 		case finds != "NOTHING" && (status != 1 || !isFound):
 			t.Errorf("exit status %d, want 1 and %s", status, finds)
@@ -134,6 +135,10 @@ func TestAnswers(t *testing.T) {
 			all.Experiments.Known.Declared = core.Roles{}
 			v, want := answer(all, asked.Questions(), isBug), verdict.Passed
 			switch {
+			case isBug && !slices.ContainsFunc(asked.Questions(), isAboutDifference):
+				want = verdict.Unsure // until the real response is supplied
+			case !isBug && slices.ContainsFunc(asked.Outcomes(), lacksDuplicate):
+				want = verdict.Failed // if both calls are meant, one is lost
 			case isBug:
 				want = verdict.Failed
 				if v.Status() == verdict.Unsure { // another allowed end may be the nearest now, with a question of its own
@@ -149,6 +154,13 @@ func TestAnswers(t *testing.T) {
 			}
 		}
 	})
+}
+
+// isAboutDifference is false for an invented response, which can neither become a finding nor be accepted as one.
+func isAboutDifference(q verdict.Question) bool { return q.Subjects[0].Topic != judge.AboutInvented }
+
+func lacksDuplicate(o verdict.Outcome) bool {
+	return slices.ContainsFunc(o.Harms, func(h judge.Harm) bool { return h.Rule == "baseline-duplicate" })
 }
 
 // answer gives some questions the same answer, and decides again. It adds the roles to the facts, and the
@@ -246,7 +258,7 @@ func (r renamer) history(h history.History) history.History {
 func TestNamesHideNothing(t *testing.T) {
 	t.Parallel()
 	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Facts, before verdict.Verdict) {
-		if before.Status() == verdict.Passed {
+		if before.Status() <= verdict.Inconclusive {
 			return // there is nothing to hide
 		}
 		for seed := range uint64(2) {
@@ -334,5 +346,23 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 		func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 },
 	) {
 		t.Errorf("the fifth run has lost a write, but does not count:\n%s", describe(v))
+	}
+}
+
+// On the real clock, a stuck job can't be told from a slow one. That is no finding, but no pass either.
+func TestRealClockGivesNoPass(t *testing.T) {
+	t.Parallel()
+	all, err := Read("testdata/job-beside-a-recurring-one.json.zst")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all.Experiments.Known.Declared = core.Roles{"*:invented": core.Ignore}
+	Edit(&all, func(h history.History) history.History {
+		h.RealTime = true
+		return h
+	})
+	v := verdict.Decide(all, nil)
+	if v.Status() == verdict.Passed || !strings.Contains(describe(v), "on the real clock") {
+		t.Error(describe(v))
 	}
 }
