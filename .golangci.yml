@@ -19,16 +19,16 @@ linters:
           allow: [lostreply/harness/store/all]
           deny: [pkg: lostreply/harness/store/]
         below-a-run:
-          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,doctor,step,fixture,prepare,route,selftest}/**"]
-          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{try,runner,doctor,step,fixture,prepare,route,selftest}/**"]
+          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/runner, pkg: lostreply/harness/try, pkg: lostreply/harness/step,
                  pkg: lostreply/harness/fixture, pkg: lostreply/harness/prepare, pkg: lostreply/harness/route,
                  pkg: lostreply/fakes$]
         apart-from-the-fakes:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{try,doctor,step,fixture,prepare,route,selftest}/**"]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{try,runner,doctor,step,fixture,prepare,route,selftest}/**"]
           deny: [pkg: lostreply/fakes]
         below-the-fixture:
           files: ["${config-path}/harness/{prepare,route}/**"]
-          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/try, pkg: lostreply/harness/step, pkg: lostreply/harness/fixture]
+          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/runner, pkg: lostreply/harness/try, pkg: lostreply/harness/step, pkg: lostreply/harness/fixture]
         below-the-servers:
           files: ["${config-path}/{fakes,harness/{sandbox,cache,realtime,report,check,scenario,history,fault}}/**"]
           deny: [pkg: lostreply/harness/store, pkg: lostreply/harness/proxy, pkg: lostreply/harness/variant]

@@ -130,6 +130,9 @@ func newReference(t *testing.T) *reference {
 	}
 	r.meet(reflect.TypeFor[scenario.Answer]())
 	r.meet(reflect.TypeFor[scenario.Key]())
+	r.leftOut = map[reflect.Type]bool{
+		reflect.TypeFor[scenario.Subject](): true, reflect.TypeFor[scenario.Comparison](): true,
+	}
 	return r
 }
 
@@ -185,9 +188,6 @@ func (r *reference) rest() string {
 func (r *reference) steps() string {
 	var text strings.Builder
 	printed := map[string]string{} // table -> first step that has it
-	r.leftOut = map[reflect.Type]bool{
-		reflect.TypeFor[scenario.Subject](): true, reflect.TypeFor[scenario.Comparison](): true,
-	}
 	for _, kind := range step.All() {
 		body := reflect.TypeOf(kind.New()).Elem()
 		fmt.Fprintf(&text, "\n### `%s`\n\n%s\n", kind.Name, kind.Doc)
@@ -207,7 +207,6 @@ func (r *reference) steps() string {
 			}
 		}
 	}
-	r.leftOut = nil
 	return strings.TrimSpace(text.String())
 }
 
@@ -259,6 +258,9 @@ func (r *reference) rows(t reflect.Type) (rows, groups []string) {
 		rows = append(rows, "- "+name+": "+code(field.Tag.Get("doc")))
 	}
 	for _, one := range order {
+		if embedded, found := t.FieldByName("Subject"); found && r.leftOut[embedded.Type] && one == "subject" {
+			exclusive[one] = append(exclusive[one], "or a [subject](#subject)")
+		}
 		groups = append(groups, "Set exactly one: "+strings.Join(exclusive[one], ", ")+".")
 	}
 	return rows, groups

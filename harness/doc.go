@@ -1,3 +1,2 @@
-// Package harness runs scenarios: one (RunScenario), many at once (RunScenarios), or as the tests of a Go module
-// (Run, Main). docs/DESIGN.md names the files to read first.
+// Package harness runs scenarios and saved tests as the tests of a Go module: see [Main] and [Run].
 package harness

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
@@ -69,7 +70,7 @@ func Run(t *testing.T, paths ...string) {
 			if s.IsSlow() && !slices.Contains(paths, s.File) {
 				t.Skip("tagged slow: name its path to run it")
 			}
-			reportToTest(t, RunScenario(t.Context(), shared, s, Hooks{}))
+			reportToTest(t, runner.RunScenario(t.Context(), shared, s, runner.Hooks{}))
 		})
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/input"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 )
 
@@ -137,7 +137,7 @@ func (e *evidenceRun) addResult(r report.Result) {
 		return
 	}
 	if preFix != nil {
-		if err := harness.CheckPreFixResult(r, preFix); err != nil {
+		if err := runner.CheckPreFixResult(r, preFix); err != nil {
 			e.errs = append(e.errs, err)
 			return
 		}

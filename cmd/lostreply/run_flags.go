@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/term"
 
-	"lostreply/harness"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
@@ -64,7 +64,7 @@ func (f *runFlags) runScenarios(
 		return 0, err
 	}
 	view := &overview{total: len(chosen.scenarios)}
-	reported = harness.RunScenarios(ctx, shared, chosen.scenarios, parallel, view.update, onResult)
+	reported = runner.RunScenarios(ctx, shared, chosen.scenarios, parallel, view.update, onResult)
 	progress.show("")
 	if f.Keep {
 		waitForInterrupt(ctx, shared)

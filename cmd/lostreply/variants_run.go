@@ -9,10 +9,10 @@ import (
 	"sync"
 	"time"
 
-	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/variant/mutation"
 )
@@ -132,7 +132,7 @@ func (b *batch) run(ctx context.Context, shared *prepare.Shared, slots chan stru
 		running.Go(func() {
 			defer func() { <-slots }()
 			if ctx.Err() == nil {
-				b.runs[i].Result = harness.RunScenario(ctx, shared, b.runs[i].Scenario, harness.Hooks{})
+				b.runs[i].Result = runner.RunScenario(ctx, shared, b.runs[i].Scenario, runner.Hooks{})
 			}
 		})
 	}

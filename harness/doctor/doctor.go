@@ -12,10 +12,10 @@ import (
 	"strings"
 	"sync"
 
-	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -109,7 +109,7 @@ func start(ctx context.Context, shared *prepare.Shared, kind string) (gap string
 	if err != nil {
 		return err.Error(), false
 	}
-	result := harness.RunScenario(ctx, shared, s, harness.Hooks{})
+	result := runner.RunScenario(ctx, shared, s, runner.Hooks{})
 	if result.Skipped != "" || result.Verdict == check.Pass {
 		return result.Skipped, result.Skipped != ""
 	}

@@ -129,7 +129,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	search("", plain)
 	want := map[string]bool{}
 	for _, key := range strings.Fields(`worker program ending expected kind to names name does done place
-		fault outcome refusal error_code key_header handling event_id type`) {
+		fault outcome refusal error_code key_header handling event_id type definition`) {
 		want[key] = true
 	}
 	if difference := cmp.Diff(want, shown); difference != "" {

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/store/postgres/postgrestest"
@@ -53,7 +53,7 @@ func (r rounds) run(t testing.TB, steps ...string) time.Duration {
 	if err != nil {
 		t.Fatal(err)
 	}
-	result := harness.RunScenario(t.Context(), r.shared, s, harness.Hooks{})
+	result := runner.RunScenario(t.Context(), r.shared, s, runner.Hooks{})
 	if result.Verdict != check.Pass {
 		var output strings.Builder
 		report.NewText(&output, report.Options{}).Result(result)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"lostreply/harness"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 )
 
 // outputsOf returns all that is made from a result: its picture, its evidence, and each format.
@@ -31,7 +31,7 @@ func outputsOf(t *testing.T, r report.Result) map[string]string {
 
 func TestASavedHistoryTellsTheSameWithoutAServer(t *testing.T) {
 	shared, s := private(t, "history", "twice.yaml")
-	result := harness.RunScenario(t.Context(), shared, s, harness.Hooks{})
+	result := runner.RunScenario(t.Context(), shared, s, runner.Hooks{})
 	saved, err := json.Marshal(result)
 	if err != nil {
 		t.Fatal(err)

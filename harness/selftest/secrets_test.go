@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 )
@@ -52,7 +52,7 @@ func expectConcealed(t *testing.T, where, text string) {
 
 func TestNoReportShowsASecretOfTheCaller(t *testing.T) {
 	in, s := private(t, "secrets", "everywhere.yaml")
-	r := harness.RunScenario(t.Context(), in, s, harness.Hooks{})
+	r := runner.RunScenario(t.Context(), in, s, runner.Hooks{})
 	told := report.Evidence(r)
 	expectConcealed(t, "evidence", string(told))
 	saved, err := json.Marshal(r)

@@ -12,9 +12,9 @@ var (
 	broken  = Program{Seed: 7, Design: "worker", Way: "lease", Bug: "no-key", Mistakes: list("no-idempotency-key")}
 	correct = broken.Correct()
 
-	named    = Finding{"pay-no-idempotency-key", "no-idempotency-key", Fault{2, "killed"}}
-	misnamed = Finding{"pay-blind-retry", "blind-retry", Fault{14, "lost-reply"}}
-	unnamed  = Finding{"flag-lost", "", Fault{1, "no-return"}}
+	named    = Finding{nil, "pay-no-idempotency-key", "no-idempotency-key", Fault{2, "killed"}}
+	misnamed = Finding{nil, "pay-blind-retry", "blind-retry", Fault{14, "lost-reply"}}
+	unnamed  = Finding{nil, "flag-lost", "", Fault{1, "no-return"}}
 
 	passes = Report{Judged: 30}
 	asks   = Report{Exit: 4, Judged: 30, Questions: []Question{about("orders.attempts"), about("attempt_log")}}

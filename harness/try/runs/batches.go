@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/try/config"
 	"lostreply/harness/try/plan"
@@ -31,7 +31,7 @@ type batch struct {
 	name   string
 	isBusy bool
 	// While it is busy, only its run may use these.
-	programs *harness.Warm // nil before its first run, and after its last
+	programs *runner.Warm // nil before its first run, and after its last
 	system   *scenario.System
 	faults   int
 	isOver   bool

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"lostreply/harness"
 	"lostreply/harness/history"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/try/config"
@@ -104,8 +104,8 @@ func (t *Runner) run(
 
 func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.Scenario) *Observation {
 	defer t.meter.awaitTurn()()
-	return t.observe(ctx, s, built, func(ctx context.Context, hooks harness.Hooks) report.Result {
-		return harness.RunScenario(ctx, t.shared, built, hooks)
+	return t.observe(ctx, s, built, func(ctx context.Context, hooks runner.Hooks) report.Result {
+		return runner.RunScenario(ctx, t.shared, built, hooks)
 	})
 }
 

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness"
 	"lostreply/harness/check"
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/realtime"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/step"
@@ -31,7 +31,7 @@ func (t *Runner) observe(
 	ctx context.Context,
 	s config.Setting,
 	built *scenario.Scenario,
-	execute func(context.Context, harness.Hooks) report.Result,
+	execute func(context.Context, runner.Hooks) report.Result,
 ) *Observation {
 	r := &Observation{}
 	ctx, stop := context.WithCancelCause(ctx)
@@ -55,7 +55,7 @@ func (t *Runner) observe(
 	built.Steps = append([]scenario.Step{watch.Step()}, built.Steps...)
 	atStep, end := t.waits.begin(s.Options.HasSetup(), func(what string) { s.Options.WaitsFor(s.System.Conceal(what)) })
 	defer end()
-	result := execute(ctx, harness.Hooks{
+	result := execute(ctx, runner.Hooks{
 		KeepSecrets: true,
 		KeepOutput:  true,
 		Step: func(next scenario.Step) {

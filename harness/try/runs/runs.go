@@ -87,7 +87,7 @@ type Observation struct {
 
 	hasTables    bool // see tablesOf
 	refused      []route.RefusedConnection
-	storeFailure error // see harness.Hooks.StoreFailed
+	storeFailure error // see runner.Hooks.StoreFailed
 }
 
 // Runner makes the runs of all jobs of a try, in sandboxes.

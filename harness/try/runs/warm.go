@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"lostreply/harness"
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
+	"lostreply/harness/runner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
 	"lostreply/harness/try/plan"
@@ -75,7 +75,7 @@ func (t *Runner) start(ctx context.Context, turn *Turn) {
 		b.plan.AddAllJobs(s, b.plans)
 	})
 	start.Steps = start.Steps[:steps]
-	in.programs, in.failure = harness.StartWarm(ctx, t.shared, start)
+	in.programs, in.failure = runner.StartWarm(ctx, t.shared, start)
 }
 
 func (b Batches) prepared(in *batch, write func(*plan.Script)) *scenario.Scenario {
@@ -91,7 +91,7 @@ func (t *Runner) runSteps(ctx context.Context, turn *Turn, jobs int, write func(
 	r := &Observation{}
 	if in.failure == nil {
 		built := b.prepared(in, write)
-		r = t.observe(ctx, b.setting, built, func(ctx context.Context, hooks harness.Hooks) (result report.Result) {
+		r = t.observe(ctx, b.setting, built, func(ctx context.Context, hooks runner.Hooks) (result report.Result) {
 			result, in.failure = in.programs.Run(ctx, built, hooks)
 			return result
 		})

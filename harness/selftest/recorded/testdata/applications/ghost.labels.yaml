@@ -8,9 +8,8 @@ questions:
   donate-brute-count-no-deduplication: harmless. The rate limiter counts the repeat
   donate-brute-no-retry: harmless. The buyer is told of the error before any payment. Only the rate limiter and the price stay
   donate-milestones-unknown-as-failure: harmless. A timer of Ghost's notes a milestone, whatever becomes of the request
-  donate-stripe-prices-wrong: harmless. The price is saved although the buyer gets an error, and the next donation uses it
   donate-stripe-price-no-idempotency-key: harmless. Stripe gets a spare price
   gift-gifts-no-deduplication: harmless. A repeated request leaves a second gift, which nobody pays and which stays pending
   donate-stripe-product-no-idempotency-key: harmless. Stripe gets a spare product
   donate-donation-payment-events-no-deduplication: repeated. It is the duplicate donation of the first finding
-  donate-stripe-products-no-deduplication: harmless. The spare product is saved
+  ghost-get-invented: harmless. Ghost only looks for updates

@@ -20,3 +20,4 @@ questions:
   order-checkout-paid-id-thumbnail-kvstore-wrong: harmless. It is a cache
   order-voucher-voucher-num-basket-additions-unchecked-payment: harmless. It only counts how often the voucher was put into a basket
   order-basket-basket-vouchers-unchecked-payment: harmless. The basket and the session rightly stay if the buyer does not pay
+  order-checkout-paid-id-worker-split-transaction: harmless. The retry is sent to the basket, as the order is placed already
