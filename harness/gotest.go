@@ -10,10 +10,10 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/prepare"
 	"lostreply/harness/report"
-	"lostreply/harness/runner"
 	"lostreply/harness/sandbox"
 	"lostreply/harness/scenario"
 	"lostreply/harness/step"
+	"lostreply/harness/try/retest"
 )
 
 // Main runs the tests of a package that calls Run:
@@ -27,7 +27,7 @@ func Main(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// Run runs scenario files, and all scenarios in folders. Paths are relative to the package's folder. Each
+// Run runs scenario files and saved tests, and all scenarios in folders. Paths are relative to the package's folder. Each
 // scenario is a subtest with the scenario's name: go test -run 'Scenarios/T1'.
 //
 // A mistake in a file fails the test before anything starts. A scenario that fails or is inconclusive fails its
@@ -49,7 +49,8 @@ func Run(t *testing.T, paths ...string) {
 		t.Fatal(err)
 	}
 	shared, err := prepare.Open(prepare.Options{
-		Log: func(line string) { t.Log(line) },
+		Effects: retest.HasSavedTests(suite.Scenarios),
+		Log:     func(line string) { t.Log(line) },
 	})
 	if err != nil {
 		t.Fatalf("%v\nDoes the package have func TestMain(m *testing.M) { harness.Main(m) }?", err)
@@ -59,6 +60,8 @@ func Run(t *testing.T, paths ...string) {
 			t.Error(err)
 		}
 	})
+	tests := retest.NewSuite(t.Context(), shared, suite.Scenarios, 0)
+	t.Cleanup(tests.Close)
 	ambiguous := ambiguousNames(suite.Scenarios)
 	for _, s := range suite.Scenarios {
 		name := s.Name()
@@ -70,7 +73,7 @@ func Run(t *testing.T, paths ...string) {
 			if s.IsSlow() && !slices.Contains(paths, s.File) {
 				t.Skip("tagged slow: name its path to run it")
 			}
-			reportToTest(t, runner.RunScenario(t.Context(), shared, s, runner.Hooks{}))
+			reportToTest(t, tests.Run(s))
 		})
 	}
 }

@@ -108,8 +108,8 @@ func (c *evidenceCommand) addPreFixRuns(chosen *selected) map[string]*scenario.S
 
 func resultKey(file, name, variant string) string { return file + "\x00" + name + "\x00" + variant }
 
-// addResult compares or writes the evidence of one result. It never writes an inconclusive result. It writes a failed
-// result only with --into, or for a pre-fix run, which must fail. If it wrote other failures, they would be committed,
+// addResult compares or writes the evidence of one result. It writes a failed or inconclusive result only
+// with --into, or for a pre-fix run, which must fail. If it wrote other failures, they would be committed,
 // and count as correct from then on.
 func (e *evidenceRun) addResult(r report.Result) {
 	preFix := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
@@ -133,7 +133,12 @@ func (e *evidenceRun) addResult(r report.Result) {
 		report.NewText(os.Stdout, report.Options{Rerun: rerun}).Result(r)
 	}
 	if r.Verdict == check.Inconclusive {
-		e.errs = append(e.errs, fmt.Errorf("%s is inconclusive: no evidence", r.Scenario))
+		what := "no evidence. With --write --into DIR, its evidence says why"
+		if e.command.Write && e.command.Into != "" {
+			e.syncFile(path, r.File, report.Evidence(r), report.Difference)
+			what = relative(path) + " says why"
+		}
+		e.errs = append(e.errs, fmt.Errorf("%s is inconclusive: %s", r.Scenario, what))
 		return
 	}
 	if preFix != nil {

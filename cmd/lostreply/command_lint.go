@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/try/regression"
 	"lostreply/harness/variant/build"
 )
 
@@ -32,6 +33,9 @@ func (c *lintCommand) Run() error {
 		warnings = append(warnings, s.Lint()...)
 	}
 	for _, s := range chosen.scenarios {
+		if err := regression.Validate(s); err != nil {
+			return usageError{fmt.Errorf("%s: %w", s.Finding.At, err)}
+		}
 		warnings = append(warnings, scenario.Lint(s)...)
 	}
 	warnings = warnings.Sorted() // without repeats: the cases of a matrix have the same warnings

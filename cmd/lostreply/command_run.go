@@ -49,7 +49,6 @@ func (c *runCommand) Run(ctx context.Context) error {
 	}}
 	started := realtime.Now()
 	c.saveResults, c.outFolder = c.Out != "", c.Out
-	c.trustsTry = c.Repeat == 1 && !slices.ContainsFunc(c.Paths, isYAML) // who names a test wants to see it run
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
 	if errors.Is(err, context.Canceled) {

@@ -18,7 +18,7 @@ import (
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/store/all"
-	"lostreply/harness/try/saved"
+	"lostreply/harness/try/retest"
 	"lostreply/harness/variant/build"
 )
 
@@ -27,9 +27,8 @@ type runFlags struct {
 	Parallel    int    `help:"Run N scenarios at once. Default: two for each CPU core." placeholder:"N"`
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations folder." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
-	Fresh       bool   `help:"For the tests that try has saved: run the setup although the cache has its result, and the tests of the known bugs that try has just shown."`
+	Fresh       bool   `help:"For the tests that try has saved: run the setup although the cache has its result."`
 	outFolder   string // see prepare.Options.Out
-	trustsTry   bool   // what try has just shown need not run again
 	saveResults bool   // --out saves the results, so they need each worker's whole output
 }
 
@@ -44,27 +43,25 @@ func (f *runFlags) runScenarios(
 ) (reported int, err error) {
 	parallel := parallelOrDefault(f.Parallel)
 	shared, err := prepare.Open(prepare.Options{
-		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults, Effects: f.saveResults,
-		Log: logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outFolder,
+		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults,
+		Effects: f.saveResults || retest.HasSavedTests(chosen.scenarios),
+		Log:     logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outFolder,
 	})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
-	if f.trustsTry && !f.Fresh && !f.Keep && f.Variant == "" {
-		saved.MarkShown(ctx, shared, chosen.scenarios)
-	}
-	if err := shared.Prepare(
-		ctx,
-		slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool { return s.WasShown }),
-	); err != nil {
+	isSaved := func(s *scenario.Scenario) bool { return s.Finding != nil } // its first run prepares what it needs
+	if err := shared.Prepare(ctx, slices.DeleteFunc(slices.Clone(chosen.scenarios), isSaved)); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}
 		return 0, err
 	}
 	view := &overview{total: len(chosen.scenarios)}
-	reported = runner.RunScenarios(ctx, shared, chosen.scenarios, parallel, view.update, onResult)
+	suite := retest.NewSuite(ctx, shared, chosen.scenarios, f.Parallel)
+	reported = runner.RunScenarios(ctx, chosen.scenarios, parallel, suite.Run, view.update, onResult)
+	suite.Close()
 	progress.show("")
 	if f.Keep {
 		waitForInterrupt(ctx, shared)

@@ -15,8 +15,8 @@ import (
 	"lostreply/harness/propose"
 )
 
-// Expectation says how many facts of a group must be left at the end of a run, with certain values. A saved scenario
-// has a check for each.
+// Expectation says how many facts of a group must be left at the end of a run, with certain values. The scenario of
+// a finding has a check for each.
 type Expectation struct {
 	Group string
 	// With has the values. An empty one means that the field must have none, and * stands for any text.
@@ -219,25 +219,6 @@ func (b *Model) twice(r *core.Fact) Expectation {
 	e := b.counting(b.Usual.All, r.Group, nil)
 	e.Count = 2*e.Count - len(e.Matching(b.Empty.All))
 	return e
-}
-
-// SecondJob returns what a second job adds to the expectations about calls and rows, as far as the run with two jobs
-// bears that out.
-func (b *Model) SecondJob(first []Expectation) (second []Expectation) {
-	for _, each := range first {
-		records := b.Usual.Groups[each.Group]
-		addsRecords := len(records) > 0 && records[0].Added
-		if !addsRecords || each.Summed != "" || b.HasBackground(each.Group) {
-			continue
-		}
-		e := b.twice(records[0])
-		neverChanges := records[0].Call != nil || len(records[0].States) == 1
-		if e.Count > 0 && neverChanges && e.Holds(b.Two) {
-			e.OrMore = each.OrMore
-			second = append(second, e)
-		}
-	}
-	return second
 }
 
 // Books says how a table and a service disagree at the end of a run about an amount that both have in the baseline:

@@ -30,7 +30,8 @@ func (e Experiments) Violation(i history.Invariant, h history.History, accepted 
 	v := core.Violation(i)
 	harm := Harm{
 		Kind: Violated, Severity: propose.Money, Field: core.Whole, Subject: i.Name,
-		Name: i.Name, Text: i.Name, Summary: v.Summary(), AcceptedAs: v.AcceptedAs(accepted),
+		Class: i.Name + ViolatedSuffix,
+		Name:  i.Name, Text: i.Name, Summary: v.Summary(), AcceptedAs: v.AcceptedAs(accepted),
 	}
 	if harm.AcceptedAs != "" {
 		harm.Rule = core.Accepted
@@ -64,3 +65,6 @@ func (e Experiments) IsPurged(i history.Invariant, shorter, longer history.Histo
 		return usual[group] && before[group] && !after[group]
 	})
 }
+
+// ViolatedSuffix follows the name of an invariant in Harm.Class.
+const ViolatedSuffix = ": violated"

@@ -36,7 +36,7 @@ func Evidence(r Result) []byte {
 		line("  not proved: %s", limit)
 	}
 	for _, worker := range r.History.Workers {
-		if events := namedEvents(r, worker); events != "" {
+		if events := namedEvents(r, worker); events != "" && r.Saved == nil {
 			line("events %s: %s", worker.WorkerID, events)
 		}
 	}

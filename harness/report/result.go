@@ -72,8 +72,8 @@ type Result struct {
 
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`
-	// Focus selects what Story tells. The zero value selects all.
-	Focus story.Focus `json:"-"`
+	// Saved is nil unless it is a test that try has saved. History is then that of the run that has failed, if any.
+	Saved *SavedTest `json:"-"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`
@@ -118,7 +118,19 @@ func (r *Result) Conceal(hide func(string) string) {
 }
 
 // Story is what happened in the run, line by line.
-func (r Result) Story() []story.Line { return r.Focus.Tell(r.History) }
+func (r Result) Story() []story.Line {
+	if r.Saved != nil {
+		return r.Saved.Story
+	}
+	return story.Tell(r.History)
+}
+
+// SavedTest describes the run in which a saved test has shown its bug. It is empty if there is none, and has no secrets.
+type SavedTest struct {
+	Story []story.Line
+	// Scenario is that run as the YAML of an ordinary scenario.
+	Scenario string
+}
 
 // storyLines returns the story as text, indented.
 func storyLines(r Result) []string {

@@ -13,7 +13,6 @@ import (
 	"lostreply/harness/prepare"
 	"lostreply/harness/realtime"
 	"lostreply/harness/report"
-	"lostreply/harness/report/story"
 	"lostreply/harness/sandbox/secret"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -36,21 +35,20 @@ type Hooks struct {
 	KeepOutput bool
 }
 
+// NewResult returns the result of a scenario that has not run yet.
+func NewResult(shared *prepare.Shared, s *scenario.Scenario) report.Result {
+	return report.Result{
+		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
+		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
+	}
+}
+
 // RunScenario runs a scenario once and judges it. It never retries. An error of lostreply itself becomes an
 // entry of the result, which is then inconclusive. The scenario is skipped if the machine lacks something
 // that it needs.
 func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
 	started := realtime.Now()
-	r := report.Result{
-		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
-		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
-	}
-	if s.Finding != nil {
-		r.Focus = story.Focus{Operations: s.Finding.Operations, Values: s.Finding.Values}
-	}
-	if s.WasShown {
-		return knownWithoutRun(r, s)
-	}
+	r := NewResult(shared, s)
 	secrets := secret.Of(nil)
 	if !hooks.KeepSecrets {
 		secrets = s.Secrets()
@@ -85,7 +83,6 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	r.Conceal(secrets.Conceal)
 	r.Duration = realtime.Since(started)
 	invertExpectedFailures(&r, s)
-	excuseKnown(&r, s)
 	r.Judge()
 	return r
 }

@@ -4,12 +4,11 @@ import (
 	"context"
 
 	"lostreply/harness/check"
-	"lostreply/harness/prepare"
 	"lostreply/harness/report"
 	"lostreply/harness/scenario"
 )
 
-// RunScenarios runs scenarios, and returns how many results it reported. The parameter parallel limits how many run at
+// RunScenarios calls run for each scenario, and returns how many results it reported. The parameter parallel limits how many run at
 // once.
 //
 // It reports a result by calling onResult, in the order of the scenarios. It calls onProgress from any goroutine: with
@@ -18,7 +17,7 @@ import (
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
 // not reported.
 func RunScenarios(
-	ctx context.Context, shared *prepare.Shared, scenarios []*scenario.Scenario, parallel int,
+	ctx context.Context, scenarios []*scenario.Scenario, parallel int, run func(*scenario.Scenario) report.Result,
 	onProgress func(*scenario.Scenario, *report.Result), onResult func(report.Result),
 ) int {
 	slots := make(chan struct{}, max(parallel, 1))
@@ -39,7 +38,7 @@ func RunScenarios(
 			go func() {
 				defer func() { <-slots }()
 				onProgress(scenarios[index], nil)
-				result := RunScenario(ctx, shared, scenarios[index], Hooks{})
+				result := run(scenarios[index])
 				onProgress(scenarios[index], &result)
 				results[index] <- result
 				close(results[index])

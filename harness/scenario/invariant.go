@@ -54,9 +54,11 @@ func (s *System) DefinitionOf(i Invariant) string {
 
 // LoadDraft is LoadSystem for a system whose stores and services are still being discovered. Its facts and invariants
 // may name some that it lacks, so call ValidateQueries once it is complete.
-func LoadDraft(folder string) (*System, error) {
+//
+// Text is the content of the file, which need not be written yet.
+func LoadDraft(folder string, text []byte) (*System, error) {
 	loader := newLoader(nil)
-	loader.isDraft = true
+	loader.draft = text
 	system := loader.loadSystem(filepath.Join(folder, SystemFile))
 	return system, loader.problems.err()
 }

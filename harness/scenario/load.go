@@ -54,7 +54,7 @@ type loader struct {
 	folders     []string                 // the folders whose scenario files were all loaded
 	fixedSystem *System                  // the system of every scenario; nil to search for the system files
 	loaded      map[string]bool          // scenario files, by absolute path
-	isDraft     bool                     // see LoadDraft
+	draft       []byte                   // see LoadDraft
 }
 
 func newLoader(steps []yaml.Kind) *loader {
@@ -250,7 +250,7 @@ func (l *loader) loadSystem(file string) *System {
 	system.completePrograms(&l.problems)
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
-	if !l.isDraft {
+	if l.draft == nil {
 		l.problems.add(system.ValidateQueries())
 	}
 	l.suite.Systems = append(l.suite.Systems, system)
@@ -259,7 +259,10 @@ func (l *loader) loadSystem(file string) *System {
 
 // decodeSystem returns nil if the file can't be read.
 func (l *loader) decodeSystem(file string) *System {
-	source, err := input.ReadFile(file)
+	source, err := l.draft, error(nil)
+	if source == nil {
+		source, err = input.ReadFile(file)
+	}
 	if err != nil {
 		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
 		return nil

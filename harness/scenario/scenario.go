@@ -38,9 +38,9 @@ type Scenario struct {
 	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
 	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Scripts of answers for calls, such as stripe.pay."`
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
-	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
+	Steps      []Step                  `key:"steps" doc:"The steps, in order. Only a saved test has none."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
-	Finding    *Finding                `key:"finding" doc:"The finding of try that this scenario shows. try writes it."`
+	Finding    *Finding                `key:"finding" doc:"Makes it a saved test, in place of steps. try writes it."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
@@ -55,8 +55,6 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
-	// WasShown is true if its finding is accepted, and `try` has shown that since the project last changed. It then does not run.
-	WasShown bool `key:"-"`
 	// Patience replaces the default of PatienceOf. Only `try` sets it.
 	Patience time.Duration `key:"-"`
 	// System is the system that the scenario is for.
@@ -65,26 +63,6 @@ type Scenario struct {
 	planned  *planResult
 	document *yaml.Node    // the outermost mapping, with the values of the matrix put in
 	warnings yaml.Problems // for lint
-}
-
-// Finding ties a saved test to the finding of try that it shows.
-type Finding struct {
-	Name       string   `key:"name,required" doc:"If the system accepts this name, the checks of its harms may fail."`
-	Harms      []string `key:"harms" doc:"The calls and tables that it harms, such as stripe.pay."`
-	Operations []string `key:"operations" doc:"What its story tells, each with its worker and its occurrences, such as 'worker.1 update orders #2'. If the run lacks one, all of it is told."`
-	Values     []string `key:"values" doc:"The columns, tables and keys whose values are told, such as orders.status."`
-}
-
-// IsGuard reports whether it is the case of a finding's test that only catches a wrong fix. That passes with the bug too.
-func (s *Scenario) IsGuard() bool { return s.Finding != nil && s.Case == "phase=request" }
-
-// IsAccepted reports whether it is the test of a finding that the user accepts.
-func (s *Scenario) IsAccepted() bool {
-	if s.Finding == nil {
-		return false
-	}
-	known, _ := s.System.Accept.Get(s.Finding.Name)
-	return known.After.Len() > 0
 }
 
 // Name returns the scenario's short name, with its combination of the matrix.

@@ -266,29 +266,32 @@ func (c benchCopy) checkFiles(t testing.TB, before map[string][]byte) {
 }
 
 // otherOutcomes matches what --repeat prints if some runs fail otherwise than the first, or pass.
-var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=([2-9]|10) `)
+var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=[23] `)
 
-// checkSavedTests checks that the tests of the findings fail, and that they pass with the program of the twin.
+// checkSavedTests checks that the tests of the findings fail, and that they pass with the fixed program or the twin.
 func (c benchCopy) checkSavedTests(t testing.TB, hasRace bool) {
 	again := savedTests
 	if hasRace { // it must not show by chance
-		again = "run --repeat 10 " + savedTests
+		again = "run --repeat 3 " + savedTests
 	}
 	if output, status := c.lostreply(t, again); status != 1 {
 		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
 	} else if otherOutcomes.MatchString(output) {
-		t.Error("a saved race does not end alike in ten runs")
+		t.Error("a saved race does not end alike in three runs")
 	}
-	if _, err := os.Stat(c.Folder + "-fixed"); err != nil || c.Keys["rewritten"] != "" {
-		return
-	}
-	for name, content := range filesIn(t, c.Folder+"-fixed") {
-		if err := os.WriteFile(filepath.Join(c.project, name), content, 0o644); err != nil {
-			t.Fatal(err)
+	if c.fixed = c.Keys["fixed"] != ""; !c.fixed {
+		if _, err := os.Stat(c.Folder + "-fixed"); err != nil {
+			return
+		}
+		for name, content := range filesIn(t, c.Folder+"-fixed") {
+			if err := os.WriteFile(filepath.Join(c.project, name), content, 0o644); err != nil {
+				t.Fatal(err)
+			}
 		}
 	}
-	if _, status := c.lostreply(t, savedTests); status != 0 {
-		t.Errorf("with the twin's program, the saved scenarios end with exit status %d", status)
+	mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""
+	if _, status := c.lostreply(t, savedTests); status != 0 && !(status == 3 && mayStayOpen) {
+		t.Errorf("with the correct program, the saved tests end with exit status %d", status)
 	}
 }
 

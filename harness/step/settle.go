@@ -1,7 +1,6 @@
 package step
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -239,10 +238,8 @@ func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	}
 	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) bool {
 		expected, isCheck := each.Action.(*Check)
-		if test := fx.Scenario(); !isCheck ||
-			test.IsAccepted() &&
-				slices.Contains(test.Finding.Harms, cmp.Or(expected.Effects.Value, expected.Journal.Value)) {
-			return false // weeks are not spent on a bug that is known
+		if !isCheck {
+			return false
 		}
 		now := *expected
 		now.As, now.Within = "", fx.Scenario().StepTimeout() // see Check.fresh

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/realtime"
 	"lostreply/harness/try/inject"
 	"lostreply/harness/try/points"
 	"lostreply/harness/try/regression"
@@ -17,16 +16,15 @@ import (
 // report words the verdicts, and writes the files of the try.
 func (s *session) report(results []inject.Result) (tell.Report, error) {
 	isNewAndWhole := !s.setting.IsRepeat && !results[0].IsCutShort
-	if isNewAndWhole {
-		if err := s.removeStaleTests(); err != nil {
-			return tell.Report{}, err
-		}
+	var names []string
+	for _, each := range results {
+		names = append(names, each.Plan.Job.Name)
 	}
 	var parts []tell.Part
 	var jobs []*saved.Job
 	for i, each := range results {
 		job := s.savedJob(i, each)
-		part, err := conclude(each, job)
+		part, err := conclude(each, job, names)
 		if err != nil {
 			return tell.Report{}, each.Job.Setting.OfJob(err)
 		}
@@ -53,32 +51,19 @@ func (s *session) report(results []inject.Result) (tell.Report, error) {
 	return result, errors.Join(err, writeErr)
 }
 
-func (s *session) removeStaleTests() error {
-	system := s.setting.System
-	removed, err := system.Folder.RemoveStale(system.Loaded())
-	if err != nil {
-		return err
-	}
-	for _, file := range removed {
-		const why = "which needs a program, a job or a call that system.yaml no longer has"
-		s.setting.Options.Say("removed " + file + ", " + why)
-	}
-	return nil
-}
-
 // savedJob returns where the result of the nth job, from 0, is kept.
 func (s *session) savedJob(nth int, r inject.Result) *saved.Job {
 	if s.setting.IsRepeat {
 		return s.last.Job(nth)
 	}
-	return saved.NewJob(r, s.runner.Measured().Needs, s.earlier(nth, r.Plan.Job.Name).Failed)
+	return saved.NewJob(r, s.runner.Measured().Needs, r.FailedBefore)
 }
 
 // conclude writes a job's files, and words its verdict.
-func conclude(r inject.Result, job *saved.Job) (tell.Part, error) {
+func conclude(r inject.Result, job *saved.Job, allJobs []string) (tell.Part, error) {
 	s := r.Job.Setting
 	files, err := regression.Save(regression.Job{
-		Setting: s, Plan: r.Plan, Facts: r.Facts, Verdict: r.Verdict, HasChanged: len(r.Changes.Unsaved) > 0,
+		Setting: s, Plan: r.Plan, Facts: r.Facts, Verdict: r.Verdict, AllJobs: allJobs,
 	})
 	if err == nil && !r.LacksChanges { // or else a second try would pass where this one has no verdict
 		err = points.Save(s, r.Plan, r.Changes, r.Verdict)
@@ -96,7 +81,6 @@ func conclude(r inject.Result, job *saved.Job) (tell.Part, error) {
 func (s *session) addStamp(index *saved.Index) {
 	index.Stamp = s.stamp
 	_, index.Stamp.System = saved.SystemIn(s.setting.Options.Folder)
-	index.Stamp.Ended = realtime.Now()
 	isUnused := func(key string) bool { return !s.setting.System.HasUsed(key) }
 	index.Answered = slices.DeleteFunc(slices.Sorted(maps.Keys(s.setting.Options.Answers)), isUnused)
 }

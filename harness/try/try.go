@@ -30,6 +30,7 @@ import (
 	"lostreply/harness/try/learn"
 	"lostreply/harness/try/points"
 	"lostreply/harness/try/project"
+	"lostreply/harness/try/regression"
 	"lostreply/harness/try/runs"
 	"lostreply/harness/try/saved"
 	"lostreply/harness/try/tell"
@@ -177,11 +178,12 @@ func (s *session) injectInput() inject.Input {
 
 // earlier is inject.Input.Earlier.
 func (s *session) earlier(nth int, name string) inject.Earlier {
-	if s.last == nil {
-		return inject.Earlier{}
-	}
 	if !s.setting.IsRepeat {
-		return inject.Earlier{Failed: s.last.Failed(name)}
+		failed := regression.FirstFaults(s.setting.System, name) // a CI job has no earlier try
+		if s.last != nil {
+			failed = append(failed, s.last.Failed(name)...)
+		}
+		return inject.Earlier{Failed: failed}
 	}
 	index := s.last.Job(nth).Index
 	return inject.Earlier{

@@ -184,3 +184,8 @@ func overwritesOther(e history.Effect, column string, earlier []history.Effect, 
 	}
 	return slices.ContainsFunc(earlier, isOthersChange) && slices.ContainsFunc(commit.Statements, writesColumn)
 }
+
+func (l Line) tells(op *history.Operation) bool {
+	events := slices.Concat(l.Events, l.implied)
+	return slices.Contains(events, op.Request.Sequence) || slices.Contains(events, op.Reply.Sequence)
+}

@@ -228,6 +228,10 @@ func (s *Scorer) run(ctx context.Context, p Program, old saved) (saved, error) {
 	if err == nil {
 		err = in.answerAll(ctx)
 	}
+	in.try.Tests = old.Tests // they make new runs, which --again is meant to avoid
+	if err == nil && p.Bug != "" && !s.options.Again {
+		in.try.Tests, err = in.checkSavedTests(ctx, s.path("shop"))
+	}
 	if err != nil {
 		in.try.Problem = err.Error()
 	}

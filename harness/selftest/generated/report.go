@@ -11,10 +11,11 @@ type Report struct {
 	Unused       []string   `json:"unused,omitempty"`
 }
 
-// The exit statuses that are a verdict: see docs/COMMANDS.md.
+// The exit statuses: see docs/COMMANDS.md.
 const (
-	exitPassed  = 0
-	exitFinding = 1
+	exitPassed       = 0
+	exitFinding      = 1
+	exitInconclusive = 3
 )
 
 // Finding is a finding of `try`. Its Mistake may be empty.
@@ -24,6 +25,7 @@ type Finding struct {
 
 	Name       string `json:"name"`
 	Mistake    string `json:"mistake,omitempty"`
+	File       string `json:"file"`
 	FirstFault Fault  `json:"first_fault"`
 }
 

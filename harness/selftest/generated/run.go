@@ -74,14 +74,8 @@ func (p *project) answerAll(ctx context.Context) error {
 // run runs a command of lostreply, and keeps its report.
 func (p *project) run(ctx context.Context, arguments []string) error {
 	var output, progress bytes.Buffer
-	command := exec.CommandContext(ctx, p.lostreply, append(arguments, "--json")...)
-	command.Dir, command.Stdout, command.Stderr = p.folder, &output, io.MultiWriter(p.log, &progress)
-	// The folder may lie in a repository, whose changes are none of the program's.
-	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(p.folder))
-	// Ctrl-C reaches it only through the context, so that no interrupted try is taken for a finished one.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so it stops its servers
-	fmt.Fprintf(p.log, "$ lostreply %s\n", shellWords(arguments))
+	command := p.command(ctx, append(arguments, "--json"))
+	command.Stdout, command.Stderr = &output, io.MultiWriter(p.log, &progress)
 	began := realtime.Now()
 	err := command.Run()
 	p.try.Took += realtime.Since(began)
@@ -109,4 +103,17 @@ func shellWords(words []string) string {
 		quoted = append(quoted, each)
 	}
 	return strings.Join(quoted, " ")
+}
+
+// command logs a command of lostreply, and returns it ready to run.
+func (p *project) command(ctx context.Context, arguments []string) *exec.Cmd {
+	command := exec.CommandContext(ctx, p.lostreply, arguments...)
+	command.Dir = p.folder
+	// The folder may lie in a repository, whose changes are none of the program's.
+	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(p.folder))
+	// Ctrl-C reaches it only through the context, so that no interrupted try is taken for a finished one.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so it stops its servers
+	fmt.Fprintf(p.log, "$ lostreply %s\n", shellWords(arguments))
+	return command
 }

@@ -16,6 +16,7 @@ type Try struct {
 	// Problem says why there is no last report; empty if there is.
 	Problem string
 	Took    time.Duration
+	Tests   SavedTests
 }
 
 // Outcome says how right a try was.
@@ -32,6 +33,8 @@ const (
 	Missed Outcome = "MISSED"
 	// WrongMistake is a bug whose findings name another mistake, or none.
 	WrongMistake Outcome = "WRONG MISTAKE"
+	// WrongTest is a bug with a saved test that is not red with it, or not green without it.
+	WrongTest Outcome = "WRONG TEST"
 	// NoVerdict is an error, an inconclusive try, or a question that stays.
 	NoVerdict Outcome = "NO VERDICT"
 )
@@ -49,14 +52,15 @@ type Score struct {
 	// Questions counts those that were answered, and Faults those that had a verdict.
 	Questions, Faults int
 	// Why says why there is no verdict.
-	Why  string
-	Took time.Duration
+	Why   string
+	Took  time.Duration
+	Tests SavedTests
 }
 
 // ScoreOf scores a try. For a broken program, twin is the try of the same program without its bug, or the zero value.
 // What that is told or asked too says nothing about the bug.
 func ScoreOf(t, twin Try) Score {
-	s := Score{Program: t.Program, Took: t.Took, Why: t.Problem}
+	s := Score{Program: t.Program, Took: t.Took, Why: t.Problem, Tests: t.Tests}
 	if len(t.Reports) == 0 {
 		s.Outcome = NoVerdict
 		return s
@@ -130,6 +134,8 @@ func (s Score) outcome(asksMoreThanTwin bool) Outcome {
 		return FalseFinding
 	case s.Why != "":
 		return NoVerdict
+	case len(s.Tests.Wrong) > 0:
+		return WrongTest
 	case !isBroken, slices.ContainsFunc(s.Findings, namesMistake):
 		return Right
 	case len(s.Findings) > 0:
@@ -160,6 +166,10 @@ func (s Score) String() string {
 	}
 	if s.Outcome == WrongMistake {
 		details = append(details, "expected "+strings.Join(s.Program.Mistakes, " or "))
+	}
+	if t := s.Tests; t.Count > 0 {
+		times := fmt.Sprintf(" (red %.0f s, green %.0f s)", t.Red.Seconds(), t.Green.Seconds())
+		details = slices.Concat(details, list(count(t.Count, "test")+times), t.Wrong)
 	}
 	if s.Why != "" {
 		details = append(details, s.Why)

@@ -68,6 +68,7 @@ func rowsOfBroken(all []Score) []string {
 		rowWithSeeds("  silent passes", where(all, has(SilentPass))),
 		rowWithSeeds("  missed after the answers", where(all, has(Missed))),
 		rowWithSeeds("  wrong or no mistake", where(all, has(WrongMistake))),
+		rowWithSeeds("  wrong saved tests", where(all, has(WrongTest))),
 		rowWithSeeds("  no verdict", where(all, has(NoVerdict))),
 		row("  questions", questionsIn(all)),
 		rowWithSeeds("  not compared with the correct one", where(all, func(s Score) bool { return s.LacksTwin })),

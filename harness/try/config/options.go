@@ -5,6 +5,7 @@
 package config
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type Options struct {
 	All bool
 	// Base is the branch or commit that a pull request starts from; empty for the usual one.
 	Base string
+	// Scratch keeps the cached runs apart from those of the last try, if it is not empty.
+	Scratch string `json:"-"`
 	// Fresh makes all experiments, although the last try has them.
 	Fresh bool
 	// Cold gives each fault programs of its own. Warm lets them live on even if they start quickly.
@@ -80,7 +83,7 @@ func (o Options) CheckKinds() error {
 
 // Open returns the system that all jobs share. It returns the folder even with an error, if it has opened that.
 func Open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
-	folder, err := project.OpenFolder(o.Folder, o.Scenario, o.Shards > 0, isRepeat)
+	folder, err := project.OpenFolder(o.Folder, o.Scenario, isRepeat)
 	if err != nil {
 		return nil, nil, project.NeedsInput{Reason: err}
 	}
@@ -93,3 +96,6 @@ func Open(o Options, isRepeat bool) (*project.System, *project.Folder, error) {
 	}
 	return system, folder, nil
 }
+
+// CacheKey is the path under which its runs are cached.
+func (o Options) CacheKey() string { return filepath.Join(o.Folder, o.Scratch) }

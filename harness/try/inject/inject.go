@@ -59,6 +59,8 @@ type Result struct {
 	// OutOfTime has the keys of the faults that --time has left. LacksChanges is true if a change needs one of them.
 	OutOfTime    []string
 	LacksChanges bool
+	// FailedBefore is Earlier.Failed.
+	FailedBefore []string
 	// Pace is the real time that each fault has taken until --time ran out; 0 if that is not known.
 	Pace time.Duration
 	// IsCutShort is true for the first job if the try was interrupted before the experiments of other jobs.
@@ -102,7 +104,7 @@ func (q *queue) conclude() (results []Result) {
 		j.remarks.Positions = q.positionsOf(j)
 		pace := cmp.Or(j.earlier.Pace, q.pace())
 		results = append(results, Result{
-			Job: j.learned, Plan: j.plan, Changes: j.changes,
+			Job: j.learned, Plan: j.plan, Changes: j.changes, FailedBefore: j.earlier.Failed,
 			Facts: j.facts, Verdict: verdict.Decide(j.facts, j.cache),
 			Remarks: j.withTimeLimit(pace), Pace: pace, Lines: j.lines,
 			OutOfTime: j.outOfTime, LacksChanges: len(j.leftAtChanges()) > 0, IsCutShort: j.isCutShort,

@@ -78,11 +78,8 @@ func (j *trial) choose(ctx context.Context, all []*plan.Plan) {
 			s.Say("%s", line)
 		}
 	})
-	j.facts = verdict.Facts{
-		Experiments: j.plan.Experiments, Job: verdict.JobOf(j.plan), Doubts: j.learned.Lessons.Doubts, Runs: j.runs,
-		Known: KnownIn(s.System, s.Job), Conceal: s.System.Conceal,
-	}
-	j.facts.Guesses = runs.GuessesIn(s, j.plan.Baseline(), j.plan.Baseline())
+	j.facts = FactsOf(j.learned, j.plan)
+	j.facts.Runs = j.runs
 	faults := j.chosen
 	if s.Options.Shard <= 1 {
 		faults = append(j.plan.WithoutFault(), faults...)
@@ -187,4 +184,15 @@ func (j *trial) waiting() (all []wish) {
 		all = append(all, each)
 	}
 	return all
+}
+
+// FactsOf returns what the oracle knows about a job before any fault: its baselines, and what the user has declared.
+func FactsOf(job learn.Job, pl *plan.Plan) verdict.Facts {
+	s := job.Setting
+	facts := verdict.Facts{
+		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: job.Lessons.Doubts,
+		Known: KnownIn(s.System, s.Job), Conceal: s.System.Conceal,
+	}
+	facts.Guesses = runs.GuessesIn(s, pl.Baseline(), pl.Baseline())
+	return facts
 }

@@ -55,7 +55,7 @@ type FirstRun struct {
 
 // makeCache gives the nth job, from 0, a cache for its runs.
 func (j *Job) makeCache(nth int) (err error) {
-	j.Cache, err = runs.NewCache(j.Setting.Options.Folder, nth)
+	j.Cache, err = runs.NewCache(j.Setting.Options.CacheKey(), nth)
 	return err
 }
 

@@ -40,7 +40,7 @@ var ErrHasIDs = errors.New("the experiments have shown an id in the path of a ca
 // Whenever it knows more, it calls publish with all jobs so far. Its error is NeedsInput if a job fails without a
 // fault.
 func All(ctx context.Context, in Input, publish func([]Job)) error {
-	if err := runs.RemoveCaches(in.Setting.Options.Folder); err != nil {
+	if err := runs.RemoveCaches(in.Setting.Options.CacheKey()); err != nil {
 		return err
 	}
 	jobs, learners, err := in.runBaselines(ctx)

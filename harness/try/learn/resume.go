@@ -32,7 +32,7 @@ func Keep(jobs []Job) (_ []Job, err error) {
 			return nil, err
 		}
 	}
-	if err := runs.RemoveCaches(jobs[0].Setting.Options.Folder); err != nil {
+	if err := runs.RemoveCaches(jobs[0].Setting.Options.CacheKey()); err != nil {
 		return nil, err
 	}
 	jobs = slices.Clone(jobs)

@@ -264,7 +264,7 @@ func (t *learner) printed(h history.History, wanted func(history.Worker) bool) s
 	if whole.Len() == 0 {
 		return ""
 	}
-	cache, err := runs.CacheAt(t.options.Folder, 0)
+	cache, err := runs.CacheAt(t.options.CacheKey(), 0)
 	file := filepath.Join(cache.Path(), "output.txt")
 	err = cmp.Or(
 		err,

@@ -41,6 +41,8 @@ type Fault struct {
 	alsoAtResults bool
 	// isCalledFor is true if it applies only where the baseline shows the mistake already. It is then tried at once.
 	isCalledFor bool
+	// endsWithFix is true if its injection point exists only while the program has the bug: see EndsWithFix.
+	endsWithFix bool
 	// forStripe is true if Stripe's own jobs get it too.
 	forStripe bool
 
@@ -291,4 +293,10 @@ func (p Planned) Where() string {
 		where += " of its start"
 	}
 	return fmt.Sprintf("%s, at %s", p.Worker, where)
+}
+
+// EndsWithFix reports whether the fix for a kind of fault removes its injection point. Once a message is published after
+// the commit, no commit can be delayed until that message is consumed.
+func EndsWithFix(kind string) bool {
+	return slices.ContainsFunc(Faults, func(f Fault) bool { return f.Name == kind && f.endsWithFix })
 }

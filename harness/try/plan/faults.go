@@ -24,11 +24,12 @@ func during(actions ...action) []action { return actions }
 // add a row. The actions are in actions.go, and the predicates in where.go.
 var Faults = completeAll([]Fault{
 	{
-		Name: "sender-slow", at: AtSender, needs: commitsAfterPush, isCalledFor: true, end: senderIsHeld,
+		Name: "sender-slow", at: AtSender, needs: commitsAfterPush, isCalledFor: true, endsWithFix: true,
+		end:   senderIsHeld,
 		Words: "commits only after the workers have seen the job", shows: "queues a job inside a transaction",
 	},
 	{
-		Name: "sender-slow", at: AtWrite, needs: commitsAfterPush, isCalledFor: true,
+		Name: "sender-slow", at: AtWrite, needs: commitsAfterPush, isCalledFor: true, endsWithFix: true,
 		Phase: request, meanwhile: during(othersGoOn), end: released,
 		Words: "commits only after the workers have seen its message", shows: "queues a job inside a transaction",
 	},
@@ -392,15 +393,16 @@ var Faults = completeAll([]Fault{
 		shows:     "both workers do the job",
 	},
 	{
-		Name:      "slow-request",
-		at:        anyChange,
-		needs:     mayLoseLock,
-		likely:    mayMissCopy,
-		Phase:     request,
-		meanwhile: during(lockExpires),
-		end:       released,
-		Words:     "is slow here until a lock expires, and gets the same request again",
-		shows:     "relies on a lock that expires",
+		Name:        "slow-request",
+		at:          anyChange,
+		needs:       mayLoseLock,
+		endsWithFix: true,
+		likely:      mayMissCopy,
+		Phase:       request,
+		meanwhile:   during(lockExpires),
+		end:         released,
+		Words:       "is slow here until a lock expires, and gets the same request again",
+		shows:       "relies on a lock that expires",
 	},
 	{
 		Name:      "outage",

@@ -24,7 +24,6 @@ import (
 type Folder struct {
 	path      string
 	oldSystem []byte          // the system.yaml of an earlier try; nil if there is none
-	shared    bool            // other shards may write there too
 	written   map[string]bool // the scenarios that this try has written
 }
 
@@ -33,8 +32,8 @@ const generatedHeader = "# Written by `lostreply try`, which replaces this file 
 
 // OpenFolder returns an error if the system.yaml in a folder belongs to the user, or if a file there is a FIFO. If the
 // job is a scenario of the user, the folder gets a link to its system.
-func OpenFolder(path string, job *scenario.Scenario, shared, keepsSystem bool) (*Folder, error) {
-	f := &Folder{path: path, shared: shared, written: map[string]bool{}}
+func OpenFolder(path string, job *scenario.Scenario, keepsSystem bool) (*Folder, error) {
+	f := &Folder{path: path, written: map[string]bool{}}
 	entries, _ := os.ReadDir(path) // it may not exist yet
 	for _, entry := range entries {
 		if err := input.Check(filepath.Join(path, entry.Name())); err != nil {
@@ -103,11 +102,11 @@ func (f *Folder) HasNone(prefix string) bool {
 
 // signature matches the line with a checksum. It shows whether the user has changed a scenario.
 var signature = regexp.MustCompile(
-	"(?m)^# `lostreply try` may replace this file, unless you change it: ([0-9a-f]{8})\n")
+	"(?m)^# `lostreply try` may add to this file, unless you change it: ([0-9a-f]{8})\n")
 
 // signed returns the content of a scenario's file: `comment`, the signature, and then `text`.
 func signed(comment, text string) string {
-	return fmt.Sprintf("%s# `lostreply try` may replace this file, unless you change it: %08x\n%s", comment,
+	return fmt.Sprintf("%s# `lostreply try` may add to this file, unless you change it: %08x\n%s", comment,
 		crc32.ChecksumIEEE([]byte(comment+text)), text)
 }
 
@@ -123,63 +122,36 @@ func IsAsWritten(file string) bool {
 	return err == nil && isOurs(text)
 }
 
-// faultSteps matches the steps that say where a scenario has its fault, and which that is.
-var faultSteps = regexp.MustCompile(`\n  - breakpoint: .*(\n  - wait: .*)?\n  - \w+`)
+// Save writes the test with a name. It fails if that would replace a file that the user has written or edited.
+func (f *Folder) Save(name, comment, text string) error {
+	file := f.FileOf(name)
+	if f.Has(name) && !IsAsWritten(file) {
+		return fmt.Errorf("%s has your edits, so it is not replaced", file)
+	}
+	f.written[file] = true
+	if err := os.WriteFile(file, []byte(signed(comment, text)), 0o644); err != nil {
+		return fmt.Errorf("save a test: %w", err)
+	}
+	return nil
+}
 
-// incidental matches the lines of a scenario that depend on the day, the machine's load or the order of threads.
-var incidental = regexp.MustCompile(`(?m)^(#|clock: \{start:|deadline:|finding:).*\n`)
+// Has reports whether the file of the test with a name exists.
+func (f *Folder) Has(name string) bool {
+	_, err := os.Lstat(f.FileOf(name))
+	return err == nil
+}
 
-// essenceOf returns what a scenario does and checks.
-func essenceOf(text string) string { return incidental.ReplaceAllString(text, "") }
-
-// Save writes the scenario that print returns for a name, and returns its file. It replaces a scenario that an earlier
-// try wrote with the same fault. If the name is taken by any other, it gets a number. One that does and checks the same
-// stays as it is.
-func (f *Folder) Save(base, comment string, print func(name string) string) (string, error) {
-	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
-		file, text := f.FileOf(name), signed(comment, print(name))
-		old, err := os.ReadFile(file)
-		mayBeReplaced := !f.shared && !f.written[file] && isOurs(old)
-		replaces := mayBeReplaced && faultSteps.FindString(string(old)) == faultSteps.FindString(text)
-		if err == nil && string(old) != text && !replaces {
+// SavedTests returns the valid saved tests in the folder, edited or not.
+func (f *Folder) SavedTests(system *scenario.System) (tests []*scenario.Scenario) {
+	entries, _ := os.ReadDir(f.path) // a first try has no folder
+	for _, entry := range entries {
+		file := filepath.Join(f.path, entry.Name())
+		if filepath.Ext(file) != ".yaml" || file == f.SystemFile() {
 			continue
 		}
-		f.written[file] = true
-		if isOurs(old) && essenceOf(string(old)) == essenceOf(text) {
-			return file, nil
-		}
-		if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-			return file, fmt.Errorf("write the findings: %w", err)
-		}
-		return file, nil
-	}
-}
-
-// Rewrite lets save replace the test with a name, whatever its fault. It reports whether the new one does or checks
-// anything else. If not, the old one stays.
-func (f *Folder) Rewrite(name string, save func() (file string, _ error)) (isNew bool, _ error) {
-	before, _ := os.ReadFile(f.FileOf(name)) // without it, the test is new
-	f.Remove(name)
-	file, err := save()
-	if after, _ := os.ReadFile(file); err != nil || essenceOf(string(before)) != essenceOf(string(after)) {
-		return true, err
-	}
-	return false, os.WriteFile(file, before, 0o644)
-}
-
-// Remove removes the test with a name, unless the user has changed it. It reports whether it has.
-func (f *Folder) Remove(name string) bool {
-	return IsAsWritten(f.FileOf(name)) && os.Remove(f.FileOf(name)) == nil
-}
-
-// Findings returns the tests of findings that are as an earlier try has written them. It has one case of each file.
-func (f *Folder) Findings(system *scenario.System) (tests []*scenario.Scenario) {
-	files, _ := filepath.Glob(f.FileOf("*")) // the pattern is valid
-	for _, file := range files {
-		if text, _ := os.ReadFile(file); isOurs(text) && !f.written[file] {
-			if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.Finding != nil {
-				tests = append(tests, s)
-			}
+		text, _ := input.ReadFile(file) // running the folder reports an invalid file
+		if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.Finding != nil {
+			tests = append(tests, s)
 		}
 	}
 	return tests
@@ -200,27 +172,6 @@ func saySame(one, other []byte) bool {
 	var first, second any
 	areValid := plainyaml.Unmarshal(one, &first) == nil && plainyaml.Unmarshal(other, &second) == nil
 	return areValid && reflect.DeepEqual(first, second)
-}
-
-// RemoveStale removes old scenarios that name something that the system no longer has, such as a program. They would
-// keep all scenarios in the folder from running.
-func (f *Folder) RemoveStale(system *scenario.System) (removed []string, err error) {
-	files, _ := filepath.Glob(f.FileOf("*"))
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil || !isOurs(text) {
-			continue
-		}
-		s, err := scenario.LoadText(step.All(), file, text, system)
-		if err == nil && s.SystemName.Value == system.Name.Value {
-			continue
-		}
-		if err := os.Remove(file); err != nil {
-			return removed, fmt.Errorf("remove a scenario of an earlier try: %w", err)
-		}
-		removed = append(removed, file)
-	}
-	return removed, nil
 }
 
 // Restore restores the folder after an error, unless scenarios were written.

@@ -25,7 +25,7 @@ func TestOwnBlocksSurviveAndErrorsHaveTheirLines(t *testing.T) {
 		if err := os.WriteFile(file, []byte(generatedHeader+"\nsystem: s\n"+c.own+"title: old\n"), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		folder, err := OpenFolder(dir, nil, false, false)
+		folder, err := OpenFolder(dir, nil, false)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -37,8 +37,9 @@ type System struct {
 	Spec
 	Folder *Folder
 
-	isFixed bool // the file is the user's, or that of an earlier try
-	own     ownText
+	isFixed    bool // the file is the user's, or that of an earlier try
+	isInMemory bool // changes are not written to the file: see ForTest
+	own        ownText
 
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's
@@ -306,10 +307,12 @@ func (s *System) change(edit func() error) error {
 	if text == s.text {
 		return nil
 	}
-	if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
-		return fmt.Errorf("write system.yaml: %w", err)
+	if !s.isInMemory {
+		if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
+			return fmt.Errorf("write system.yaml: %w", err)
+		}
 	}
-	loaded, err := scenario.LoadDraft(s.Folder.path)
+	loaded, err := scenario.LoadDraft(s.Folder.path, []byte(text))
 	if err == nil {
 		s.text, s.current = text, loaded
 	}

@@ -1,7 +1,9 @@
-// Package regression writes the tests of a try. A job's verdict goes in. A scenario for each finding comes out, which
-// fails until the worker is fixed.
+// Package regression writes the saved tests of a try, and defines what each one covers. Package retest runs them.
 //
-// Start reading at [Scenario]. checks.go has the checks of such a test, and save.go keeps the files up to date.
+//   - save.go writes a test for each finding, and extends the existing ones
+//   - scope.go says which faults a test injects, and which test an anomaly belongs to
+//   - baseline.go counts the fault-free results that a fix must keep
+//   - regression.go and checks.go express one failing run as an ordinary scenario
 package regression
 
 import (
@@ -10,60 +12,25 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/try/config"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/verdict"
 )
 
-// Scenario returns the scenario that checks for a finding. With guards, it also fails after the usual wrong fixes:
-//
-//   - It has a second case, in which the worker is killed before its request arrives. That loses a job that is marked
-//     as done too early.
-//   - A second job follows. If all jobs have the same key, that is lost, or refused until the key expires.
-//
-// A key that contains the hour needs no guard: see config.DateFor.
-func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test, guards bool) *scenario.Scenario {
-	fault, harm := pl.WithKey(test.Run.Fault.Key), test.Harm
+// Scenario returns one run as an ordinary scenario, with its exact injection point and with checks for its harm. A
+// finding is confirmed with it, and users can start a scenario of their own from it.
+func Scenario(s config.Setting, pl *plan.Plan, test verdict.Test) *scenario.Scenario {
+	fault := pl.WithKey(test.Run.Fault.Key)
 	fault.Variant = test.Run.Variant
-	if harm.Kind == judge.Violated {
+	if test.Harm.Kind == judge.Violated {
 		return invariantScenario(s, fault, test)
 	}
-	holdsOneJob := fault.HoldsPoint() && fault.Family != plan.Race && !fault.BeforeJob
-	guards = guards && harm.Kind == judge.Twice && holdsOneJob
-
-	call, isCall := s.System.Loaded().Call(harm.Subject)
-	hasKey := isCall && call.Key != nil
-	isReadyMade := isCall && plan.IsReadyMade(plan.ServiceOf(harm.Subject))
-	isTwiceOrNever := isReadyMade && !hasKey && fault.Event == harm.Subject
-	killsAtReply := fault.Family == plan.Crash && fault.Phase == history.Reply
-	bothPhases := guards && killsAtReply && !isTwiceOrNever
-	phase := string(fault.Phase)
-	if bothPhases {
-		phase = "${matrix.phase}"
-	}
-	ranOtherJob := pl.RanTwoJobs() && s.Job.DiffersEachTime()
-	hasSecondJob := guards && ranOtherJob && len(test.AfterSecondJob) > 0
-
-	checks := checksFor(s.Job, pl.Baseline(), test)
 	result := s.ScenarioOf(func(script *plan.Script) {
 		giveTime(script, fault, test)
-		fault.Write(script, phase)
-		if hasSecondJob {
-			script.Settle()
-			script.AddAll(checks)
-			script.Open(s.Job.Follower())
-			checks = checksOf(test.AfterSecondJob)
-			if hasKey {
-				checks = append(checks, journalCheck(harm.Subject, "conflicts", 0))
-			}
-		}
+		fault.Write(script, string(fault.Phase))
 	})
-	if bothPhases {
-		result.Matrix.Set("phase", []yaml.Value{{Data: string(history.Reply)}, {Data: string(history.Request)}})
-	}
-	result.ID, result.Title = text(test.Name), titleOf(s.Job, fault, harm)
-	result.SystemName, result.Expect = text(s.System.Loaded().Name.Value), checks
+	result.ID, result.Title = text(test.Name), titleOf(s.Job, fault, test.Harm)
+	result.SystemName, result.Expect = text(s.System.Loaded().Name.Value), checksFor(s.Job, pl.Baseline(), test)
 	return result
 }
 

@@ -1,15 +1,15 @@
 package regression
 
 import (
-	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
-	"lostreply/harness/judge/core"
+	"lostreply/harness/judge"
 	"lostreply/harness/scenario"
-	"lostreply/harness/step"
 	"lostreply/harness/try/config"
 	"lostreply/harness/try/plan"
-	"lostreply/harness/try/tell"
+	"lostreply/harness/try/project"
 	"lostreply/harness/try/verdict"
 )
 
@@ -19,111 +19,160 @@ type Job struct {
 	Plan    *plan.Plan
 	Facts   verdict.Facts
 	Verdict verdict.Verdict
-	// HasChanged is true if its points differ from the saved ones. The old tests may then be stale.
-	HasChanged bool
+	// AllJobs has the name of each job of the try, with those that a service does by itself.
+	AllJobs []string
 }
 
-// Save writes the test of each finding, and returns their files. It also renews the job's other tests.
+// Save makes sure that each finding has a test, and returns their files. A job without any finding or test gets one that
+// passes. Save never deletes a file, never changes one that the user has edited, and never makes a test weaker.
 func Save(j Job) (files []string, err error) {
-	for _, each := range j.Verdict.Findings() {
-		file, err := j.saveFinding(each, each.Name)
+	alone := &verdict.Cache{}
+	for _, f := range j.Verdict.Findings() {
+		body := j.describe(f)
+		body.Needs = j.neededJobs(f, alone)
+		title := "fails while the bug is there: " + strings.ToLower(f.Harm.Headline()) + " (" + f.Harm.Text + ")"
+		file, err := j.save(f.Name, j.Setting.System.Conceal(title), body)
 		if err != nil {
 			return nil, err
 		}
 		files = append(files, file)
 	}
-	system := j.Setting.System
-	for _, old := range system.Folder.Findings(system.Loaded()) {
-		if err := j.renewAccepted(old); err != nil {
-			return nil, err
-		}
+	job := j.Setting.Job
+	if test, exists := j.Verdict.PassingTest(); exists && j.Setting.System.Folder.HasNone(job.Prefix("-")) {
+		passing := verdict.Finding{Test: test, Runs: []verdict.Outcome{test.Run}}
+		body := j.describe(passing)
+		body.First, body.Needs = "", j.neededJobs(passing, alone)
+		name := plan.NameFrom(job.Prefix("-")+job.Noun, "-")
+		_, err = j.save(name, "try has found nothing with this kind of fault; the test keeps it that way", body)
 	}
-	return files, j.savePassing()
+	return files, err
 }
 
-func (j Job) save(test verdict.Test, comment string, finding *scenario.Finding) (string, error) {
-	system := j.Setting.System
-	return system.Folder.Save(test.Name, comment, func(name string) string {
-		test.Name = name
-		s := Scenario(j.Setting, j.Plan, test, true)
-		s.Finding = finding
-		return system.Print(s)
-	})
-}
-
-func (j Job) saveFinding(f verdict.Finding, name string) (string, error) {
-	focus, test := tell.Focus(f, j.Verdict, j.Plan, j.Setting.System), f.Test
-	test.Name = name
-	return j.save(test, j.Setting.System.Conceal(tell.Comment(f)), &scenario.Finding{
-		Name: f.Name, Harms: harmedAt(j.Verdict, f.Run.Fault), Operations: focus.Operations, Values: focus.Values,
-	})
-}
-
-// renewAccepted rewrites or removes the test of an accepted bug that a refactoring may have moved.
-func (j Job) renewAccepted(old *scenario.Scenario) error {
-	_, isAccepted := j.Facts.Known[old.Finding.Name]
-	at := lastBreakpoint(old)
-	hasPoint := at.Event.Value == "" || j.Plan.Reaches(at.Event.Value, at.Nth)
-	isCurrent := hasPoint && !j.HasChanged
-	if !isAccepted || j.Setting.Options.Shards > 0 || isCurrent {
-		return nil
+// describe returns the body of a finding's test.
+func (j Job) describe(f verdict.Finding) scenario.Finding {
+	hide := j.Setting.System.Conceal
+	body := scenario.Finding{
+		Job: j.Plan.Job.Prefix(""), Pair: f.Run.Fault.Pair, Request: j.requestOf(f.Run),
+		Mistake: f.Run.Cause.Mistake, Program: f.Run.Cause.Program, ExactlyOnce: j.Setting.Options.ExactlyOnce,
+		Baseline: requiredResults(j.Verdict.Model(), f.Harms(), hide),
 	}
-	folder := j.Setting.System.Folder
-	test, isShown := verdict.TestOfAccepted(j.Facts, j.Verdict, old.Finding.Name, at.Event.Value)
-	if !isShown {
-		if !hasPoint && folder.Remove(old.ID.Value) {
-			j.Setting.Say("removed %s, whose point the job no longer has", old.File)
-		}
-		return nil
+	if f.Run.Fault.Kind != "" {
+		body.First = hide(strings.TrimSpace(f.Run.Fault.Key))
 	}
-	finding := verdict.Finding{Test: test, Confirmation: verdict.Confirmation{Shown: 1, Tries: 1}}
-	isNew, err := folder.Rewrite(old.ID.Value, func() (string, error) { return j.saveFinding(finding, old.ID.Value) })
-	if err == nil && isNew {
-		j.Setting.Say("the job has changed, so %s is written again", old.File)
-	}
-	return err
-}
-
-// savePassing gives a job without a finding one test, unless it has some.
-func (j Job) savePassing() error {
-	test, exists := j.Verdict.PassingTest()
-	if !exists {
-		return nil
-	}
-	job, folder := j.Setting.Job, j.Setting.System.Folder
-	test.Name = plan.NameFrom(job.Prefix("-")+job.Noun, "-")
-	// The old test counts the calls and rows of the job as it was.
-	wasStale := j.HasChanged && folder.Remove(test.Name)
-	if wasStale {
-		j.Setting.Say("the job has changed, so %s is written again", folder.FileOf(test.Name))
-	} else if !folder.HasNone(job.Prefix("-")) {
-		return nil
-	}
-	_, err := j.save(test, "# `try` found no problem here. Keep this test to catch one later.\n", nil)
-	return err
-}
-
-// lastBreakpoint returns the zero value for a test that has none.
-func lastBreakpoint(test *scenario.Scenario) step.Breakpoint {
-	for _, each := range slices.Backward(test.Steps) {
-		if at, ok := each.Action.(*step.Breakpoint); ok {
-			return *at
-		}
-	}
-	return step.Breakpoint{}
-}
-
-// harmedAt returns the calls and tables that are harmed by a fault, or by a kill up to its point. A test may have that
-// too.
-func harmedAt(v verdict.Verdict, fault verdict.Fault) (subjects []string) {
-	for _, o := range v.Outcomes() {
-		bothKill := fault.Family == plan.Crash && o.Fault.Family == plan.Crash
-		isLike := o.Fault.Key == fault.Key || bothKill && o.Fault.Operation <= fault.Operation
-		for _, d := range o.Harms {
-			if isLike && (d.Rule == "" || d.Rule == core.Accepted) {
-				subjects = append(subjects, d.Subject, cmp.Or(d.Expectation.Group, d.Subject))
+	runs := f.Runs
+	if e := f.Run.Fault.Experiment; e != nil { // such a run is made only to evaluate some fault
+		for _, o := range j.Verdict.Outcomes() {
+			if rivalOf(o) == e.With {
+				body.Pair, runs = o.Fault.Pair, append(slices.Clip(runs), verdict.Outcome{Fault: o.Fault})
 			}
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(subjects)))
+	for _, o := range runs {
+		if o.Fault.Kind != "" && o.Fault.Pair == body.Pair {
+			body.Faults = append(body.Faults, o.Fault.Kind)
+		}
+		if j.requestOf(o) != body.Request {
+			body.Request = ""
+		}
+		for _, harm := range o.Caused {
+			body.Anomalies = append(body.Anomalies, hide(harm.Class))
+		}
+	}
+	body.Faults, body.Anomalies = sortedSet(body.Faults), sortedSet(body.Anomalies)
+	return body
+}
+
+// requestOf returns the request at which a run got its fault. It is empty unless the job has several.
+func (j Job) requestOf(o verdict.Outcome) string {
+	p := j.Plan.WithKey(o.Fault.Key)
+	if p.Pair != "" || j.Plan.RouteOf(p.Point) == "" {
+		return ""
+	}
+	return j.Setting.System.Label(p.JobRequest.Operation)
+}
+
+// rivalOf returns the other job of an interleaving; empty for any other run.
+func rivalOf(o verdict.Outcome) string {
+	switch {
+	case o.Fault.Experiment != nil:
+		return o.Fault.Experiment.With
+	case o.Fault.Pair != "" && len(o.Fault.Judged.Orders) > 0:
+		return o.Fault.Judged.Orders[0].With
+	}
+	return ""
+}
+
+// neededJobs returns scenario.Finding.Needs. On a large application each job's baselines take minutes, so a test gets
+// all jobs only if its finding depends on them: `cancel` may be what shows that the stock is a result of `order`.
+func (j Job) neededJobs(f verdict.Finding, alone *verdict.Cache) (names []string) {
+	if rival := rivalOf(f.Run); rival != "" {
+		names = append(names, rival)
+	}
+	if f.Harm.Kind == 0 || f.Harm.Kind == judge.Violated || len(j.Facts.Experiments.OtherGuesses) == 0 {
+		return names
+	}
+	facts := j.Facts
+	facts.Experiments.OtherGuesses = nil
+	if verdict.Shows(facts, alone, f) {
+		return names
+	}
+	names = sortedSet(names, j.AllJobs)
+	return slices.DeleteFunc(names, func(name string) bool { return name == j.Plan.Job.Name })
+}
+
+// save writes a test, or extends the one with its name. If that is the user's and lacks something, the new test gets a
+// number.
+func (j Job) save(base, title string, body scenario.Finding) (_ string, err error) {
+	system := j.Setting.System
+	if body.JobFile, err = system.JobFile(); err != nil {
+		return "", err
+	}
+	existing := system.Folder.SavedTests(system.Loaded())
+	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
+		file := system.Folder.FileOf(name)
+		if at := slices.IndexFunc(existing, func(s *scenario.Scenario) bool { return s.ID.Value == name }); at >= 0 {
+			old := existing[at]
+			switch {
+			case !hasSameJob(*old.Finding, body):
+				continue
+			case includes(*old.Finding, body):
+				return old.File, nil
+			case old.File != file || !project.IsAsWritten(file):
+				continue
+			}
+			title, body = old.Title, extended(*old.Finding, body)
+		} else if system.Folder.Has(name) {
+			continue
+		}
+		test := &scenario.Scenario{ID: text(name), Title: title, SystemName: system.Loaded().Name, Finding: &body}
+		const comment = "# A saved test. It injects these kinds of fault into today's code, and judges as `try` does.\n"
+		return file, system.Folder.Save(name, comment, system.Print(test))
+	}
+}
+
+func hasSameJob(a, b scenario.Finding) bool {
+	return a.Job == b.Job && a.JobFile == b.JobFile && a.Pair == b.Pair
+}
+
+// includes reports whether an old test finds all that a new one would.
+func includes(old, fresh scenario.Finding) bool {
+	hasAll := func(have, want []string) bool { return len(sortedSet(have, want)) == len(sortedSet(have)) }
+	hasScope := (old.Request == "" || old.Request == fresh.Request) && (old.ExactlyOnce || !fresh.ExactlyOnce)
+	return hasScope && hasAll(old.Faults, fresh.Faults) && hasAll(old.Anomalies, fresh.Anomalies) &&
+		hasAll(old.Needs, fresh.Needs)
+}
+
+// extended returns a test that finds all that either of two finds.
+func extended(old, fresh scenario.Finding) scenario.Finding {
+	fresh.Faults = sortedSet(old.Faults, fresh.Faults)
+	fresh.Anomalies = sortedSet(old.Anomalies, fresh.Anomalies)
+	fresh.Needs = sortedSet(old.Needs, fresh.Needs)
+	fresh.ExactlyOnce = fresh.ExactlyOnce || old.ExactlyOnce
+	if old.Request != fresh.Request {
+		fresh.Request = ""
+	}
+	for _, each := range old.Baseline.Entries {
+		fresh.Baseline.Set(each.Name, each.Value)
+	}
+	return fresh
 }

@@ -46,7 +46,7 @@ func (t *Runner) runCold(ctx context.Context, o Order) (_ verdict.Observation, e
 		r, err = t.experiment(ctx, s.Awaiting(w.Repeat.Harm.Name, w.Repeat.Until()), pl, *w.Repeat.Run.Fault.Experiment)
 	case w.Repeat != nil:
 		s.Options.Stage("running each finding again")
-		printed := s.System.Print(regression.Scenario(s, pl, *w.Repeat, false))
+		printed := s.System.Print(regression.Scenario(s, pl, *w.Repeat))
 		r, err = t.run(ctx, s, func(system *scenario.System) (*scenario.Scenario, error) {
 			return scenario.LoadText(step.All(), s.System.Folder.FileOf(w.Repeat.Name), []byte(printed), system)
 		})

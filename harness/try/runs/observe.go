@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/check"
 	"lostreply/harness/fixture"
 	"lostreply/harness/history"
 	"lostreply/harness/realtime"
@@ -112,8 +111,6 @@ func (r *Observation) takeResult(result report.Result, job plan.Job) {
 			r.WasHeld, r.Held = true, result.History.Events()[entry.Event-1].ID
 		}
 	}
-	fails := func(line check.Line) bool { return line.Verdict == check.Fail }
-	r.FailsACheck = slices.ContainsFunc(result.Lines(), fails)
 }
 
 // problem says why a run proves nothing; empty if it does. A worker that has ended by itself is for the judge.

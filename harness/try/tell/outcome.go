@@ -1,7 +1,6 @@
 package tell
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -158,15 +157,4 @@ func repeatsOf(f verdict.Finding) string {
 		return fmt.Sprintf("It has shown in only %d of %d runs, so its test may pass by chance", f.Shown, f.Tries)
 	}
 	return ""
-}
-
-// Comment returns the first lines of a finding's test. They may have secrets.
-func Comment(f verdict.Finding) string {
-	return fmt.Sprintf(
-		"# %s: %s. %s.\n# To accept it instead:  lostreply accept %s\n",
-		f.Harm.Headline(),
-		f.Harm.Text,
-		cmp.Or(repeatsOf(f), "This test fails whenever the worker has this bug"),
-		f.Name,
-	)
 }

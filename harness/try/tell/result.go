@@ -233,9 +233,6 @@ func (o Output) Tell(
 	for i, each := range v.Findings() {
 		r.Findings = append(r.Findings, t.finding(each, files[i]))
 		r.Findings[i].FirstFault = remarks.firstFaultOf(each)
-		if each.Tries > 1 && each.Shown == each.Tries && !each.FailsACheck {
-			r.NotTested = append(r.NotTested, each.Name+" by its saved scenario, whose checks don't show it")
-		}
 	}
 	for _, each := range v.Questions() {
 		r.Questions = append(r.Questions, t.question(each))

@@ -182,11 +182,10 @@ func unchanging(h history.History) map[int]bool {
 	return ids
 }
 
-// Focus returns what the story of a finding tells, for its test.
-func Focus(f verdict.Finding, v verdict.Verdict, pl *plan.Plan, system *project.System) story.Focus {
+// Story returns the story of a run with some harms, without secrets.
+func Story(o verdict.Outcome, harms []judge.Harm, v verdict.Verdict, pl *plan.Plan, system *project.System) []story.Line {
 	r := &teller{Plan: pl, Model: v.Model(), System: system}
-	o := r.outcomeOf(f.Run)
-	return story.FocusOf(o.History, r.storyOf(o, o.Caused), r.tellingEffects(o, o.Caused))
+	return r.storyOf(r.outcomeOf(o), harms)
 }
 
 // isAboutAny reports whether an operation changes a queue or a bucket that is harmed.

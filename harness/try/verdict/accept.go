@@ -76,29 +76,6 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 	return all
 }
 
-// TestOfAccepted returns a test for an accepted finding, from a run that has shown it. It prefers one with a fault at
-// an event.
-func TestOfAccepted(facts Facts, v Verdict, name, event string) (_ Test, found bool) {
-	showing := slices.DeleteFunc(v.Outcomes(), func(o Outcome) bool {
-		return len(o.Open()) > 0 || !slices.ContainsFunc(o.Accepted, func(a Accepted) bool { return a.Name == name })
-	})
-	isElsewhere := func(o Outcome) bool { return o.Fault.Event != event }
-	if there := slices.DeleteFunc(slices.Clone(showing), isElsewhere); len(there) > 0 {
-		showing = there
-	}
-	facts.Known = nil
-	d := newDecider(facts, nil)
-	all := d.findingsOf(slices.DeleteFunc(d.judgeAll(), func(bare Outcome) bool {
-		return !slices.ContainsFunc(showing, func(o Outcome) bool { return o.Key == bare.Key })
-	}))
-	if len(all) == 0 {
-		return Test{}, false
-	}
-	test := all[max(0, slices.IndexFunc(all, func(f Finding) bool { return f.Name == name }))].Test
-	test.Name = name
-	return test, true
-}
-
 func (v Verdict) acceptQuestion(q Question, add func(Outcome)) {
 	for _, o := range v.outcomes {
 		if o.Doubt == "" && len(o.Findings()) == 0 && slices.ContainsFunc(o.Questions(), q.Asks) {

@@ -19,8 +19,6 @@ import (
 type Confirmation struct {
 	// Tries is how often its run was made, and Shown how often that has shown it. Both are 0 if it was not repeated.
 	Shown, Tries int
-	// FailsACheck is true if its test has failed then.
-	FailsACheck bool
 
 	instead    *Outcome // counts instead of the run, which is then not confirmed
 	isOnlyWarm bool     // the run was warm, and its cold repeat ends otherwise
@@ -118,7 +116,7 @@ func (d *decider) confirm(test Test) Confirmation {
 		case o.IsWarm() && !(second.shows(harm) && second.has(o.Cause)):
 			return Confirmation{isOnlyWarm: true}
 		case second.shows(harm):
-			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck
+			c.Shown++
 		}
 	}
 	if harm.IsWording() && c.Shown < c.Tries { // the words may be chosen by chance, with or without a fault

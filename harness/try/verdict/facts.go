@@ -116,8 +116,8 @@ type Observation struct {
 	History history.History
 	// Problem says why the run proves nothing; empty if it does.
 	Problem string
-	// Complete is true if all steps ran, WasHeld if a breakpoint was reached, and FailsACheck if a check has failed.
-	Complete, WasHeld, FailsACheck bool
+	// Complete is true if all steps ran, and WasHeld if a breakpoint was reached.
+	Complete, WasHeld bool
 	// TimedOut is true if a worker has stopped waiting for a reply that never came.
 	TimedOut bool
 	Guesses  []Guess
@@ -172,4 +172,14 @@ func (w Wish) TakesWeeks() bool {
 		return IsUnfinished(w.Repeat.Harm)
 	}
 	return w.Experiment != nil && w.Experiment.Lasts > 0
+}
+
+// OnlyConfirms reports whether it repeats a failed run only to see how often that fails. No result of it can lead to a
+// pass, unlike that of a repeat with more time.
+func (w Wish) OnlyConfirms() bool {
+	if w.Repeat == nil || w.TakesWeeks() {
+		return false
+	}
+	harm := w.Repeat.Harm
+	return !w.Repeat.Run.Fault.OutlivesLease && !harm.IsWording() && harm.Kind != judge.Violated
 }

@@ -61,8 +61,8 @@ type Test struct {
 	Run  Outcome
 	// Harm is the zero value if the run has shown nothing.
 	Harm judge.Harm
-	// AfterSecondJob are the Checks if a second job follows.
-	Checks, AfterSecondJob []judge.Expectation
+	// Checks tell a repeat of the run when its work is finished. They decide no verdict.
+	Checks []judge.Expectation
 }
 
 func (d *decider) testOf(o Outcome, harm judge.Harm) Test {
@@ -77,11 +77,10 @@ func (d *decider) testOf(o Outcome, harm judge.Harm) Test {
 			}
 		}
 		return Test{
-			Name:           d.nameOf(o.Cause, harm),
-			Run:            o,
-			Harm:           harm,
-			Checks:         checks,
-			AfterSecondJob: d.model.SecondJob(checks),
+			Name:   d.nameOf(o.Cause, harm),
+			Run:    o,
+			Harm:   harm,
+			Checks: checks,
 		}
 	})
 	return test
@@ -170,4 +169,9 @@ func spanPrograms(one, other []Outcome) bool {
 	return slices.ContainsFunc(one, func(a Outcome) bool {
 		return slices.ContainsFunc(other, func(b Outcome) bool { return a.Cause.IsInOtherProgram(b.Cause) })
 	})
+}
+
+// Shows reports whether the run of a finding has its harm under other facts too.
+func Shows(facts Facts, cache *Cache, f Finding) bool {
+	return newDecider(facts, cache).judged(f.Run, 0).shows(f.Harm)
 }

@@ -133,7 +133,7 @@ func (d *decider) confirmViolation(key string, test Test) Confirmation {
 		switch {
 		case !again.isUsable(first.Fault.Experiment) || result.Problem != "":
 		case result.Violations > 0, hasWaited && d.Experiments.IsPurged(result, first.History, again.History):
-			c.Shown, c.FailsACheck = c.Shown+1, again.FailsACheck && first.Fault.Experiment == nil
+			c.Shown++
 		case c.Shown > 1:
 		case hasWaited && d.differsByTime(again, first), first.Fault.OutlivesLease: // see knowsBetter
 			return Confirmation{instead: &again}

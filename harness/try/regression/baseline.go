@@ -1,0 +1,85 @@
+package regression
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
+	"lostreply/harness/scenario/yaml"
+)
+
+// The oracle compares a run with today's baseline. A "fix" that no longer charges at all would satisfy it. So a test
+// also records which results the baseline must have.
+
+// Results counts what a job does without a fault, by name: its different calls, its new rows, and the values that it
+// writes to each column. Equal calls count once, so that no test demands a duplicate.
+func Results(m *judge.Model) map[string]int {
+	counts := map[string]int{}
+	facts := m.Usual.Own()
+	for i, f := range facts {
+		isDuplicate := slices.ContainsFunc(facts[:i], func(earlier *core.Fact) bool { return m.Equal(earlier, f) })
+		if isDuplicate || f.IsTransient() {
+			continue
+		}
+		for _, name := range namesWrittenBy(f) {
+			counts[name]++
+		}
+	}
+	return counts
+}
+
+func namesWrittenBy(f *core.Fact) (names []string) {
+	if f.Added || f.Final() == nil {
+		names = append(names, f.Name(core.Whole))
+	}
+	for _, field := range f.Fields() {
+		isWritten := f.Added && f.Final()[field] != "" || f.Final()[field] != f.States[0][field]
+		if f.Call == nil && f.Final() != nil && isWritten {
+			names = append(names, columnOf(f, field))
+		}
+	}
+	return sortedSet(names)
+}
+
+func columnOf(f *core.Fact, field string) string {
+	column, _, _ := strings.Cut(field, ".")
+	return f.Name(column)
+}
+
+// requiredResults returns the part of Results that a fix must keep: what the bug has harmed, each call that matters, and
+// each balance. The fix is free to restructure all else, such as its queue. Hide conceals secrets.
+func requiredResults(m *judge.Model, harms []judge.Harm, hide func(string) string) (required yaml.Map[int]) {
+	isHarmed := func(f *core.Fact, field string) bool {
+		isAboutResult := func(h judge.Harm) bool { return h.Table != "" && !h.IsQuestion() }
+		if !slices.ContainsFunc(harms, isAboutResult) { // as with an invariant, or a wrong response
+			return m.IsResult(f, field)
+		}
+		return slices.ContainsFunc(harms, func(h judge.Harm) bool {
+			return isAboutResult(h) && h.Subject == f.Group && h.Field == field
+		})
+	}
+	counts, needed := Results(m), map[string]int{}
+	for _, f := range m.Usual.Own() {
+		if isHarmed(f, core.Whole) || f.Call != nil && m.IsResult(f, core.Whole) {
+			needed[f.Name(core.Whole)] = counts[f.Name(core.Whole)]
+		}
+		for _, field := range f.Changed() {
+			isBalance := !f.Added && f.Distance(field) != 0 && m.IsResult(f, field)
+			if isBalance || isHarmed(f, field) && !m.IsGenerated(f.Group, field) || m.MovesByStep(f.Group, field) {
+				needed[columnOf(f, field)] = counts[columnOf(f, field)]
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(needed)) {
+		if needed[name] > 0 {
+			required.Set(hide(name), needed[name])
+		}
+	}
+	return required
+}
+
+func sortedSet(texts ...[]string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(texts...))))
+}
