@@ -36,9 +36,11 @@ func ForTest(test *scenario.Scenario) (*System, error) {
 	if s.Folder.oldSystem, err = os.ReadFile(test.System.File); err != nil {
 		return nil, err
 	}
-	if _, err := s.keepAnswers(); err != nil {
+	committed, err := s.keepAnswers()
+	if err != nil {
 		return nil, err
 	}
+	s.secrets = s.secrets.Except(committed)
 	for _, name := range scenario.ReadyMadeNames() {
 		if !slices.Contains(s.described.Services.Names(), name) {
 			s.described.Services.Set(name, scenario.Service{})

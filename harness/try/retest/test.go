@@ -110,7 +110,7 @@ func (t *testRun) evaluate(ctx context.Context) error {
 func (t *testRun) checkBaseline() (ok bool) {
 	counts := map[string]int{}
 	for name, count := range regression.Results(judge.Learn(t.job.plan.Experiments)) {
-		counts[t.conceal(name)] += count
+		counts[name], counts[t.conceal(name)] = count, count // the variables may differ from those of the try
 	}
 	ok = true
 	for _, each := range t.test.Finding.Baseline.Entries {
