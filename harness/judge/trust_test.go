@@ -73,3 +73,32 @@ func TestUnreachedBuyerExcusesNoOwnCharge(t *testing.T) {
 		t.Errorf("without the program's own charge, got %q", verdict(j))
 	}
 }
+
+func TestExactRoleWins(t *testing.T) {
+	t.Parallel()
+	const row, call = `audit_fees 1 {"note": "due"};`, `POST crm.add {"to": "ann"};`
+	const other = `audit_fees 1 {"note": "void"};`
+	for _, each := range []struct {
+		run, ignored, result string
+		passes               bool
+	}{
+		{other + call, "audit_*", "crm.add", true},
+		{other + call, "audit_*", "audit_fees", false},
+		{call, "audit_fees*", "audit_fees", false},
+		{other + call, "*.note", "audit_fees", true},
+		{other + call, "audit_fees.note: other words", "crm.add", true},
+		{other + call, "audit_fees.note: other words", "audit_fees.note", false},
+		{call, "audit_fees: fewer", "audit_fees", false},
+		{row + call + `POST crm.drop {"id": "x"}`, "crm.*", "crm.add", true},
+		{row + call + `POST crm.drop {"id": "x"}`, "crm.*", "crm.drop", false},
+		{row + call + `POST crm.drop {"id": "x"}`, "*:extra", "crm.drop", true},
+		{row + `POST crm.add {"to": "bob"}`, "crm.*", "crm.add", false},
+		{row + `POST crm.add {"to": "bob"}`, "crm.add.to: other words", "crm.add.to", false},
+	} {
+		roles := core.Roles{each.ignored: core.Ignore, each.result: core.Result}
+		model := trial{baseline: row + call, roles: roles}.learn(t)
+		if j := model.Judge(TestRun{History: historyOf(t, "2026-01-01", each.run)}); j.Passes != each.passes {
+			t.Errorf("%+v: got %q", each, verdict(j))
+		}
+	}
+}

@@ -47,21 +47,48 @@ func (k Knowledge) MovesMoney(call string) bool {
 	return slices.Contains(k.Charging, call) || slices.Contains(k.Undoing, call)
 }
 
-// Of returns the role of the first name that has one. For each name, the longest pattern wins.
+// Of returns the role of the first name that has one. For each name, an exact key wins, and else the longest pattern.
 func (all Roles) Of(place string, names ...string) Role {
 	for _, name := range names {
-		best, full := "", place+"."+name
-		for pattern := range all {
-			isBetter := len(pattern) > len(best) || len(pattern) == len(best) && pattern < best
-			if isBetter && (Matches(pattern, name) || Matches(pattern, full)) {
-				best = pattern
-			}
+		applies := func(pattern string) bool {
+			return matchesIn(place, pattern, name) && !all.isOverridden(place, pattern, name)
 		}
-		if best != "" {
+		if best := all.best(applies); best != "" {
 			return all[best]
 		}
 	}
 	return ""
+}
+
+// best returns the most exact of the keys that apply; empty if none does.
+func (all Roles) best(applies func(pattern string) bool) (best string) {
+	wildness := func(pattern string) int { return min(1, strings.Count(pattern, "*")) }
+	for pattern := range all {
+		if !applies(pattern) {
+			continue
+		}
+		order := cmp.Or(wildness(pattern)-wildness(best), len(best)-len(pattern), cmp.Compare(pattern, best))
+		if best == "" || order < 0 {
+			best = pattern
+		}
+	}
+	return best
+}
+
+// isOverridden reports whether a pattern has lost the table or call that a name belongs to. With `crm.*: ignore` and
+// `crm.add: result`, the pattern must not cover the field crm.add.to or the aspect crm.add:key either.
+func (all Roles) isOverridden(place, pattern, name string) bool {
+	for i, r := range name {
+		matchesOwner := func(other string) bool { return matchesIn(place, other, name[:i]) }
+		if strings.ContainsRune(".:[", r) && matchesOwner(pattern) && all[all.best(matchesOwner)] != all[pattern] {
+			return true
+		}
+	}
+	return false
+}
+
+func matchesIn(place, pattern, name string) bool {
+	return Matches(pattern, name) || Matches(pattern, place+"."+name)
 }
 
 // Matches reports whether a text fits a pattern in which * stands for any text.
