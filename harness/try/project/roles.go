@@ -2,6 +2,7 @@ package project
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed" // known.yaml
 	"fmt"
 	"os"
@@ -158,17 +159,26 @@ func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, 
 	lines := strings.SplitAfter(strings.TrimSuffix(string(text), "\n")+"\n", "\n")
 	lines = lines[:len(lines)-1]
 	from, to, mapping := len(lines), len(lines), &plainyaml.Node{}
+	head := scalar(key)
 	for top, i := document.Content[0].Content, 0; i < len(top); i += 2 {
 		if top[i].Value != key {
 			continue
 		}
 		from, mapping = top[i].Line-1, top[i+1]
+		head.LineComment = cmp.Or(top[i].LineComment, mapping.LineComment)
 		if i+2 < len(top) {
 			to = top[i+2].Line - 1
 		}
 		// Empty lines and comments belong to what follows.
-		for strings.TrimSpace(lines[to-1]) == "" || strings.HasPrefix(lines[to-1], "#") {
+		for strings.TrimSpace(lines[to-1]) == "" || strings.HasPrefix(strings.TrimSpace(lines[to-1]), "#") {
 			to--
+		}
+		// They stay where they are, so the encoder must not repeat them.
+		for last := mapping; len(last.Content) > 0; last = last.Content[len(last.Content)-1] {
+			last.Content[len(last.Content)-1].FootComment = ""
+			if last.Kind == plainyaml.MappingNode {
+				last.Content[len(last.Content)-2].FootComment = ""
+			}
 		}
 	}
 	mapping = &plainyaml.Node{Kind: plainyaml.MappingNode, Content: mapping.Content}
@@ -186,7 +196,7 @@ func withEntries[V any](text []byte, key string, entries map[string]V) ([]byte, 
 	var block bytes.Buffer
 	encoder := plainyaml.NewEncoder(&block)
 	encoder.SetIndent(2)
-	whole := &plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{scalar(key), mapping}}
+	whole := &plainyaml.Node{Kind: plainyaml.MappingNode, Content: []*plainyaml.Node{head, mapping}}
 	err := encoder.Encode(whole)
 	return []byte(strings.Join(lines[:from], "") + block.String() + strings.Join(lines[to:], "")), err
 }
