@@ -41,7 +41,7 @@ var httpDatabases = []httpDatabase{
 	},
 	{
 		name:   "Upstash",
-		urls:   []string{"*-*-*.upstash.io/*"},
+		urls:   []string{"*-*-*.upstash.io/*", "*.kv.vercel-storage.com/*"},
 		lines:  []string{"upstash-encoding: *", "upstash-telemetry-sdk: *redis*"},
 		remedy: "Let your program connect with a Redis client to localhost:6379, which lostreply provides",
 	},
@@ -51,6 +51,12 @@ var httpDatabases = []httpDatabase{
 		lines:  []string{"sec-websocket-protocol: *hrana*", "x-libsql-client-version: *"},
 		remedy: "Give your libSQL client a local file, such as file:app.db, which lostreply reads as SQLite",
 	},
+	{
+		name:   "PlanetScale",
+		urls:   []string{"*/psdb.v1alpha1.database/*"},
+		remedy: "Let your program connect with a MySQL driver to localhost:3306, which lostreply provides",
+	},
+	{name: "Cloudflare D1", urls: []string{"api.cloudflare.com/*/d1/database/*/*"}, remedy: useOther},
 	{
 		name:   "Firestore",
 		urls:   []string{"firestore.googleapis.com/*", "*/google.firestore.*", "*/projects/*/databases/*/documents*"},
