@@ -51,12 +51,26 @@ func (d *decider) programOf(o Outcome, harm judge.Harm, diagnosis mistake.Diagno
 			}
 		}
 	}
+	// If an API queues both copies of a request, it has the mistake, and not the worker that then does both jobs.
+	for _, id := range diagnosis.Operations {
+		op := operationIn(o.History, id)
+		if harm.Kind == judge.Twice && op != nil && programs[op.To] != "" && isResent(o.History, op) {
+			return programs[op.To]
+		}
+	}
 	for _, id := range append(slices.Clone(diagnosis.Operations), o.Held) {
 		if op := operationIn(o.History, id); op != nil && programs[op.Worker]+programs[op.To] != "" {
 			return cmp.Or(programs[op.Worker], programs[op.To])
 		}
 	}
 	return cmp.Or(programs[o.Fault.Origin], programs[o.Fault.To])
+}
+
+// isResent reports whether an operation is a further copy of a client's request.
+func isResent(h history.History, op *history.Operation) bool {
+	return op.Sending > 0 && h.Any(func(other *history.Operation) bool {
+		return other.ID < op.ID && other.Sending == op.Sending && other.WorkerID == op.WorkerID
+	})
 }
 
 // isUnderTest reports whether a program also runs without a job, unlike a job's client.
