@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/scenario"
+	"lostreply/harness/try/project"
 	"lostreply/harness/try/saved"
 	"lostreply/harness/try/tell"
 )
@@ -33,14 +34,24 @@ func (c *acceptCommand) Run() error {
 			"An answer would hold after any fault: see %s --help\n"
 		fmt.Printf(advice, tell.Questions(len(questions)), commandName()+" judge")
 	})
-	accepted, untried := slices.Concat(result.Findings, result.Questions), result.Untried
 	if err != nil {
 		return err
 	}
-	if len(accepted) == 0 {
+	if len(result.Findings)+len(result.Questions) > 0 {
+		c.printSaved(result)
+	} else if len(result.Invented) == 0 {
 		fmt.Println("The last try has nothing more to accept.")
+	}
+	if len(result.Invented) == 0 {
 		return nil
 	}
+	return project.NeedsInputf("an invented response can't be accepted, so `try` will still exit with 4. "+
+		"Supply the real one with `try --answer`.\nOr, if any response will do:  %s judge --out %s --no %s",
+		commandName(), c.Out, strings.Join(result.Invented, ","))
+}
+
+func (c *acceptCommand) printSaved(result saved.Acceptance) {
+	accepted, untried := slices.Concat(result.Findings, result.Questions), result.Untried
 	for i, name := range accepted {
 		accepted[i] = strings.Join(append([]string{name}, result.Covers[name]...), "\n      ")
 	}
@@ -55,5 +66,4 @@ func (c *acceptCommand) Run() error {
 			tell.Faults(untried),
 		)
 	}
-	return nil
 }

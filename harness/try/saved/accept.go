@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/judge"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -25,6 +26,8 @@ type Acceptance struct {
 	Covers map[string][]string
 	// Untried is how many faults the try has left out.
 	Untried int
+	// Invented names the open questions about invented responses. Those are no bugs, so they can't be accepted.
+	Invented []string
 }
 
 // Accept saves some of the try's findings and questions under `accept`, or all if no name is given. Its error is
@@ -37,6 +40,14 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 	}
 	for _, name := range slices.Clone(names) {
 		names = slices.Concat(names, l.jobs[0].Index.Includes[name])
+	}
+	var acceptable []tell.Question
+	for _, q := range l.jobs[0].Index.Questions {
+		if q.Subjects[0].Topic != judge.AboutInvented {
+			acceptable = append(acceptable, q)
+		} else if len(names) == 0 || slices.Contains(names, q.Name) {
+			result.Invented = append(result.Invented, q.Name)
+		}
 	}
 	var existing []string
 	isChosen := func(name string) bool {
@@ -73,7 +84,8 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 		}
 	}
 	for _, name := range names {
-		if _, isKnown := system.Loaded().Accept.Get(name); !isKnown && entries[name].Reason == "" {
+		_, isKnown := system.Loaded().Accept.Get(name)
+		if !isKnown && entries[name].Reason == "" && !slices.Contains(result.Invented, name) {
 			return Acceptance{}, project.NeedsInputf("%s", yaml.Unknown("finding", name, sortedSet(existing)))
 		}
 	}
@@ -83,7 +95,7 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 		return result, nil
 	}
 	if len(names) == 0 && len(result.Questions) > 0 {
-		warn(l.jobs[0].Index.Questions)
+		warn(acceptable)
 	}
 	return result, project.SaveAccepted(system.Folder.SystemFile(), entries)
 }
