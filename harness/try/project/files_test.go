@@ -1,24 +1,27 @@
 package project
 
 import (
-	"path/filepath"
+	"os"
 	"testing"
 )
 
-func TestScenarioForAnotherCrashIsNotReplaced(t *testing.T) {
-	t.Parallel()
-	path := t.TempDir()
-	for _, each := range []struct{ event, comment, want string }{
-		{"mail.send", "# first\n", "twice.yaml"},
-		{"commit", "# another crash\n", "twice-2.yaml"},
-		{"mail.send", "# the same crash\n", "twice.yaml"},
-	} {
-		nextTry := &Folder{path: path, written: map[string]bool{}}
-		file, err := nextTry.Save("twice", each.comment, func(string) string {
-			return "steps:\n  - breakpoint: {worker: w, event: " + each.event + "}\n  - kill: w\n"
-		})
-		if err != nil || filepath.Base(file) != each.want {
-			t.Errorf("%sis saved as %s (error: %v), want %s", each.comment, file, err, each.want)
+func TestSaveNeverReplacesAnEditedTest(t *testing.T) {
+	folder, err := OpenFolder(t.TempDir(), nil, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{"faults: [killed]\n", "faults: [killed, outage]\n"} {
+		if err := folder.Save("a", "# why\n", text); err != nil {
+			t.Fatal(err)
 		}
+	}
+	written, _ := os.ReadFile(folder.FileOf("a"))
+	edited := string(written) + "# ticket 7\n"
+	if err := os.WriteFile(folder.FileOf("a"), []byte(edited), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	err = folder.Save("a", "# why\n", "faults: [race]\n")
+	if now, _ := os.ReadFile(folder.FileOf("a")); err == nil || string(now) != edited {
+		t.Errorf("got the error %v, and the file is now:\n%s", err, now)
 	}
 }
