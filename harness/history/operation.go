@@ -88,8 +88,10 @@ type Operation struct {
 	Fault string `json:"fault,omitempty"`
 	// Source is the line that has sent it. Only a located run has it, and saves it apart: see package source.
 	Source *Source `json:"-"`
-	// OtherSources are the line of its caller, and that of the library to which it has handed the work. Each may be nil.
-	OtherSources []*Source `json:"-"`
+	// Callers are the project's lines above Source on the stack, the innermost first.
+	Callers []*Source `json:"-"`
+	// Library is the line of the library to which Source has handed the work. It may be nil.
+	Library *Source `json:"-"`
 	// Stack has the project's files that have led to it. The same holds for it.
 	Stack []string `json:"-"`
 

@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
-	"maps"
 	"math"
 	"net/url"
 	"regexp"
@@ -24,7 +23,7 @@ import (
 //   - "project"; or "package" if the stack has only lines of the installed package that was started
 //   - the number of the line, and the absolute path of its file
 //   - each further file of the project that is on the stack
-//   - other lines, as in >12:/app/pay.py: first that of its caller, and then that of the library to which it has handed the work
+//   - other lines, as in >12:/app/pay.py: first that of the library to which it has handed the work, then its callers
 //
 // A request whose line is unknown needs a note too, with the number 0. Otherwise it could take that of another.
 const notesFile = "notes"
@@ -34,7 +33,7 @@ type note struct {
 	text   string            // in lower case, as drivers differ in how they write verbs
 	source *history.Source   // nil if it is in doubt
 	stack  []string          // see Run.StackOf
-	others []*history.Source // see history.Operation.OtherSources
+	others []*history.Source // the library, and then the callers; nil for an unknown one
 }
 
 // notebook has the notes of one start of a worker.
@@ -108,9 +107,24 @@ func (l *Locator) Locate(op *history.Operation) {
 		for _, n := range fitting { // nobody knows which of them are left
 			n.source = nil
 		}
-	} else if len(fitting) == 1 {
-		op.OtherSources = fitting[0].others
+		return
 	}
+	if slices.ContainsFunc(fitting, func(n *note) bool { return !slices.Equal(n.others, fitting[0].others) }) {
+		for _, n := range fitting {
+			n.others = nil
+		}
+	}
+	if others := fitting[0].others; len(others) > 0 {
+		op.Library, op.Callers = others[0], callersOf(op.Source, others[1:])
+	}
+}
+
+// callersOf returns the known lines above a source. A preload may have skipped inner ones, such as an override of save.
+func callersOf(source *history.Source, stack []*history.Source) []*history.Source {
+	if unknown := slices.Index(stack, nil); unknown >= 0 {
+		stack = stack[:unknown]
+	}
+	return stack[1+slices.IndexFunc(stack, func(s *history.Source) bool { return s.Location == source.Location }):]
 }
 
 // Result returns the run, once it is over.
@@ -134,38 +148,6 @@ func (l *Locator) Result(h history.History) Run {
 	}
 	replaceHelpers(run)
 	return run
-}
-
-// replaceHelpers looks for a line that sends all of a worker's queries, whatever they are. It is in a helper such as query(sql), or
-// hands each request to a library. It says nothing, so those queries get the first of their other lines that does.
-func replaceHelpers(run Run) {
-	byStore := map[string][]*history.Operation{}
-	for _, op := range run.Operations {
-		if op.Kind == history.Query && op.Object != "" && run.Lines[op.ID] != nil {
-			byStore[op.Worker+" "+op.To] = append(byStore[op.Worker+" "+op.To], op)
-		}
-	}
-	for _, queries := range byStore {
-		areAlike := !slices.ContainsFunc(
-			queries,
-			func(op *history.Operation) bool { return op.Command != queries[0].Command },
-		)
-		if areAlike || run.Lines.Of(queries...) == nil {
-			continue
-		}
-		for level := range 2 {
-			others, places := Lines{}, map[history.Location]bool{}
-			for _, op := range queries {
-				if level < len(op.OtherSources) && op.OtherSources[level] != nil {
-					others[op.ID], places[op.OtherSources[level].Location] = op.OtherSources[level], true
-				}
-			}
-			if len(places) > 1 {
-				maps.Copy(run.Lines, others)
-				break
-			}
-		}
-	}
 }
 
 // readNew reads the notes that were added since its last call.

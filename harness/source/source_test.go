@@ -137,6 +137,37 @@ func TestFileOfAnImage(t *testing.T) {
 	}
 }
 
+func TestWrappers(t *testing.T) {
+	// "a125" is a query of the table a from line 1, called by line 2, called by line 5. Line 9 has the SQL for c.
+	for name, c := range map[string]struct{ queries, want string }{
+		"nested wrappers":            {"a125 b126", "56"},
+		"two wrappers":               {"a15 b16 a27 b28", "5678"},
+		"a direct query besides":     {"a15 b16 a7", "567"},
+		"an outer wrapper used once": {"a15 c129", "59"},
+		"a function with its query":  {"a157 a158 b16", "556"},
+		"get or create":              {"a15 b15 a16", "111"},
+	} {
+		run, got := Run{Lines: Lines{}}, ""
+		for i, each := range strings.Fields(c.queries) {
+			var stack []*history.Source
+			for _, digit := range each[1:] {
+				at := history.Location{File: "a", Line: int(digit - '0')}
+				stack = append(stack, &history.Source{Location: at, Text: map[int]string{9: "UPDATE c"}[at.Line]})
+			}
+			op := query(i, "")
+			op.Verb, op.Object, op.Callers = "update", each[:1], stack[1:]
+			run.Operations, run.Lines[i] = append(run.Operations, op), stack[0]
+		}
+		replaceHelpers(run)
+		for i := range run.Operations {
+			got += fmt.Sprint(lineOf(run.Lines[i]))
+		}
+		if got != c.want {
+			t.Errorf("%s: the lines are %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 func TestAHelperGivesWayToItsCaller(t *testing.T) {
 	at := func(line int) *history.Source {
 		return &history.Source{Location: history.Location{File: "a", Line: line}}
@@ -150,7 +181,7 @@ func TestAHelperGivesWayToItsCaller(t *testing.T) {
 		run := Run{Lines: Lines{}}
 		for i, table := range []string{"orders", "ledger"} {
 			op := query(i, "")
-			op.Object, op.OtherSources = table, []*history.Source{at(c.callers[i]), at(c.libraries[i])}
+			op.Object, op.Callers, op.Library = table, []*history.Source{at(c.callers[i])}, at(c.libraries[i])
 			run.Operations, run.Lines[i] = append(run.Operations, op), at(c.lines[i])
 		}
 		replaceHelpers(run)

@@ -58,7 +58,7 @@ function stack() {
   }
 }
 
-// An origin is { place, caller, files, sent, isDeferred }: a line at one moment, its caller, the project's files that have led to it, and the requests
+// An origin is { place, callers, files, sent, isDeferred }: a line at one moment, its callers, the project's files that have led to it, and the requests
 // that it has led to.
 const origins = new WeakMap(), owners = new Map(), places = new Map();
 let waiter; // the origin for which a pool runs a callback now
@@ -79,9 +79,10 @@ function filesOf(frames, inherited) {
 const placeOfFrame = (frame, name = frame.getFileName(), line = frame.getLineNumber(), column = frame.getColumnNumber()) =>
   name && name !== __filename ? cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column)) : undefined;
 
-// The project's next line above a frame.
-const callerOf = (frame, frames) => frames.slice(frames.indexOf(frame) + 1)
-  .filter((each) => !each.getFileName()?.startsWith('node:')).map((each) => placeOfFrame(each)).find((place) => place?.owner === 'project');
+// The project's lines above a frame.
+const callersOf = (frame, frames) => frames.slice(frames.indexOf(frame) + 1)
+  .filter((each) => !each.getFileName()?.startsWith('node:'))
+  .map((each) => placeOfFrame(each)).filter((place) => place?.owner === 'project');
 
 // The innermost line of the library that does the work now. A driver is no such library.
 function libraryLine() {
@@ -109,7 +110,10 @@ function origin(isForPromise) {
     // A query builder that an async function returns runs in that function's promise. That only knows where the function begins.
     if (place && isMaker && place.line === at(frame.getEnclosingLineNumber(), frame.getEnclosingColumnNumber())?.line) place = { owner: place.owner };
     isMaker = false;
-    if (place?.owner === 'project') return { place, caller: callerOf(frame, frames) ?? inherited?.place, files: filesOf(frames, inherited), sent: {} };
+    if (place?.owner === 'project') {
+      const callers = callersOf(frame, frames);
+      return { place, callers: callers.length ? callers : [inherited?.place], files: filesOf(frames, inherited), sent: {} };
+    }
     if (place?.owner) inPackage ??= { place, files: inherited?.files, sent: {} };
   }
   return inherited?.place.owner === 'project' && !inherited.isDeferred ? inherited : inPackage ?? inherited;
@@ -121,7 +125,7 @@ function note(text, from = origin()) {
   if (place) from.sent.last = text;
   const hex = Buffer.from(text).subarray(0, MAX_BYTES).toString('hex');
   const fields = [hex, place?.owner ?? '', place?.line ?? 0, place?.file ?? '', ...(place && from.files) ?? []];
-  if (place) fields.push(...[from.caller, quietly(libraryLine)].map((other) => `>${other?.line ?? 0}:${other?.file ?? ''}`));
+  if (place) fields.push(...[quietly(libraryLine), ...from.callers ?? []].map((other) => `>${other?.line ?? 0}:${other?.file ?? ''}`));
   fs.appendFileSync(path.join(__dirname, 'notes'), fields.join('\t') + '\n');
 }
 

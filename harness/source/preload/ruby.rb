@@ -32,14 +32,15 @@ module LostreplySource
     found || ['', 0, '']
   end
 
-  # The caller of the project's innermost line, and the innermost line of the library which that line has called.
+  # The innermost line of the library that the project's innermost line has called, and then its callers.
   def self.other_lines
     frames = caller_locations.select(&:absolute_path)
     gem_of = ->(frame) { frame.absolute_path[%r{.*/gems/([^/]+)/}, 1] }
     own = frames.select { |frame| owner_of(frame.absolute_path) == 'project' }
     inner = frames.take_while { |frame| !frame.equal?(own[0]) }.select(&gem_of)
     library = inner.select { |frame| gem_of[frame] == gem_of[inner.last] }
-    [own[1], (library[0] if library.size < inner.size)].map { |frame| ">#{frame&.lineno || 0}:#{frame&.absolute_path}" }
+    lines = [(library[0] if library.size < inner.size), *own.drop(1)]
+    lines.map { |frame| ">#{frame&.lineno || 0}:#{frame&.absolute_path}" }
   end
 
   def self.note

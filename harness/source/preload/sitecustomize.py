@@ -99,7 +99,7 @@ def files_on_stack():
 
 
 def other_lines():
-    """Returns the caller of the project's innermost line, and the innermost line of the library which that line has called."""
+    """Returns the innermost line of the library that the project's innermost line has called, and then its callers."""
     frame, frames = sys._getframe(), []
     while frame:
         frames.append((frame.f_lineno, os.path.join(START, frame.f_code.co_filename)))
@@ -107,7 +107,9 @@ def other_lines():
     own = [at for at, (_, file) in enumerate(frames) if owner_of(file) == "project"]
     inner = [each for each in frames[:own[0]] if package_of(each[1])] if own else []
     library = [each for each in inner if package_of(each[1]) == package_of(inner[-1][1])]
-    lines = [frames[own[1]] if len(own) > 1 else (0, ""), library[0] if len(library) < len(inner) else (0, "")]  # a driver is no such library
+    lines = [library[0] if len(library) < len(inner) else (0, "")]  # a driver is no such library
+    end = next((at for at, (_, file) in enumerate(frames) if file.endswith(DISPATCHERS)), len(frames))
+    lines += [frames[at] for at in own[1:] if at < end]
     return [">%d:%s" % each for each in lines]
 
 
