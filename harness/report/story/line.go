@@ -22,6 +22,9 @@ type Line struct {
 	Database bool
 	// What is the text without the outcome: "charges 49.00 EUR".
 	What string
+	// values are all the changes that it has saved. What may have only the first ones.
+	values      []string
+	movesNumber bool // see MovesNumber
 	// Key is the call's idempotency key, or the end of a long one.
 	Key string
 	// Done is the outcome, such as "charged". It is empty if the request was refused, or if nobody knows the outcome.
@@ -127,6 +130,8 @@ func (l Line) saved() bool { return l.Database && l.Done != "" }
 const (
 	// usualLines is how many lines Text prints, unless more are needed.
 	usualLines = 9
+	// continuedLines is the length up to which long commits get further lines. More would displace the rest of a finding.
+	continuedLines = 10
 	// MaxLines is the most lines that Text prints, with the one that counts the rest.
 	MaxLines = 12
 	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in
@@ -144,6 +149,7 @@ func Text(all []Line) []string {
 func Located(all []Line) (texts []string, locations []*history.Location) {
 	lines, omitted := condensed(all)
 	widths := columnsOf(lines)
+	lines = withAllValues(lines, widths, continuedLines-len(lines)-min(omitted, 1))
 	for i, each := range lines {
 		hasSameLocation := func(earlier Line) bool { return earlier.Location == each.Location }
 		if width(each.sentence()) > widths.roomFor(each) && slices.ContainsFunc(lines[:i], hasSameLocation) {
@@ -245,13 +251,22 @@ func leastNeeded(lines []Line) int {
 	if at >= 0 || len(lines) < MaxLines {
 		return at
 	}
+	matters := func(l Line) bool { return l.Essential || l.movesNumber || l.Done != "" && !l.Database }
+	if at = farthest(lines, matters); at >= 0 {
+		return at
+	}
 	if at = farthest(lines, func(l Line) bool { return l.Essential }); at >= 0 {
 		return at
 	}
 	if at = slices.IndexFunc(lines[:len(lines)-1], func(l Line) bool { return l.told != "" }); at >= 0 {
 		return at // an early reply says less than what the program does
 	}
-	return len(lines) - 2 // the last line shows how it ends
+	for i := len(lines) - 2; i >= 0; i-- { // the last line shows how it ends
+		if !lines[i].Fault && !lines[i+1].Fault { // a fault refers to the line above it
+			return i
+		}
+	}
+	return len(lines) - 2
 }
 
 // farthest is the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last such

@@ -55,6 +55,11 @@ func (t *teller) addSteps(sequence int) {
 // meanings explains the error codes that are only a number: see appendix A of PostgreSQL's manual, and MariaDB's list
 // of error codes.
 var meanings = map[string]string{
+	"23502": " (not-null violation)",
+	"23503": " (foreign key violation)",
+	"23505": " (unique violation)",
+	"23514": " (check violation)",
+	"55P03": " (lock not available)",
 	"25006": " (read-only)",
 	"40001": " (conflict with another transaction)",
 	"40P01": " (deadlock)",
@@ -255,7 +260,8 @@ func (t *teller) heldRequest(e history.Event, canLoseChanges bool) (line Line, h
 		unsaved := t.unsaved[sessionOf(e)].with(e)
 		line = arrowLine(e, "wants to save "+unsaved.String())
 		line.implied = unsaved.events
-		return line, isReply
+		neverCommits := e.InTransaction && e.Fault != ""
+		return line, isReply && !neverCommits
 	}
 	return arrowLine(e, t.queryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
 }

@@ -30,6 +30,12 @@ func Tell(h history.History) []Line {
 		unsaved:     map[session]changes{},
 		refused:     map[history.WorkerID]bool{},
 		late:        map[int]Line{},
+		movesNumber: map[int]bool{},
+		hasValues:   map[int]bool{},
+	}
+	for _, e := range h.Effects {
+		t.hasValues[e.Operation] = true
+		t.movesNumber[e.Operation] = t.movesNumber[e.Operation] || MovesNumber(e)
 	}
 	for _, step := range h.Steps {
 		if step.Event != 0 {
@@ -75,6 +81,9 @@ type teller struct {
 	unsaved     map[session]changes       // what each session has written since its last COMMIT
 	saved       changes                   // the changes in the last line, if Line.saved() is true for it
 	savedBy     uint32                    // their session
+	savedValues bool                      // that line will show values
+	hasValues   map[int]bool              // the IDs of the operations with an effect: see addValues
+	movesNumber map[int]bool              // those among them for which MovesNumber holds
 	postponed   string                    // the request that a step has postponed, as accepted names it
 	hasClient   bool                      // there has been a request of a client
 	refused     map[history.WorkerID]bool // workers that got an error from a database
@@ -112,7 +121,10 @@ func (t *teller) addShown(e history.Event) {
 		line.What += t.events[at].Writes[0]
 	}
 	if e.ErrorCode != "" {
-		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode
+		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode+meanings[e.ErrorCode]
+		if !e.InTransaction {
+			delete(t.unsaved, sessionOf(e))
+		}
 	} else if e.Idle {
 		line.What += ", and finds nothing"
 	}
@@ -461,7 +473,7 @@ func (c changes) String() string {
 }
 
 // addSaved collects what a transaction changes, and adds a line when the transaction is committed. Several transactions
-// of one worker in a row share a line.
+// of one worker in a row share a line, unless its values would crowd out a balance or a faulted statement.
 func (t *teller) addSaved(e history.Event) {
 	id := e.WorkerID
 	t.refused[id] = t.refused[id] || e.ErrorCode != ""
@@ -488,14 +500,18 @@ func (t *teller) addSaved(e history.Event) {
 	done := "saved"
 	last := len(t.lines) - 1
 	followsOwnSave := last >= 0 && t.lines[last].saved() && t.lines[last].WorkerID == id
-	if followsOwnSave && t.timePassed() == 0 {
+	_, isHeld := t.stepAt[e.Sequence]
+	hasValues := t.hasValues[e.ID]
+	needsOwnLine := t.savedValues && (t.movesNumber[e.ID] || isHeld) && written.String() != t.saved.String()
+	if followsOwnSave && t.timePassed() == 0 && !needsOwnLine {
 		if t.hasClient && e.Session != t.savedBy && written.String() == t.saved.String() {
 			done += " again" // for another request
 		} else {
 			t.lines, written = t.lines[:last], t.saved.concat(written)
+			hasValues = hasValues || t.savedValues
 		}
 	}
-	t.saved, t.savedBy = written, e.Session
+	t.saved, t.savedBy, t.savedValues = written, e.Session, hasValues
 	line := arrowLine(e, "saves "+written.String())
 	line.Done, line.Events = done, written.events
 	t.add(line)

@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/history"
 )
 
 const (
-	maxValues     = 3  // in one line
+	maxValues     = 3  // in one line of a picture
 	maxValueBytes = 24 // of each
 )
 
@@ -30,8 +31,9 @@ func addValues(lines []Line, h history.History) {
 			continue
 		}
 		values := slices.Concat(valuesOf(effects), tablesLacking(effects, line, h))
+		lines[i].values, lines[i].movesNumber = values, slices.ContainsFunc(effects, MovesNumber)
 		if len(values) > maxValues {
-			values = append(values[:maxValues], "…")
+			values = append(values[:maxValues:maxValues], "…")
 		}
 		if line.Database {
 			lines[i].What = "saves " + strings.Join(values, ", ")
@@ -39,6 +41,27 @@ func addValues(lines []Line, h history.History) {
 			lines[i].What += ", " + strings.Join(values, ", ")
 		}
 	}
+}
+
+// withAllValues continues the lines of commits whose values don't fit, in at most spare further lines.
+func withAllValues(all []Line, widths columns, spare int) (lines []Line) {
+	for _, each := range all {
+		if !each.saved() || len(each.values) == 0 {
+			lines = append(lines, each)
+			continue
+		}
+		each.What = "saves " + each.values[0]
+		for _, value := range each.values[1:] {
+			if longer := each.What + ", " + value; spare <= 0 || width(longer) <= widths.roomFor(each) {
+				each.What = longer
+				continue
+			}
+			lines, spare = append(lines, each), spare-1
+			each = Line{WorkerID: each.WorkerID, What: "  and " + value}
+		}
+		lines = append(lines, each)
+	}
+	return lines
 }
 
 // tablesLacking returns the tables that a line must name, and none of its effects does. A Why is about them.
@@ -152,6 +175,18 @@ func Telling(h history.History, matters func(e history.Effect, column string) bo
 		telling = append(telling, e)
 	}
 	return telling
+}
+
+// MovesNumber reports whether an effect from Telling updates a number in a row, such as a balance or a stock. If a
+// story has no room for all results, it keeps these.
+func MovesNumber(e history.Effect) bool {
+	before, _ := e.Before.(map[string]any)
+	for _, value := range before {
+		if _, err := strconv.ParseFloat(fmt.Sprint(value), 64); err == nil && e.After != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // Changes is false for the effect of a write that has saved what was there.

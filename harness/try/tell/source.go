@@ -132,7 +132,7 @@ func sendersOf(line story.Line, h history.History, effects []history.Effect) (se
 			return writersOf(e, h)
 		}
 	}
-	for _, op := range own.Operations {
+	for _, op := range narrowed(own.Operations, func(op *history.Operation) bool { return op.Fault != "" }) {
 		senders = append(senders, statementsOf(op, h)...)
 	}
 	// The line names only tables, in the order of the alphabet. It gets the first write to the first one.

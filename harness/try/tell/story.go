@@ -1,6 +1,8 @@
 package tell
 
 import (
+	"cmp"
+	"fmt"
 	"net/http"
 	"regexp"
 	"slices"
@@ -8,6 +10,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
+	"lostreply/harness/judge/core"
 	"lostreply/harness/report"
 	"lostreply/harness/report/story"
 	"lostreply/harness/try/plan"
@@ -20,7 +23,7 @@ import (
 // forStory returns a run without secrets, and without what would distract from its harms. Heartbeats are marked as
 // idle, and not removed, because a step may refer to one.
 func (r *teller) forStory(o *outcome, harms []judge.Harm) report.Result {
-	h := o.marked()
+	h := r.marked(o)
 	work := r.workIn(h, o, harms)
 	h.Effects = r.tellingEffects(o, harms)
 	for _, e := range h.Effects {
@@ -117,6 +120,8 @@ func (r *teller) isNoise(op *history.Operation, h history.History, work map[int]
 		isPoll := op.Sending == 0 && hasSucceeded && polls[op.Shape()]
 		isWorkForIt := func(other *history.Operation) bool { return work[other.ID] && history.IsServing(other, op) }
 		return isPoll && !h.Any(isWorkForIt)
+	case op.Shown && op.Reply.ErrorCode != "":
+		return false
 	case op.Access == history.Reads && len(op.Writes) > 0: // a write that has found nothing: see History.WithKnownReads
 		return true
 	}
@@ -133,17 +138,18 @@ func handles(h history.History, eventType string) bool {
 	return false
 }
 
-// tellingEffects returns the changes of the job's state and of what is harmed. What is harmed comes first in each
-// transaction, since a long line is cut.
+// tellingEffects returns the changes of results, of the job's state and of what is harmed. What is harmed
+// comes first in each transaction, and then balances, since a long line is cut.
 func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect {
-	effects := story.Telling(o.marked(), func(e history.Effect, column string) bool {
+	effects := story.Telling(r.marked(o), func(e history.Effect, column string) bool {
 		group := judge.GroupOf(e)
 		showsHarm := func(d judge.Harm) bool {
 			holdsItsMoney := column != "" && d.Money && r.Model.HoldsAmounts(group, column)
 			isItsField := d.Field == column || e.Kind == history.KeyEffect
 			return holdsItsMoney || isOfSubject(e, d) && isItsField
 		}
-		return column != "" && r.Model.ShowsProgress(group, column) || slices.ContainsFunc(harms, showsHarm)
+		showsProgress := column != "" && r.Model.ShowsProgress(group, column)
+		return showsProgress || r.isResult(group, column) || slices.ContainsFunc(harms, showsHarm)
 	})
 	for from := 0; from < len(effects) && len(harms) > 0; {
 		to := from + 1
@@ -151,11 +157,26 @@ func (r *teller) tellingEffects(o *outcome, harms []judge.Harm) []history.Effect
 			to++
 		}
 		slices.SortStableFunc(effects[from:to], func(a, b history.Effect) int {
-			return plan.CompareBools(isOfSubject(b, harms[0]), isOfSubject(a, harms[0]))
+			return cmp.Or(
+				plan.CompareBools(isOfSubject(b, harms[0]), isOfSubject(a, harms[0])),
+				plan.CompareBools(story.MovesNumber(b), story.MovesNumber(a)),
+			)
 		})
 		from = to
 	}
 	return effects
+}
+
+// isResult reports whether a column is a result of the job. An empty column stands for the whole row or key.
+func (r *teller) isResult(group, column string) bool {
+	facts := r.Model.Usual.Groups[group]
+	if len(facts) == 0 {
+		return false
+	}
+	if column == "" && facts[0].Kind == history.KeyEffect && r.isResult(group, core.ValueField) {
+		return true
+	}
+	return r.Model.IsResult(facts[0], column) && !r.Model.Ignores(facts[0], column)
 }
 
 func isOfSubject(e history.Effect, d judge.Harm) bool {
@@ -163,11 +184,32 @@ func isOfSubject(e history.Effect, d judge.Harm) bool {
 	return subject == judge.GroupOf(e)
 }
 
-// marked returns the run, with the queries marked that show its mistake.
-func (o *outcome) marked() history.History {
+// marked returns the run, with the queries marked that show its mistake or an unusual error.
+func (r *teller) marked(o *outcome) history.History {
+	shown := append(unusualErrors(o.History, r.Baseline(), r.Model.Restart), o.Diagnosis.Operations...)
 	return o.History.Edit(func(op *history.Operation) {
-		op.Shown = op.Kind == history.Query && slices.Contains(o.Diagnosis.Operations, op.ID)
+		op.Shown = op.Kind == history.Query && slices.Contains(shown, op.ID)
 	})
+}
+
+// unusualErrors returns the IDs of the queries that a database itself has refused, one for each statement and error.
+// It omits errors that the baselines have too, and those that only follow from the session's previous one.
+func unusualErrors(h history.History, baselines ...history.History) (ids []int) {
+	kindOf := func(op *history.Operation) string { return op.Label() + " " + op.Reply.ErrorCode }
+	seen, aborted := map[string]bool{}, map[string]bool{}
+	for _, each := range baselines {
+		for _, op := range each.Operations {
+			seen[kindOf(op)] = true
+		}
+	}
+	for _, op := range h.Operations {
+		session, failed := fmt.Sprintln(op.WorkerID, op.To, op.Session), op.Reply.ErrorCode != ""
+		if failed && op.Transactional && op.Fault == "" && !aborted[session] && !seen[kindOf(op)] {
+			ids, seen[kindOf(op)] = append(ids, op.ID), true
+		}
+		aborted[session] = op.Fault != "" || failed && op.Reply.InTransaction
+	}
+	return ids
 }
 
 // unchanging returns the operations of the transactions that have only saved what was there.
@@ -226,7 +268,7 @@ func (r *teller) weightOf(op *history.Operation, h history.History, o *outcome, 
 	isHitRequest := op.Sending > 0 && o.JobRequest != nil && (op.Sending == o.JobRequest.Sending || len(op.Names) == 0)
 	takesMoney := isAccepted && slices.ContainsFunc(r.Model.Known.Charging, op.Has)
 	switch {
-	case isHit, slices.Contains(o.Diagnosis.Operations, op.ID), len(harms) > 0 && shows(harms[0]):
+	case isHit, op.Shown, slices.Contains(o.Diagnosis.Operations, op.ID), len(harms) > 0 && shows(harms[0]):
 		return essential
 	case isHitRequest, takesMoney && len(harms) > 0 && harms[0].Money:
 		return essential
