@@ -24,7 +24,7 @@ type runCommand struct {
 	outputFlags `embed:""`
 	Repeat      int  `help:"Run each scenario N times. Fail if the runs differ in a check's verdict, or in their named events." default:"1" placeholder:"N"`
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
-	Verbose     bool `short:"v" help:"Print every event, and each worker's output."`
+	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines."`
 }
 
 func (c *runCommand) Run(ctx context.Context) error {
@@ -48,7 +48,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 		progress.above(func() { reporters.addResult(r) })
 	}}
 	started := realtime.Now()
-	c.saveResults, c.outFolder = c.Out != "", c.Out
+	c.saveResults, c.outFolder = c.Out != "" || c.Verbose, c.Out
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
 	if errors.Is(err, context.Canceled) {

@@ -33,7 +33,7 @@ type commands struct {
 	Join       joinCommand       `cmd:"" group:"try" help:"Make one verdict and one page from the results of try --shard."`
 	Run        runCommand        `cmd:"" group:"run" default:"withargs" help:"Run scenarios. This is the default command."`
 	List       listCommand       `cmd:"" group:"run" help:"List scenarios without running them."`
-	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario, and draw what happened."`
+	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario or saved test, and print its SQL, requests and log lines."`
 	Lint       lintCommand       `cmd:"" group:"add" help:"Look for mistakes in the YAML files, without running anything."`
 	Schema     schemaCommand     `cmd:"" group:"add" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
 	Variants   variantsCommand   `cmd:"" group:"add" help:"Test your checks: run each variant, such as a program with an added bug, and see if they catch it."`

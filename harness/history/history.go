@@ -67,6 +67,8 @@ type Worker struct {
 	LastLines []string `json:"last_lines,omitzero"`
 	// Output is everything that it printed, up to a limit. It is kept only if results are saved.
 	Output []string `json:"output,omitzero"`
+	// OutputAfter says for each line of Output how many events the history had when it was read.
+	OutputAfter []int `json:"output_after,omitzero"`
 }
 
 // StillRunning reports whether lostreply ended the worker after the last check.

@@ -127,6 +127,9 @@ func details(r Result, entry Entry) []string {
 		return entry.Context
 	}
 	lines := slices.Clone(check.Explain(entry.Line))
+	if entry.Hint != "" {
+		lines = append(lines, entry.Hint)
+	}
 	events, previous := r.History.Events(), previousFailure(r, entry)
 	earlier, later := events[:min(entry.After, len(events))], events[min(entry.After, len(events)):]
 	if previous == nil || previous.After != entry.After {

@@ -50,6 +50,8 @@ type Entry struct {
 	WorkerEnded bool `json:"worker_ended,omitempty"`
 	// Context is shown below an entry that did not pass, such as the last lines of a worker.
 	Context []string `json:"context,omitempty"`
+	// Hint says why the scenario itself may have caused a failed check.
+	Hint string `json:"hint,omitempty"`
 }
 
 // Result is the result of one scenario.
@@ -153,6 +155,9 @@ func ShortReport(r Result) []string {
 			for _, line := range why {
 				lines = append(lines, "     "+line)
 			}
+		}
+		if o.entry.Hint != "" {
+			lines = append(lines, "     "+o.entry.Hint)
 		}
 	}
 	if passed := Count(r).Passed; passed > 0 {

@@ -1,18 +1,17 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/fatih/color"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/report/story"
+	"lostreply/harness/report/trace"
 )
 
 type textReport struct {
@@ -57,7 +56,7 @@ func (t *textReport) Result(r Result) {
 	}
 	if t.options.Verbose {
 		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))
-		t.printHistory(r)
+		t.printLines(trace.Lines(r.History)...)
 	}
 }
 
@@ -128,31 +127,6 @@ func briefEvent(e history.Event) string {
 		return fmt.Sprintf("%s %s (idle)", e.Names[0], e.Phase)
 	}
 	return fmt.Sprintf("%s#%d %s", e.Names[0], e.Nth(e.Names[0]), e.Phase)
-}
-
-// printHistory prints each worker and each event.
-func (t *textReport) printHistory(r Result) {
-	for _, worker := range r.History.Workers {
-		fmt.Fprintf(t.out, "  note worker %s ran %s: %s\n", worker.WorkerID, strings.Join(worker.Command, " "),
-			cmp.Or(worker.Ending, "ended after the last check"))
-		for _, line := range worker.Printed() {
-			fmt.Fprintf(t.out, "       %s\n", line)
-		}
-	}
-	var shown time.Duration
-	for _, e := range r.History.Events() {
-		if passed := e.Time.Round(time.Second / 10); !r.History.RealTime && passed >= shown+time.Second/10 &&
-			passed >= time.Second {
-			shown = passed
-			fmt.Fprintf(t.out, "  note after %s:\n", passed)
-		}
-		fmt.Fprintf(t.out, "  note event %d %s\n", e.Sequence, e.Detailed())
-		for _, step := range r.History.Steps {
-			if step.Event == e.Sequence {
-				fmt.Fprintf(t.out, "  note %s at event %d\n", step.Kind, e.Sequence)
-			}
-		}
-	}
 }
 
 // Close prints the notes, a line for each scenario that did not pass, and the summary as the last line.

@@ -84,6 +84,8 @@ type TrialRun struct {
 	Messages string // see packMessages
 	// Differences are those from the run without a fault, in words.
 	Differences []string
+	// Trace is the whole run as text. Only findings and questions have it.
+	Trace string `json:",omitempty"`
 	// Source is the code at which to begin.
 	Source Excerpt `json:",omitzero"`
 }

@@ -119,6 +119,9 @@ func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks H
 			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 		}
 	}
+	if s.Ends == "" {
+		defer hintAtPendingTimer(fx, r, len(r.Entries))
+	}
 	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r, hooks) {
 		return
 	}
@@ -136,6 +139,16 @@ func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks H
 	})
 	if err != nil && !errors.Is(err, errStopped) {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+	}
+}
+
+// hintAtPendingTimer adds a hint to the last check that failed, among the entries from an index on.
+func hintAtPendingTimer(fx *fixture.Fixture, r *report.Result, from int) {
+	for i, entry := range slices.Backward(r.Entries[from:]) {
+		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail {
+			r.Entries[from+i].Hint = fx.PendingTimerHint()
+			return
+		}
 	}
 }
 

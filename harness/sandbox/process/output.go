@@ -40,6 +40,8 @@ const (
 type Line struct {
 	Stream Stream
 	Text   string
+	// Position orders the line among other things that happen: see Spec.Position.
+	Position int
 }
 
 // String is the line with its stream: "stdout: worker up".
@@ -47,10 +49,11 @@ func (l Line) String() string { return string(l.Stream) + ": " + l.Text }
 
 // output has the lines that a worker has written: see Group.Lines.
 type output struct {
-	sources []*source
-	work    *realtime.Work
-	onLine  func(Line)    // see Spec
-	drained chan struct{} // closed when both streams have been read to EOF
+	sources  []*source
+	work     *realtime.Work
+	onLine   func(Line)    // see Spec
+	position func() int    // see Spec
+	drained  chan struct{} // closed when both streams have been read to EOF
 
 	mutex   sync.Mutex // guards the fields below
 	lines   []Line
@@ -70,8 +73,8 @@ type source struct {
 }
 
 // drain begins to read streams to their ends.
-func drain(sources []*source, work *realtime.Work, onLine func(Line)) *output {
-	o := &output{sources: sources, work: work, onLine: onLine, drained: make(chan struct{})}
+func drain(sources []*source, work *realtime.Work, onLine func(Line), position func() int) *output {
+	o := &output{sources: sources, work: work, onLine: onLine, position: position, drained: make(chan struct{})}
 	var readers sync.WaitGroup
 	for _, src := range sources {
 		work.Watch(src.file, realtime.Readable) // a worker blocks if the pipe is full
@@ -153,9 +156,12 @@ func (o *output) readOnce(src *source, fd int) (count int, err error) {
 }
 
 func (o *output) addLine(stream Stream, text []byte) {
+	line := Line{Stream: stream, Text: strings.ToValidUTF8(string(bytes.TrimSuffix(text, []byte{'\r'})), "\uFFFD")}
+	if o.position != nil {
+		line.Position = o.position()
+	}
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	line := Line{stream, strings.ToValidUTF8(string(bytes.TrimSuffix(text, []byte{'\r'})), "\uFFFD")}
 	if o.onLine != nil {
 		o.onLine(line)
 	}
@@ -173,6 +179,9 @@ func (o *output) addLine(stream Stream, text []byte) {
 	}
 }
 
+// ReadOutput returns when all lines written so far have their Line.Position.
+func (g *Group) ReadOutput() { g.output.catchUp() }
+
 // Lines is the output so far. Of a very long output, the first lines are dropped. A line of the stream Note then says
 // how many.
 func (g *Group) Lines() []Line {
@@ -182,7 +191,8 @@ func (g *Group) Lines() []Line {
 	if g.output.dropped == 0 {
 		return slices.Clone(g.output.lines)
 	}
-	return append([]Line{{Note, fmt.Sprintf("[%d lines dropped here]", g.output.dropped)}}, g.output.lines...)
+	note := Line{Stream: Note, Text: fmt.Sprintf("[%d lines dropped here]", g.output.dropped)}
+	return append([]Line{note}, g.output.lines...)
 }
 
 // LastLines returns the last lines of the output, at most count, without most of a stack trace.

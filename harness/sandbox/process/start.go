@@ -48,6 +48,8 @@ type Spec struct {
 	Work *realtime.Work
 	// OnLine gets each line of its output, one at a time. It may be nil.
 	OnLine func(Line)
+	// Position gives each line its Line.Position when it is read. It may be nil.
+	Position func() int
 }
 
 // Host is a place where programs run, such as a sandbox.
@@ -147,7 +149,7 @@ func (g *Group) fork() error {
 		}
 		return explain(g.spec, program, err)
 	}
-	g.output = drain(sources, g.spec.Work, g.spec.OnLine)
+	g.output = drain(sources, g.spec.Work, g.spec.OnLine, g.spec.Position)
 	return nil
 }
 

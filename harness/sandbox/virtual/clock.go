@@ -67,7 +67,7 @@ type command struct {
 	Kind  commandKind
 	Role  Role
 	Move  Move
-	Value int64 // a thread's or a process's id, or a monotonic time
+	Value int64 // a thread's or a process's id, a monotonic time, or a duration
 }
 
 type commandKind uint8
@@ -76,6 +76,7 @@ const (
 	join commandKind = iota
 	move
 	askStopped
+	askTimer
 	reset
 )
 
@@ -83,7 +84,8 @@ const (
 type answer struct {
 	ID        uint64
 	Idle      Idle
-	Some, All bool // see Clock.Stopped
+	Some, All bool          // see Clock.Stopped
+	Left      time.Duration // see Clock.NextTimer
 }
 
 // variable is the environment variable that makes Main run the tracer. Its value is New's path.
@@ -324,6 +326,11 @@ func (p Pending) Await(giveUp <-chan struct{}) (*Idle, error) {
 	case <-giveUp:
 		return nil, nil
 	}
+}
+
+// NextTimer returns the time until the next deadline of a Worker, among timers set for more than a length; 0 for none.
+func (c *Clock) NextTimer(longerThan time.Duration) time.Duration {
+	return (<-c.send(command{Kind: askTimer, Value: int64(longerThan)})).Left
 }
 
 // Stopped reports whether a signal has stopped some threads of a process, and whether all that still run. /proc can't

@@ -202,6 +202,15 @@ func (tr *tracer) execute(c received) {
 			}
 		}
 		tr.send(a, "")
+	case askTimer:
+		a := answer{ID: c.ID}
+		for ti := range tr.armedTimers {
+			left := time.Duration(ti.deadline - tr.page.monotonic.Load())
+			if ti.owner.role == Worker && ti.deadline-ti.set > c.Value && (a.Left == 0 || left < a.Left) {
+				a.Left = left
+			}
+		}
+		tr.send(a, "")
 	case reset:
 		_ = unix.Close(tr.workEvents)
 		tr.looking, tr.socketTimeouts, tr.workEvents = nil, map[Role]bool{}, c.fd

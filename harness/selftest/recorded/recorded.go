@@ -178,6 +178,7 @@ func trimmed(h history.History, withReads bool) history.History {
 	)
 	for i := range h.Workers {
 		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
+		h.Workers[i].OutputAfter = nil
 	}
 	requests := h.Where(func(op *history.Operation) bool { return op.Sending > 0 })
 	return h.Where(func(op *history.Operation) bool {

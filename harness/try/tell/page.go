@@ -13,11 +13,12 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/judge"
 	"lostreply/harness/report"
+	"lostreply/harness/report/trace"
 	"lostreply/harness/try/plan"
 	"lostreply/harness/try/project"
 )
 
-// drawRun draws a run for the page. A finding gets its messages too.
+// drawRun draws a run for the page. A finding gets its messages and its trace too.
 func (r *teller) drawRun(o *outcome, harms []judge.Harm, isFinding bool) report.TrialRun {
 	var differences []string
 	for _, text := range append(listed(o.Open()), listed(o.Excused())...) {
@@ -26,7 +27,11 @@ func (r *teller) drawRun(o *outcome, harms []judge.Harm, isFinding bool) report.
 	if why := cmp.Or(o.Doubt, o.NotTested); why != "" {
 		differences = append([]string{"not known: " + r.System.Conceal(why)}, differences...)
 	}
-	return report.DrawRun(r.forStory(o, harms), r.baselineStory, differences, isFinding)
+	drawn := report.DrawRun(r.forStory(o, harms), r.baselineStory, differences, isFinding)
+	if isFinding {
+		drawn.Trace = strings.Join(trace.Lines(o.History.Final(r.System.Conceal)), "\n")
+	}
+	return drawn
 }
 
 // listed returns the texts of differences. A document may differ in hundreds of fields, so it gets only one line.
