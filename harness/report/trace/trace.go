@@ -144,6 +144,6 @@ func (p *printer) indent(lines ...string) {
 }
 
 func (p *printer) print(when, who, text string) {
-	line := fmt.Sprintf("%10s  %-*s  %s", when, p.width, who, printable(text))
+	line := fmt.Sprintf("%12s  %-*s  %s", when, p.width, who, printable(text))
 	p.lines = append(p.lines, strings.TrimRight(line, " "))
 }
