@@ -17,7 +17,8 @@ import (
 type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
-	Out       string `help:"Draw the run into this file, and print no trace." placeholder:"FILE.svg" type:"path"`
+	Out       string `help:"Draw the run into this file, and print no trace." placeholder:"FILE.svg" type:"path" xor:"form"`
+	Scenario  bool   `help:"Print the failing run of a saved test as an ordinary scenario, with its exact injection point." xor:"form"`
 }
 
 // Run exits with status 0 even if the scenario fails.
@@ -35,6 +36,9 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return usageError{fmt.Errorf("show takes one scenario, but %d are selected: name one file, or use --run",
 			len(chosen.scenarios))}
 	}
+	if s := chosen.scenarios[0]; c.Scenario && s.Finding == nil {
+		return usageError{fmt.Errorf("--scenario is for a saved test, and %s is an ordinary scenario already", s.File)}
+	}
 	var result report.Result
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
 		return err
@@ -44,6 +48,13 @@ func (c *showCommand) Run(ctx context.Context) error {
 	}
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
+	}
+	if c.Scenario && result.Saved.Scenario == "" {
+		return fmt.Errorf("%s has no failing run that a scenario can express:\n%s",
+			result.Scenario, strings.Join(report.ShortReport(result), "\n"))
+	} else if c.Scenario {
+		fmt.Print(result.Saved.Scenario)
+		return nil
 	}
 	if h := result.History; len(h.Workers)+len(h.Operations)+len(h.Steps) == 0 {
 		if result.Verdict != check.Pass {
