@@ -135,13 +135,19 @@ type recalled struct {
 	selected []string         // see try.Options
 }
 
+// earlier returns the system.yaml of the last try, or nil.
+func (c *tryCommand) earlier() (*scenario.System, error) {
+	if system, err := project.Earlier(c.Out); system != nil || err != nil {
+		return system, err
+	}
+	return project.Earlier(tell.DefaultFolder)
+}
+
 // recall completes the flags from the last try, if there is no command or only names of its jobs. A flag that is given
 // wins. A --job with a name is added to the others, and only that one is tried. That also holds if the commands are
 // given again.
 func (c *tryCommand) recall() (r recalled, err error) {
-	if r.system, err = project.Earlier(c.Out); r.system == nil && err == nil {
-		r.system, err = project.Earlier(tell.DefaultFolder)
-	}
+	r.system, err = c.earlier()
 	if r.system == nil || err != nil {
 		if len(c.Commands) > 0 { // the file is replaced
 			err = nil
@@ -412,7 +418,7 @@ func (c *tryCommand) programs(application *project.Application) ([]project.Progr
 	}
 	for _, arg := range c.Commands {
 		if filepath.Base(arg) != "Procfile" {
-			all = append(all, project.Program{Name: programName(arg), Command: expandNPMScript(arg)})
+			all = append(all, project.Program{Name: project.ProgramName(arg), Command: expandNPMScript(arg)})
 			continue
 		}
 		processes, err := readProcfile(arg)
@@ -446,36 +452,8 @@ func (c *tryCommand) programs(application *project.Application) ([]project.Progr
 	if len(all) == 1 && application == nil {
 		all[0].Name = "worker"
 	}
-	taken := map[string]int{}
-	for i, program := range all {
-		if taken[program.Name]++; taken[program.Name] > 1 {
-			all[i].Name = fmt.Sprintf("%s_%d", program.Name, taken[program.Name])
-		}
-	}
-	return all, nil
-}
-
-// launcherWord matches words that do not say what a command does, such as "npm run".
-var launcherWord = regexp.MustCompile(`^(npm|pnpm|yarn|npx|run|exec|node|bun|deno|tsx|python3?|ruby|bundle|go|sh|` +
-	`bash|uv|poetry|env|manage\.py|-\S*|\S+=\S*)$`)
-
-// programName makes a name for a program from its command.
-func programName(command string) string {
-	for _, word := range strings.Fields(command) {
-		base := filepath.Base(word)
-		name := identifier(strings.TrimSuffix(base, filepath.Ext(base)))
-		if !launcherWord.MatchString(word) && !(filepath.IsAbs(word) && launcherWord.MatchString(base)) && name != "" {
-			return name
-		}
-	}
-	return "worker"
-}
-
-var notIdentifier = regexp.MustCompile(`[^a-z0-9]+`)
-
-// identifier makes a YAML key: "send:mail" becomes "send_mail".
-func identifier(text string) string {
-	return strings.Trim(notIdentifier.ReplaceAllString(strings.ToLower(text), "_"), "_")
+	earlier, _ := c.earlier() // an invalid file has no names to keep
+	return project.WithStableNames(all, earlier), nil
 }
 
 // npmScripts returns the scripts in package.json, if there is one.
@@ -519,7 +497,7 @@ func readProcfile(file string) ([]project.Program, error) {
 	var programs []project.Program
 	for line := range strings.Lines(string(text)) {
 		if match := procfileLine.FindStringSubmatch(line); match != nil {
-			programs = append(programs, project.Program{Name: identifier(match[1]), Command: match[2]})
+			programs = append(programs, project.Program{Name: project.Identifier(match[1]), Command: match[2]})
 		}
 	}
 	return programs, nil
