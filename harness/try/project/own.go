@@ -14,8 +14,19 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// ownKeys are the blocks of a generated system.yaml that belong to the user.
-var ownKeys = []string{"invariants", "facts", "roles", "accept"}
+// ownKeys are the blocks of a generated system.yaml that belong to the user, as try never generates them.
+var ownKeys = []string{
+	"invariants", "facts", "roles", "accept",
+	"title", "clock", "events", "evidence", "pre_fix", "install", "needs", "variants",
+}
+
+// versionKey is generated from a Compose file, unless the user has set it.
+const versionKey = "postgres"
+
+// isOwnKey is also true for an unknown key, which may be misspelt, so that loading the new file reports it.
+func isOwnKey(key string) bool {
+	return slices.Contains(ownKeys, key) || !slices.Contains(yaml.KeysOf[scenario.System](), key)
+}
 
 // keepsHeader begins the second line of a generated system.yaml.
 const keepsHeader = "# It keeps what you write under "
@@ -24,40 +35,92 @@ const keepsHeader = "# It keeps what you write under "
 type ownText struct {
 	file, text string
 	lines      []int // the number that each line of text has in file
+	hasVersion bool  // text has versionKey
+
+	services []string         // those that file lists
+	edited   []generatedEntry // these can't be kept
 }
 
-// ownTextIn returns the user's blocks and top-level comments. It also keeps the block of an unknown key, which may be
-// misspelt, so that loading the new file reports it.
+// ownTextIn returns the user's blocks, comments and edits.
 func ownTextIn(file string, source []byte) (ownText, error) {
 	own := ownText{file: file}
 	var document plainyaml.Node
 	if err := plainyaml.Unmarshal(source, &document); err != nil || len(document.Content) == 0 {
 		return own, err
 	}
-	known, keys := yaml.KeysOf[scenario.System](), map[int]string{}
-	for top, i := document.Content[0].Content, 0; i < len(top); i += 2 {
-		if top[i].Column != 1 {
-			return own, fmt.Errorf("line %d: write the key %s at the start of a line", top[i].Line, top[i].Value)
-		}
-		keys[top[i].Line] = top[i].Value
-	}
-	isOwn := false
-	for i, line := range strings.Split(strings.TrimSuffix(string(source), "\n"), "\n") {
-		if key, begins := keys[i+1]; begins {
-			isOwn = slices.Contains(ownKeys, key) || !slices.Contains(known, key)
-		}
-		isHeader := strings.HasPrefix(line, generatedHeader) || strings.HasPrefix(line, keepsHeader)
-		if !isHeader && (isOwn || strings.HasPrefix(line, "#")) {
-			own.text, own.lines = own.text+line+"\n", append(own.lines, i+1)
+	for _, each := range generatedEntries(&document) {
+		switch {
+		case strings.Contains(string(source), each.comment):
+		case each.path == versionKey:
+			own.hasVersion = true
+		default:
+			own.edited = append(own.edited, each)
 		}
 	}
+	beginsOwn := map[int]bool{}
+	for key := range keysAndValues(document.Content[0]) {
+		if key.Column != 1 {
+			return own, fmt.Errorf("line %d: write the key %s at the start of a line", key.Line, key.Value)
+		}
+		beginsOwn[key.Line] = isOwnKey(key.Value) || key.Value == versionKey && own.hasVersion
+	}
+	own.copyLines(string(source), beginsOwn, commentsIn(&document))
 	return own, nil
 }
 
-// withoutOwn returns a system without the blocks of ownKeys.
-func withoutOwn(s scenario.System) scenario.System {
+// copyLines copies the user's blocks, and the comments in all others. BeginsOwn has the first line of each block.
+func (o *ownText) copyLines(source string, beginsOwn map[int]bool, comments []string) {
+	isOwn := false
+	for i, line := range strings.Split(strings.TrimSuffix(source, "\n"), "\n") {
+		if value, begins := beginsOwn[i+1]; begins {
+			isOwn = value
+		}
+		if !isOwn && !strings.HasPrefix(line, "#") {
+			line = userComment(line, comments)
+		}
+		isHeader := strings.HasPrefix(line, generatedHeader) || strings.HasPrefix(line, keepsHeader)
+		if !isHeader && (isOwn || line != "") {
+			o.text, o.lines = o.text+line+"\n", append(o.lines, i+1)
+		}
+	}
+}
+
+// commentsIn returns the lines of all comments. Only the parser can tell them from a # in a string.
+func commentsIn(node *plainyaml.Node) (comments []string) {
+	for line := range strings.Lines(node.HeadComment + "\n" + node.LineComment + "\n" + node.FootComment) {
+		if line = strings.TrimSpace(line); line != "" {
+			comments = append(comments, line)
+		}
+	}
+	for _, inner := range node.Content {
+		comments = append(comments, commentsIn(inner)...)
+	}
+	return comments
+}
+
+// userComment returns the comment with which a line ends, without any checksum; or an empty string.
+func userComment(line string, comments []string) string {
+	longest := ""
+	for _, each := range comments {
+		if len(each) > len(longest) && strings.HasSuffix(strings.TrimSpace(line), each) {
+			longest = each
+		}
+	}
+	if text := strings.TrimLeft(checksumComment.ReplaceAllString(longest, ""), "# "); text != "" {
+		return "# " + text
+	}
+	return ""
+}
+
+// removeFrom returns a system without the user's blocks.
+func (o ownText) removeFrom(s scenario.System) scenario.System {
 	var none scenario.System
 	s.Invariants, s.Facts, s.Roles, s.Accept = none.Invariants, none.Facts, none.Roles, none.Accept
+	s.Title, s.Clock, s.Events, s.Evidence = none.Title, none.Clock, none.Events, none.Evidence
+	s.PreFix, s.Install, s.Needs, s.Variants = none.PreFix, none.Install, none.Needs, none.Variants
+	if o.hasVersion {
+		s.Postgres = none.Postgres
+	}
 	return s
 }
 

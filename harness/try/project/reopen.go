@@ -41,11 +41,7 @@ func ForTest(test *scenario.Scenario) (*System, error) {
 		return nil, err
 	}
 	s.secrets = s.secrets.Except(committed)
-	for _, name := range scenario.ReadyMadeNames() {
-		if !slices.Contains(s.described.Services.Names(), name) {
-			s.described.Services.Set(name, scenario.Service{})
-		}
-	}
+	s.described = withBuiltIn(s.described)
 	return s, s.change(func() error { return nil })
 }
 

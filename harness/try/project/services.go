@@ -50,6 +50,9 @@ func (s *System) AddCalls(
 			}
 		}
 		for _, op := range h.Operations {
+			if !slices.Contains(s.called, op.To) {
+				s.called = append(s.called, op.To)
+			}
 			if op.Call != nil && op.Call.Outcome != history.Incomplete && op.Verb != "" {
 				s.addArrived(op, isLearning)
 			}

@@ -43,12 +43,14 @@ type System struct {
 
 	mutex     sync.Mutex
 	described scenario.System  // what the file says; empty if it is the user's
-	text      string           // the file
-	current   *scenario.System // the file, loaded
+	text      string           // the file, with all built-in services
+	written   string           // the file
+	current   *scenario.System // text, loaded
 	secrets   *secret.Set
 
 	isMainUsed  bool            // see MainDatabase
 	filesSeen   []string        // see AddFiles
+	called      []string        // the services and stores that a run has used
 	usedAnswers map[string]bool // the keys of Answers that a call has matched
 
 	LastAdvice string // ends the error of a try whose worker has called a package registry, or needs a sidecar
@@ -87,9 +89,7 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	for _, each := range o.Programs {
 		public += " " + each.Name
 	}
-	for _, name := range scenario.ReadyMadeNames() {
-		s.described.Services.Set(name, scenario.Service{})
-	}
+	s.described = withBuiltIn(s.described)
 	committed, err := s.keepAnswers()
 	if err != nil {
 		return nil, err
@@ -97,8 +97,11 @@ func NewSystem(o Spec, f *Folder, isRepeat bool) (*System, error) {
 	s.described.Try, s.described.Ignore = o.Given, slices.Clone(o.Ignore)
 	s.secrets = variables.Secrets().Except(public + committed)
 	if isRepeat {
-		s.current, err = scenario.LoadSystem(f.path)
+		s.current, err = s.loadAsTried()
 		return s, err
+	}
+	if err := s.own.checkEdits(); err != nil {
+		return nil, err
 	}
 	if o.Earlier != nil && o.Earlier.Folder == filepath.Clean(f.path) && !o.HasAllJobs() {
 		s.keep(o.Earlier)
@@ -172,11 +175,15 @@ func (s *System) keepAnswers() (committed string, err error) {
 			return "", err
 		}
 	}
-	var old struct{ System string }
+	var old struct {
+		System   string
+		Services map[string]any
+	}
 	s.own, err = ownTextIn(file, source)
 	if err = cmp.Or(plainyaml.Unmarshal(source, &old), err); err != nil {
 		return "", fmt.Errorf("%s: %w", file, err)
 	}
+	s.own.services = sortedKeys(old.Services)
 	if old.System != "" { // the saved scenarios name it, whatever the project's folder is called here
 		s.described.Name = text(old.System)
 	}
@@ -207,7 +214,7 @@ func (s *System) keep(earlier *scenario.System) {
 			kept.Databases.Entries[i].Value.Setup = main.Setup
 		}
 	}
-	s.described, s.isMainUsed = kept, true
+	s.described, s.isMainUsed = withBuiltIn(kept), true
 }
 
 // KeepCallsOfFaults keeps the fakes that an earlier try with the same commands has needed only after a fault, such as a
@@ -301,22 +308,38 @@ func (s *System) change(edit func() error) error {
 	if err := edit(); err != nil {
 		return err
 	}
-	const header = generatedHeader + "\n" + keepsHeader + "`invariants`, `facts`, `roles` and `accept`. " +
-		"Without a command, it repeats what is under `try`.\n"
-	text := header + withPlaceholders(withoutOwn(s.described), s.secrets) + s.own.text
+	if err := s.write(); err != nil {
+		return err
+	}
+	text := s.render(s.described)
 	if text == s.text {
 		return nil
-	}
-	if !s.isInMemory {
-		if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
-			return fmt.Errorf("write system.yaml: %w", err)
-		}
 	}
 	loaded, err := scenario.LoadDraft(s.Folder.path, []byte(text))
 	if err == nil {
 		s.text, s.current = text, loaded
 	}
 	return s.own.relocate(err, text)
+}
+
+// write writes system.yaml, if its text has changed.
+func (s *System) write() error {
+	text := s.render(s.withoutUnused())
+	if s.isInMemory || text == s.written {
+		return nil
+	}
+	if err := os.WriteFile(s.Folder.SystemFile(), []byte(text), 0o644); err != nil {
+		return fmt.Errorf("write system.yaml: %w", err)
+	}
+	s.written = text
+	return nil
+}
+
+// render returns the text of a system.yaml, with the user's blocks at its end.
+func (s *System) render(system scenario.System) string {
+	const header = generatedHeader + "\n" + keepsHeader + "`try`, `invariants`, `roles` and other keys. " +
+		"Don't edit the entries that have a checksum.\n"
+	return header + withChecksums(withPlaceholders(s.own.removeFrom(system), s.secrets)) + s.own.text
 }
 
 // Label is LabelOf for the user. A secret in the path must be hidden while it is still whole.
