@@ -317,8 +317,8 @@ func (c *comparison) noteOn(e entry) string {
 		return f.Object + " gets the same message again, which its consumer must ignore (--exactly-once makes this a finding)"
 	case "compensated":
 		return fmt.Sprintf("after a fault, it undoes a call to %s", f.Call.Server)
-	case "at-least-once":
-		return fmt.Sprintf("%s has the role at-least-once: %s", e.d.Name(), e.Text)
+	case "at-least-once", "at-most-once":
+		return fmt.Sprintf("%s has the role %s: %s", e.d.Name(), e.d.Rule, e.Text)
 	case "parked":
 		if e.isNew {
 			return "a job may stop where " + e.Text

@@ -55,6 +55,7 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 		attempt = `payments 1 {"state": "pending"};`
 		beat    = `events 1 {"at": "DATE"};`
 	)
+	atMostOnce := trial{baseline: due + ping + paid, roles: core.Roles{"mailer.send": core.AtMostOnce}}
 	debit, reversed, sum := entries(
 		"7 debit -50",
 	), entries(
@@ -110,6 +111,9 @@ func TestWhatEachRuleLetsThrough(t *testing.T) {
 		"200 for a later copy": {trial{baseline: "request 303 POST /pay;" + charge}, "", "request 0 POST /pay; again 200 POST /pay", "LOST stripe.charge"},
 
 		"in flight, at an unknown service": {trial{baseline: ping}, "", ping + "fault; start;" + ping, "mailer.send:in-flight?"},
+		"at most once, lost":               {atMostOnce, "", due + "fault; start;" + paid, "[at-most-once]"},
+		"at most once, without a fault":    {atMostOnce, "", due + paid, "LOST mailer.send"},
+		"at most once, repeated":           {atMostOnce, "", due + ping + "fault; start;" + ping + paid, "DONE TWICE mailer.send"},
 		"no longer in flight": {
 			trial{baseline: due + ping + claim + paid, roles: core.Roles{"mailer.send:in-flight": core.Ignore}}, "", due + ping + claim + "fault; start;" + ping + paid, "DONE TWICE mailer.send",
 		},

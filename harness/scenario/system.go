@@ -44,7 +44,7 @@ type System struct {
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Accept    yaml.Map[Acceptance] `key:"accept" keys:"names" doc:"Findings of try that you accept, by their names. They become notes."`
-	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, sum or ignore."`
+	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, at-most-once, sum or ignore."`
 	Try       *Try                 `key:"try" doc:"What lostreply try repeats if it gets no command."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
@@ -78,7 +78,7 @@ type Try struct {
 }
 
 // RoleNames returns the values of System.Roles.
-func RoleNames() []string { return []string{"result", "at-least-once", "sum", "ignore"} }
+func RoleNames() []string { return []string{"result", "at-least-once", "at-most-once", "sum", "ignore"} }
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {

@@ -177,6 +177,7 @@ type Rule struct {
 var Rules = []Rule{
 	answered,
 	atLeastOnce,
+	atMostOnce,
 	sameSum,
 	parked,
 	samePut,

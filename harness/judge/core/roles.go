@@ -13,6 +13,7 @@ type Role string
 const (
 	Result      Role = "result"        // any difference is a finding
 	AtLeastOnce Role = "at-least-once" // it may be repeated, but must not be lost
+	AtMostOnce  Role = "at-most-once"  // a fault may lose it, but it must not be repeated
 	Sum         Role = "sum"           // it is a ledger's column of amounts: each account's sum is a result
 	Ignore      Role = "ignore"        // it does not matter
 )
