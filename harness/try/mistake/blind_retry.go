@@ -39,15 +39,15 @@ var blindRetry = Mistake{
 				"after SIGTERM, the program ends between the call and saving it, so the next one calls again",
 				"finish the current JOB before exiting. Start the program without npm or a shell in between, so that the signal reaches it",
 				r.pair()...)
-		case r.harm.Shape == judge.Varies:
+		case r.harm.Shape == judge.Varies && !r.forbidsRetry(r.harm.Subject):
 			return r.advise(
 				"the call can't be kept from being repeated after a crash, and each attempt says something else",
 				"commit all that the call says before you make it, and let each attempt send just that",
 				r.pair()...)
 		case slices.Contains(r.Keyless, r.harm.Subject):
 			return r.advise(
-				p.again.Server+" can't detect a repeat, so after a crash the call is made twice or never",
-				"if twice is worse than never, mark it as done before the call, in a step that only one worker can win. If not, accept this finding",
+				p.again.Server+" can't detect a repeat, and the worker retries a call whose outcome it does not know",
+				r.keylessFix(r.harm.Subject, p.again.Operation),
 				r.pair()...)
 		}
 		return r.advise(
@@ -63,8 +63,11 @@ pays twice. Repeating a commit whose reply was lost does the same harm.
 
 Repeat the call at the same service with the same idempotency key. Turn elsewhere only after a clear refusal.
 If there is no key, or it has expired, first look for the order's id at the service. In a database, save a
-unique id with the change, and skip known ids. If a service offers no such check, as with mail, choose between
-twice and never. Waiting longer before the retry does not help.`,
+unique id with the change, and skip known ids. Waiting longer before the retry does not help.
+
+If a service takes no keys, as with mail or SMS, commit the outcome as unknown before the call, and the real
+one after it. If it stays unknown, query the service, or park the job for review. Don't mark the call as done
+first. A crash then loses it, which is right only with the role at-most-once.`,
 		Case: "traps/failover",
 		Broken: `
 try: call("api.stripe.com", "/v1/charges", {"amount": 4900}, f"order-{id}")

@@ -10,6 +10,7 @@ var dualWrite = Mistake{
 	Name:           "dual-write",
 	mends:          []string{"check-then-act", "expired-lease"},
 	LosesOrRepeats: true,
+	advisesRetry:   true,
 	check: func(r *run) *Diagnosis {
 		if note := r.doneNote(); note != nil && note.To != r.repeat.first.To {
 			both := words(r.pair()[1]) + " and " + words(note.firstWrite())

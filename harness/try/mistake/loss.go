@@ -27,12 +27,13 @@ type loss struct {
 type reaction int
 
 const (
-	stops     reaction = iota // nothing more for this attempt: it has crashed, or has passed the error on
-	waits                     // for ever
-	goesOn                    // as after a success
-	givesUp                   // it saves or replies that the job has failed
-	handles                   // it does something else about it, which may be right
-	isRefused                 // it repeats a call, which the other side refuses because it is done
+	stops        reaction = iota // nothing more for this attempt: it has crashed, or has passed the error on
+	waits                        // for ever
+	goesOn                       // as after a success
+	givesUp                      // it saves or replies that the job has failed
+	handles                      // it does something else about it, which may be right
+	isRefused                    // it repeats a call, which the other side refuses because it is done
+	staysOffline                 // it lives on without its connection to the broker
 )
 
 // mayHaveLoss reports whether a crash or an error has hit a program, and no other story explains the harm.
@@ -45,7 +46,7 @@ func (r *run) mayHaveLoss() bool {
 	case r.harm.Shape == judge.Elsewhere, r.Test == judge.BuyerLeaves:
 		return false
 	}
-	return r.overtaking() == nil && !r.refusesInOutage()
+	return r.overtaking() == nil && r.earlyEvent() == nil && !r.refusesInOutage() && !r.leavesLock()
 }
 
 func (r *run) findLoss() *loss {
@@ -70,6 +71,8 @@ func (r *run) findLoss() *loss {
 	switch {
 	case r.refusedRepeat() != nil:
 		l.reaction, l.sign = isRefused, r.refusedRepeat()
+	case r.neverReconnects():
+		l.reaction = staysOffline
 	case r.step.Kind == "blackhole" && !r.TimedOut:
 		l.reaction = waits
 	case r.gotError() && (!r.hasRecovered() || r.harm.Shape == judge.Undone):

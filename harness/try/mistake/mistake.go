@@ -27,6 +27,8 @@ type Mistake struct {
 	inMeeting func(r *run, m meeting) *Diagnosis
 	// mends has the mistakes that its Fix removes too, where they harm the same call or table.
 	mends []string
+	// advisesRetry is true if its Fix is to retry a call whose outcome may be unknown.
+	advisesRetry bool
 	// LosesOrRepeats is true if it can do both. These are then two findings, with two names.
 	LosesOrRepeats bool
 	// IsPerSubject is true if each table that it harms needs its own fix. That also holds for all repeats.
@@ -145,6 +147,9 @@ func Diagnose(facts Run, harm judge.Harm) Diagnosis {
 	winners := filter(claimants, func(m Mistake) bool { return !slices.ContainsFunc(claimants, m.losesTo) })
 	if len(winners) != 1 {
 		return Diagnosis{}
+	}
+	if winners[0].advisesRetry {
+		return r.withoutBlindRetry(diagnoses[winners[0].Name])
 	}
 	return diagnoses[winners[0].Name]
 }

@@ -1,6 +1,12 @@
 package mistake
 
-import "lostreply/harness/judge"
+import (
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/judge"
+)
 
 var noRetry = Mistake{
 	Name: "no-retry",
@@ -10,6 +16,12 @@ var noRetry = Mistake{
 			return r.advise(
 				"the sender does not try again and reports no error, and the receiver never asks what it has missed",
 				"send it until it is acknowledged, or let the receiver fetch missed events from time to time",
+				r.hit,
+			)
+		case r.reacts(staysOffline):
+			return r.advise(
+				"the worker loses its connection to "+r.hit.Server+" and never reconnects, so the job stays queued",
+				"reconnect and subscribe again after a connection error. Or exit, so that the worker is restarted",
 				r.hit,
 			)
 		case r.harm.Shape == judge.Undone:
@@ -70,3 +82,15 @@ https://github.com/alphagov/notifications-api/issues/3289`,
 
 // stopsBeforeAnyChange reports whether a program has stopped an attempt in which it had changed nothing yet.
 func (r *run) stopsBeforeAnyChange() bool { return r.reacts(stops) && r.loss.done == nil }
+
+// neverReconnects reports whether a broker still has the job, and has not heard from its consumer since their
+// connection broke.
+func (r *run) neverReconnects() bool {
+	isConsumer := r.hit.Handling == history.Receives || r.hit.Handling == history.Acknowledges
+	staysQueued := func(h judge.Harm) bool { return h.Kind == judge.Stuck && strings.HasPrefix(h.Subject, r.hit.To+".") }
+	reconnects := func(op *history.Operation) bool {
+		return op.ID > r.hit.ID && op.To == r.hit.To && op.Worker == r.hit.Worker
+	}
+	isCutOff := r.step.Kind == "sever" && isConsumer
+	return isCutOff && slices.ContainsFunc(r.Harms, staysQueued) && !r.History.Any(reconnects)
+}

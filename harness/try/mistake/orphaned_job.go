@@ -3,12 +3,14 @@ package mistake
 import (
 	"slices"
 
+	"lostreply/harness/history"
 	"lostreply/harness/judge"
 )
 
 var orphanedJob = Mistake{
-	Name:  "orphaned-job",
-	mends: []string{"no-retry"},
+	Name:         "orphaned-job",
+	mends:        []string{"no-retry"},
+	advisesRetry: true,
 	check: func(r *run) *Diagnosis {
 		claim := r.claim()
 		if claim == nil {
@@ -71,4 +73,20 @@ func (r *run) claim() *change {
 		}
 	}
 	return last(own, func(c *change) bool { return c.TakesJob() })
+}
+
+// leavesLock reports whether the harm is a leftover key that the hit program only creates and deletes, as with a lock.
+// That is neither a job to pick up, nor half of the work.
+func (r *run) leavesLock() bool {
+	uses := r.makers(r.usual)
+	if r.harm.Kind != judge.Stuck || len(uses) != 2 {
+		return false
+	}
+	for _, c := range uses {
+		changesOneKey := len(c.effects) == 1 && c.effects[0].Kind == history.KeyEffect
+		if !changesOneKey || c.TakesJob() || c.Worker != r.hit.Worker {
+			return false
+		}
+	}
+	return uses[0].effects[0].Before == nil && uses[1].effects[0].After == nil
 }

@@ -1,6 +1,8 @@
 package mistake
 
 import (
+	"slices"
+
 	"lostreply/harness/history"
 	"lostreply/harness/judge"
 )
@@ -16,6 +18,13 @@ var publishBeforeCommit = Mistake{
 			return r.advise(
 				"the job is queued before its transaction commits, so a quick worker finds nothing",
 				"queue it after the commit. For a crash between the two, also queue unfinished rows again from time to time",
+				shown...)
+		}
+		if shown := r.earlyEvent(); shown != nil {
+			event, write := shown[0], shown[2]
+			return r.advise(
+				words(event)+" is committed before "+words(write)+", so its consumer acts on the old state",
+				"make "+words(event)+" in one transaction with "+words(write),
 				shown...)
 		}
 		isReplyHeld := r.wasHeld() && r.wasDone() && r.hit.Call != nil
@@ -99,4 +108,63 @@ func (r *run) overtaking() []*history.Operation {
 		}
 	}
 	return nil
+}
+
+// earlyEvent is overtaking for a queue in a table. It returns the insert of an event, a read of its consumer, the
+// producer's write that this read sees only in the baseline, and the write that consumes the event; or nil.
+func (r *run) earlyEvent() []*history.Operation {
+	handovers := handoversIn(r.changes)
+	for _, usual := range handoversIn(r.usual) {
+		got := first(handovers, func(h *handover) bool { return h.table == usual.table })
+		makesResult := func(c *change) bool { return usual.isByConsumer(c.Operation) }
+		if got == nil || !slices.ContainsFunc(r.makers(r.usual), makesResult) {
+			continue
+		}
+		for _, needed := range filter(r.usual, usual.isByProducer) {
+			late := first(r.changes, needed.sharesWrite)
+			read := last(r.History.Operations, func(op *history.Operation) bool {
+				return got.isByConsumer(op) && r.isReadOf(op, needed.firstWrite())
+			})
+			if late != nil && read != nil && read.Reply.Sequence < late.Reply.Sequence {
+				return []*history.Operation{
+					got.added.statement(got.table), read, late.firstWrite(), got.consumed.statement(got.table),
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// handover is a row that one session inserts, and that another one is the next to update or delete.
+type handover struct {
+	table           string
+	added, consumed *change
+}
+
+func handoversIn(changes []*change) (all []*handover) {
+	type row struct{ place, table, id string }
+	inserts := map[row]*change{}
+	for _, c := range changes {
+		for _, e := range c.effects {
+			key := row{e.Place, e.Object, e.ID}
+			added := inserts[key]
+			delete(inserts, key)
+			if e.Kind == history.RowEffect && e.Before == nil {
+				inserts[key] = c
+			} else if added != nil && sessionOf(added.Operation) != sessionOf(c.Operation) {
+				all = append(all, &handover{e.Object, added, c})
+			}
+		}
+	}
+	return all
+}
+
+// isByProducer reports whether the inserting session makes a further change while the row waits.
+func (h *handover) isByProducer(c *change) bool {
+	return h.added.ID < c.ID && c.ID < h.consumed.ID && sessionOf(c.Operation) == sessionOf(h.added.Operation)
+}
+
+// isByConsumer reports whether the consuming session makes an operation while the row waits.
+func (h *handover) isByConsumer(op *history.Operation) bool {
+	return h.added.ID < op.ID && op.ID <= h.consumed.ID && sessionOf(op) == sessionOf(h.consumed.Operation)
 }

@@ -2,6 +2,7 @@ package mistake
 
 import (
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 )
@@ -18,7 +19,7 @@ var splitTransaction = Mistake{
 				"make it on the connection of the transaction that is open at that time",
 				append(r.pair(), around.firstWrite())...)
 		}
-		if note := r.doneNote(); note != nil && note.To == r.repeat.first.To {
+		if note := r.doneNote(); note != nil && note.To == r.repeat.first.To && !r.sendsRowBefore(note) {
 			both := words(r.pair()[1]) + " and " + laterWords(note.firstWrite(), r.pair()[1])
 			return r.advise(
 				both+" are committed separately, so after an interruption the first is made again",
@@ -77,6 +78,30 @@ func (r *run) transactionAround() *change {
 		isOpen := hasSameEnds && outer.firstWrite().ID < inner.statements[0].ID && inner.ID < outer.ID
 		return isOpen && countLike(outer, r.changes) <= countLike(outer, r.usual)
 	})
+}
+
+// sendsRowBefore reports whether each attempt saves a value of its own, such as a token, and sends it to a service
+// before a later write of the baseline. That row must be committed before the call, so one transaction is no fix.
+func (r *run) sendsRowBefore(note *change) bool {
+	usual, again := first(r.makers(r.usual), r.repeat.again.sharesWrite), r.repeat.again
+	if usual == nil || len(usual.effects) == 0 || len(again.effects) == 0 {
+		return false
+	}
+	sends := func(c *change, value string) bool {
+		return c.Call != nil && strings.Contains(c.Call.Body, value)
+	}
+	row, _ := usual.effects[0].After.(map[string]any)
+	for column := range row {
+		old, fresh := valueIn(row, column), valueIn(again.effects[0].After, column)
+		call := first(r.usual, func(c *change) bool {
+			return usual.ID < c.ID && c.ID < note.ID && sends(c, old) && !sends(c, fresh)
+		})
+		sendsFresh := func(c *change) bool { return c.ID > again.ID && c.To == call.To && sends(c, fresh) }
+		if call != nil && slices.ContainsFunc(r.changes, sendsFresh) {
+			return true
+		}
+	}
+	return false
 }
 
 // failsHalfDone reports whether a job is saved as failed, although a part of its writes is committed and no call lies

@@ -10,6 +10,7 @@ import (
 var swallowedError = Mistake{
 	Name:           "swallowed-error",
 	LosesOrRepeats: true,
+	advisesRetry:   true,
 	check: func(r *run) *Diagnosis {
 		if r.harm.Check == core.Rejected {
 			isRefused := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }

@@ -56,9 +56,13 @@ var unknownAsFailure = Mistake{
 		case r.harm.Topic == judge.AboutParking: // the new state may well mean "unknown"
 			return nil
 		case slices.ContainsFunc(r.Keyless, r.hit.Has):
+			fix := "save the outcome as unknown. Then ask " + r.hit.Server + " whether it has the call, or park the JOB"
+			if !slices.ContainsFunc(r.hit.Names, r.forbidsRetry) {
+				fix += ". If a duplicate is acceptable, go on trying"
+			}
 			return r.advise(
 				words(r.hit)+" has succeeded, but the worker gets an error, and saves the JOB as failed",
-				"save an unknown outcome as a state of its own. If twice is better than never, go on trying",
+				fix,
 				r.hit,
 				r.loss.sign,
 			)
