@@ -49,6 +49,8 @@ type Line struct {
 	// Needed marks a line that Text leaves out only if the story has more than MaxLines of those. It then keeps the
 	// Essential ones.
 	Needed, Essential bool
+	// ShowsAnomaly marks the write that a headline is about. It stays even if other Essential lines must go.
+	ShowsAnomaly bool
 	// Step is the scenario's step that did it, such as "kill"; empty if a worker did it.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
@@ -262,7 +264,7 @@ func leastNeeded(lines []Line) int {
 		return at // an early reply says less than what the program does
 	}
 	for i := len(lines) - 2; i >= 0; i-- { // the last line shows how it ends
-		if !lines[i].Fault && !lines[i+1].Fault { // a fault refers to the line above it
+		if !lines[i].Fault && !lines[i+1].Fault && !lines[i].ShowsAnomaly { // a fault refers to the line above it
 			return i
 		}
 	}

@@ -325,10 +325,26 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 		lines[i].Needed = w >= needed
 		lines[i].Main = w >= needed
 	}
+	if len(harms) > 0 {
+		markAnomaly(lines, result.History, harms[0])
+	}
 	if o.Diagnosis.Mistake == "" {
 		keepLastSave(lines, o)
 	}
 	return trimmed(lines, o)
+}
+
+// markAnomaly marks the last line that writes to the subject of a harm.
+func markAnomaly(lines []story.Line, h history.History, harm judge.Harm) {
+	writes := h.Where(func(op *history.Operation) bool {
+		return slices.ContainsFunc(h.Effects, func(e history.Effect) bool { return e.Operation == op.ID && isOfSubject(e, harm) })
+	})
+	for i, line := range slices.Backward(lines) {
+		if writes.Any(func(op *history.Operation) bool { return slices.Contains(line.Events, op.Reply.Sequence) }) {
+			lines[i].ShowsAnomaly = true
+			return
+		}
+	}
 }
 
 // withoutPredecessors removes what the jobs before this one have done, unless the mistake is there.
