@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -421,12 +420,12 @@ func (c *tryCommand) programs(application *project.Application) ([]project.Progr
 			all = append(all, project.Program{Name: project.ProgramName(arg), Command: expandNPMScript(arg)})
 			continue
 		}
-		processes, err := readProcfile(arg)
+		processes, err := project.ReadProcfile(arg)
 		if err != nil {
 			return nil, err
 		}
 		for _, process := range processes {
-			if process.Name == "release" {
+			if process.Name = project.Identifier(process.Name); process.Name == "release" {
 				c.Setup = cmp.Or(c.Setup, process.Command)
 			} else {
 				all = append(all, process)
@@ -485,20 +484,4 @@ func commandHint() string {
 		return ""
 	}
 	return "\nThis folder has: " + strings.Join(words, ", ")
-}
-
-var procfileLine = regexp.MustCompile(`^([A-Za-z0-9_-]+):\s*(.+?)\s*$`)
-
-func readProcfile(file string) ([]project.Program, error) {
-	text, err := input.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	var programs []project.Program
-	for line := range strings.Lines(string(text)) {
-		if match := procfileLine.FindStringSubmatch(line); match != nil {
-			programs = append(programs, project.Program{Name: project.Identifier(match[1]), Command: match[2]})
-		}
-	}
-	return programs, nil
 }

@@ -36,6 +36,11 @@ func ForTest(test *scenario.Scenario) (*System, error) {
 	if s.Folder.oldSystem, err = os.ReadFile(test.System.File); err != nil {
 		return nil, err
 	}
+	if strings.HasPrefix(string(s.Folder.oldSystem), generatedHeader) { // otherwise the user maintains the programs
+		if err := checkCommands(described); err != nil {
+			return nil, err
+		}
+	}
 	committed, err := s.keepAnswers()
 	if err != nil {
 		return nil, err
@@ -64,18 +69,14 @@ func specOf(system *scenario.System) Spec {
 	for _, job := range given.Jobs.Names() {
 		auxiliary = append(auxiliary, plan.ProgramOfJob(job))
 	}
-	workDir := system.Path("..")
 	for _, each := range system.Programs.Entries {
 		if !slices.Contains(auxiliary, each.Name) {
 			spec.Programs = append(spec.Programs, Program{Name: each.Name, Service: each.Value.Service.Value})
 		}
-		if each.Value.Folder.Value != "" {
-			workDir = system.Path(each.Value.Folder.Value)
-		}
 	}
 	for _, each := range given.Answers.Entries {
 		if file, isFile := strings.CutPrefix(each.Value, "@"); isFile && !filepath.IsAbs(file) {
-			each.Value = "@" + filepath.Join(workDir, file)
+			each.Value = "@" + filepath.Join(workDirOf(system), file)
 		}
 		spec.Answers[each.Name] = each.Value
 	}
