@@ -93,7 +93,7 @@ func (l *loader) loadPath(path string) error {
 		l.loadFile(path)
 		return nil
 	}
-	files, err := scenarioFiles(path)
+	files, err := FilesBelow(path)
 	if err != nil {
 		return fmt.Errorf("read folder %s: %w", path, err)
 	}
@@ -286,8 +286,8 @@ func (l *loader) decodeSystem(file string) *System {
 	return system
 }
 
-// scenarioFiles returns the scenario files below a folder, in natural order.
-func scenarioFiles(folder string) ([]string, error) {
+// FilesBelow returns the scenario files below a folder, in natural order.
+func FilesBelow(folder string) ([]string, error) {
 	var files []string
 	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {

@@ -141,20 +141,33 @@ func (f *Folder) Has(name string) bool {
 	return err == nil
 }
 
-// SavedTests returns the valid saved tests in the folder, edited or not.
-func (f *Folder) SavedTests(system *scenario.System) (tests []*scenario.Scenario) {
-	entries, _ := os.ReadDir(f.path) // a first try has no folder
-	for _, entry := range entries {
-		file := filepath.Join(f.path, entry.Name())
-		if filepath.Ext(file) != ".yaml" || file == f.SystemFile() {
-			continue
-		}
+// SavedTests returns the valid saved tests in the folder and below it, edited or not.
+func (f *Folder) SavedTests(system *scenario.System) []*scenario.Scenario {
+	return slices.DeleteFunc(f.Scenarios(system), func(s *scenario.Scenario) bool { return s.Finding == nil })
+}
+
+// Scenarios returns the valid scenarios and saved tests in the folder and below it. Their names must all differ.
+func (f *Folder) Scenarios(system *scenario.System) (all []*scenario.Scenario) {
+	// A first try has no folder. With the slash, the folder may be a link.
+	files, _ := scenario.FilesBelow(f.path + "/")
+	for _, file := range slices.DeleteFunc(files, f.hasOtherSystem) {
 		text, _ := input.ReadFile(file) // running the folder reports an invalid file
-		if s, err := scenario.LoadText(step.All(), file, text, system); err == nil && s.Finding != nil {
-			tests = append(tests, s)
+		if s, err := scenario.LoadText(step.All(), file, text, system); err == nil {
+			all = append(all, s)
 		}
 	}
-	return tests
+	return all
+}
+
+// hasOtherSystem reports whether a file is in a subfolder with a system.yaml of its own.
+func (f *Folder) hasOtherSystem(file string) bool {
+	inner, _ := filepath.Rel(f.path, file) // it is below the folder
+	for folder := filepath.Dir(inner); folder != "."; folder = filepath.Dir(folder) {
+		if _, err := os.Stat(filepath.Join(f.path, folder, scenario.SystemFile)); err == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // KeepOrder puts the earlier system.yaml back if the new one says the same. The calls that only faults lead to are

@@ -2,7 +2,10 @@ package project
 
 import (
 	"os"
+	"slices"
 	"testing"
+
+	"lostreply/harness/scenario"
 )
 
 func TestSaveNeverReplacesAnEditedTest(t *testing.T) {
@@ -23,5 +26,24 @@ func TestSaveNeverReplacesAnEditedTest(t *testing.T) {
 	err = folder.Save("a", "# why\n", "faults: [race]\n")
 	if now, _ := os.ReadFile(folder.FileOf("a")); err == nil || string(now) != edited {
 		t.Errorf("got the error %v, and the file is now:\n%s", err, now)
+	}
+}
+
+func TestSavedTestsAreFoundAfterTheyWereMoved(t *testing.T) {
+	const description = "system: shop\nprograms: {worker: {command: [sh]}}\n"
+	folder := &Folder{path: projectWith(t, map[string]string{
+		"system.yaml": description, "a.yml": savedTestNamed("a"), "billing/b.yaml": savedTestNamed("b"),
+		"other/system.yaml": description, "other/billing/c.yaml": savedTestNamed("c"),
+	})}
+	system, err := scenario.LoadSystem(folder.path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var names []string
+	for _, test := range folder.SavedTests(system) {
+		names = append(names, test.Name())
+	}
+	if !slices.Equal(names, []string{"a", "b"}) {
+		t.Errorf("found %v, want a and b", names)
 	}
 }

@@ -127,13 +127,13 @@ func (j Job) save(base, title string, body scenario.Finding) (_ string, err erro
 	if body.JobFile, err = system.JobFile(); err != nil {
 		return "", err
 	}
-	existing := system.Folder.SavedTests(system.Loaded())
+	existing := system.Folder.Scenarios(system.Loaded())
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file := system.Folder.FileOf(name)
 		if at := slices.IndexFunc(existing, func(s *scenario.Scenario) bool { return s.ID.Value == name }); at >= 0 {
 			old := existing[at]
 			switch {
-			case !hasSameJob(*old.Finding, body):
+			case old.Finding == nil || !hasSameJob(*old.Finding, body):
 				continue
 			case includes(*old.Finding, body):
 				return old.File, nil
