@@ -37,7 +37,7 @@ func namesWrittenBy(f *core.Fact) (names []string) {
 	for _, field := range f.Fields() {
 		isWritten := f.Added && f.Final()[field] != "" || f.Final()[field] != f.States[0][field]
 		if f.Call == nil && f.Final() != nil && isWritten {
-			names = append(names, columnOf(f, field))
+			names = append(names, columnOf(f, field), movementOf(f, field))
 		}
 	}
 	return sortedSet(names)
@@ -46,6 +46,17 @@ func namesWrittenBy(f *core.Fact) (names []string) {
 func columnOf(f *core.Fact, field string) string {
 	column, _, _ := strings.Cut(field, ".")
 	return f.Name(column)
+}
+
+// movementOf is columnOf with the direction in which a number has moved, so that a credit can't replace a debit.
+func movementOf(f *core.Fact, field string) string {
+	switch distance := f.Distance(field); {
+	case f.Added || distance == 0:
+		return columnOf(f, field)
+	case distance < 0:
+		return columnOf(f, field) + " decreases"
+	}
+	return columnOf(f, field) + " increases"
 }
 
 // requiredResults returns the part of Results that a fix must keep: what the bug has harmed, each call that matters, and
@@ -68,7 +79,11 @@ func requiredResults(m *judge.Model, harms []judge.Harm, hide func(string) strin
 		for _, field := range f.Changed() {
 			isBalance := !f.Added && f.Distance(field) != 0 && m.IsResult(f, field)
 			if isBalance || isHarmed(f, field) && !m.IsGenerated(f.Group, field) || m.MovesByStep(f.Group, field) {
-				needed[columnOf(f, field)] = counts[columnOf(f, field)]
+				name := movementOf(f, field)
+				if m.IsGenerated(f.Group, field) && !m.MovesByStep(f.Group, field) { // its direction may be random
+					name = columnOf(f, field)
+				}
+				needed[name] = counts[name]
 			}
 		}
 	}
