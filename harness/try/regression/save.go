@@ -56,7 +56,7 @@ func (j Job) describe(f verdict.Finding) scenario.Finding {
 		Mistake: f.Run.Cause.Mistake, Program: f.Run.Cause.Program, ExactlyOnce: j.Setting.Options.ExactlyOnce,
 		Baseline: requiredResults(j.Verdict.Model(), f.Harms(), hide),
 	}
-	if f.Run.Fault.Kind != "" {
+	if f.Run.Fault.Key != plan.OneJob.Key() {
 		body.First = hide(strings.TrimSpace(f.Run.Fault.Key))
 	}
 	runs := f.Runs

@@ -255,6 +255,12 @@ func (t *testRun) conclude(faults []plan.Planned) {
 			Context: []string{"If the job has changed on purpose, list other kinds under `faults`, or delete this test"},
 		})
 	}
+	if t.lacksSecondJob(faults) {
+		t.add(report.Entry{
+			Kind: report.Inconclusive, Text: "its bug needs two different jobs, and there is no run with those",
+			Context: []string{"Put ${n} into the job. If the job has changed on purpose, delete this test"},
+		})
+	}
 	if report.Count(t.result).Inconclusive > 0 {
 		return
 	}
@@ -272,6 +278,16 @@ func (t *testRun) conclude(faults []plan.Planned) {
 	if len(counts) > 0 {
 		t.note("faults injected: " + strings.Join(counts, ", "))
 	}
+}
+
+// lacksSecondJob reports whether the bug was found with two jobs and no fault, and only one job can run now.
+func (t *testRun) lacksSecondJob(faults []plan.Planned) bool {
+	hasTwoJobs := func(key string) bool {
+		key = strings.TrimSpace(key)
+		return key == strings.TrimSpace(plan.TwoJobs.Key()) || key == strings.TrimSpace(plan.Twins.Key())
+	}
+	return hasTwoJobs(t.test.Finding.First) &&
+		!slices.ContainsFunc(faults, func(p plan.Planned) bool { return hasTwoJobs(p.Key()) })
 }
 
 func (t *testRun) title() string {
