@@ -208,6 +208,8 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(s *scenario.Scenario) bool {
 		switch {
+		case s.Finding != nil: // a saved test has no steps, and no fixed checks to cover
+			return true
 		case len(namedFiles) > 0 && !namedFiles[s.File]:
 			return true
 		case len(c.Tag) > 0:

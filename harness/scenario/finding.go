@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"errors"
 	"slices"
 
 	"lostreply/harness/scenario/yaml"
@@ -23,6 +24,10 @@ type Finding struct {
 	First       string        `key:"first" doc:"The fault that has failed. It runs first if it still exists."`
 	ExactlyOnce bool          `key:"exactly_once" doc:"The bug was found with --exactly-once."`
 }
+
+// ErrSavedTestInVariant is the error if system.yaml or a mutation links a variant to a saved test.
+var ErrSavedTestInVariant = errors.New("a saved test can't be named under `fails` or `pre_fix`: run it with " +
+	"--variant, or make a scenario of it with `lostreply show --scenario`")
 
 // savedTestKeys are the only keys that a saved test can have. Any other would silently have no effect.
 var savedTestKeys = []string{"scenario", "title", "system", "tags", "limits", "finding"}

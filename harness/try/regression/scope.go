@@ -21,6 +21,9 @@ func Validate(test *scenario.Scenario) error {
 	if f == nil {
 		return nil
 	}
+	if test.Variant.Value != "" { // its runs would have the unchanged system
+		return scenario.ErrSavedTestInVariant
+	}
 	for _, kind := range f.Faults {
 		if !slices.Contains(plan.Kinds(), kind) {
 			return errors.New(yaml.Unknown("kind of fault", kind, plan.Kinds()))

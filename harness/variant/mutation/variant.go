@@ -46,7 +46,7 @@ func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
 
-// UnknownScenarios reports the scenarios that the variant names, but that do not exist.
+// UnknownScenarios reports the scenarios that the variant names, but that do not exist or are saved tests.
 func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	var valid []string
 	for _, s := range all {
@@ -62,6 +62,13 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	for _, f := range v.Fails {
 		if !slices.Contains(valid, f.Scenario.Value) {
 			unknown(f.Scenario)
+		}
+		isSavedTest := func(s *scenario.Scenario) bool {
+			return s.Finding != nil && s.System.File == v.System.File && isNamed(f.Scenario, s)
+		}
+		if slices.ContainsFunc(all, isSavedTest) {
+			problem := yaml.Problem{At: f.Scenario.At, Message: scenario.ErrSavedTestInVariant.Error()}
+			problems = append(problems, problem)
 		}
 	}
 	for _, also := range v.Also {
