@@ -35,7 +35,7 @@ func checkCommands(system *scenario.System) error {
 	}
 	const remedy = "\nRun `lostreply try` once, which updates " + scenario.SystemFile
 	for _, each := range system.Programs.Entries {
-		if each.Value.Service.Value != "" {
+		if each.Value.Folder.Value == "" { // a service or an init script of a Compose file
 			continue
 		}
 		at := slices.IndexFunc(given, func(command string) bool { return runsCommand(each.Value, command) })

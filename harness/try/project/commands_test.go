@@ -36,6 +36,7 @@ programs:
   setup: {command: [sh, migrate.sh], folder: ..}
   web: {command: [sh, -c, A=1 node web.js], folder: ..}
   mail: {command: [npm, run, mail], folder: ..}
+  main_init_1: {command: [bash, init.sh]}
   job: {command: [sh, order.sh], folder: ..}
 try: {commands: [Procfile, mail], jobs: {job: sh order.sh}}
 `
