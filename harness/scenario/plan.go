@@ -57,7 +57,7 @@ func (s *Scenario) validate(problems *problemList, decoded bool) {
 		return
 	}
 	if decoded && child(s.document, "steps") == nil {
-		problems.addf(s.At, `missing key "steps"`)
+		problems.addf(s.At, `missing key "steps" (the steps, in order)`)
 		return
 	}
 	for _, script := range s.Services.Entries {

@@ -198,7 +198,7 @@ func (t *testRun) ownHarms(o verdict.Outcome, harms []judge.Harm) []judge.Harm {
 
 func (t *testRun) fail(v verdict.Verdict, f verdict.Finding, o verdict.Outcome, harms []judge.Harm) {
 	harm := harms[0]
-	details := []string{harm.Text + "; the fault: " + o.Fault.Title}
+	details := []string{describe(harm, o)}
 	for _, row := range o.History.Invariant(harm.Name).Rows {
 		details = append(details, "| "+row)
 	}
@@ -232,7 +232,7 @@ func (t *testRun) ask(o verdict.Outcome, harm judge.Harm) {
 	t.add(report.Entry{
 		Kind:    report.Inconclusive,
 		Text:    fmt.Sprintf("only you can tell whether %q is a bug", harm.AnswerKey()),
-		Context: []string{harm.Text + "; the fault: " + o.Fault.Title, "Run `" + command + "`, and answer its question"},
+		Context: []string{describe(harm, o), "Run `" + command + "`, and answer its question"},
 	})
 }
 
@@ -322,4 +322,11 @@ func (t *testRun) conceal(text string) string {
 		return t.test.Secrets().Conceal(text)
 	}
 	return t.session.system.Conceal(text)
+}
+
+func describe(harm judge.Harm, o verdict.Outcome) string {
+	if o.Fault.Kind == "" {
+		return harm.Text + ", without any fault"
+	}
+	return harm.Text + "; the fault: " + o.Fault.Title
 }
