@@ -323,6 +323,11 @@ func (c *comparison) noteOn(e entry) string {
 		if e.isNew {
 			return "a job may stop where " + e.Text
 		}
+	case core.Blocked:
+		if e.d.Check == core.Unearned && c.result.Obstacle == core.StoredError {
+			return "while the service repeats a stored error for the key, " + e.Text +
+				". No retry can resolve that: look such payments up at the service"
+		}
 	case "refunded":
 		return "it refunds a charge, and ends as after a declined card"
 	}

@@ -35,7 +35,8 @@ var dualWrite = Mistake{
 		}
 		if !done.Transactional && (done.Call != nil || r.loss.missing.Transactional) {
 			fix := "before " + words(done) + ", save that the work has begun. " +
-				"Look for such work from time to time, and finish it. Make each step safe to repeat"
+				"Let a periodic task finish such work, and close it after a final refusal such as a decline. " +
+				"Make each step safe to repeat"
 			return r.advise(why, fix, done, r.hit)
 		}
 		return r.advise(
