@@ -68,7 +68,7 @@ func filled(text string) history.History {
 	op := h.Operations[0]
 	// These are never saved.
 	op.Connection, op.Rewinds, op.Shown = 0, 0, false
-	op.Source, op.OtherSources, op.Stack = nil, nil, nil
+	op.Source, op.Callers, op.Library, op.Stack = nil, nil, nil, nil
 	return h
 }
 

@@ -37,7 +37,8 @@ func (s *Scenario) validateSavedTest(problems *problemList) {
 		if key := s.document.Content[i]; !slices.Contains(savedTestKeys, key.Value) {
 			const format = "a saved test can't have `%s`: remove it, or begin a scenario of your own with " +
 				"`lostreply show --scenario %s`"
-			problems.addf(yaml.Position{File: s.File, Line: key.Line, Column: key.Column}, format, key.Value, s.ID.Value)
+			at := yaml.Position{File: s.File, Line: key.Line, Column: key.Column}
+			problems.addf(at, format, key.Value, s.ID.Value)
 		}
 	}
 	// Its evidence lists the kinds of fault, and stays comparable when a later try adds one.

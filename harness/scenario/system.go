@@ -78,7 +78,9 @@ type Try struct {
 }
 
 // RoleNames returns the values of System.Roles.
-func RoleNames() []string { return []string{"result", "at-least-once", "at-most-once", "sum", "ignore"} }
+func RoleNames() []string {
+	return []string{"result", "at-least-once", "at-most-once", "sum", "ignore"}
+}
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
 type Database struct {

@@ -274,7 +274,8 @@ func TestNamesHideNothing(t *testing.T) {
 				known.MayRead = known.UnknownKeys
 			}
 			after := verdict.Decide(all, nil)
-			if len(after.Findings())+len(after.Questions())+len(after.Wishes()) == 0 && after.Status() != before.Status() ||
+			if len(after.Findings())+len(after.Questions())+len(after.Wishes()) == 0 &&
+				after.Status() != before.Status() ||
 				seed == 0 && !hasRoles && before.Status() == verdict.Failed && after.Status() != verdict.Failed {
 				t.Errorf("before:\n%s\nwith the names %v:\n%s", describe(before), r.names, describe(after))
 			}

@@ -22,7 +22,11 @@ func TestOwnBlocksSurviveAndErrorsHaveTheirLines(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		file := filepath.Join(dir, "system.yaml")
-		if err := os.WriteFile(file, []byte(generatedHeader+"\nsystem: s\n"+c.own+"services: {}\n"), 0o644); err != nil {
+		if err := os.WriteFile(
+			file,
+			[]byte(generatedHeader+"\nsystem: s\n"+c.own+"services: {}\n"),
+			0o644,
+		); err != nil {
 			t.Fatal(err)
 		}
 		folder, err := OpenFolder(dir, nil, false)

@@ -59,7 +59,7 @@ func (j Job) describe(f verdict.Finding) scenario.Finding {
 	if f.Run.Fault.Key != plan.OneJob.Key() {
 		body.First = hide(strings.TrimSpace(f.Run.Fault.Key))
 	}
-	runs := f.Runs
+	runs := f.Exposing()
 	if e := f.Run.Fault.Experiment; e != nil { // such a run is made only to evaluate some fault
 		for _, o := range j.Verdict.Outcomes() {
 			if rivalOf(o) == e.With {

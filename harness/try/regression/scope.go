@@ -53,7 +53,8 @@ func Selects(test *scenario.Finding, pl *plan.Plan, p plan.Planned) bool {
 	case !slices.Contains(test.Faults, p.Name) || p.Pair != test.Pair:
 		return false
 	}
-	from := slices.IndexFunc(pl.Requests, func(r *plan.JobRequest) bool { return plan.LabelOf(r.Operation) == test.Request })
+	isItsRequest := func(r *plan.JobRequest) bool { return plan.LabelOf(r.Operation) == test.Request }
+	from := slices.IndexFunc(pl.Requests, isItsRequest)
 	return from < 0 || p.JobRequest == nil || !slices.Contains(pl.Requests[:from], p.JobRequest)
 }
 

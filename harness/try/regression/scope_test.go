@@ -31,7 +31,9 @@ func TestOwner(t *testing.T) {
 func TestSelects(t *testing.T) {
 	pl, requests := &plan.Plan{}, map[string]*plan.JobRequest{}
 	for _, path := range []string{"/cart", "/pay", "/thanks"} {
-		requests[path] = &plan.JobRequest{Operation: &history.Operation{Command: history.Command{Verb: "POST", Object: path}}}
+		requests[path] = &plan.JobRequest{
+			Operation: &history.Operation{Command: history.Command{Verb: "POST", Object: path}},
+		}
 		pl.Requests = append(pl.Requests, requests[path])
 	}
 	for _, c := range []struct {

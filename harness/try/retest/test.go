@@ -123,7 +123,8 @@ func (t *testRun) checkBaseline() (ok bool) {
 			continue
 		}
 		line.Verdict, ok = check.Fail, false
-		t.check(line, "The job no longer does this, or it has the role ignore. If that is intended, change `baseline` here")
+		t.check(line, "The job no longer does this, or it has the role ignore.",
+			"If that is intended, change `baseline` in this test")
 	}
 	return ok
 }
@@ -148,7 +149,7 @@ func (t *testRun) faults() []plan.Planned {
 // take adds the verdict on one fault to the result. It returns false if that fails the test.
 func (t *testRun) take(v verdict.Verdict) (goesOn bool) {
 	for _, f := range v.Findings() {
-		for _, o := range f.Runs {
+		for _, o := range f.Exposing() {
 			if own := t.ownHarms(o, o.Caused); len(own) > 0 {
 				t.fail(v, f, o, own)
 				return false
@@ -173,7 +174,8 @@ func (t *testRun) take(v verdict.Verdict) (goesOn bool) {
 			t.note("not tested: " + o.NotTested)
 		}
 		for _, each := range o.Accepted {
-			isOwn := each.Name == t.test.ID.Value || slices.Contains(t.test.Finding.Anomalies, t.conceal(each.Harm.Class))
+			isListed := slices.Contains(t.test.Finding.Anomalies, t.conceal(each.Harm.Class))
+			isOwn := each.Name == t.test.ID.Value || isListed
 			if isOwn && !t.showsKnown {
 				t.showsKnown, t.result.Known, t.result.History = true, each.Name, o.History
 			}
@@ -251,8 +253,11 @@ func (t *testRun) conclude(faults []plan.Planned) {
 	}
 	if len(kinds) > 0 && !isTested {
 		t.add(report.Entry{
-			Kind: report.Inconclusive, Text: "none of its faults can be injected: " + strings.Join(kinds, ", "),
-			Context: []string{"If the job has changed on purpose, list other kinds under `faults`, or delete this test"},
+			Kind: report.Inconclusive,
+			Text: "none of its faults can be injected: " + strings.Join(kinds, ", "),
+			Context: []string{
+				"If the job has changed on purpose, list other kinds under `faults`, or delete this test",
+			},
 		})
 	}
 	if t.lacksSecondJob(faults) {

@@ -49,7 +49,9 @@ func TestAConfirmedDifferenceSurvivesMergingAndAFullScreen(t *testing.T) {
 	t.Parallel()
 	const text = "done twice: wallets.cents is 40 instead of 70"
 	mail := Finding{Headline: "MAILED TWICE", Story: make([]string, linesOfFinding)}
-	debit := Finding{Differences: []Difference{{Name: "wallets.cents: lower", Text: text, IsHeadline: true, IsDeclared: true}}}
+	debit := Finding{
+		Differences: []Difference{{Name: "wallets.cents: lower", Text: text, IsHeadline: true, IsDeclared: true}},
+	}
 	if got := (Printer{}).Finding(mail.with(debit)); !strings.Contains(got, text) {
 		t.Errorf("the finding lacks %q:%s", text, got)
 	}

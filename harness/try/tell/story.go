@@ -225,7 +225,13 @@ func unchanging(h history.History) map[int]bool {
 }
 
 // Story returns the story of a run with some harms, without secrets.
-func Story(o verdict.Outcome, harms []judge.Harm, v verdict.Verdict, pl *plan.Plan, system *project.System) []story.Line {
+func Story(
+	o verdict.Outcome,
+	harms []judge.Harm,
+	v verdict.Verdict,
+	pl *plan.Plan,
+	system *project.System,
+) []story.Line {
 	r := &teller{Plan: pl, Model: v.Model(), System: system}
 	return r.storyOf(r.outcomeOf(o), harms)
 }
@@ -337,7 +343,8 @@ func (r *teller) storyOf(o *outcome, harms []judge.Harm) []story.Line {
 // markAnomaly marks the last line that writes to the subject of a harm.
 func markAnomaly(lines []story.Line, h history.History, harm judge.Harm) {
 	writes := h.Where(func(op *history.Operation) bool {
-		return slices.ContainsFunc(h.Effects, func(e history.Effect) bool { return e.Operation == op.ID && isOfSubject(e, harm) })
+		isItsWrite := func(e history.Effect) bool { return e.Operation == op.ID && isOfSubject(e, harm) }
+		return slices.ContainsFunc(h.Effects, isItsWrite)
 	})
 	for i, line := range slices.Backward(lines) {
 		if writes.Any(func(op *history.Operation) bool { return slices.Contains(line.Events, op.Reply.Sequence) }) {

@@ -204,3 +204,12 @@ func faultFree(key string, p plan.Planned, e *judge.Experiment, seen Observation
 	}
 	return Outcome{Fault: f, Key: key, Observation: seen, HadMoreTime: e != nil && e.Lasts > 0}
 }
+
+// Exposing returns the runs that expose a finding. If a baseline violates an invariant, so does nearly each run with a
+// fault, but those faults have exposed nothing.
+func (f Finding) Exposing() []Outcome {
+	if f.Harm.Kind == judge.Violated && f.Run.Fault.Kind == "" && f.Run.Fault.Experiment == nil {
+		return f.Runs[:1]
+	}
+	return f.Runs
+}
