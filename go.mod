@@ -13,7 +13,7 @@ require (
 	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6 // logins at the fake mail server
 	github.com/emersion/go-smtp v0.26.0 // the fake mail server
 	github.com/fatih/color v1.19.0 // colours on a terminal
-	github.com/fergusstrange/embedded-postgres v1.34.0 // downloads PostgreSQL, and checks its digest
+	github.com/fergusstrange/embedded-postgres v1.34.0 // downloads PostgreSQL
 	github.com/getkin/kin-openapi v0.151.0 // reads OpenAPI descriptions. Later versions need a newer parser than actionlint
 	github.com/go-sql-driver/mysql v1.11.0 // MySQL's driver
 	github.com/gofrs/flock v0.13.2 // file locks that end with their process
