@@ -5,7 +5,7 @@ inputs:
     description: How long try looks for new bugs. It begins with what has changed.
     default: 5m
   arguments:
-    description: Run lostreply only once, with these arguments, as in a shell. By default, it runs try and then your scenarios.
+    description: Run lostreply only once, with these arguments. Quotes group words, and nothing is expanded. By default, it runs try and then your scenarios.
     default: ""
   setup-cache-key:
     description: >-
@@ -64,7 +64,11 @@ runs:
         LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
       run: |
         lostreply=$GITHUB_ACTION_PATH/run.sh status=0
-        [ -z "$ARGUMENTS" ] || eval "exec \"\$lostreply\" $ARGUMENTS"
+        if [ -n "$ARGUMENTS" ]; then # xargs splits quoted words, and expands nothing
+          xargs true <<<"$ARGUMENTS" || exit 2
+          mapfile -d '' words < <(xargs printf '%s\0' <<<"$ARGUMENTS")
+          exec "$lostreply" "${words[@]}"
+        fi
         if grep -qs '^try:' lostreply-tests/system.yaml; then
           "$lostreply" try --time "$LOSTREPLY_TIME" ${BASE:+--base "$BASE"} || status=$?
           if [ ! -d scenarios ] && [ -z "$(find lostreply-tests -name '*.yaml' ! -name system.yaml)" ]; then
