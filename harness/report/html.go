@@ -163,7 +163,7 @@ func writePage(out io.Writer, name string, data any) error {
 		err = tmpl.ExecuteTemplate(&text, name, data)
 	}
 	if err == nil {
-		_, err = io.WriteString(out, xmlText(text.String()))
+		_, err = io.WriteString(out, maskCredentials(xmlText(text.String())))
 	}
 	return err
 }

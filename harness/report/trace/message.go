@@ -34,7 +34,7 @@ func eventLines(e history.Event) []string {
 	var lines []string
 	for line := range strings.Lines(text) {
 		if line = strings.TrimRightFunc(line, unicode.IsSpace); line != "" {
-			lines = append(lines, maskHeader(line))
+			lines = append(lines, MaskHeader(line))
 		}
 	}
 	if len(lines) == 0 || len(lines) > 1 && e.Phase == history.Reply && e.Transactional { // keep a table aligned
@@ -65,8 +65,8 @@ var credentialHeader = regexp.MustCompile(
 	`(?i)^\W*([a-z\d-]*(?:authorization|-auth|cookie|key|token|secret|password|signature)(?:-[a-z\d-]+)?): `,
 )
 
-// maskHeader hides the value if a line is a credential header. An idempotency key is none, and often shows the bug.
-func maskHeader(line string) string {
+// MaskHeader hides the value if a line is a credential header. An idempotency key is none, and often shows the bug.
+func MaskHeader(line string) string {
 	match := credentialHeader.FindStringSubmatch(line)
 	if match == nil || strings.Contains(strings.ToLower(match[1]), "idempoten") {
 		return line

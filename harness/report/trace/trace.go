@@ -57,7 +57,7 @@ func entriesOf(h history.History) (entries []entry) {
 		start := strings.TrimSpace("starts " + strings.Join(w.Command, " "))
 		firstLogs = append(firstLogs, entry{after: w.After, worker: w.WorkerID, text: start})
 		for i, after := range w.OutputAfter[:min(len(w.OutputAfter), len(w.Output))] {
-			text := "log: " + maskHeader(history.Colour.ReplaceAllString(w.Output[i], ""))
+			text := "log: " + MaskHeader(history.Colour.ReplaceAllString(w.Output[i], ""))
 			line := entry{after: max(after, w.After), worker: w.WorkerID, text: text, isLog: true}
 			if after > w.After {
 				entries = append(entries, line)
