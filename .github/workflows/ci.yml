@@ -47,8 +47,15 @@ jobs:
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: "results-${{ matrix.part }}", path: out, if-no-files-found: ignore}
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with: {go-version: stable}
+      - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
   release:
-    needs: check
+    needs: [check, vulnerabilities]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     steps:
