@@ -9,6 +9,7 @@ import (
 
 	"lostreply/harness/input"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 	"lostreply/harness/try/plan"
 )
 
@@ -35,7 +36,7 @@ func checkCommands(system *scenario.System) error {
 	}
 	const remedy = "\nRun `lostreply try` once, which updates " + scenario.SystemFile
 	for _, each := range system.Programs.Entries {
-		if each.Value.Folder.Value == "" { // a service or an init script of a Compose file
+		if each.Value.Service.Value != "" || isInitScript(system, each.Name) {
 			continue
 		}
 		at := slices.IndexFunc(given, func(command string) bool { return runsCommand(each.Value, command) })
@@ -98,4 +99,11 @@ func workDirOf(system *scenario.System) string {
 		folder = cmp.Or(each.Value.Folder.Value, folder)
 	}
 	return system.Path(folder)
+}
+
+// isInitScript reports whether a program sets a store up on behalf of a Compose file.
+func isInitScript(system *scenario.System, program string) bool {
+	return program != plan.SetupProgram && slices.ContainsFunc(system.Stores(), func(store scenario.Store) bool {
+		return slices.ContainsFunc(store.Setup, func(name yaml.Text) bool { return name.Value == program })
+	})
 }

@@ -174,8 +174,7 @@ func (t *testRun) take(v verdict.Verdict) (goesOn bool) {
 			t.note("not tested: " + o.NotTested)
 		}
 		for _, each := range o.Accepted {
-			isListed := slices.Contains(t.test.Finding.Anomalies, t.conceal(each.Harm.Class))
-			isOwn := each.Name == t.test.ID.Value || isListed
+			isOwn := slices.Contains(t.test.Finding.Anomalies, t.conceal(each.Harm.Class))
 			if isOwn && !t.showsKnown {
 				t.showsKnown, t.result.Known, t.result.History = true, each.Name, o.History
 			}
