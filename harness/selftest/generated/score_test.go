@@ -12,9 +12,9 @@ var (
 	broken  = Program{Seed: 7, Design: "worker", Way: "lease", Bug: "no-key", Mistakes: list("no-idempotency-key")}
 	correct = broken.Correct()
 
-	named    = Finding{nil, "pay-no-idempotency-key", "no-idempotency-key", Fault{2, "killed"}}
-	misnamed = Finding{nil, "pay-blind-retry", "blind-retry", Fault{14, "lost-reply"}}
-	unnamed  = Finding{nil, "flag-lost", "", Fault{1, "no-return"}}
+	named    = Finding{nil, "pay-no-idempotency-key", "no-idempotency-key", "", Fault{2, "killed"}}
+	misnamed = Finding{nil, "pay-blind-retry", "blind-retry", "", Fault{14, "lost-reply"}}
+	unnamed  = Finding{nil, "flag-lost", "", "", Fault{1, "no-return"}}
 
 	passes = Report{Judged: 30}
 	asks   = Report{Exit: 4, Judged: 30, Questions: []Question{about("orders.attempts"), about("attempt_log")}}
@@ -97,5 +97,13 @@ func TestLineAndSummary(t *testing.T) {
 	}
 	if AreRight(scores) || !AreRight(scores[:1]) {
 		t.Error("only the first try is right")
+	}
+}
+
+func TestAWrongSavedTestMakesATryWrong(t *testing.T) {
+	try := Try{Program: Program{Bug: "no-key"}, Reports: []Report{finds(Finding{Name: "a"})}}
+	try.Tests = SavedTests{Count: 1, Wrong: list("a.yaml exits with 0 with the bug")}
+	if got := ScoreOf(try, Try{}).Outcome; got != WrongTest {
+		t.Errorf("got %s, want %s", got, WrongTest)
 	}
 }
