@@ -72,9 +72,7 @@ func (l *Last) Accept(names []string, reason string, warn func([]tell.Question))
 			if !isOld || reason != "" {
 				entry.Reason = cmp.Or(reason, "known since "+realtime.Now().Format(time.DateOnly))
 			}
-			if lines := extend(&entry, known, system.Conceal); len(lines) > 0 {
-				result.Covers[name] = append(result.Covers[name], lines...)
-			}
+			result.Covers[name] = append(result.Covers[name], extend(&entry, known, system.Conceal)...)
 			entries[name] = entry
 			if slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return f.Name == name }) {
 				result.Findings = append(result.Findings, name)
