@@ -21,8 +21,7 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	case "mutation":
 		return yaml.Schema(Mutation{}, "lostreply mutation", "An edit that brings a bug back.", ""), nil
 	case "scenario":
-		return yaml.Schema(Scenario{}, "lostreply scenario", "Steps, and their expected results.",
-			matrixPlaceholder, steps...), nil
+		return scenarioSchema(steps)
 	case "system":
 		return yaml.Schema(System{}, "lostreply system",
 			"Programs, databases and services under test.", ""), nil
@@ -34,6 +33,18 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	default:
 		return nil, fmt.Errorf("%s", yaml.Unknown("kind of file", kind, schemaKinds()))
 	}
+}
+
+// scenarioSchema adds the rule that field tags cannot express: a scenario has either steps or a finding.
+func scenarioSchema(steps []yaml.Kind) ([]byte, error) {
+	text := yaml.Schema(Scenario{}, "lostreply scenario", "Steps, and their expected results.",
+		matrixPlaceholder, steps...)
+	var schema map[string]any
+	if err := json.Unmarshal(text, &schema); err != nil {
+		return nil, fmt.Errorf("schema of scenario: %w", err)
+	}
+	schema["oneOf"] = []map[string][]string{{"required": {"steps"}}, {"required": {"finding"}}}
+	return encodeSchema(schema)
 }
 
 // allSchemas returns one schema that accepts any kind of file, so that an editor needs only one.
@@ -57,11 +68,15 @@ func allSchemas(steps []yaml.Kind) ([]byte, error) {
 		kinds = append(kinds, map[string]any{"$ref": schema["$id"]})
 	}
 	combined["$defs"], combined["oneOf"] = definitions, kinds
+	return encodeSchema(combined)
+}
+
+func encodeSchema(schema map[string]any) ([]byte, error) {
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(combined); err != nil {
+	if err := encoder.Encode(schema); err != nil {
 		return nil, fmt.Errorf("write the schema: %w", err)
 	}
 	return out.Bytes(), nil
