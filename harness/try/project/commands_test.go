@@ -32,11 +32,12 @@ func savedTestNamed(name string) string {
 func TestASavedTestRefusesOutdatedPrograms(t *testing.T) {
 	const system = generatedHeader + `
 system: shop
+databases: {main: {setup: [main_init_1, setup]}}
 programs:
   setup: {command: [sh, migrate.sh], folder: ..}
   web: {command: [sh, -c, A=1 node web.js], folder: ..}
   mail: {command: [npm, run, mail], folder: ..}
-  main_init_1: {command: [bash, init.sh]}
+  main_init_1: {command: [bash, init.sh], folder: ..}
   job: {command: [sh, order.sh], folder: ..}
 try: {commands: [Procfile, mail], jobs: {job: sh order.sh}}
 `
