@@ -24,19 +24,47 @@ type Serial struct {
 	Outcomes    []string
 }
 
-// ofPair returns the model for two jobs, learned from both serial orders. It returns nil if a sample is unavailable.
+// serialSamples returns the samples of a serial order of two jobs, before any calibration of that order.
+func (b *Model) serialSamples(order CalibrationRun) compare.Samples {
+	s, rival := b.Samples, b.rivals[order.With]
+	s.Baseline = b.calibrate(order)
+	s.Later, s.Renumbered, s.Two, s.Refusal = s.Baseline, history.History{}, history.History{}, history.History{}
+	s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
+	return s
+}
+
+// ofSolos returns a model for two jobs that needs no runs besides their serial orders, because it reuses each job's own
+// calibration. It returns nil if that is not enough, or if a sample is unavailable.
+func (b *Model) ofSolos(one, other CalibrationRun) *Model {
+	key := "solos " + one.String() + other.String()
+	pair := b.cached(key)
+	if pair == nil {
+		s, rival := b.serialSamples(one), b.rivals[one.With].Solo
+		s.Other, s.Solos = new(b.serialSamples(other)), &[2]compare.Solo{b.Solo(), rival}
+		for _, sample := range []history.History{s.Baseline, s.Other.Baseline, b.Renumbered, rival.Renumbered} {
+			if !hasResult(sample) {
+				return nil
+			}
+		}
+		pair = b.learnAgain(key, s)
+	}
+	if !pair.SolosSuffice() {
+		return nil
+	}
+	return pair
+}
+
+// ofPair returns the model for two jobs, calibrated on both serial orders. It returns nil if a sample is unavailable.
 func (b *Model) ofPair(one, other CalibrationRun) *Model {
 	key := one.String() + other.String()
 	if known := b.cached(key); known != nil {
 		return known
 	}
-	rival, isComplete := b.rivals[one.With], true
+	isComplete := true
 	samplesOf := func(e CalibrationRun) compare.Samples {
-		s, later, renumbered := b.Samples, e, e
+		s, later, renumbered := b.serialSamples(e), e, e
 		later.Later, renumbered.Renumbered = true, true
-		s.Baseline, s.Later, s.Renumbered = b.calibrate(e), b.calibrate(later), b.calibrate(renumbered)
-		s.Two, s.Refusal = history.History{}, history.History{}
-		s.Job, s.Senders = s.Job+" "+rival.Job, slices.Concat(s.Senders, rival.Senders)
+		s.Later, s.Renumbered = b.calibrate(later), b.calibrate(renumbered)
 		hasAllRuns := hasResult(s.Baseline) && hasResult(s.Later) && hasResult(s.Renumbered)
 		isComplete = isComplete && hasAllRuns
 		return s
@@ -48,13 +76,26 @@ func (b *Model) ofPair(one, other CalibrationRun) *Model {
 	return b.learnAgain(key, samples)
 }
 
-// judgeOrders compares an interleaving with each serial order, until one matches without relying on an accepted bug.
-func (b *Model) judgeOrders(run JudgedRun) Judgement {
-	if run.Orders[0].With != "" {
-		if b = b.ofPair(run.Orders[0], run.Orders[1]); b == nil {
-			return Judgement{Inconclusive: noCalibration}
+// judgeInterleaving judges a run in which two jobs, or a request and a task, are concurrent. A pair of jobs gets its
+// own calibration only if the run does not pass without it.
+func (b *Model) judgeInterleaving(run JudgedRun) Judgement {
+	if run.Orders[0].With == "" {
+		return b.judgeOrders(run)
+	}
+	if pair := b.ofSolos(run.Orders[0], run.Orders[1]); pair != nil {
+		if j := pair.judgeOrders(run); j.isClean() {
+			return j
 		}
 	}
+	pair := b.ofPair(run.Orders[0], run.Orders[1])
+	if pair == nil {
+		return Judgement{Inconclusive: noCalibration}
+	}
+	return pair.judgeOrders(run)
+}
+
+// judgeOrders compares an interleaving with each serial order, until one matches without relying on an accepted bug.
+func (b *Model) judgeOrders(run JudgedRun) Judgement {
 	var search nearest
 	var serial []Serial
 	end := b.FinalStateOf(run.History)

@@ -53,10 +53,11 @@ func (e CalibrationData) NamesFor(table string) []string {
 	return names
 }
 
-// OtherJob contains the input text and the client programs of another job, as in compare.Samples.
+// OtherJob contains the input text, the client programs and the runs of another job, as in compare.Samples.
 type OtherJob struct {
 	Job     string
 	Senders []string
+	Solo    compare.Solo `json:",omitzero"`
 }
 
 // Model describes the valid final states of a job and the severity of deviations, as inferred from its fault-free runs.

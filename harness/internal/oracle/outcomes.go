@@ -110,7 +110,7 @@ func (b *Model) judgeByKind(run JudgedRun) Judgement {
 	case NextJob:
 		return b.judgeNextJob(run, checked)
 	case Interleaving:
-		return b.judgeOrders(run)
+		return b.judgeInterleaving(run)
 	case Decline:
 		return b.judgeDecline(run, checked)
 	case LatePayment:

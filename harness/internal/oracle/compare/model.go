@@ -37,6 +37,8 @@ type Samples struct {
 	Before history.History `json:",omitzero"`
 	// Other is set if Baseline runs two different jobs. It contains the samples for the reverse order.
 	Other *Samples `json:"-"`
+	// Solos may be set with Other. The generated values are then learned from it: see Model.SolosSuffice.
+	Solos *[2]Solo `json:"-"`
 	// Job is the job's input as text: its SQL, its command and its requests.
 	Job string
 	// OwnWords lists the words of Job that the second job's input lacks, such as ann1. The JSON key is the one that
@@ -115,13 +117,17 @@ func Learn(s Samples) *Model {
 		m.BaselineState, m.LaterState = m.BaselineState.with(other.BaselineState), m.LaterState.with(other.LaterState)
 		m.renumbered = m.renumbered.with(other.renumbered)
 	}
+	baseline, later := m.BaselineState, m.LaterState
+	if s.Solos != nil {
+		baseline, later, m.renumbered = m.soloStates()
+	}
 	for _, f := range slices.Concat(m.BaselineState.All, m.renumbered.All, Entities(s.Two)) {
 		for name, value := range f.Final() {
 			m.notID[field{f.Group, name}] = m.notID[field{f.Group, name}] || value != f.ID
 		}
 	}
-	m.learnValues(m.BaselineState, m.LaterState, m.renumbered)
-	m.learnLinks(m.BaselineState, m.LaterState, m.renumbered)
+	m.learnValues(baseline, later, m.renumbered)
+	m.learnLinks(baseline, later, m.renumbered)
 	m.learnJobGroups()
 	m.learnDuplicates()
 	return m

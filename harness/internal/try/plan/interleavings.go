@@ -114,7 +114,9 @@ func (pl *Plan) addConcurrent(other *Plan) {
 	if pl.Experiments.Rivals == nil {
 		pl.Experiments.Rivals = map[string]oracle.OtherJob{}
 	}
-	pl.Experiments.Rivals[other.Job.Name] = oracle.OtherJob{Job: other.Experiments.Job, Senders: other.Job.Senders}
+	pl.Experiments.Rivals[other.Job.Name] = oracle.OtherJob{
+		Job: other.Experiments.Job, Senders: other.Job.Senders, Solo: other.Experiments.Solo(),
+	}
 }
 
 // interleavesWithUserJobs reports whether a job that Stripe initiates can run concurrently with the user's jobs. That
