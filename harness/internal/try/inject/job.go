@@ -216,6 +216,6 @@ func VerdictInput(job baseline.Job, pl *plan.Plan) verdict.Input {
 		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: job.Calibration.Doubts,
 		Known: Acceptances(s.System, s.Job), Conceal: s.System.Conceal,
 	}
-	facts.Guesses = runs.InventedReads(s, pl.Baseline(), pl.Baseline())
+	facts.Guesses = runs.InventedReads(s, pl.Baseline(), pl, "")
 	return facts
 }

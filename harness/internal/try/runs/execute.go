@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -61,8 +62,22 @@ func (t *Runner) runRequested(ctx context.Context, o Task) (_ verdict.Observatio
 	} else if err != nil {
 		return verdict.Observation{}, err
 	}
-	r.Guesses = InventedReads(s, r.History, pl.Baseline())
+	r.Guesses = InventedReads(s, r.History, pl, rivalIn(pl, w))
 	return r.Observation, nil
+}
+
+// rivalIn returns the name of the job that a fault run or its confirmation interleaves with the plan's job, or "".
+func rivalIn(pl *plan.Plan, w verdict.RunRequest) string {
+	var run oracle.JudgedRun
+	if w.Confirm != nil {
+		run = w.Confirm.Run.Fault.Judged
+	} else if w.Fault != "" {
+		run = pl.RunOf(pl.WithKey(w.Fault))
+	}
+	if len(run.Orders) == 0 {
+		return ""
+	}
+	return run.Orders[0].With
 }
 
 // maxNewCalls limits how often a run restarts because a program made a call that had no fake yet.
@@ -120,8 +135,11 @@ func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.
 	return t.observe(ctx, s, built)
 }
 
-// InventedReads returns the reads in h whose responses a fake service made up because none was stubbed.
-func InventedReads(s config.Setting, h, baseline history.History) (guesses []verdict.InventedRead) {
+// InventedReads returns the reads in h whose responses a fake service made up because none was stubbed. rival
+// names the other job in the run, or is empty.
+func InventedReads(s config.Setting, h history.History, pl *plan.Plan, rival string) (guesses []verdict.InventedRead) {
+	baseline := pl.Baseline()
+	usual := slices.Concat(baseline.Operations, pl.Experiments.Rivals[rival].Solo.Baseline.Operations)
 	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
 	for _, read := range s.Job.UnderTest(h).Where(s.System.IsInventedRead).Operations {
 		guess := verdict.InventedRead{
@@ -133,7 +151,7 @@ func InventedReads(s config.Setting, h, baseline history.History) (guesses []ver
 			guesses = append(guesses, guess)
 			continue
 		}
-		guess.IsNew = !baseline.Any(func(op *history.Operation) bool {
+		guess.IsNew = !slices.ContainsFunc(usual, func(op *history.Operation) bool {
 			return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
 		})
 		for _, call := range calls {
