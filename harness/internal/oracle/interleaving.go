@@ -82,7 +82,7 @@ func (b *Model) judgeInterleaving(run JudgedRun) Judgement {
 	if run.Orders[0].With == "" {
 		return b.judgeOrders(run)
 	}
-	if pair := b.ofSolos(run.Orders[0], run.Orders[1]); pair != nil {
+	if pair := b.ofSolos(run.Orders[0], run.Orders[1]); pair != nil && pair.ErrorsReferAlike(run.History) {
 		if j := pair.judgeOrders(run); j.isClean() {
 			return j
 		}

@@ -21,11 +21,7 @@ func TestAPairIsCalibratedOnlyIfNeeded(t *testing.T) {
 		session = `kv a {"key": "session", "value": "9DAYSEQ"};`
 	)
 	replace := strings.ReplaceAll
-	for name, c := range map[string]struct {
-		one, other, serial, run string
-		passes                  bool
-		runs                    int
-	}{
+	for name, c := range map[string]pairCase{
 		"independent results": {order, receipt, order + receipt, receipt + order, true, 2},
 		"a lost result":       {order, receipt, order + receipt, order, false, 6},
 		"an id that only the pair generates": {
@@ -48,26 +44,112 @@ func TestAPairIsCalibratedOnlyIfNeeded(t *testing.T) {
 			false, 6,
 		},
 	} {
-		soloOf := func(script string) compare.Solo { return trial{baseline: script}.learn(t).Solo() }
-		model, requested := trial{baseline: c.one}.learn(t), map[string]bool{}
-		model.rivals = map[string]OtherJob{"other": {Solo: soloOf(c.other)}}
-		serial := soloOf(c.serial)
-		j := model.With(func(e CalibrationRun) history.History {
-			requested[e.String()] = true
-			switch {
-			case e.Later:
-				return serial.Later
-			case e.Renumbered:
-				return serial.Renumbered
-			}
-			return serial.Baseline
-		}).Judge(JudgedRun{
-			History: historyOf(t, "2026-01-01", c.run), RunKind: Interleaving,
-			Orders: []CalibrationRun{{With: "other"}, {With: "other", RivalFirst: true}},
-		})
-		if j.Passes != c.passes || len(requested) != c.runs {
-			t.Errorf("%s: passes=%t after %d fault-free runs, want %t after %d. %s",
-				name, j.Passes, len(requested), c.passes, c.runs, verdict(j))
-		}
+		c.check(t, name)
 	}
+}
+
+func TestWhatOnlyAPairWritesIsChecked(t *testing.T) {
+	t.Parallel()
+	const (
+		order   = `orders SEQ {"made": "DATE"};`
+		payment = `payments 7SEQ {"order_id": SEQ};`
+		note    = `POST crm.note {"about": SEQ};`
+		code    = `POST sms.send {"code": 9DAYSEQ};`
+		event   = `POST crm.event {"name": "cancelled:SEQ"};`
+		mail    = `POST smtp.send {"text": "order SEQ has voucher vDAYx00SEQ"};`
+		pass    = `passes 5 {"until": "DATE 12:00:00"};`
+		line    = `lines 2SEQ {"batch": 5SEQ};`
+		samples = `samples 1 {}; samples DAY {}; samples SEQ {}; tasks 9 {"log": "DATE new"};`
+		done    = samples + `tasks 9 {"log": "DATE done"};`
+		taken   = `request 409 POST /pay => {"payment": 7SEQ};`
+	)
+	replace, paid := strings.ReplaceAll, order+payment
+	for name, c := range map[string]pairCase{
+		"a reference to the other job's row": {
+			paid, order + note, paid + replace(note, "SEQ", "7SEQ"), paid + note, false, 6,
+		},
+		"a numeric code that the jobs must share": {
+			code, `POST smtp.send {"code": 8DAYSEQ};`,
+			code + replace(code, "sms", "smtp"), code + `POST smtp.send {"code": 855};`, false, 6,
+		},
+		"a number that two rows must share": {
+			order, line, order + line + replace(line, "2SEQ", "3SEQ"),
+			order + line + `lines 31 {"batch": 52};`, false, 6,
+		},
+		"an amount after an id": {order, event, order + replace(event, "SEQ", "SEQ:4900"), order + event, false, 6},
+		"a word in place of a code": {
+			order, mail, order + replace(mail, "vDAYx00SEQ", "none"), order + mail, false, 6,
+		},
+		"a date that only the pair extends": {
+			pass, replace(pass, "12:", "03:"), pass + replace(pass, "12:", "14:"), pass, false, 6,
+		},
+		"a text beside a varying number of rows": {
+			done, order, done + order, replace(done, "done", "failed") + order, false, 6,
+		},
+		"a wrong id in an error response":   {paid, paid, paid + taken, paid + replace(taken, "7SEQ", "72"), false, 8},
+		"the right id in an error response": {paid, paid, paid + taken, paid + taken, true, 2},
+	} {
+		c.check(t, name)
+	}
+}
+
+func TestAnOrdinaryPairNeedsOnlyItsSerialOrders(t *testing.T) {
+	t.Parallel()
+	order := func(random string) string {
+		return strings.ReplaceAll(`orders SEQ {"uuid": "RND-DAYaSEQ", "made": "DATE 01:00:00"};`, "RND", random)
+	}
+	job := func(kind, nth, random string) string {
+		return strings.NewReplacer("KIND", kind, "NTH", nth, "RND", random).Replace(
+			`events SEQNTH {"kind": "KIND", "order_id": SEQ, "data": {"uuid": "RND-DAYaSEQ", "at": "DATE 01:00:00"}};
+			outbox SEQNTH {"topic": "KIND", "event_id": SEQNTH};
+			POST crm.KIND {"text": "event SEQNTH of order RND-DAYaSEQ"};`)
+	}
+	user := func(hash string) string { return `users 5 {"hash": "sha$` + hash + `DAYxSEQ"};` }
+	pairCase{
+		one:    user("DAY/b2") + order("a") + job("pay", "1", "a"),
+		other:  user("DAY/d4") + order("b") + job("ship", "1", "b"),
+		serial: user("e5f6") + order("c") + job("pay", "1", "c") + job("ship", "2", "c"),
+		run:    user("g7h8") + order("d") + job("ship", "1", "d") + job("pay", "2", "d"),
+		passes: true, runs: 2,
+	}.check(t, "two jobs with one prerequisite")
+}
+
+// pairCase contains the scripts of two jobs, of their serial orders and of an interleaving: see historyOf.
+type pairCase struct {
+	one, other, serial, run string
+	passes                  bool
+	runs                    int // the number of fault-free runs that the verdict needs
+}
+
+// check judges the interleaving with and without the other job's own calibration. The verdicts must agree.
+func (c pairCase) check(t *testing.T, name string) {
+	t.Helper()
+	if j, _ := c.judge(t, compare.Solo{}); j.Passes != c.passes {
+		t.Errorf("%s: passes=%t with the pair's full calibration. %s", name, j.Passes, verdict(j))
+	}
+	if j, runs := c.judge(t, trial{baseline: c.other}.learn(t).Solo()); j.Passes != c.passes || runs != c.runs {
+		t.Errorf("%s: passes=%t after %d fault-free runs, want %t after %d. %s",
+			name, j.Passes, runs, c.passes, c.runs, verdict(j))
+	}
+}
+
+func (c pairCase) judge(t *testing.T, other compare.Solo) (_ Judgement, runs int) {
+	t.Helper()
+	model, requested := trial{baseline: c.one}.learn(t), map[string]bool{}
+	model.rivals = map[string]OtherJob{"other": {Solo: other}}
+	serial := trial{baseline: c.serial}.learn(t)
+	j := model.With(func(e CalibrationRun) history.History {
+		requested[e.String()] = true
+		switch {
+		case e.Later:
+			return serial.Later
+		case e.Renumbered:
+			return serial.Renumbered
+		}
+		return serial.Baseline
+	}).Judge(JudgedRun{
+		History: historyOf(t, "2026-01-01", c.run), RunKind: Interleaving,
+		Orders: []CalibrationRun{{With: "other"}, {With: "other", RivalFirst: true}},
+	})
+	return j, len(requested)
 }

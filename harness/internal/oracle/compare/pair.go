@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"maps"
 	"slices"
 
 	"lostreply/harness/history"
@@ -27,7 +26,12 @@ func (m *Model) soloStates() (baseline, later, renumbered *FinalState) {
 // SolosSuffice reports whether Samples.Solos explain every value and every shared id in the serial orders of a pair.
 // If not, the model must not be used: it might mistake the sum of two payments for a random number.
 func (m *Model) SolosSuffice() bool {
-	solos, _, _ := m.soloStates()
+	solos, later, _ := m.soloStates()
+	hasSteadyCount := func(group string) bool { return len(solos.Remaining(group)) == len(later.Remaining(group)) }
+	if !every(keysOf(solos.Groups, later.Groups), hasSteadyCount) { // HasVaryingCount needs the pair's Later sample
+		return false
+	}
+	symbols := m.symbolsIn(comparedIn(solos))
 	known := groupsOf(comparedIn(solos))
 	for _, order := range []history.History{m.Baseline, m.Other.Baseline} {
 		entities := comparedIn(m.FinalStateOf(order))
@@ -36,14 +40,14 @@ func (m *Model) SolosSuffice() bool {
 				return false
 			}
 		}
-		if m.hasUnknownPosition(entities, comparedIn(solos)) || m.hasUnknownLink(entities) {
+		if m.hasUnknownPosition(entities, symbols) || m.hasUnknownLink(entities, symbols) {
 			return false
 		}
 	}
 	return true
 }
 
-// comparedIn returns the entities of e whose fields are compared. The body of an error response is not.
+// comparedIn returns the entities of e whose fields are compared. For error responses, see ErrorsReferAlike.
 func comparedIn(e *FinalState) []*Entity {
 	succeeded := func(reply *Entity) bool { return isSuccess(effectiveAttempt(reply.Copies)) }
 	return slices.Concat(e.Entities(), filter(e.Replies, succeeded))
@@ -57,20 +61,31 @@ func (m *Model) isExplained(f *Entity, name string, known []*Entity) bool {
 		return !history.HasDigit(value) || slices.ContainsFunc(known, hasValue)
 	}
 	return slices.ContainsFunc(known, func(other *Entity) bool {
-		hasSameTemplate := slices.Equal(v.templateOf(other.Final()[name]), v.templateOf(value))
-		return hasSameTemplate && m.beginAlike(other, f) && m.EqualField(other, f, name)
+		if f.advances(name) && !other.advances(name) { // e.g. each job sets an expiry, but the second one extends it
+			return false
+		}
+		return v.haveSameTemplate(other.Final()[name], value) && m.beginAlike(other, f) && m.EqualField(other, f, name)
 	})
 }
 
-// templateOf returns the words of a text, with an empty string for each run of generated ones.
-func (v *variation) templateOf(text string) []string {
-	words := slices.Clone(wordsOf(text))
-	for i, word := range words {
-		if !v.fixed[word] {
-			words[i] = ""
-		}
+// advances reports whether a date or number moved from its initial value, other than to the time of the write.
+func (f *Entity) advances(name string) bool { return haveSameStep(name, f, f) }
+
+// haveSameTemplate reports whether two texts have the same fixed words, and generated words of the same form between
+// them. A token in Base64 splits into any number of words of any form, but then the lengths are equal.
+func (v *variation) haveSameTemplate(a, b string) bool {
+	if clockTime.MatchString(a) != clockTime.MatchString(b) { // wordsOf would hide the difference
+		return false
 	}
-	return slices.CompactFunc(words, func(a, b string) bool { return a == "" && b == "" })
+	one, other := wordsOf(a), wordsOf(b)
+	areGenerated := func(x, y string) bool { return !v.fixed[x] && !v.fixed[y] }
+	if len(a) == len(b) {
+		one, other = slices.CompactFunc(one, areGenerated), slices.CompactFunc(other, areGenerated)
+	}
+	return slices.EqualFunc(one, other, func(x, y string) bool {
+		hasSameForm := isNumber(x) == isNumber(y) && history.HasDigit(x) == history.HasDigit(y)
+		return x == y || areGenerated(x, y) && (hasSameForm || len(a) == len(b))
+	})
 }
 
 // beginAlike reports whether two entities have the same literals in their first state. That distinguishes the rows of a
@@ -81,39 +96,60 @@ func (m *Model) beginAlike(a, b *Entity) bool {
 	})
 }
 
-// hasUnknownPosition reports whether entities have a generated id where no known entity has one. The model would not
-// know what it must refer to.
-func (m *Model) hasUnknownPosition(entities, known []*Entity) bool {
-	positions := map[position]string{}
-	for _, f := range known {
-		maps.Copy(positions, m.symbolsOf(f))
-	}
-	before := len(positions)
+// symbolsIn returns the generated ids of entities, by position.
+func (m *Model) symbolsIn(entities []*Entity) map[position][]string {
+	symbols := map[position][]string{}
 	for _, f := range entities {
-		maps.Copy(positions, m.symbolsOf(f))
+		for at, word := range m.symbolsOf(f) {
+			symbols[at] = append(symbols[at], word)
+		}
 	}
-	return len(positions) > before
+	return symbols
+}
+
+// hasUnknownPosition reports whether entities have a generated id where neither job alone has one. The model would not
+// know what it must refer to.
+func (m *Model) hasUnknownPosition(entities []*Entity, known map[position][]string) bool {
+	for at := range m.symbolsIn(entities) {
+		if known[at] == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // hasUnknownLink reports whether two entities share a generated id that the model would not check, as when both jobs
-// send the same cached token. Numbers are skipped, since unrelated sequences coincide.
-func (m *Model) hasUnknownLink(entities []*Entity) bool {
-	holders := map[string][]position{}
+// send the same cached token.
+//
+// Unrelated sequences coincide, so a number is skipped if its origin is known: it is a primary key, it is linked with
+// one, or the jobs alone write it there as often.
+func (m *Model) hasUnknownLink(entities []*Entity, known map[position][]string) bool {
+	holders, keys := map[string][]position{}, map[string][]position{}
 	for _, f := range entities {
 		for at, word := range m.symbolsOf(f) {
-			if !isNumber(word) {
-				holders[word] = append(holders[word], at)
+			if holders[word] = append(holders[word], at); m.isID(f, at.name) {
+				keys[word] = append(keys[word], at)
 			}
 		}
 	}
-	for _, positions := range holders {
-		for _, other := range positions[1:] {
-			if !m.areLinked(positions[0], other, positions) {
+	for word, positions := range holders {
+		for i, at := range positions {
+			isItsKey := func(key position) bool { return key == at || slices.Contains(m.links[at], key) }
+			isUsual := occurrences(positions, at) <= occurrences(known[at], word)
+			if isNumber(word) && (isUsual || slices.ContainsFunc(keys[word], isItsKey)) {
+				continue
+			}
+			others := slices.Concat(positions[:i], positions[i+1:])
+			if !every(others, func(other position) bool { return m.areLinked(at, other, positions) }) {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+func occurrences[T comparable](all []T, value T) int {
+	return len(filter(all, func(each T) bool { return each == value }))
 }
 
 // areLinked reports whether the model requires the ids at two positions to agree, directly or through one of via.
@@ -122,4 +158,35 @@ func (m *Model) areLinked(a, b position, via []position) bool {
 		return slices.Contains(m.links[from], to) && (from != to || m.repeated[from])
 	}
 	return direct(a, b) || slices.ContainsFunc(via, func(c position) bool { return direct(a, c) && direct(c, b) })
+}
+
+// ErrorsReferAlike reports whether the error responses of a run mention the same generated ids as those of the serial
+// orders, as in "already paid by payment 7". Samples.Solos can't show such a link: alone, neither job is rejected.
+func (m *Model) ErrorsReferAlike(h history.History) bool {
+	got := m.errorReferences(h)
+	for _, order := range []history.History{m.Baseline, m.Other.Baseline} {
+		for request, wanted := range m.errorReferences(order) {
+			references, hasFailed := got[request]
+			if hasFailed && !every(wanted, func(at field) bool { return slices.Contains(references, at) }) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// errorReferences maps the route and client of each failed request to the fields whose ids its response mentions.
+func (m *Model) errorReferences(h history.History) map[target][]field {
+	e, references := m.FinalStateOf(h), map[target][]field{}
+	for _, reply := range filter(e.Replies, func(f *Entity) bool { return !isSuccess(effectiveAttempt(f.Copies)) }) {
+		request := target{reply.Group, reply.ID}
+		fields := references[request]
+		for at, words := range m.symbolsIn(e.Entities()) {
+			if slices.ContainsFunc(words, reply.Mentions) {
+				fields = append(fields, at.field)
+			}
+		}
+		references[request] = fields
+	}
+	return references
 }
