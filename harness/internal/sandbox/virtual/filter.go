@@ -90,6 +90,8 @@ func installFilter() error {
 	} {
 		rule(call, []op{trace})
 	}
+	rule(unix.SYS_FCHMOD, []op{trace})
+	rule(unix.SYS_UTIMENSAT, []op{load(argument(1))}, unlessOneOf(0), []op{trace}) // without a path, it is futimens(3)
 	// The clock can't follow these. Programs have another way for kernels without them, and for containers.
 	for _, call := range []uint64{unix.SYS_IO_URING_SETUP, unix.SYS_FUTEX_WAITV, unix.SYS_FUTEX_WAIT} {
 		rule(call, []op{end(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS))})

@@ -106,6 +106,9 @@ func (tr *tracer) wakeNext(l *idleCheck) {
 			target = min(target, latest)
 		}
 	}
+	if l.Move.Pause {
+		tr.jumped += max(0, target-tr.page.monotonic.Load())
+	}
 	if first == nil || first.deadline > tr.page.monotonic.Load() || l.Move.Pause {
 		tr.page.raise(target)
 	}

@@ -31,6 +31,7 @@ type tracer struct {
 	starters   map[int]Role // the threads that have called Join, and have not started their program yet
 	workEvents int          // see realtime.Work.Events
 	timersSet  uint64       // see timer.order
+	jumped     int64        // the total length of all clock jumps (Move.Pause), in nanoseconds
 	lost       map[string]bool
 
 	pendingCheck   *idleCheck    // the move that waits for an idle moment; nil if there is none
@@ -45,6 +46,7 @@ type tracer struct {
 type process struct {
 	*tracer
 	pid    int
+	parent *process // nil if it is not on the clock
 	role   Role
 	timers map[timerID]*timer
 	wakes  int // how many of its deadlines have come since the last Move.Progress
@@ -52,7 +54,8 @@ type process struct {
 	cpu, idleCPU int64
 	user, group  ids // see PretendRoot
 
-	journalResets map[string]int32 // by the path of the database: see CommitStop
+	journalResets map[string]int32    // by the path of the database: see CommitStop
+	heartbeats    map[int32]heartbeat // of its children, by descriptor
 }
 
 type thread struct {
@@ -308,6 +311,8 @@ func (t *thread) handleStop(event int, signal unix.Signal, deliver int) {
 		if l := t.pendingCheck; l != nil && t.wait != nil && l.woken == t {
 			l.woken, l.sleepsAgain = nil, true
 		}
+	case signal == syscallStop && t.atExit == nil:
+		t.followCall()
 	case signal == syscallStop:
 		t.runOnce(&t.atExit)
 	case event == unix.PTRACE_EVENT_STOP:
@@ -317,11 +322,12 @@ func (t *thread) handleStop(event int, signal unix.Signal, deliver int) {
 			t.forget(int(former))
 		}
 		t.dropTimersAtExec()
+		clear(t.heartbeats)
 		t.wait, t.interrupted, t.atInterrupt, t.atExit = nil, nil, nil, t.replaceVDSO
 	case event != 0:
 		t.addChild(t.tid, t.role)
 	}
-	if t.atExit != nil {
+	if t.atExit != nil || len(t.heartbeats) > 0 {
 		resume(unix.PTRACE_SYSCALL, t.tid, deliver)
 	} else {
 		resume(unix.PTRACE_CONT, t.tid, deliver)
@@ -347,10 +353,11 @@ func (tr *tracer) threadOf(tid int) *thread {
 	if tr.processes[pid] == nil {
 		tr.processes[pid] = &process{
 			tracer: tr, pid: pid, timers: map[timerID]*timer{}, idleCPU: -1, journalResets: map[string]int32{},
+			heartbeats: map[int32]heartbeat{},
 		}
 		if parent := tr.processes[field(status, "PPid")]; parent != nil {
 			p := tr.processes[pid]
-			p.role, p.user, p.group = parent.role, parent.user, parent.group
+			p.parent, p.role, p.user, p.group = parent, parent.role, parent.user, parent.group
 		}
 	}
 	open := func(name string) int {

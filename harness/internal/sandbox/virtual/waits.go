@@ -75,6 +75,8 @@ func (t *thread) enter(r *registers) {
 		t.enterLock(r)
 	case unix.SYS_PWRITE64, unix.SYS_WRITE, unix.SYS_FTRUNCATE:
 		t.enterWrite(r)
+	case unix.SYS_FCHMOD, unix.SYS_UTIMENSAT:
+		t.enterTouch(r)
 	case unix.SYS_RECVMMSG:
 		t.reportUnsupported("gives recvmmsg a timeout")
 	case unix.SYS_RESTART_SYSCALL:
