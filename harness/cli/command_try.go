@@ -265,7 +265,11 @@ func withNarrator[T any](
 	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
 	options.Log, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor, options.Unfinished = narrator.setStage, narrator.setWait, narrator.unfinished
-	return do(shared)
+	result, err := do(shared)
+	if final, isReport := any(result).(render.Report); isReport && err == nil {
+		narrator.followUp(final)
+	}
+	return result, err
 }
 
 // sameForAllShards returns a fingerprint on which all shards must agree: the flags that affect the result, lostreply's

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/internal/report/story"
+	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/realtime"
 )
@@ -20,12 +21,25 @@ type narrator struct {
 	out, errOut io.Writer // with --json, both are standard error, because standard output has the result
 	now         func() time.Time
 
-	mutex                          sync.Mutex
-	started, lastLine              time.Time
-	firstFaultBegan, lastFaultDone time.Time
-	stage, task, waitsFor          string // a non-empty task replaces the rest of the status
-	done, planned, further         int    // see try.Options.Progress
+	mutex                 sync.Mutex
+	started, lastLine     time.Time
+	stage, task, waitsFor string // a non-empty task replaces the rest of the status
+	faults                config.Progress
+	announced             []render.Finding
+	// The pace is measured from the end of calibration to the latest fault. That excludes the faults that a previous
+	// session has cached.
+	paceFrom, paceTo milestone
 }
+
+// milestone is the number of faults that were done at a given time.
+type milestone struct {
+	at   time.Time
+	done int
+}
+
+// minPaceSample is the number of faults that an estimate needs. One that is confirmed takes several times as long as
+// one that passes.
+const minPaceSample = 10
 
 // maxSilence is the longest time without output when stderr is not a terminal.
 const maxSilence = 15 * time.Second
@@ -72,18 +86,40 @@ func (n *narrator) status() string {
 		return n.task
 	}
 	text := n.stage
-	if n.done < n.planned {
-		text = fmt.Sprintf("%d of %d faults done", n.done, n.planned)
+	if f := n.faults; f.Planned > 0 && f.IsCalibrating {
+		text = fmt.Sprintf("%d of %d+ faults done", f.Done, f.Planned)
+	} else if f.Done < f.Planned {
+		text = fmt.Sprintf("%d of %d faults done", f.Done, f.Planned)
 	}
-	if n.done > 0 && n.done < n.planned {
-		each := n.lastFaultDone.Sub(n.firstFaultBegan) / time.Duration(n.done)
-		left := max(each*time.Duration(n.planned-n.done+n.further)-n.now().Sub(n.lastFaultDone), each)
-		text += fmt.Sprintf(", about %s left", left.Round(time.Second))
+	if left := n.timeLeft(); left != "" {
+		text += ", " + left
 	}
 	if n.waitsFor != "" {
 		text += ", waiting for " + n.waitsFor
 	}
 	return text
+}
+
+// timeLeft describes the time until all faults are done or --time expires, whichever is first. It returns "" if neither
+// is known. The caller holds the mutex.
+func (n *narrator) timeLeft() string {
+	var estimate time.Duration
+	if sample := n.paceTo.done - n.paceFrom.done; sample >= minPaceSample {
+		each := n.paceTo.at.Sub(n.paceFrom.at) / time.Duration(sample)
+		estimate = each * time.Duration(n.faults.Planned-n.faults.Done)
+	}
+	hasLimit, limit := !n.faults.Deadline.IsZero(), n.faults.Deadline.Sub(n.now())
+	switch {
+	case hasLimit && limit <= 0:
+		return "--time ran out, finishing up"
+	case hasLimit && (estimate <= 0 || estimate > limit):
+		return fmt.Sprintf("--time ends in %s", limit.Round(time.Second))
+	case estimate >= time.Minute:
+		return fmt.Sprintf("about %.0f min left", estimate.Minutes())
+	case estimate > 0:
+		return "under a minute left"
+	}
+	return ""
 }
 
 func (n *narrator) stamped(text string) string {
@@ -108,16 +144,16 @@ func (n *narrator) setWait(what string) {
 	n.waitsFor = what
 }
 
-func (n *narrator) progress(done, planned, further int) {
+func (n *narrator) progress(p config.Progress) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	if done > n.done {
-		n.lastFaultDone = n.now()
+	p.Done = max(p.Done, n.faults.Done) // a fault is reopened when its verdict needs another run
+	if reached := (milestone{n.now(), p.Done}); n.faults.Planned == 0 || n.faults.IsCalibrating {
+		n.paceFrom, n.paceTo = reached, reached
+	} else if p.Done > n.faults.Done {
+		n.paceTo = reached
 	}
-	if n.planned == 0 { // fault injection starts now
-		n.firstFaultBegan, n.done = n.now(), 0
-	}
-	n.done, n.planned, n.further = max(done, n.done), planned, further
+	n.faults = p
 }
 
 // print writes text above the status line.
@@ -137,9 +173,25 @@ func (n *narrator) show(text string) { n.print(n.out, text) }
 func (n *narrator) log(text string) { n.print(n.errOut, text) }
 
 // unfinished announces a provisional finding: incomplete work that may still finish in a longer run.
-func (n *narrator) unfinished(f render.Finding) { n.announce(render.Unfinished + ": " + f.Title()) }
+func (n *narrator) unfinished(f render.Finding) { n.announce(f, render.Unfinished+": "+f.Title()) }
 
 // found announces a finding in one line while injection continues. The final report has the details.
-func (n *narrator) found(f render.Finding) { n.announce("found " + f.Announcement()) }
+func (n *narrator) found(f render.Finding) { n.announce(f, "found "+f.Announcement()) }
 
-func (n *narrator) announce(text string) { n.log(story.Cut(n.stamped(text), render.Width)) }
+func (n *narrator) announce(f render.Finding, text string) {
+	n.log(story.Cut(n.stamped(text), render.Width))
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	n.announced = append(n.announced, f)
+}
+
+// followUp explains each announced finding that the final report lacks. Call it after the session has ended.
+func (n *narrator) followUp(final render.Report) {
+	seen := map[string]bool{}
+	for _, f := range n.announced {
+		if text := final.FollowUp(f); text != "" && !seen[text] {
+			seen[text] = true
+			n.log(strings.Join(render.Wrap(n.stamped(""), text), "\n"))
+		}
+	}
+}

@@ -47,12 +47,22 @@ type Options struct {
 	// Unfinished is like Found, for a provisional finding: the job is incomplete after one virtual day, and the 32-day
 	// run is still pending.
 	Unfinished func(render.Finding) `json:"-"`
-	// Stage is called when a calibration stage begins. Progress is called before the first fault and after each run;
-	// further counts pending extra runs, such as confirmation runs. WaitsFor is called whenever the oldest active run
-	// starts waiting for something else. Progress and WaitsFor may be called from any goroutine.
-	Stage    func(name string)                `json:"-"`
-	Progress func(done, planned, further int) `json:"-"`
-	WaitsFor func(what string)                `json:"-"`
+	// Stage is called when a calibration stage begins. Progress is called before the first fault and after each run.
+	// WaitsFor is called whenever the oldest active run starts waiting for something else. Progress and WaitsFor may be
+	// called from any goroutine.
+	Stage    func(name string) `json:"-"`
+	Progress func(Progress)    `json:"-"`
+	WaitsFor func(what string) `json:"-"`
+}
+
+// Progress is the state of fault injection.
+type Progress struct {
+	// Done and Planned count faults, without the inconclusive ones.
+	Done, Planned int
+	// IsCalibrating is true while calibration runs compete with the faults for CPU, and may add to Planned.
+	IsCalibrating bool
+	// Deadline is when --time expires. It is zero if there is no limit.
+	Deadline time.Time
 }
 
 // Excludes reports whether --only or --skip filters out a planned fault. A fault in a job that Stripe initiates, such

@@ -4,43 +4,36 @@ import (
 	"context"
 	"fmt"
 
+	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/verdict"
 )
 
 // This file reports progress and early findings while faults are being injected.
 
-// longRunCost is the approximate cost of a run of 32 virtual days, in ordinary runs. Only the progress estimate uses
-// it.
-const longRunCost = 6
-
 func (q *queue) reportProgress(ctx context.Context) {
-	done, planned, further := 0, 0, 0
+	p := config.Progress{IsCalibrating: q.isCalibrating}
+	if q.options.Time > 0 {
+		p.Deadline = q.options.Began().Add(q.options.Time)
+	}
 	for _, j := range q.complete() {
 		for _, f := range j.input.Faults {
 			if hasFault(f) {
-				planned++
+				p.Planned++
 			}
 		}
 		for _, o := range j.verdict.Outcomes() {
 			if o.Counts() && o.Inconclusive == "" {
-				done++
+				p.Done++
 			} else if o.Counts() {
-				planned--
-			}
-		}
-		for _, w := range j.verdict.RunRequests() {
-			if w.IsLong() {
-				further += longRunCost
-			} else if !w.IsFirstRun() {
-				further++
+				p.Planned--
 			}
 		}
 		if !j.learned.Setting.IsRejudging && ctx.Err() == nil {
 			q.reportNewResults(j)
 		}
 	}
-	q.options.Progress(done, planned, further)
+	q.options.Progress(p)
 }
 
 // reportNewResults prints each inconclusive run and each finding once.

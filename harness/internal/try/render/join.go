@@ -324,8 +324,9 @@ func (f Finding) including(other Finding) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return name == f.Name })
 }
 
-// addDifferences adds the differences of other that f does not list yet.
+// addDifferences adds the differences of other that f does not list yet, and where they were seen.
 func (f *Finding) addDifferences(other Finding) {
+	f.sightings = slices.Concat(f.sightings, other.sightings)
 	f.harmsStoredMoney = f.harmsStoredMoney || other.harmsStoredMoney
 	for _, each := range other.Differences {
 		if !slices.ContainsFunc(f.Differences, func(own Difference) bool { return own.Name == each.Name }) {

@@ -100,7 +100,7 @@ func (r *renderer) finding(found verdict.Finding, file string) Finding {
 		Advice: r.adviceOf(o, hide(d.Text()), at.story), Fault: hide(o.Outcome.Fault.Title),
 		Story: at.story, Where: at.Where, Caveat: caveatOf(found), File: file,
 		cause: o.Cause, subjects: found.Subjects, points: found.Points(), anomaly: d, rank: found.Run.Fault.Order,
-		drawn: report.TrialFinding{Run: r.drawRun(o, anomalies, true)},
+		drawn: report.TrialFinding{Run: r.drawRun(o, anomalies, true)}, sightings: sightingsOf(r.Job.Name, found),
 	}
 	f.harmsStoredMoney = slices.ContainsFunc(found.Anomalies(), func(each oracle.Anomaly) bool {
 		return each.IsStoredMoney && !each.IsQuestion()

@@ -7,6 +7,7 @@
 //   - story.go selects the events of a story, and source.go maps them to source lines.
 //   - text.go prints the result, table.go the questions, and preview.go a dry run. words.go wraps lines.
 //   - page.go writes the HTML report, and join.go merges the results of jobs and shards.
+//   - announced.go traces the findings in the progress output to the final report.
 package render
 
 import (
@@ -65,6 +66,7 @@ type Finding struct {
 	isStripes        bool     // the job is a built-in Stripe job
 	harmsStoredMoney bool     // any of its anomalies is in a balance or a paid plan
 	anomaly          oracle.Anomaly
+	sightings        []sighting
 	rank             int // verdict.Fault.Order of the run in Story
 	drawn            report.TrialFinding
 	addLines         func() // see renderer.deferLines

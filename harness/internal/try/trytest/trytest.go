@@ -50,7 +50,7 @@ func Job(t *testing.T) baseline.Job {
 		Only:       []string{"killed", "lost-reply"},
 		Began:      realtime.Now,
 		Log:        func(string) {},
-		Progress:   func(_, _, _ int) {},
+		Progress:   func(config.Progress) {},
 		Found:      discard,
 		Unfinished: discard,
 	}
