@@ -33,25 +33,21 @@ func (b *Model) serialSamples(order CalibrationRun) compare.Samples {
 	return s
 }
 
-// ofSolos returns a model for two jobs that needs no runs besides their serial orders, because it reuses each job's own
-// calibration. It returns nil if that is not enough, or if a sample is unavailable.
-func (b *Model) ofSolos(one, other CalibrationRun) *Model {
+// seemsSerial guesses whether an interleaving of two jobs is valid. It needs only their serial orders, because it takes
+// the generated values from each job's own calibration.
+func (b *Model) seemsSerial(run JudgedRun) bool {
+	one, other := run.Orders[0], run.Orders[1]
 	key := "solos " + one.String() + other.String()
 	pair := b.cached(key)
 	if pair == nil {
-		s, rival := b.serialSamples(one), b.rivals[one.With].Solo
-		s.Other, s.Solos = new(b.serialSamples(other)), &[2]compare.Solo{b.Solo(), rival}
-		for _, sample := range []history.History{s.Baseline, s.Other.Baseline, b.Renumbered, rival.Renumbered} {
-			if !hasResult(sample) {
-				return nil
-			}
+		s := b.serialSamples(one)
+		s.Other, s.Solos = new(b.serialSamples(other)), &[2]compare.Solo{b.Solo(), b.rivals[one.With].Solo}
+		if !hasResult(s.Baseline) || !hasResult(s.Other.Baseline) {
+			return false
 		}
 		pair = b.learnAgain(key, s)
 	}
-	if !pair.SolosSuffice() {
-		return nil
-	}
-	return pair
+	return pair.judgeOrders(run).isClean()
 }
 
 // ofPair returns the model for two jobs, calibrated on both serial orders. It returns nil if a sample is unavailable.
@@ -60,36 +56,28 @@ func (b *Model) ofPair(one, other CalibrationRun) *Model {
 	if known := b.cached(key); known != nil {
 		return known
 	}
-	isComplete := true
-	samplesOf := func(e CalibrationRun) compare.Samples {
-		s, later, renumbered := b.serialSamples(e), e, e
+	samples := b.serialSamples(one)
+	samples.Other = new(b.serialSamples(other)) // requested early, for seemsSerial
+	complete := func(s *compare.Samples, order CalibrationRun) bool {
+		later, renumbered := order, order
 		later.Later, renumbered.Renumbered = true, true
 		s.Later, s.Renumbered = b.calibrate(later), b.calibrate(renumbered)
-		hasAllRuns := hasResult(s.Baseline) && hasResult(s.Later) && hasResult(s.Renumbered)
-		isComplete = isComplete && hasAllRuns
-		return s
+		return hasResult(s.Baseline) && hasResult(s.Later) && hasResult(s.Renumbered)
 	}
-	samples := samplesOf(one)
-	if samples.Other = new(samplesOf(other)); !isComplete {
+	if !complete(&samples, one) || !complete(samples.Other, other) {
 		return nil
 	}
 	return b.learnAgain(key, samples)
 }
 
-// judgeInterleaving judges a run in which two jobs, or a request and a task, are concurrent. A pair of jobs gets its
-// own calibration only if the run does not pass without it.
+// judgeInterleaving judges a run in which two jobs, or a request and a task, are concurrent.
 func (b *Model) judgeInterleaving(run JudgedRun) Judgement {
 	if run.Orders[0].With == "" {
 		return b.judgeOrders(run)
 	}
-	if pair := b.ofSolos(run.Orders[0], run.Orders[1]); pair != nil && pair.ErrorsReferAlike(run.History) {
-		if j := pair.judgeOrders(run); j.isClean() {
-			return j
-		}
-	}
 	pair := b.ofPair(run.Orders[0], run.Orders[1])
 	if pair == nil {
-		return Judgement{Inconclusive: noCalibration}
+		return Judgement{Inconclusive: noCalibration, IsLikelyValid: b.seemsSerial(run)}
 	}
 	return pair.judgeOrders(run)
 }

@@ -5,11 +5,10 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle/compare"
 )
 
 // Each failing row is a bug that the jobs' own calibration might let through.
-func TestAPairIsCalibratedOnlyIfNeeded(t *testing.T) {
+func TestAPairIsJudgedByItsOwnCalibration(t *testing.T) {
 	t.Parallel()
 	const (
 		order   = `orders SEQ {"id": SEQ, "made": "DATE"};`
@@ -22,26 +21,26 @@ func TestAPairIsCalibratedOnlyIfNeeded(t *testing.T) {
 	)
 	replace := strings.ReplaceAll
 	for name, c := range map[string]pairCase{
-		"independent results": {order, receipt, order + receipt, receipt + order, true, 2},
-		"a lost result":       {order, receipt, order + receipt, order, false, 6},
+		"independent results": {order, receipt, order + receipt, receipt + order, true},
+		"a lost result":       {order, receipt, order + receipt, order, false},
 		"an id that only the pair generates": {
-			order, receipt, order + receipt + token, order + receipt + replace(token, "DAY", "8"), true, 6,
+			order, receipt, order + receipt + token, order + receipt + replace(token, "DAY", "8"), true,
 		},
 		"a stale sum beside an id": {
-			order, receipt, order + replace(receipt, "balance 100", "balance 150"), order + receipt, false, 6,
+			order, receipt, order + replace(receipt, "balance 100", "balance 150"), order + receipt, false,
 		},
 		"a token that the jobs must share": {
 			token, `POST erp.note {"token": "uDAYxSEQ"};`,
-			token + replace(token, "crm", "erp"), token + `POST erp.note {"token": "u8x1"};`, false, 6,
+			token + replace(token, "crm", "erp"), token + `POST erp.note {"token": "u8x1"};`, false,
 		},
 		"a wrong reference in a row that both update": {
 			order + parcel + sent, order + parcel + byAir, order + parcel + sent + byAir,
-			order + replace(parcel, `"order_id": SEQ`, `"order_id": 2`) + sent + byAir, false, 6,
+			order + replace(parcel, `"order_id": SEQ`, `"order_id": 2`) + sent + byAir, false,
 		},
 		"a counter in the column of a token": {
 			session, `kv b {"key": "count", "value": "n 5"};`,
 			session + `kv b {"key": "count", "value": "n 6"};`, session + `kv b {"key": "count", "value": "n 7"};`,
-			false, 6,
+			false,
 		},
 	} {
 		c.check(t, name)
@@ -66,34 +65,34 @@ func TestWhatOnlyAPairWritesIsChecked(t *testing.T) {
 	replace, paid := strings.ReplaceAll, order+payment
 	for name, c := range map[string]pairCase{
 		"a reference to the other job's row": {
-			paid, order + note, paid + replace(note, "SEQ", "7SEQ"), paid + note, false, 6,
+			paid, order + note, paid + replace(note, "SEQ", "7SEQ"), paid + note, false,
 		},
 		"a numeric code that the jobs must share": {
 			code, `POST smtp.send {"code": 8DAYSEQ};`,
-			code + replace(code, "sms", "smtp"), code + `POST smtp.send {"code": 855};`, false, 6,
+			code + replace(code, "sms", "smtp"), code + `POST smtp.send {"code": 855};`, false,
 		},
 		"a number that two rows must share": {
 			order, line, order + line + replace(line, "2SEQ", "3SEQ"),
-			order + line + `lines 31 {"batch": 52};`, false, 6,
+			order + line + `lines 31 {"batch": 52};`, false,
 		},
-		"an amount after an id": {order, event, order + replace(event, "SEQ", "SEQ:4900"), order + event, false, 6},
+		"an amount after an id": {order, event, order + replace(event, "SEQ", "SEQ:4900"), order + event, false},
 		"a word in place of a code": {
-			order, mail, order + replace(mail, "vDAYx00SEQ", "none"), order + mail, false, 6,
+			order, mail, order + replace(mail, "vDAYx00SEQ", "none"), order + mail, false,
 		},
 		"a date that only the pair extends": {
-			pass, replace(pass, "12:", "03:"), pass + replace(pass, "12:", "14:"), pass, false, 6,
+			pass, replace(pass, "12:", "03:"), pass + replace(pass, "12:", "14:"), pass, false,
 		},
 		"a text beside a varying number of rows": {
-			done, order, done + order, replace(done, "done", "failed") + order, false, 6,
+			done, order, done + order, replace(done, "done", "failed") + order, false,
 		},
-		"a wrong id in an error response":   {paid, paid, paid + taken, paid + replace(taken, "7SEQ", "72"), false, 8},
-		"the right id in an error response": {paid, paid, paid + taken, paid + taken, true, 2},
+		"a wrong id in an error response":   {paid, paid, paid + taken, paid + replace(taken, "7SEQ", "72"), false},
+		"the right id in an error response": {paid, paid, paid + taken, paid + taken, true},
 	} {
 		c.check(t, name)
 	}
 }
 
-func TestAnOrdinaryPairNeedsOnlyItsSerialOrders(t *testing.T) {
+func TestAnOrdinaryPairIsLikelyValid(t *testing.T) {
 	t.Parallel()
 	order := func(random string) string {
 		return strings.ReplaceAll(`orders SEQ {"uuid": "RND-DAYaSEQ", "made": "DATE 01:00:00"};`, "RND", random)
@@ -105,51 +104,51 @@ func TestAnOrdinaryPairNeedsOnlyItsSerialOrders(t *testing.T) {
 			POST crm.KIND {"text": "event SEQNTH of order RND-DAYaSEQ"};`)
 	}
 	user := func(hash string) string { return `users 5 {"hash": "sha$` + hash + `DAYxSEQ"};` }
-	pairCase{
+	c := pairCase{
 		one:    user("DAY/b2") + order("a") + job("pay", "1", "a"),
 		other:  user("DAY/d4") + order("b") + job("ship", "1", "b"),
 		serial: user("e5f6") + order("c") + job("pay", "1", "c") + job("ship", "2", "c"),
 		run:    user("g7h8") + order("d") + job("ship", "1", "d") + job("pay", "2", "d"),
-		passes: true, runs: 2,
-	}.check(t, "two jobs with one prerequisite")
+		passes: true,
+	}
+	c.check(t, "two jobs with one prerequisite")
+	if !c.judge(t, false).IsLikelyValid {
+		t.Error("other ids made the run suspect, so its calibration would not be postponed")
+	}
 }
 
 // pairCase contains the scripts of two jobs, of their serial orders and of an interleaving: see historyOf.
 type pairCase struct {
 	one, other, serial, run string
 	passes                  bool
-	runs                    int // the number of fault-free runs that the verdict needs
 }
 
-// check judges the interleaving with and without the other job's own calibration. The verdicts must agree.
 func (c pairCase) check(t *testing.T, name string) {
 	t.Helper()
-	if j, _ := c.judge(t, compare.Solo{}); j.Passes != c.passes {
-		t.Errorf("%s: passes=%t with the pair's full calibration. %s", name, j.Passes, verdict(j))
+	if j := c.judge(t, true); j.Passes != c.passes {
+		t.Errorf("%s: passes=%t. %s", name, j.Passes, verdict(j))
 	}
-	if j, runs := c.judge(t, trial{baseline: c.other}.learn(t).Solo()); j.Passes != c.passes || runs != c.runs {
-		t.Errorf("%s: passes=%t after %d fault-free runs, want %t after %d. %s",
-			name, j.Passes, runs, c.passes, c.runs, verdict(j))
+	if c.judge(t, false).Passes {
+		t.Errorf("%s: passes without the pair's calibration", name)
 	}
 }
 
-func (c pairCase) judge(t *testing.T, other compare.Solo) (_ Judgement, runs int) {
+func (c pairCase) judge(t *testing.T, isCalibrated bool) Judgement {
 	t.Helper()
-	model, requested := trial{baseline: c.one}.learn(t), map[string]bool{}
-	model.rivals = map[string]OtherJob{"other": {Solo: other}}
-	serial := trial{baseline: c.serial}.learn(t)
-	j := model.With(func(e CalibrationRun) history.History {
-		requested[e.String()] = true
+	model, serial := trial{baseline: c.one}.learn(t), trial{baseline: c.serial}.learn(t)
+	model.rivals = map[string]OtherJob{"other": {Solo: trial{baseline: c.other}.learn(t).Solo()}}
+	return model.With(func(e CalibrationRun) history.History {
 		switch {
+		case !e.Later && !e.Renumbered:
+			return serial.Baseline
+		case !isCalibrated:
+			return history.History{}
 		case e.Later:
 			return serial.Later
-		case e.Renumbered:
-			return serial.Renumbered
 		}
-		return serial.Baseline
+		return serial.Renumbered
 	}).Judge(JudgedRun{
 		History: historyOf(t, "2026-01-01", c.run), RunKind: Interleaving,
 		Orders: []CalibrationRun{{With: "other"}, {With: "other", RivalFirst: true}},
 	})
-	return j, len(requested)
 }

@@ -57,7 +57,8 @@ func (e CalibrationData) NamesFor(table string) []string {
 type OtherJob struct {
 	Job     string
 	Senders []string
-	Solo    compare.Solo `json:",omitzero"`
+	// Solo is not saved, because the other job has its own record.
+	Solo compare.Solo `json:"-"`
 }
 
 // Model describes the valid final states of a job and the severity of deviations, as inferred from its fault-free runs.
@@ -194,6 +195,9 @@ type Judgement struct {
 	Anomalies []Anomaly
 	// Inconclusive explains why the run can't be judged. It is empty if it can.
 	Inconclusive string
+	// IsLikelyValid is true if an Interleaving is inconclusive for lack of a calibration run, but seems to match a
+	// serial order. That is a guess, which may only lower the priority of the missing run.
+	IsLikelyValid bool
 	// NotTested describes a case that the run was unable to test, or is empty.
 	NotTested string
 	// NeedsVirtualClock is true if missing work was tolerated only because the run used the real clock.

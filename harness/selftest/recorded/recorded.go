@@ -162,12 +162,6 @@ func edit(all *verdict.Input, change func(history.History) history.History) {
 	} {
 		*h = change(*h)
 	}
-	e.Rivals = maps.Clone(e.Rivals)
-	for name, rival := range e.Rivals {
-		solo := &rival.Solo
-		solo.Baseline, solo.Later, solo.Renumbered = change(solo.Baseline), change(solo.Later), change(solo.Renumbered)
-		e.Rivals[name] = rival
-	}
 	all.Runs = maps.Clone(all.Runs)
 	for key, run := range all.Runs {
 		run.History = change(run.History)

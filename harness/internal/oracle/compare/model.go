@@ -37,7 +37,8 @@ type Samples struct {
 	Before history.History `json:",omitzero"`
 	// Other is set if Baseline runs two different jobs. It contains the samples for the reverse order.
 	Other *Samples `json:"-"`
-	// Solos may be set with Other. The generated values are then learned from it: see Model.SolosSuffice.
+	// Solos may be set with Other. The generated values are then learned from each job alone. Such a model must not
+	// decide a pass: it may mistake a value that only the pair writes, such as a sum, for a random number.
 	Solos *[2]Solo `json:"-"`
 	// Job is the job's input as text: its SQL, its command and its requests.
 	Job string

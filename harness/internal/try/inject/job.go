@@ -146,12 +146,14 @@ func (j *jobState) decide(isTimeUp, hasNoWeeks bool) {
 }
 
 // dropUnstarted moves the faults that have not started from the verdict's input to j.outOfTime, and updates the
-// verdict.
+// verdict. It does the same for faults that can't be evaluated without a postponed run.
 func (j *jobState) dropUnstarted() {
 	requests, before := j.verdict.RunRequests(), len(j.outOfTime)
 	j.input.Faults = slices.DeleteFunc(slices.Clone(j.input.Faults), func(f verdict.Fault) bool {
 		lacksRun := slices.ContainsFunc(requests, func(w verdict.RunRequest) bool {
-			return w.Fault == f.Key && !j.started[w.Key] && w.IsFirstRun()
+			injects := w.Fault == f.Key && w.IsFirstRun()
+			verifies := slices.Contains(w.Verifies, f.Key) && j.postpones(w)
+			return (injects || verifies) && !j.started[w.Key]
 		})
 		isUnstartedFollowUp := f.Follows != "" && !j.started[f.Key]
 		isLeft := hasFault(f) && (lacksRun || isUnstartedFollowUp)
@@ -163,6 +165,13 @@ func (j *jobState) dropUnstarted() {
 	if len(j.outOfTime) > before {
 		j.verdict = verdict.Decide(j.input, j.cache)
 	}
+}
+
+// postpones reports whether a calibration run waits for the last round, because it would probably only confirm a pass.
+// Faults at changed code, and those that failed before, are evaluated at once.
+func (j *jobState) postpones(w verdict.RunRequest) bool {
+	isPressing := func(p plan.Planned) bool { return p.Round < plan.FirstRound && slices.Contains(w.Verifies, p.Key()) }
+	return len(w.Verifies) > 0 && !slices.ContainsFunc(j.chosen, isPressing)
 }
 
 // schedule returns the first run of each selected fault, with its priority.
@@ -195,6 +204,9 @@ func (j *jobState) waiting() (all []queuedRun) {
 		each := ranked[w.Key]
 		if w.CanWait {
 			each.round, each.rank = plan.AtChange, firstFaults
+		}
+		if j.postpones(w) {
+			w.CanWait, each.round = true, plan.LastRound
 		}
 		if w.Confirm != nil {
 			each.severity = w.Confirm.Anomaly.Severity

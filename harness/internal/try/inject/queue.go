@@ -21,7 +21,7 @@ import (
 //  1. follow-ups to completed runs, such as the confirmation of a finding
 //  2. the faults up to the first round, alternating between jobs
 //  3. runs of up to 32 virtual days, one at a time while faults are waiting
-//  4. the faults of later rounds
+//  4. the faults of later rounds, and calibration runs that would probably only confirm a pass
 //
 // Injection starts while calibration is still in progress. Each calibration run may add faults, so the jobs are then
 // planned again. Runs are identified by key, so completed runs remain valid under the new plan.

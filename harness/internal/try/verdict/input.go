@@ -152,6 +152,9 @@ type RunRequest struct {
 	plan.RunOptions
 	// CanWait is true for a low-priority run, which is needed only to evaluate another fault-free run.
 	CanWait bool
+	// Verifies lists the keys of the faults that await this calibration run, if all of them are likely to pass. They
+	// have no outcome without it. It is empty if the run may be needed for a finding.
+	Verifies []string
 }
 
 // IsFirstRun reports whether the request is for the first injection of a fault.

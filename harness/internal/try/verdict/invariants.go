@@ -35,6 +35,13 @@ func (d *decider) addViolations(v *Verdict) {
 	}
 }
 
+// breaksInvariant reports whether an invariant is violated, or can't be evaluated, in a completed run.
+func (d *decider) breaksInvariant(w RunRequest) bool {
+	return slices.ContainsFunc(d.Runs[w.Key].History.Invariants, func(result history.Invariant) bool {
+		return result.Violations > 0 || result.Problem != ""
+	})
+}
+
 func (v *Verdict) markInvariantInconclusive(o Outcome, name, why string) {
 	v.inconclusive = append(
 		v.inconclusive,

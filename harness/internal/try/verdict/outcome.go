@@ -119,7 +119,7 @@ func (d *decider) finalOutcome(f Fault, w RunRequest) (_ Outcome, isFinal bool) 
 // outcomeOf evaluates the single run that w identifies. isFinal is false while a required run is missing.
 func (d *decider) outcomeOf(f Fault, w RunRequest) (_ Outcome, isFinal bool) {
 	return cached(d, w.Key, func() Outcome {
-		o := Outcome{Fault: f, Key: w.Key, RunOptions: w.RunOptions}
+		o, before := Outcome{Fault: f, Key: w.Key, RunOptions: w.RunOptions}, len(d.used)
 		switch f.Judged.RunKind {
 		case oracle.BaselineOnly:
 			o.History = d.Experiments.Baseline
@@ -128,7 +128,11 @@ func (d *decider) outcomeOf(f Fault, w RunRequest) (_ Outcome, isFinal bool) {
 		default:
 			o.Observation, _ = d.run(w)
 		}
-		return d.judged(o, 0)
+		o = d.judged(o, 0)
+		if o.IsLikelyValid && d.missing != nil && !slices.ContainsFunc(d.used[before:], d.breaksInvariant) {
+			d.missing.Verifies = []string{f.Key}
+		}
+		return o
 	})
 }
 

@@ -247,10 +247,17 @@ func (d *decider) run(w RunRequest) (_ Observation, found bool) {
 }
 
 func (d *decider) requestRun(w RunRequest) {
-	if at := slices.IndexFunc(d.requests, func(other RunRequest) bool { return other.Key == w.Key }); at < 0 {
+	at := slices.IndexFunc(d.requests, func(other RunRequest) bool { return other.Key == w.Key })
+	if at < 0 {
 		d.requests = append(d.requests, w)
+		return
+	}
+	shared := &d.requests[at]
+	shared.CanWait = false
+	if len(shared.Verifies) > 0 && len(w.Verifies) > 0 {
+		shared.Verifies = slices.Concat(shared.Verifies, w.Verifies)
 	} else {
-		d.requests[at].CanWait = false
+		shared.Verifies = nil
 	}
 }
 
