@@ -114,6 +114,7 @@ func TestProviders(t *testing.T) {
 			{request: "GET /checkoutnow?token=5O190127TN0000001", status: 303, has: "?o=7&token=5O19", isEffect: true},
 			{request: capture, header: requestID, declined: "capture", status: 422, has: "DECLINED"},
 			{request: capture, header: requestID, status: 201, has: `"captures":[`, isEffect: true},
+			{request: capture, header: requestID, status: 200, has: `"captures":[`},
 			{request: capture, status: 422, has: "ORDER_ALREADY_CAPTURED"},
 			{request: "GET /v1/reporting/transactions?end_date=2030-01-02", has: `"custom_field":"o7"`},
 			{request: "GET /v1/reporting/transactions?start_date=2030-01-02T00:00:01Z", has: `"total_items":0`},
@@ -122,7 +123,8 @@ func TestProviders(t *testing.T) {
 		},
 		"paypal: an expired order is gone": {
 			{request: "POST /v2/checkout/orders {" + units + "}", status: 201, isEffect: true},
-			{request: "GET " + order, after: 3 * time.Hour, status: 404, has: "RESOURCE_NOT_FOUND"},
+			{request: "GET " + order, after: 5 * time.Hour, has: `"status":"CREATED"`},
+			{request: "GET " + order, after: time.Hour, status: 404, has: "RESOURCE_NOT_FOUND"},
 			{request: "GET /checkoutnow?token=5O190127TN0000001", status: 404},
 		},
 		"paypal: another header is no key, and an older capture sets no limit": {
@@ -142,6 +144,19 @@ func TestProviders(t *testing.T) {
 			{request: adyenOne + `/captures {"amount": {"value": 900}}`, status: 201, isEffect: true},
 			{request: adyenOne + `/refunds {"amount": {"value": 900}}`, status: 201, isEffect: true},
 			{request: adyenOne + `/refunds {"amount": {"value": 900}}`, status: 201},
+		},
+		"adyen: a captured payment can't be cancelled": {
+			{request: adyenPay, isEffect: true},
+			{request: adyenOne + "/cancels", status: 201},
+		},
+		"adyen: a reservation can't be refunded or exceeded": {
+			{
+				request: `POST /v71/payments {"additionalData": {"manualCapture": "true"}, "amount": {"value": 900}}`,
+				has:     `"resultCode":"Authorised"`, isEffect: true,
+			},
+			{request: adyenOne + `/refunds {"amount": {"value": 900}}`, status: 201},
+			{request: adyenOne + `/captures {"amount": {"value": 901}}`, status: 201},
+			{request: adyenOne + "/cancels", status: 201, isEffect: true},
 		},
 		"adyen: a refusal has the status of a success": {
 			{request: adyenPay, header: key, declined: "pay", has: `"resultCode":"Refused"`},

@@ -1,6 +1,7 @@
 package fakes
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -164,6 +165,9 @@ func (c *serviceCall) process() (reply, acceptance) {
 		return *refused, accepted
 	}
 	reply := service.makeReply(c.call, c.entry, accepted)
+	if accepted.replayed && accepted.key != "" && c.entry == nil && scenario.IsSuccess(reply.status) {
+		reply.status = cmp.Or(c.call.definition.Key.Replayed, reply.status)
+	}
 	if reply.noReply != "" || !c.call.grpc && !scenario.Status(reply.status).IsGRPC() {
 		return reply, accepted
 	}

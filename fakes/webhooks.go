@@ -108,6 +108,7 @@ func (s *Service) endpointAt(address string) []webhook {
 	if err != nil || to.Host == "" {
 		return nil
 	}
+	to.Fragment = "" // it is neither sent nor signed; Twilio reads its connection overrides from it
 	w := webhook{to: to}
 	for _, given := range s.WebhookConfig.Endpoints {
 		if given.Path == to.Path {

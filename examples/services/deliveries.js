@@ -41,7 +41,8 @@ async function throughMailgun() {
 async function throughTwilio() {
   const { messages } = twilio('AC1', TWILIO_AUTH_TOKEN);
   const [to, began] = ['+15550001', new Date()];
-  ids.twilio = (await messages.create({ to, from: '+15550002', body: '4711', statusCallback })).sid;
+  const withOverride = `${statusCallback}#rc=2`; // the signature does not cover the fragment
+  ids.twilio = (await messages.create({ to, from: '+15550002', body: '4711', statusCallback: withOverride })).sid;
   const bodies = async (filter) => JSON.stringify((await messages.list(filter)).map((each) => each.body));
   console.log(`twilio lists ${await bodies({ to, dateSentAfter: began, limit: 20 })}`);
   console.log(`twilio filters ${await bodies({ to: '+15550009' })} ${await bodies({ dateSentBefore: new Date(0) })}`);

@@ -27,6 +27,7 @@ func (a *Account) newIntent(id string, params object) object {
 
 // checkAmount refuses an amount that is not "a positive integer": https://docs.stripe.com/api/charges/create, and the
 // same for PaymentIntents and refunds. A correct program can send 0, when a duplicate request finds an empty basket.
+// The code of the error is an assumption: amount_too_small would fit too.
 func checkAmount(params object) *Error {
 	if params["amount"] != nil && params.number("amount") < 1 {
 		return invalid("parameter_invalid_integer", "This value must be greater than or equal to 1.")

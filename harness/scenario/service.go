@@ -84,6 +84,7 @@ type Key struct {
 	Header      string        `key:"header" one:"place" min:"1" doc:"Name of the header, or any: whichever header or field services use for a key."`
 	Field       string        `key:"field" one:"place" min:"1" doc:"The field of the request that carries the key, in place of a header."`
 	Replays     *bool         `key:"replays" doc:"Whether a repeated key gets the first reply again. Default: true."`
+	Replayed    int           `key:"replayed" min:"200" max:"299" doc:"Status of a replay. Default: that of the first reply."`
 	Reused      int           `key:"reused" min:"200" max:"499" doc:"Status for a call with a known key but a different request. With 2xx, the call is a replay. Default: 422."`
 	InUse       int           `key:"in_use" min:"400" max:"499" doc:"Status for a call whose key is in use: the reply to its first call is held. Default: it is a replay."`
 	ReusedBody  yaml.Value    `key:"reused_body" doc:"The body of the error for reused. Default: as at Stripe."`

@@ -18,7 +18,7 @@ objects:
     states: {delivered: {event: delivered}}
 
 # The signature is in the body, and covers only a timestamp and a token. Unlike other events, a delivery is not retried
-# (https://documentation.mailgun.com/docs/mailgun/user-manual/webhooks).
+# (https://documentation.mailgun.com/docs/mailgun/user-manual/webhooks/webhook-retries).
 webhooks:
   sign: {text: "${now.unix}${event.id}"}
   secret: ["*MAILGUN*SIGNING*", "*MAILGUN*WEBHOOK*KEY", "*MAILGUN*SECRET", "*MAILGUN*KEY"]

@@ -1,14 +1,15 @@
-# Mollie's Payments API, https://docs.mollie.com/reference/payments-api.
+# Mollie's Payments API, https://docs.mollie.com/reference/payments-api. The HTTP statuses are from
+# https://github.com/mollie/openapi. Assumptions: the texts of the errors, and 422 for each wrong state.
 name: Mollie
 host: [api.mollie.com, www.mollie.com]
 unit: major
-# https://docs.mollie.com/reference/api-idempotency
+# https://docs.mollie.com/reference/api-idempotency. Unlike the fake, Mollie ignores the key of a PATCH or a DELETE.
 key: {header: Idempotency-Key, reused: 400, in_use: 409, expires: 1h}
 # https://docs.mollie.com/reference/handling-errors
 missing: {body: {status: 404, title: Not Found, detail: No entity exists with this token.}}
 
 calls:
-  # A recurring payment needs no buyer. It ends at once, as with a card: https://docs.mollie.com/docs/recurring-payments.
+  # A recurring payment needs no buyer: https://docs.mollie.com/docs/recurring-payments. Assumption: it ends at once.
   charge:
     post: [/v2/payments, "/v2/customers/{customerId}/payments"]
     with: {sequenceType: recurring}
@@ -42,7 +43,7 @@ calls:
     object: payment
     from: open
     to: paid
-  # https://docs.mollie.com/reference/create-capture
+  # https://docs.mollie.com/reference/create-capture. Assumption: it ends at once, whereas a real one is first pending.
   capture:
     post: "/v2/payments/{id}/captures"
     does: charge
@@ -54,7 +55,7 @@ calls:
     answer: {status: 201}
     decline: {status: 201, creates: {capture: failed}}
     otherwise: {status: 422, body: {status: 422, title: Unprocessable Entity, detail: The payment cannot be captured.}}
-  # https://docs.mollie.com/reference/cancel-payment
+  # https://docs.mollie.com/reference/cancel-payment. Assumption: the payment method allows it in both states.
   cancel:
     delete: "/v2/payments/{id}"
     does: cancel
@@ -63,7 +64,8 @@ calls:
     from: [open, authorized]
     to: canceled
     otherwise: {status: 422, body: {status: 422, title: Unprocessable Entity, detail: The payment cannot be canceled.}}
-  # A refunded payment stays paid: https://docs.mollie.com/reference/create-refund.
+  # A refunded payment stays paid: https://docs.mollie.com/reference/create-refund. Not modeled: for an hour, Mollie
+  # refuses another refund of the same amount with 409. A later retry would still refund twice.
   refund:
     post: "/v2/payments/{id}/refunds"
     does: refund
@@ -133,7 +135,8 @@ objects:
       amount: {value: "${amount}", currency: "${currency}"}
       _links: {}
     states: {succeeded: {}, failed: {}}
-  # A refund calls the webhook of its payment: https://docs.mollie.com/docs/refunds.
+  # A refund calls the webhook of its payment: https://docs.mollie.com/reference/webhooks.
+  # Assumption: it ends at once, without the state processing and its webhook.
   refund:
     id: re_
     assume: refunded

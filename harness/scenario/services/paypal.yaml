@@ -3,7 +3,9 @@
 name: PayPal
 host: ["api*.paypal.com", www.paypal.com, www.sandbox.paypal.com]
 unit: major
-# Payments keeps a key for 45 days, and Orders for 6 hours: https://developer.paypal.com/api/rest/reference/idempotency.
+# Payments keeps a key for 45 days, and Orders for 6 hours. Orders answers a replay with 200, and not 201.
+# Assumption: a different or concurrent request with the same key is a replay too. The concurrent one "might fail":
+# https://developer.paypal.com/api/rest/reference/idempotency.
 key: {header: PayPal-Request-Id, reused: 200, expires: 1080h}
 # https://developer.paypal.com/docs/checkout/standard/customize/handle-funding-failures
 decline: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: INSTRUMENT_DECLINED}]}}
@@ -21,7 +23,7 @@ calls:
     post: /v2/checkout/orders
     with: {intent: AUTHORIZE}
     has: [payment_source.card.number, payment_source.card.vault_id, payment_source.paypal.vault_id, payment_source.token]
-    key: {header: PayPal-Request-Id, reused: 200, expires: 6h}
+    key: {header: PayPal-Request-Id, reused: 200, replayed: 200, expires: 6h}
     does: authorize
     amount: purchase_units.0.amount.value
     currency: purchase_units.0.amount.currency_code
@@ -31,7 +33,7 @@ calls:
   pay:
     post: /v2/checkout/orders
     has: [payment_source.card.number, payment_source.card.vault_id, payment_source.paypal.vault_id, payment_source.token]
-    key: {header: PayPal-Request-Id, reused: 200, expires: 6h}
+    key: {header: PayPal-Request-Id, reused: 200, replayed: 200, expires: 6h}
     does: charge
     amount: purchase_units.0.amount.value
     currency: purchase_units.0.amount.currency_code
@@ -40,7 +42,7 @@ calls:
     answer: {status: 201}
   order:
     post: /v2/checkout/orders
-    key: {header: PayPal-Request-Id, reused: 200, expires: 6h}
+    key: {header: PayPal-Request-Id, reused: 200, replayed: 200, expires: 6h}
     does: offer
     amount: purchase_units.0.amount.value
     currency: purchase_units.0.amount.currency_code
@@ -58,7 +60,7 @@ calls:
     to: APPROVED
   capture:
     post: "/v2/checkout/orders/{id}/capture"
-    key: {header: PayPal-Request-Id, reused: 200, expires: 6h}
+    key: {header: PayPal-Request-Id, reused: 200, replayed: 200, expires: 6h}
     does: charge
     object: order
     from: APPROVED
@@ -71,7 +73,7 @@ calls:
     otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: ORDER_NOT_APPROVED}]}}
   authorize:
     post: "/v2/checkout/orders/{id}/authorize"
-    key: {header: PayPal-Request-Id, reused: 200, expires: 6h}
+    key: {header: PayPal-Request-Id, reused: 200, replayed: 200, expires: 6h}
     does: authorize
     object: order
     from: APPROVED
@@ -82,7 +84,8 @@ calls:
     when_in:
       COMPLETED: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: ORDER_ALREADY_AUTHORIZED}]}}
     otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: ORDER_NOT_APPROVED}]}}
-  # After a partial capture, more can follow unless it is marked as final.
+  # After a partial capture, more can follow unless it is marked as final. The fake allows 100% of the amount,
+  # whereas PayPal's default limit is 115%.
   final_capture:
     post: "/v2/payments/authorizations/{id}/capture"
     with: {final_capture: true}
@@ -93,11 +96,13 @@ calls:
     object: authorization
     from: [CREATED, PARTIALLY_CAPTURED]
     to: CAPTURED
+    partly: CAPTURED
     creates: {capture: COMPLETED}
     answer: {status: 201}
     when_in:
       VOIDED: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_VOIDED}]}}
-    otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_ALREADY_CAPTURED}]}}
+      CAPTURED: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_ALREADY_CAPTURED}]}}
+    otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: MAX_CAPTURE_AMOUNT_EXCEEDED}]}}
   capture_authorization:
     post: "/v2/payments/authorizations/{id}/capture"
     does: charge
@@ -111,7 +116,9 @@ calls:
     answer: {status: 201}
     when_in:
       VOIDED: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_VOIDED}]}}
-    otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_ALREADY_CAPTURED}]}}
+      CAPTURED: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: AUTHORIZATION_ALREADY_CAPTURED}]}}
+    otherwise: {status: 422, body: {name: UNPROCESSABLE_ENTITY, details: [{issue: MAX_CAPTURE_AMOUNT_EXCEEDED}]}}
+  # Like all calls, it responds as with `Prefer: return=representation`. Without that header, PayPal returns 204.
   void:
     post: "/v2/payments/authorizations/{id}/void"
     does: cancel
@@ -184,7 +191,9 @@ objects:
         - {rel: approve, method: GET, href: "https://www.paypal.com/checkoutnow?token=${id}"}
         - {rel: payer-action, method: GET, href: "https://www.paypal.com/checkoutnow?token=${id}"}
     states:
-      CREATED: {then: EXPIRED, after: 3h} # see the description of the order's links
+      # The description of Order.links says 6 hours in @paypal/paypal-server-sdk 2.5.0, and 3 in the older
+      # specification. Assumption: the order then gets a 404. Unlike at PayPal, an approved order does not expire.
+      CREATED: {then: EXPIRED, after: 6h}
       APPROVED:
         event: CHECKOUT.ORDER.APPROVED
         fields: {payer: {payer_id: QYR5Z8XDVJNXQ, email_address: buyer@example.com, name: {given_name: Ann, surname: Buyer}}}
@@ -239,6 +248,7 @@ objects:
       COMPLETED: {event: PAYMENT.CAPTURE.REFUNDED}
 
 # The signature, and the retries for three days: https://developer.paypal.com/api/rest/webhooks/rest.
+# Assumption: the pauses are lostreply's default. PayPal retries up to 25 times.
 webhooks:
   id: WH-
   body:

@@ -37,7 +37,8 @@ objects:
     states: {Sent: {event: Delivery}}
 
 # Webhooks have no signature, but their URL may have a password. A delivery is retried three times
-# (https://postmarkapp.com/developer/webhooks/webhooks-overview).
+# (https://postmarkapp.com/developer/webhooks/webhooks-overview). Postmark's other guides give only the longer schedule
+# of bounces and inbound mail. Not modeled: a 403 ends the retries.
 webhooks:
   retries: [1m, 5m, 15m]
   # https://postmarkapp.com/developer/webhooks/delivery-webhook

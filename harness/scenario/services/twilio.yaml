@@ -35,7 +35,8 @@ calls:
     answer: {body: {sid: "${id}", status: approved, valid: true, to: "${call.To}"}}
 
 objects:
-  # The first state has no callback: https://www.twilio.com/docs/messaging/guides/track-outbound-message-status.
+  # The first state has no callback:
+  # https://www.twilio.com/docs/messaging/guides/outbound-message-status-in-status-callbacks.
   message:
     id: SM
     assume: delivered
@@ -68,8 +69,9 @@ webhooks:
     SmsStatus: "${state}"
     To: "${call.To}"
     From: "${call.From}"
-  # By default, Twilio retries neither an error status nor a read timeout:
-  # https://www.twilio.com/docs/usage/webhooks/webhooks-connection-overrides.
+  # By default, Twilio retries only a failed connection, once and within 15 seconds:
+  # https://www.twilio.com/docs/usage/webhooks/webhooks-connection-overrides. Assumption: that retry fails too.
+  # Overrides in the URL, such as #rp=all, are ignored.
   retries: []
   # https://www.twilio.com/docs/usage/security#validating-requests
   secret: ["*TWILIO*AUTH*TOKEN*", "*TWILIO*TOKEN*"]
