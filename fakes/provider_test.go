@@ -197,6 +197,32 @@ func TestTheHistoryLinksARefundToItsCharge(t *testing.T) {
 	}
 }
 
+func TestAMistypedAmountFieldIsAViolation(t *testing.T) {
+	t.Parallel()
+	const file = `
+unit: minor
+objects: {payment: {assume: paid, states: {paid: {}}}}
+calls:
+  pay: {post: /pay, does: charge}
+  refund: {post: /refund, ref: of, does: refund, undoes: pay, object: payment, amount: sum}`
+	for fields, suspect := range map[string]string{
+		`"sum": 5, "order": 7`:      "",
+		`"reason": "returned"`:      "",
+		`"amount": 5`:               "only in amount.",
+		`"items": [{"sum": "5.0"}]`: "only in items.0.sum.",
+	} {
+		s := newTestService(t, "acme", file, "", nil)
+		trip := roundTrip{request: `POST /refund {"of": 12, ` + fields + "}", has: suspect, isEffect: suspect == ""}
+		if suspect != "" {
+			trip.status = http.StatusUnprocessableEntity
+		}
+		s.play(trip)
+		if got := s.Journal()[0].Violation; !strings.Contains(got, suspect) {
+			t.Errorf("%s: the violation is %q", fields, got)
+		}
+	}
+}
+
 func TestAKeyInAField(t *testing.T) {
 	t.Parallel()
 	newTestService(t, "square", "calls: {pay: {post: /pay, key: {field: once}}}", "", nil).play(

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/fakes/provider"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
@@ -25,6 +26,9 @@ func (s *Service) serve(gated gatedCall, r *http.Request) connAction {
 		return keepOpen
 	}
 	c := &serviceCall{gatedCall: gated, call: s.read(r)}
+	if err := provider.CheckAmountField(c.call.definition, c.call.sent); err != nil && c.call.Violation == "" {
+		c.call.Violation, c.call.rejection = err.Error(), http.StatusUnprocessableEntity
+	}
 	return c.run()
 }
 

@@ -4,7 +4,10 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
@@ -44,6 +47,43 @@ func (e *execution) readAmount() error {
 	}
 	e.price = price{sum, true}
 	return nil
+}
+
+// CheckAmountField returns an error if a call's `amount` may name the wrong field: the request lacks it, but has
+// another number. A partial refund would then count as a full one, and the refusal of its duplicate would hide a bug.
+// Only the service's author can tell. sent is as in Request.
+func CheckAmountField(call scenario.Call, sent map[string]any) error {
+	if call.IsBuiltIn || call.Object.Value == "" || call.Amount == "" || Field(sent, call.Amount) != nil {
+		return nil
+	}
+	isRef := func(name string) bool { return name == cmp.Or(call.Ref, "id") }
+	others := slices.DeleteFunc(numberFields(sent, ""), isRef)
+	if len(others) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the service's `amount` names the field %s, but the request has numbers only in %s. "+
+		"Correct the name or, if this request is for the whole amount, match it with a call that has no `amount`",
+		call.Amount, strings.Join(others, ", "))
+}
+
+// numberFields returns the names of the numbers and numeric strings in a JSON value, such as items.0.amount. prefix is
+// the value's own name with a final dot, or "".
+func numberFields(value any, prefix string) (names []string) {
+	switch value := value.(type) {
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			names = append(names, numberFields(value[name], prefix+name+".")...)
+		}
+	case []any:
+		for i, item := range value {
+			names = append(names, numberFields(item, prefix+strconv.Itoa(i)+".")...)
+		}
+	default:
+		if jsonNumber.MatchString(Text(value)) {
+			names = []string{strings.TrimSuffix(prefix, ".")}
+		}
+	}
+	return names
 }
 
 // share is the part of an object's price that has been refunded, or captured.
