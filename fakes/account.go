@@ -82,6 +82,18 @@ func (s *Service) awaitDue() {
 	}
 }
 
+// NextChange returns the time until an object changes by itself, as in an expiry, or until the webhooks of earlier
+// changes are sent. It returns false if neither is pending.
+func (s *Service) NextChange() (time.Duration, bool) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	due, isDue := s.account.Due()
+	if s.lastDue.After(s.gate.Date()) {
+		due, isDue = s.lastDue, true
+	}
+	return due.Sub(s.gate.Date()), isDue
+}
+
 // ownCall returns a synthetic call for an action that no program requested. id fills the variable parts of its path.
 func (s *Service) ownCall(name, id string) call {
 	e := s.endpoints[slices.IndexFunc(s.endpoints, func(e endpoint) bool { return e.name == name })]

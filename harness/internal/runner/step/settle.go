@@ -275,7 +275,11 @@ func (s settling) passDay(ctx context.Context, spent time.Duration) error {
 		if len(s.fx.Running()) == 0 && !pause.restarts && !s.often {
 			continue
 		}
-		progressed, err := s.pause(ctx, pending, pause.restarts || s.often)
+		left, err := s.stopAtChanges(ctx, pending)
+		if err != nil {
+			return err
+		}
+		progressed, err := s.pause(ctx, left, pause.restarts || s.often)
 		for pending = 0; err == nil && progressed && extras < maxExtraPauses; extras++ {
 			progressed, err = s.pause(ctx, extraPause, pause.restarts || s.often && len(pauses)+extras < maxStarts)
 		}
@@ -284,6 +288,31 @@ func (s settling) passDay(ctx context.Context, spent time.Duration) error {
 		}
 	}
 	return s.runUntilQuiet(ctx, laterQuiet) // for what takes several timers before it shows, such as a new connection
+}
+
+// stopAtChanges begins a clock jump, and returns what is left of it. It lets the workers run whenever a service changes
+// an object by itself. Otherwise, the webhook of a payment that expires after 15 minutes would arrive hours late.
+func (s settling) stopAtChanges(ctx context.Context, left time.Duration) (time.Duration, error) {
+	s.seen = maps.Clone(s.seen) // a write that is new here must still count as progress after the rest of the jump
+	s.alwaysWaits = true        // the webhook follows a second after the change
+	for range maxExtraPauses {
+		next := left
+		for _, each := range s.fx.System().Services.Entries {
+			if service := s.fx.Service(each.Name); service != nil && each.Value.SendsWebhooks() {
+				if wait, isDue := service.NextChange(); isDue && wait > 0 {
+					next = min(next, wait)
+				}
+			}
+		}
+		if next == left || s.fx.Time.IsReal() || len(s.fx.Running()) == 0 {
+			break
+		}
+		if _, err := s.pause(ctx, next, false); err != nil {
+			return 0, err
+		}
+		left -= next
+	}
+	return left, nil
 }
 
 // pauseUntil jumps to the given elapsed time, and then lets the workers do the work that has come due.
