@@ -93,6 +93,8 @@ type Route struct {
 	Name string
 	// Database names the database that the program's Data API serves, if it may have one: see postgrest.go.
 	Database string
+	// WatchWrites returns a function that reports whether Database may have changed since. It may be nil.
+	WatchWrites func(context.Context) (mayHaveWritten func() bool)
 	// Dial connects to the program. While the program is down, Dial blocks like Timer.Sleep. It returns nil if abort is
 	// closed first.
 	Dial func(abort <-chan struct{}) net.Conn

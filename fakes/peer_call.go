@@ -161,7 +161,7 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 			cancel()
 		})
 	}
-	requestDecision := gated.decision
+	requestDecision, mayHaveWritten := gated.decision, p.watchFunction(&gated.op)
 	p.reclaim(false)
 	defer p.reclaim(true)
 	reply, err := p.forward(ctx, r, func() {
@@ -183,6 +183,7 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 	}
 	if gated.op.Kind == history.Query {
 		gated.op.Reply = describeResult(&gated.op, reply.StatusCode, body)
+		gated.op.Reply.Idle = gated.op.Reply.Idle && !mayHaveWritten()
 	} else {
 		gated.op.Status, gated.op.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, body)
 	}

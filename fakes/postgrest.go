@@ -92,6 +92,16 @@ type queryError struct {
 	Details string `json:"details"`
 }
 
+// watchFunction returns a function that reports whether op, which is about to be sent, was a call to an SQL function
+// that may have written. Its response does not show that: an empty poll and a write can both return no rows.
+func (p *peer) watchFunction(op *history.Operation) (mayHaveWritten func() bool) {
+	isFunction := op.Kind == history.Query && op.Access == history.Unknown
+	if isFunction && p.route.WatchWrites != nil {
+		return p.route.WatchWrites(p.caller.server.ctx)
+	}
+	return func() bool { return isFunction }
+}
+
 // describeResult describes the response to a query. A write that returns no body counts as a change, although it may
 // have matched no row.
 func describeResult(query *history.Operation, status int, body []byte) history.Message {

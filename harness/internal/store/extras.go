@@ -138,6 +138,13 @@ type ForceCloser interface {
 	GiveUp()
 }
 
+// WriteWatcher is a Listener that can tell whether anybody has written to its server.
+type WriteWatcher interface {
+	// WatchWrites returns a function that reports whether a transaction that began after this call has written and
+	// ended. In doubt, it reports true.
+	WatchWrites(ctx context.Context) (mayHaveWritten func() bool)
+}
+
 // Snapshots is a Store that supports point-in-time reads.
 type Snapshots interface {
 	// Pause blocks all traffic from workers to the server until resume is called.

@@ -244,6 +244,9 @@ func (r *Router) RouteTo(program, host string, port uint16) fakes.Route {
 	// The queries of any other program are events themselves.
 	if callee, _ := r.System.Programs.Get(program); callee.Sidecar {
 		route.Database = r.System.Stores().DefaultOf("PostgreSQL")
+		if watcher, canWatch := r.Listeners[route.Database].(store.WriteWatcher); canWatch {
+			route.WatchWrites = watcher.WatchWrites
+		}
 	}
 	return route
 }

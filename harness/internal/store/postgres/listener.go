@@ -105,6 +105,23 @@ func (l listener) Activity() store.Activity {
 	return activity
 }
 
+// WatchWrites implements store.WriteWatcher. A transaction gets its ID at its first write or row lock, and a snapshot's
+// xmax is one past the highest ID that has ended. See "Transaction ID and Snapshot Information Functions" in
+// PostgreSQL's documentation.
+func (l listener) WatchWrites(ctx context.Context) func() bool {
+	read := func() (xmax string, err error) {
+		err = l.database.borrow(ctx, func(conn *pgx.Conn) error {
+			return conn.QueryRow(ctx, "SELECT pg_snapshot_xmax(pg_current_snapshot())::text").Scan(&xmax)
+		})
+		return xmax, err
+	}
+	before, firstErr := read()
+	return func() bool {
+		after, err := read()
+		return firstErr != nil || err != nil || after != before
+	}
+}
+
 // serverDown are the errors that mean that the server is down.
 var serverDown = []error{syscall.ECONNREFUSED, syscall.ENOENT, syscall.ECONNRESET, syscall.EPIPE}
 
