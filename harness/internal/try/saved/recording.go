@@ -17,9 +17,9 @@ import (
 // A session on a large application can take 15 minutes. Replaying its recording shows in seconds what the current
 // oracle would report, without the application or a database.
 
-// Recording is a portable copy of a finished session, as a map from file name to content. It contains system.yaml and a
-// directory of JSON files per job: "0/try" is the first job's Index, and every other file is a run. It may contain
-// secrets.
+// Recording is a portable copy of a finished session, as a map from file name to content. It contains system.yaml, the
+// service files, and a directory of JSON files per job: "0/try" is the first job's Index, and every other file there is
+// a run. It lacks the files that those refer to, such as OpenAPI descriptions, and may contain secrets.
 type Recording map[string][]byte
 
 // Record exports the session with all its runs. It includes source file names and line numbers, but no source code.
@@ -29,6 +29,16 @@ func (l *Session) Record() (Recording, error) {
 		return nil, err
 	}
 	r := Recording{scenario.SystemFile: system}
+	services, problems := scenario.ServiceFiles(l.Options.Folder)
+	if len(problems) > 0 {
+		return nil, problems
+	}
+	for _, each := range services.Entries {
+		name := path.Join(scenario.ServicesFolder, filepath.Base(each.At.File))
+		if r[name], err = os.ReadFile(each.At.File); err != nil {
+			return nil, err
+		}
+	}
 	for i, s := range l.jobs {
 		files, err := s.export()
 		if err != nil {
@@ -41,6 +51,11 @@ func (l *Session) Record() (Recording, error) {
 	return r, nil
 }
 
+// describesSystem reports whether a file of a Recording belongs in the output directory, and not in the cache.
+func describesSystem(name string) bool {
+	return name == scenario.SystemFile || path.Dir(name) == scenario.ServicesFolder
+}
+
 // export returns the job's index and runs as JSON, keyed by file name.
 func (s *Job) export() (map[string][]byte, error) {
 	files, err := s.Cache.Export()
@@ -48,16 +63,19 @@ func (s *Job) export() (map[string][]byte, error) {
 		return nil, err
 	}
 	index := s.Index
-	index.Stamp = Stamp{} // the stamp is specific to this machine
+	index.Stamp = Stamp{ServiceFiles: index.Stamp.ServiceFiles} // the rest is specific to this machine
 	files[indexFile], err = json.Marshal(index)
 	return files, err
 }
 
-// WithoutRuns returns a copy that contains only system.yaml and the job indexes. That is enough to replay the plan and
+// WithoutRuns returns a copy that contains only the system and the job indexes. That is enough to replay the plan and
 // the dry run, but not the verdicts.
 func (r Recording) WithoutRuns() (Recording, error) {
-	kept := Recording{scenario.SystemFile: r[scenario.SystemFile]}
+	kept := Recording{}
 	for name, text := range r {
+		if describesSystem(name) {
+			kept[name] = text
+		}
 		if path.Base(name) != indexFile {
 			continue
 		}
@@ -74,7 +92,8 @@ func (r Recording) WithoutRuns() (Recording, error) {
 	return kept, nil
 }
 
-// Restore installs the recording as the last session of an output directory, replacing its system.yaml and cached runs.
+// Restore installs the recording as the last session of an output directory, replacing its system.yaml, service files
+// and cached runs.
 func (r Recording) Restore(dir string) (*Session, error) {
 	if err := runs.RemoveCaches(dir); err != nil {
 		return nil, err
@@ -85,7 +104,7 @@ func (r Recording) Restore(dir string) (*Session, error) {
 	}
 	for name, text := range r {
 		file := filepath.Join(dir, name)
-		if name != scenario.SystemFile {
+		if !describesSystem(name) {
 			file, text = filepath.Join(filepath.Dir(first.Path()), name), runs.Compress(text)
 		}
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
