@@ -3,7 +3,7 @@ package saved
 import "testing"
 
 func TestARecordingKeepsServiceFiles(t *testing.T) {
-	t.Setenv("LOSTREPLY_CACHE", t.TempDir())
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	const name, service = "services/acme.yaml", "host: acme.example"
 	r := Recording{"system.yaml": nil, name: []byte(service), firstJob + indexFile: []byte("{}")}
 	session, err := r.Restore(t.TempDir())
