@@ -201,7 +201,7 @@ func TestAMistypedAmountFieldIsAViolation(t *testing.T) {
 	t.Parallel()
 	const file = `
 unit: minor
-objects: {payment: {assume: paid, states: {paid: {}}}}
+objects: {payment: {assume: paid, fields: {id: "${id}"}, states: {paid: {}}}}
 calls:
   pay: {post: /pay, does: charge}
   refund: {post: /refund, ref: of, does: refund, undoes: pay, object: payment, amount: sum}`
