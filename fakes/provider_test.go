@@ -88,6 +88,20 @@ func TestProviders(t *testing.T) {
 			{request: "GET /v2/payments/tr_1", after: 14 * time.Minute, has: `"status":"open"`},
 			{request: "GET /v2/payments/tr_1", after: time.Hour, has: `"expiredAt":"2030-01-02T00:15:00Z"`},
 		},
+		"mollie: an open payment can be updated, and its timer delays no other": {
+			{request: checkout, status: 201, isEffect: true},
+			{request: `PATCH /v2/payments/tr_1 {"description": "hat"}`, has: "hat", isEffect: true},
+			{request: `PATCH /v2/payments/tr_1 {"description": "hat"}`, has: "hat"},
+			{request: recurring, status: 201, isEffect: true},
+			{request: "POST /v2/payments/tr_2/refunds {" + euros + "}", status: 201, isEffect: true},
+			{request: "GET /v2/payments/tr_2/refunds/re_1", has: `"status":"refunded"`},
+		},
+		"mollie: an older payment is refunded once, and is not listed": {
+			{request: `POST /v2/payments/tr_old/refunds {"metadata": {"order": 7}}`, status: 201, isEffect: true},
+			{request: "POST /v2/payments/tr_old/refunds {}", status: 422},
+			{request: "GET /v2/payments", has: `"count":0`},
+			{request: "GET /v2/customers/tr_old", status: 404},
+		},
 		"mollie: a key lasts an hour": {
 			{request: recurring, header: key, status: 201, has: `"status":"paid"`, isEffect: true},
 			{request: recurring, header: key, after: 59 * time.Minute, status: 201, has: "tr_1"},
@@ -117,6 +131,7 @@ func TestProviders(t *testing.T) {
 			{request: capture, header: requestID, status: 200, has: `"captures":[`},
 			{request: capture, status: 422, has: "ORDER_ALREADY_CAPTURED"},
 			{request: "GET /v1/reporting/transactions?end_date=2030-01-02", has: `"custom_field":"o7"`},
+			{request: "GET /v1/reporting/transactions?end_date=2030-01-01", has: `"total_items":0`},
 			{request: "GET /v1/reporting/transactions?start_date=2030-01-02T00:00:01Z", has: `"total_items":0`},
 			{request: refund, status: 201, has: `"value":"25.00"`, isEffect: true},
 			{request: refund, status: 422, has: "CAPTURE_FULLY_REFUNDED"},
