@@ -53,7 +53,7 @@ func (j *jobState) chooseFaults() (lines []string) {
 		j.noteLeftOut(&remarks, all[limit:], "that --max-faults leaves out")
 		remarks.TimeForRest += j.timeFor(all[limit:])
 		all, remarks.BeyondLimit = all[:limit], len(all)-limit
-	} else {
+	} else if len(all) > 0 {
 		say("trying %s, such as crashes and lost replies", render.Faults(len(all)))
 	}
 	if len(saved) > 0 && !j.earlier.WasInterrupted {

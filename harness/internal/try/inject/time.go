@@ -49,8 +49,8 @@ func (j *jobState) untestedChanges(advice string) []string {
 		return nil
 	}
 	if j.changes.IsFirstTry {
-		const format = "job %s: --time ran out before its last faults, and a first try must inject them all. %s"
-		return []string{fmt.Sprintf(format, j.plan.Job.Name, advice)}
+		const format = "%s--time ran out before its last faults, and a first try must inject them all. %s"
+		return []string{fmt.Sprintf(format, j.plan.Job.Prefix(": "), advice)}
 	}
 	return []string{
 		fmt.Sprintf("%s%s: this is new or has changed, and --time ran out before %s that the change needs (%s). %s",
