@@ -28,6 +28,7 @@ func Rate(m *compare.Model) Ratings {
 	j.rateStates()
 	j.rateRecords()
 	j.ratePurpose()
+	j.rateDeduplicated()
 	return j.ratings
 }
 
@@ -205,12 +206,15 @@ func (j *job) distance(c change) float64 {
 	return c.Delta(c.name)
 }
 
-// isBought matches a number, such as credits or stock, that changes only if the payment succeeds. An increment of 1 is
-// excluded because it may be a statistic.
-func (j *job) isBought(c change) bool {
+// isQuantity matches a changed number, such as credits or stock. An increment of 1 is excluded because it may be a
+// statistic.
+func (j *job) isQuantity(c change) bool {
 	distance := j.distance(c)
-	return distance != 0 && distance != 1 && j.needsPayment(c)
+	return distance != 0 && distance != 1
 }
+
+// isBought matches a quantity that changes only if the payment succeeds.
+func (j *job) isBought(c change) bool { return j.isQuantity(c) && j.needsPayment(c) }
 
 // isReversed matches a number that a preceding job, or a rollback after a failed payment, changes in the opposite
 // direction. Mere counters are never reversed.
@@ -301,6 +305,23 @@ func (j *job) ratePurpose() {
 	if filled := filter(things, hasClientsWords); len(largest) == 0 && len(filled) == 1 {
 		j.rateAll(filled, "is the only record that contains the job's input")
 	}
+}
+
+// rateDeduplicated rates the number that an idempotent consumer protects. If a job stores its event's id and adds 100
+// credits, the id is only a means, so the credits are its purpose. If it changes anything else, the id may protect that
+// instead, and the number may be a metric.
+func (j *job) rateDeduplicated() {
+	rest := slices.DeleteFunc(j.distinctChanges(), j.isDeduplicationMarker)
+	if len(rest) == 1 && j.isQuantity(rest[0]) && !j.isRated(rest[0].Group, rest[0].name) {
+		j.rateAll(rest, "is all that the job changes, apart from storing its own id")
+	}
+}
+
+// isDeduplicationMarker matches a new record that contains only an id from the job's input, and generated values such
+// as a timestamp.
+func (j *job) isDeduplicationMarker(c change) bool {
+	data := filter(c.Fields(), func(name string) bool { return !j.IsGenerated(c.Group, name) })
+	return c.IsRecord() && c.Added && len(data) == 1 && slices.Contains(j.OwnWords, c.Final()[data[0]])
 }
 
 // distinctChanges returns one change per kind of call, per table or key with inserts or deletes, and per updated column

@@ -150,6 +150,28 @@ func TestGuess(t *testing.T) {
 	}
 }
 
+func TestDeduplicatedQuantityIsAResult(t *testing.T) {
+	claim := func(event row) *script { return post().save("events", nil, event) }
+	add := func(s *script, n int) *script { return s.save("a", row{"n": 0}, row{"n": n}) }
+	id := row{"id": "evt_1"}
+	for name, c := range map[string]struct {
+		baseline *script
+		want     Severity
+	}{
+		"credits":                   {add(claim(id), 100), Result},
+		"a count of events":         {add(claim(id), 1), 0},
+		"a metric beside an email":  {add(claim(id).call("smtp", "send", nil), 100), 0},
+		"a metric beside real data": {add(claim(row{"id": "evt_1", "text": "hello"}), 100), 0},
+		"not the job's id":          {add(claim(row{"id": "other"}), 100), 0},
+	} {
+		h := c.baseline.History
+		samples := compare.Samples{Baseline: h, Later: h, Job: "evt_1", OwnWords: []string{"evt_1"}}
+		if got := Rate(compare.Learn(samples))["main.a n"]; got.Severity != c.want {
+			t.Errorf("%s: rated %+v, want severity %d", name, got, c.want)
+		}
+	}
+}
+
 func TestWhatMattersToOneJobMattersToAll(t *testing.T) {
 	stock := Ratings{"main.products stock": {Severity: Result, Reason: "is taken and given back"}}
 	state := Ratings{"main.products stock": {Severity: Result, Reason: "is used in a query's condition", IsState: true}}
