@@ -29,7 +29,7 @@ type Anomaly struct {
 	Call *history.Operation
 	// Money is true if the affected entity contains a monetary amount.
 	Money bool
-	// IsStoredMoney is as in classify.Rating.
+	// IsStoredMoney is as in classify.Rating. It is also set for a headline about a record that a debit paid for.
 	IsStoredMoney bool `json:",omitempty"`
 	// IsDeclared is true if the user declared the subject significant, with an answer or the role `result`.
 	IsDeclared bool `json:"-"`

@@ -38,7 +38,40 @@ func (c *comparison) explain() {
 			}
 		}
 	}
+	c.leadWithStoredMoney()
 	c.leadWithWinner()
+}
+
+// leadWithStoredMoney raises a wrong amount of stored money to the severity of a headline about an email, or about
+// another call that moves no money. The amount then wins the tie: see Anomaly.precedence. A run with a wrong charge is
+// left alone, because stored totals only mirror that charge.
+func (c *comparison) leadWithStoredMoney() {
+	headline := c.worst(func(entry) bool { return true })
+	if headline < 0 || c.found[headline].Call == nil || c.found[headline].Severity != classify.External {
+		return
+	}
+	if at := c.worst(func(e entry) bool { return e.Money && (e.IsStoredMoney || c.isPaidFromBalance(e)) }); at >= 0 {
+		c.found[at].Severity, c.found[at].IsStoredMoney = classify.External, true
+	}
+}
+
+// isPaidFromBalance reports whether e is a missing record whose amount the run took from a balance, such as a voucher.
+// The balance then has its expected value, so only this record shows that money is gone.
+func (c *comparison) isPaidFromBalance(e entry) bool {
+	if e.d.Got != nil || !e.d.Want.IsRecord() {
+		return false
+	}
+	for _, account := range c.Own() {
+		for _, balance := range c.AmountFields(account) {
+			isDebited := func(name string) bool {
+				return classify.IsSameAmount(c.AmountIn(e.d.Want, name), -account.Delta(balance))
+			}
+			if c.Of(account, balance).IsStoredMoney && slices.ContainsFunc(e.d.Want.Fields(), isDebited) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // leadWithWinner raises the severity of the anomaly that shows which of two concurrent jobs won, such as an order's
