@@ -85,8 +85,10 @@ func (h History) RejectedRetry(s ClientRequest) *Operation {
 		isRejected := op.Reply.ErrorCode != "" && op.Fault == ""
 		inLastAttempt := op.ID > last.ID && op.Reply.Sequence < last.Reply.Sequence
 		succeededEarlier := func(done *Operation) bool {
-			isSame := done.To == op.To && done.Command == op.Command && done.Item == op.Item
-			return isSame && done.ID > first.ID && done.ID < last.ID && done.Replied() && done.Reply.ErrorCode == ""
+			isSameWrite := done.To == op.To && done.Command == op.Command && done.Item == op.Item
+			inEarlierAttempt := first.ID < done.ID && done.ID < last.ID
+			succeeded := done.Replied() && done.Reply.ErrorCode == ""
+			return isSameWrite && inEarlierAttempt && succeeded
 		}
 		if isWrite && isRejected && inLastAttempt && h.Any(succeededEarlier) {
 			return op

@@ -198,9 +198,12 @@ func (d Anomaly) AsQuestion(topic Topic) Anomaly {
 
 // duplicates reports whether other is an untolerated anomaly with the same subject, detail and classification as d.
 func (d Anomaly) duplicates(other Anomaly) bool {
-	isAlike := d.Name == other.Name && d.Summary == other.Summary && d.Class == other.Class
-	return isAlike && d.Topic == other.Topic && d.IsConsequence == other.IsConsequence && other.Rule == "" &&
-		d.SameDetail(other)
+	if other.Rule != "" {
+		return false
+	}
+	sameContent := d.Name == other.Name && d.Summary == other.Summary && d.SameDetail(other)
+	sameClassification := d.Class == other.Class && d.Topic == other.Topic && d.IsConsequence == other.IsConsequence
+	return sameContent && sameClassification
 }
 
 // GroupOf returns the compare.Entity.Group of an effect on a row or key, such as main.orders, without any hash field.

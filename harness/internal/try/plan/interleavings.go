@@ -206,10 +206,10 @@ func (pl *Plan) interleavings() (all []Planned) {
 			)
 			continue
 		}
-		for _, partnerFirst := range []bool{false, true} {
-			order := oracle.CalibrationRun{With: partner.Job.Name, RivalFirst: partnerFirst}
-			all = append(all, pl.interleavingsInOrder(order, shared)...)
-		}
+		ownFirst := oracle.CalibrationRun{With: partner.Job.Name}
+		partnerFirst := oracle.CalibrationRun{With: partner.Job.Name, RivalFirst: true}
+		all = append(all, pl.interleavingsInOrder(ownFirst, shared)...)
+		all = append(all, pl.interleavingsInOrder(partnerFirst, shared)...)
 	}
 	return all
 }

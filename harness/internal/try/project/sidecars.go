@@ -17,7 +17,9 @@ func (s *System) describeSidecars(workDir string) error {
 		if err != nil {
 			return NeedsInputf("--sidecar: %v", err)
 		}
-		if place.Host == "" || place.Database != "" || each.Value == "" || place.IsLocal() && place.Port == 0 {
+		isAddress := place.Host != "" && place.Database == ""
+		lacksPort := place.IsLocal() && place.Port == 0
+		if !isAddress || lacksPort || each.Value == "" {
 			return NeedsInputf("--sidecar '%s=%s': expected an address and a command, such as "+
 				"'localhost:9000=node api.js'", each.Name, each.Value)
 		}
