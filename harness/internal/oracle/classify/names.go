@@ -32,6 +32,8 @@ var (
 	incidental = words(`analytics telemetry thumbnails? cache pixel`)
 	// broken matches failure states. Unlike "cancelled", they are never the intended result of a job.
 	broken = words(`fail(ed|ure)? error(ed)? dead`)
+	// outcome matches the fields that say how the work on a record ended.
+	outcome = words(`status state result outcome`)
 )
 
 func words(patterns string) *regexp.Regexp {
@@ -80,6 +82,7 @@ func MayRead(path string) bool { return readingPath.MatchString(path) }
 // Failure is a sign of a failed job: a field that is set to State or, if State is empty, a queue for failed jobs.
 type Failure struct {
 	Name, State string
+	IsInitial   bool // the record was created in this state
 	isOfLibrary bool // the field belongs to a known job queue, so it describes the job's execution
 }
 
@@ -122,18 +125,30 @@ func failuresIn(h history.History, builtIn compare.Roles) (all []Failure) {
 		if r.Call != nil || r.Kind == history.FileEffect || r.Final() == nil {
 			continue
 		}
-		for _, name := range r.Changed() {
-			value := r.Final()[name]
-			if len(wordsOf(value)) <= 2 && soundsBroken(value) {
-				hasRole := func(field string) bool { return builtIn.Of(r.Place, r.Names(field)...) != "" }
-				isOfLibrary := hasRole(compare.Whole) || slices.ContainsFunc(r.Fields(), hasRole)
-				all = append(all, Failure{r.Name(compare.Whole) + "." + name, value, isOfLibrary})
-			}
-		}
+		all = append(all, failureStatesOf(r, builtIn)...)
 		key, _, _ := strings.Cut(r.Name(compare.Whole), "[")
 		keepsFailedJobs := soundsBroken(key) && !ends(key, bookkeeping)
 		if r.Final()[history.DeadField] == "true" || keepsFailedJobs {
 			all = append(all, Failure{Name: key})
+		}
+	}
+	return all
+}
+
+// failureStatesOf returns the fields of a record that the run leaves in a failure state. Any updated field counts. Of a
+// new record's initial values, only its outcome does: the others are data, as in notify_on = 'failure'.
+func failureStatesOf(r *compare.Entity, builtIn compare.Roles) (all []Failure) {
+	hasRole := func(field string) bool { return builtIn.Of(r.Place, r.Names(field)...) != "" }
+	for _, field := range r.Fields() {
+		value, isUpdated := r.Final()[field], r.ChangeCount(field) > 0
+		if len(wordsOf(value)) > 2 || !soundsBroken(value) {
+			continue
+		}
+		name := r.Name(compare.Whole) + "." + field
+		isOutcome := ends(strings.TrimSuffix(name, compare.ValueField), outcome) // a scalar is named by its key
+		if isUpdated || r.Added && isOutcome {
+			isOfLibrary := hasRole(compare.Whole) || slices.ContainsFunc(r.Fields(), hasRole)
+			all = append(all, Failure{Name: name, State: value, IsInitial: !isUpdated, isOfLibrary: isOfLibrary})
 		}
 	}
 	return all

@@ -14,6 +14,10 @@ func TestFailures(t *testing.T) {
 			Before: map[string]any{"status": "due"}, After: map[string]any{"status": status},
 		}
 	}
+	inserts := func(column, value string) history.Effect {
+		return history.Effect{Kind: history.RowEffect, Object: "orders", ID: "1", After: map[string]any{column: value}}
+	}
+	hash := history.Effect{Kind: history.KeyEffect, Object: "job:7", After: map[string]any{"state": "failed"}}
 	adds := func(key string) history.Effect {
 		return history.Effect{Kind: history.KeyEffect, Object: key, After: []any{"17"}}
 	}
@@ -22,6 +26,9 @@ func TestFailures(t *testing.T) {
 		want   string
 	}{
 		{sets("FAILED"), "sets orders.status to FAILED"}, {sets("cancelled"), ""},
+		{inserts("paymentStatus", "failed"), "sets orders.paymentStatus to failed"}, {inserts("status", "paid"), ""},
+		{inserts("notify_on", "failure"), ""}, {inserts("title", "Dead Souls"), ""},
+		{hash, "sets job:#[state].value to failed"},
 		{adds("bull:mail:failed"), "puts the job into bull:mail:failed"}, {adds("error_log"), ""},
 	} {
 		run := history.History{Effects: []history.Effect{c.effect}}

@@ -25,6 +25,9 @@ func (c *calibrator) checkOutcome(baseline history.History, idleRun idleBehavior
 		if given != nil && slices.Contains(given.ExpectFailures, argument) {
 			continue
 		}
+		if c.isInsertedByJob(failure) {
+			continue
+		}
 		if failure.ComesFrom(c.dataSentIn(baseline)) {
 			note := "your worker " + failure.String() + ". The job sends that word, so this counts as its result"
 			if !slices.Contains(c.remarks.Notes, note) {
@@ -41,6 +44,15 @@ func (c *calibrator) checkOutcome(baseline history.History, idleRun idleBehavior
 		return project.NeedsInputf(format, failure, c.outputExcerpt(baseline, isWorker), advice)
 	}
 	return nil
+}
+
+// isInsertedByJob reports whether the job's own SQL creates the row in that state. lostreply generates such a row for a
+// worker that polls for failed payments.
+func (c *calibrator) isInsertedByJob(failure classify.Failure) bool {
+	statement := c.job.SQL[0]
+	isMissing := func(identifier string) bool { return !strings.Contains(statement, identifier) }
+	namesColumn := !slices.ContainsFunc(strings.Split(failure.Name, "."), isMissing)
+	return failure.IsInitial && namesColumn && strings.Contains(statement, "'"+failure.State+"'")
 }
 
 var sqlLiteral = regexp.MustCompile(`'[^']*'`)

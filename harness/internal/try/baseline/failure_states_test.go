@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -51,6 +52,20 @@ func TestAFailureStateMayBeTheJobsPurpose(t *testing.T) {
 		}, idleBehavior{})
 		if (err == nil) != row.continues || err != nil && !strings.Contains(err.Error(), "--expect-failure 'sms: ") {
 			t.Errorf("%+v: got the error %v", row, err)
+		}
+	}
+}
+
+func TestOnlyTheJobsOwnRowMayBeginAsFailed(t *testing.T) {
+	c := &calibrator{job: plan.NewJob("remind", []string{"insert into payments (status) values ('failed')"}, nil)}
+	for failure, want := range map[classify.Failure]bool{
+		{Name: "payments.status", State: "failed", IsInitial: true}:  true,
+		{Name: "payments.status", State: "failed"}:                   false,
+		{Name: "payments.status", State: "error", IsInitial: true}:   false,
+		{Name: "reminders.status", State: "failed", IsInitial: true}: false,
+	} {
+		if got := c.isInsertedByJob(failure); got != want {
+			t.Errorf("%#v: got %v, want %v", failure, got, want)
 		}
 	}
 }
