@@ -164,7 +164,7 @@ func (s *session) changeSince(ctx context.Context, then saved.Stamp) string {
 	case then.Project.Checksum != s.stamp.Project.Checksum:
 		return "an environment variable, an image or lostreply has changed"
 	case !s.shared.IsUnchanged(ctx, then.Project, s.setting.System.Loaded()):
-		return "a file in the project has changed"
+		return "a file in the project or its libraries has changed"
 	case then.Commands != s.stamp.Commands:
 		return "the commands, the selected jobs or the date have changed"
 	case then.ServiceFiles != s.stamp.ServiceFiles:

@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -78,7 +79,7 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
 
 // sourcesOf returns the files and directories from which the programs may load code: each program's directory or the
-// Git repository around it, its bind mounts, and the relative paths in its command.
+// Git repository around it, its bind mounts, its library paths, and the paths in its command.
 func sourcesOf(system *scenario.System) (sources []string) {
 	for _, each := range system.Programs.Entries {
 		dir, _ := filepath.Abs(system.Path(each.Value.Folder.Value))
@@ -88,28 +89,83 @@ func sourcesOf(system *scenario.System) (sources []string) {
 			}
 		}
 		sources = append(sources, repositoryAround(dir))
+		sources = append(sources, librariesOf(each.Value, dir)...)
 		for _, word := range each.Value.Command {
-			for _, path := range pathInCommand.FindAllString(word.Value, -1) {
-				sources = append(sources, sourceAt(dir, path))
+			for _, path := range pathInCommand.FindAllString(expanded(word.Value), -1) {
+				sources = append(sources, sourceAt(dir, path), virtualEnvOf(pathFrom(dir, path)))
 			}
 		}
 	}
 	return slices.DeleteFunc(sources, func(source string) bool { return source == "" })
 }
 
+// libraryVariables are the environment variables that list where a runtime looks for code.
+var libraryVariables = []string{
+	"PYTHONPATH", "VIRTUAL_ENV", "NODE_PATH", "CLASSPATH", "RUBYLIB", "GEM_HOME", "GEM_PATH", "BUNDLE_PATH", "PERL5LIB",
+	"ERL_LIBS", "LD_LIBRARY_PATH",
+}
+
+// librariesOf returns the paths in the libraryVariables of a program that runs in dir.
+func librariesOf(program scenario.Program, dir string) (paths []string) {
+	for _, name := range libraryVariables {
+		list := os.Getenv(name)
+		if own, isSet := program.Env.Get(name); isSet {
+			list = expanded(own.Value)
+		}
+		for _, entry := range filepath.SplitList(list) {
+			paths = append(paths, pathFrom(dir, strings.TrimSuffix(entry, "*"))) // as in Java's lib/*
+		}
+	}
+	return paths
+}
+
+// expanded replaces ~/, $NAME and ${env.NAME} in text. It keeps the name of an unknown variable, so that $OUT/usr/lib
+// does not become an absolute path.
+func expanded(text string) string {
+	return os.Expand(strings.ReplaceAll(text, "~/", "$HOME/"), func(name string) string {
+		return cmp.Or(os.Getenv(strings.TrimPrefix(name, "env.")), name)
+	})
+}
+
+func pathFrom(dir, path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(dir, path)
+}
+
+// virtualEnvOf returns the Python virtual environment (PEP 405) that contains an executable, or "".
+func virtualEnvOf(executable string) string {
+	root := filepath.Dir(filepath.Dir(executable))
+	if _, err := os.Stat(filepath.Join(root, "pyvenv.cfg")); err != nil {
+		return ""
+	}
+	return root
+}
+
 // sourceAt returns what to watch for a word in a command that runs in dir, or "". For ../api/main.py, that is all of
 // ../api, because the file may import its neighbors.
 func sourceAt(dir, word string) string {
-	path := filepath.Join(dir, word)
+	path := pathFrom(dir, word)
 	info, err := os.Stat(path)
-	isOutside := strings.HasPrefix(word, "../")
 	switch {
-	case err != nil, info.IsDir() && !isOutside:
+	case err != nil:
 		return ""
-	case !info.IsDir() && isOutside && filepath.Base(filepath.Dir(word)) != "..":
+	case info.IsDir() && (strings.HasPrefix(word, "../") || isSeparate(path, dir)):
+		return path
+	case !info.Mode().IsRegular():
+		return ""
+	case isSeparate(filepath.Dir(path), dir):
 		return filepath.Dir(path)
 	}
 	return path
+}
+
+// isSeparate reports whether other may be the directory of another code base than the one in dir. Those above dir, and
+// top-level ones such as /tmp, are not: they contain unrelated files that change all the time.
+func isSeparate(other, dir string) bool {
+	isNested := strings.HasPrefix(dir+"/", other+"/") || strings.HasPrefix(other, dir+"/")
+	return !isNested && filepath.Dir(other) != "/"
 }
 
 // repositoryAround returns the root of the Git repository that contains dir, or else dir.

@@ -14,10 +14,18 @@ import (
 )
 
 func TestProjectChanged(t *testing.T) {
-	t.Chdir(t.TempDir())
+	root := t.TempDir()
+	t.Chdir(root)
+	t.Setenv("ROOT", root)
+	t.Setenv("PYTHONPATH", root+"/inherited::../relative")
+	t.Setenv("CLASSPATH", root+"/jars/*")
+	t.Setenv("UPLOAD_PATH", root+"/other")
 	counts := map[string]bool{
 		"shop/app.py": true, "linked/retry.py": true, "mounted/retry.py": true, "api/main.py": true,
 		"api/retry.py": true, "shop/tests/schema.sql": true, "job.sh": true,
+		"inherited/a/b.py": true, "relative/a.py": true, "jars/a.jar": true, "declared/a.js": true, "inline/a.rb": true,
+		"absolute/main.rb": true, "absolute/retry.rb": true,
+		"venv/pyvenv.cfg": true, "venv/bin/python": true, "venv/lib/stripe.py": true,
 		"shop/tests/report.html": false, "other/app.py": false, "try.log": false,
 	}
 	write := func(file string) (changed time.Time) {
@@ -42,6 +50,12 @@ func TestProjectChanged(t *testing.T) {
 		Command:  []yaml.Text{{Value: "psql -f tests/schema.sql; ls tests; sh ../job.sh; python ../api/main.py"}},
 		Composed: &compose.Service{Mounts: []compose.Mount{{Bind: "mounted"}, {Volume: "data"}}},
 	})
+	second := scenario.Program{Folder: yaml.Text{Value: ".."}, Command: []yaml.Text{
+		{Value: "RUBYLIB=$ROOT/inline ruby " + root + "/absolute/main.rb"},
+		{Value: "../venv/bin/python --prefix / --spool /tmp >/dev/null; sh $ROOT/job.sh"},
+	}}
+	second.Env.Set("NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
+	system.Programs.Set("second", second)
 	for file, want := range counts {
 		since := files{write("try.log"), shared.listingsAbove(system)}
 		for changed := since.Began; !changed.After(since.Began); { // file times are coarse

@@ -41,7 +41,7 @@ func CommandsOf(o config.Options, today time.Time) string {
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
 
 // versionsOfFiles returns the change time of each file and executable that the commands name. Stamp.Project misses
-// those outside the project, and those in the output directory.
+// executables that are found through PATH, and files in the output directory.
 func versionsOfFiles(commands string) (versions []int64) {
 	for _, word := range pathInCommand.FindAllString(commands, -1) {
 		executable, _ := exec.LookPath(word) // empty for most words
