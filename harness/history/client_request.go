@@ -61,6 +61,14 @@ func (s ClientRequest) Outcome() string {
 	return Unanswered
 }
 
+// FindsItDeleted reports whether s is a DELETE whose retry got 404 or 410. Its sender concludes that an earlier attempt
+// removed the resource (RFC 9110, 9.2.2), and does not try again.
+func (s ClientRequest) FindsItDeleted() bool {
+	last := s[len(s)-1]
+	isGone := last.EffectiveStatus() == http.StatusNotFound || last.EffectiveStatus() == http.StatusGone
+	return len(s) > 1 && last.Verb == http.MethodDelete && isGone
+}
+
 // ServerErrors returns the number of attempts that got a 5xx response.
 func (s ClientRequest) ServerErrors() int {
 	count := 0

@@ -29,3 +29,29 @@ func TestClientOutcome(t *testing.T) {
 		}
 	}
 }
+
+func TestARetriedDeleteThatGets404MustBeComplete(t *testing.T) {
+	t.Parallel()
+	const (
+		lost, notFound = "request 0 DELETE /bookings/1;", "again 404 DELETE /bookings/1"
+		release, repay = `POST hotel.release {"room": "A7"};`, `POST bank.repay {"amount": 4900};`
+	)
+	model := trial{
+		baseline: "request 200 DELETE /bookings/1;" + release + repay,
+		other:    "request 0 DELETE /bookings/1",
+		late:     "request 404 DELETE /bookings/1",
+	}.learn(t)
+	for run, passes := range map[string]bool{
+		lost + release + repay + notFound:            true,
+		lost + release + repay + "later;" + notFound: true,
+		lost + "again 500 DELETE /bookings/1":        true,
+		lost + notFound:                              false,
+		lost + release + notFound:                    false,
+		lost + release + "later;" + notFound:         false,
+	} {
+		j := model.Judge(JudgedRun{History: historyOf(t, "2026-05-05", run)})
+		if j.Passes != passes || !passes && len(j.Findings()) == 0 {
+			t.Errorf("%s: passes = %v, want %v: %s", run, j.Passes, passes, verdict(j))
+		}
+	}
+}

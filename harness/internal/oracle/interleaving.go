@@ -140,7 +140,7 @@ func (b *Model) withRefusals(run JudgedRun, serial []Serial) []Serial {
 func (b *Model) ordersOf(run JudgedRun) (all []*CalibrationRun) {
 	requests := b.requestsOf(run.History)
 	var refused, failed []Request
-	for _, s := range filter(requests, func(s clientRequest) bool { return !s.isRead() && s.outcome != history.Acknowledged }) {
+	for _, s := range filter(requests, func(s clientRequest) bool { return !s.isRead() && !s.seemsDone() }) {
 		if failed = append(failed, s.Request); s.outcome == history.Refused {
 			refused = append(refused, s.Request)
 		}

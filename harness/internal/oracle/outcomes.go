@@ -434,6 +434,11 @@ func (s clientRequest) last() *history.Operation { return s.attempts[len(s.attem
 
 func (s clientRequest) status() int { return s.last().EffectiveStatus() }
 
+// seemsDone reports whether the client believes that the request took effect. All its effects must then exist.
+func (s clientRequest) seemsDone() bool {
+	return s.outcome == history.Acknowledged || s.attempts.FindsItDeleted()
+}
+
 // withholdableSets returns each set of requests that may validly have had no effect. Rejected and unsent requests are
 // in every set. A request with an unknown outcome may or may not have taken effect: the first set contains none of
 // these, and the last contains all.
@@ -452,7 +457,7 @@ func (b *Model) withholdableSets(requests []clientRequest) (sets [][]Request) {
 			continue
 		}
 		hasUsualReply := like.outcome == told && s.status() == like.status()
-		if told == history.Acknowledged || hasUsualReply {
+		if s.seemsDone() || hasUsualReply {
 			continue
 		}
 		if request := (Request{s.Worker, like.Nth}); told == history.Refused {

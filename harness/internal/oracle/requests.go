@@ -90,7 +90,7 @@ func (b *Model) lateFailure(h history.History) (late, like *clientRequest) {
 	requests := b.requestsOf(h)
 	for i, like := range b.counterparts(requests, b.requestsOf(b.Baseline)) {
 		s := &requests[i]
-		hasFailed := s.outcome != history.Acknowledged && s.status() > 0
+		hasFailed := !s.seemsDone() && s.status() > 0
 		isLate := s.last().Request.Time-s.attempts[0].Request.Time >= Downtime
 		hasOtherStatus := like != nil && s.status() != like.status()
 		if hasFailed && isLate && hasOtherStatus {

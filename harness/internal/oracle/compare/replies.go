@@ -81,12 +81,10 @@ func (f *Entity) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 
 // ClientOutcome returns a request's outcome as its client sees it: history.Acknowledged, Refused or Unanswered. A 409
 // or 429 on a retry says nothing about the first attempt: the server either has the request already (RFC 9110,
-// 15.5.10), or did not process the retry. Nor does a 404 or 410 on a retried DELETE, whose first attempt may have
-// removed the resource (RFC 9110, 9.2.2).
+// 15.5.10), or did not process the retry. A retried DELETE that finds nothing is not a rejection either.
 func (m *Model) ClientOutcome(reply *Entity) string {
 	status, outcome := reply.Last().EffectiveStatus(), reply.Copies.Outcome()
-	isGone := reply.Last().Verb == http.MethodDelete && (status == http.StatusNotFound || status == http.StatusGone)
-	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests || isGone
+	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests || reply.Copies.FindsItDeleted()
 	isRefusal := outcome == history.Unanswered && status/100 == 4 && !isAboutCopy
 	isDeclaredRefusal := len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore
 	if isRefusal || isDeclaredRefusal {
