@@ -16,7 +16,7 @@ import (
 
 // Actions that run while a worker's query or call is blocked at the injection point, such as starting a second worker.
 var (
-	othersRun      = action{write: func(s *Script, _ Point) { s.letOthersRun() }}
+	consumersRun   = action{write: awaitConsumers}
 	almostTimesOut = action{advanceBy(maxClientWait), Traits{NeedsClock: true}}
 
 	outage        = action{beginOutage(step.Outage{}), Traits{NeedsClock: true}}
@@ -352,6 +352,16 @@ func addSecondJob(s *Script, _ Point) {
 	s.drain()
 	s.AddJob(2)
 	s.letOthersRun()
+}
+
+// awaitConsumers gives a message time to be consumed while its sender is held. Script.letOthersRun is not enough: it
+// waits neither for a consumer thread in the held worker, nor for a job that is delayed by a second.
+func awaitConsumers(s *Script, _ Point) {
+	if s.options.Brief {
+		s.waitBriefly()
+	} else {
+		s.AwaitQuiescence()
+	}
 }
 
 // holdSender holds the program that submits the job at p until the workers are quiescent.

@@ -39,7 +39,7 @@ type Fault struct {
 	// alsoAtResults exempts writes of results from oncePerServer. For example, a worker may try three times to book a
 	// transfer and then mark it done anyway. Only an outage that starts at that write reveals the bug.
 	alsoAtResults bool
-	// endsWithFix marks a fault whose injection point exists only while the program has the bug: see EndsWithFix.
+	// endsWithFix marks a fault whose injection points a correct fix may remove: see EndsWithFix.
 	endsWithFix bool
 	// forStripe marks a fault that also applies to jobs that Stripe initiates, such as a renewal.
 	forStripe bool

@@ -27,15 +27,15 @@ func during(actions ...action) []action { return actions }
 var Faults = allWithTraits([]Fault{
 	{
 		FaultID: "late-sender-commit", Name: "sender-slow",
-		at: AtSender, needs: commitsAfterPush, endsWithFix: true,
+		at: AtSender, likely: commitsAfterPush, endsWithFix: true,
 		end:         senderIsHeld,
 		Description: "COMMIT delayed until the workers have seen the job",
 		typicalBug:  "enqueues a job inside a transaction",
 	},
 	{
 		FaultID: "commit-after-delivery", Name: "sender-slow",
-		at: AtWrite, needs: commitsAfterPush, endsWithFix: true,
-		Phase: request, meanwhile: during(othersRun), end: released,
+		at: AtWrite, needs: mayFollowPush, likely: commitsAfterPush, endsWithFix: true,
+		Phase: request, meanwhile: during(consumersRun), end: released,
 		Description: "COMMIT delayed until the message has been consumed",
 		typicalBug:  "enqueues a job inside a transaction",
 	},
@@ -444,7 +444,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "expired-lock", Name: "slow-request",
-		at: anyChange, needs: mayLoseLock, endsWithFix: true, likely: mayMissDuplicate,
+		at: anyChange, needs: mayBeDuplicated, likely: mayLoseLock,
 		Phase: request, meanwhile: during(lockExpires), end: released,
 		Description: "delay until a lock expires, with a duplicate request",
 		typicalBug:  "relies on a lock that expires",

@@ -235,6 +235,9 @@ func stepsOfFault(t *testing.T, pl *Plan, id FaultID, options RunOptions) []stri
 		t.Fatalf("%s is not planned", id)
 	}
 	p := faults[0]
+	if at := slices.IndexFunc(faults, func(p Planned) bool { return p.likely.holdsAt(pl, p.Point) }); at >= 0 {
+		p = faults[at]
+	}
 	p.RunOptions = options
 	return stepsOf(pl.Job, func(s *Script) { p.Write(s, string(p.Phase)) })
 }

@@ -109,6 +109,20 @@ func mayRaceAfterTaking(pl *Plan, p Point) bool {
 
 func commitsAfterPush(_ *Plan, p Point) bool { return p.role.commitsAfterPush }
 
+// mayFollowPush selects a commit that follows the worker's write to another store, which may have enqueued a job.
+// Unlike commitsAfterPush, it still holds if the transaction is removed, or the job is enqueued before it begins.
+func mayFollowPush(pl *Plan, p Point) bool {
+	mayBePush := func(other Point) bool {
+		isEarlierWrite := other.PointKind == AtWrite && other.ID < p.ID
+		return isEarlierWrite && other.To != p.To && !other.consumesMessage()
+	}
+	followsPush := slices.ContainsFunc(p.ownChanges(pl.Points), mayBePush)
+	movesMessage := p.Handling != "" || p.PushesTo != "" || p.Pops
+	return p.role.commitsAfterPush || followsPush && !movesMessage
+}
+
+func (p Point) consumesMessage() bool { return p.TakesJob() || p.Handling == history.Acknowledges }
+
 // precedesReply reports whether the write at p can't come after the response to a request or webhook that caused it. It
 // is the negation of mayFollowReply.
 func precedesReply(pl *Plan, p Point) bool { return !mayFollowReply(pl, p) }

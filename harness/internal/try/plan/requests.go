@@ -130,12 +130,15 @@ func mayMissDuplicate(pl *Plan, p Point) bool {
 	return mayMissConcurrentWrite(pl, p) || p.role.firstOfRequest
 }
 
-// mayLoseLock reports whether the handler may hold a lock at p, because it has taken one or committed a write. The lock
-// may expire, or a duplicate request may time out waiting for it. Only webhooks and the requests selected for
-// duplication count.
-func mayLoseLock(_ *Plan, p Point) bool {
-	return p.past.mayHaveLock && (p.InRequest && p.JobRequest.repeatable || p.inDelivery)
+// mayBeDuplicated selects the points in the handler of a webhook, or of a request that is selected for duplication.
+func mayBeDuplicated(_ *Plan, p Point) bool {
+	return p.InRequest && p.JobRequest.repeatable || p.inDelivery
 }
+
+// mayLoseLock reports whether the handler may rely on a lock at p, because it has taken one or committed a write. The
+// lock may expire, or a duplicate request may time out waiting for it. This is not a precondition of the fault: a saved
+// test must still fail if the lock is removed, or moved into memory.
+func mayLoseLock(pl *Plan, p Point) bool { return p.past.mayHaveLock && mayMissDuplicate(pl, p) }
 
 // lockLastsAt returns how long to hold p so that the locks taken earlier in its handler expire, or 0 if that is
 // unknown. A Redis lock with a TTL of 60 s yields 61 s. A future timestamp in a row may or may not be a lease, so it
