@@ -55,3 +55,17 @@ func TestARetriedDeleteThatGets404MustBeComplete(t *testing.T) {
 		}
 	}
 }
+
+func TestARejectedDuplicateDoesNotShowThatARequestExpires(t *testing.T) {
+	t.Parallel()
+	run := historyOf(t, "2026-05-05", "request 0 POST /redeem;"+charge+"later; again 404 POST /redeem")
+	for original, expires := range map[string]bool{"200": false, "404": true} {
+		late := historyOf(t, "2026-01-01", "request "+original+" POST /redeem; again 404 POST /redeem")
+		late.Operations[0].Names = []string{"worker"} // only the original is an event
+		model := trial{baseline: "request 200 POST /redeem;" + charge + payment}.learn(t)
+		j := model.With(func(CalibrationRun) history.History { return late }).Judge(JudgedRun{History: run})
+		if j.HasExpiredRetry != expires {
+			t.Errorf("the late original gets %s: the retry counts as expired: %t", original, j.HasExpiredRetry)
+		}
+	}
+}

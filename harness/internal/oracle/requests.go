@@ -119,6 +119,15 @@ func (b *Model) judgeLateRetry(run JudgedRun, end *compare.FinalState, late, lik
 		return Judgement{Inconclusive: noCalibration}
 	}
 	old := experiment.Operations[at]
+	// A server with one thread waits for the held original, and handles that first. The copy then shows only how it
+	// treats a duplicate.
+	for _, op := range experiment.Operations[:at] {
+		isOriginal := op.WorkerID == old.WorkerID && op.Sending == old.Sending
+		cameFirst := op.Status > 0 && op.Reply.Sequence < old.Reply.Sequence
+		if isOriginal && cameFirst && op.EffectiveStatus() != late.status() {
+			return b.judgeByOutcomes(run, end)
+		}
+	}
 	if old.EffectiveStatus() != late.status() {
 		return b.judgeByOutcomes(run, end)
 	}
