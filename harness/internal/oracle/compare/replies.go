@@ -84,7 +84,8 @@ func (f *Entity) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 // 15.5.10), or did not process the retry. A retried DELETE that finds nothing is not a rejection either.
 func (m *Model) ClientOutcome(reply *Entity) string {
 	status, outcome := reply.Last().EffectiveStatus(), reply.Copies.Outcome()
-	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests || reply.Copies.FindsItDeleted()
+	isAboutCopy := status == http.StatusConflict || status == http.StatusTooManyRequests ||
+		reply.Copies.FindsItDeleted()
 	isRefusal := outcome == history.Unanswered && status/100 == 4 && !isAboutCopy
 	isDeclaredRefusal := len(reply.Copies) == 1 && m.Known.Of("", fmt.Sprint(reply.Object, ":", status)) == Ignore
 	if isRefusal || isDeclaredRefusal {
