@@ -153,13 +153,16 @@ func (m *Model) sameAsPaid(run *FinalState, payment *Entity) []Difference {
 			differing := filter(m.Differing(want, got), func(name string) bool {
 				return !Difference{Want: want, Got: got, Field: name}.OnlyLacksReplyOf(payment)
 			})
-			reached := first(want.Changed(), func(name string) bool {
+			reached := filter(want.Changed(), func(name string) bool {
 				return !slices.Contains(differing, name) && m.showsProgress(got, name)
 			})
 			saysMore := slices.ContainsFunc(differing, func(name string) bool { return got.Final()[name] != "" })
 			mayStandFor := isWrittenOnce && hasAsMany && (payment.Call.Call.ByBuyer || !saysMore)
-			if reached != "" || len(differing) == 0 || mayStandFor {
-				same = append(same, Difference{Want: want, Got: got, Field: reached, Check: Unpaid})
+			if len(reached) == 0 && (len(differing) == 0 || mayStandFor) {
+				reached = []string{Whole}
+			}
+			for _, name := range reached { // each on its own, or an answer about is_tracked would excuse status too
+				same = append(same, Difference{Want: want, Got: got, Field: name, Check: Unpaid})
 			}
 		}
 	}
