@@ -18,7 +18,8 @@ func (b *Model) follows(call *compare.Entity) func(*compare.Entity) bool {
 	return func(r *compare.Entity) bool {
 		cause := r.Call
 		if cause == nil {
-			cause = b.BaselineState.CommitOf(r, len(r.Transactions)-1).Operation
+			last := min(len(r.States), len(r.Transactions)) - 1 // the purge of an expired row is not among its states
+			cause = b.BaselineState.CommitOf(r, last).Operation
 		}
 		return cause == nil || cause.ID > call.Call.ID
 	}
@@ -135,7 +136,8 @@ func (c *comparison) isAsIfPaid(e entry, follows func(*compare.Entity) bool) boo
 	want := e.d.Want
 	isAddedLater := false
 	if want.Added && !c.IsJobSource(e.Subject) {
-		isAddedLater = follows(&compare.Entity{Place: want.Place, Transactions: want.Transactions[:1]})
+		insert := &compare.Entity{Place: want.Place, States: want.States[:1], Transactions: want.Transactions[:1]}
+		isAddedLater = follows(insert)
 	}
 	return e.Field != compare.Whole && !isAddedLater || len(c.Differing(want, e.d.Got)) == 0
 }
