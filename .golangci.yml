@@ -19,12 +19,12 @@ linters:
           allow: [lostreply/harness/internal/store/all]
           deny: [pkg: lostreply/harness/internal/store/]
         below-the-runner:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{try,runner,doctor}}/**"]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{try,search,runner,doctor}}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/try,
                  pkg: lostreply/fakes]
         below-try:
           files: ["${config-path}/harness/internal/runner/**"]
-          deny: [pkg: lostreply/harness/internal/try]
+          deny: [pkg: lostreply/harness/internal/try, pkg: lostreply/harness/internal/search]
         below-the-servers:
           files: ["${config-path}/harness/internal/{sandbox,cache,report}/**"]
           deny: [pkg: lostreply/harness/internal/store, pkg: lostreply/harness/internal/proxy, pkg: lostreply/harness/internal/variant]

@@ -164,6 +164,27 @@ func (s *Server) describePeerCall(name string, r *http.Request, body []byte) his
 	}
 }
 
+// DescribeSent returns the history operation for the request that a `send` step sends to a worker. A POST to one of the
+// webhooks counts as an event delivery.
+func DescribeSent(worker string, r *http.Request, body []byte, webhooks []*url.URL) history.Operation {
+	op := (&Server{id: history.TestClient}).describePeerCall(worker, r, body)
+	op.Sent = sentOf(r, body)
+	op.Sent.IsEvent = op.Sent.IsEvent || isDelivery(op, webhooks)
+	return op
+}
+
+// WithResponse returns the operation of a request that originates in lostreply, completed by its response.
+func WithResponse(op history.Operation, sent *history.Sent, response *http.Response, body []byte) history.Operation {
+	op.Status, op.StandsFor = response.StatusCode, graphQLStatus(sent, response, body)
+	op.Reply.Raw = rawReply(response.StatusCode, response.Header, body)
+	return op
+}
+
+func isDelivery(op history.Operation, webhooks []*url.URL) bool {
+	isItsPath := func(endpoint *url.URL) bool { return endpoint.Path == op.Object }
+	return op.Verb == http.MethodPost && slices.ContainsFunc(webhooks, isItsPath)
+}
+
 // These patterns recognize a webhook request by the header or body field that carries its event ID.
 var (
 	eventHeader = regexp.MustCompile(
@@ -205,9 +226,7 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 // add registers a request and assigns its sequence number. A request that SendEarly has already sent takes over that
 // request's number and response.
 func (c *Client) add(op history.Operation, route Route, early *earlyReply) *clientRequest {
-	op.Sent.IsEvent = op.Sent.IsEvent ||
-		op.Verb == http.MethodPost &&
-			slices.ContainsFunc(c.Webhooks, func(endpoint *url.URL) bool { return endpoint.Path == op.Object })
+	op.Sent.IsEvent = op.Sent.IsEvent || isDelivery(op, c.Webhooks)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	at := slices.IndexFunc(c.requests, func(r *clientRequest) bool {
@@ -391,10 +410,8 @@ func exchange(
 	if err != nil {
 		return nil
 	}
-	reply.standsFor = graphQLStatus(sent, reply.Response, reply.body)
-	replied := *op
-	replied.StandsFor = reply.standsFor
-	replied.Status, replied.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, reply.body)
+	replied := WithResponse(*op, sent, reply.Response, reply.body)
+	reply.standsFor = replied.StandsFor
 	gate.Admit(replied, history.Reply)
 	return reply
 }

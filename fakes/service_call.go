@@ -183,6 +183,7 @@ func (c *serviceCall) process() (reply, acceptance) {
 }
 
 // Reject makes the service permanently reject later calls that have the given name, such as "send", and contain word.
+// An empty word matches every call.
 func (s *Service) Reject(call, word string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
@@ -193,7 +194,7 @@ func (s *Service) rejects(op history.Operation) bool {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return slices.ContainsFunc(s.rejections, func(each [2]string) bool {
-		return op.Call.Kind == history.RequestCall && op.Call.Name == each[0] &&
-			slices.Contains(op.CallWords(), each[1])
+		hasWord := each[1] == "" || slices.Contains(op.CallWords(), each[1])
+		return op.Call.Kind == history.RequestCall && op.Call.Name == each[0] && hasWord
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/try/retest"
 	"lostreply/harness/scenario"
 )
@@ -60,7 +61,7 @@ func Run(t *testing.T, paths ...string) {
 			t.Error(err)
 		}
 	})
-	tests := retest.NewSuite(t.Context(), shared, suite.Scenarios, 0)
+	tests := retest.NewSuite(t.Context(), shared, suite.Scenarios, search.Options{})
 	t.Cleanup(tests.Close)
 	ambiguous := ambiguousNames(suite.Scenarios)
 	for _, s := range suite.Scenarios {

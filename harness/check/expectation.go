@@ -181,7 +181,9 @@ func judgeCount(title string, expected ExpectedCount, table Table) Line {
 	var known []string
 	for _, actual := range table.Counts {
 		if actual.Name == expected.Name {
-			return table.compareCount(title, expected.Number, actual.Number)
+			line := table.compareCount(title, expected.Number, actual.Number)
+			line.IsFinal = line.Verdict == Fail && actual.Number > expected.Number.Min
+			return line
 		}
 		known = append(known, actual.Name)
 	}
@@ -320,4 +322,20 @@ func (t Table) selectField(field string) (Table, string) {
 	}
 	_, problem := t.column(field)
 	return t.selectColumns(field), problem
+}
+
+// CompareViolations checks that a query for the violations of a property has returned no rows. The rows are only in
+// the line's Difference, because they may contain times and IDs, which evidence must not.
+func CompareViolations(title string, violations Table) Line {
+	const shown = 3
+	if len(violations.Rows) == 0 {
+		return Line{Verdict: Pass, Title: title, Expected: "holds", Actual: "holds"}
+	}
+	return Line{
+		Verdict:    Fail,
+		Title:      title,
+		Expected:   "holds",
+		Actual:     "violated",
+		Difference: violations.Listing(shown),
+	}
 }

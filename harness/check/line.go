@@ -74,6 +74,8 @@ type Line struct {
 	// AboutOutput marks a check of a worker's output or HTTP response, which shows only what the worker claims to have
 	// done.
 	AboutOutput bool `json:"about_output,omitempty"`
+	// IsFinal marks a failure that no later event can repair: a journal, which only grows, has too many calls.
+	IsFinal bool `json:"-"`
 }
 
 // Word returns the word that a line begins with: ok, FAIL or INCONCLUSIVE.

@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -155,17 +156,23 @@ func lastLines(lines []string) []string {
 	return last
 }
 
-// CompareStatus checks the HTTP status with which a worker replied to a request, such as POST /webhooks. The expected
-// status 0 stands for any 2xx. The actual status 0 means that no reply came.
-func CompareStatus(worker, request string, expected, actual int, body string) Line {
-	expectedText, actualText := fmt.Sprint(expected), fmt.Sprint(actual)
-	if expected == 0 {
+// CompareStatus checks the HTTP status with which a worker replied to a request, such as POST /webhooks. If allowed is
+// empty, any 2xx passes. The actual status 0 means that no reply came.
+func CompareStatus(worker, request string, allowed []int, actual int, body string) Line {
+	expectedText, actualText := strings.ReplaceAll(
+		strings.Trim(fmt.Sprint(allowed), "[]"),
+		" ",
+		" or ",
+	), fmt.Sprint(
+		actual,
+	)
+	if len(allowed) == 0 {
 		expectedText = "2xx"
 	}
 	if actual == 0 {
 		actualText = "no reply"
 	}
-	passed := actual != 0 && actual == expected || expected == 0 && actual/100 == 2
+	passed := slices.Contains(allowed, actual) || len(allowed) == 0 && actual/100 == 2
 	line := newLine(joinTitle(worker, request), passed, expectedText, actualText)
 	if !passed && actual != 0 {
 		line.Difference = []string{"replied: " + Shorten(Text(body))}

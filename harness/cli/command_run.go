@@ -23,6 +23,7 @@ type runCommand struct {
 	runFlags    `embed:""`
 	outputFlags `embed:""`
 	Repeat      int  `help:"Run each scenario N times. Fail if the runs differ in a check's verdict, or in their named events." default:"1" placeholder:"N"`
+	FailFast    bool `help:"Stop at the first failure. A search then injects no further fault."`
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
 	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines."`
 }
@@ -48,7 +49,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 		progress.above(func() { reporters.addResult(r) })
 	}}
 	started := realtime.Now()
-	c.saveResults, c.outDir = c.Out != "" || c.Verbose, c.Out
+	c.saveResults, c.outDir, c.failFast = c.Out != "" || c.Verbose, c.Out, c.FailFast
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
 	if errors.Is(err, context.Canceled) {

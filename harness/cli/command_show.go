@@ -18,7 +18,7 @@ type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
 	Out       string `help:"Write a diagram of the run to this file, instead of printing the trace." placeholder:"FILE.svg" type:"path" xor:"form"`
-	Scenario  bool   `help:"Print the failing run of a saved test as an ordinary scenario, with its exact injection point." xor:"form"`
+	Scenario  bool   `help:"Print the first failing run of a search or a saved test as an ordinary scenario, with its exact injection point." xor:"form"`
 }
 
 // Run exits with status 0 even if the scenario fails.
@@ -26,7 +26,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 	if c.Out != "" && !strings.EqualFold(filepath.Ext(c.Out), ".svg") {
 		return usageError{fmt.Errorf("--out %s: expected FILE.svg. To save the text, redirect it", relative(c.Out))}
 	}
-	c.saveResults = true
+	c.saveResults, c.failFast = true, true
 	c.resolveNames()
 	chosen, err := c.choose(c.selection)
 	if err != nil {
@@ -36,8 +36,10 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return usageError{fmt.Errorf("show takes one scenario, but %d are selected: name one file, or use --run",
 			len(chosen.scenarios))}
 	}
-	if s := chosen.scenarios[0]; c.Scenario && s.Finding == nil {
-		return usageError{fmt.Errorf("--scenario is for a saved test, and %s is an ordinary scenario already", s.File)}
+	if s := chosen.scenarios[0]; c.Scenario && s.Finding == nil && s.Faults == nil {
+		return usageError{
+			fmt.Errorf("--scenario is for a search or a saved test, and %s is an ordinary scenario already", s.File),
+		}
 	}
 	var result report.Result
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
@@ -49,11 +51,11 @@ func (c *showCommand) Run(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
-	if c.Scenario && result.Saved.Scenario == "" {
+	if c.Scenario && (result.Reproduction == nil || result.Reproduction.Scenario == "") {
 		return fmt.Errorf("%s has no failing run that a scenario can express:\n%s",
 			result.Scenario, strings.Join(report.ShortReport(result), "\n"))
 	} else if c.Scenario {
-		fmt.Print(result.Saved.Scenario)
+		fmt.Print(result.Reproduction.Scenario)
 		return nil
 	}
 	if h := result.History; len(h.Workers)+len(h.Operations)+len(h.Steps) == 0 {

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"golang.org/x/term"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
 
@@ -66,6 +68,28 @@ type overview struct {
 	total, ended int
 	running      []string
 	failure      string
+	// searches has the progress of each running search, such as "12 of 63 faults", by the scenario's name.
+	searches map[string]string
+	// logged is when a log last got a line about a search, or when the first search began.
+	logged time.Time
+}
+
+// logInterval is the least time between two lines about a search in a log, where no line can change in place.
+const logInterval = 30 * time.Second
+
+// updateSearch is called whenever a search has run a further fault.
+func (o *overview) updateSearch(s *scenario.Scenario, done, total int) {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	if o.searches == nil {
+		o.searches, o.logged = map[string]string{}, realtime.Now()
+	}
+	o.searches[s.Name()] = fmt.Sprintf("%d of %d faults", done, total)
+	progress.show(o.String())
+	if progress.width() == 0 && realtime.Since(o.logged) >= logInterval {
+		o.logged = realtime.Now()
+		logToStderr("searching " + s.Name() + ": " + o.searches[s.Name()])
+	}
 }
 
 // update is called with a nil result when a scenario starts, and with its result when it ends.
@@ -91,8 +115,14 @@ func (o *overview) String() string {
 	if o.failure != "" {
 		line += "   first failure: " + o.failure
 	}
-	if len(o.running) > 0 {
-		line += "   running " + strings.Join(o.running, ", ")
+	running := slices.Clone(o.running)
+	for i, name := range running {
+		if faults := o.searches[name]; faults != "" {
+			running[i] += " (" + faults + ")"
+		}
+	}
+	if len(running) > 0 {
+		line += "   running " + strings.Join(running, ", ")
 	}
 	return line
 }

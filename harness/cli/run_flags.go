@@ -12,9 +12,11 @@ import (
 
 	"golang.org/x/term"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/try/retest"
 	"lostreply/harness/internal/variant/build"
@@ -24,10 +26,11 @@ import (
 
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
-	Parallel    int    `help:"Run N scenarios concurrently. Default: two per CPU core." placeholder:"N"`
+	Parallel    int    `help:"Run N scenarios, or faults of a search, concurrently. Default: two per CPU core." placeholder:"N"`
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations directory." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
 	Fresh       bool   `help:"For saved tests: repeat the setup instead of using its cached result."`
+	failFast    bool   // see runCommand.FailFast
 	outDir      string // see prepare.Options.Out
 	saveResults bool   // --out saves the results, so they need each worker's whole output
 }
@@ -59,8 +62,17 @@ func (f *runFlags) runScenarios(
 		return 0, err
 	}
 	view := &overview{total: len(chosen.scenarios)}
-	suite := retest.NewSuite(ctx, shared, chosen.scenarios, f.Parallel)
-	reported = runner.RunScenarios(ctx, chosen.scenarios, parallel, suite.Run, view.update, onResult)
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	options := search.Options{Parallel: f.Parallel, FailFast: f.failFast, Progress: view.updateSearch}
+	suite := retest.NewSuite(running, shared, chosen.scenarios, options)
+	onProgress := func(s *scenario.Scenario, result *report.Result) {
+		view.update(s, result)
+		if f.failFast && result != nil && result.Verdict == check.Fail {
+			stop()
+		}
+	}
+	reported = runner.RunScenarios(running, chosen.scenarios, parallel, suite.Run, onProgress, onResult)
 	suite.Close()
 	progress.show("")
 	if f.Keep {

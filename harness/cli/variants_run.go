@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/variant/mutation"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
@@ -111,6 +111,7 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 func startBatches(ctx context.Context, shared *prepare.Shared, batches []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
 	slots := make(chan struct{}, parallel)
+	scenarios := search.NewRunner(shared, search.Options{Parallel: parallel, OnlyVerdicts: true})
 	for _, b := range batches {
 		building <- struct{}{}
 		started := realtime.Now()
@@ -120,20 +121,20 @@ func startBatches(ctx context.Context, shared *prepare.Shared, batches []*batch,
 			b.buildTime = realtime.Since(started)
 			<-building
 			if b.buildErr == nil {
-				b.run(ctx, shared, slots)
+				b.run(ctx, scenarios, slots)
 			}
 		}()
 	}
 }
 
-func (b *batch) run(ctx context.Context, shared *prepare.Shared, slots chan struct{}) {
+func (b *batch) run(ctx context.Context, scenarios *search.Runner, slots chan struct{}) {
 	var running sync.WaitGroup
 	for i := range b.runs {
 		slots <- struct{}{}
 		running.Go(func() {
 			defer func() { <-slots }()
 			if ctx.Err() == nil {
-				b.runs[i].Result = runner.RunScenario(ctx, shared, b.runs[i].Scenario, runner.Hooks{})
+				b.runs[i].Result = scenarios.Run(ctx, b.runs[i].Scenario)
 			}
 		})
 	}

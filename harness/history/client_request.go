@@ -12,6 +12,9 @@ import (
 // retries and duplicates. See Operation.Sending.
 type ClientRequest []*Operation
 
+// TestClient is the sender of the requests of `send` steps. No worker can have this name, as it contains a space.
+var TestClient = WorkerID{Worker: "the test", Incarnation: 1}
+
 // The outcomes of a ClientRequest, as its sender sees them.
 const (
 	Acknowledged = "acknowledged" // an attempt succeeded

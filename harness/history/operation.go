@@ -70,6 +70,8 @@ type Operation struct {
 	// Observed is true for an operation that no proxy has intercepted: a write that was inferred from an SQLite file,
 	// its commit, or a payment that no program requested. See BypassesBreakpoints.
 	Observed bool `json:"observed,omitempty"`
+	// BlocksReads is true for a commit during which nobody can read the database, as in SQLite without WAL.
+	BlocksReads bool `json:"blocks_reads,omitempty"`
 
 	// Request is the message that the worker sent. It is zero for an exit.
 	Request Message `json:"request,omitzero"`

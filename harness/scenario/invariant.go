@@ -20,15 +20,16 @@ type Invariant struct {
 	Redis    Command       `key:"redis" one:"subject" doc:"As in a fact."`
 	Query    string        `key:"query" one:"subject" min:"1" doc:"As in a fact."`
 	Queue    string        `key:"queue" one:"subject" min:"1" doc:"As in a fact."`
+	Never    yaml.Text     `key:"never" one:"subject" min:"1" doc:"A query over the run for the rows that violate it, as in a check."`
 	Database yaml.Text     `key:"database" doc:"The store of the query. Default: the only one."`
-	Of       yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the run is inconclusive."`
+	Of       yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the run is inconclusive. With never, any table or query."`
 	Subject
 	Comparison
 }
 
 // FactOf returns the query that an invariant reads: its own, or a named one. It returns false for any other subject.
 func (s *System) FactOf(i Invariant) (_ Fact, found bool) {
-	if i.Subject.kind() != "" {
+	if i.Subject.kind() != "" || i.Never.Value != "" {
 		return s.Facts.Get(i.Fact.Value)
 	}
 	return Fact{At: i.At, Database: i.Database, SQL: i.SQL, Redis: i.Redis, Query: i.Query, Queue: i.Queue}, true
@@ -74,6 +75,9 @@ func (s *System) ValidateQueries() yaml.Problems {
 		if i.refersToStep() || !s.decoded { // already reported
 			continue
 		}
+		if i.Never.Value != "" { // the steps that use it validate it, as that takes SQLite
+			continue
+		}
 		if fact, _ := s.FactOf(i); i.Subject.kind() == "" {
 			validateFact(s, p.problems, "invariant", yaml.Entry[Fact]{Name: fmt.Sprintf("%q", entry.Name), Value: fact})
 		}
@@ -98,6 +102,8 @@ func validateInvariant(s *System, problems *problemList, entry yaml.Entry[Invari
 			entry.Name)
 	case i.refersToStep():
 		problems.addf(i.At, "an invariant can't refer to a worker or to an earlier check: put this check in a scenario")
+	case i.Never.Value != "" && (i.HasComparison() || i.Database.Value != ""):
+		problems.addf(i.At, "never reads the run, and must return no rows: leave out all other keys but of")
 	case i.Database.Value != "" && i.Subject.kind() != "":
 		problems.addf(i.Database.At, "database is for a query: leave it out")
 	default:

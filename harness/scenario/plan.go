@@ -35,6 +35,7 @@ type Plan struct {
 	workers     map[string]*Worker // the latest incarnation of each
 	held        map[fault.Address]bool
 	namedChecks map[string]bool // names of checks (as)
+	marks       map[string]bool // names of mark steps
 	state       map[any]any     // see State
 	atEnd       []func()        // see AtEnd
 	checks      int
@@ -45,7 +46,7 @@ func newPlan(s *Scenario, decoded bool, firstPass *planResult) *Plan {
 	return &Plan{
 		Scenario: s, System: s.System, Decoded: decoded, problems: &problemList{}, warnings: &problemList{},
 		result: newPlanResult(), firstPass: firstPass, workers: map[string]*Worker{}, held: map[fault.Address]bool{},
-		namedChecks: map[string]bool{}, state: map[any]any{},
+		namedChecks: map[string]bool{}, marks: map[string]bool{}, state: map[any]any{},
 	}
 }
 
@@ -92,9 +93,7 @@ func (s *Scenario) plan(decoded bool) yaml.Problems {
 }
 
 func (p *Plan) planSteps() {
-	for _, step := range p.Scenario.Steps {
-		p.planStep(step)
-	}
+	p.PlanSteps(p.Scenario.Steps)
 	for _, step := range p.Scenario.Expect {
 		if step.Kind != "check" && step.Kind != "any" && step.Kind != "note" && step.Kind != "" {
 			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
@@ -107,6 +106,13 @@ func (p *Plan) planSteps() {
 // passiveSteps are the steps that only wait or check.
 var passiveSteps = map[string]bool{"wait": true, "check": true, "any": true, "mark": true, "await": true, "note": true}
 
+// PlanSteps plans steps that another step contains, as if they stood in its place.
+func (p *Plan) PlanSteps(steps []Step) {
+	for _, step := range steps {
+		p.planStep(step)
+	}
+}
+
 func (p *Plan) planStep(step Step) {
 	if step.Action == nil { // the decoder has reported it
 		return
@@ -118,12 +124,8 @@ func (p *Plan) planStep(step Step) {
 
 // finish reports the errors that are only known after all steps.
 func (p *Plan) finish() {
-	for _, name := range p.WorkerNames() {
-		for _, breakpoint := range p.workers[name].Held {
-			p.Problemf(breakpoint.At, "worker %s stays held at %s: follow this breakpoint with "+
-				"release, kill or another fault", name, breakpoint.Address.Event)
-		}
-	}
+	p.reportHeld()
+	p.validateSearch()
 	for _, validate := range p.atEnd {
 		validate()
 	}
@@ -146,6 +148,16 @@ func (p *Plan) finish() {
 		p.Problemf(s.Variant.At, "variant %s, but nothing shows that it was in effect: "+
 			"add exposes: to the check that shows its damage, or let a step or an ended check "+
 			"expect the exit status that it causes", s.Variant.Value)
+	}
+}
+
+// reportHeld reports the breakpoints that no step has resolved.
+func (p *Plan) reportHeld() {
+	for _, name := range p.WorkerNames() {
+		for _, breakpoint := range p.workers[name].Held {
+			p.Problemf(breakpoint.At, "worker %s stays held at %s: follow this breakpoint with "+
+				"release, kill or another fault", name, breakpoint.Address.Event)
+		}
 	}
 }
 
@@ -247,6 +259,15 @@ func (p *Plan) NameCheck(at yaml.Position, name string) {
 	}
 	p.namedChecks[name] = true
 }
+
+// AddMark records the name of a `mark` step.
+func (p *Plan) AddMark(name string) { p.marks[name] = true }
+
+// HasMark reports whether an earlier `mark` step has this name.
+func (p *Plan) HasMark(name string) bool { return p.marks[name] }
+
+// NeedsEffects records that a check reads the effects in the stores.
+func (p *Plan) NeedsEffects() { p.result.readsEffects = true }
 
 // ValidateSignal reports a signal that a step can't send. KILL, STOP and CONT have their own steps.
 func (p *Plan) ValidateSignal(name yaml.Text) {
@@ -614,6 +635,7 @@ type planResult struct {
 	breakpoints  []*Breakpoint
 	programs     map[string]bool
 	events       map[string]bool // that a step names
+	injects      bool            // see Scenario.Injects
 	readsEffects bool            // see Scenario.ReadsEffects
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
 
@@ -650,7 +672,8 @@ func (s *Scenario) Breakpoints() []*Breakpoint { return s.planned.breakpoints }
 
 // ReadsEffects reports whether a step reads the effects in a store.
 func (s *Scenario) ReadsEffects() bool {
-	return s.planned.readsEffects || slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Kind == "settle" })
+	settles := slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Kind == "settle" })
+	return s.planned.readsEffects || settles || s.Faults != nil
 }
 
 // Uses reports whether a step names the event.

@@ -13,11 +13,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -39,6 +41,8 @@ type Scenario struct {
 	Matrix     yaml.Map[[]yaml.Value]  `key:"matrix" doc:"Values for ${matrix.NAME}. The scenario runs once for each combination, as ID[NAME=VALUE]."`
 	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Stubbed responses for calls, such as stripe.pay."`
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
+	Faults     *Search                 `key:"faults" doc:"Search: run the steps once for each fault at each injection point. The value is transient, a list of kinds, or a mapping."`
+	Horizon    time.Duration           `key:"horizon" min:"1" doc:"With faults: how long every run lasts, apart from its advance steps. Default: 23h."`
 	Steps      []Step                  `key:"steps" doc:"The steps, in order. Only a saved test has none."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
 	Finding    *Finding                `key:"finding" doc:"The body of a saved test, in place of steps. lostreply try writes it."`
@@ -56,6 +60,8 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
+	// Fault describes the fault that the run injects. It is zero if there is none, or if steps place it by hand.
+	Fault InjectedFault `key:"-"`
 	// MaxWait overrides the default of WaitLimit. Only `try` sets it.
 	MaxWait time.Duration `key:"-"`
 	// System is the system that the scenario is for.
@@ -103,6 +109,15 @@ type Step struct {
 type Action interface {
 	// Plan reports the step's errors, and notes what later steps must know.
 	Plan(p *Plan)
+}
+
+// Clone returns the step with a shallow copy of its action. Planning a scenario changes its steps, so scenarios must not
+// share them.
+func (s Step) Clone() Step {
+	copied := reflect.New(reflect.TypeOf(s.Action).Elem())
+	copied.Elem().Set(reflect.ValueOf(s.Action).Elem())
+	s.Action = copied.Interface().(Action)
+	return s
 }
 
 // DecodeStrict decodes a step: a mapping of one key, its kind.
@@ -189,6 +204,12 @@ func collectNames(names map[string]bool, node *yaml.Node) {
 	if node.Kind == yaml.ScalarNode {
 		service, _, _ := strings.Cut(node.Value, ".") // push.send is a call of push
 		names[node.Value], names[service] = true, true
+	}
+	if never := child(node, "never"); never != nil { // its queries name facts in their text
+		text := never.Value + " " + cmp.Or(child(node, "of"), never).Value
+		for _, name := range history.NamesIn(text) {
+			names[name] = true
+		}
 	}
 	for _, inner := range node.Content {
 		collectNames(names, inner)

@@ -9,10 +9,13 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Evidence renders a result as deterministic text for a golden file: the scenario, the checks, the held events, and the
 // named events of each worker. Equal runs produce equal bytes on any machine.
+//
+// A search has no events and no count of faults, so that a harmless new query does not change its evidence.
 func Evidence(r Result) []byte {
 	var text strings.Builder
 	line := func(format string, arguments ...any) { fmt.Fprintf(&text, format+"\n", arguments...) }
@@ -24,10 +27,16 @@ func Evidence(r Result) []byte {
 	if r.Variant != "" {
 		line("variant %s", r.Variant)
 	}
+	if r.Search != nil {
+		line("horizon %s", yaml.DurationText(r.Search.Horizon))
+	}
 	for _, entry := range r.Entries {
 		switch entry.Kind {
 		case Check, Inconclusive:
 			line("  %s", outcomeOf(entry).statement())
+			if entry.Cause != nil {
+				line("    first under the kind %s", entry.Cause.Kind)
+			}
 		case Held, Sent:
 			line("  %s %s", entry.Kind, entry.Text)
 		}
@@ -36,7 +45,7 @@ func Evidence(r Result) []byte {
 		line("  not proved: %s", limit)
 	}
 	for _, worker := range r.History.Workers {
-		if events := namedEvents(r, worker); events != "" && r.Saved == nil {
+		if events := namedEvents(r, worker); events != "" && r.Reproduction == nil && r.Search == nil {
 			line("events %s: %s", worker.WorkerID, events)
 		}
 	}

@@ -123,6 +123,9 @@ func explanation(r Result, entry Entry, rerun Rerun) []string {
 // details returns the diagnostics for an entry that did not pass: the diff, nearby events, query results and worker
 // output. It omits what was already shown for the previous failed check.
 func details(r Result, entry Entry) []string {
+	if entry.Cause != nil { // r.History may be that of another fault
+		return slices.Concat(check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context)
+	}
 	if entry.Kind != Check {
 		return entry.Context
 	}
@@ -135,17 +138,22 @@ func details(r Result, entry Entry) []string {
 	if previous == nil || previous.After != entry.After {
 		lines = slices.Concat(lines, earlierEvents(earlier), laterEvents(r.History.Workers, later))
 	}
-	if len(entry.Facts) > 0 {
-		lines = append(lines, "facts at that moment:")
-		for _, line := range entry.Facts {
-			lines = append(lines, "  "+line)
-		}
-	}
+	lines = append(lines, factLines(entry)...)
 	if previous == nil || !slices.Equal(previous.Context, entry.Context) {
 		lines = append(lines, entry.Context...)
 	}
 	if len(entry.Context) == 0 && previous == nil {
 		lines = append(lines, lastLines(r.History.Workers, earlier)...)
+	}
+	return lines
+}
+
+func factLines(entry Entry) (lines []string) {
+	if len(entry.Facts) > 0 {
+		lines = append(lines, "facts at that moment:")
+	}
+	for _, line := range entry.Facts {
+		lines = append(lines, "  "+line)
 	}
 	return lines
 }

@@ -140,7 +140,17 @@ func (c Rerun) CommandFor(r Result) string {
 	if c.GoTest != "" {
 		return "go test -run " + ShellWord(testPattern(c.GoTest))
 	}
-	var flags []string
+	return c.command("run", nil, r)
+}
+
+// showCommandFor returns the command that prints the first failing run of a search as a scenario.
+func (c Rerun) showCommandFor(r Result) string {
+	c.Repeat = 0
+	return c.command("show", []string{"--scenario"}, r)
+}
+
+// command returns a command line for one scenario. It leaves out the name of the command if it has no flags.
+func (c Rerun) command(name string, flags []string, r Result) string {
 	if c.Variant != "" {
 		flags = append(flags, "--variant "+ShellWord(c.Variant))
 	}
@@ -156,7 +166,7 @@ func (c Rerun) CommandFor(r Result) string {
 	}
 	words = append(words, cmp.Or(c.Command, "lostreply"))
 	if len(flags) > 0 {
-		words = append(append(words, "run"), flags...)
+		words = append(append(words, name), flags...)
 	}
 	return strings.Join(append(words, ShellWord(r.File)), " ")
 }

@@ -71,7 +71,11 @@ func (a *annotations) commands(r Result) []string {
 		)
 	}
 	for _, o := range notPassed(r) {
-		text := slices.Concat([]string{o.describe()}, o.reasons(), story.Text(r.Story()))
+		run := story.Text(r.Story())
+		if o.entry.Cause != nil {
+			run = o.entry.Cause.lines(nil)
+		}
+		text := slices.Concat([]string{o.describe()}, o.reasons(), run)
 		text = append(text, "run it again: "+a.options.Rerun.CommandFor(r))
 		file, line := splitPosition(o.entry.At)
 		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)

@@ -75,7 +75,7 @@ func statements(r Result) []string {
 	for _, o := range outcomes(r) {
 		lines = append(lines, o.statement())
 	}
-	return lines
+	return append(lines, coverageLines(r)...)
 }
 
 // Close writes the XML. If lostreply had an error, or did not run all scenarios, Close adds a test case with an error.

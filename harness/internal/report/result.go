@@ -25,6 +25,7 @@ const (
 	Held         Kind = "held"         // the event that a step held
 	Sent         Kind = "sent"         // a request that a step sent to a worker
 	Note         Kind = "note"         // varies from run to run, and is not part of evidence
+	Faults       Kind = "faults"       // counts the faults of a search, and is not part of evidence
 	Inconclusive Kind = "inconclusive" // why the scenario is inconclusive
 )
 
@@ -52,9 +53,14 @@ type Entry struct {
 	Context []string `json:"context,omitempty"`
 	// Hint says why the scenario itself may have caused a failed check.
 	Hint string `json:"hint,omitempty"`
+	// Cause is set if the entry comes from a run of a search with a fault.
+	Cause *Cause `json:"cause,omitempty"`
 	// Err is the error behind an inconclusive entry, for errors.Is. It may contain secrets: print Text instead.
 	Err error `json:"-"`
 }
+
+// HasSameText reports whether two entries have the same kind and message.
+func (e Entry) HasSameText(other Entry) bool { return e.Kind == other.Kind && e.Text == other.Text }
 
 // Result is the result of one scenario.
 type Result struct {
@@ -77,8 +83,11 @@ type Result struct {
 
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`
-	// Saved is set only for a regression test that `try` saved. History is then that of the failing run, if any.
-	Saved *SavedTest `json:"-"`
+	// Search is set for a searching scenario.
+	Search *Search `json:"search,omitempty"`
+	// Reproduction is set for a regression test that `try` saved, and for a search that has a failing run. History is
+	// then that of the failing run, if any.
+	Reproduction *Reproduction `json:"-"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
 	Duration time.Duration `json:"duration_ns"`
@@ -118,21 +127,29 @@ func (r *Result) Conceal(hide func(string) string) {
 		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
 		entry.Line.Columns = hideAll(entry.Line.Columns)
 		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
+		if cause := entry.Cause; cause != nil {
+			cause.Text, cause.Notes = hide(cause.Text), hideAll(cause.Notes)
+		}
+	}
+	if r.Search != nil {
+		for i, f := range r.Search.Faults {
+			r.Search.Faults[i].Text, r.Search.Faults[i].Why = hide(f.Text), hide(f.Why)
+		}
 	}
 	r.History = r.History.Final(hide)
 }
 
 // Story returns a human-readable timeline of the run.
 func (r Result) Story() []story.Line {
-	if r.Saved != nil {
-		return r.Saved.Story
+	if r.Reproduction != nil {
+		return r.Reproduction.Story
 	}
 	return story.Build(r.History)
 }
 
-// SavedTest describes the run in which a saved regression test reproduced its bug, with secrets redacted. It is empty
-// if the bug did not reproduce.
-type SavedTest struct {
+// Reproduction describes the failing run of a saved regression test or of a search, with secrets redacted. It is empty
+// if the bug of a saved test did not reproduce.
+type Reproduction struct {
 	Story []story.Line
 	// Scenario is the YAML of an ordinary scenario that reproduces the failing run.
 	Scenario string
@@ -150,6 +167,9 @@ func storyLines(r Result) []string {
 // ShortReport describes a scenario that did not pass: its timeline, each failed or inconclusive check, and the number
 // of checks that passed.
 func ShortReport(r Result) []string {
+	if r.HasSearched() {
+		return searchReport(r)
+	}
 	lines := storyLines(r)
 	var previous []string
 	for _, o := range notPassed(r) {
@@ -167,7 +187,7 @@ func ShortReport(r Result) []string {
 	if passed := Count(r).Passed; passed > 0 {
 		lines = append(lines, fmt.Sprintf("ok   %d of the checks", passed))
 	}
-	return lines
+	return append(lines, coverageLines(r)...)
 }
 
 // FirstFailure returns the first outcome that did not pass, in a few words; empty if all passed.

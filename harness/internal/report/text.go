@@ -42,10 +42,13 @@ func (t *textReport) Result(r Result) {
 	}
 	if r.Verdict != check.Pass && !t.options.Verbose {
 		t.printLines(ShortReport(r)...)
+		if r.HasSearched() && r.Reproduction != nil && t.options.Rerun.GoTest == "" {
+			fmt.Fprintf(t.out, "       the first run as a scenario: %s\n", t.options.Rerun.showCommandFor(r))
+		}
 		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
 		return
 	}
-	if r.Verdict != check.Pass {
+	if r.Verdict != check.Pass && !r.HasSearched() {
 		t.printLines(storyLines(r)...)
 	}
 	for _, entry := range r.Entries {
@@ -53,6 +56,9 @@ func (t *textReport) Result(r Result) {
 	}
 	for _, limit := range r.Limits {
 		fmt.Fprintf(t.out, "  note not proved: %s\n", limit)
+	}
+	if t.options.Verbose && r.Search != nil {
+		t.printLines(faultLines(r.Search)...)
 	}
 	if t.options.Verbose {
 		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))

@@ -27,7 +27,7 @@ func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *
 		described.Transactions = fx.Stores.LastTransactions(ctx)
 	case *step.Send:
 		if action.For.Value != "" {
-			described.Kind = "resend" // its request is an operation, and needs no line of its own
+			described.Kind, described.Text = "resend", "" // its request is an operation, and needs no line of its own
 		}
 	case *step.Database:
 		if action.Action == "restart" {

@@ -22,6 +22,8 @@ import (
 
 // Hooks let a caller observe a run.
 type Hooks struct {
+	// Begin runs before any program starts. It may be nil.
+	Begin func(fx *fixture.Fixture)
 	// End runs after the checks under `expect`, and reads from the same database snapshot. It is not called if a step
 	// or a check could not be evaluated. If End returns an error, the scenario is inconclusive.
 	End func(ctx context.Context, fx *fixture.Fixture) error
@@ -83,7 +85,7 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	}
 	r.Conceal(secrets.Redact)
 	r.Duration = realtime.Since(started)
-	invertExpectedFailures(&r, s)
+	InvertExpectedFailures(&r, s)
 	r.Judge()
 	return r
 }
@@ -92,9 +94,12 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 // and so may a failed store or a full disk. In these cases the failures are removed, the result is inconclusive, and the
 // error says why.
 func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) error {
+	if hooks.Begin != nil {
+		hooks.Begin(fx)
+	}
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
-		execute(ctx, fx, r, hooks)
+		(&execution{fx: fx, result: r, hooks: hooks}).run(ctx)
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
@@ -106,52 +111,66 @@ func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Res
 	return err
 }
 
-// execute runs the steps, waits until the workers are quiescent, and runs the final checks.
-func execute(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) {
-	s := fx.Scenario()
+// execution is the state of one run of a scenario's steps.
+type execution struct {
+	fx     *fixture.Fixture
+	result *report.Result
+	hooks  Hooks
+
+	armed      []*step.Inject // the faults that wait for their event
+	hasStopped bool           // a step has failed, and the result says why
+}
+
+// role says how the outcome of a step counts.
+type role int
+
+const (
+	judging   role = iota // its checks count, and an error ends the run
+	driving               // it drives a run with an injected fault, which only the final checks judge
+	injecting             // it is part of that fault
+)
+
+// run runs the steps, waits until the workers are quiescent, and runs the final checks.
+func (e *execution) run(ctx context.Context) {
+	fx, s := e.fx, e.fx.Scenario()
 	stepsCtx, cancel := fx.UntilInconclusive(ctx)
 	defer cancel()
-	checksStart := finalChecksStart(s.Steps)
-	if !runSteps(stepsCtx, fx, s.Steps[:checksStart], r, hooks) {
+	role := judging
+	if s.Injects() {
+		role = driving
+		e.armInjections(stepsCtx)
+	}
+	checksStart := step.FinalChecksStart(s.Steps)
+	if !e.runSteps(stepsCtx, s.Steps[:checksStart], role) {
 		return
 	}
 	if mustAwaitQuiescence(s, s.Steps[:checksStart]) {
-		if err := fx.AwaitQuiescence(stepsCtx, nil, 0); err != nil {
-			r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+		if err := fx.AwaitQuiescence(stepsCtx, nil, 0); err != nil && !e.hasStopped {
+			e.add(inconclusiveEntry(err, s.At))
 		}
 	}
-	if s.Ends == "" {
-		defer hintAtPendingTimer(fx, r, len(r.Entries))
-	}
-	if !runSteps(stepsCtx, fx, s.Steps[checksStart:], r, hooks) {
+	if e.hasStopped || !e.runSteps(stepsCtx, s.Steps[checksStart:], role) || !e.disarmInjections(ctx) {
 		return
 	}
 	err := fx.Stores.InSnapshot(ctx, func() error {
-		if !runSteps(ctx, fx, s.Expect, r, hooks) {
+		if !e.runSteps(ctx, s.Expect, judging) {
 			return errStopped
 		}
-		if hooks.End == nil {
+		if e.hooks.End == nil {
 			return nil
 		}
 		if err := fx.Files.WhyFull(true); err != nil {
 			return err
 		}
-		return hooks.End(ctx, fx)
+		return e.hooks.End(ctx, fx)
 	})
 	if err != nil && !errors.Is(err, errStopped) {
-		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
+		e.add(inconclusiveEntry(err, s.At))
 	}
 }
 
-// hintAtPendingTimer annotates the last failed check in r.Entries[from:] if a worker still has a timer pending, since
-// the check may have run too early.
-func hintAtPendingTimer(fx *fixture.Fixture, r *report.Result, from int) {
-	for i, entry := range slices.Backward(r.Entries[from:]) {
-		if entry.Kind == report.Check && entry.Line.Verdict == check.Fail {
-			r.Entries[from+i].Hint = fx.PendingTimerHint()
-			return
-		}
-	}
+func (e *execution) add(entries ...report.Entry) {
+	e.result.Entries = append(e.result.Entries, entries...)
 }
 
 // mustAwaitQuiescence reports whether the final checks must wait for quiescence after these steps. A worker may react
@@ -165,8 +184,8 @@ func mustAwaitQuiescence(s *scenario.Scenario, steps []scenario.Step) bool {
 	return s.Ends == ""
 }
 
-// errStopped ends the snapshot if an expectation could not be evaluated. The result already says why.
-var errStopped = errors.New("an expectation could not be judged")
+// errStopped ends a snapshot or a wait after a step has failed. The result already says why.
+var errStopped = errors.New("a step has failed")
 
 // addGeneralProblems adds the results of the checks that apply to every scenario, such as invalid calls to fakes and
 // leftover processes.
@@ -179,7 +198,10 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 		}
 		return entries
 	}
-	leftovers := entriesOf(fx.LeftoverProcesses())
+	var leftovers []report.Entry
+	if !fx.Scenario().Injects() {
+		leftovers = entriesOf(fx.LeftoverProcesses())
+	}
 	// A bad call is a likely cause of the other failures, so it comes before them.
 	firstFailure := slices.IndexFunc(r.Entries, didNotPass)
 	if firstFailure < 0 {
@@ -202,46 +224,68 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 	}
 }
 
-// finalChecksStart returns the index where the final checks begin: the checks after the last other step. Like those
-// under `expect`, they wait until the workers are quiescent, because before that a check might pass only for a moment.
-// A check with a name (`as`) is never a final check: it must read its value at once, for later checks to compare with.
-func finalChecksStart(steps []scenario.Step) int {
-	for i, s := range slices.Backward(steps) {
-		if check, ok := s.Action.(*step.Check); !ok && s.Kind != "any" || ok && check.As != "" {
-			return i + 1
-		}
-	}
-	return 0
-}
-
 // waitingSteps are the steps that wait until a worker does something by itself.
 var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
 
-// runSteps runs steps in order. It stops at the first one that returns an error, and returns false then.
-func runSteps(ctx context.Context, fx *fixture.Fixture, steps []scenario.Step, r *report.Result, hooks Hooks) bool {
+// runSteps runs steps in order. It stops at the first one that fails, and returns false then.
+func (e *execution) runSteps(ctx context.Context, steps []scenario.Step, role role) bool {
 	for _, s := range steps {
-		if hooks.Step != nil {
-			hooks.Step(s)
-		}
-		r.History.Steps = append(r.History.Steps, describeStep(ctx, fx, s, r))
-		entries, err := step.Do(ctx, fx, s)
-		for i := range entries {
-			entries[i].After = fx.Recorded()
-			addStepText(&entries[i], fx.Scenario().StepText(s.At), r)
-		}
-		r.Entries = append(r.Entries, entries...)
-		if err != nil {
-			var causes []string
-			if waitingSteps[s.Kind] {
-				causes = fx.UnusedScriptEntries()
-			}
-			stopped := inconclusiveEntry(err, s.At, causes...)
-			stopped.Step = fx.Scenario().StepText(s.At)
-			r.Entries = append(r.Entries, stopped)
+		err := e.runStep(ctx, s, role)
+		switch {
+		case e.hasStopped: // by a fault that has interrupted the step
+			return false
+		case err == nil:
+		case role == driving && e.fx.Supervisor.HasBegun() && e.isCausedByFault(ctx, err) &&
+			slices.Contains(dependentSteps, s.Kind):
+			e.add(skipped(s, err))
+		case (role == injecting || role == driving && !e.fx.Supervisor.HasBegun()) && e.isCausedByFault(ctx, err):
+			e.stop(s, notInjected{err})
+			return false
+		default:
+			e.stop(s, err)
 			return false
 		}
 	}
 	return true
+}
+
+// runStep runs one step, and adds its entries to the result.
+func (e *execution) runStep(ctx context.Context, s scenario.Step, role role) error {
+	fx, r := e.fx, e.result
+	if role == driving {
+		if err := fx.Supervisor.RestartDue(ctx); err != nil {
+			return err
+		}
+	}
+	if e.hooks.Step != nil {
+		e.hooks.Step(s)
+	}
+	r.History.Steps = append(r.History.Steps, describeStep(ctx, fx, s, r))
+	if inject, ok := s.Action.(*step.Inject); ok && inject.Trigger() == nil {
+		return fx.Time.Uninterrupted(func() error { return e.inject(ctx, inject) })
+	}
+	entries, err := step.Do(ctx, fx, s)
+	if role != judging {
+		entries = slices.DeleteFunc(entries, func(entry report.Entry) bool { return entry.Kind == report.Check })
+	}
+	for i := range entries {
+		entries[i].After = fx.Recorded()
+		addStepText(&entries[i], fx.Scenario().StepText(s.At), r)
+	}
+	e.add(entries...)
+	return err
+}
+
+// stop ends the run as inconclusive, because a step has failed.
+func (e *execution) stop(s scenario.Step, err error) {
+	var causes []string
+	if waitingSteps[s.Kind] {
+		causes = e.fx.UnusedScriptEntries()
+	}
+	stopped := inconclusiveEntry(err, s.At, causes...)
+	stopped.Step = e.fx.Scenario().StepText(s.At)
+	e.add(stopped)
+	e.hasStopped = true
 }
 
 // addStepText attaches the step's YAML source to a check that did not pass. It drops the check's query results (Facts)

@@ -15,7 +15,7 @@ import (
 // nil when a scenario begins, and with the result when the scenario ends.
 //
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
-// not reported.
+// not reported, unless it is a search that has begun to inject faults.
 func RunScenarios(
 	ctx context.Context, scenarios []*scenario.Scenario, parallel int, run func(*scenario.Scenario) report.Result,
 	onProgress func(*scenario.Scenario, *report.Result), onResult func(report.Result),
@@ -48,7 +48,7 @@ func RunScenarios(
 	reported := 0
 	for _, pending := range results {
 		result, started := <-pending
-		interrupted := ctx.Err() != nil && result.Verdict == check.Inconclusive
+		interrupted := ctx.Err() != nil && result.Verdict == check.Inconclusive && !result.HasSearched()
 		if started && !interrupted {
 			reported++
 			onResult(result)

@@ -10,9 +10,9 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// invertExpectedFailures swaps pass and fail for each check in s.MustFail, which is expected to fail against a
+// InvertExpectedFailures swaps pass and fail for each check in s.MustFail, which is expected to fail against a
 // deliberately buggy variant of the system. If such a check never ran, the result is inconclusive.
-func invertExpectedFailures(r *report.Result, s *scenario.Scenario) {
+func InvertExpectedFailures(r *report.Result, s *scenario.Scenario) {
 	judged := map[string]bool{}
 	for i, entry := range r.Entries {
 		line := &r.Entries[i].Line

@@ -125,7 +125,7 @@ func newSession(ctx context.Context, shared *prepare.Shared, system *project.Sys
 		runner:  runs.NewRunner(shared, o.Parallel, runtime.GOMAXPROCS(0)),
 	}
 	if shared.WhyRealClock(ctx) == "" {
-		s.setting.Date = config.DateFor(realtime.Now())
+		s.setting.Date = scenario.StartOfRunsOn(realtime.Now())
 	}
 	return s
 }

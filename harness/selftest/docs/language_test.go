@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"lostreply/fakes"
+	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -52,6 +53,8 @@ var worded = map[reflect.Type]string{
 	reflect.TypeFor[scenario.Count]():    "integer or mapping",
 	reflect.TypeFor[scenario.Key]():      "header or [key](#key)",
 	reflect.TypeFor[scenario.Step]():     "[step](#steps)",
+	reflect.TypeFor[scenario.Search]():   "name, list or [search](#search)",
+	reflect.TypeFor[step.Statuses]():     "integer or list",
 	reflect.TypeFor[step.Order]():        "list of names or [schedule entries](#schedule-entry)",
 }
 
@@ -71,7 +74,7 @@ func TestLanguageReference(t *testing.T) {
 	}
 	writer := newReference(t)
 	page, err := template.New("language").Funcs(template.FuncMap{
-		"table": writer.named, "steps": writer.steps, "rest": writer.rest,
+		"table": writer.named, "steps": writer.steps, "rest": writer.rest, "tables": property.Reference,
 		"columns":  func() string { return quoted(fakes.JournalColumns()) },
 		"counts":   func() string { return quoted(journalCounts()) },
 		"services": func() string { return quoted(scenario.BuiltInNames()) },
@@ -130,6 +133,7 @@ func newReference(t *testing.T) *reference {
 	}
 	r.meet(reflect.TypeFor[scenario.Answer]())
 	r.meet(reflect.TypeFor[scenario.Key]())
+	r.meet(reflect.TypeFor[scenario.Search]())
 	r.leftOut = map[reflect.Type]bool{
 		reflect.TypeFor[scenario.Subject](): true, reflect.TypeFor[scenario.Comparison](): true,
 	}

@@ -37,7 +37,7 @@ func TestReadmeExample(t *testing.T) {
 	section := readmeSection(t, "Find bugs automatically with `try`")
 	project := filepath.Join(t.TempDir(), "shop")
 	write(t, filepath.Join(project, "package.json"), "{}")
-	standIn(t, "examples/charge")
+	standIn(t, "npm", "examples/charge")
 	out, status := shell(t, filepath.Dir(project), blocksOf(t, "README.md", section, "sh")[0].text)
 	if status != 1 { // 1 means a finding
 		t.Fatalf("README.md: try exited with status %d:\n%s", status, out)
@@ -63,11 +63,22 @@ func TestReadmeFirstScreen(t *testing.T) {
 	expectSample(t, readmeSection(t, "lostreply"), read(t, "evidence/dispatcher/P1.txt")+summary+"\n")
 }
 
+// TestReadmeScenario runs the README's search, and compares the output.
 func TestReadmeScenario(t *testing.T) {
-	const file = "examples/charge/charged-twice.yaml"
-	shown := blocksOf(t, "README.md", readmeSection(t, "Write a scenario"), "yaml "+file)[0].text
+	const file = "examples/charge/charged-once.yaml"
+	section := readmeSection(t, "State what must hold")
+	shown := blocksOf(t, "README.md", section, "yaml "+file)[0].text
 	if strings.TrimSpace(shown) != strings.TrimSpace(read(t, file)) {
 		t.Errorf("README.md: the scenario differs from %s", file)
+	}
+	out, status := shell(t, moduleRoot(t), "./run.sh "+file)
+	if strings.Contains(out, "needs a virtual clock") {
+		t.Skip(out)
+	}
+	for line := range strings.Lines(blocksOf(t, "README.md", section, "")[0].text) {
+		if !strings.Contains(sameEachTime(out), sameEachTime(line)) || status != 1 {
+			t.Errorf("README.md shows %q, but the search exits with status %d, and prints\n%s", line, status, out)
+		}
 	}
 }
 
@@ -115,11 +126,11 @@ func TestPicture(t *testing.T) {
 	}
 }
 
-// standIn puts a fake npm on PATH.
-func standIn(t *testing.T, program string) {
+// standIn builds a Go program, and puts it on PATH under the given name.
+func standIn(t *testing.T, name, program string) {
 	t.Helper()
 	commands := t.TempDir()
-	toolchain := exec.Command("go", "build", "-ldflags=-w", "-o", filepath.Join(commands, "npm"), "./"+program)
+	toolchain := exec.Command("go", "build", "-ldflags=-w", "-o", filepath.Join(commands, name), "./"+program)
 	toolchain.Dir = moduleRoot(t)
 	if out, err := toolchain.CombinedOutput(); err != nil {
 		t.Fatalf("build the stand-in: %v\n%s", err, out)
@@ -136,7 +147,7 @@ func TestGuide(t *testing.T) {
 	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
 		write(t, filepath.Join(folder, fmt.Sprintf("example-%d.yaml", i)), each.text)
 	}
-	standIn(t, "harness/selftest/docs/testdata/npm")
+	standIn(t, "npm", "harness/selftest/docs/testdata/npm")
 	commands := blocksOf(t, page, guide, "sh")
 	for _, each := range []struct {
 		folder, commands, prints string

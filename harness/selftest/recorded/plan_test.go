@@ -50,7 +50,7 @@ func TestPlans(t *testing.T) {
 		return
 	}
 	for i, row := range plan.Faults {
-		if !isUsed[i] {
+		if !isUsed[i] && row.IsOfTry() {
 			t.Errorf("no plan has the fault %s (%s). Add a case for it to ../testdata/bench/short",
 				row.Name, row.Description)
 		}

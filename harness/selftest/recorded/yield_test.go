@@ -48,7 +48,10 @@ func TestYield(t *testing.T) {
 	}
 	const prior = 10 // fruitless runs added to each row, so that one case written for a row does not put it first
 	yield := func(f plan.Fault) float64 { return 100 * bugs[f.FaultID] / float64(runs[f.FaultID]+prior) }
-	rows := slices.DeleteFunc(slices.Clone(plan.Faults), func(f plan.Fault) bool { return f.FaultID.IsInFirstRound() })
+	rows := slices.DeleteFunc(
+		slices.Clone(plan.Faults),
+		func(f plan.Fault) bool { return f.FaultID.IsInFirstRound() || !f.IsOfTry() },
+	)
 	slices.SortStableFunc(rows, func(a, b plan.Fault) int {
 		return cmp.Or(cmp.Compare(yield(b), yield(a)), runs[a.FaultID]-runs[b.FaultID])
 	})

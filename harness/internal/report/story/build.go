@@ -209,6 +209,9 @@ func hasRolledBack(e history.Event) bool {
 func (t *builder) addClientRequest(e history.Event) {
 	release, held := t.stepAt[e.Request.Sequence]
 	line, id := t.peerLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
+	if e.WorkerID == history.TestClient {
+		line.What += " to " + e.To
+	}
 	if e.Fault == history.PostponedFault {
 		t.postponed = id
 	}
@@ -273,8 +276,14 @@ func (t *builder) addWebhook(e history.Event) {
 // peerLine makes a line from the worker of an event to the program that it calls.
 func (t *builder) peerLine(e history.Event, what string) Line {
 	line := noteLine(e, what)
+	isReceiver := func(w history.Worker) bool {
+		if e.WorkerID == history.TestClient { // a `send` step names a worker
+			return w.Worker == e.To
+		}
+		return w.Program == e.To
+	}
 	for _, w := range t.workers {
-		if w.Program == e.To && w.After < e.Sequence && w.Incarnation > line.Receiver.Incarnation {
+		if isReceiver(w) && w.After < e.Sequence && w.Incarnation > line.Receiver.Incarnation {
 			line.Receiver = w.WorkerID
 		}
 	}

@@ -38,8 +38,8 @@ func (t *builder) addSteps(sequence int) {
 			}
 		case "sql":
 			line.What = "the test: " + step.Text
-		case "send":
-			line.What, line.Incarnation = "gets "+step.Text, t.incarnationAt(step)
+		case "resend":
+			line.What, line.Fault = step.Text, true
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
 				line.What, line.Incarnation = wordings[step.Kind].plain, t.incarnationAt(step)

@@ -169,6 +169,9 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 	if why := shared.RequireSandbox(ctx); why != nil && len(s.System.Compose) > 0 {
 		return fmt.Sprintf("the services of a Compose file need a sandbox: %v", why), nil
 	}
+	if why := shared.WhyRealClock(ctx); why != "" && (s.Faults != nil || s.Injects()) {
+		return "a search needs a virtual clock, but programs run in real time: " + why, nil
+	}
 	if why := shared.WhyRealClock(ctx); why != "" && !s.ClockOf().Start.IsZero() {
 		return "it sets the date, which needs a virtual clock, but programs run in real time: " + why, nil
 	}

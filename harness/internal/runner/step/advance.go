@@ -44,5 +44,8 @@ func (*Advance) hasOwnDeadline() bool { return true }
 
 // Do advances the clock.
 func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if !fx.Time.IsInterrupted() {
+		fx.Advanced += s.By
+	}
 	return nil, fx.Advance(ctx, s.By, s.Pause)
 }

@@ -104,7 +104,7 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 // planSince reports wrong uses of `since`.
 func (s *Breakpoint) planSince(p *scenario.Plan) {
 	switch {
-	case p.Worker(s.Since.Value) == nil && !(*scenario.State[marks](p))[s.Since.Value]:
+	case p.Worker(s.Since.Value) == nil && !p.HasMark(s.Since.Value):
 		p.LiveWorker(s.Since) // which reports it
 	case len(s.Worker) > 1 || s.Empty || s.Since.Value == s.Worker[0].Value:
 		p.Problemf(s.Since.At, "since is for the numbered events of one other worker: leave it out")

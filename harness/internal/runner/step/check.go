@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -32,10 +33,11 @@ type Check struct {
 	Title   string        `key:"title" doc:"The check's name in the output. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
 	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
-	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the check is inconclusive."`
+	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the check is inconclusive. With never, any table or query. A run with an injected fault ignores it."`
 	Exposes string        `key:"exposes" doc:"In a negative control: the anomaly that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
+	Never      yaml.Text `key:"never" one:"subject" min:"1" doc:"In place of a subject and a comparison: a query over the run, which must return no rows."`
 	Invariants yaml.Text `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
 }
 
@@ -51,6 +53,16 @@ func (s *Check) Plan(p *scenario.Plan) {
 	p.CountCheck(s.Line != nil)
 	if s.Invariants.Value != "" {
 		s.planInvariants(p)
+		return
+	}
+	if s.Never.Value != "" {
+		planNever(p, s.Never, s.Of)
+		if !reflect.DeepEqual(*s, Check{At: s.At, Title: s.Title, Within: s.Within, Of: s.Of, Never: s.Never}) {
+			p.Problemf(s.At, "never must return no rows: leave out all other keys but title, of and within")
+		}
+		if s.Title == "" {
+			p.Problemf(s.At, "a query has no name: add a title that says what must hold")
+		}
 		return
 	}
 	if s.Exposes != "" {
@@ -135,6 +147,10 @@ func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Li
 	if step.Invariants.Value != "" {
 		return checkInvariants(ctx, fx, step), nil
 	}
+	if step.Never.Value != "" {
+		_, line, err := evaluateNever(ctx, fx, step.Title, step.Never, step.Of, step.fresh())
+		return []check.Line{line}, err
+	}
 	if len(step.Worker) > 0 {
 		return evaluateWorkers(fx, step)
 	}
@@ -157,7 +173,7 @@ func compareTable(
 		return nil, err
 	}
 	expectation := check.Expectation{Comparison: comparison, Title: step.Title, Exposes: step.Exposes}
-	if step.Of.Value != "" {
+	if step.Of.Value != "" && !fx.Supervisor.HasBegun() { // a fault may rightly prevent the work
 		existing, err := fx.Fact(ctx, step.Of.Value, fresh)
 		if err != nil {
 			return nil, err
@@ -579,4 +595,16 @@ func texts(lines []process.Line) []string {
 		}
 	}
 	return texts
+}
+
+// FinalChecksStart returns the index where the final checks begin: the checks after the last other step. Like those
+// under `expect`, they wait until the workers are quiescent, because before that a check might pass only for a moment.
+// A check with a name (`as`) is never a final check: it must read its value at once, for later checks to compare with.
+func FinalChecksStart(steps []scenario.Step) int {
+	for i, s := range slices.Backward(steps) {
+		if check, ok := s.Action.(*Check); !ok && s.Kind != "any" || ok && check.As != "" {
+			return i + 1
+		}
+	}
+	return 0
 }

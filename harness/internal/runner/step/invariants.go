@@ -26,8 +26,18 @@ func Invariants(ctx context.Context, fx *fixture.Fixture) (results []history.Inv
 
 func (s *Check) planInvariants(p *scenario.Plan) {
 	p.ValidateInvariants(s.Invariants)
+	planNevers(p)
 	if !reflect.DeepEqual(*s, Check{At: s.At, Within: s.Within, Invariants: s.Invariants}) {
 		p.Problemf(s.At, "each invariant has its own name and comparison: leave out all other keys but within")
+	}
+}
+
+// planNevers validates the invariants that are queries over the run.
+func planNevers(p *scenario.Plan) {
+	for _, entry := range p.System.Invariants.Entries {
+		if entry.Value.Never.Value != "" {
+			planNever(p, entry.Value.Never, entry.Value.Of)
+		}
 	}
 }
 
@@ -83,6 +93,10 @@ func evaluateInvariant(
 func compareInvariant(
 	ctx context.Context, fx *fixture.Fixture, i scenario.Invariant, fresh bool,
 ) (table check.Table, _ []check.Line, err error) {
+	if i.Never.Value != "" {
+		table, line, err := evaluateNever(ctx, fx, "result", i.Never, i.Of, fresh)
+		return table, []check.Line{line}, err
+	}
 	if fact, isQuery := fx.System().FactOf(i); isQuery {
 		table, err = fx.Stores.Query(ctx, fact, fresh)
 	} else {
@@ -105,5 +119,5 @@ func sourceOf(system *scenario.System, i scenario.Invariant) (place string, iden
 		store, query := system.QueryOf(fact)
 		place, text = store, strings.Join(query, " ")
 	}
-	return place, history.NamesIn(strings.ToLower(cmp.Or(text, i.File.Value)))
+	return place, history.NamesIn(strings.ToLower(cmp.Or(text, i.File.Value, i.Never.Value)))
 }

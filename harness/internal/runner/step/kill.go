@@ -3,6 +3,7 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -12,6 +13,7 @@ import (
 type Kill struct {
 	Target
 	Early
+	Final bool `key:"final" doc:"In a search: don't restart the worker."`
 }
 
 // Doc returns the step's description for the language reference.
@@ -31,6 +33,9 @@ func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
+	}
+	if s.Final {
+		worker.Expected = check.Ending{Signal: "KILL"}.String()
 	}
 	return nil, worker.Kill(ctx)
 }

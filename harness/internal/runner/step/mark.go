@@ -17,9 +17,6 @@ type Mark struct {
 	As yaml.Text `key:"as,required" doc:"Its name, for since in a breakpoint."`
 }
 
-// marks is the set of names defined by the `mark` steps validated so far.
-type marks map[string]bool
-
 // Doc returns the step's description for the language reference.
 func (*Mark) Doc() string { return "Name this moment, so that a breakpoint can count from here." }
 
@@ -28,11 +25,8 @@ func (s *Mark) StoryText() string { return s.As.Value }
 
 // Plan registers the mark's name.
 func (s *Mark) Plan(p *scenario.Plan) {
-	known := scenario.State[marks](p)
-	if *known == nil {
-		*known = marks{}
-	}
-	if (*known)[s.As.Value] = true; p.Worker(s.As.Value) != nil {
+	p.AddMark(s.As.Value)
+	if p.Worker(s.As.Value) != nil {
 		p.Problemf(s.As.At, "%s is a worker: give the %s another name", s.As.Value, history.MarkStep)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // unknown address. Other calls are unaffected. The scenario is inconclusive if no call matches.
 type Reject struct {
 	Call yaml.Text `key:"call,required" doc:"The call, such as smtp.send."`
-	With yaml.Text `key:"with,required" doc:"A word in the call's path or fields, such as ann@example.com. Each matching call gets 400, or 554 for an email."`
+	With yaml.Text `key:"with" doc:"A word in the call's path or fields, such as ann@example.com. Each matching call gets 400, or 554 for an email. Default: every call matches."`
 }
 
 // Doc returns the step's description for the language reference.
@@ -29,7 +29,7 @@ func (s *Reject) Plan(p *scenario.Plan) {
 	} else if call.IsRead() {
 		p.Problemf(s.Call.At, "%s only reads: name a call that changes something", s.Call.Value)
 	}
-	if words := history.WordsOf(s.With.Value); p.Decoded && (len(words) != 1 || words[0] != s.With.Value) {
+	if words := history.WordsOf(s.With.Value); s.With.Value != "" && (len(words) != 1 || words[0] != s.With.Value) {
 		p.Problemf(s.With.At, "with takes one word of letters, digits and _@+.-, such as ann@example.com")
 	}
 }

@@ -1,8 +1,10 @@
 package step
 
 import (
+	"cmp"
 	"context"
 
+	"lostreply/harness/history"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -13,8 +15,21 @@ import (
 // redelivered webhook or, while the original is in flight, a concurrent duplicate. The step does not wait, and the
 // client never sees the response.
 type Resend struct {
-	Target
-	Patient bool `key:"patient" doc:"Disable the 30 s timeout of the original request."`
+	At         yaml.Position `key:"-"`
+	Worker     yaml.Text     `key:"worker" doc:"The client. Default: the test itself, with the request of its last send."`
+	Patient    bool          `key:"patient" most:"mode" doc:"Disable the 30 s timeout of the original request."`
+	Disconnect bool          `key:"disconnect" most:"mode" doc:"In inject, for a send: close the connection of the original instead, so that the send retries."`
+}
+
+// TargetWorker returns the name of the client.
+func (s *Resend) TargetWorker() string { return cmp.Or(s.Worker.Value, history.TestClient.Worker) }
+
+// StoryText says that the client is cut off. A duplicate needs no text, as it is an operation.
+func (s *Resend) StoryText() string {
+	if s.Disconnect {
+		return "loses its connection"
+	}
+	return ""
 }
 
 // Doc returns the step's description for the language reference.
@@ -23,7 +38,17 @@ func (*Resend) Doc() string {
 }
 
 // Plan checks that the worker is a client.
-func (s *Resend) Plan(p *scenario.Plan) { planClient(p, s.Worker) }
+func (s *Resend) Plan(p *scenario.Plan) {
+	switch {
+	case s.Worker.Value == "" && !scenario.State[requests](p).any:
+		p.Problemf(s.At, "no earlier step is a send: name the client with worker")
+	case s.Worker.Value == "":
+	case s.Disconnect:
+		p.Problemf(s.At, "disconnect is for a send: to cut a worker off, kill it")
+	default:
+		planClient(p, s.Worker)
+	}
+}
 
 // planClient reports a validation error unless the worker is a client: a program with `resends` in system.yaml, whose
 // HTTP requests lostreply can send again.
@@ -42,7 +67,10 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 }
 
 // Do sends the duplicate request.
-func (s *Resend) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+func (s *Resend) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.Worker.Value == "" {
+		return nil, s.resendOwn(ctx, fx)
+	}
 	worker, err := fx.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err
@@ -54,4 +82,20 @@ func (s *Resend) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, err
 		fixture.KeepWaiting(worker)
 	}
 	return nil, nil
+}
+
+// resendOwn duplicates or disconnects the request of the last `send` step.
+func (s *Resend) resendOwn(ctx context.Context, fx *fixture.Fixture) error {
+	sent, err := fx.LastSent()
+	if err != nil {
+		return err
+	}
+	if s.Disconnect {
+		sent.Disconnect()
+		return nil
+	}
+	if s.Patient {
+		sent.KeepWaiting()
+	}
+	return sent.Duplicate(ctx)
 }

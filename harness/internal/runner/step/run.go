@@ -3,6 +3,7 @@ package step
 import (
 	"context"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -39,9 +40,12 @@ func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 	if err != nil {
 		return nil, err
 	}
+	for _, worker := range started { // each may end while the step waits for another
+		worker.Expected = check.Ending{Exit: s.Exit}.String()
+	}
 	var entries []report.Entry
 	for _, worker := range started {
-		failures, err := checkExit(ctx, worker, s.Exit, s.At)
+		failures, err := checkExit(ctx, fx, worker, s.Exit, s.At)
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err

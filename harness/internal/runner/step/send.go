@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"lostreply/fakes/provider"
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -36,16 +38,50 @@ type Send struct {
 	JSON    *yaml.Value      `key:"json" most:"body" doc:"The body, sent as JSON."`
 	Form    yaml.Map[string] `key:"form" most:"body" doc:"The body, sent as a form."`
 	Body    string           `key:"body" most:"body" doc:"The body as text."`
+	File    yaml.Text        `key:"file" most:"body" doc:"A file with the body, relative to the scenario. One that ends in .json is sent as JSON."`
 	Headers yaml.Map[string] `key:"headers" doc:"More headers."`
 	Sign    *Signature       `key:"sign" doc:"Sign it as a webhook."`
 	Times   int              `key:"times" min:"1" doc:"Send it this many times, one after the other. Default: 1."`
-	Status  int              `key:"status" min:"100" max:"599" doc:"The expected response status. Default: any 2xx."`
+	Status  Statuses         `key:"status" doc:"The expected response status, or a list of those allowed. Default: any 2xx."`
 	Replies scenario.Strings `key:"replies" doc:"Substrings that the response body must contain."`
 	For     yaml.Text        `key:"for" most:"later" doc:"Send the request on behalf of this client, ahead of time. If it succeeds, the client's own request later gets this response. The step does not wait."`
 	As      yaml.Text        `key:"as" most:"later" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
 
-	method string
-	target *url.URL
+	method   string
+	target   *url.URL
+	fromFile string // the content of File
+}
+
+// Statuses is a list of HTTP statuses. A file may give a single one without a list.
+type Statuses []int
+
+// DecodeStrict decodes a status or a list of statuses.
+func (s *Statuses) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	nodes := []*yaml.Node{node}
+	if node.Kind == yaml.SequenceNode && len(node.Content) > 0 {
+		nodes = node.Content
+	}
+	for _, each := range nodes {
+		var status int
+		if dec.Decode(each, &status) && (status < 100 || status > 599) {
+			dec.Problem(each, "%d is not an HTTP status: expected one from 100 to 599", status)
+		}
+		*s = append(*s, status)
+	}
+}
+
+// StrictSchema returns the JSON Schema for a status or a list of statuses.
+func (Statuses) StrictSchema(*yaml.Generator) map[string]any {
+	status := map[string]any{"type": "integer", "minimum": 100, "maximum": 599}
+	return map[string]any{"oneOf": []any{status, map[string]any{"type": "array", "minItems": 1, "items": status}}}
+}
+
+// Encoded returns the YAML form: the only status, or the list.
+func (s Statuses) Encoded() any {
+	if len(s) == 1 {
+		return s[0]
+	}
+	return []int(s)
 }
 
 // Doc returns the step's description for the language reference.
@@ -77,6 +113,9 @@ func (s *Send) Plan(p *scenario.Plan) {
 			s.parseURL(p, *target)
 		}
 	}
+	if s.File.Value != "" {
+		s.readFile(p)
+	}
 	if s.Sign != nil {
 		s.Sign.plan(p, s.At)
 	}
@@ -90,9 +129,22 @@ func (s *Send) Plan(p *scenario.Plan) {
 		return
 	}
 	p.LiveWorker(s.To)
-	if planClient(p, s.For); s.Times > 1 || s.Status != 0 || len(s.Replies) > 0 {
+	if planClient(p, s.For); s.Times > 1 || len(s.Status) > 0 || len(s.Replies) > 0 {
 		p.Problemf(s.At, "worker %s gets the reply: leave times, status and replies out", s.For.Value)
 	}
+}
+
+// readFile reads the body before anything starts.
+func (s *Send) readFile(p *scenario.Plan) {
+	path := s.File.Value
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(filepath.Dir(p.Scenario.File), path)
+	}
+	content, err := input.ReadFile(path)
+	if err != nil {
+		p.Problemf(s.File.At, "the body can't be read: %v. Its path is relative to the scenario", err)
+	}
+	s.fromFile = string(content)
 }
 
 // lint warns if this step waits for the reply, and the next step is a breakpoint for the same worker. Breakpoints are
@@ -128,8 +180,11 @@ func (s *Send) parseURL(p *scenario.Plan, text yaml.Text) {
 	s.target = target
 }
 
-// requests holds the named requests of the steps planned so far.
-type requests struct{ named []*namedRequest }
+// requests holds the requests of the steps planned so far.
+type requests struct {
+	any   bool // there is one
+	named []*namedRequest
+}
 
 type namedRequest struct {
 	*Send
@@ -144,6 +199,7 @@ func (s *Send) register(p *scenario.Plan) {
 		return
 	}
 	all := scenario.State[requests](p)
+	all.any = true
 	for _, other := range all.named {
 		if other.to == worker.WorkerID && !other.awaited {
 			worker.MarkOverlapping()
@@ -162,7 +218,7 @@ func (s *Send) register(p *scenario.Plan) {
 		p.Problemf(s.At, "`times` waits for each reply, but `as` does not wait: leave one of them out")
 	}
 	p.AtEnd(func() {
-		if !request.awaited && (s.Status != 0 || len(s.Replies) > 0) {
+		if !request.awaited && (len(s.Status) > 0 || len(s.Replies) > 0) {
 			p.Problemf(s.At, "no step checks the reply: add wait: {reply: %s}, or leave out status and replies",
 				s.As.Value)
 		}
@@ -188,24 +244,13 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 
 // Do sends the request, and checks its reply unless the request has a name.
 func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	worker, err := fx.Worker(s.To.Value)
-	if err != nil {
-		return nil, err
+	build := func() (*http.Request, []byte, error) { return s.request(fx.Time.Now()) }
+	if s.For.Value != "" {
+		return nil, s.sendEarly(ctx, fx, build)
 	}
 	var entries []report.Entry
 	for range max(s.Times, 1) {
-		request, err := s.request(fx.Time.Now())
-		if err != nil {
-			return entries, err
-		}
-		if s.For.Value != "" {
-			client, err := fx.Worker(s.For.Value)
-			if err != nil {
-				return nil, err
-			}
-			return nil, fixture.SendEarly(ctx, client, worker, request)
-		}
-		sent, err := fixture.Send(ctx, worker, request)
+		sent, err := fx.Send(ctx, s.To.Value, build)
 		if err != nil {
 			return entries, err
 		}
@@ -222,18 +267,33 @@ func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	return entries, nil
 }
 
+// sendEarly sends the request on behalf of the client in s.For.
+func (s *Send) sendEarly(ctx context.Context, fx *fixture.Fixture, build fixture.BuildRequest) error {
+	workers, err := workersNamed(fx, scenario.Names{s.For, s.To})
+	if err != nil {
+		return err
+	}
+	request, _, err := build()
+	if err != nil {
+		return err
+	}
+	return fixture.SendEarly(ctx, workers[0], workers[1], request)
+}
+
 func (s *Send) entry(format string, arguments ...any) report.Entry {
 	return report.Entry{Kind: report.Sent, Text: fmt.Sprintf(format, arguments...), At: fileAndLine(s.At)}
 }
 
 // request creates the request. Each one is signed again, with the current time, as real senders do.
-func (s *Send) request(now time.Time) (*http.Request, error) {
-	body, contentType := s.Body, ""
+func (s *Send) request(now time.Time) (*http.Request, []byte, error) {
+	body, contentType := cmp.Or(s.Body, s.fromFile), ""
 	switch {
+	case filepath.Ext(s.File.Value) == ".json":
+		contentType = "application/json"
 	case s.JSON != nil:
 		text, err := json.Marshal(s.JSON.Plain())
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		body, contentType = string(text), "application/json"
 	case s.Form.Len() > 0:
@@ -245,7 +305,7 @@ func (s *Send) request(now time.Time) (*http.Request, error) {
 	}
 	request, err := http.NewRequest(s.method, s.target.String(), strings.NewReader(body))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if contentType != "" {
 		request.Header.Set("Content-Type", contentType)
@@ -256,7 +316,7 @@ func (s *Send) request(now time.Time) (*http.Request, error) {
 	if s.Sign != nil {
 		s.Sign.sign(request.Header, s.target.String(), body, now)
 	}
-	return request, nil
+	return request, []byte(body), nil
 }
 
 // checkReply waits for the reply, and checks its status and body.

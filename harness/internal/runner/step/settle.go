@@ -29,14 +29,17 @@ type Settle struct {
 	Briefly  bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
 	Thorough bool           `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a clock jump, and after the day up to 32 days."`
 	Until    time.Duration  `key:"until" doc:"With thorough: continue until the run has lasted this long, whatever the checks say."`
+	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End when the run has lasted this long, apart from its advance steps, as each run of a search does."`
+
+	// HasFailed reports whether an earlier run of a search has already failed this line of the check at a position. The step then
+	// spends no extra real time on it. It may be nil.
+	HasFailed func(at yaml.Position, title string) bool `key:"-"`
 }
 
 // Supervised names the workers that a step restarts when they exit.
 type Supervised struct {
 	At     yaml.Position  `key:"-"`
-	Worker scenario.Names `key:"worker,required" doc:"The workers to restart when they exit."`
-
-	arguments map[string]yaml.Map[yaml.Value] // by worker
+	Worker scenario.Names `key:"worker" doc:"The workers to restart when they exit."`
 }
 
 // Doc returns the step's description for the language reference.
@@ -46,20 +49,8 @@ func (*Settle) Doc() string {
 
 func (*Supervised) hasOwnDeadline() bool { return true }
 
-// plan validates the worker names, and records the arguments with which earlier steps started the workers, for use in
-// restarts.
-func (s *Supervised) plan(p *scenario.Plan, step scenario.Action) {
-	s.arguments = map[string]yaml.Map[yaml.Value]{}
-	for _, earlier := range p.Scenario.Steps {
-		if earlier.Action == step {
-			break
-		}
-		if start := StartOf(earlier.Action); start != nil {
-			for _, name := range start.As.Or(start.Program) {
-				s.arguments[name.Value] = start.Args
-			}
-		}
-	}
+// plan validates the worker names.
+func (s *Supervised) plan(p *scenario.Plan) {
 	for _, name := range s.Worker {
 		if p.Worker(name.Value) == nil {
 			p.LiveWorker(name) // which reports it
@@ -70,7 +61,7 @@ func (s *Supervised) plan(p *scenario.Plan, step scenario.Action) {
 
 // Plan marks all workers as ended.
 func (s *Settle) Plan(p *scenario.Plan) {
-	s.plan(p, s)
+	s.plan(p)
 	for _, name := range s.Jobs {
 		if p.Worker(name.Value) == nil {
 			p.LiveWorker(name) // which reports it
@@ -78,6 +69,12 @@ func (s *Settle) Plan(p *scenario.Plan) {
 	}
 	if s.Briefly && s.Thorough {
 		p.Problemf(s.At, "briefly and thorough can't be combined: keep one")
+	}
+	if s.Horizon > 0 && (s.Briefly || s.Thorough || s.Often) {
+		p.Problemf(s.At, "a horizon can't be combined with briefly, thorough or often: leave those out")
+	}
+	if p.Scenario.Faults != nil && !s.Briefly {
+		p.Problemf(s.At, "every run of a search ends like settle anyway: remove this step, or add briefly: true")
 	}
 	if s.Until > 0 && !s.Thorough {
 		p.Problemf(s.At, "until is for a thorough step: add thorough: true")
@@ -178,6 +175,15 @@ func (s *Supervised) begin(fx *fixture.Fixture) settling {
 func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	state := s.begin(fx)
 	state.once, state.often, state.jobs, state.alwaysWaits = s.Once, s.Often, s.Jobs, state.alwaysWaits || s.Thorough
+	if !s.Briefly {
+		fx.Supervisor.HandOver()
+	}
+	if s.Horizon > 0 {
+		if err := s.reachHorizon(ctx, state); err != nil {
+			return nil, err
+		}
+		return nil, killRunning(ctx, fx)
+	}
 	if err := state.runUntilQuiet(ctx, FirstQuiet); err != nil {
 		return nil, err
 	}
@@ -237,16 +243,7 @@ func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
 	if s.Until > 0 {
 		return fx.Time.Elapsed() < s.Until
 	}
-	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) bool {
-		expected, isCheck := each.Action.(*Check)
-		if !isCheck {
-			return false
-		}
-		now := *expected
-		now.As, now.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
-		lines, err := evaluate(ctx, fx, &now)
-		return err != nil || !allPass(lines)
-	})
+	return s.hasFailingCheck(ctx, fx)
 }
 
 // passMinutes advances the clock by a few minutes: it performs the jumps in pauses, up to the first that restarts
@@ -440,20 +437,13 @@ func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool)
 		if err != nil {
 			return false, err
 		}
-		if !last.HasEnded() || !wanted(last.Describe(false)) || i >= len(s.Worker) && last.Describe(false).Succeeded() {
+		isFinishedJob := i >= len(s.Worker) && !last.HasFailed()
+		if !last.HasEnded() || !wanted(last.Describe(false)) || isFinishedJob {
 			continue
 		}
 		restarted = true
-		start := &Start{
-			Program: yaml.Text{Value: last.Program},
-			As:      scenario.Names{name},
-			Args:    s.arguments[name.Value],
-		}
-		if _, err := Do(ctx, s.fx, scenario.Step{Kind: "start", Action: start}); err != nil {
-			// A worker that ends before it is ready has failed to start. That is for a check to judge.
-			if next, _ := s.fx.Worker(name.Value); next == last || !next.HasEnded() {
-				return false, err
-			}
+		if err := s.fx.Restart(ctx, last); err != nil {
+			return false, err
 		}
 	}
 	return restarted, nil

@@ -44,7 +44,7 @@ func (s *Stripe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		if fx.Time.IsReal() {
 			return errors.New("it needs the virtual clock")
 		}
-		defer func() { fx.Skipped = fx.Time.Elapsed() }()
+		defer func() { fx.Skipped, fx.Advanced = fx.Time.Elapsed(), 0 }()
 		return fx.Advance(ctx, length, true)
 	})
 	if err != nil && ctx.Err() == nil && !errors.As(err, new(fixture.Inconclusive)) {

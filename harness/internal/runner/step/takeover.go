@@ -27,7 +27,10 @@ func (*Takeover) Doc() string {
 
 // Plan checks the event.
 func (s *Takeover) Plan(p *scenario.Plan) {
-	s.plan(p, s)
+	s.plan(p)
+	if len(s.Worker) == 0 && p.Decoded {
+		p.Problemf(s.At, `missing key "worker" (the workers that may take over)`)
+	}
 	p.ValidateEvent(s.Until)
 	for _, name := range s.Worker {
 		if worker := p.Worker(name.Value); worker != nil && (len(worker.Held) > 0 || worker.Stopped) {

@@ -40,8 +40,8 @@ func (s *Wait) extraTime() time.Duration { return s.grace }
 
 func (s *Wait) hasOwnDeadline() bool { return s.Rest }
 
-// waitsForEnd reports whether the step waits until the workers end.
-func (s *Wait) waitsForEnd() bool {
+// WaitsForEnd reports whether the step waits until the workers end.
+func (s *Wait) WaitsForEnd() bool {
 	return (s.Line == "" || s.Exit != 0) && !s.Rest
 }
 
@@ -72,7 +72,7 @@ func (s *Wait) Plan(p *scenario.Plan) {
 		if worker == nil {
 			continue
 		}
-		worker.Alive = !s.waitsForEnd()
+		worker.Alive = !s.WaitsForEnd()
 		s.grace = max(s.grace, worker.Grace)
 		if s.Line != "" {
 			worker.Printed = append(worker.Printed, s.Line)
@@ -86,7 +86,11 @@ func (s *Wait) Plan(p *scenario.Plan) {
 // Do waits for the response, for quiescence, or for each worker in turn.
 func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.send != nil {
-		return s.send.checkReply(ctx, fx.SentRequest(s.Reply.Value))
+		sent := fx.SentRequest(s.Reply.Value)
+		if sent == nil {
+			return nil, fixture.Inconclusive{Reason: "the request " + s.Reply.Value + " was not sent"}
+		}
+		return s.send.checkReply(ctx, sent)
 	}
 	if s.Rest {
 		return s.rest(ctx, fx)
@@ -97,13 +101,13 @@ func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 		if err != nil {
 			return entries, err
 		}
-		if s.waitsForEnd() {
+		if s.WaitsForEnd() {
 			var failures []report.Entry
-			failures, err = checkExit(ctx, worker, s.Exit, s.At)
+			failures, err = checkExit(ctx, fx, worker, s.Exit, s.At)
 			entries = append(entries, failures...)
 		}
 		if err == nil && s.Line != "" {
-			err = awaitLine(ctx, worker, s.Line)
+			err = awaitLine(ctx, fx, worker, s.Line)
 		}
 		if err != nil {
 			return entries, err
@@ -134,18 +138,36 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	return entries, err
 }
 
-func awaitLine(ctx context.Context, worker *fixture.Worker, text string) error {
-	if err := worker.AwaitLine(ctx, text); err != nil {
-		return fixture.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
+// awaitLine waits until a worker prints a text. If the worker is restarted after an injected fault, a later start may
+// print it.
+func awaitLine(ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker, text string) error {
+	for {
+		err := worker.AwaitLine(ctx, text)
+		if err == nil {
+			return nil
+		}
+		next, restartErr := fx.Supervisor.AwaitRestart(ctx, worker.Name)
+		if restartErr != nil || next == worker {
+			return fixture.Inconclusive{Reason: fmt.Sprintf("worker %s did not print %q: %v", worker.Name, text, err)}
+		}
+		worker = next
 	}
-	return nil
 }
 
-// checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one.
-func checkExit(ctx context.Context, worker *fixture.Worker, exit int, at yaml.Position) ([]report.Entry, error) {
-	worker.Expected = check.Ending{Exit: exit}.String()
-	if err := awaitExit(ctx, worker); err != nil {
-		return nil, err
+// checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one. If the worker is
+// restarted after an injected fault, it waits for the last start.
+func checkExit(
+	ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker, exit int, at yaml.Position,
+) ([]report.Entry, error) {
+	for previous := (*fixture.Worker)(nil); worker != previous; {
+		worker.Expected, previous = check.Ending{Exit: exit}.String(), worker
+		err := awaitExit(ctx, worker)
+		if err == nil && fx.Supervisor.HasBegun() {
+			worker, err = fx.Supervisor.AwaitRestart(ctx, worker.Name)
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
 	line := compareEnding(worker, check.Ending{Exit: exit})
 	if line.Verdict == check.Pass {

@@ -11,7 +11,7 @@ import (
 func TestADeadlineCountsCPUTimeWhileProgramsWork(t *testing.T) {
 	const ms = time.Millisecond
 	line := Real(0, Limits{})
-	spend, before := line.stopwatch(), time.Duration(0)
+	spend, before := line.stopwatch(time.Hour), time.Duration(0)
 	for _, row := range []struct {
 		name  string
 		usage process.Usage

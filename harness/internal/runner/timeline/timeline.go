@@ -40,6 +40,14 @@ type Timeline struct {
 
 	Usage func() process.Usage // of the programs
 
+	// Interrupt, if set, is called whenever the run is idle during a wait. If it returns a task, the wait is suspended
+	// until the task is done. The task may itself wait, and is not interrupted. Its error ends the suspended wait.
+	Interrupt func() (task func() error)
+	// Resumed is the elapsed time at which the last task of Interrupt ended. The limits of a wait count from there.
+	Resumed       time.Duration
+	isInterrupted atomic.Bool
+	hasExpired    atomic.Bool // see HasExpired
+
 	AwaitsTime atomic.Bool // see WaitPolicy.ForTime
 
 	mutex  sync.Mutex
@@ -103,12 +111,17 @@ func (t *Timeline) Needs() Needs {
 // WithDeadline is like realtime.WithDeadline, but while the programs are busy it counts their CPU time if that is less
 // than the real time. So an overloaded machine slows a run down, but does not time it out.
 func (t *Timeline) WithDeadline(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	return realtime.WithBudget(ctx, limit, t.stopwatch())
+	return realtime.WithBudget(ctx, limit, t.stopwatch(limit))
 }
+
+// HasExpired reports whether any deadline of WithDeadline has expired. That is trouble with the machine or with
+// lostreply, unlike a wait that ends after its virtual time.
+func (t *Timeline) HasExpired() bool { return t.hasExpired.Load() }
 
 // stopwatch returns the accounting function for one deadline: see realtime.WithBudget. Most waits end before its first
 // call, so it takes no initial sample, and counts the first interval in real time.
-func (t *Timeline) stopwatch() func(passed time.Duration) time.Duration {
+func (t *Timeline) stopwatch(limit time.Duration) func(passed time.Duration) time.Duration {
+	isOfTask := t.isInterrupted.Load()
 	var last *process.Usage
 	var spent time.Duration
 	return func(passed time.Duration) time.Duration {
@@ -116,7 +129,13 @@ func (t *Timeline) stopwatch() func(passed time.Duration) time.Duration {
 		if last != nil && now.IsWorking {
 			passed = max(0, min(passed, now.CPU-last.CPU))
 		}
+		if t.isInterrupted.Load() && !isOfTask { // the task has its own deadlines
+			passed = 0
+		}
 		last, spent = &now, spent+passed
+		if spent >= limit {
+			t.hasExpired.Store(true)
+		}
 		t.mutex.Lock()
 		defer t.mutex.Unlock()
 		t.needs = Needs{max(t.needs.Wait, spent), max(t.needs.Memory, now.Memory)}
@@ -162,11 +181,12 @@ func (t *Timeline) Until(ctx context.Context, condition func(context.Context) (b
 		return err
 	}
 	limit := t.MaxWait
-	end := t.Elapsed() + limit
+	began := t.Elapsed()
 	return t.Drive(ctx, WaitPolicy{NextTarget: func(ctx context.Context, idle *virtual.Idle) (time.Duration, error) {
 		if done, err := condition(ctx); done || err != nil {
 			return Arrived, err
 		}
+		end := max(began, t.Resumed) + limit
 		return end, t.errIfOver(idle, end, limit)
 	}})
 }
@@ -201,6 +221,7 @@ func (t *Timeline) Poll(
 	began, next, seen := t.Elapsed(), time.Duration(0), uint64(0)
 	return t.Drive(ctx, WaitPolicy{NextTarget: func(ctx context.Context, idle *virtual.Idle) (time.Duration, error) {
 		now := t.Elapsed()
+		began = max(began, t.Resumed)
 		if stamp, _ := t.Work.Idle(); idle != nil && stamp == seen && now < next {
 			return next, nil
 		}
@@ -326,6 +347,14 @@ func (t *Timeline) Drive(ctx context.Context, c WaitPolicy) error {
 	for move := (virtual.Move{Progress: !c.keepsPace}); ; {
 		before, _ := t.Work.Idle()
 		idle, until, err := t.step(ctx, c, move)
+		if pending, isPending := errors.AsType[interruption](err); isPending {
+			if err := t.Uninterrupted(pending); err != nil {
+				return err
+			}
+			t.AwaitsTime.Store(c.ForTime)
+			move = virtual.Move{Progress: true}
+			continue
+		}
 		if err != nil || until == Arrived {
 			return err
 		}
@@ -352,6 +381,22 @@ func (t *Timeline) Drive(ctx context.Context, c WaitPolicy) error {
 		}
 	}
 }
+
+// interruption is a task of Timeline.Interrupt, on its way from Timeline.step to Timeline.Drive.
+type interruption func() error
+
+func (interruption) Error() string { return "the wait is interrupted" }
+
+// Uninterrupted runs a task as if Interrupt had returned it.
+func (t *Timeline) Uninterrupted(task func() error) error {
+	defer t.isInterrupted.Store(t.isInterrupted.Swap(true))
+	err := task()
+	t.Resumed = t.Elapsed()
+	return err
+}
+
+// IsInterrupted reports whether a task of Interrupt is running.
+func (t *Timeline) IsInterrupted() bool { return t.isInterrupted.Load() }
 
 // whyBusy explains why a wait has run out of real time.
 func (t *Timeline) whyBusy() string {
@@ -384,6 +429,11 @@ func (t *Timeline) step(
 		over, stop := realtime.Pause(ctx, realtime.Since(began))
 		idle, err = q.await(over)
 		stop()
+		if err == nil && idle != nil && t.Interrupt != nil && !t.isInterrupted.Load() {
+			if task := t.Interrupt(); task != nil {
+				return nil, 0, interruption(task)
+			}
+		}
 		if err == nil {
 			until, err = c.NextTarget(ctx, idle)
 		}

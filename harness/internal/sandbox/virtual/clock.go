@@ -83,7 +83,6 @@ const (
 	join commandKind = iota
 	move
 	askStopped
-	askTimer
 	reset
 	proceed
 )
@@ -92,9 +91,9 @@ const (
 type answer struct {
 	ID        uint64
 	Idle      Idle
-	Some, All bool          // see Clock.Stopped
-	Left      time.Duration // see Clock.NextTimer
-	Commit    CommitStop
+	Some, All bool // see Clock.Stopped
+
+	Commit CommitStop
 }
 
 // variable is the environment variable that makes Main run the tracer process. Its value is the path of the clock's
@@ -344,12 +343,6 @@ func (p Pending) Await(giveUp <-chan struct{}) (*Idle, error) {
 	case <-giveUp:
 		return nil, nil
 	}
-}
-
-// NextTimer returns the time until the next timer of a program under test expires, or 0 if there is none. It considers
-// only timers whose duration exceeds longerThan.
-func (c *Clock) NextTimer(longerThan time.Duration) time.Duration {
-	return (<-c.send(command{Kind: askTimer, Value: int64(longerThan)})).Left
 }
 
 // Stopped reports whether some, and whether all, live threads of a process are stopped by a signal. /proc can't be used

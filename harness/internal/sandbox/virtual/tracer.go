@@ -211,15 +211,6 @@ func (tr *tracer) execute(c received) {
 			}
 		}
 		tr.send(a, "")
-	case askTimer:
-		a := answer{ID: c.ID}
-		for ti := range tr.armedTimers {
-			left := time.Duration(ti.deadline - tr.page.monotonic.Load())
-			if ti.owner.role == Worker && ti.deadline-ti.set > c.Value && (a.Left == 0 || left < a.Left) {
-				a.Left = left
-			}
-		}
-		tr.send(a, "")
 	case proceed:
 		if t := tr.threads[int(c.Value)]; t != nil && t.atCommit {
 			t.atCommit = false

@@ -72,6 +72,8 @@ func (d *database) BeforeCommit(ctx context.Context) (commit history.Operation, 
 		Request: history.Message{Raw: history.RawText(history.CommitName)},
 	}
 	commit.Names = d.withNamesOf([]string{history.CommitName}, commit.Command)
+	_, err := d.spec.Files.Stat(d.path + shm) // exists only in WAL mode
+	commit.BlocksReads = err != nil
 	return commit, missed
 }
 

@@ -76,13 +76,6 @@ func NewSetting(o Options, system *project.System) Setting {
 	return Setting{Options: o, System: system, Deadline: firstDeadline}
 }
 
-// startOfRuns is the UTC time of day at which runs start. A 15-minute outage then crosses midnight, which exposes
-// idempotency keys derived from the hour or the date.
-const startOfRuns = 23*time.Hour + 50*time.Minute
-
-// DateFor returns the virtual start time of all runs in a session that begins at now: 23:50 UTC on the same day.
-func DateFor(now time.Time) time.Time { return now.UTC().Truncate(24 * time.Hour).Add(startOfRuns) }
-
 // Logf prints a progress message, prefixed with the job's name and with secrets redacted.
 func (s Setting) Logf(format string, arguments ...any) {
 	s.Options.Log(s.Job.Prefix(": ") + s.System.Conceal(fmt.Sprintf(format, arguments...)))

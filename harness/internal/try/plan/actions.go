@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file defines the actions that the fault table in faults.go refers to. Payment actions are in payments.go.
@@ -24,12 +25,13 @@ var (
 	failover      = action{beginOutage(step.Outage{ReadOnly: true}), Traits{NeedsClock: true}}
 
 	requestRepeats    = action{write: resend}
-	duplicateRequest  = action{resend, Traits{Family: DuplicateWork}}
-	lockExpires       = action{outliveLock, Traits{Family: DuplicateWork, NeedsClock: true}}
+	duplicateRequest  = action{resend, Traits{Family: DuplicateWork, actsOnRequest: true}}
+	lockExpires       = action{outliveLock, Traits{Family: DuplicateWork, NeedsClock: true, actsOnRequest: true}}
 	callerGivesUp     = action{outliveCaller, Traits{Family: DuplicateWork, NeedsClock: true}}
 	nextRequest       = action{sendNext, Traits{Family: DuplicateWork, RunKind: oracle.Overlap}}
 	nextWebhook       = action{sendNext, Traits{RunKind: oracle.AnyOrder}}
-	clientDisconnects = action{disconnectClient, Traits{Family: ClientDisconnect}}
+	clientDisconnects = action{disconnectClient, Traits{Family: ClientDisconnect, actsOnRequest: true}}
+	clientStops       = action{stopClient, Traits{Family: ClientDisconnect, RunKind: oracle.ClientStops}}
 
 	secondWorker = action{overtake, Traits{Family: DuplicateWork, hasTwoWorkers: true}}
 	takeover     = action{awaitTakeover, Traits{Family: DuplicateWork, NeedsClock: true, hasTwoWorkers: true}}
@@ -117,7 +119,22 @@ func held(p Point) step.HeldEvent { return step.HeldEvent{Target: target(p)} }
 
 func client() step.Target { return step.Target{Worker: text(JobProgram)} }
 
-func release(s *Script, p Point) { s.Add("release", &step.Release{HeldEvent: held(p)}) }
+// clientOf returns the name of the worker that sends the request at p. It is empty for the request of a `send` step.
+func (s *Script) clientOf(p Point) yaml.Text {
+	switch {
+	case s.Job.workload == nil:
+		return client().Worker
+	case p.JobRequest.WorkerID == history.TestClient:
+		return yaml.Text{}
+	}
+	return text(p.JobRequest.Worker)
+}
+
+func release(s *Script, p Point) {
+	if p.WorkerID != history.TestClient { // see Script.holdInWorkload
+		s.Add("release", &step.Release{HeldEvent: held(p)})
+	}
+}
 
 // waitBriefly adds a step that lets the programs finish all work that is not blocked by the held event.
 func (s *Script) waitBriefly() { s.Add("wait", &step.Wait{Rest: true, Quiet: BriefWait}) }
@@ -162,9 +179,9 @@ func (s *Script) kill(p Point) {
 
 func (s *Script) restart(p Point) {
 	// Servers are left for the settle step to restart. If one fails to start, a start step would abort the run, whereas
-	// settle continues to a verdict.
-	if start := s.startOf(p.Worker); !s.Job.Requests {
-		s.Add("start", &start)
+	// settle continues to a verdict. A search restarts every worker by itself.
+	if !s.Job.Requests && s.Job.workload == nil {
+		s.Add("start", new(s.startOf(p.Worker)))
 	}
 }
 
@@ -180,6 +197,11 @@ func (s *Script) awaitRedelivery() {
 
 // killStartUp kills a server before it is ready. No job is submitted, because the server may fail to restart.
 func killStartUp(s *Script, p Point) {
+	if s.Job.workload != nil {
+		s.holdAt(p, string(history.Reply))
+		kill(s, p)
+		return
+	}
 	for _, worker := range s.Job.Workers {
 		start := *worker
 		start.Early = NameOf(worker) == p.Worker
@@ -201,7 +223,13 @@ func blackhole(s *Script, p Point) { s.Add("blackhole", &step.Blackhole{Cut: cut
 
 func delay(s *Script, p Point) { s.Add("delay", &step.Delay{HeldEvent: held(p), By: connectTime}) }
 
-func postpone(s *Script, p Point) { s.Add("postpone", &step.Postpone{HeldEvent: held(p)}) }
+func postpone(s *Script, p Point) {
+	if p.WorkerID == history.TestClient {
+		postponeSend(s, p)
+		return
+	}
+	s.Add("postpone", &step.Postpone{HeldEvent: held(p)})
+}
 
 func fail(status int) func(*Script, Point) {
 	return func(s *Script, p Point) {
@@ -246,10 +274,18 @@ func beginOutage(like step.Outage) func(*Script, Point) {
 // SecondOf returns the name of a worker's second instance, such as "mailer-2" for "mailer".
 func SecondOf(worker string) string { return worker + "-2" }
 
+// secondOf is like SecondOf, but avoids the names in a searching scenario.
+func (s *Script) secondOf(worker string) scenario.Names {
+	if s.Job.workload != nil {
+		return scenario.Names{text(s.Job.workload.unusedName(worker))}
+	}
+	return scenario.Names{text(SecondOf(worker))}
+}
+
 // startSecond starts a second instance of the worker that initiated the operation at p.
 func startSecond(s *Script, p Point) {
 	second := s.startOf(p.Origin)
-	second.As = scenario.Names{text(SecondOf(p.Origin))}
+	second.As = s.secondOf(p.Origin)
 	s.Add("start", &second)
 	if s.Job.Once { // the second instance's run is itself a job, and must finish
 		s.extra = second.As
@@ -266,7 +302,7 @@ func overtake(s *Script, p Point) {
 func awaitTakeover(s *Script, p Point) {
 	startSecond(s, p)
 	wait := &step.Takeover{Until: text(p.future.takeoverEvent)}
-	wait.Worker = scenario.Names{text(SecondOf(p.Worker))}
+	wait.Worker = s.secondOf(p.Worker)
 	s.Add("takeover", wait)
 }
 
@@ -306,7 +342,7 @@ func outliveLock(s *Script, p Point) {
 		s.Add("advance", &step.Advance{By: length})
 		return
 	}
-	s.Add("resend", &step.Resend{Target: client(), Patient: length > maxClientWait})
+	s.Add("resend", &step.Resend{Worker: s.clientOf(p), Patient: length > maxClientWait})
 	s.Add("advance", &step.Advance{By: length})
 	resend(s, p)
 }
@@ -391,6 +427,11 @@ func restartBroker(s *Script, p Point) {
 }
 
 func reverseMessages(s *Script, p Point) {
+	if s.Job.workload != nil {
+		s.openUpTo(p.before)
+		s.atBroker(p.To, step.Reorder)
+		return
+	}
 	s.addSQL(1)
 	s.addSender(1, "run")
 	s.atBroker(p.To, step.Reorder)
@@ -398,15 +439,20 @@ func reverseMessages(s *Script, p Point) {
 }
 
 // resend sends a duplicate of the client's current request and lets the server handle it.
-func resend(s *Script, _ Point) {
-	s.Add("resend", &step.Resend{Target: client()})
+func resend(s *Script, p Point) {
+	s.Add("resend", &step.Resend{Worker: s.clientOf(p)})
 	s.waitBriefly()
 }
 
 // sendNext sends the client's next request early, with the URL, headers and body recorded in the baseline.
 func sendNext(s *Script, p Point) {
 	next := p.JobRequest.Next
-	send := &step.Send{To: text(next.To), For: text(JobProgram), Body: next.Sent.Body}
+	if next.WorkerID == history.TestClient {
+		s.begin(p.params.otherSend)
+		s.waitBriefly()
+		return
+	}
+	send := &step.Send{To: text(next.To), For: s.clientOf(p), Body: next.Sent.Body}
 	send.SetTarget(next.Verb, next.Sent.URL)
 	for _, name := range sortedKeys(next.Sent.Header) {
 		if !slices.Contains([]string{"Content-Length", "Connection", "Expect", "User-Agent"}, name) {
@@ -417,9 +463,27 @@ func sendNext(s *Script, p Point) {
 	s.waitBriefly()
 }
 
-// disconnectClient kills the client and gives the server time to notice the closed connection.
-func disconnectClient(s *Script, _ Point) {
-	s.Add("kill", &step.Kill{Target: client()})
+// disconnectClient kills the client, or closes the connection of a `send` step, and gives the server time to notice.
+func disconnectClient(s *Script, p Point) {
+	if name := s.clientOf(p); name.Value == "" {
+		s.Add("resend", &step.Resend{Disconnect: true})
+	} else {
+		s.Add("kill", &step.Kill{Target: step.Target{Worker: name}})
+	}
+	s.waitBriefly()
+}
+
+// stopClient makes the client send neither the request at p nor any later one.
+func stopClient(s *Script, p Point) {
+	if s.Job.workload != nil {
+		s.dropLaterRequests(p)
+	}
+	if p.WorkerID == history.TestClient {
+		s.Steps = s.Steps[:len(s.Steps)-1]
+		s.changeWorkload()
+		return
+	}
+	leave(s, p)
 	s.waitBriefly()
 }
 
@@ -429,7 +493,7 @@ func SendLate(s *Script, p Point) {
 	s.holdAt(p, string(history.Request))
 	s.pause(downtime)
 	s.AwaitQuiescence()
-	s.Add("resend", &step.Resend{Target: client()})
+	s.Add("resend", &step.Resend{Worker: s.clientOf(p)})
 	s.AwaitQuiescence()
 	release(s, p)
 }

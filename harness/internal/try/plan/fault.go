@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
@@ -19,6 +20,8 @@ type Fault struct {
 	// Name is the fault kind that --only and --skip select, such as "killed". Several rows may share a kind.
 	Name string
 	at   pointKind
+	// scope limits the row to `try` or to searches.
+	scope scope
 	// needs selects the points at which the fault is possible. Nil selects every point of the kinds in at.
 	needs predicate
 	// likely selects the points at which the fault is likely to reveal a new bug. The others require --all. Nil selects
@@ -56,6 +59,17 @@ type Fault struct {
 // it as part of [Planned.Key], so it must not change when the row is moved or reworded.
 type FaultID string
 
+// scope says who injects a fault. The zero value stands for both `try` and searches.
+type scope int
+
+const (
+	// onlyInTry marks a fault that needs a second job or a --job command, or that changes a workload so much that its
+	// checks may no longer describe a correct outcome.
+	onlyInTry scope = iota + 1
+	// onlyInSearch marks a fault that only a searching scenario injects.
+	onlyInSearch
+)
+
 // predicate reports whether an injection point satisfies a condition of the fault table.
 type predicate func(pl *Plan, p Point) bool
 
@@ -87,6 +101,7 @@ type Traits struct {
 	isDefiniteFailure bool // the error tells the worker that its request had no effect
 	twoAtOnce         bool // two jobs are submitted before the workers start
 	hasTwoWorkers     bool // a second instance of the worker is started
+	actsOnRequest     bool // the client's latest request is duplicated or cut off
 }
 
 // and merges the traits of two consecutive actions. Where both set a value, next takes precedence.
@@ -101,6 +116,7 @@ func (t Traits) and(next Traits) Traits {
 		isDefiniteFailure: t.isDefiniteFailure || next.isDefiniteFailure,
 		twoAtOnce:         t.twoAtOnce || next.twoAtOnce,
 		hasTwoWorkers:     t.hasTwoWorkers || next.hasTwoWorkers,
+		actsOnRequest:     t.actsOnRequest || next.actsOnRequest,
 	}
 }
 
@@ -175,16 +191,21 @@ func (f Fault) appliesAt(pl *Plan, p Point) bool {
 		return false
 	case p.BeforeJob && isAboutJob:
 		return false
-	case p.Observed && p.PointKind != atBuyer && (!isCommit(p) || f.Family != Crash):
+	case p.Observed && p.PointKind != atBuyer && (!isCommit(p) || f.Family != Crash && f.FaultID != sideDuringSideID):
 		return false // an SQLite commit has no connection to break, and blocks all other writers while it is held
+	case pl.search == nil && !f.IsOfTry(), pl.search != nil && !f.appliesInSearch(pl, p):
+		return false
 	}
 	return f.needs.holdsAt(pl, p)
 }
 
-// Kinds returns the distinct fault kinds, such as "killed", in the order of the fault table.
+// IsOfTry reports whether `try` injects the fault. Otherwise only a search does.
+func (f Fault) IsOfTry() bool { return f.scope != onlyInSearch }
+
+// Kinds returns the distinct fault kinds of `try`, such as "killed", in the order of the fault table.
 func Kinds() (names []string) {
 	for _, f := range Faults {
-		if !slices.Contains(names, f.Name) {
+		if !slices.Contains(names, f.Name) && f.IsOfTry() {
 			names = append(names, f.Name)
 		}
 	}
@@ -196,7 +217,8 @@ func Table() string {
 	table := "| kind | round | at | fault | typical bug |\n|---|---|---|---|---|\n"
 	for _, f := range Faults {
 		round, _ := f.position()
-		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Name, round, f.at, f.Description, f.typicalBug)
+		only := map[scope]string{onlyInTry: " (only `try`)", onlyInSearch: " (only a search)"}[f.scope]
+		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Name, round, f.at, f.Description+only, f.typicalBug)
 	}
 	return table
 }
@@ -213,6 +235,8 @@ type Planned struct {
 	Pair string
 	// Follows is set for a next-job fault. It is the key of the fault that is injected before the second job.
 	Follows string
+
+	slowFor time.Duration // see WithExactTimers
 
 	row    int      // index into Faults
 	covers coverage // what the fault tests: see coverageOf
@@ -350,8 +374,11 @@ func (p Planned) Site() string {
 	if server != "" {
 		where += " of " + server
 	}
-	if p.nth > 1 {
-		where += fmt.Sprintf(" (occurrence %d)", p.nth)
+	if nth := p.nth + p.uncounted; nth > 1 {
+		where += fmt.Sprintf(" (occurrence %d)", nth)
+	}
+	if p.Incarnation > 1 && p.of != nil && p.of.search != nil {
+		where += fmt.Sprintf(" in its start %d", p.Incarnation)
 	}
 	if p.BeforeJob {
 		where += " during startup"

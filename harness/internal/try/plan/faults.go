@@ -22,11 +22,11 @@ const (
 
 func during(actions ...action) []action { return actions }
 
-// Faults is the fault table: every fault that `try` can inject. To add a fault, add a row with a new ID, and list it
+// Faults is the fault table: every fault that `try` or a search can inject. To add a fault, add a row with a new ID, and list it
 // in rounds.go. Actions are defined in actions.go, and predicates in predicates.go.
 var Faults = allWithTraits([]Fault{
 	{
-		FaultID: "late-sender-commit", Name: "sender-slow",
+		FaultID: "late-sender-commit", Name: "sender-slow", scope: onlyInTry,
 		at: AtSender, likely: commitsAfterPush, endsWithFix: true,
 		end:         senderIsHeld,
 		Description: "COMMIT delayed until the workers have seen the job",
@@ -83,7 +83,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "swapped-webhook", Name: "reordered",
-		at: atRequest, needs: hasLaterEvent,
+		at: atRequest, needs: hasLaterEvent, adjust: followsOvertaker,
 		Phase: request, end: postponed.allowing(oracle.AnyOrder),
 		Description: "webhook overtaken by the next one",
 		typicalBug:  "an old event overwrites a newer one",
@@ -97,7 +97,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "reset-webhook", Name: "connection-reset",
-		at: atRequest, needs: isSentOnce,
+		at: atRequest, needs: isSentOnce, scope: onlyInTry,
 		Phase: request, end: severed.allowing(oracle.Missed),
 		Description: "connection reset during webhook delivery",
 		typicalBug:  "relies on a sender that never retries",
@@ -153,7 +153,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "overlapping-request", Name: "overlap",
-		at: anyChange, needs: mayOverlap, likely: mayBeStale,
+		at: anyChange, needs: mayOverlap, likely: mayBeStale, scope: onlyInTry,
 		Phase: request, meanwhile: during(nextRequest), end: released,
 		Description: "overlap with the client's next request",
 		typicalBug:  "a webhook and the buyer's return both create the order",
@@ -172,7 +172,7 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "check-then-act without a lock",
 	},
 	{
-		FaultID: "race-two-workers", Name: "race",
+		FaultID: "race-two-workers", Name: "race", scope: onlyInTry,
 		at: anyChange, needs: hasSecondJob, likely: mayBeStale,
 		Phase: request, meanwhile: during(jobForSecondWorker), end: released,
 		Description: "race with a second job",
@@ -208,7 +208,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "late-webhooks", Name: "late-webhook",
-		at:          atWebhooks,
+		at: atWebhooks, needs: mayBeWithheld,
 		end:         webhooksLate,
 		Description: "webhooks delayed by an hour",
 		typicalBug:  "has already abandoned the order",
@@ -290,13 +290,13 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "swapped-request", Name: "reordered",
-		at: atRequest, needs: hasLaterRequest,
+		at: atRequest, needs: hasLaterRequest, scope: onlyInTry,
 		Phase: request, end: postponed.allowing(oracle.Swapped),
 		Description: "request overtaken by the next one to the same route",
 		typicalBug:  "drops a refund that arrives before its payment",
 	},
 	{
-		FaultID: "sender-crash", Name: "sender-killed",
+		FaultID: "sender-crash", Name: "sender-killed", scope: onlyInTry,
 		at: AtSender, likely: leavesPartialState,
 		end:         senderIsKilled,
 		Description: "crash of the job's command, without a retry",
@@ -304,7 +304,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "next-webhook-before-reply", Name: "overlap",
-		at: atCall, needs: precedesWebhook,
+		at: atCall, needs: precedesWebhook, adjust: movesNextRequest,
 		Phase: reply, meanwhile: during(nextWebhook), end: released,
 		Description: "next webhook delivered before the reply",
 		typicalBug:  "drops a webhook for an order that does not exist yet",
@@ -345,7 +345,7 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "checks only the status of the whole request",
 	},
 	{
-		FaultID: "reset-first-of-two", Name: "one-fails",
+		FaultID: "reset-first-of-two", Name: "one-fails", scope: onlyInTry,
 		at: anyCall | AtWrite, needs: mayBeInBatch,
 		Phase: request, end: firstOfTwoSevered,
 		Description: "connection reset while processing the first of two messages",
@@ -359,14 +359,14 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "a queue or message is not durable",
 	},
 	{
-		FaultID: "race-after-claim-two-workers", Name: "race",
+		FaultID: "race-after-claim-two-workers", Name: "race", scope: onlyInTry,
 		at: AtWrite, needs: mayRaceAfterTaking,
 		Phase: reply, meanwhile: during(jobForSecondWorker), end: released,
 		Description: "second job on a second worker, right after the claim",
 		typicalBug:  "processes jobs that it has not claimed",
 	},
 	{
-		FaultID: "race-after-claim-one-worker", Name: "race",
+		FaultID: "race-after-claim-one-worker", Name: "race", scope: onlyInTry,
 		at: AtWrite, needs: mayRaceAfterTaking,
 		Phase: reply, meanwhile: during(jobForSameWorker), end: released,
 		Description: "second job on the same worker, right after the claim",
@@ -422,7 +422,7 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "treats an unknown outcome as a failure",
 	},
 	{
-		FaultID: "stored-error", Name: "error-after",
+		FaultID: "stored-error", Name: "stored-error",
 		at: atCall, needs: keepsErrors,
 		Phase: reply, end: errorIsKept,
 		Description: "HTTP 500 although the call succeeded, replayed for the same key",
@@ -435,6 +435,21 @@ var Faults = allWithTraits([]Fault{
 		Description: "process pause until the lease expires",
 		typicalBug:  "continues a job that it no longer owns",
 	},
+	{
+		FaultID: "pause-after-call", Name: "pause", scope: onlyInSearch,
+		at: anyCall, needs: mayFreezeAtCall,
+		Phase: reply, end: frozen,
+		Description: "process pause at the reply, until the lease expires",
+		typicalBug:  "overwrites the result of the worker that took over",
+	},
+	{
+		FaultID: "plain-hold", Name: "hold", scope: onlyInSearch,
+		at:    anyChange,
+		Phase: request, meanwhile: during(consumersRun), end: released,
+		Description: "delay of a few seconds, while the process continues",
+		typicalBug:  "overwrites what a webhook has saved meanwhile",
+	},
+	sideDuringSide,
 	{
 		FaultID: "reply-after-lease", Name: "slow",
 		at: anyCall | AtRead, needs: followsClaim,
@@ -515,7 +530,7 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "assumes that the write succeeded",
 	},
 	{
-		FaultID: "race-one-worker", Name: "race",
+		FaultID: "race-one-worker", Name: "race", scope: onlyInTry,
 		at: anyChange, needs: mayRaceAlone, likely: followsReadOrCalls,
 		Phase: request, meanwhile: during(jobForSameWorker), end: released,
 		Description: "race with a second job on the same worker",
@@ -537,14 +552,14 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "client-stops", Name: "abandoned",
-		at: atRequest, needs: consumesRecord, likely: consumesPolledRecord,
-		Phase: request, end: clientDisconnects.allowing(oracle.ClientStops),
+		at: atRequest, needs: consumesRecord, likely: consumesPolledRecord, adjust: dropsLaterRequests,
+		Phase: request, end: clientStops,
 		Description: "client that stops between two requests",
 		typicalBug:  "only the second request sends the queued message",
 	},
 	{
 		FaultID: "permanent-error", Name: "refused",
-		at: atCall, needs: mayBeRejected,
+		at: atCall, needs: mayBeRejected, adjust: rejectsOneCall,
 		end:         permanentlyRejected,
 		Description: "permanent error (HTTP 400 or SMTP 554), then a second job",
 		typicalBug:  "one bad job blocks all others",

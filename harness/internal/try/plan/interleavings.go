@@ -41,7 +41,10 @@ var (
 // interleaving returns a fault table row that runs two pieces of work concurrently. The plan later supplies the steps,
 // and replaces the placeholders JOB, OTHER and REQUEST in the description.
 func interleaving(id FaultID, text, bug string) Fault {
-	return Fault{FaultID: id, Name: "race", at: atInterleaving, Phase: request, Description: text, typicalBug: bug}
+	return Fault{
+		FaultID: id, Name: "race", scope: onlyInTry, at: atInterleaving, Phase: request,
+		Description: text, typicalBug: bug,
+	}
 }
 
 // interleavingAt plans f, a race between two pieces of work, at injection point p. The parameter of is the plan that

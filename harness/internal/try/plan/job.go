@@ -44,6 +44,8 @@ type Job struct {
 	Interleaves bool
 	// steps is set if the job comes from a scenario file. The steps replace SQL and Command, and start the workers.
 	steps []scenario.Step
+	// workload is set if the job is that of a searching scenario.
+	workload *Workload
 
 	Workers []*step.Start // start steps of the workers under test, which are restarted if they exit
 	Servers []string      // programs that listen on a port
@@ -276,8 +278,9 @@ func (j Job) Prepares(worker string) bool {
 // moment, as in "the second commit since idled".
 const (
 	prepared = history.PreparedMark
-	idled    = "idled"  // just before the clock jumps to a timer
-	joined   = "joined" // just before the concurrent job is submitted
+	counting = "counting" // after a worker's last empty query: see Plan.addressAfterEmptyQueries
+	idled    = "idled"    // just before the clock jumps to a timer
+	joined   = "joined"   // just before the concurrent job is submitted
 )
 
 // AfterPreparation returns h without the operations that completed before the job's predecessors had finished.

@@ -15,7 +15,7 @@ import (
 var (
 	// jobCommitsLate applies to a job that is submitted with SQL, or by a command that writes to the database.
 	jobCommitsLate = Fault{
-		FaultID: "late-job-commit", Name: "late-commit",
+		FaultID: "late-job-commit", Name: "late-commit", scope: onlyInTry,
 		at: atJob, end: action{commitLate, Traits{RunKind: oracle.Race}},
 		Description: "two jobs that commit in reverse order",
 		typicalBug:  "polls only above the highest ID seen",
@@ -23,7 +23,7 @@ var (
 	// rowCommitsLate applies to a row inserted by a request handler. An autocommit INSERT allocates the ID and commits
 	// with no event in between, so the database server has to block it instead of a breakpoint.
 	rowCommitsLate = Fault{
-		FaultID: "late-row-commit", Name: "late-commit",
+		FaultID: "late-row-commit", Name: "late-commit", scope: onlyInTry,
 		at: AtWrite | inTransaction, needs: mayHoldInsert,
 		end:         action{holdInsert, Traits{RunKind: oracle.Race, NeedsClock: true, HoldsInsert: true}},
 		Description: "row committed after one with a higher ID",

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -15,7 +16,7 @@ import (
 
 var (
 	nextJob = Fault{
-		FaultID: "next-job", Name: "next-job",
+		FaultID: "next-job", Name: "next-job", scope: onlyInTry,
 		at: atOther, end: nextJobComes,
 		Description: "another fault, then a second job",
 		typicalBug:  "never listens for work again",
@@ -124,8 +125,9 @@ func (pl *Plan) wordOf(p Point) (best string) {
 }
 
 // mayBeRejected selects the first call to each endpoint, if the fake can tell it from the second job's call.
+// A search has no second job, so its checks must say what a rejection may leave behind.
 func mayBeRejected(pl *Plan, p Point) bool {
-	if p.params.word == "" {
+	if p.params.word == "" && pl.search == nil {
 		return false
 	}
 	return !p.Routine && !p.Call.ByBuyer && pl.isFirstOfItsName(p)
@@ -133,5 +135,26 @@ func mayBeRejected(pl *Plan, p Point) bool {
 
 func reject(s *Script, p Point) {
 	s.openAfter("reject", &step.Reject{Call: text(p.Event), With: text(p.params.word)})
-	addNextJob(s)
+	if s.Job.workload == nil {
+		addNextJob(s)
+	}
+}
+
+// rejectsOneCall adjusts p in a search, so that the service rejects only its call. That takes a token from the scenario's
+// text which no other call with that name contains. Without one, the service rejects them all.
+func rejectsOneCall(pl *Plan, p Point) Point {
+	if pl.search == nil {
+		return p
+	}
+	written := history.WordsOf(strings.Join(pl.search.scenario.Source, "\n"))
+	for _, word := range p.CallWords() {
+		isShared := slices.ContainsFunc(pl.Baseline().Calls(p.Event), func(other *history.Operation) bool {
+			return other.ID != p.ID && slices.Contains(other.CallWords(), word)
+		})
+		isBetter := cmp.Or(len(word)-len(p.params.word), cmp.Compare(p.params.word, word)) > 0
+		if slices.Contains(written, word) && !isShared && isBetter {
+			p.params.word = word
+		}
+	}
+	return p
 }

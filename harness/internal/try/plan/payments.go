@@ -149,7 +149,13 @@ func sendsWebhook(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(Deliveries(pl.Baseline()), isCaused)
 }
 
-func hasSeveralWebhooks(pl *Plan, _ Point) bool {
+// mayBeWithheld is false if the steps of a search would withhold a webhook for many hours.
+func mayBeWithheld(_ *Plan, p Point) bool { return !p.params.comesEarly }
+
+func hasSeveralWebhooks(pl *Plan, p Point) bool {
+	if pl.search != nil {
+		return p.params.webhooks > 1 && mayBeWithheld(pl, p)
+	}
 	return len(Deliveries(AfterPreparation(pl.Baseline()))) > 1
 }
 
@@ -285,27 +291,41 @@ func letExpire(s *Script, p Point) {
 	s.pause(24 * time.Hour)
 }
 
-func leave(s *Script, p Point) { s.Add("kill", &step.Kill{Target: target(p)}) }
+// leave kills a client for good.
+func leave(s *Script, p Point) {
+	s.Add("kill", &step.Kill{Target: target(p), Final: s.Job.workload != nil})
+}
 
-func repeatWebhooks(s *Script, _ Point) {
+// awaitWebhooks adds the steps during which the webhooks at p are sent.
+func (s *Script) awaitWebhooks(p Point) {
+	if p.params.comesLate {
+		s.settle(&step.Settle{Briefly: true})
+	}
+	s.AwaitQuiescence()
+}
+
+func repeatWebhooks(s *Script, p Point) {
 	s.onEvents = step.Repeat
 	s.Open(1)
+	if s.window.from > 0 { // leaves out the earlier webhooks
+		s.insertBeforeJob(0, history.MarkStep, &step.Mark{As: text(counting)})
+	}
 	if !s.Job.IsStripeJob() {
-		s.AwaitQuiescence()
+		s.awaitWebhooks(p)
 		s.webhooks(step.Repeat)
 	}
 }
 
 // withholdWebhooks returns an action that runs the job without webhooks, and delivers them after delay.
 func withholdWebhooks(delay time.Duration, do string) func(*Script, Point) {
-	return func(s *Script, _ Point) {
+	return func(s *Script, p Point) {
 		s.onEvents = do
 		if s.Job.IsStripeJob() {
 			s.Open(1)
 			return
 		}
 		s.openAfter("webhooks", &step.Webhooks{Action: step.Withhold})
-		s.AwaitQuiescence()
+		s.awaitWebhooks(p)
 		if delay > 0 {
 			s.passHours(delay)
 		}

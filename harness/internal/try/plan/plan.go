@@ -11,6 +11,9 @@
 //   - stripe.go defines the jobs that Stripe initiates, and the subscription checks.
 //   - severity.go estimates what each point puts at risk; order.go selects the faults, and rounds.go orders them.
 //   - outline.go detects changed points; left_out.go explains why an operation gets no fault.
+//
+// A searching scenario uses the same fault table. Its job is a [Workload], and [NewSearch] finds its points. sides.go
+// has the faults that rearrange its steps.
 package plan
 
 import (
@@ -39,6 +42,7 @@ type Plan struct {
 	concurrent    []*Plan        // jobs that are interleaved with this one: see Interleave
 	earlier       []*Plan        // see SetEarlierJobs
 	independent   []string       // names of jobs that could run concurrently, but share no data
+	search        *searchFacts   // nil unless the plan is for a searching scenario
 	reasons       map[int]string // why an operation is not an injection point, by operation ID
 	// Changed lists the operation IDs of the points that differ from the saved outline. Touched lists the points with a
 	// modified source file on their call stack.

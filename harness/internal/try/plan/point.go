@@ -81,6 +81,11 @@ type Address struct {
 	BeforeJob bool
 	before    int             // the number of the job's steps that precede the breakpoint
 	pauses    []time.Duration // the clock jumps after those steps that lead to the point, one per timer
+
+	// The following are set only in a search.
+	window     window // the steps around the point
+	uncounted  int    // the number of events that precede since
+	markBefore int    // if since is counting: the index of the step that the mark precedes
 }
 
 // Provenance records what caused the operation at an injection point.
@@ -134,6 +139,15 @@ type faultParams struct {
 	lockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
 	offerLasts time.Duration // how long the buyer can delay the payment
 	word       string        // a token that only the first job's call contains, or empty: see wordOf
+
+	// The following are set only in a search.
+	webhooks   int   // the number of deliveries in the point's window
+	comesEarly bool  // one of them comes hours before the window ends
+	comesLate  bool  // one of them comes minutes after the last step
+	otherSend  int   // the index of the `send` step that is reordered with the point's request
+	laterSends []int // the indexes of the steps that a client leaves out
+	// otherSideLasts is the quiet period after which the other side of a race has finished or blocks.
+	otherSideLasts time.Duration
 }
 
 // isServed reports whether p is inside a request or webhook handler. A second worker cannot take over such work.

@@ -615,6 +615,9 @@ func eventOf(
 	if len(op.Names) > 0 {
 		name = op.Names[0]
 		counted = replied(func(other *history.Operation) bool { return other.Has(name) })
+		if !op.Replied() {
+			return name, op.At(history.Request).Nth(name), counted
+		}
 		return name, op.At(history.Reply).Nth(name), counted
 	}
 	commands := op.Commands()
@@ -632,6 +635,10 @@ func eventOf(
 // reach sets the position of p's breakpoint among the job's steps: just before the step during which p occurs. It
 // returns what prevents a breakpoint there, if anything does.
 func (p *Point) reach(pl *Plan) obstacle {
+	if pl.search != nil {
+		pl.search.place(p)
+		return reachable
+	}
 	opening := &Script{Job: pl.Job}
 	opening.Open(1)
 	opening.dropLastRest()

@@ -74,6 +74,9 @@ func mayFreeze(pl *Plan, p Point) bool {
 	return p.past.endsWithObserved && followsClaim(pl, p)
 }
 
+// mayFreezeAtCall selects the calls after a claim that mayFreeze leaves out.
+func mayFreezeAtCall(pl *Plan, p Point) bool { return followsClaim(pl, p) && !mayFreeze(pl, p) }
+
 func keepsRunning(pl *Plan, p Point) bool { return !exitsByItself(pl, p) }
 
 // isStatement reports whether p is one of the job's store operations other than COMMIT.

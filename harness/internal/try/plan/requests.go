@@ -32,21 +32,25 @@ type JobRequest struct {
 // RequestsOf returns the client requests of a baseline run in order, without their retries.
 func RequestsOf(baseline history.History) (requests []*JobRequest) {
 	for _, op := range baseline.Operations {
-		if op.Sending != len(requests)+1 || len(op.Names) == 0 {
-			continue
+		if op.Sending == len(requests)+1 && len(op.Names) > 0 {
+			requests = addRequest(requests, op, baseline)
 		}
-		r := &JobRequest{Operation: op}
-		r.reaches = baseline.Any(func(other *history.Operation) bool {
-			return r.spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
-		})
-		for _, earlier := range requests {
-			if earlier.Next == nil && r.reaches {
-				earlier.Next = r
-			}
-		}
-		requests = append(requests, r)
 	}
 	return requests
+}
+
+// addRequest appends the request op, and links the earlier requests to it.
+func addRequest(requests []*JobRequest, op *history.Operation, baseline history.History) []*JobRequest {
+	r := &JobRequest{Operation: op}
+	r.reaches = baseline.Any(func(other *history.Operation) bool {
+		return r.spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
+	})
+	for _, earlier := range requests {
+		if earlier.Next == nil && r.reaches {
+			earlier.Next = r
+		}
+	}
+	return append(requests, r)
 }
 
 // spans reports whether op starts between r and its response.
@@ -196,7 +200,7 @@ func isSentOnce(_ *Plan, p Point) bool {
 // overtaker returns the request that may be reordered before r, or nil. That is the next request with the same method,
 // provided that it has the same route or GraphQL operation but different content.
 func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
-	later := pl.Requests[r.Sending:]
+	later := pl.Requests[slices.Index(pl.Requests, r)+1:]
 	at := slices.IndexFunc(later, func(next *JobRequest) bool { return next.Verb == r.Verb })
 	if at < 0 || !r.changes {
 		return nil
@@ -213,7 +217,7 @@ func (pl *Plan) overtaker(r *JobRequest) *JobRequest {
 // hasLaterEvent selects a webhook that can be reordered with the next one.
 func hasLaterEvent(pl *Plan, p Point) bool {
 	next := pl.overtaker(p.JobRequest)
-	return next != nil && p.Sent.IsEvent && next.Sent.IsEvent
+	return next != nil && p.Sent.IsEvent && next.Sent.IsEvent && pl.canMove(next, p.JobRequest)
 }
 
 // hasLaterRequest selects an ordinary request that can be reordered with the next one, because the next one does not
@@ -271,7 +275,7 @@ func precedesWebhook(pl *Plan, p Point) bool {
 		isBetween := p.ID < op.ID && op.ID < next.ID
 		return isBetween && op.To == p.To && IsServiceChange(op)
 	}
-	return next != nil && next.Sent.IsEvent && !pl.Baseline().Any(isLaterCall)
+	return next != nil && next.Sent.IsEvent && pl.canMove(next, p.JobRequest) && !pl.Baseline().Any(isLaterCall)
 }
 
 // mayOverlap selects the points in a request handler during which the client's next request can be replayed. That
@@ -340,8 +344,13 @@ func (pl *Plan) recordsConsumedBy(r *JobRequest) (records []*compare.Entity) {
 }
 
 // consumesRecord selects a request that finishes work which an earlier request left pending. Webhooks are excluded,
-// because their sender retries.
+// because their sender retries. A search need not guess: it selects each request that follows a change.
 func consumesRecord(pl *Plan, p Point) bool {
+	if pl.search != nil {
+		isEarlierChange := func(r *JobRequest) bool { return r.ID < p.ID && r.changes }
+		return !p.Sent.IsEvent &&
+			slices.ContainsFunc(pl.Requests, isEarlierChange)
+	}
 	return !p.Sent.IsEvent && len(pl.recordsConsumedBy(p.JobRequest)) > 0
 }
 

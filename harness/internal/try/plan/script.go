@@ -1,9 +1,9 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 
@@ -36,29 +36,27 @@ type Script struct {
 	lead     *Job
 	onEvents string // step.Repeat or step.Reverse to apply to the webhooks of Job.Acts, or empty
 
-	twoAtOnce bool // two jobs are submitted before the workers start
+	window    window // in a search, the steps that Open adds, and where the fault begins; zero for all steps
+	twoAtOnce bool   // two jobs are submitted before the workers start
 	options   RunOptions
 	SlowFor   time.Duration // how long a confirmation run holds a reply: see outliveLease
 }
 
-// Add appends a step with a shallow copy of action. Preparing a scenario mutates its steps, so scenarios must not share
-// them.
+// Add appends a step with a copy of action.
 func (s *Script) Add(kind string, action scenario.Action) {
-	copied := reflect.New(reflect.TypeOf(action).Elem())
-	copied.Elem().Set(reflect.ValueOf(action).Elem())
-	s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: copied.Interface().(scenario.Action)})
+	s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: action}.Clone())
 }
 
 // addAll appends a copy of each step.
 func (s *Script) addAll(steps []scenario.Step) {
 	for _, each := range steps {
-		s.Add(each.Kind, each.Action)
+		s.Steps = append(s.Steps, each.Clone())
 	}
 }
 
 // AwaitQuiescence appends a step that waits until the workers are quiescent, unless the last step is already a wait.
 func (s *Script) AwaitQuiescence() {
-	if len(s.Steps) == 0 || s.Steps[len(s.Steps)-1].Kind != "wait" {
+	if last := len(s.Steps) - 1; last < 0 || s.Steps[last].Kind != "wait" || !isOfFault(s.Steps[last]) {
 		s.Add("wait", &step.Wait{Rest: true, Quiet: step.FirstQuiet})
 	}
 }
@@ -177,7 +175,7 @@ func (s *Script) open(jobs []int) {
 		s.Steps = append(s.Steps, s.BeforeJob...)
 	}
 	if s.Job.steps != nil {
-		s.addAll(s.Job.steps)
+		s.openUpTo(cmp.Or(s.window.to, len(s.Job.steps)))
 		return
 	}
 	for _, n := range jobs {
@@ -246,8 +244,10 @@ func (s *Script) openAfter(kind string, action scenario.Action) {
 	s.insertBeforeJob(begins, kind, action)
 }
 
-// insertBeforeJob inserts a step after the job's predecessors, or at index at if there are none.
+// insertBeforeJob inserts a step after the job's predecessors, or at index at if there are none. In a search, it inserts
+// the step at the beginning of the window.
 func (s *Script) insertBeforeJob(at int, kind string, action scenario.Action) {
+	at += s.window.from
 	if s.Job.HasPredecessor() {
 		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
 	}
@@ -279,6 +279,10 @@ func (s *Script) OpenTwo() {
 
 // holdAt appends the job's steps up to injection point p, and a breakpoint that holds the worker at the given phase.
 func (s *Script) holdAt(p Point, phase string) {
+	if s.Job.workload != nil {
+		s.holdInWorkload(p, phase)
+		return
+	}
 	plain, whole := &Script{Job: s.Job}, &Script{Job: s.Job, ForTwo: s.ForTwo, lead: s.lead}
 	plain.Open(1)
 	whole.Open(1)
@@ -294,6 +298,24 @@ func (s *Script) holdAt(p Point, phase string) {
 	}
 	s.awaitTimeOf(p)
 	s.breakAt(p, phase)
+}
+
+// holdInWorkload is holdAt for a search. Its breakpoint interrupts the step during which p comes, so no step has to lead
+// there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
+func (s *Script) holdInWorkload(p Point, phase string) {
+	s.openUpTo(p.before)
+	if p.WorkerID == history.TestClient {
+		return
+	}
+	if p.since == counting {
+		mark := scenario.Step{At: s.Steps[0].At, Kind: history.MarkStep, Action: &step.Mark{As: text(counting)}}
+		s.Steps = slices.Insert(s.Steps, p.markBefore, mark)
+	}
+	s.breakAt(p, phase)
+	breakpoint := s.Steps[len(s.Steps)-1].Action.(*step.Breakpoint)
+	if p.since == "" && breakpoint.Contains == "" && p.Incarnation == 1 && !p.isCalled() {
+		breakpoint.Worker = append(breakpoint.Worker, s.Job.workload.rivalsOf(p.Worker)...)
+	}
 }
 
 // awaitTimeOf appends steps that advance the clock until p is due. If p is in a later execution of a cron-like program,
@@ -321,7 +343,7 @@ func (s *Script) breakAt(p Point, phase string) {
 		breakpoint.Contains = p.unlikePolls
 	}
 	breakpoint.Since = text(p.since)
-	if p.since == JobProgram {
+	if p.since == JobProgram && s.Job.workload == nil {
 		breakpoint.Since = text(s.Job.worker())
 	}
 	s.Add("breakpoint", breakpoint)
@@ -329,6 +351,10 @@ func (s *Script) breakAt(p Point, phase string) {
 
 // startOf returns the script's start step for the named worker. That step must exist.
 func (s *Script) startOf(worker string) step.Start {
+	if s.Job.workload != nil {
+		started := workersOf(s.Steps)
+		return *started[slices.IndexFunc(started, func(start *step.Start) bool { return NameOf(start) == worker })]
+	}
 	at := slices.IndexFunc(s.Steps, func(each scenario.Step) bool {
 		return each.Kind == "start" && NameOf(each.Action.(*step.Start)) == worker
 	})
@@ -351,6 +377,11 @@ func (s *Script) Settle() {
 func (s *Script) settle(settle *step.Settle) {
 	s.addAll(s.later)
 	s.later = nil
+	if s.Job.workload != nil {
+		settle.Worker, settle.Jobs = supervised(s.Steps)
+		s.Add("settle", settle)
+		return
+	}
 	s.dropLastRest()
 	for _, worker := range s.Job.Workers {
 		settle.Worker = append(settle.Worker, text(NameOf(worker)))

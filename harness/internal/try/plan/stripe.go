@@ -198,7 +198,7 @@ var (
 		typicalBug:  "the customer keeps access",
 	}
 	endsAfterResubscribing = Fault{
-		FaultID: "subscription-replaced", Name: Stripe,
+		FaultID: "subscription-replaced", Name: Stripe, scope: onlyInTry,
 		at: atSubscription, needs: maySubscribeAgain,
 		end:         lifeOfSubscription(oracle.Resubscribed, subscribeAgain),
 		Description: "new subscription before the cancelled one ends",
@@ -237,9 +237,10 @@ func subscribes(pl *Plan, _ Point) bool {
 func maySubscribeAgain(pl *Plan, p Point) bool { return subscribes(pl, p) && pl.Job.Command != "" }
 
 // mayLeaveSubscription selects a job that runs while a subscription already exists, or that starts a second one.
+// The workload of a search may do anything after it has subscribed.
 func mayLeaveSubscription(pl *Plan, _ Point) bool {
 	all := len(pl.Baseline().Subscriptions())
-	return all > 1 || all > len(AfterPreparation(pl.Baseline()).Subscriptions())
+	return pl.search != nil || all > 1 || all > len(AfterPreparation(pl.Baseline()).Subscriptions())
 }
 
 func (s *Script) openAndAct(acts ...stripe.Act) {

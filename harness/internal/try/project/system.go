@@ -387,7 +387,7 @@ func (s *System) write() error {
 func (s *System) render(system scenario.System) string {
 	const header = generatedHeader + "\n" + keepsHeader + "`try`, `invariants`, `roles` and other keys. " +
 		"Don't edit the entries that have a checksum.\n"
-	return header + withChecksums(withPlaceholders(s.user.removeFrom(system), s.secrets)) + s.user.text
+	return header + withChecksums(scenario.Print(s.user.removeFrom(system), s.secrets)) + s.user.text
 }
 
 // Label returns a call's method and path pattern for display. Secrets are redacted first, because replacing IDs could
@@ -485,30 +485,7 @@ func (s *System) Conceal(text string) string {
 func (s *System) Print(value *scenario.Scenario) string {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return withPlaceholders(value, s.secrets)
-}
-
-// withPlaceholders returns a YAML file with placeholders instead of secrets. Loading it gives the same values.
-func withPlaceholders(value any, secrets *secret.Set) string {
-	node := yaml.Encode(value)
-	refer(node, secrets)
-	return yaml.Print(node)
-}
-
-// refer replaces the secrets in a YAML tree with placeholders. A placeholder for a number must be unquoted, which YAML
-// allows only in block style.
-func refer(node *yaml.Node, secrets *secret.Set) (needsBlock bool) {
-	if text := secrets.Parameterize(node.Value); text != node.Value {
-		needsBlock = node.ShortTag() == "!!int"
-		node.Value, node.Tag, node.Style = text, "!!str", plainyaml.DoubleQuotedStyle
-	}
-	for _, inner := range node.Content {
-		needsBlock = refer(inner, secrets) || needsBlock
-	}
-	if needsBlock {
-		node.Style = 0
-	}
-	return needsBlock
+	return scenario.Print(value, s.secrets)
 }
 
 // AddAddresses records the programs' listening ports in system.yaml, so that a connection waits for a program that is

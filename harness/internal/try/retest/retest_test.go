@@ -33,7 +33,7 @@ func addTest(s *session, kind, anomaly string) *scenario.Scenario {
 }
 
 func evaluateTest(t *testing.T, s *session, test *scenario.Scenario) (report.Result, error) {
-	run := &testRun{test: test, session: s, job: s.jobs[0], result: report.Result{Saved: &report.SavedTest{}}}
+	run := &testRun{test: test, session: s, job: s.jobs[0], result: report.Result{Reproduction: &report.Reproduction{}}}
 	err := run.evaluate(t.Context())
 	s.background.Wait()
 	run.result.Judge()

@@ -55,7 +55,7 @@ func (s *session) recordBaselines(ctx context.Context, tests []*scenario.Scenari
 		Setting: config.NewSetting(s.options, s.system), Executor: s.runner, HadSlowSetup: s.shared.HadSlowSetup,
 	}
 	if s.shared.WhyRealClock(ctx) == "" {
-		in.Setting.Date = config.DateFor(realtime.Now())
+		in.Setting.Date = scenario.StartOfRunsOn(realtime.Now())
 	}
 	var learned []baseline.Job
 	keep := func(jobs []baseline.Job) { learned = jobs }

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
@@ -33,6 +34,8 @@ type Suite struct {
 	shared   *prepare.Shared
 	selected []*scenario.Scenario
 	parallel int
+	// scenarios runs those that are not saved tests.
+	scenarios *search.Runner
 
 	mutex    sync.Mutex
 	repeats  map[*scenario.Scenario]int
@@ -55,11 +58,16 @@ func keyOf(test *scenario.Scenario) sessionKey {
 	return key
 }
 
-// NewSuite returns a suite for the scenarios that are going to run. Parallel limits the concurrent runs of one system's
-// saved tests; 0 chooses that from the machine. Call Close before closing shared.
-func NewSuite(ctx context.Context, shared *prepare.Shared, selected []*scenario.Scenario, parallel int) *Suite {
+// NewSuite returns a suite for the scenarios that are going to run. options.Parallel also limits the concurrent runs of one
+// system's saved tests; 0 chooses that from the machine. Call Close before closing shared.
+func NewSuite(
+	ctx context.Context,
+	shared *prepare.Shared,
+	selected []*scenario.Scenario,
+	options search.Options,
+) *Suite {
 	s := &Suite{
-		shared: shared, selected: selected, parallel: parallel,
+		shared: shared, selected: selected, parallel: options.Parallel, scenarios: search.NewRunner(shared, options),
 		repeats: map[*scenario.Scenario]int{}, sessions: map[sessionKey]*session{},
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)
@@ -69,11 +77,11 @@ func NewSuite(ctx context.Context, shared *prepare.Shared, selected []*scenario.
 // Run executes one of the selected scenarios and returns its result. It does not modify the project's files.
 func (s *Suite) Run(test *scenario.Scenario) report.Result {
 	if test.Finding == nil {
-		return runner.RunScenario(s.ctx, s.shared, test, runner.Hooks{})
+		return s.scenarios.Run(s.ctx, test)
 	}
 	started := realtime.Now()
 	t := &testRun{test: test, session: s.sessionOf(test), result: runner.NewResult(s.shared, test)}
-	t.result.Saved = &report.SavedTest{}
+	t.result.Reproduction = &report.Reproduction{}
 	t.run(s.ctx)
 	t.result.Conceal(t.conceal)
 	t.result.Duration = realtime.Since(started)

@@ -219,10 +219,12 @@ func (t *testRun) fail(v verdict.Verdict, f verdict.Finding, o verdict.Outcome, 
 	t.check(check.Line{Verdict: check.Fail, Title: t.title(), Expected: "none", Actual: actual}, details...)
 	t.result.History, t.result.Known = o.History, ""
 	t.result.Entries[len(t.result.Entries)-1].After = len(o.History.Events())
-	t.result.Saved.Story = render.Story(o, anomalies, v, t.job.plan, t.session.system)
+	t.result.Reproduction.Story = render.Story(o, anomalies, v, t.job.plan, t.session.system)
 	if f.Run.Fault.Calibration == nil { // a calibration run cannot be written as a scenario
 		f.Name = t.test.ID.Value + "-exact"
-		t.result.Saved.Scenario = t.session.system.Print(regression.Scenario(t.job.setting, t.job.plan, f.Reproduction))
+		t.result.Reproduction.Scenario = t.session.system.Print(
+			regression.Scenario(t.job.setting, t.job.plan, f.Reproduction),
+		)
 	}
 }
 

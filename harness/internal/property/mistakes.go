@@ -1,0 +1,140 @@
+package property
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file finds the common mistakes that make a query select no row, so that its check would always pass. It reads
+// only simple comparisons, and so can't find them all.
+
+// compared matches the end of a comparison with literals, as in = 'paid' or in (1, 2). Its group has the literals.
+const compared = `\s*(?:==?|<>|!=|is(?:\s+not)?|(?:not\s+)?in)\s*\(?((?:\s*(?:'[^']*'|-?\d+)\s*,?)+)`
+
+var (
+	comparedColumn = regexp.MustCompile(`(?i)\b(\w+)\b` + compared)
+	// jsonField matches the access to a field, as in new ->> 'status', and any comparison that follows.
+	jsonField = regexp.MustCompile(`(?i)\b(old|new|body|fields)\s*->>\s*'(?:\$\.)?(\w+)'(?:` + compared + `)?`)
+	literal   = regexp.MustCompile(`'([^']*)'`)
+	// allColumns matches the star of a SELECT list, but not that of count(*).
+	allColumns = regexp.MustCompile(`[\s,.]\*`)
+	realTime   = regexp.MustCompile(`(?i)\(\s*'now'|\bcurrent_(?:timestamp|date|time)\b`)
+)
+
+// textsComparedWith returns the quoted literals with which the query compares a column.
+func (q Query) textsComparedWith(column string) (texts []string) {
+	for _, comparison := range comparedColumn.FindAllStringSubmatch(string(q), -1) {
+		for _, value := range literal.FindAllStringSubmatch(comparison[2], -1) {
+			if strings.EqualFold(comparison[1], column) {
+				texts = append(texts, value[1])
+			}
+		}
+	}
+	return texts
+}
+
+// validateNames returns an error if the query compares a column with a value that it has in no run of the system.
+func (q Query) validateNames(system *scenario.System) error {
+	if realTime.MatchString(string(q)) {
+		return errors.New("SQLite's current time is not that of the run: compare with now() in a fact instead")
+	}
+	valid := map[string][]string{
+		"call": system.CallNames(), "kind": scenario.FaultKinds(), "action": {"insert", "update", "delete"},
+		"outcome": {history.Acknowledged, history.Refused, history.Unanswered},
+	}
+	for _, fact := range system.Facts.Entries {
+		sql := Query(fact.Value.SQL)
+		if q.ReadsChanges() && sql != "" && !sql.Mentions(fact.Name) &&
+			slices.Contains(q.textsComparedWith("name"), fact.Name) {
+			return fmt.Errorf("%s is a fact, but changes has the names of your tables: use the table's name", fact.Name)
+		}
+		if q.Mentions(fact.Name) { // it may have a column of the same name, with any value
+			maps.DeleteFunc(valid, func(column string, _ []string) bool {
+				return sql == "" || allColumns.MatchString(string(sql)) || sql.Mentions(column)
+			})
+		}
+	}
+	for _, column := range slices.Sorted(maps.Keys(valid)) {
+		for _, value := range q.textsComparedWith(column) {
+			if !slices.Contains(valid[column], value) {
+				return errors.New(yaml.Unknown(column, value, valid[column]))
+			}
+		}
+	}
+	return nil
+}
+
+// validateValues returns an error if the run's data shows that a comparison of the query can't be true. db must have the
+// tables that the query mentions.
+func (r Run) validateValues(db *sqlite3.Conn, q Query) error {
+	for _, fact := range r.Facts {
+		for i, column := range fact.Columns {
+			isBoolean := slices.ContainsFunc(fact.Rows, func(row []any) bool { _, is := row[i].(bool); return is })
+			if isBoolean && len(q.textsComparedWith(column)) > 0 {
+				return fmt.Errorf(
+					"%s is a boolean, which never equals a text: write true or false without quotes",
+					column,
+				)
+			}
+		}
+	}
+	for _, access := range jsonField.FindAllStringSubmatch(string(q), -1) {
+		if err := validateField(db, q, strings.ToLower(access[1]), access[2], access[3]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// validateField checks a field of the JSON in a column, which the query may compare with some literals.
+func validateField(db *sqlite3.Conn, q Query, column, field, literals string) error {
+	table, source := calls.name, "select fields as document from calls"
+	switch column {
+	case "old", "new":
+		table, source = changes.name, "select old as document from changes union all select new from changes"
+	case "body":
+		table, source = requests.name, "select body as document from requests"
+	}
+	if !q.Mentions(table) {
+		return nil
+	}
+	found, err := rowsOf(
+		db,
+		Query("select distinct key, type from ("+source+"), json_each(iif(json_valid(document), document, '{}'))"),
+	)
+	if err != nil {
+		return err
+	}
+	var names, types []string
+	for _, row := range found.Rows {
+		names = append(names, fmt.Sprint(row[0]))
+		if row[0] == field && row[1] != "null" {
+			types = append(types, fmt.Sprint(row[1]))
+		}
+	}
+	isQuoted, hasText := strings.Contains(literals, "'"), slices.Contains(types, "text")
+	hasOther := slices.ContainsFunc(types, func(name string) bool { return name != "text" })
+	switch {
+	case !slices.Contains(names, field) && column != "fields": // a fault may cause other calls
+		return errors.New(yaml.Unknown("field of "+column, field, slices.Compact(slices.Sorted(slices.Values(names)))))
+	case isQuoted && hasOther && !hasText && !slices.Contains(types, "object") && !slices.Contains(types, "array"):
+		return fmt.Errorf(
+			"%s ->> '%s' is a number or a boolean, which in SQLite never equals a text: remove the quotes",
+			column,
+			field,
+		)
+	case literals != "" && !isQuoted && hasText && !hasOther:
+		return fmt.Errorf("%s ->> '%s' is a text, which in SQLite never equals a number: add quotes", column, field)
+	}
+	return nil
+}

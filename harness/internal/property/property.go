@@ -1,0 +1,237 @@
+// Package property evaluates SQL queries over one run: its calls, its requests, its committed changes, its fault and the
+// results of the system's facts. An in-memory SQLite database does the work, so a query is the same for every store.
+//
+// tables.go defines the tables, and mistakes.go rejects queries that can find nothing.
+// docs/reference/LANGUAGE.md describes them for users.
+package property
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"lostreply/harness/check"
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Run is what a query can read.
+type Run struct {
+	// History needs its Start. It needs the effects in the stores only for a query that ReadsChanges.
+	History history.History
+	// Fault is zero in a run without an injected fault.
+	Fault scenario.InjectedFault
+	// Facts has the result of each fact that the query Mentions, by name.
+	Facts map[string]check.Table
+}
+
+// Query is a SELECT statement in SQLite's dialect. The name of a table stands for all of its rows.
+type Query string
+
+var (
+	tableName = regexp.MustCompile(`^[\w.-]+$`)
+	// literalOrComment matches the parts of a query that name no table.
+	literalOrComment = regexp.MustCompile(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/`)
+)
+
+func (q Query) statement() string {
+	if text := strings.TrimSpace(string(q)); tableName.MatchString(text) {
+		return "select * from " + sqlite3.QuoteIdentifier(text)
+	}
+	return string(q)
+}
+
+// Mentions reports whether the query contains a name outside of its literals, and so may read that table.
+func (q Query) Mentions(name string) bool {
+	word := regexp.MustCompile(`(?i)(^|\W)` + regexp.QuoteMeta(name) + `($|\W)`)
+	return word.MatchString(literalOrComment.ReplaceAllString(string(q), " "))
+}
+
+// ReadsChanges reports whether the query needs the effects in the stores.
+func (q Query) ReadsChanges() bool { return q.Mentions(changes.name) }
+
+// Validate returns an error if the query can't run on a system. The columns of a fact are known only in a run, so a
+// query that reads one may still fail there.
+func (q Query) Validate(system *scenario.System) error {
+	run := Run{Facts: map[string]check.Table{}}
+	for _, name := range system.Facts.Names() {
+		if !q.Mentions(name) {
+			continue
+		}
+		if slices.Contains(TableNames(), strings.ToLower(name)) {
+			return fmt.Errorf("%s is both a fact and a table of the run: rename the fact", name)
+		}
+		run.Facts[name] = check.Table{Columns: []string{"unknown"}}
+	}
+	db, err := run.open(q)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	statement, err := prepare(db, q, system.Facts.Names())
+	if err == nil {
+		_ = statement.Close()
+	} else if len(run.Facts) == 0 || !strings.Contains(err.Error(), "column") {
+		return err
+	}
+	return q.validateNames(system)
+}
+
+// Violations returns the rows of the query never.
+//
+// If required is not empty, the run must show that never can find something: required must have rows, and the
+// comparisons of never must fit the data. Otherwise Violations returns an error, as it does for an invalid
+// query.
+func (r Run) Violations(ctx context.Context, never, required Query) (check.Table, error) {
+	db, err := r.open(never, required)
+	if err != nil {
+		return check.Table{}, err
+	}
+	defer db.Close()
+	db.SetInterrupt(ctx)
+	violations, err := rowsOf(db, never)
+	if err != nil || required == "" || len(violations.Rows) > 0 {
+		return violations, err
+	}
+	existing, err := rowsOf(db, required)
+	if err != nil {
+		return violations, fmt.Errorf("of: %w", err)
+	}
+	if len(existing.Rows) == 0 {
+		return violations, fmt.Errorf(
+			"`%s` has no rows, so the check proves nothing",
+			strings.TrimSpace(string(required)),
+		)
+	}
+	return violations, r.validateValues(db, never)
+}
+
+// open returns a database with the tables that the queries mention.
+func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
+	db, err := sqlite3.Open(":memory:")
+	if err != nil {
+		return nil, fmt.Errorf("open SQLite for a query over the run: %w", err)
+	}
+	for _, each := range append(slices.Clone(tables), r.factTables()...) {
+		isMentioned := slices.ContainsFunc(queries, func(q Query) bool { return q.Mentions(each.name) })
+		if !isMentioned {
+			continue
+		}
+		if err := load(db, each, each.rows(r)); err != nil {
+			return nil, errors.Join(fmt.Errorf("table %s: %w", each.name, withoutPrefix(err)), db.Close())
+		}
+	}
+	return db, nil
+}
+
+// load creates and fills a table. Each value is nil, a bool, an int, an int64, a float64 or a string.
+func load(db *sqlite3.Conn, t table, rows [][]any) error {
+	var columns []string
+	for _, each := range t.columns {
+		columns = append(columns, sqlite3.QuoteIdentifier(each.name)+" "+each.affinity)
+	}
+	name := sqlite3.QuoteIdentifier(t.name)
+	if err := db.Exec(fmt.Sprintf("create table %s (%s)", name, strings.Join(columns, ", "))); err != nil {
+		return err
+	}
+	insert, _, err := db.Prepare(
+		fmt.Sprintf("insert into %s values (?%s)", name, strings.Repeat(", ?", len(columns)-1)),
+	)
+	if err != nil {
+		return err
+	}
+	defer insert.Close()
+	for _, row := range rows {
+		for i, value := range row {
+			if err := bind(insert, i+1, value); err != nil {
+				return err
+			}
+		}
+		if err := insert.Exec(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func bind(statement *sqlite3.Stmt, position int, value any) error {
+	switch value := value.(type) {
+	case bool:
+		return statement.BindBool(position, value)
+	case int:
+		return statement.BindInt(position, value)
+	case int64:
+		return statement.BindInt64(position, value)
+	case float64:
+		return statement.BindFloat(position, value)
+	case string:
+		return statement.BindText(position, value)
+	}
+	return statement.BindNull(position)
+}
+
+// prepare compiles a query. facts names the system's facts, for the message about an unknown table.
+func prepare(db *sqlite3.Conn, q Query, facts []string) (*sqlite3.Stmt, error) {
+	statement, tail, err := db.Prepare(q.statement())
+	if err != nil {
+		if _, name, isUnknown := strings.Cut(err.Error(), "no such table: "); isUnknown {
+			return nil, fmt.Errorf("%s. To read a table of your database, define a fact for it",
+				yaml.Unknown("table", name, append(TableNames(), facts...)))
+		}
+		if strings.Contains(string(q), "::") {
+			return nil, fmt.Errorf(
+				"%w (the query is SQLite's: write cast(x as integer) for x::int)",
+				withoutPrefix(err),
+			)
+		}
+		return nil, fmt.Errorf("%w (the query is SQLite's, over the run%s)", withoutPrefix(err), q.columnHint())
+	}
+	hasTail := strings.TrimSpace(literalOrComment.ReplaceAllString(tail, "")) != ""
+	if statement == nil || hasTail || !statement.ReadOnly() || statement.ColumnCount() == 0 {
+		_ = statement.Close()
+		return nil, errors.New("expected a single SELECT statement")
+	}
+	return statement, nil
+}
+
+// columnHint lists the columns of the run's tables that the query mentions.
+func (q Query) columnHint() (hint string) {
+	for _, each := range tables {
+		if q.Mentions(each.name) {
+			hint += fmt.Sprintf("; %s has %s", each.name, strings.Join(each.columnNames(), ", "))
+		}
+	}
+	return hint
+}
+
+func withoutPrefix(err error) error {
+	return errors.New(strings.NewReplacer("sqlite3: ", "", "SQL logic error: ", "").Replace(err.Error()))
+}
+
+func rowsOf(db *sqlite3.Conn, q Query) (result check.Table, _ error) {
+	statement, err := prepare(db, q, nil)
+	if err != nil {
+		return result, err
+	}
+	defer statement.Close()
+	for i := range statement.ColumnCount() {
+		result.Columns = append(result.Columns, statement.ColumnName(i))
+	}
+	for statement.Step() {
+		row := make([]any, len(result.Columns))
+		if err := statement.Columns(row...); err != nil {
+			return result, withoutPrefix(err)
+		}
+		result.Rows = append(result.Rows, row)
+	}
+	if err := statement.Err(); err != nil {
+		return result, withoutPrefix(err)
+	}
+	return result, nil
+}

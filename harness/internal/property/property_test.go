@@ -1,0 +1,83 @@
+package property
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"lostreply/harness/check"
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+)
+
+func row(status string) map[string]any { return map[string]any{"id": 7, "status": status} }
+
+func request(sending, status int) *history.Operation {
+	op := &history.Operation{
+		WorkerID: history.TestClient, Kind: history.PeerCall, To: "web", Sending: sending, Status: status,
+		Sent: &history.Sent{Body: fmt.Sprintf(`{"id": %d}`, sending)},
+	}
+	if status != 0 {
+		op.Reply.Sequence = 1
+	}
+	return op
+}
+
+func sample() Run {
+	charge := func(isReplay bool) *history.Operation {
+		return &history.Operation{To: "stripe", Call: &history.Call{Name: "pay", Accepted: true, Replayed: isReplay}}
+	}
+	return Run{
+		History: history.History{
+			Operations: []*history.Operation{
+				charge(false), charge(true), request(1, 0), request(1, 201), request(2, 409), request(3, 503),
+			},
+			Effects: []history.Effect{
+				{Kind: history.RowEffect, Place: "main", Object: "orders", ID: "7", After: row("paid")},
+				{
+					Kind:   history.RowEffect,
+					Place:  "main",
+					Object: "orders",
+					ID:     "7",
+					Before: row("paid"),
+					After:  row("new"),
+				},
+			},
+		},
+		Fault: scenario.InjectedFault{Kind: "pause"},
+		Facts: map[string]check.Table{
+			"orders": {Columns: []string{"id", "status", "sent"}, Rows: [][]any{{int64(7), "new", true}}},
+		},
+	}
+}
+
+func TestViolations(t *testing.T) {
+	for _, c := range []struct{ never, of, want string }{
+		{"select count(*), sum(effect) from calls where call = 'stripe.pay'", "", "[[2 1]]"},
+		{"select outcome, attempts, status from requests", "", "[[acknowledged 2 201] [refused 1 409] [unanswered 1 503]]"},
+		{"select action from changes where old ->> 'status' = 'paid'", "", "[[update]]"},
+		{"select status from orders join changes using (id) where action = 'insert'", "", "[[new]]"}, // '7' equals 7
+		{"select kind from fault", "", "[[pause]]"},
+		{"select * from orders where status = 'paid'", "orders", "[]"},
+		{"select * from orders where status = 'paid'", "select * from changes where name = 'order'", "has no rows"},
+		{"select * from changes where new ->> 'state' = 'x'", "changes", `unknown field of new "state"`},
+		{"select * from changes where new ->> 'id' = '8'", "changes", "remove the quotes"},
+		{"select * from changes where new ->> 'status' in (1, 2)", "changes", "add quotes"},
+		{"select * from changes where new ->> 'id' = 8 or old ->> 'status' is 'x'", "changes", "[]"},
+		{"select * from requests where body ->> 'idd' = 1", "requests", `unknown field of body "idd"`},
+		{"select * from orders where sent = 'true'", "orders", "is a boolean"},
+		{"select count(*) from calls where 'ann' not in (select ref from calls)", "", "[[2]]"}, // no NULL
+		{"delete from orders", "", "expected a single SELECT"},
+		{"select 1; select 2", "", "expected a single SELECT"},
+		{"select stats from orders", "", "no such column: stats"},
+	} {
+		table, err := sample().Violations(t.Context(), Query(c.never), Query(c.of))
+		got := fmt.Sprint(table.Rows)
+		if err != nil {
+			got = err.Error()
+		}
+		if err == nil && got != c.want || !strings.Contains(got, c.want) {
+			t.Errorf("never: %s, of: %s\n got %s\nwant %s", c.never, c.of, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package step
+
+import (
+	"context"
+	"errors"
+
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Concurrently is the step of a search that races two requests or commands. The run without a fault executes them one
+// after the other. The search then holds each side at each of its injection points, while the other runs until it
+// finishes or blocks.
+type Concurrently struct {
+	At    yaml.Position   `key:"-"`
+	Sides []scenario.Step `key:"-"`
+}
+
+// Doc returns the step's description for the language reference.
+func (*Concurrently) Doc() string {
+	return "In a search, race two `send` or `run` steps, given as a list. Without a fault, they run in order."
+}
+
+// DecodeStrict decodes the list of sides.
+func (s *Concurrently) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	s.At = dec.PositionOf(node)
+	dec.Decode(node, &s.Sides)
+}
+
+// StrictSchema returns the JSON Schema for a list of two steps. It leaves their keys to the loader, as a step's schema
+// can't contain itself.
+func (Concurrently) StrictSchema(*yaml.Generator) map[string]any {
+	return map[string]any{"type": "array", "minItems": 2, "maxItems": 2, "items": map[string]any{"type": "object"}}
+}
+
+// Plan validates both sides.
+func (s *Concurrently) Plan(p *scenario.Plan) {
+	switch search := p.Scenario.Faults; {
+	case search == nil:
+		p.Problemf(s.At, "only a search runs the sides concurrently: add `faults: race` to the scenario")
+	case !search.Selects(scenario.RaceKind):
+		p.Problemf(s.At, "without the kind race, the sides only run one after the other: add it to faults")
+	}
+	if len(s.Sides) != 2 && p.Decoded {
+		p.Problemf(s.At, "concurrently takes two steps, not %d", len(s.Sides))
+	}
+	for _, side := range s.Sides {
+		switch action := side.Action.(type) {
+		case nil: // the decoder has reported it
+		case *Send:
+			if action.As.Value != "" || action.For.Value != "" || action.Times > 1 {
+				p.Problemf(side.At, "a side is one request, and waits for its reply: leave out as, for and times")
+			}
+		case *Run:
+			if len(action.As) > 1 {
+				p.Problemf(side.At, "a side is one worker: give as a single name")
+			}
+		default:
+			p.Problemf(side.At, "a side must be send or run, not %s", side.Kind)
+		}
+	}
+	p.PlanSteps(s.Sides)
+}
+
+// Do fails, because a search replaces the step by its sides.
+func (*Concurrently) Do(context.Context, *fixture.Fixture) ([]report.Entry, error) {
+	return nil, errors.New("only a search can run concurrently")
+}

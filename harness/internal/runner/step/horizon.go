@@ -1,0 +1,148 @@
+package step
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file implements `settle` with a horizon, with which every run of a search ends. The checks are always evaluated
+// at the same virtual time, whatever the fault was and whatever they say earlier. Otherwise a later event, such as next
+// month's charge, could make up for lost work.
+
+// ErrPastHorizon is wrapped by the error of a `settle` step that begins after its horizon.
+var ErrPastHorizon = errors.New("the horizon has already passed")
+
+// horizon is the state of one execution of a `settle` step with a horizon.
+type horizon struct {
+	settling
+	end    time.Duration // the elapsed time at which the step ends
+	extras int           // how many extra pauses may still follow progress
+}
+
+// EndOfHorizon returns the elapsed time at which a horizon of the given length ends.
+func EndOfHorizon(fx *fixture.Fixture, length time.Duration) time.Duration {
+	return fx.Skipped + fx.Advanced + length
+}
+
+func (h *horizon) left() time.Duration { return max(0, h.end-h.fx.Time.Elapsed()) }
+
+// reachHorizon lets the workers run, between growing clock jumps, until the horizon.
+func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
+	h := &horizon{settling: state, end: EndOfHorizon(state.fx, s.Horizon)}
+	if err := h.passHours(ctx); err != nil {
+		return err
+	}
+	if h.left() == 0 {
+		reason := fmt.Sprintf("the steps take longer than the horizon of %s: raise it", yaml.DurationText(s.Horizon))
+		return errors.Join(fixture.Inconclusive{Reason: reason}, ErrPastHorizon)
+	}
+	// A jump fires a periodic timer only once, and may skip the exact minute of a cron entry. So before a check is
+	// left to fail, every timer fires for a while. That costs real time, but does not move the end.
+	if err := h.passMinutesWhile(ctx, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+		return err
+	}
+	// The last minutes are for work that follows the last long jump.
+	reserve := min((maxExtraPauses+1)*extraPause, s.Horizon/10)
+	for h.left() > reserve {
+		h.extras = maxExtraPauses
+		if err := h.jump(ctx, min(h.left()-reserve, day), true); err != nil { // daily timers fire on each day
+			return err
+		}
+	}
+	if err := h.jump(ctx, h.left(), false); err != nil {
+		return err
+	}
+	return h.runUntilQuiet(ctx, laterQuiet)
+}
+
+// passHours makes the jumps of the first hours, which let typical timeouts and leases expire. If a fault is injected
+// meanwhile, they begin again.
+func (h *horizon) passHours(ctx context.Context) error {
+	h.extras = maxExtraPauses
+	hadFault := h.fx.Supervisor.HasBegun()
+	if err := h.runUntilQuiet(ctx, FirstQuiet); err != nil {
+		return err
+	}
+	if err := h.outlastOutages(ctx); err != nil {
+		return err
+	}
+	hasFault := func() bool { return !hadFault && h.fx.Supervisor.HasBegun() }
+	hadFault = h.fx.Supervisor.HasBegun()
+	for i, pause := range pauses {
+		if pause.length > maxTakeover {
+			break
+		}
+		// Most timeouts have expired after two jumps. Some count ticks instead, such as that of Node.js's fetch.
+		if err := h.passMinutesWhile(ctx, func() bool { return i == 2 && h.fx.AwaitsTimeout() }); err != nil {
+			return err
+		}
+		if err := h.jump(ctx, min(pause.length, h.left()/2), pause.restarts); err != nil {
+			return err
+		}
+		if hasFault() {
+			return h.passHours(ctx)
+		}
+	}
+	return nil
+}
+
+// jump makes the clock jump, and adds short jumps as long as the workers make progress.
+func (h *horizon) jump(ctx context.Context, length time.Duration, restarts bool) error {
+	length, err := h.stopAtChanges(ctx, length)
+	if err != nil {
+		return err
+	}
+	progressed, err := h.pause(ctx, min(length, h.left()), restarts)
+	for ; err == nil && progressed && h.extras > 0 && h.left() > 0; h.extras-- {
+		progressed, err = h.pause(ctx, min(extraPause, h.left()/2), restarts)
+	}
+	return err
+}
+
+// passMinutesWhile advances the clock without a jump, for at most continuousMinutes.
+func (h *horizon) passMinutesWhile(ctx context.Context, isNeeded func() bool) error {
+	for i := 0; i < continuousMinutes && h.left() > 2*time.Minute && len(h.fx.Running()) > 0 && isNeeded(); i++ {
+		if err := h.fx.FastForward(ctx, time.Minute); err != nil {
+			return err
+		}
+		if err := h.runUntilQuiet(ctx, BriefQuiet); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hasFailingCheck reports whether a check under `expect` would not pass now, but may pass later. It leaves out those
+// for which s.HasFailed.
+func (s *Settle) hasFailingCheck(ctx context.Context, fx *fixture.Fixture) bool {
+	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) (needsTime bool) {
+		var alternatives []Check
+		var at yaml.Position
+		switch expected := each.Action.(type) {
+		case *Check:
+			alternatives, at = []Check{*expected}, expected.At
+		case *Any:
+			alternatives, at = expected.Of, expected.At
+		}
+		mayPassLater := func(line check.Line) bool {
+			return line.Verdict != check.Pass && !line.IsFinal && (s.HasFailed == nil || !s.HasFailed(at, line.Title))
+		}
+		for _, expected := range alternatives {
+			expected.As, expected.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
+			lines, err := evaluate(ctx, fx, &expected)
+			if err == nil && allPass(lines) {
+				return false
+			}
+			needsTime = needsTime || err != nil || slices.ContainsFunc(lines, mayPassLater)
+		}
+		return needsTime
+	})
+}

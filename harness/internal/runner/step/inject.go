@@ -1,0 +1,69 @@
+package step
+
+import (
+	"context"
+
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Inject is the step that injects one fault of a search. If its steps begin with a breakpoint, they run as soon as the
+// event is held, in the middle of whichever step is waiting then. Otherwise they run in their place.
+//
+// The other steps were written for a run without a fault. So their checks are not judged, and from the fault on, a step
+// that can't complete is skipped, a failed request is retried, and a worker that ends is restarted.
+type Inject struct {
+	At          yaml.Position   `key:"-"`
+	Kind        yaml.Text       `key:"kind,required" doc:"The kind of fault, for the table fault of a query over the run."`
+	Incarnation int             `key:"incarnation" min:"1" doc:"Which start of the breakpoint's worker to hold, from 1. Default: the last one so far."`
+	Steps       []scenario.Step `key:"steps" doc:"The fault. If it begins with a breakpoint, it interrupts whichever step is running when the event comes, even an earlier one."`
+}
+
+// Doc returns the step's description for the language reference.
+func (*Inject) Doc() string {
+	return "Inject a fault as a search does: `show --scenario` writes it. Only `expect` judges such a run."
+}
+
+// Trigger returns the breakpoint that starts the fault, or nil if the fault starts at the place of the step.
+func (s *Inject) Trigger() *scenario.Breakpoint {
+	if first := s.first(); first != nil {
+		return first.breakpoint
+	}
+	return nil
+}
+
+func (s *Inject) first() *Breakpoint {
+	if len(s.Steps) == 0 {
+		return nil
+	}
+	breakpoint, _ := s.Steps[0].Action.(*Breakpoint)
+	return breakpoint
+}
+
+// Plan validates the steps of the fault.
+func (s *Inject) Plan(p *scenario.Plan) {
+	if p.Scenario.Faults != nil {
+		p.Problemf(s.At, "a search injects its own faults: remove `faults`, or move these steps out of inject")
+	}
+	p.ValidateFaultKind(s.Kind)
+	for _, each := range s.Steps {
+		if each.Kind == "inject" {
+			p.Problemf(each.At, "inject can't be nested: put it after this one")
+		}
+	}
+	fault := &p.Scenario.Fault
+	fault.Kind = s.Kind.Value
+	held := ""
+	if first := s.first(); first != nil && len(first.Worker) > 0 {
+		held = first.Worker[0].Value
+		fault.Worker, fault.Event, fault.Phase = held, first.Event.Value, first.Phase
+	} else if s.Incarnation > 0 {
+		p.Problemf(s.At, "incarnation is for steps that begin with a breakpoint: leave it out")
+	}
+	p.PlanInjected(s.Steps, held, s.Incarnation)
+}
+
+// Do does nothing, because package runner runs the steps of the fault like all others.
+func (*Inject) Do(context.Context, *fixture.Fixture) ([]report.Entry, error) { return nil, nil }

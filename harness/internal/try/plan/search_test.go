@@ -1,0 +1,24 @@
+package plan
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"lostreply/harness/scenario"
+)
+
+// Package scenario can't import the fault table, so it has its own list of the kinds.
+func TestAScenarioCanNameEachKindOfASearch(t *testing.T) {
+	var kinds []string
+	for _, f := range Faults {
+		if f.scope != onlyInTry {
+			kinds = append(kinds, f.Name)
+		}
+	}
+	slices.Sort(kinds)
+	if difference := cmp.Diff(slices.Compact(kinds), scenario.FaultKinds()); difference != "" {
+		t.Errorf("-in the fault table +in scenario.TransientKinds and NamedKinds:\n%s", difference)
+	}
+}

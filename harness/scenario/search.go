@@ -1,0 +1,195 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lostreply/harness/scenario/yaml"
+)
+
+// Transient selects every kind of fault after which a correct program can still finish its work.
+const Transient = "transient"
+
+// RaceKind is the kind of the faults that hold one side of a `concurrently` step.
+const RaceKind = "race"
+
+// DefaultHorizon is just under the 24 hours for which payment providers remember an idempotency key.
+const DefaultHorizon = 23 * time.Hour
+
+// The kinds of fault that a search can inject. Each is the name of some rows in the fault table of package plan, whose
+// tests keep these lists complete.
+var (
+	// TransientKinds are selected by [Transient].
+	TransientKinds = []string{
+		"broker-restart", "client-disconnect", "concurrent-duplicate", "connection-reset", "deadlock", "deployment",
+		"duplicate", "error-after", "hang", "hold", "killed", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
+		"out-of-order", "outage", "overlap", "pause", RaceKind, "rate-limit", "read-fails", "read-only", "rebalance",
+		"redelivered", "reordered", "second-worker", "sender-slow", "slow", "slow-callee", "slow-connect",
+		"slow-request", "timeout", "unavailable",
+	}
+	// NamedKinds change what the correct outcome is, so a scenario must name them.
+	NamedKinds = []string{
+		"abandoned", "declined", "late-payment", "no-return", "refused", "second-card", "stored-error", "stripe",
+	}
+)
+
+// Search selects the faults that a searching scenario injects. A file may give just the value of Only.
+type Search struct {
+	At    yaml.Position `key:"-"`
+	Only  Names         `key:"only" doc:"The kinds of fault to inject, which may include transient. Default: transient."`
+	Skip  Names         `key:"skip" doc:"The kinds to leave out."`
+	Since yaml.Text     `key:"since" doc:"A mark among the steps. What comes before it, such as a login, gets no fault."`
+
+	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
+	invariants Step
+}
+
+// searchKeys is a Search in the form of a mapping.
+type searchKeys Search
+
+// DecodeStrict decodes a kind, a list of kinds, or a mapping.
+func (s *Search) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if node.Kind == yaml.MappingNode {
+		dec.Decode(node, (*searchKeys)(s))
+	} else {
+		s.At = dec.PositionOf(node)
+		dec.Decode(node, &s.Only)
+	}
+	var implied struct {
+		Check struct {
+			Invariants string `key:"invariants"`
+		} `key:"check"`
+	}
+	implied.Check.Invariants = AllInvariants
+	dec.Decode(yaml.Encode(implied), &s.invariants)
+}
+
+// StrictSchema returns the JSON Schema for a kind, a list of kinds, or a mapping.
+func (Search) StrictSchema(g *yaml.Generator) map[string]any {
+	return map[string]any{"anyOf": []any{oneOrMany(), g.SchemaOf(searchKeys{})}}
+}
+
+// Names reports whether the scenario asks for a kind of fault by its name.
+func (s *Search) Names(kind string) bool { return slices.Contains(s.Only.Values(), kind) }
+
+// Selects reports whether the search injects a kind of fault.
+func (s *Search) Selects(kind string) bool {
+	isTransient := slices.Contains(TransientKinds, kind) && (len(s.Only) == 0 || s.Names(Transient))
+	return (isTransient || s.Names(kind)) && !slices.Contains(s.Skip.Values(), kind)
+}
+
+// FaultKinds returns all kinds of fault that a search can inject, sorted.
+func FaultKinds() []string {
+	return slices.Sorted(slices.Values(slices.Concat(TransientKinds, NamedKinds)))
+}
+
+// HorizonOf returns how long each run of a search lasts, apart from its `advance` steps.
+func (s *Scenario) HorizonOf() time.Duration { return cmp.Or(s.Horizon, DefaultHorizon) }
+
+// validateSearch reports the errors of the keys `faults` and `horizon`, and what a search can't be combined with.
+func (p *Plan) validateSearch() {
+	s := p.Scenario
+	if s.Faults == nil {
+		if s.Horizon > 0 {
+			p.Problemf(s.At, "horizon is for a search: add `faults: transient`, or end the steps with `settle`")
+		}
+		return
+	}
+	for _, kind := range s.Faults.Only {
+		if kind.Value != Transient {
+			p.ValidateFaultKind(kind)
+		}
+	}
+	for _, kind := range s.Faults.Skip {
+		p.ValidateFaultKind(kind)
+		if s.Faults.Names(kind.Value) {
+			p.Problemf(kind.At, "%s is under both only and skip: keep one", kind.Value)
+		}
+	}
+	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {
+		p.Problemf(since.At, "no step marks %[1]s: add `mark: {as: %[1]s}` where the search should begin", since.Value)
+	}
+	isRace := func(step Step) bool { return step.Kind == "concurrently" }
+	if s.Faults.Names(RaceKind) && !slices.ContainsFunc(s.Steps, isRace) {
+		p.Problemf(s.Faults.At, "the kind race needs a step that says what races: concurrently: [A, B]")
+	}
+	if p.result.exposes {
+		p.Problemf(s.Faults.At, "exposes expects the damage in every run: state what must hold instead, and list "+
+			"this scenario under `fails` of the variant")
+	}
+	if s.Ends != "" {
+		p.Problemf(
+			s.At,
+			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed",
+		)
+	}
+	if s.System.Invariants.Len() > 0 {
+		p.planStep(s.Faults.invariants)
+	}
+	isCheck := func(step Step) bool { return step.Kind != "note" }
+	if !slices.ContainsFunc(s.Expect, isCheck) && s.System.Invariants.Len() == 0 {
+		p.Problemf(s.Faults.At, "only `expect` and the invariants judge a run with a fault: add a check under expect")
+	}
+}
+
+// ValidateFaultKind reports a name that is not a kind of fault.
+func (p *Plan) ValidateFaultKind(kind yaml.Text) {
+	switch {
+	case kind.Value == "crash": // the word that reports use
+		p.Problemf(kind.At, "the kind of a crash is killed")
+	case kind.Value != "" || p.Decoded:
+		p.problems.mustBeOneOf("kind of fault", kind, FaultKinds())
+	}
+}
+
+// InjectedFault describes the fault of a run, for the table `fault` of a check that queries the run.
+type InjectedFault struct {
+	Kind string
+	// Worker, Event and Phase are those of the fault's breakpoint, and empty if it has none.
+	Worker, Event, Phase string
+}
+
+// PlanInjected plans the steps of an `inject` step. They may run in the middle of an earlier step, so each worker
+// counts as running, and afterwards is as the earlier steps have left it.
+//
+// If incarnation is not 0, the steps apply to that start of the named worker.
+func (p *Plan) PlanInjected(steps []Step, name string, incarnation int) {
+	p.result.injects = true
+	if current := p.workers[name]; current != nil && incarnation > 0 && incarnation != current.Incarnation {
+		other := &Worker{WorkerID: current.WorkerID, Program: current.Program, at: current.at}
+		other.Incarnation = incarnation
+		p.workers[name], p.result.incarnations = other, append(p.result.incarnations, other)
+		defer func() { p.workers[name] = current }()
+	}
+	before := map[*Worker]Worker{}
+	for _, worker := range p.workers {
+		before[worker] = *worker
+		worker.Alive, worker.ExitReleased, worker.Scheduled, worker.Held = true, false, false, nil
+	}
+	p.PlanSteps(steps)
+	p.reportHeld()
+	for worker, state := range before {
+		state.inContainer = worker.inContainer
+		*worker = state
+	}
+}
+
+// Injects reports whether the scenario has an `inject` step.
+func (s *Scenario) Injects() bool { return s.planned.injects }
+
+// WithSteps returns an ordinary scenario that is like s, but has copies of the given steps and final checks. It is
+// ready to run.
+func (s *Scenario) WithSteps(steps, expect []Step) *Scenario {
+	other := *s
+	other.Faults, other.Horizon, other.MustFail = nil, 0, nil
+	other.Steps, other.Expect = nil, nil
+	for _, each := range steps {
+		other.Steps = append(other.Steps, each.Clone())
+	}
+	for _, each := range expect {
+		other.Expect = append(other.Expect, each.Clone())
+	}
+	other.Prepare()
+	return &other
+}

@@ -1,0 +1,45 @@
+package docs
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lostreply/harness/internal/testinput"
+)
+
+// TestSearchGuide runs the guide's searches on a correct program, and on one with a bug for each of them.
+func TestSearchGuide(t *testing.T) {
+	const page = "docs/guides/SEARCH.md"
+	guide, project := read(t, page), t.TempDir()
+	write(t, filepath.Join(project, "system.yaml"), blocksOf(t, page, guide, "yaml system")[0].text)
+	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
+		text := each.text
+		if !testinput.Long() { // these kinds find the bugs
+			kinds := "faults: killed"
+			if strings.Contains(text, "concurrently") {
+				kinds = "faults: [killed, race]"
+			}
+			text = strings.Replace(text, "faults: transient", kinds, 1)
+			text = strings.Replace(text, "[transient, declined]", "[deadlock, declined]", 1)
+		}
+		write(t, filepath.Join(project, fmt.Sprintf("example-%d.yaml", i)), text)
+	}
+	standIn(t, "store", "harness/selftest/docs/testdata/store")
+	out, status := shell(t, project, "./run.sh lint --strict . && ./run.sh .")
+	if strings.Contains(out, "needs a virtual clock") {
+		t.Skip(out)
+	}
+	if status != 0 {
+		t.Errorf("%s: the correct program fails with status %d:\n%s", page, status, out)
+	}
+	out, _ = shell(t, project, "BROKEN=1 ./run.sh .")
+	for _, want := range []string{
+		"an acknowledged order exists", "charged exactly if paid", "no email after it is marked as sent", "balances", "bookings",
+	} {
+		if !strings.Contains(out, "FAIL "+want+":") {
+			t.Errorf("%s: the broken program passes the check %q:\n%s", page, want, out)
+		}
+	}
+}

@@ -1,0 +1,153 @@
+// Command store stands in for the project of docs/guides/SEARCH.md. With BROKEN set, each of its parts has the bug that
+// its scenario is meant to find.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"net/smtp"
+	"net/url"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+const schema = `
+	create table orders (id int primary key, cents int, status text default 'pending');
+	create table letters (id serial primary key, recipient text, state text default 'new');
+	create table accounts (id serial primary key, cents int, paid_on date);
+	create table bookings (guest text primary key)`
+
+var (
+	ctx      = context.Background()
+	isBroken = os.Getenv("BROKEN") != ""
+	db       *pgxpool.Pool
+)
+
+func main() {
+	var err error
+	if db, err = pgxpool.New(ctx, os.Getenv("DATABASE_URL")); err != nil {
+		log.Fatal(err)
+	}
+	switch os.Args[1] {
+	case "migrate":
+		_, err = db.Exec(ctx, schema)
+	case "web":
+		http.HandleFunc("POST /orders", order)
+		http.HandleFunc("POST /bookings/{guest}", book)
+		err = http.ListenAndServe(":3000", nil)
+	case "worker":
+		err = poll(charge)
+	case "mailer":
+		err = poll(mail)
+	case "interest":
+		err = payInterest()
+	}
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func poll(work func(pgx.Tx) error) error {
+	for ; ; time.Sleep(5 * time.Second) {
+		if err := pgx.BeginFunc(ctx, db, work); err != nil && !errors.Is(err, pgx.ErrNoRows) {
+			return err
+		}
+	}
+}
+
+func order(w http.ResponseWriter, r *http.Request) {
+	var body struct{ ID, Cents int }
+	err := json.NewDecoder(r.Body).Decode(&body)
+	if err == nil {
+		_, err = db.Exec(ctx, "insert into orders values ($1, $2) on conflict do nothing", body.ID, body.Cents)
+	}
+	if err != nil && !isBroken {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+}
+
+func charge(tx pgx.Tx) error {
+	var id, cents int
+	const next = "select id, cents from orders where status = 'pending' for update skip locked"
+	if err := tx.QueryRow(ctx, next).Scan(&id, &cents); err != nil {
+		return err
+	}
+	form := url.Values{"amount": {fmt.Sprint(cents)}, "currency": {"eur"}, "confirm": {"true"}}
+	request, err := http.NewRequest("POST", "https://api.stripe.com/v1/payment_intents", strings.NewReader(form.Encode()))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	request.Header.Set("Idempotency-Key", fmt.Sprint("order-", id))
+	response, err := (&http.Client{Timeout: time.Minute}).Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	status := "paid"
+	if response.StatusCode == http.StatusPaymentRequired && !isBroken {
+		status = "declined"
+	} else if response.StatusCode != http.StatusOK && !isBroken {
+		return errors.New(response.Status)
+	}
+	_, err = tx.Exec(ctx, "update orders set status = $1 where id = $2", status, id)
+	return err
+}
+
+func mail(tx pgx.Tx) error {
+	var recipient string
+	const next = "update letters set state = 'sent' where state = 'new' returning recipient"
+	row := tx.QueryRow
+	if isBroken { // commits before it sends
+		row = db.QueryRow
+	}
+	if err := row(ctx, next).Scan(&recipient); err != nil {
+		return err
+	}
+	defer time.AfterFunc(time.Minute, func() { log.Fatal("the mail server does not respond") }).Stop()
+	return smtp.SendMail("mail.example:25", nil, "store@example.com", []string{recipient}, []byte("Subject: hi\r\n\r\nhi"))
+}
+
+func payInterest() error {
+	const pay = "update accounts set cents = cents + cents / 100"
+	if !isBroken {
+		_, err := db.Exec(ctx, pay+", paid_on = current_date where paid_on is distinct from current_date")
+		return err
+	}
+	_, err := db.Exec(ctx, pay+" where paid_on is distinct from current_date")
+	if err == nil {
+		_, err = db.Exec(ctx, "update accounts set paid_on = current_date")
+	}
+	return err
+}
+
+func book(w http.ResponseWriter, r *http.Request) {
+	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
+		if !isBroken {
+			if _, err := tx.Exec(ctx, "lock table bookings"); err != nil {
+				return err
+			}
+		}
+		var taken int
+		if err := tx.QueryRow(ctx, "select count(*) from bookings").Scan(&taken); err != nil {
+			return err
+		}
+		if taken > 0 {
+			w.WriteHeader(http.StatusConflict)
+			return nil
+		}
+		_, err := tx.Exec(ctx, "insert into bookings values ($1)", r.PathValue("guest"))
+		return err
+	})
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+}

@@ -1,0 +1,61 @@
+package selftest
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/search"
+	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/scenario"
+)
+
+// `show --scenario` may print the run of any fault, so each must be a valid file.
+func TestEachRunOfASearchIsAValidScenario(t *testing.T) {
+	for _, file := range []string{"hooks/all.yaml", "all.yaml"} {
+		shared, s := private(t, "search", file)
+		workload := plan.WorkloadOf(s)
+		baseline := runner.RunScenario(t.Context(), shared, s.WithSteps(workload.Baseline(), s.Expect), runner.Hooks{})
+		if baseline.Verdict != check.Pass {
+			t.Fatalf("%s: %s%s", file, baseline.Skipped, strings.Join(report.ShortReport(baseline), "\n"))
+		}
+		faults := plan.NewSearch(workload, baseline.History).Applicable()
+		for _, reversed := range workload.Reversals() {
+			faults = append(faults, reversed.Reversal())
+		}
+		for _, fault := range faults {
+			text := scenario.Print(s.WithSteps(fault.SearchSteps(), s.Expect), s.Secrets())
+			if _, err := scenario.LoadText(step.All(), s.File, []byte(text), s.System); err != nil {
+				t.Errorf("%s, %s: %v\n%s", file, fault, err, text)
+			}
+		}
+		if len(faults) < 50 {
+			t.Errorf("%s has only %d faults", file, len(faults))
+		}
+	}
+}
+
+func TestTheReportOfASearchMatchesItsSchema(t *testing.T) {
+	shared, s := private(t, "search", "lost.yaml")
+	result := search.NewRunner(shared, search.Options{}).Run(t.Context(), s)
+	var schema, document any
+	if err := json.Unmarshal(report.Schema(), &schema); err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal([]byte(outputsOf(t, result)["json"]), &document); err != nil {
+		t.Fatal(err)
+	}
+	compiler := jsonschema.NewCompiler()
+	if err := compiler.AddResource("report.json", schema); err != nil {
+		t.Fatal(err)
+	}
+	if err := compiler.MustCompile("report.json").Validate(document); err != nil {
+		t.Error(err)
+	}
+}
