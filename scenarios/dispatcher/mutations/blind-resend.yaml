@@ -12,5 +12,6 @@ edit:
       case mode == Queryable:
           return Send
 fails:
+  - {scenario: SEARCH, check: sms effects}
   - {scenario: T2, check: attempts}
   - {scenario: T2, check: actions}

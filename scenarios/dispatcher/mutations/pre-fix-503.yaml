@@ -13,4 +13,5 @@ edit:
       }
     new: ""
 fails:
+  - {scenario: SEARCH-budget, check: FAILED only if nothing was sent}
   - {scenario: B3, check: task state}

@@ -8,6 +8,7 @@ edit:
     old: 'stillUnknown(!s.BudgetLeft || s.Mode == Neither)'
     new: stillUnknown(true)
 fails:
+  - {scenario: SEARCH, check: task state}
   - {scenario: T1, check: task after the timeout needs_review}
   - {scenario: T2, check: task after the timeout scheduled}
 also: [B2, B3, T3, U1]

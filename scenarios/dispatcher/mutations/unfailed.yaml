@@ -21,3 +21,6 @@ unfailed:
   - scenario: [C1-drain, T1, U1]
     check: external_duplicates
     why: the worker sees at most one acceptance here; T2 and P1-sms cover a second
+  - scenario: "SEARCH-*"
+    check: [due, push effects, sms effects, "SENT, or parked for review", "sent only once, except after a pause"]
+    why: a full search takes half a minute for each mutation, and scenarios with one fault show the same failures

@@ -8,4 +8,5 @@ edit:
     old: LIMIT 1 FOR UPDATE OF t SKIP LOCKED
     new: LIMIT 1
 fails:
+  - {scenario: SEARCH, check: sms effects}
   - {scenario: C1, check: sms effects}

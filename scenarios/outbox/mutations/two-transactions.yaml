@@ -15,5 +15,6 @@ edit:
       }
       if err := i.addToLedger(ctx, tx, message); err != nil {
 fails:
+  - {scenario: SEARCH, check: ledger}
   - {scenario: O4-kill, check: ledger}
 also: [DL1]

@@ -9,6 +9,7 @@ edit:
     new: |
       RETURNING id || '.' || deliveries, tenant, body
 fails:
+  - {scenario: SEARCH, check: sink effects}
   - {scenario: R7, check: sink effects}
   - {scenario: LOST, check: sink effects}
   - {scenario: OVERTAKEN, check: sink effects}

@@ -8,6 +8,7 @@ edit:
     old: 'due_at = now() + make_interval(secs => $1::float8 / 1000)'
     new: 'due_at = CASE WHEN $1::float8 < 0 THEN due_at END'
 fails:
+  - {scenario: SEARCH, check: acked}
   - {scenario: LOST, check: acked}
   - {scenario: DOWN, check: acked}
   - {scenario: R7, check: acked}

@@ -8,6 +8,7 @@ edit:
     old: takeACKs(ctx, c.database, answer.acks)
     new: takeACKs(ctx, c.database, []string{item.id})
 fails:
+  - {scenario: SEARCH, check: acked only after an ACK}
   - {scenario: R3, check: unacked_by_tenant}
   - {scenario: R3, check: probe ended}
 also: [STRAY]

@@ -1,0 +1,10 @@
+scenario: SEARCH
+title: whatever crashes or loses a reply, a contract is booked exactly once
+system: outbox
+faults: [killed, lost-reply, second-worker]
+steps:
+  - run: {program: accept}
+  - start: {program: publish-all}
+  - start: {program: consume-all}
+expect:
+  - check: {fact: ledger, rows: [[contracts, 25]]}
