@@ -43,6 +43,9 @@ var (
 	// passwordPattern matches the password in postgres://user:password@host, and in Host=db;Password=password.
 	passwordPattern = regexp.MustCompile(`(?i)://[^:@/?#]*:([^@/]+)@|(?:^|[?&;\s])password=([^&;\s]+)`)
 	pathPattern     = regexp.MustCompile(`^[\w+:]+://[^/]*(/[^?#\s]*[^/?#\s])`)
+	// databaseURL matches a URL whose path is the name of a database. That is no secret, and is often an ordinary word
+	// that routes and tables have too.
+	databaseURL = regexp.MustCompile(`(?i)^(jdbc:)?(postgres(ql)?|postgis|mysql2?|mariadb|mongodb)(\+\w+)?://`)
 	// wordPattern matches the words of a URL, a connection string, a command or a list.
 	wordPattern = regexp.MustCompile(`[^\s/:@?&#=;,"'{}\[\]]+`)
 	// tokenPattern matches words that look random, unlike host names and English.
@@ -60,7 +63,9 @@ func (v Variable) parts() []Variable {
 	if match := passwordPattern.FindStringSubmatch(v.Value); match != nil {
 		add("password", match[1]+match[2])
 	}
-	if match := pathPattern.FindStringSubmatch(v.Value); match != nil {
+	match := pathPattern.FindStringSubmatch(v.Value)
+	namesDatabase := match != nil && databaseURL.MatchString(v.Value)
+	if match != nil && !namesDatabase {
 		add("path", match[1])
 	}
 	if parsed, err := url.Parse(v.Value); err == nil && tokenPattern.MatchString(parsed.Hostname()) {
@@ -70,6 +75,9 @@ func (v Variable) parts() []Variable {
 	}
 	for i, at := range wordPattern.FindAllStringIndex(v.Value, -1) {
 		before, word, after := v.Value[:at[0]], v.Value[at[0]:at[1]], v.Value[at[1]:]
+		if namesDatabase && at[1] == len(match[0]) {
+			continue
+		}
 		if tokenPattern.MatchString(word) || strings.HasSuffix(before, "=") || strings.HasPrefix(after, "@") {
 			add(strconv.Itoa(i+1), word)
 		}
