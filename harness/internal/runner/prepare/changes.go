@@ -12,15 +12,16 @@ import (
 	"syscall"
 	"time"
 
+	"lostreply/harness/internal/input"
 	"lostreply/harness/scenario"
 )
 
 // projectChanged reports whether a file was changed, added or removed below one of the system's sourcesOf. It follows
-// symlinks, as `npm link` creates them. The system's own directory is omitted, as try writes there.
+// symlinks, as `npm link` creates them. In the system's own directory, it omits what `try` writes there.
 func (shared *Shared) projectChanged(system *scenario.System, since files) bool {
 	w := &changeWalk{
 		since: since.Began, pending: sourcesOf(system), hasSameNames: map[string]bool{},
-		skipped: map[string]bool{resolved(filepath.Dir(system.File)): true},
+		skipped: map[string]bool{}, own: resolved(filepath.Dir(system.File)),
 	}
 	if shared.options.Out != "" {
 		w.skipped[resolved(shared.options.Out)] = true
@@ -50,6 +51,7 @@ func resolved(path string) string {
 type changeWalk struct {
 	since        time.Time
 	pending      []string
+	own          string          // the directory of system.yaml
 	skipped      map[string]bool // output directories, and those already visited
 	hasSameNames map[string]bool // see listingsAbove
 }
@@ -61,6 +63,8 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 		return fs.SkipDir
 	case err != nil:
 		return err
+	case filepath.Dir(path) == w.own && isOutput(path):
+		return nil
 	case entry.IsDir():
 		w.skipped[path] = true
 	case entry.Type() == fs.ModeSymlink:
@@ -75,6 +79,25 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 	}
 	return err
 }
+
+// outputs matches the names of the files that `try` writes next to system.yaml, apart from saved tests.
+var outputs = regexp.MustCompile(`^(system\.yaml|report\.html|points\.txt|\.gitignore|shard-\d+-of-\d+\.json)$`)
+
+// isOutput reports whether a file in the directory of system.yaml is one that `try` writes. A user may keep others
+// there, such as a seed file for the setup.
+func isOutput(path string) bool {
+	if outputs.MatchString(filepath.Base(path)) {
+		return true
+	}
+	if filepath.Ext(path) != ".yaml" {
+		return false
+	}
+	text, _ := input.ReadFile(path) // an unreadable file counts as the user's
+	return savedTest.Match(text)
+}
+
+// savedTest matches the key that only a saved test has.
+var savedTest = regexp.MustCompile(`(?m)^finding:`)
 
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
 

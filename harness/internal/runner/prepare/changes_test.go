@@ -26,6 +26,7 @@ func TestProjectChanged(t *testing.T) {
 		"inherited/a/b.py": true, "relative/a.py": true, "jars/a.jar": true, "declared/a.js": true, "inline/a.rb": true,
 		"absolute/main.rb": true, "absolute/retry.rb": true,
 		"venv/pyvenv.cfg": true, "venv/bin/python": true, "venv/lib/stripe.py": true,
+		"shop/tests/seed.sql": true, "shop/tests/data/seed.yaml": true, "shop/tests/system.yaml": false,
 		"shop/tests/report.html": false, "other/app.py": false, "try.log": false,
 	}
 	write := func(file string) (changed time.Time) {

@@ -126,6 +126,9 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 			shared.writeContainer(ctx, hash, s.System, name.Value)
 		}
 	}
+	if try := s.System.Try; try != nil {
+		fmt.Fprintln(hash, yaml.Print(yaml.Encode(try.Answers)))
+	}
 	if key := os.Getenv(setupKeyVariable); key != "" {
 		fmt.Fprintln(hash, key)
 		return fmt.Sprintf("%x", hash.Sum(nil)[:12])
@@ -134,21 +137,21 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 }
 
-// listingsAbove maps each ancestor of system.yaml's directory to a hash of its entry names. Timestamps can't show
-// whether these ancestors changed, because `try` removes its directory after a failure and later recreates it.
+// listingsAbove maps system.yaml's directory and each of its ancestors to a hash of its entry names, without those of
+// lostreply's output. Timestamps can't show whether these directories changed, because `try` writes there. It even
+// removes its directory after a failure, and later recreates it.
 func (shared *Shared) listingsAbove(system *scenario.System) map[string]string {
 	listings := map[string]string{}
-	for folder, _ := filepath.Abs(filepath.Dir(system.File)); folder != filepath.Dir(folder); {
-		folder = filepath.Dir(folder)
-		if entries, err := os.ReadDir(folder); err == nil {
-			hash := sha256.New()
-			for _, each := range entries {
-				if !shared.isOut(filepath.Join(folder, each.Name())) {
-					fmt.Fprint(hash, each.Name(), "/")
-				}
+	own, _ := filepath.Abs(filepath.Dir(system.File))
+	for folder := own; listings[folder] == ""; folder = filepath.Dir(folder) {
+		entries, _ := os.ReadDir(folder) // an unreadable directory counts as empty
+		hash := sha256.New()
+		for _, each := range entries {
+			if path := filepath.Join(folder, each.Name()); !shared.isOut(path) && (folder != own || !isOutput(path)) {
+				fmt.Fprint(hash, each.Name(), "/")
 			}
-			listings[folder] = fmt.Sprintf("%x", hash.Sum(nil))
 		}
+		listings[folder] = fmt.Sprintf("%x", hash.Sum(nil))
 	}
 	return listings
 }
