@@ -147,12 +147,15 @@ func (s *System) AddServer(key string) bool {
 	return true
 }
 
-// Routing returns a non-empty fingerprint of the stores and addresses that programs can reach. If it changes, a failed
+// Routing returns a non-empty fingerprint of the stores, addresses and stubs that programs can reach. If it changes, a failed
 // setup is worth retrying.
 func (s *System) Routing() string {
 	text := fmt.Sprint(s.Unidentified)
 	for _, store := range s.Stores() {
 		text += fmt.Sprint(store.Name, store.Places)
+	}
+	if s.Try != nil && s.Try.Answers.Len() > 0 { // a setup ends at a stubbed call that has no definition yet
+		text += fmt.Sprint(s.CallNames())
 	}
 	return text
 }

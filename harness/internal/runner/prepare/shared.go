@@ -106,7 +106,7 @@ type Shared struct {
 	setupFiles  sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
 	setupTimes  sync.Map // time.Duration by date: see setupTime
 	savedSetups sync.Map // *savedSetup by its directory
-	// wantedBySetup has a RefusedConnection by *scenario.System: see StoreWantedBySetup.
+	// wantedBySetup has a RefusedConnection by *scenario.System: see WantedBySetup.
 	wantedBySetup sync.Map
 }
 

@@ -189,6 +189,25 @@ func (r *Router) RefusedConnections() []RefusedConnection {
 	return slices.DeleteFunc(slices.Clone(r.refused), isPending)
 }
 
+// RefusedStores returns the refused connections so far that were meant for a store. Unlike RefusedConnections, it does
+// not record the other ports, on which a server may still begin to listen.
+func (r *Router) RefusedStores() (refused []RefusedConnection) {
+	for _, port := range r.RefusedPorts() {
+		if !r.System.Ignore.Match("localhost", port) {
+			refused = append(
+				refused,
+				RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port), IsUnread: true},
+			)
+		}
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	return slices.DeleteFunc(
+		append(refused, r.refused...),
+		func(c RefusedConnection) bool { return c.Store == nil || c.IsEmpty },
+	)
+}
+
 // RefusedPorts returns the localhost ports on which nobody listened when the worker connected, even ignored ones.
 func (r *Router) RefusedPorts() []uint16 {
 	if private, ok := r.Network.(*netns.Private); ok {

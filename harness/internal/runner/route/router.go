@@ -71,8 +71,8 @@ type Router struct {
 	Services  map[string]*fakes.Server  // by service, OtherPrograms or anyHost
 	OnRefused chan<- struct{}           // gets a value after a refusal, unless it is full or nil
 
-	inContainer bool              // its localhost is not that of the machine, so it has no published ports
-	onStubbed   func(host string) // see FakeAll
+	inContainer bool                               // its localhost is not that of the machine, so it has no published ports
+	fakeAt      func(scenario.Place) *fakes.Server // see FakeAll
 
 	IsFirstStart atomic.Bool // of the worker: see dialProgram
 
@@ -330,31 +330,43 @@ func (r *Router) toMail(conn *network.Connection) bool {
 	return true
 }
 
-// anyHost is the key in Router.Services of the catch-all fake for undeclared hosts. It is not a valid service name, so
-// it can't collide with one.
-const anyHost = "any host"
+// CatchAllPrefix begins the names of the calls that FakeAll adds to each service.
+const CatchAllPrefix = "any "
 
 // FakeAll gives a setup program its own fakes, because a migration often boots the whole application. Its calls are not
-// under test, so any HTTP request succeeds. The callback is called for each host that belongs to no declared service.
+// under test, so any HTTP request succeeds. The callback is called for each connection to a host that belongs to no
+// declared service. The fake of such a host has its address as its name, such as example.com:443.
 func (r *Router) FakeAll(gate *fault.Gate, onMadeUp func(host string)) (closeAll func()) {
-	r.onStubbed = onMadeUp
+	var mutex sync.Mutex
 	var all []*fakes.Service
-	add := func(name string, service scenario.Service) {
+	newServer := func(name string, service scenario.Service) *fakes.Server {
 		service.Calls.Entries = slices.Clone(service.Calls.Entries)
 		for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete} {
 			var call scenario.Call
 			call.SetMethod(method, scenario.Strings{"/*"})
-			service.Calls.Set("any "+method, call)
+			service.Calls.Set(CatchAllPrefix+method, call)
 		}
 		fake := fakes.New(name, service, nil, gate)
 		all = append(all, fake)
-		r.Services[name], _ = fake.NewServer(r.Program, 1) // the first server of a new service can't fail
+		server, _ := fake.NewServer(r.Program, 1) // the first server of a new service can't fail
+		return server
 	}
-	add(anyHost, scenario.Service{})
 	for _, service := range r.System.Services.Entries {
-		add(service.Name, service.Value)
+		r.Services[service.Name] = newServer(service.Name, service.Value)
+	}
+	byAddress := map[string]*fakes.Server{}
+	r.fakeAt = func(place scenario.Place) *fakes.Server {
+		onMadeUp(place.Host)
+		mutex.Lock()
+		defer mutex.Unlock()
+		if byAddress[place.String()] == nil {
+			byAddress[place.String()] = newServer(place.String(), scenario.Service{})
+		}
+		return byAddress[place.String()]
 	}
 	return func() {
+		mutex.Lock()
+		defer mutex.Unlock()
 		for _, fake := range all {
 			fake.Close()
 		}
@@ -364,12 +376,10 @@ func (r *Router) FakeAll(gate *fault.Gate, onMadeUp func(host string)) (closeAll
 // toAnyHost handles a setup program's HTTP connections to unknown hosts. A package registry stays refused: its client
 // explains that better than a stubbed response.
 func (r *Router) toAnyHost(conn *network.Connection) bool {
-	fake := r.Services[anyHost]
-	if fake == nil || (RefusedConnection{Host: conn.Host}).Installs() != "" ||
+	if r.fakeAt == nil || (RefusedConnection{Host: conn.Host}).Installs() != "" ||
 		r.System.Ignore.Match(conn.Host, conn.Port) || !fakes.IsHTTP(conn.Peek) {
 		return false
 	}
-	r.onStubbed(conn.Host)
-	fake.Serve(conn)
+	r.fakeAt(scenario.Place{Host: conn.Host, Port: conn.Port}).Serve(conn)
 	return true
 }

@@ -41,7 +41,7 @@ func TestAFailureWithoutAFaultStopsTheTry(t *testing.T) {
 	}
 	for want, run := range map[string]verdict.Observation{
 		"did not come to rest":         {Problem: "the worker did not come to rest"},
-		"Say how to create its tables": {History: history.History{Workers: []history.Worker{crashed}}},
+		"Say how to create your tables": {History: history.History{Workers: []history.Worker{crashed}}},
 	} {
 		options := config.Options{Log: func(string) {}, Stage: func(string) {}}
 		options.Folder = filepath.Join(t.TempDir(), "lostreply-tests")

@@ -96,28 +96,46 @@ var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) e
 func (c *calibrator) checkRun(r *runs.Observation) error {
 	c.system.ExemptSchemaNames(r.History)
 	if why := r.Problem; why != "" {
-		return project.NeedsInputf("%s", why)
+		return project.NeedsInputf("%s%s", why, c.setupAdvice(r.History, why))
 	}
 	for _, worker := range r.History.Workers {
 		if worker.Incarnation > 1 || !worker.Crashed() || c.isJob(worker) { // checkRequests covers the job
 			continue
-		}
-		advice := c.jobAdvice(r.History)
-		if !c.options.HasSetup() && noTable.MatchString(strings.Join(worker.Output, "\n")) {
-			advice = "\nThe database is empty. Say how to create its tables: --setup 'npm run migrate'"
-			if c.options.Application != nil {
-				advice += ", or --setup SERVICE"
-			}
 		}
 		return project.NeedsInputf(
 			"%s ended with an error (%s), although there was no fault.%s%s",
 			worker.Worker,
 			worker.Ending,
 			c.outputExcerpt(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }),
-			advice,
+			cmp.Or(c.setupAdvice(r.History, ""), c.jobAdvice(r.History)),
 		)
 	}
 	return nil
+}
+
+// setupAdvice suggests --setup if there is none, and a table is missing according to a program's output or error page, a
+// failed query or the text of a problem. Otherwise it returns "".
+func (c *calibrator) setupAdvice(h history.History, problem string) string {
+	texts := []string{problem}
+	for _, w := range h.Workers {
+		texts = append(texts, w.Output...)
+	}
+	for _, op := range h.Operations {
+		if response, _ := op.Reply.Content(); op.Sending > 0 && op.Status >= http.StatusInternalServerError {
+			texts = append(texts, response)
+		}
+	}
+	lacksTable := slices.ContainsFunc(texts, noTable.MatchString) || h.Any(func(op *history.Operation) bool {
+		return slices.Contains([]string{"42P01", "42S02"}, op.Reply.ErrorCode) // the SQLSTATEs of PostgreSQL and MySQL
+	})
+	if c.options.HasSetup() || c.options.Scenario != nil || !lacksTable {
+		return ""
+	}
+	advice := "\nA table is missing. Say how to create your tables: --setup 'npm run migrate'"
+	if c.options.Application != nil {
+		advice += ", or --setup SERVICE"
+	}
+	return advice
 }
 
 // jobAdvice suggests flags to replace the inputs that lostreply invented: the last stubbed response and the job's row.
@@ -139,9 +157,10 @@ func (c *calibrator) checkRequests(baseline *runs.Observation, idleRun idleBehav
 	sendings := h.ClientRequests(func(history.WorkerID) bool { return true })
 	sendings = slices.DeleteFunc(sendings, func(s history.ClientRequest) bool { return s[0].Sending == 0 })
 	isWorker := func(w history.Worker) bool { return !slices.Contains(c.job.Senders, w.Program) }
+	advice := cmp.Or(c.setupAdvice(h, ""), c.answerAdvice(h))
 	fails := func(format string, arguments ...any) error {
 		what := fmt.Sprintf(format, arguments...)
-		return project.NeedsInputf("%s%s%s", what, c.outputExcerpt(h, isWorker), c.answerAdvice(h))
+		return project.NeedsInputf("%s%s%s", what, c.outputExcerpt(h, isWorker), advice)
 	}
 	succeeded := false
 	for _, s := range sendings {
@@ -170,7 +189,7 @@ func (c *calibrator) checkRequests(baseline *runs.Observation, idleRun idleBehav
 		return project.NeedsInputf(
 			"the job's command fails, although there was no fault.%s%s",
 			printed,
-			c.answerAdvice(h),
+			advice,
 		)
 	}
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {

@@ -95,6 +95,7 @@ func (s *System) addRefused(call route.RefusedConnection, startsOver, isDiscover
 			return err
 		}
 		s.addCall(s.serviceAt(call), call.Request)
+		s.usedStubs[s.stubKeyFor(call.Request)] = true // no run sees the call if only the setup makes it
 	case startsOver:
 		// Aborting the run may have closed this connection, such as a retry or an alert, before its request was sent.
 		// The next run shows whether the address matters.

@@ -79,7 +79,7 @@ func (t *Runner) observe(ctx context.Context, s config.Setting, built *scenario.
 		if s.IsDiscovering {
 			r.latePorts = running.LatePorts()
 		}
-	} else if call, found := t.shared.StoreWantedBySetup(built.System); found {
+	} else if call, found := t.shared.WantedBySetup(built.System); found {
 		r.refused = append(r.refused, call)
 	}
 	r.takeResult(result, s.Job)
