@@ -40,7 +40,7 @@ func TestAFailureWithoutAFaultStopsTheTry(t *testing.T) {
 		Output:   []string{`ERROR: relation "orders" does not exist`},
 	}
 	for want, run := range map[string]verdict.Observation{
-		"did not come to rest":         {Problem: "the worker did not come to rest"},
+		"did not come to rest":          {Problem: "the worker did not come to rest"},
 		"Say how to create your tables": {History: history.History{Workers: []history.Worker{crashed}}},
 	} {
 		options := config.Options{Log: func(string) {}, Stage: func(string) {}}
