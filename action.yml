@@ -5,7 +5,7 @@ inputs:
     description: How long try looks for new bugs. It begins with what has changed.
     default: 5m
   arguments:
-    description: Run lostreply only once, with these arguments. Quotes group words, and nothing is expanded. By default, it runs try and then your scenarios.
+    description: Run lostreply only once, with these arguments. Quotes group words, and nothing is expanded. By default, it runs try if the project has used it, and then your scenarios.
     default: ""
   setup-cache-key:
     description: >-
@@ -39,7 +39,7 @@ runs:
     - uses: actions/cache@v4 # it never updates an entry, so the key has all that makes a setup run again
       if: inputs.setup-cache-key != ''
       with:
-        key: lostreply-setup-${{ runner.arch }}-${{ steps.cache.outputs.key }}-${{ steps.cache.outputs.day }}-${{ hashFiles('lostreply-tests/system.yaml') }}-${{ inputs.setup-cache-key }}
+        key: lostreply-setup-${{ runner.arch }}-${{ steps.cache.outputs.key }}-${{ steps.cache.outputs.day }}-${{ hashFiles('lostreply-tests/system.yaml', 'scenarios/system.yaml') }}-${{ inputs.setup-cache-key }}
         path: ~/.cache/lostreply/setup
     - name: Allow namespaces
       shell: bash
@@ -50,7 +50,7 @@ runs:
       shell: bash
       env: {BASE: "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}"}
       run: |
-        [ -n "$BASE" ] && [ -d lostreply-tests ] || exit 0
+        [ -n "$BASE" ] && { [ -f lostreply-tests/points.txt ] || [ -f scenarios/points.txt ]; } || exit 0
         git cat-file -e "$BASE^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
           echo "::error::The base branch can't be fetched. Give actions/checkout the input fetch-depth: 0."
           exit 3
@@ -69,13 +69,13 @@ runs:
           mapfile -d '' words < <(xargs printf '%s\0' <<<"$ARGUMENTS")
           exec "$lostreply" "${words[@]}"
         fi
-        if grep -qs '^try:' lostreply-tests/system.yaml; then
+        if [ -f lostreply-tests/points.txt ] || [ -f scenarios/points.txt ]; then # the project uses try
           "$lostreply" try --time "$LOSTREPLY_TIME" ${BASE:+--base "$BASE"} || status=$?
-          if [ ! -d scenarios ] && [ -z "$(find lostreply-tests -name '*.yaml' ! -name system.yaml)" ]; then
+          if [ -z "$(find lostreply-tests scenarios -name '*.y*ml' ! -name system.yaml ! -name try-state.yaml ! -path '*/services/*' 2>/dev/null)" ]; then
             exit $status # there is no test to run
           fi
         else
-          echo "::notice::lostreply-tests/system.yaml has no saved try, so only the scenarios run."
+          echo "::notice::Only the scenarios run. To run try too, run it once yourself, and commit its points.txt."
         fi
         "$lostreply" run --no-skips --format github,html --out lostreply-out
         exit $status
@@ -87,3 +87,4 @@ runs:
         path: |
           lostreply-out
           lostreply-tests
+          scenarios

@@ -8,6 +8,15 @@ fail() { echo "run.sh: $1" >&2; exit 3; }
 self=$(printf %q "$0")
 here=$(dirname -- "$(realpath -- "${BASH_SOURCE[0]}")")
 
+# Copies the output of go build, but names a package only every 15 seconds.
+sparse() {
+  local line shown=$SECONDS
+  while IFS= read -r line; do
+    if [[ $line == *[[:space:]:]* ]]; then echo "$line"
+    elif ((SECONDS - shown >= 15)); then shown=$SECONDS; echo "run.sh: compiling $line"; fi
+  done
+}
+
 build() {
   if [ ! -e "$here/go.mod" ]; then
     [ "$1" -ef "$here/bin/lostreply" ] || { mkdir -p "${1%/*}" && cp "$here/bin/lostreply" "$1"; } ||
@@ -15,12 +24,13 @@ build() {
     return
   fi
   command -v go >/dev/null || fail "Go is needed, and no go is in PATH: install it from https://go.dev/dl"
-  [ -e "$1" ] || echo "run.sh: building lostreply; the first time this takes minutes on a small machine" >&2
+  local verbose=
+  [ -e "$1" ] || { verbose=-v; echo "run.sh: building lostreply; the first time this takes minutes on a small machine" >&2; }
   # Two runs may build at once. With GOTMPDIR on the same file system, go build replaces the binary atomically.
   # The leading dot hides a killed build's leftovers from `go test ./...`.
   local temporary=${1%/*}/.lostreply-build
   # With less garbage collection, the compiler is a quarter faster.
-  mkdir -p "$temporary" && GOGC=${GOGC:-400} GOTMPDIR=$temporary go -C "$here" build -buildvcs=false -o "$1" ./cmd/lostreply ||
+  mkdir -p "$temporary" && GOGC=${GOGC:-400} GOTMPDIR=$temporary go -C "$here" build $verbose -buildvcs=false -o "$1" ./cmd/lostreply 2>&1 | sparse >&2 ||
     fail "lostreply does not build, see above; if a folder can't be written to, name another in LOSTREPLY_BIN"
 }
 

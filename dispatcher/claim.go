@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // claim is a task that this worker holds, or has ended without a call.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 	"lostreply/harness/postgrestest"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // Notifier writes notifications. It is as safe for concurrent use as its Database.

@@ -8,7 +8,7 @@ import (
 	"net"
 	"time"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // finishAllowance is how long a finish may take.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // finish records the call's outcome. After an error it retries once, reconnecting if needed. The retry detects a COMMIT

@@ -7,7 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // ResolveManually records an operator's decision on a parked task. It returns ErrInvalid unless finalState is Sent or

@@ -11,6 +11,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/fault"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 const description = `
@@ -68,7 +69,7 @@ func loadService(t *testing.T, name, defined string, script fakes.Script) (*test
 	if err != nil {
 		t.Fatal(err)
 	}
-	service, _ := system.Services.Get(name)
+	service, _ := yaml.Get(system.Services, name)
 	gate := fault.New(holdNothing{})
 	s := &testService{Service: fakes.New(name, service, script, gate), t: t, name: name, gate: gate}
 	t.Cleanup(s.Service.Close)
@@ -94,7 +95,7 @@ func (s *testService) expect(exchanges ...exchange) {
 func TestADescriptionGivesCallsExamplesAndKeys(t *testing.T) {
 	s, service := loadService(t, "parcels", "{openapi: parcels.yaml}", nil)
 	const calls = "[eu.parcels.example] [post_v2_pickups get_v2_labels_rates labels_create cancel get_v2_labels_id]"
-	if got := fmt.Sprint(service.Host, service.Calls.Names()); got != calls {
+	if got := fmt.Sprint(service.Host, yaml.Names(service.Calls)); got != calls {
 		t.Errorf("the service is %s", got)
 	}
 	const (

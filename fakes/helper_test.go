@@ -136,7 +136,7 @@ func newTestService(t *testing.T, name, defined, script string, policy fault.Pol
 	}
 	scripts := fakes.Script{}
 	for _, entry := range entries.Entries {
-		call, _ := service.Calls.Get(entry.Name)
+		call, _ := yaml.Get(service.Calls, entry.Name)
 		problems = append(problems, scenario.ValidateScript(call, entry.Value)...)
 		scripts[entry.Name] = entry.Value
 	}

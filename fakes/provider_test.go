@@ -14,6 +14,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // roundTrip is a request to a provider, with what must come of it.
@@ -47,7 +48,7 @@ func builtIn(t *testing.T, name string) *testService {
 	if err != nil {
 		t.Fatal(err)
 	}
-	service, _ := system.Services.Get(name)
+	service, _ := yaml.Get(system.Services, name)
 	return serve(t, name, service, nil, holdNothing{})
 }
 

@@ -102,14 +102,10 @@ func (s *Service) recordBills() {
 // recordBill adds a charge that Stripe has made by itself to the history.
 func (s *Service) recordBill(bill stripe.Bill) {
 	call := s.ownCall(scenario.BillCall, bill.Invoice)
-	call.Fields = objectIn(mustMarshal(map[string]any{
-		"amount":       bill.Amount,
-		"currency":     bill.Currency,
-		"subscription": bill.Subscription,
-		"customer":     bill.Customer,
-		"email":        bill.Email,
-		"prices":       bill.Prices,
-		"metadata":     bill.Metadata,
+	call.Fields = objectIn(mustMarshal(history.Bill{
+		Money:        history.Money{Amount: bill.Amount, Currency: bill.Currency},
+		Subscription: bill.Subscription, Customer: bill.Customer, Email: bill.Email,
+		Prices: bill.Prices, Metadata: bill.Metadata,
 	}))
 	call.ByService, call.Accepted = true, true
 	call.ID, call.Ref = bill.Invoice, bill.Invoice

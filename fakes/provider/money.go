@@ -11,6 +11,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // price is the amount of a call or an object.
@@ -21,7 +22,7 @@ type price struct {
 
 // defaultPrice returns the price of an object for which no request has named one.
 func (a *Account) defaultPrice(kind string) price {
-	definition, _ := a.service.Objects.Get(kind)
+	definition, _ := yaml.Get(a.service.Objects, kind)
 	currency := cmp.Or(definition.Currency, "USD")
 	if sum, isValid := a.service.ParseAmount(definition.Amount.Source, currency); isValid {
 		return price{sum, true}
@@ -32,7 +33,7 @@ func (a *Account) defaultPrice(kind string) price {
 // readAmount sets the price of the call: what its request says, or else what its object is worth.
 func (e *execution) readAmount() error {
 	if e.target == nil {
-		e.price = e.defaultPrice(cmp.Or(e.Call.Creates.Names()...))
+		e.price = e.defaultPrice(cmp.Or(yaml.Names(e.Call.Creates)...))
 	} else if e.price = e.target.price; e.share() != nil {
 		e.price.Amount = e.target.remaining(*e.share())
 	}

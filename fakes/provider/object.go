@@ -28,7 +28,7 @@ type object struct {
 }
 
 func (o *object) currentState() scenario.ObjectState {
-	state, _ := o.definition.States.Get(o.state)
+	state, _ := yaml.Get(o.definition.States, o.state)
 	return state
 }
 
@@ -54,7 +54,7 @@ func (a *Account) find(id string) *object {
 // predate the run, so an unknown one is created if the service says in which state to assume it.
 func (a *Account) lookUp(kind, id string) *object {
 	o := a.find(id)
-	if definition, _ := a.service.Objects.Get(kind); o == nil && id != "" && definition.Assume.Value != "" {
+	if definition, _ := yaml.Get(a.service.Objects, kind); o == nil && id != "" && definition.Assume.Value != "" {
 		o = a.add(kind, id)
 		o.state, o.isAssumed, o.price = definition.Assume.Value, true, a.defaultPrice(kind)
 	}
@@ -65,7 +65,7 @@ func (a *Account) lookUp(kind, id string) *object {
 }
 
 func (a *Account) add(kind, id string) *object {
-	definition, _ := a.service.Objects.Get(kind)
+	definition, _ := yaml.Get(a.service.Objects, kind)
 	o := &object{definition: definition, kind: kind, id: id, created: a.now, updated: a.now}
 	a.objects = append(a.objects, o)
 	return o
@@ -76,7 +76,7 @@ func (a *Account) add(kind, id string) *object {
 func (e *execution) create(states yaml.Map[yaml.Text]) *object {
 	last := e.target
 	for _, each := range states.Entries {
-		definition, _ := e.service.Objects.Get(each.Name)
+		definition, _ := yaml.Get(e.service.Objects, each.Name)
 		o := e.add(each.Name, e.newID(cmp.Or(definition.ID, each.Name+"_")))
 		o.parent, o.call, o.price = last, e.Fields, e.price
 		if last == e.target { // the request describes only the first

@@ -21,6 +21,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Account is the state of one account at a provider. It is not safe for concurrent use.
@@ -92,7 +93,7 @@ func (a *Account) Do(now time.Time, r Request) Result {
 	switch {
 	case len(from) > 0 && !slices.Contains(from, e.target.state):
 		refusal := r.Call.Otherwise
-		if special, exists := r.Call.WhenIn.Get(e.target.state); exists {
+		if special, exists := yaml.Get(r.Call.WhenIn, e.target.state); exists {
 			refusal = &special
 		}
 		return e.refuse(refusal, http.StatusConflict, fmt.Sprintf("the %s is %s", e.target.kind, e.target.state))
@@ -115,7 +116,8 @@ type execution struct {
 func (e *execution) carryOut() Result {
 	isRepeat, next := false, e.book()
 	if e.Call.Updates {
-		isRepeat = reflect.DeepEqual(e.target.lastUpdate, e.Sent) && e.Call.Creates.Len() == 0 && e.Call.Does == ""
+		isRepeat = reflect.DeepEqual(e.target.lastUpdate, e.Sent) && len(e.Call.Creates.Entries) == 0 &&
+			e.Call.Does == ""
 		e.target.update(e.Sent)
 	}
 	if next != "" && next != e.target.state {
@@ -190,7 +192,7 @@ func (e *execution) refuseWith(refusal *scenario.Refusal, status int, details ma
 	switch values := e.scopeOf(subject); {
 	case refusal.Body.Given():
 		result.Body = render(refusal.Body.Plain(), values.value)
-	case refusal.Creates.Len() > 0:
+	case len(refusal.Creates.Entries) > 0:
 		result.Body = e.response(values)
 	default:
 		result.Body = map[string]any{"error": details}

@@ -19,6 +19,9 @@ func TestCompareOutput(t *testing.T) {
 		{"holds", "RESULT STALE", output, `
 ok   b prints (expected="RESULT STALE", actual="W b RESULT STALE")
 `},
+		{"shortens a long line", "degraded", []string{strings.Repeat("x ", 100) + "degraded"}, `
+ok   b prints (expected=degraded, actual="… degraded …")
+`},
 		{"fails and shows the nearest line", "RESULT SENT", output, `
 FAIL b prints (expected="RESULT SENT", actual="W b RESULT STALE")
      printed: "W b CLAIMED task=1 attempt=12 action=SEND"

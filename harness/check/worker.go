@@ -56,7 +56,7 @@ func CompareOutput(worker, text string, lines []string) Line {
 	}
 	for _, line := range lines {
 		if containsWords(line, text) {
-			found := newLine(title, true, Text(text), Text(line))
+			found := newLine(title, true, Text(text), Text(matchIn(line, text)))
 			found.AboutOutput = true
 			return found
 		}
@@ -69,6 +69,15 @@ func CompareOutput(worker, text string, lines []string) Line {
 	missing.AboutOutput = true
 	missing.Difference = lastLines(lines)
 	return missing
+}
+
+// matchIn returns a line that contains text. Of a long line, such as a JSON document, it returns only that part.
+func matchIn(line, text string) string {
+	const longest = 160
+	if len(line) <= longest || line == text {
+		return line
+	}
+	return "… " + text + " …"
 }
 
 // CompareOutputCount checks how many lines contain a string as whole words. For example, if eight workers create the

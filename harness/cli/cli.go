@@ -26,6 +26,7 @@ import (
 
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
+	Init       initCommand       `cmd:"" group:"try" help:"Run your application once, and write system.yaml and a searching scenario for each job."`
 	Try        tryCommand        `cmd:"" group:"try" help:"Inject crashes, lost replies and races into your application, and report the bugs. Needs no test files."`
 	Explain    explainCommand    `cmd:"" group:"try" help:"Explain a mistake (a named bug pattern) reported by try, with broken and fixed code."`
 	Judge      judgeCommand      `cmd:"" group:"try" help:"Answer the questions from the last try session, and re-evaluate its saved runs."`
@@ -58,7 +59,7 @@ var groups = kong.Groups{
 // description is the top of --help. Kong wraps it, except for indented lines.
 const description = `A deterministic fault-injection test harness.
 Finds work that is lost or duplicated after a crash or a lost reply.
-If you are new, start with the command try. Coding agents: read SKILL.md.
+If you are new, start with the command init. Coding agents: read SKILL.md.
 
 Exit status:
 

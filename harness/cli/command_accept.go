@@ -3,29 +3,27 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/saved"
-	"lostreply/harness/scenario"
 )
 
 // acceptCommand records findings as known, so that only new ones fail.
 type acceptCommand struct {
-	Names  []string `arg:"" optional:"" name:"finding" help:"The name of a finding or a question, such as stripe-pay-new-key-per-attempt. A finding's test has the same name."`
-	All    bool     `help:"Accept all findings and open questions of the last try session."`
-	Reason string   `help:"Why you accept them, such as a link to an issue. Default: today's date." placeholder:"TEXT"`
-	Out    string   `help:"The output directory of try. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
+	Names   []string `arg:"" optional:"" name:"finding" help:"The name of a finding or a question, such as stripe-pay-new-key-per-attempt. A finding's test has the same name."`
+	All     bool     `help:"Accept all findings and open questions of the last try session."`
+	Reason  string   `help:"Why you accept them, such as a link to an issue. Default: today's date." placeholder:"TEXT"`
+	dirFlag `embed:""`
 }
 
 func (c *acceptCommand) Run() error {
 	if c.All == (len(c.Names) > 0) {
 		return usageError{errors.New("give either the names of findings, or --all")}
 	}
-	last, err := saved.Load(c.Out)
+	last, err := saved.Load(c.dir())
 	if err != nil {
 		return err
 	}
@@ -47,7 +45,7 @@ func (c *acceptCommand) Run() error {
 	}
 	return project.NeedsInputf("an invented response can't be accepted, so `try` will still exit with 4. "+
 		"Supply the real one with `try --answer`.\nOr, if any response will do:  %s judge --out %s --no %s",
-		commandName(), c.Out, strings.Join(result.Invented, ","))
+		commandName(), c.dir(), strings.Join(result.Invented, ","))
 }
 
 func (c *acceptCommand) printSaved(result saved.Acceptance) {
@@ -57,7 +55,7 @@ func (c *acceptCommand) printSaved(result saved.Acceptance) {
 	}
 	fmt.Printf(
 		"Saved in %s as known bugs, with the anomalies that each covers:\n   %s\n",
-		filepath.Join(c.Out, scenario.SystemFile),
+		result.File,
 		strings.Join(accepted, "\n   "),
 	)
 	if untried > 0 {

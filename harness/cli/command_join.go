@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
 )
 
@@ -15,5 +16,5 @@ func (c *joinCommand) Run() error {
 	if err != nil {
 		return err
 	}
-	return resultPrinter{asJSON: c.JSON, dir: render.DefaultDir}.print(result)
+	return resultPrinter{asJSON: c.JSON, dir: project.FindDir()}.print(result)
 }

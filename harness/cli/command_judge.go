@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 
 	"golang.org/x/term"
@@ -18,17 +17,16 @@ import (
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/saved"
-	"lostreply/harness/scenario"
 )
 
 // judgeCommand records the user's answers to the questions of the last `try`, and re-evaluates its saved runs.
 type judgeCommand struct {
 	Yes     []string `help:"Mark these questions as bugs, such as 2,3.1." placeholder:"LIST"`
 	No      []string `help:"Mark these questions as harmless, such as 1,4-9. An answer covers one kind of difference, such as a higher value in one column." placeholder:"LIST"`
-	Role    []string `help:"Set how a call, table, key or column is compared, and save that in system.yaml. The roles are result, at-least-once, at-most-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
-	Out     string   `help:"The output directory of try. Default: lostreply-tests." default:"lostreply-tests" placeholder:"DIR"`
-	Verbose bool     `short:"v" help:"Show the trace of each question, what was not tested, and the differences that each rule tolerated."`
-	JSON    bool     `name:"json" help:"Print the findings and questions as JSON."`
+	Role    []string `help:"Set how a call, table, key or column is compared, and save that in try-state.yaml. The roles are result, at-least-once, at-most-once, sum and ignore." placeholder:"NAME=ROLE" sep:"none"`
+	dirFlag `embed:""`
+	Verbose bool `short:"v" help:"Show the trace of each question, what was not tested, and the differences that each rule tolerated."`
+	JSON    bool `name:"json" help:"Print the findings and questions as JSON."`
 }
 
 func (c *judgeCommand) Run(ctx context.Context) error {
@@ -39,18 +37,18 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 	hasAnswers := len(c.Yes)+len(c.No)+len(c.Role) > 0
 	asks := !c.JSON && !hasAnswers && term.IsTerminal(int(os.Stdin.Fd())) && term.IsTerminal(int(os.Stdout.Fd()))
 	for input := bufio.NewScanner(os.Stdin); ; {
-		last, err := saved.Load(c.Out)
+		last, err := saved.Load(c.dir())
 		if err == nil {
 			err = c.takeAnswers(last, roles)
-		}
-		if err == nil {
-			err = last.Declare(roles)
 		}
 		if err != nil {
 			return err
 		}
+		file, err := last.Declare(roles)
+		if err != nil {
+			return err
+		}
 		for _, name := range slices.Sorted(maps.Keys(roles)) {
-			file := filepath.Join(c.Out, scenario.SystemFile)
 			fmt.Fprintf(os.Stderr, "saved in %s: %s\n", file, describeRole(name, roles[name]))
 		}
 		judge := func(shared *prepare.Shared) (render.Report, error) { return try.Judge(ctx, shared, last) }
@@ -64,7 +62,7 @@ func (c *judgeCommand) Run(ctx context.Context) error {
 		}
 		if len(roles) == 0 {
 			return resultPrinter{
-				asJSON: c.JSON, variant: last.Options.Variant, dir: c.Out, verbose: c.Verbose,
+				asJSON: c.JSON, variant: last.Options.Variant, dir: c.dir(), verbose: c.Verbose,
 				isShard: last.Options.Shards > 0,
 			}.print(result)
 		}

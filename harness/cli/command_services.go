@@ -50,7 +50,7 @@ func listServices(table io.Writer) {
 		for _, host := range service.Host {
 			hosts = append(hosts, host.String())
 		}
-		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", name, service.Calls.Len(), webhooks, strings.Join(hosts, " "))
+		fmt.Fprintf(table, "%s\t%d\t%s\t%s\n", name, len(service.Calls.Entries), webhooks, strings.Join(hosts, " "))
 	}
 }
 

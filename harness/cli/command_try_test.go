@@ -18,13 +18,13 @@ func TestWhichProgramsAreTried(t *testing.T) {
 		}
 	}
 	for _, each := range []struct {
-		command   tryCommand
+		command   systemFlags
 		want      []string
 		wantSetup string
 	}{
-		{tryCommand{Commands: []string{"billing", "mailer"}}, []string{"npm run billing", "npm run mailer"}, ""},
-		{tryCommand{Commands: []string{"Procfile"}}, []string{"./serve"}, "./migrate"},
-		{tryCommand{Commands: []string{"Procfile"}, Setup: "./seed"}, []string{"./serve"}, "./seed"},
+		{systemFlags{Commands: []string{"billing", "mailer"}}, []string{"npm run billing", "npm run mailer"}, ""},
+		{systemFlags{Commands: []string{"Procfile"}}, []string{"./serve"}, "./migrate"},
+		{systemFlags{Commands: []string{"Procfile"}, Setup: "./seed"}, []string{"./serve"}, "./seed"},
 	} {
 		programs, err := each.command.programs(nil)
 		var got []string

@@ -310,7 +310,7 @@ func variantsOf(system *scenario.System) (all []mutation.Variant, byName map[str
 				Title: entry.Value.Title, Fails: entry.Value.Fails})
 		}
 	}
-	if len(system.VariantNames()) == system.Variants.Len() {
+	if len(system.VariantNames()) == len(system.Variants.Entries) {
 		return all, nil, nil // it has no mutations
 	}
 	mutations, err := build.LoadMutations(system.MutationsFolder())

@@ -22,6 +22,6 @@ func (c *tryCommand) dryRun(ctx context.Context, options try.Options) error {
 	if c.JSON {
 		return cmp.Or(json.NewEncoder(os.Stdout).Encode(previews), err)
 	}
-	fmt.Print(render.Printer{Folder: c.Out, Verbose: c.Verbose}.DryRun(previews))
+	fmt.Print(render.Printer{Folder: options.Folder, Verbose: c.Verbose}.DryRun(previews))
 	return err
 }

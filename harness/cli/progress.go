@@ -77,18 +77,20 @@ type overview struct {
 // logInterval is the least time between two lines about a search in a log, where no line can change in place.
 const logInterval = 30 * time.Second
 
-// updateSearch is called whenever a search has run a further fault.
+// updateSearch is called whenever a search or a saved test has made a further run.
 func (o *overview) updateSearch(s *scenario.Scenario, done, total int) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	if o.searches == nil {
 		o.searches, o.logged = map[string]string{}, realtime.Now()
 	}
-	o.searches[s.Name()] = fmt.Sprintf("%d of %d faults", done, total)
+	if o.searches[s.Name()] = fmt.Sprintf("%d of %d faults", done, total); total == 0 {
+		o.searches[s.Name()] = "runs without a fault"
+	}
 	progress.show(o.String())
 	if progress.width() == 0 && realtime.Since(o.logged) >= logInterval {
 		o.logged = realtime.Now()
-		logToStderr("searching " + s.Name() + ": " + o.searches[s.Name()])
+		logToStderr("running " + s.Name() + ": " + o.searches[s.Name()])
 	}
 }
 

@@ -29,7 +29,7 @@ type runFlags struct {
 	Parallel    int    `help:"Run N scenarios, or faults of a search, concurrently. Default: two per CPU core." placeholder:"N"`
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations directory." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
-	Fresh       bool   `help:"For saved tests: repeat the setup instead of using its cached result."`
+	Fresh       bool   `help:"Repeat the setup instead of using its cached result."`
 	failFast    bool   // see runCommand.FailFast
 	outDir      string // see prepare.Options.Out
 	saveResults bool   // --out saves the results, so they need each worker's whole output

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -53,7 +55,7 @@ func (s selection) load() (selected, error) {
 	var problems yaml.Problems
 	if _, err := os.Stat(s.paths()[0]); err != nil && len(s.Paths) == 0 {
 		return selected{}, usageError{
-			fmt.Errorf("there are no scenarios here yet. To write some, try a worker: %s try "+
+			fmt.Errorf("there are no scenarios here yet. To write the first, run: %s init "+
 				"'npm run worker'", commandName()),
 		}
 	}
@@ -260,23 +262,28 @@ func leftOutNote(names []string) string {
 
 // A target is an argument that names scenarios: a file, a directory, or the name of a system.
 
-// defaultDirs returns the directories to load when no path is given: hand-written scenarios, and the tests saved by
-// `try`.
+// defaultDirs returns the directories to load when no path is given.
 func defaultDirs() []string {
-	const handWritten, generated = "scenarios", "lostreply-tests"
-	dirs := slices.DeleteFunc([]string{handWritten, generated}, func(dir string) bool {
-		_, err := os.Stat(dir)
-		return err != nil
+	const suite = "scenarios"
+	if _, err := os.Stat(project.DefaultDir); err != nil {
+		return []string{suite} // even if it is missing, so that error messages name it
+	}
+	own, _ := scenario.FilesBelow(project.DefaultDir)
+	switch {
+	case !hasSystemBelow(suite): // missing, or another program's
+		return []string{project.DefaultDir}
+	case len(own) == 0:
+		return []string{suite}
+	}
+	return []string{suite, project.DefaultDir}
+}
+
+func hasSystemBelow(dir string) (found bool) {
+	_ = filepath.WalkDir(dir+"/", func(path string, _ fs.DirEntry, _ error) error { // what can't be read has none
+		found = found || filepath.Base(path) == scenario.SystemFile
+		return nil
 	})
-	files, _ := filepath.Glob(generated + "/*.yaml")
-	hasOnlySystem := slices.Equal(files, []string{generated + "/" + scenario.SystemFile})
-	if len(dirs) > 1 && hasOnlySystem {
-		return dirs[:1] // `try` has saved no test
-	}
-	if len(dirs) == 0 {
-		return []string{handWritten} // so that error messages name this directory as missing
-	}
-	return dirs
+	return found
 }
 
 // loadTarget loads a file or a directory. If path does not exist or has no scenario, loadTarget takes it as the name of

@@ -48,3 +48,44 @@ func (m Money) Digits() int {
 	digits, _ := currency.Standard.Rounding(unit)
 	return digits
 }
+
+// Bill is a charge that a service makes by itself, such as a subscription's renewal. It is the Fields and the Reply of
+// a Call with ByService.
+type Bill struct {
+	Money
+	// Subscription is empty for a standalone invoice, and Email if the program has given none.
+	Subscription string `json:"subscription"`
+	Customer     string `json:"customer"`
+	Email        string `json:"email"`
+	// Prices and Metadata say what the subscription is for, as opaque texts.
+	Prices   string `json:"prices"`
+	Metadata string `json:"metadata"`
+}
+
+// Bill returns the content of a call with ByService, and the zero value for any other call.
+func (c *Call) Bill() (b Bill) {
+	if c.ByService {
+		_ = json.Unmarshal([]byte(c.Reply), &b) // the fake has marshalled it
+	}
+	return b
+}
+
+// Duplicates reports whether two bills take the same amount from one customer, for different subscriptions.
+func (b Bill) Duplicates(other Bill) bool {
+	isSamePayer := b.Customer != "" && b.Customer == other.Customer || b.Email != "" && b.Email == other.Email
+	isSameSubscription := b.Subscription != "" && b.Subscription == other.Subscription
+	return isSamePayer && b.Amount == other.Amount && !isSameSubscription
+}
+
+// PaidIndirectly returns the amount of a payment whose ID is not the call's, as for a checkout session or an invoice.
+// A refund names the payment, so only this amount connects it to the call. It returns 0 for any other call.
+func (c *Call) PaidIndirectly() int64 {
+	if c.ByBuyer {
+		return c.Money().Amount
+	}
+	var invoice struct {
+		Paid int64 `json:"amount_paid"`
+	}
+	_ = json.Unmarshal([]byte(c.Reply), &invoice) // any other reply leaves it 0
+	return invoice.Paid
+}

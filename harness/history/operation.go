@@ -209,7 +209,9 @@ func (op *Operation) Contains(text string) bool {
 
 // Mentions reports whether the query refers to the named table or column anywhere, for example in a join.
 func (op *Operation) Mentions(name string) bool {
-	return op.Object == name || op.Transactional && slices.Contains(op.names(), name)
+	text, _ := op.Request.Content()
+	mayMention := op.Transactional && strings.Contains(text, name) // much faster than splitting the text
+	return op.Object == name || mayMention && slices.Contains(op.names(), name)
 }
 
 // HasConditionOn reports whether column appears in the query after a WHERE, and before any RETURNING.

@@ -160,7 +160,7 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 		p.problems.mustBeOneOf(
 			"service",
 			subject.Journal,
-			slices.Concat(p.System.Services.Names(), p.System.CallNames()),
+			slices.Concat(yaml.Names(p.System.Services), p.System.CallNames()),
 		)
 	}
 	if subject.Requests.Value != "" {
@@ -168,7 +168,7 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 	}
 	if subject.Effects.Value != "" {
 		validateEffects(p, subject.Effects)
-	} else if subject.With.Len() > 0 && subject.Requests.Value == "" {
+	} else if len(subject.With.Entries) > 0 && subject.Requests.Value == "" {
 		p.Problemf(subject.With.At, "with is for effects and requests: leave it out")
 	} else if subject.Expired {
 		p.Problemf(at, "expired is for effects: leave it out")
@@ -187,7 +187,7 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 // validateEffects reports effects of a store or a call that the system does not have.
 func validateEffects(p *Plan, name yaml.Text) {
 	place, object, _ := strings.Cut(name.Value, ".")
-	if _, isService := p.System.Services.Get(place); isService {
+	if _, isService := yaml.Get(p.System.Services, place); isService {
 		p.problems.mustBeOneOf("call", name, p.System.CallNames())
 		return
 	}

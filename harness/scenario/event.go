@@ -16,13 +16,13 @@ import (
 // orders".
 func (s *System) eventNames() []string {
 	return slices.Concat([]string{history.CommitName, history.ExitName},
-		s.CallNames(), s.Events.Names(), s.Programs.Names())
+		s.CallNames(), yaml.Names(s.Events), yaml.Names(s.Programs))
 }
 
 // PeerEventName returns the name of the events for calls from other programs to this one. That is the program's name.
 // It returns an empty string if a named event already has that name.
 func (s *System) PeerEventName(program string) string {
-	if slices.Contains(s.Events.Names(), program) {
+	if slices.Contains(yaml.Names(s.Events), program) {
 		return ""
 	}
 	return program
@@ -35,7 +35,7 @@ func EventAt(place, label string) string { return place + "." + label }
 func (s *System) SplitEvent(event string) (place, label string) {
 	place, label, _ = strings.Cut(event, ".")
 	_, isStore := s.StoreOf(yaml.Text{Value: place})
-	_, isProgram := s.Programs.Get(place)
+	_, isProgram := yaml.Get(s.Programs, place)
 	if place == "" || label == "" || !isStore && !isProgram || slices.Contains(s.CallNames(), event) {
 		return "", event
 	}
@@ -112,9 +112,9 @@ func (s *System) validateEventName(name string) error {
 // unknownEvent returns the message for an unknown event. If the name is that of a service, it lists the service's
 // calls.
 func (s *System) unknownEvent(name string) string {
-	if service, known := s.Services.Get(name); known && service.Calls.Len() > 0 {
-		calls := make([]string, 0, service.Calls.Len())
-		for _, call := range service.Calls.Names() {
+	if service, known := yaml.Get(s.Services, name); known && len(service.Calls.Entries) > 0 {
+		calls := make([]string, 0, len(service.Calls.Entries))
+		for _, call := range yaml.Names(service.Calls) {
 			calls = append(calls, CallName(name, call))
 		}
 		return "which call of " + name + "? " + strings.Join(calls, ", ")

@@ -13,17 +13,16 @@ import (
 type Finding struct {
 	At          yaml.Position `key:"-"`
 	Job         string        `key:"job" doc:"The name of the affected job, if it has one."`
-	JobFile     string        `key:"job_file" doc:"The scenario that is the job, if try was given one. The path is relative to this file."`
+	Inferred    bool          `key:"inferred" doc:"try has inferred the job, and the test does so too, unless system.yaml has the job named job."`
 	Needs       []string      `key:"needs" doc:"Further jobs whose baselines are needed."`
 	Pair        string        `key:"pair" doc:"Injects only the interleavings of these two jobs, such as pay-beside-cancel."`
 	Request     string        `key:"request" doc:"Injects faults only from this request on, such as POST /checkout. If the job no longer sends it, all requests get them."`
 	Faults      []string      `key:"faults" doc:"The kinds of fault that have exposed the bug. Each is injected wherever it applies. The fault-free runs are always evaluated."`
 	Anomalies   []string      `key:"anomalies" doc:"What the bug causes, such as 'stripe.pay: more'. The test fails on these, and on any others that no other saved test or accept entry covers."`
-	Mistake     string        `key:"mistake" doc:"Its diagnosis. If several tests list an anomaly, the one whose mistake and program match fails."`
-	Program     string        `key:"program" doc:"The program that has the mistake."`
 	Baseline    yaml.Map[int] `key:"baseline" doc:"What the job must still do without a fault: at least this many different calls, new rows or written values, by name."`
 	First       string        `key:"first" doc:"The fault that exposed the bug. It runs first if it still exists."`
 	ExactlyOnce bool          `key:"exactly_once" doc:"The bug was found with --exactly-once."`
+	OneInstance bool          `key:"one_instance" doc:"Sends no request to a second instance of a server, as with --skip second-worker."`
 }
 
 // ErrSavedTestInVariant is the error if system.yaml or a mutation links a variant to a saved test.

@@ -7,17 +7,22 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// DropSuperseded removes what `try` has generated for a host before one of the service files described it. Those
-// guesses would otherwise override the file. Calls that the file lacks remain, with the file's idempotency key if it
-// has one. So do stubbed responses to its calls.
+// DropSuperseded removes the placeholder calls of each service that a service file describes. `init` writes such calls
+// for an unknown host, and they would override the file that the user fills in later. Calls that the file lacks remain,
+// with the file's idempotency key if it has one. So do stubbed responses.
 func (s *System) DropSuperseded(files yaml.Map[Service]) {
 	for _, file := range files.Entries {
 		var kept []yaml.Entry[Service]
 		isAtHost := func(place Place) bool { return file.Value.Host.Match(place.Host, place.Port) }
 		for _, each := range s.Services.Entries {
-			if each.Name == file.Name {
-				each.Value.dropSuperseded(file)
-			} else if slices.ContainsFunc(each.Value.Host, isAtHost) { // the user has renamed the stub
+			hasPlaceholders := slices.ContainsFunc(each.Value.Calls.Entries, func(call yaml.Entry[Call]) bool {
+				return call.Value.isPlaceholder()
+			})
+			switch {
+			case !hasPlaceholders:
+			case each.Name == file.Name:
+				each.Value.dropSuperseded(file.Value)
+			case slices.ContainsFunc(each.Value.Host, isAtHost): // the user has renamed the file
 				continue
 			}
 			kept = append(kept, each)
@@ -26,27 +31,39 @@ func (s *System) DropSuperseded(files yaml.Map[Service]) {
 	}
 }
 
-func (s *Service) dropSuperseded(file yaml.Entry[Service]) {
-	if len(file.Value.Host) > 0 {
+// isPlaceholder reports whether the call has a path, but says nothing about how the real service behaves.
+func (c *Call) isPlaceholder() bool {
+	hasUnknownKey := c.Key != nil && c.Key.Header == AnyKey
+	return (hasUnknownKey || c.IsRead()) && c.Does == "" && !c.IsModeled()
+}
+
+func (s *Service) dropSuperseded(file Service) {
+	if len(file.Host) > 0 {
 		s.Host = nil
 	}
-	hasOtherCalls := slices.Contains(BuiltInNames(), file.Name) || s.OpenAPI.Value+file.Value.OpenAPI.Value != ""
 	var kept yaml.Map[Call]
-	for _, call := range s.Calls.Entries {
-		_, isInFile := file.Value.Calls.Get(call.Name)
-		isNeeded := !isInFile && file.Value.Overlapping(call.Value) == ""
-		if method, _ := call.Value.Method(); method == "" { // a stubbed response
-			isNeeded = isInFile || hasOtherCalls
+	for _, entry := range s.Calls.Entries {
+		call, described := entry.Value, file.Overlapping(entry.Value)
+		if _, hasName := yaml.Get(file.Calls, entry.Name); hasName {
+			described = entry.Name
 		}
-		if file.Value.Key != nil {
-			call.Value.Key = nil
+		switch {
+		case !call.isPlaceholder():
+		case described == "" && file.Key != nil:
+			entry.Value.Key = nil
+		case described == "":
+		case call.IsStubbed() && !slices.Contains(yaml.Names(kept), described):
+			entry.Name, entry.Value = described, Call{At: call.At, Answer: call.Answer, File: call.File, Ref: call.Ref}
+		default:
+			continue
 		}
-		if isNeeded {
-			kept.Entries = append(kept.Entries, call)
-		}
+		kept.Entries = append(kept.Entries, entry)
 	}
 	s.Calls = kept
 }
+
+// IsStubbed reports whether the call has a stubbed response.
+func (c *Call) IsStubbed() bool { return c.Answer != nil || c.File.Value != "" }
 
 // Overlapping returns the name of the service's first call that shares a method and a path with other, or "".
 func (s Service) Overlapping(other Call) string {

@@ -30,7 +30,7 @@ type Invariant struct {
 // FactOf returns the query that an invariant reads: its own, or a named one. It returns false for any other subject.
 func (s *System) FactOf(i Invariant) (_ Fact, found bool) {
 	if i.Subject.kind() != "" || i.Never.Value != "" {
-		return s.Facts.Get(i.Fact.Value)
+		return yaml.Get(s.Facts, i.Fact.Value)
 	}
 	return Fact{At: i.At, Database: i.Database, SQL: i.SQL, Redis: i.Redis, Query: i.Query, Queue: i.Queue}, true
 }
@@ -49,7 +49,7 @@ func (i Invariant) Expected() Comparison {
 // DefinitionOf returns a checksum of an invariant and of the named queries that it uses.
 func (s *System) DefinitionOf(i Invariant) string {
 	fact, _ := s.FactOf(i)
-	of, _ := s.Facts.Get(i.Of.Value)
+	of, _ := yaml.Get(s.Facts, i.Of.Value)
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(yaml.Print(yaml.Encode([]any{i, fact, of})))))
 }
 
@@ -119,11 +119,11 @@ func validateInvariant(s *System, problems *problemList, entry yaml.Entry[Invari
 // ValidateInvariants reports the errors of a check of one invariant, or of AllInvariants.
 func (p *Plan) ValidateInvariants(name yaml.Text) {
 	all := p.System.Invariants
-	if all.Len() == 0 {
+	if len(all.Entries) == 0 {
 		p.Problemf(name.At, "the system has no invariants: add some under `invariants` in %s", SystemFile)
 		return
 	}
-	p.problems.mustBeOneOf("invariant", name, append(all.Names(), AllInvariants))
+	p.problems.mustBeOneOf("invariant", name, append(yaml.Names(all), AllInvariants))
 	for _, entry := range all.Entries {
 		p.result.readsEffects = p.result.readsEffects || entry.Value.Effects.Value != ""
 	}

@@ -34,18 +34,8 @@ func LoadSystem(folder string) (*System, error) {
 	return system, loader.problems.err()
 }
 
-// ReadSystem reads the system file in a directory, and expands only its variables. It does not add the defaults of
-// built-in services, and validates only the file's structure. It returns fs.ErrNotExist if there is no file.
-func ReadSystem(folder string) (*System, error) {
-	file, loader := filepath.Join(folder, SystemFile), newLoader(nil)
-	if _, err := os.Stat(file); err != nil {
-		return nil, err
-	}
-	system := loader.decodeSystem(file)
-	return system, loader.problems.err()
-}
-
-// ReadDraft is like [ReadSystem], but takes the text of the system file instead of reading it.
+// ReadDraft decodes the text of the system file in a directory, and expands only its variables. It does not add the
+// defaults of built-in services or the programs of jobs, and validates only the file's structure.
 func ReadDraft(folder string, text []byte) (*System, error) {
 	loader := newLoader(nil)
 	loader.draft = text
@@ -206,6 +196,7 @@ func (l *loader) loadScenario(path string, one matrixCase, source []string) {
 	} else {
 		l.positions[key] = scenario.ID.At
 	}
+	scenario.Steps = Expanded(system, scenario.Steps)
 	scenario.validate(&l.problems, len(problems) == 0 && scenario.System.decoded)
 	l.suite.Scenarios = append(append(l.suite.Scenarios, scenario), scenario.variantCases()...)
 }
@@ -225,7 +216,7 @@ func (l *loader) systemOf(path string, name yaml.Text) *System {
 	for folder := filepath.Dir(abs); ; folder = filepath.Dir(folder) {
 		file := filepath.Join(folder, SystemFile)
 		if _, err := os.Stat(file); err == nil {
-			file = resolveLink(file)
+			file = ResolveLink(file)
 			system := l.loadSystem(relative(file))
 			if system == nil || system.Name.Value == name.Value {
 				return system
@@ -255,6 +246,8 @@ func (l *loader) loadSystem(file string) *System {
 	if l.systems[file] = system; system == nil {
 		return nil
 	}
+	system.IsDraft = l.draft != nil
+	system.addJobPrograms(&l.problems)
 	system.completePrograms(&l.problems)
 	system.completeServices(&l.problems)
 	system.validate(&l.problems)
@@ -278,6 +271,14 @@ func (l *loader) decodeSystem(file string) *System {
 	document, problems := yaml.Parse(file, source)
 	if len(problems) > 0 {
 		l.problems.add(problems)
+		return nil
+	}
+	if commands := child(cmp.Or(child(document.Root(), "try"), &yaml.Node{}), "commands"); commands != nil {
+		l.problems.addf(
+			document.PositionOf(commands),
+			"an earlier version of lostreply has generated this file. Move it "+
+				"away, run `lostreply init` with these commands, and copy your invariants, roles and accept into the new one",
+		)
 		return nil
 	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
@@ -308,7 +309,7 @@ func FilesBelow(folder string) ([]string, error) {
 			}
 			return nil
 		}
-		if isYAML(name) && name != SystemFile && !isServiceFile(path) {
+		if isYAML(name) && name != SystemFile && !isServiceFile(path) && !isStateFile(path) {
 			files = append(files, path)
 		}
 		return nil
@@ -370,9 +371,9 @@ func relative(path string) string {
 	return rel
 }
 
-// resolveLink returns the target of a link, or the file itself if it is not a link. The paths in a linked system file
+// ResolveLink returns the target of a link, or the file itself if it is not a link. The paths in a linked system file
 // are relative to the target's directory, not to the link's.
-func resolveLink(file string) string {
+func ResolveLink(file string) string {
 	if target, err := os.Readlink(file); err == nil {
 		if !filepath.IsAbs(target) {
 			target = filepath.Join(filepath.Dir(file), target)

@@ -197,7 +197,7 @@ func (p *Plan) ValidateEvent(name yaml.Text) {
 
 // ValidateFact reports a problem if system.yaml has no query with this name under `facts`.
 func (p *Plan) ValidateFact(name yaml.Text) {
-	p.problems.mustBeOneOf("fact", name, p.System.Facts.Names())
+	p.problems.mustBeOneOf("fact", name, yaml.Names(p.System.Facts))
 }
 
 // Database returns the name of the database that a step refers to. It reports an unknown database, and a missing name
@@ -528,7 +528,7 @@ func (p *Plan) MarkSignalled(name yaml.Text) {
 	if worker == nil {
 		return
 	}
-	if program, _ := p.System.Programs.Get(worker.Program); program.Container == nil || *program.Container {
+	if program, _ := yaml.Get(p.System.Programs, worker.Program); program.Container == nil || *program.Container {
 		for _, other := range p.result.incarnations { // after a race, any of the racing workers may have this name
 			other.inContainer = other.inContainer || other == worker || worker.raced && other.at == worker.at
 		}
@@ -563,10 +563,10 @@ func (p *Plan) Databases(worker yaml.Text) []string {
 	if planned == nil {
 		return nil
 	}
-	if program, _ := p.System.Programs.Get(planned.Program); program.Databases != nil {
+	if program, _ := yaml.Get(p.System.Programs, planned.Program); program.Databases != nil {
 		return Names(*program.Databases).Values()
 	}
-	return p.System.Databases.Names()
+	return yaml.Names(p.System.Databases)
 }
 
 // ValidateReachable reports an event in a database that the worker's program does not use. Such an event never comes.
@@ -576,7 +576,7 @@ func (p *Plan) ValidateReachable(worker, event yaml.Text) {
 		return
 	}
 	uses := p.Databases(worker)
-	named, isNamed := p.System.Events.Get(event.Value)
+	named, isNamed := yaml.Get(p.System.Events, event.Value)
 	database := p.System.DatabaseOf(named.Database)
 	switch {
 	case event.Value == history.CommitName && len(uses) == 0:

@@ -58,7 +58,7 @@ func (s *System) validateCommand(problems *problemList, name string, program *Pr
 // commandMayExist returns false only if the first word of the command is certainly not a program on this machine.
 func (s *System) commandMayExist(program *Program) bool {
 	word := program.Command[0].Value
-	if _, ownPath := program.Env.Get("PATH"); ownPath || program.Build != nil || len(Placeholders(word)) > 0 {
+	if _, ownPath := yaml.Get(program.Env, "PATH"); ownPath || program.Build != nil || len(Placeholders(word)) > 0 {
 		return true
 	}
 	if strings.Contains(word, "/") && !filepath.IsAbs(word) {
@@ -142,7 +142,7 @@ func (a Argument) text(value yaml.Value) (string, error) {
 func (p *Program) Arguments(given yaml.Map[yaml.Value]) (names []string, values map[string]string) {
 	values = map[string]string{}
 	for _, argument := range p.Args.Entries {
-		value, present := given.Get(argument.Name)
+		value, present := yaml.Get(given, argument.Name)
 		if !present {
 			if argument.Value.Default == nil {
 				continue
@@ -163,11 +163,11 @@ func (p *Program) Arguments(given yaml.Map[yaml.Value]) (names []string, values 
 func (p *Program) validateArgs(problems *problemList, at yaml.Position, program string, given yaml.Map[yaml.Value]) {
 	misspelt := map[string]bool{} // so that these aren't also reported as missing
 	for _, entry := range given.Entries {
-		argument, known := p.Args.Get(entry.Name)
+		argument, known := yaml.Get(p.Args, entry.Name)
 		if !known {
-			nearest, _ := yaml.Nearest(entry.Name, p.Args.Names())
+			nearest, _ := yaml.Nearest(entry.Name, yaml.Names(p.Args))
 			misspelt[nearest] = true
-			problems.addf(entry.At, "%s", yaml.Unknown("argument of program "+program, entry.Name, p.Args.Names()))
+			problems.addf(entry.At, "%s", yaml.Unknown("argument of program "+program, entry.Name, yaml.Names(p.Args)))
 			continue
 		}
 		if _, err := argument.text(entry.Value); err != nil {
@@ -175,7 +175,7 @@ func (p *Program) validateArgs(problems *problemList, at yaml.Position, program 
 		}
 	}
 	for _, entry := range p.Args.Entries {
-		_, present := given.Get(entry.Name)
+		_, present := yaml.Get(given, entry.Name)
 		needed := entry.Value.Default == nil && !entry.Value.Optional
 		if !present && needed && !misspelt[entry.Name] {
 			problems.addf(at, "missing argument %q of program %s (%s)", entry.Name, program, entry.Value.Type)
@@ -218,7 +218,7 @@ func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 		}
 	}
 	required.Interpreter = len(required.Python) > 0 || program.UsesPlaceholder(PythonName)
-	changed, _ := s.Variants.Get(variant)
+	changed, _ := yaml.Get(s.Variants, variant)
 	for _, install := range []*Install{s.Install, program.Install, changed.Install} {
 		if install == nil {
 			continue
@@ -300,7 +300,7 @@ func (s *System) validateRequirements(problems *problemList) {
 		}
 		entry.Value.Install.validate(problems)
 		validateEnvironment(problems, entry.Value.Env, s.programPlaceholders(&Program{}))
-		if entry.Value.Install == nil && entry.Value.Env.Len() == 0 {
+		if entry.Value.Install == nil && len(entry.Value.Env.Entries) == 0 {
 			problems.addf(entry.At, "variant %s changes nothing: give install or env", entry.Name)
 		}
 	}

@@ -92,7 +92,7 @@ type Behavior struct {
 
 // IsModeled reports whether the response comes from the service's objects or from a template.
 func (b *Behavior) IsModeled() bool {
-	return b.Object.Value != "" || b.Creates.Len() > 0 || b.Lists != nil || b.Returns.Given()
+	return b.Object.Value != "" || len(b.Creates.Entries) > 0 || b.Lists != nil || b.Returns.Given()
 }
 
 // Refusal is the outcome of a call that the provider does not carry out, whatever its status.
@@ -115,7 +115,7 @@ type Buyer struct {
 type Listing struct {
 	At     yaml.Position    `key:"-"`
 	Of     yaml.Text        `key:"of,required" doc:"Their kind. If the call has an object, only those that belong to it."`
-	Where  yaml.Map[string] `key:"where" doc:"Filters: maps a parameter of the request to the object's field that must equal it."`
+	Where  yaml.Map[string] `key:"where" doc:"Filters: maps a parameter of the request to the object's field that must equal it, or one of its comma-separated values."`
 	Since  string           `key:"since" doc:"The parameter with the earliest time of creation."`
 	Until  string           `key:"until" doc:"The parameter with the latest time of creation."`
 	Ignore Strings          `key:"ignore" doc:"Parameters that don't filter, such as the page size. With any other, the response is a guess."`

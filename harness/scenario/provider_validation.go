@@ -21,7 +21,7 @@ var (
 
 // ObjectPlaceholders returns the first words of the placeholders in a template about one of the service's objects.
 func (s Service) ObjectPlaceholders() []string {
-	return slices.Concat(factNames, s.Objects.Names(), []string{"object"})
+	return slices.Concat(factNames, yaml.Names(s.Objects), []string{"object"})
 }
 
 // providerCheck validates what provider.go defines.
@@ -57,7 +57,7 @@ func (c providerCheck) meaning(entry yaml.Entry[Call]) {
 	call := entry.Value
 	isUndoing := call.Does == DoesRefund || call.Does == DoesCancel
 	for _, name := range call.Undoes {
-		c.mustBeOneOf("call", name, c.service.Calls.Names())
+		c.mustBeOneOf("call", name, yaml.Names(c.service.Calls))
 	}
 	switch {
 	case len(call.Undoes) > 0 && !isUndoing:
@@ -83,11 +83,11 @@ func (c providerCheck) behavior(entry yaml.Entry[Call]) {
 	switch {
 	case hasTarget:
 		c.target(entry)
-	case moves || len(call.From) > 0 || call.Otherwise != nil || call.WhenIn.Len() > 0:
+	case moves || len(call.From) > 0 || call.Otherwise != nil || len(call.WhenIn.Entries) > 0:
 		c.addf(entry.At, "which object is %s about? add object: KIND, or for a new one, creates: {KIND: STATE}",
 			entry.Name)
 	}
-	if (call.IsRead() || call.Does == DoesRead) && (moves || call.Creates.Len() > 0) {
+	if (call.IsRead() || call.Does == DoesRead) && (moves || len(call.Creates.Entries) > 0) {
 		c.addf(entry.At, "%s only reads, so it can't create or change an object: remove creates, to and updates",
 			entry.Name)
 	}
@@ -95,10 +95,10 @@ func (c providerCheck) behavior(entry yaml.Entry[Call]) {
 	c.refusal(call.Decline, hasTarget)
 	c.refusal(call.Otherwise, hasTarget)
 
-	names := append(c.namesIf(hasTarget || call.Creates.Len() > 0), "certificate")
+	names := append(c.namesIf(hasTarget || len(call.Creates.Entries) > 0), "certificate")
 	if call.Lists != nil {
 		names = append(names, listNames...)
-		c.mustBeOneOf("object", call.Lists.Of, c.service.Objects.Names())
+		c.mustBeOneOf("object", call.Lists.Of, yaml.Names(c.service.Objects))
 		c.template(call.Lists.Item, c.namesIf(true))
 	}
 	c.template(call.Returns, names)
@@ -147,11 +147,11 @@ func (c providerCheck) page(call *Call) {
 
 // states reports an unknown kind, or those of the given states that it lacks.
 func (c providerCheck) states(kind yaml.Text, states ...yaml.Text) {
-	c.mustBeOneOf("object", kind, c.service.Objects.Names())
-	object, exists := c.service.Objects.Get(kind.Value)
+	c.mustBeOneOf("object", kind, yaml.Names(c.service.Objects))
+	object, exists := yaml.Get(c.service.Objects, kind.Value)
 	for _, state := range states {
 		if exists && state != (yaml.Text{}) {
-			c.mustBeOneOf("state", state, object.States.Names())
+			c.mustBeOneOf("state", state, yaml.Names(object.States))
 		}
 	}
 }
@@ -167,12 +167,12 @@ func (c providerCheck) refusal(refusal *Refusal, hasTarget bool) {
 		return
 	}
 	c.creates(refusal.Creates)
-	c.template(refusal.Body, c.namesIf(hasTarget || refusal.Creates.Len() > 0))
+	c.template(refusal.Body, c.namesIf(hasTarget || len(refusal.Creates.Entries) > 0))
 	c.events(refusal.At, refusal.Event)
 	if len(refusal.Event) > 0 && !hasTarget {
 		c.addf(refusal.At, "the event has no object: use creates, and give the new object's state the event")
 	}
-	if IsSuccess(refusal.Status) && !refusal.Body.Given() && refusal.Creates.Len() == 0 {
+	if IsSuccess(refusal.Status) && !refusal.Body.Given() && len(refusal.Creates.Entries) == 0 {
 		c.addf(refusal.At, "how does a program tell this %d from a success? add body or creates", refusal.Status)
 	}
 }
@@ -188,9 +188,9 @@ func (c providerCheck) object(entry yaml.Entry[Object]) {
 	switch {
 	case slices.Contains(slices.Concat(anywhereNames, factNames, listNames, signingNames, otherNames), entry.Name):
 		c.addf(entry.At, "${%s} has another meaning: rename the object", entry.Name)
-	case object.States.Len() == 0:
+	case len(object.States.Entries) == 0:
 		c.addf(entry.At, "%s has no state: add one, such as states: {active: {}}", entry.Name)
-	case object.Fields.Len() == 0:
+	case len(object.Fields.Entries) == 0:
 		c.addf(entry.At, `%s has no fields: add some, such as fields: {id: "${id}", status: "${state}"}`, entry.Name)
 	}
 	_, isValid := c.service.ParseAmount(object.Amount.Source, object.Currency)
@@ -211,8 +211,8 @@ func (c providerCheck) object(entry yaml.Entry[Object]) {
 		if state.After > 0 && state.Then.Value == "" {
 			c.addf(each.At, "what happens after %s? add then: STATE", yaml.DurationText(state.After))
 		}
-		for range object.States.Len() {
-			state, _ = object.States.Get(state.Then.Value)
+		for range len(object.States.Entries) {
+			state, _ = yaml.Get(object.States, state.Then.Value)
 		}
 		if state.Then.Value != "" {
 			c.addf(each.At, "a %s in the state %s never stops changing: remove a then", entry.Name, each.Name)
@@ -302,10 +302,10 @@ func (c providerCheck) text(at yaml.Position, text string, names []string) {
 // wordsAfter returns what can follow a word in a placeholder, or nil if any field can.
 func (c providerCheck) wordsAfter(word string) []string {
 	switch {
-	case word == "call" || word == "object" || word == "objects" || slices.Contains(c.service.Objects.Names(), word):
+	case word == "call" || word == "object" || word == "objects" || slices.Contains(yaml.Names(c.service.Objects), word):
 		return nil
 	case word == "all":
-		return c.service.Objects.Names()
+		return yaml.Names(c.service.Objects)
 	case word == "event":
 		return []string{"id", "type", "created"}
 	case word == "now" || word == "created" || word == "updated" || word == "expires":

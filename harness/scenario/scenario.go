@@ -169,10 +169,10 @@ func indentOf(line string) int { return len(line) - len(strings.TrimLeft(line, "
 var proseKeys = map[string]bool{"title": true, "tags": true, "limits": true}
 
 // definitionKeys are the parts of a system file that define names which scenarios use.
-var definitionKeys = []string{"facts", "events", "services"}
+var definitionKeys = []string{"facts", "events", "services", "jobs"}
 
 // versionOf returns a hash of what a scenario does and checks. Two results can be compared if their hashes are
-// equal. The hash includes the facts, events and services that the scenario uses, but no layout, comments or prose.
+// equal. The hash includes the facts, events, services and jobs that the scenario uses, but no layout, comments or prose.
 // Each case of a matrix has its own hash.
 func versionOf(root, system *yaml.Node) string {
 	sum := sha256.New()

@@ -124,11 +124,11 @@ func (p *Plan) validateSearch() {
 			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed",
 		)
 	}
-	if s.System.Invariants.Len() > 0 {
+	if len(s.System.Invariants.Entries) > 0 {
 		p.planStep(s.Faults.invariants)
 	}
 	isCheck := func(step Step) bool { return step.Kind != "note" }
-	if !slices.ContainsFunc(s.Expect, isCheck) && s.System.Invariants.Len() == 0 {
+	if !slices.ContainsFunc(s.Expect, isCheck) && len(s.System.Invariants.Entries) == 0 {
 		p.Problemf(s.Faults.At, "only `expect` and the invariants judge a run with a fault: add a check under expect")
 	}
 }

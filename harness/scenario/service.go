@@ -132,8 +132,8 @@ func CallName(service, call string) string { return service + "." + call }
 // Call finds a call by its full name, such as stripe.pay.
 func (s *System) Call(name string) (Call, bool) {
 	service, call, _ := strings.Cut(name, ".")
-	found, _ := s.Services.Get(service)
-	return found.Calls.Get(call)
+	found, _ := yaml.Get(s.Services, service)
+	return yaml.Get(found.Calls, call)
 }
 
 // DisplayName returns the service's name for reports: a product name such as Stripe, its host, or else its name in
@@ -156,7 +156,7 @@ func (s Service) DisplayName(service string) string {
 func (s *System) CallNames() []string {
 	var names []string
 	for _, service := range s.Services.Entries {
-		for _, call := range service.Value.Calls.Names() {
+		for _, call := range yaml.Names(service.Value.Calls) {
 			names = append(names, CallName(service.Name, call))
 		}
 	}
@@ -483,9 +483,9 @@ func (s *Service) addMethods() {
 		}) {
 			continue
 		}
-		index := slices.Index(calls.Names(), name)
+		index := slices.Index(yaml.Names(calls), name)
 		if index < 0 {
-			index = calls.Len()
+			index = len(calls.Entries)
 			calls.Entries = append(
 				calls.Entries,
 				yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}},
@@ -594,7 +594,7 @@ func (s *Service) inherit(base Service) {
 	}
 	for i := range s.Objects.Entries {
 		own := &s.Objects.Entries[i]
-		object, _ := base.Objects.Get(own.Name)
+		object, _ := yaml.Get(base.Objects, own.Name)
 		inheritEntries(&own.Value.Fields, object.Fields)
 		inheritEntries(&own.Value.States, object.States)
 	}
@@ -619,7 +619,7 @@ func inheritFields[T any](own, base *T) {
 // inheritEntries adds the entries of base that own lacks, and completes the others. T is a struct.
 func inheritEntries[T any](own *yaml.Map[T], base yaml.Map[T]) {
 	for _, entry := range base.Entries {
-		if at := slices.Index(own.Names(), entry.Name); at >= 0 {
+		if at := slices.Index(yaml.Names(*own), entry.Name); at >= 0 {
 			inheritFields(&own.Entries[at].Value, &entry.Value)
 		} else {
 			own.Entries = append(own.Entries, entry)
@@ -678,7 +678,7 @@ func ValidateService(service Service) yaml.Problems {
 			if first, ok := taken[endpoint]; ok {
 				problems.addf(entry.At, "%s is unreachable: %s matches every %s", entry.Name, first, endpoint)
 			}
-			if call.With.Len() == 0 && len(call.Has) == 0 {
+			if len(call.With.Entries) == 0 && len(call.Has) == 0 {
 				taken[endpoint] = entry.Name
 			}
 		}

@@ -43,7 +43,7 @@ func ServiceFiles(folder string) (yaml.Map[Service], yaml.Problems) {
 		case !contentLine.Match(source):
 		case !serviceName.MatchString(name):
 			problems.addf(entry.At, "%q can't name a service: rename the file, with letters, digits, _ and -", name)
-		case slices.Contains(services.Names(), name):
+		case slices.Contains(yaml.Names(services), name):
 			problems.addf(entry.At, "a second file describes %s: merge the two", name)
 		default:
 			found := yaml.Load(path, source, &entry.Value)
@@ -69,11 +69,9 @@ func isServiceFile(path string) bool {
 func (s *System) addServiceFiles(problems *problemList) {
 	files, found := ServiceFiles(s.Folder)
 	problems.add(found)
-	if s.Try != nil {
-		s.DropSuperseded(files)
-	}
+	s.DropSuperseded(files)
 	for _, file := range files.Entries {
-		if at := slices.Index(s.Services.Names(), file.Name); at >= 0 {
+		if at := slices.Index(yaml.Names(s.Services), file.Name); at >= 0 {
 			s.Services.Entries[at].Value.inherit(file.Value)
 			continue
 		}

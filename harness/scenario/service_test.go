@@ -27,7 +27,7 @@ func TestBuiltInServicesAreValid(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			service := scenario.BuiltIn(name)
 			expectProblems(t, scenario.ValidateService(service))
-			if len(service.Host) == 0 || service.Calls.Len() == 0 && service.Key == nil {
+			if len(service.Host) == 0 || len(service.Calls.Entries) == 0 && service.Key == nil {
 				t.Error("a service has a host, and calls or an idempotency key")
 			}
 		})

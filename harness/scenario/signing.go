@@ -44,19 +44,19 @@ var schemeNames = []string{"github", "standard", "stripe", "svix"}
 func Scheme(name string) (rules SigningRules, exists bool) {
 	switch name {
 	case "github":
-		rules.Headers.Set("X-Hub-Signature-256", "sha256=${signature}")
+		yaml.Set(&rules.Headers, "X-Hub-Signature-256", "sha256=${signature}")
 	case "stripe":
 		rules = SigningRules{Text: "${now.unix}.${body}", Separator: ",v1="}
-		rules.Headers.Set("Stripe-Signature", "t=${now.unix},v1=${signature}")
+		yaml.Set(&rules.Headers, "Stripe-Signature", "t=${now.unix},v1=${signature}")
 	case "standard", "svix":
 		prefix := map[string]string{"standard": "Webhook-", "svix": "Svix-"}[name]
 		rules = SigningRules{Text: "${event.id}.${now.unix}.${body}", Key: "base64", Encoding: "base64"}
 		rules.Separator = " v1,"
-		rules.Headers.Set(prefix+"Id", "${event.id}")
-		rules.Headers.Set(prefix+"Timestamp", "${now.unix}")
-		rules.Headers.Set(prefix+"Signature", "v1,${signature}")
+		yaml.Set(&rules.Headers, prefix+"Id", "${event.id}")
+		yaml.Set(&rules.Headers, prefix+"Timestamp", "${now.unix}")
+		yaml.Set(&rules.Headers, prefix+"Signature", "v1,${signature}")
 	}
-	return rules, rules.Headers.Len() > 0
+	return rules, len(rules.Headers.Entries) > 0
 }
 
 // DecodeStrict decodes the name of a scheme, or a mapping.

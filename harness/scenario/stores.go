@@ -154,7 +154,7 @@ func (s *System) Routing() string {
 	for _, store := range s.Stores() {
 		text += fmt.Sprint(store.Name, store.Places)
 	}
-	if s.Try != nil && s.Try.Answers.Len() > 0 { // a setup ends at a stubbed call that has no definition yet
+	if s.IsDraft && len(s.Try.Answers.Entries) > 0 { // a setup ends at a stubbed call that has no definition yet
 		text += fmt.Sprint(s.CallNames())
 	}
 	return text
@@ -294,8 +294,8 @@ func (Command) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany()
 
 // validateStores reports a database with the name of another store.
 func validateStores(s *System, problems *problemList) {
-	for _, store := range s.Stores()[s.Databases.Len():] {
-		if _, taken := s.Databases.Get(store.Name); taken {
+	for _, store := range s.Stores()[len(s.Databases.Entries):] {
+		if _, taken := yaml.Get(s.Databases, store.Name); taken {
 			problems.addf(store.At, "a database is called %s, too: give it another name", store.Name)
 		}
 	}

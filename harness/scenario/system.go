@@ -28,7 +28,7 @@ type System struct {
 	Name      yaml.Text          `key:"system,required" pattern:"^[A-Za-z0-9][A-Za-z0-9_.-]*$" doc:"The system's name."`
 	Title     string             `key:"title" doc:"One line about the system."`
 	Postgres  int                `key:"postgres" min:"14" max:"18" doc:"The version of PostgreSQL, 14 to 18. Default: 16."`
-	Clock     Clock              `key:"clock" doc:"How the clock of each scenario is set."`
+	Clock     Clock              `key:"clock" doc:"How the clock of each run is set."`
 	Compose   Strings            `key:"compose" doc:"The Compose files of the programs that are services. Each overrides those before it."`
 	Images    Strings            `key:"images" doc:"Files from docker save, in which the images of these services are looked for first."`
 	Databases yaml.Map[Database] `key:"databases" keys:"names" doc:"The databases. Each scenario gets new ones."`
@@ -36,6 +36,7 @@ type System struct {
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Webhooks  Strings              `key:"webhooks" doc:"Your programs' webhook endpoints, such as localhost:3000/webhooks/stripe. If the path does not name the sender, write SERVICE=ADDRESS."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
+	Jobs      yaml.Map[Job]        `key:"jobs" keys:"names" doc:"The units of work that the step submit and try can submit."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Named queries for checks."`
 	Evidence  string               `key:"evidence" doc:"The directory of the evidence files. Default: evidence."`
@@ -45,7 +46,7 @@ type System struct {
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Accept    yaml.Map[Acceptance] `key:"accept" keys:"names" doc:"Findings of try that you accept, by their names. They become notes."`
 	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, at-most-once, sum or ignore."`
-	Try       *Try                 `key:"try" doc:"The arguments that lostreply try reuses if it is given no command."`
+	Try       Try                  `key:"try" doc:"Settings of try and saved tests. Scenarios ignore them."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	Invariants yaml.Map[Invariant] `key:"invariants" doc:"Properties that must hold in the final state of every run, by name."`
@@ -56,6 +57,8 @@ type System struct {
 	// Unidentified lists the addresses at which `try` wants to learn the client's protocol. Connections to them are
 	// accepted, and refused after their first bytes.
 	Unidentified Places `key:"-"`
+	// IsDraft is true if `try` adds the stores and services that a run lacks, and then repeats the run.
+	IsDraft bool `key:"-"`
 
 	decoded   bool       // the whole file could be decoded; see Plan.Decoded
 	document  *yaml.Node // with its placeholders
@@ -63,26 +66,11 @@ type System struct {
 	secrets   *secret.Set
 }
 
-// Try records the arguments of `lostreply try` that define what is tested. Paths are relative to that command's working
-// directory.
+// Try holds the settings that only `try` and saved tests read.
 type Try struct {
-	At          yaml.Position     `key:"-"`
-	Commands    Strings           `key:"commands" doc:"The commands that start the workers, a Procfile, or Compose files."`
-	Without     Strings           `key:"without" doc:"As --without."`
-	Profiles    Strings           `key:"profiles" doc:"As --profile."`
-	Images      Strings           `key:"images" doc:"As --images."`
-	Setup       string            `key:"setup" doc:"As --setup."`
-	Jobs        yaml.Map[Strings] `key:"jobs" keys:"names" doc:"The SQL and the commands of each job, by its name."`
-	After       yaml.Map[string]  `key:"after" keys:"names" doc:"The job that each one follows, by its name."`
-	Answers     yaml.Map[string]  `key:"answers" doc:"As --answer, by method and path."`
-	Sidecars    yaml.Map[string]  `key:"sidecars" doc:"As --sidecar, by address."`
-	Superuser   bool              `key:"superuser" doc:"As --superuser."`
-	OpenAPI     Strings           `key:"openapi" doc:"As --openapi."`
-	Ignore      Places            `key:"ignore" doc:"As --ignore."`
-	Webhooks    Strings           `key:"webhooks" doc:"As --webhook."`
-	ExactlyOnce bool              `key:"exactly_once" doc:"As --exactly-once."`
-
-	ExpectFailures Strings `key:"expect_failures" doc:"As --expect-failure."`
+	Programs    Names            `key:"programs" doc:"The programs to start. Default: all that need no argument, except setups, sidecars and clients."`
+	Answers     yaml.Map[string] `key:"answers" doc:"As --answer, by method and path, for calls that no service lists yet. @FILE is relative to this file."`
+	ExactlyOnce bool             `key:"exactly_once" doc:"As --exactly-once."`
 }
 
 // RoleNames returns the values of System.Roles.
@@ -171,7 +159,7 @@ type Fact struct {
 
 // OnlyDatabase returns the name of the only database, or an empty string if there are several or none.
 func (s *System) OnlyDatabase() string {
-	if names := s.Databases.Names(); len(names) == 1 {
+	if names := yaml.Names(s.Databases); len(names) == 1 {
 		return names[0]
 	}
 	return ""
@@ -215,7 +203,7 @@ func (s *System) EvidenceFolder() string {
 // validate reports the errors of a system file that the decoder can't find.
 func (s *System) validate(problems *problemList) {
 	s.Clock.validate(problems)
-	if s.Programs.Len() == 0 && s.decoded {
+	if len(s.Programs.Entries) == 0 && s.decoded {
 		problems.addf(s.At, "the system has no program")
 	}
 	for _, entry := range s.Databases.Entries {
@@ -233,14 +221,13 @@ func (s *System) validate(problems *problemList) {
 	for _, entry := range s.Invariants.Entries {
 		validateInvariant(s, problems, entry)
 	}
-	for _, entry := range s.Accept.Entries {
-		if strings.TrimSpace(entry.Value.Reason) == "" {
-			problems.addf(entry.At, "say why you accept %s", entry.Name)
-		}
+	for _, entry := range s.Jobs.Entries {
+		validateJob(s, problems, entry)
 	}
-	for _, entry := range s.Roles.Entries {
-		problems.mustBeOneOf("role", entry.Value, RoleNames())
+	for _, name := range s.Try.Programs {
+		s.findProgram(problems, name)
 	}
+	validateExceptions(problems, s.Roles, s.Accept)
 	s.validateWebhooks(problems)
 	validateStores(s, problems)
 	s.validateRequirements(problems)
@@ -365,7 +352,7 @@ func validateReady(s *System, problems *problemList, ready *Ready, known []strin
 func validateEvent(s *System, problems *problemList, entry yaml.Entry[NamedEvent]) {
 	event := entry.Value
 	s.validateDatabaseName(problems, event.At, event.Database)
-	if event.Contains == "" && event.Label == "" && event.Params.Len() == 0 {
+	if event.Contains == "" && event.Label == "" && len(event.Params.Entries) == 0 {
 		problems.addf(event.At, "event %s matches everything: give contains, label or params", entry.Name)
 	}
 	if err := ValidateLabel(event.Label); event.Label != "" && err != nil {
@@ -390,14 +377,14 @@ func validateEvent(s *System, problems *problemList, entry yaml.Entry[NamedEvent
 
 // findProgram returns a program, and reports an unknown one.
 func (s *System) findProgram(problems *problemList, name yaml.Text) (*Program, bool) {
-	program, known := s.Programs.Get(name.Value)
-	problems.mustBeOneOf("program", name, s.Programs.Names())
+	program, known := yaml.Get(s.Programs, name.Value)
+	problems.mustBeOneOf("program", name, yaml.Names(s.Programs))
 	return &program, known
 }
 
 // validateDatabaseName reports an unknown database, and a missing name if the system does not have exactly one.
 func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, name yaml.Text) {
-	names := s.Databases.Names()
+	names := yaml.Names(s.Databases)
 	switch {
 	case name.Value == "" && len(names) == 0:
 		problems.addf(at, "system %s has no database", s.Name.Value)

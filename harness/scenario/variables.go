@@ -127,18 +127,23 @@ func (s *System) readVariables(document *yaml.Document, problems *problemList) {
 			}
 		}
 	}
-	programs := child(document.Root(), "programs")
-	for i := 1; programs != nil && i < len(programs.Content); i += 2 {
-		program, folder := programs.Content[i], s.Folder
-		if node := child(program, "folder"); node != nil {
-			folder = s.Path(node.Value)
-		}
-		if err := s.variables.AddFolder(folder); err != nil {
-			problems.addf(document.PositionOf(program), "program %s: %v", programs.Content[i-1].Value, err)
+	for _, kind := range []string{"program", "job"} {
+		entries := child(document.Root(), kind+"s")
+		for i := 1; entries != nil && i < len(entries.Content); i += 2 {
+			entry, folder := entries.Content[i], s.Folder
+			if node := child(entry, "folder"); node != nil {
+				folder = s.Path(node.Value)
+			}
+			if err := s.variables.AddFolder(folder); err != nil {
+				problems.addf(document.PositionOf(entry), "%s %s: %v", kind, entries.Content[i-1].Value, err)
+			}
 		}
 	}
 	s.secrets = s.variables.Secrets()
 }
+
+// Variables returns the variables that the programs of a decoded system may see.
+func (s *System) Variables() *Variables { return s.variables }
 
 // completePrograms links each program that has a `service` key to its Compose service, and adopts that service's
 // directory and host names.
@@ -281,10 +286,10 @@ func (s *System) programPlaceholders(program *Program) []string {
 			names = append(names, store.Name+"."+field)
 		}
 	}
-	for _, service := range s.Services.Names() {
+	for _, service := range yaml.Names(s.Services) {
 		names = append(names, service+".url")
 	}
-	for _, argument := range program.Args.Names() {
+	for _, argument := range yaml.Names(program.Args) {
 		names = append(names, "args."+argument)
 	}
 	slices.Sort(names)

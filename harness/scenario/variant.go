@@ -24,8 +24,8 @@ type Variant struct {
 
 // ProgramWithVariant returns a program with the environment variables that a variant adds.
 func (s *System) ProgramWithVariant(name, variant string) Program {
-	program, _ := s.Programs.Get(name)
-	changed, _ := s.Variants.Get(variant)
+	program, _ := yaml.Get(s.Programs, name)
+	changed, _ := yaml.Get(s.Variants, variant)
 	program.Env.Entries = slices.Concat(program.Env.Entries, changed.Env.Entries)
 	return program
 }
@@ -46,12 +46,12 @@ func (p *Program) BuildSettings() []string {
 
 // VariantNames returns the names of the variants in the system file, then those of the mutations.
 func (s *System) VariantNames() []string {
-	return append(s.Variants.Names(), s.mutationNames()...)
+	return append(yaml.Names(s.Variants), s.mutationNames()...)
 }
 
 // IsMutation reports whether the variant is not in the system file, so it must be a mutation.
 func (s *System) IsMutation(variant string) bool {
-	_, declared := s.Variants.Get(variant)
+	_, declared := yaml.Get(s.Variants, variant)
 	return variant != "" && !declared
 }
 
@@ -122,7 +122,7 @@ func (l *loader) validateScenarioNames() {
 // PreFix returns a copy of the scenario that runs against the bug it was written for (pre_fix in
 // system.yaml). It returns nil if the system file names none.
 func (s *Scenario) PreFix() *Scenario {
-	variant, ok := s.System.PreFix.Get(s.ID.Value)
+	variant, ok := yaml.Get(s.System.PreFix, s.ID.Value)
 	if !ok || len(s.MustFail) > 0 {
 		return nil
 	}

@@ -140,7 +140,7 @@ func (c benchCopy) arguments() string {
 func (c benchCopy) try(t testing.TB) {
 	before := filesIn(t, c.project)
 	output, status := c.lostreply(t, c.arguments())
-	if testinput.Long() && c.Keys["asks"] == "" {
+	if testinput.Long() && c.IsRecorded() {
 		c.useRuns(t)
 	}
 	if err := c.checkVerdict(output, status); err != nil {
@@ -165,14 +165,14 @@ func (c benchCopy) useRuns(t testing.TB) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	facts, err := last.VerdictInput(c.Keys["job"])
+	input, err := last.VerdictInput(c.Keys["job"])
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.covered.add(facts)
+	c.covered.add(input)
 	if *update {
 		if c.hasAllFaults() && recorded.NeedsRenewal(recording) {
-			err = recorded.Write(recording, facts)
+			err = recorded.Write(recording, input)
 		}
 		baselines := filepath.Join(recordings, c.BaselinesFile())
 		if _, missing := os.Stat(baselines); missing != nil && c.IsShort && !c.fixed {
@@ -187,11 +187,11 @@ func (c benchCopy) useRuns(t testing.TB) {
 // coverage has the kinds of faults that were judged, and the kinds of stores that a job has used.
 type coverage map[string]bool
 
-func (c coverage) add(facts verdict.Input) {
-	for _, o := range verdict.Decide(facts, nil).Outcomes() {
+func (c coverage) add(input verdict.Input) {
+	for _, o := range verdict.Decide(input, nil).Outcomes() {
 		c[o.Fault.Kind] = c[o.Fault.Kind] || o.IsJudged()
 	}
-	for _, op := range facts.Experiments.Baseline.Operations {
+	for _, op := range input.Calibration.Baseline.Operations {
 		c[op.Server] = true
 	}
 }
@@ -280,8 +280,11 @@ func (c benchCopy) checkSavedTests(t testing.TB, hasRace bool) {
 			}
 		}
 	}
-	mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""
-	if _, status := c.lostreply(t, savedTests); status != 0 && !(status == 3 && mayStayOpen) {
+	output, status := c.lostreply(t, savedTests)
+	asksAboutOwnSubject := status == 3 &&
+		strings.Count(output, "  INCONCLUSIVE ") == strings.Count(output, "INCONCLUSIVE only you")
+	if mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""; status != 0 &&
+		!(asksAboutOwnSubject && mayStayOpen) {
 		t.Errorf("with the correct program, the saved tests end with exit status %d", status)
 	}
 }

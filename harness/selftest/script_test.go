@@ -17,6 +17,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"lostreply/harness/internal/testinput"
+	"lostreply/harness/scenario"
 )
 
 // TestScripts runs each archive in testdata: a script, followed by its input files and expected output. Scripts can use
@@ -107,7 +108,7 @@ func needs(ts *testscript.TestScript, _ bool, packages []string) {
 
 // runCommand runs lostreply and records its normalized output.
 func runCommand(ts *testscript.TestScript, want int, arguments []string) {
-	status, before := 0, usersFiles(ts, arguments)
+	status, before, inputs := 0, usersFiles(ts, arguments), inputFiles(ts)
 	var exit *exec.ExitError
 	if err := ts.Exec(binary, arguments...); errors.As(err, &exit) {
 		status = exit.ExitCode()
@@ -120,6 +121,11 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	if status != want {
 		ts.Fatalf("exit status %d, want %d", status, want)
 	}
+	for path, text := range inputs {
+		if now, _ := os.ReadFile(path); string(now) != text {
+			ts.Fatalf("lostreply has changed %s, which belongs to the user", path)
+		}
+	}
 	after := usersFiles(ts, arguments)
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after))) {
 		if before[name] != after[name] {
@@ -131,12 +137,28 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	}
 }
 
+// inputFiles returns the content of each system.yaml and scenario of a script, apart from saved tests. No command may
+// change one, whatever the script declares.
+func inputFiles(ts *testscript.TestScript) map[string]string {
+	files := map[string]string{}
+	ts.Check(filepath.WalkDir(ts.Getenv("WORK"), func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() && filepath.Ext(path) == ".yaml" &&
+			entry.Name() != scenario.StateFile {
+			if text, err := os.ReadFile(path); err == nil && !strings.Contains(string(text), "\nfinding:") {
+				files[path] = string(text)
+			}
+		}
+		return nil
+	}))
+	return files
+}
+
 // usersFiles returns the size and the time of each file of a script that a command must leave alone.
 func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string {
 	own := slices.Clone(ts.Value(testKey{}).(*scriptTest).writes)
 	if at := slices.Index(arguments, "--out"); at >= 0 && at+1 < len(arguments) {
 		own = append(own, arguments[at+1])
-	} else if len(arguments) > 0 && slices.Contains([]string{"try", "judge", "accept", "join"}, arguments[0]) {
+	} else if len(arguments) > 0 && slices.Contains([]string{"init", "try", "judge", "accept", "join"}, arguments[0]) {
 		own = append(own, savedTests)
 	}
 	files := map[string]string{}
@@ -174,13 +196,13 @@ func hasText(output, text string) bool {
 }
 
 func ignores(ts *testscript.TestScript, _ bool, arguments []string) {
-	text := "# Written by `lostreply try`, which replaces this file unless you delete this line.\nroles:\n"
+	text := "roles:\n"
 	for _, name := range arguments[1:] {
 		text += fmt.Sprintf("  %q: ignore\n", name)
 	}
 	folder := ts.MkAbs(arguments[0])
 	ts.Check(os.MkdirAll(folder, 0o755))
-	ts.Check(os.WriteFile(filepath.Join(folder, "system.yaml"), []byte(text), 0o644))
+	ts.Check(os.WriteFile(filepath.Join(folder, scenario.StateFile), []byte(text), 0o644))
 }
 
 // varying has replacements for output that differs between runs or machines. Notes about the environment, such as which

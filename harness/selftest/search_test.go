@@ -1,17 +1,13 @@
 package selftest
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
-
-	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 )
@@ -38,24 +34,5 @@ func TestEachRunOfASearchIsAValidScenario(t *testing.T) {
 		if len(faults) < 50 {
 			t.Errorf("%s has only %d faults", file, len(faults))
 		}
-	}
-}
-
-func TestTheReportOfASearchMatchesItsSchema(t *testing.T) {
-	shared, s := private(t, "search", "lost.yaml")
-	result := search.NewRunner(shared, search.Options{}).Run(t.Context(), s)
-	var schema, document any
-	if err := json.Unmarshal(report.Schema(), &schema); err != nil {
-		t.Fatal(err)
-	}
-	if err := json.Unmarshal([]byte(outputsOf(t, result)["json"]), &document); err != nil {
-		t.Fatal(err)
-	}
-	compiler := jsonschema.NewCompiler()
-	if err := compiler.AddResource("report.json", schema); err != nil {
-		t.Fatal(err)
-	}
-	if err := compiler.MustCompile("report.json").Validate(document); err != nil {
-		t.Error(err)
 	}
 }

@@ -1,4 +1,4 @@
-# The outbox and inbox pipeline (../../examples/outbox). Each role is a program. No transaction spans the three
+# The outbox and inbox pipeline (../../examples/systems/outbox). Each role is a program. No transaction spans the three
 # databases.
 system: outbox
 title: a message that must neither get lost nor be booked twice
@@ -6,22 +6,14 @@ clock: {frozen: true}
 evidence: ../../evidence/outbox
 pre_fix: {O3: mark-before-send, O4-kill: two-transactions}
 databases:
-  sender: {schema: ../../examples/outbox/schema/sender.sql}
-  queue: {schema: ../../examples/outbox/schema/queue.sql}
-  receiver: {schema: ../../examples/outbox/schema/receiver.sql}
-# For `lostreply try OK.yaml`.
-roles:
-  delivery: at-least-once # the receiver's inbox ignores a repeat
-  delivery.buried_at: ignore
-  delivery.failures: ignore
-  delivery.last_error: ignore
-  dead_letter:parked: ignore
-  outbox.failures: ignore
+  sender: {schema: ../../examples/systems/outbox/schema/sender.sql}
+  queue: {schema: ../../examples/systems/outbox/schema/queue.sql}
+  receiver: {schema: ../../examples/systems/outbox/schema/receiver.sql}
 
 programs:
   # Writes a contract and its outbox message.
   accept:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, accept]
     args:
       contract: {type: string, default: R1}
@@ -31,19 +23,19 @@ programs:
     databases: [sender]
   # Sends one unsent message.
   publish:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, publish, --once]
     env: {SENDER_URL: "${sender.url}", QUEUE_URL: "${queue.url}"}
     databases: [sender, queue]
   # The same until none is due.
   publish-all:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, publish, --drain]
     env: {SENDER_URL: "${sender.url}", QUEUE_URL: "${queue.url}"}
     databases: [sender, queue]
   # Handles one delivery.
   consume:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, consume, --once]
     args:
       max-failures: {type: integer, default: 5}
@@ -51,7 +43,7 @@ programs:
     databases: [queue, receiver]
   # The same until none is due.
   consume-all:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, consume, --drain]
     args:
       max-failures: {type: integer, default: 5}
@@ -59,7 +51,7 @@ programs:
     databases: [queue, receiver]
   # Delivers a payload under a message id by hand.
   conflict:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, conflict]
     args:
       msg: {type: string, default: M1}
@@ -68,19 +60,19 @@ programs:
     databases: [queue, receiver]
   # Reads all three databases, in one new process.
   verify:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, verify]
     env:
       SENDER_URL: "${sender.url}"
       QUEUE_URL: "${queue.url}"
       RECEIVER_URL: "${receiver.url}"
   redrive:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, redrive]
     env: {QUEUE_URL: "${queue.url}"}
     databases: [queue]
   purge:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, purge]
     args: {retention: duration}
     env: {RECEIVER_URL: "${receiver.url}"}

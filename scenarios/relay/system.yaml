@@ -1,11 +1,11 @@
-# The ACK relay (../../examples/relay), its probe and its sink. One database holds the queue and the counters.
+# The ACK relay (../../examples/systems/relay), its probe and its sink. One database holds the queue and the counters.
 system: relay
 title: only an ACK proves that an item arrived
 clock: {frozen: true}
 evidence: ../../evidence/relay
 pre_fix: {R3: sent-is-caught}
 databases:
-  main: {schema: ../../examples/relay/schema.sql}
+  main: {schema: ../../examples/systems/relay/schema.sql}
 
 # By default, the sink acknowledges the item in the request. A scenario can set the body to withhold, repeat or reorder
 # ACKs.
@@ -19,50 +19,50 @@ services:
 programs:
   # Offers the events of a file; status 2 when any was refused.
   push:
-    build: {go: ./examples/relay/cmd/relay}
+    build: {go: ./examples/systems/relay/cmd/relay}
     command: [relay, push, "--conf=${args.conf}", "--events=events/${args.events}.jsonl"]
-    args: {conf: {type: string, default: ../../examples/relay/conf}, events: string}
+    args: {conf: {type: string, default: ../../examples/systems/relay/conf}, events: string}
     env: {SINK_URL: "${sink.url}"}
   # Delivers until nothing is due, and writes its report.
   run:
-    build: {go: ./examples/relay/cmd/relay}
+    build: {go: ./examples/systems/relay/cmd/relay}
     command: [relay, run, --drain, "--conf=${args.conf}", "--report=${scratch}/report.json"]
     args:
-      conf: {type: string, default: ../../examples/relay/conf}
+      conf: {type: string, default: ../../examples/systems/relay/conf}
       timeout: {type: duration, default: 10s}
       park-after: {type: integer, default: 5}
       send-buffer: {type: integer, default: 0}
     env: {SINK_URL: "${sink.url}"}
   # One claim and delivery.
   deliver:
-    build: {go: ./examples/relay/cmd/relay}
-    command: [relay, run, --once, --conf=../../examples/relay/conf, "--report=${scratch}/report.json"]
+    build: {go: ./examples/systems/relay/cmd/relay}
+    command: [relay, run, --once, --conf=../../examples/systems/relay/conf, "--report=${scratch}/report.json"]
     args:
       timeout: {type: duration, default: 10s}
       park-after: {type: integer, default: 5}
     env: {SINK_URL: "${sink.url}"}
   collect:
-    build: {go: ./examples/relay/cmd/relay}
-    command: [relay, collect, --conf=../../examples/relay/conf]
+    build: {go: ./examples/systems/relay/cmd/relay}
+    command: [relay, collect, --conf=../../examples/systems/relay/conf]
     env: {SINK_URL: "${sink.url}"}
   resolve:
-    build: {go: ./examples/relay/cmd/relay}
-    command: [relay, resolve, --conf=../../examples/relay/conf]
+    build: {go: ./examples/systems/relay/cmd/relay}
+    command: [relay, resolve, --conf=../../examples/systems/relay/conf]
     args: {item: string, note: string}
   report:
-    build: {go: ./examples/relay/cmd/relay}
+    build: {go: ./examples/systems/relay/cmd/relay}
     command: [relay, report, "--conf=${args.conf}", "--report=${scratch}/report.json"]
-    args: {conf: {type: string, default: ../../examples/relay/conf}}
+    args: {conf: {type: string, default: ../../examples/systems/relay/conf}}
   health:
-    build: {go: ./examples/relay/cmd/relay}
+    build: {go: ./examples/systems/relay/cmd/relay}
     command: [relay, health, "--conf=${args.conf}", "--report=${scratch}/report.json"]
-    args: {conf: {type: string, default: ../../examples/relay/conf}}
+    args: {conf: {type: string, default: ../../examples/systems/relay/conf}}
     databases: []
   # Recomputes the figures and compares them with the relay's report.
   probe:
-    build: {go: ./examples/relay/cmd/probe}
+    build: {go: ./examples/systems/relay/cmd/probe}
     command: [probe, "--conf=${args.conf}", "--report=${scratch}/report.json"]
-    args: {conf: {type: string, default: ../../examples/relay/conf}}
+    args: {conf: {type: string, default: ../../examples/systems/relay/conf}}
     env: {SINK_URL: "${sink.url}"}
 
 # The queries of an intake, a courier and a report.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"lostreply/dispatcher"
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 const (

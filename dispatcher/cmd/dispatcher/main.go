@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"lostreply/dispatcher"
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 // The nonzero exit codes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/examples/program/programtest"
+	"lostreply/examples/systems/program/programtest"
 	"lostreply/harness/postgrestest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"lostreply/dispatcher"
-	"lostreply/examples/program"
+	"lostreply/examples/systems/program"
 )
 
 func resolve(ctx context.Context, arguments []string) error {

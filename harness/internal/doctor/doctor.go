@@ -126,7 +126,7 @@ func start(ctx context.Context, shared *prepare.Shared, kind string) (problem st
 
 func scenarioIn(dir, kind string) (*scenario.Scenario, error) {
 	described := scenario.System{Name: yaml.Text{Value: "doctor"}}
-	described.Programs.Set("shell", scenario.Program{
+	yaml.Set(&described.Programs, "shell", scenario.Program{
 		Command: []yaml.Text{{Value: "sh"}, {Value: "-c"}, {Value: ":"}}, Databases: &[]yaml.Text{},
 	})
 	switch {
@@ -134,7 +134,7 @@ func scenarioIn(dir, kind string) (*scenario.Scenario, error) {
 	case all.Named(kind).Key != "":
 		described.AddServer(all.Named(kind).Key)
 	default:
-		described.Databases.Set("main", all.Named(kind).NewDatabase())
+		yaml.Set(&described.Databases, "main", all.Named(kind).NewDatabase())
 	}
 	text := yaml.Print(yaml.Encode(described))
 	if err := os.WriteFile(filepath.Join(dir, scenario.SystemFile), []byte(text), 0o600); err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -20,7 +21,7 @@ func (b *Model) Aged() string {
 		if b.HasVaryingCount(group) {
 			return both[0].Name(compare.Whole)
 		}
-		for _, name := range filter(fieldsIn(both), func(name string) bool { return b.DependsOnDate(group, name) }) {
+		for _, name := range items.Filter(fieldsIn(both), func(name string) bool { return b.DependsOnDate(group, name) }) {
 			// An expired subscription is renewed from the current date instead of from its expiry date.
 			movesFutureDate := func(f *compare.Entity) bool {
 				isMoved := !f.Added && !f.IsWriteTime(name) && f.ChangeCount(name) > 0

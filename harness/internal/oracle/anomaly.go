@@ -18,9 +18,11 @@ type Anomaly struct {
 	Severity classify.Severity
 	// IsCause is true for the state or response that shows which of two concurrent jobs won.
 	IsCause bool `json:",omitempty"`
-	// IsNoRepeat is true for an extra call that does not duplicate a payment. Two jobs each made the call, although one
-	// should have been rejected or should have paid more.
+	// IsNoRepeat is true for an extra effect that repeats no work. Two jobs each made it, although one should have been
+	// rejected, or should have had other values.
 	IsNoRepeat bool `json:",omitempty"`
+	// IsInternal is true for a key of a job queue library. It says little to the user, so any other anomaly comes first.
+	IsInternal bool `json:",omitempty"`
 	// Subject is the affected group, such as main.orders, or a program. Field is the differing field, or compare.Whole.
 	Subject, Field string
 	// Detail contains the observed and expected counts or values.
@@ -43,10 +45,9 @@ type Anomaly struct {
 	Implies [2]compare.Roles
 	// Check names the check that found the anomaly, such as compare.Unpaid. It is empty for a plain comparison.
 	Check string `json:"-"`
-	// Summary is the key under which `accept` stores the anomaly: see compare.Difference.Summary.
-	Summary string
-	// Class is the name and direction, such as "invite_codes: more": see compare.Difference.Class.
-	Class string `json:"-"`
+	// Class identifies the anomaly across runs, and Times is how often it occurs in this one.
+	Class compare.Class `json:"-"`
+	Times int           `json:"-"`
 	// hasAspect is true if Name has a suffix that identifies the question, as in partner.pay:key.
 	hasAspect bool
 	// Rule names the compare.Rule that tolerates the anomaly, or is empty.
@@ -148,10 +149,14 @@ const InventedAspect = ":invented"
 // findings are sorted with it.
 func Compare(a, b Anomaly) int { return slices.Compare(a.sortKey(), b.sortKey()) }
 
-func (d Anomaly) sortKey() []int { return []int{int(d.Severity), d.precedence(), int(d.Kind)} }
+func (d Anomaly) sortKey() []int {
+	if d.IsInternal && !d.IsQuestion() {
+		return []int{int(classify.Unknown), -1, int(d.Kind)}
+	}
+	return []int{int(d.Severity), d.precedence(), int(d.Kind)}
+}
 
-// precedence breaks ties between anomalies of equal severity; lower comes first. An amount in a bookkeeping table such
-// as audit_log gets no priority.
+// precedence breaks ties between anomalies of equal severity; lower comes first.
 func (d Anomaly) precedence() int {
 	isCall := d.Call != nil && d.Kind != Wrong // a wrong argument may just result from a duplicated row
 	switch {
@@ -159,7 +164,7 @@ func (d Anomaly) precedence() int {
 		return 0
 	case d.IsCause:
 		return 1
-	case d.Money && d.Call == nil && !classify.SoundsLikeBookkeeping(d.Table):
+	case d.Money && d.Call == nil:
 		return 2
 	case isCall:
 		return 3
@@ -170,11 +175,9 @@ func (d Anomaly) precedence() int {
 // ForOrder returns a copy with only the fields used for sorting. It contains no secrets, so it is safe to serialize.
 func (d Anomaly) ForOrder() Anomaly {
 	bare := Anomaly{Kind: d.Kind, Shape: d.Shape, Severity: d.Severity, IsCause: d.IsCause, Money: d.Money}
-	bare.IsStoredMoney = d.IsStoredMoney
+	bare.IsStoredMoney, bare.IsInternal = d.IsStoredMoney, d.IsInternal
 	if d.Call != nil {
 		bare.Call = &history.Operation{}
-	} else if classify.SoundsLikeBookkeeping(d.Table) {
-		bare.Money = false
 	}
 	return bare
 }
@@ -184,6 +187,11 @@ func (d *Anomaly) rate(severity classify.Severity) {
 	if d.Severity = severity; severity < classify.Unknown {
 		d.Topic = 0
 	}
+}
+
+// Exception returns the narrowest exception that covers the anomaly.
+func (d Anomaly) Exception() compare.Exception {
+	return compare.Exception{Class: d.Class, Limit: d.Times}
 }
 
 // IsQuestion reports whether the user must decide if the anomaly is a bug.
@@ -201,7 +209,7 @@ func (d Anomaly) duplicates(other Anomaly) bool {
 	if other.Rule != "" {
 		return false
 	}
-	sameContent := d.Name == other.Name && d.Summary == other.Summary && d.SameDetail(other)
+	sameContent := d.Name == other.Name && d.Times == other.Times && d.SameDetail(other)
 	sameClassification := d.Class == other.Class && d.Topic == other.Topic && d.IsConsequence == other.IsConsequence
 	return sameContent && sameClassification
 }
@@ -220,11 +228,6 @@ func firstOf(records []*compare.Entity, match func(*compare.Entity) bool) *compa
 		return records[at]
 	}
 	return nil
-}
-
-// filter returns the items that match.
-func filter[T any](items []T, match func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !match(item) })
 }
 
 // keysOf returns the keys of all the maps, sorted.

@@ -84,25 +84,18 @@ func Answers(d Anomaly) [2]Answer {
 // same key are asked once. The key is a name with a direction, such as "invite_codes: more", or with an aspect, such as
 // partner.pay:key.
 func (d Anomaly) AnswerKey() string {
-	if d.hasAspect || d.Class == "" {
+	if d.hasAspect || d.Class.Direction == "" {
 		return d.Name
 	}
-	return d.Class
+	return d.Class.String()
 }
 
-// stakeOf estimates how severe e would be if the user confirmed it as a bug. The estimate only orders the questions to
-// the user, so it is safe to guess from names such as "balance".
-func (c *comparison) stakeOf(e entry) classify.Severity {
-	f := e.d.Entity()
-	switch {
-	case !f.IsRecord():
-		return c.AsResult(f)
-	case classify.SoundsLikeBookkeeping(e.d.Name()) || classify.SoundsIncidental(e.d.Name()):
-		return classify.Unknown
-	case c.HoldsAmounts(f.Group, e.d.Field) || classify.SoundsLikeMoney(e.d.Name()):
+// stakeOf estimates how severe d would be if the user confirmed it as a bug. The estimate only orders the questions.
+func (c *comparison) stakeOf(d compare.Difference) classify.Severity {
+	if f := d.Entity(); f.IsRecord() && c.HoldsAmounts(f.Group, d.Field) {
 		return classify.Money
 	}
-	return classify.Result
+	return c.AsResult(d.Entity())
 }
 
 // withStop keeps an earlier "harmless" answer from hiding where a failed job stopped. If it does, withStop repeats the
@@ -127,7 +120,7 @@ func (b *Model) withStop(run JudgedRun, result *compare.Comparison) *compare.Com
 	}
 	stricter := result.Run
 	stricter.IsQuestion = func(c *compare.Comparison, d compare.Difference) bool {
-		return d.Class() != stop.Class && result.IsQuestion(c, d)
+		return c.ClassOf(d) != stop.Class && result.IsQuestion(c, d)
 	}
 	return b.Compare(stricter, result.Expected)
 }

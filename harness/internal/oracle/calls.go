@@ -9,13 +9,14 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
 
 // callsOf returns the service calls in a final state, except replays and calls whose count varies without a fault.
 func (b *Model) callsOf(e *compare.FinalState) []*compare.Entity {
-	return filter(e.Entities(), func(f *compare.Entity) bool {
+	return items.Filter(e.Entities(), func(f *compare.Entity) bool {
 		return f.Call != nil && !b.HasVaryingCount(f.Group) && f.Final()[compare.ReplayField] == ""
 	})
 }
@@ -72,7 +73,7 @@ func (c *comparison) classifyCallField(e *entry) classify.Severity {
 	wanted, value := want.Final()[name], got.Final()[name]
 	e.Detail = wrongArgument{
 		of: typeOf(want), server: want.Call.Server,
-		got: argumentOf(want, name, differingExcerpt(value, wanted)), want: differingExcerpt(wanted, value),
+		got: argument{name, differingExcerpt(value, wanted)}, want: differingExcerpt(wanted, value),
 	}
 	isLostAmount := func(word string) bool {
 		return (c.IsAmount(word) || decimal.MatchString(word)) && !got.Mentions(word)
@@ -106,7 +107,7 @@ func (c *comparison) replaces(want, got *compare.Entity) bool {
 // hasRecipientsOf reports whether other has at least one recipient, and call mentions them all.
 func hasRecipientsOf(call, other *compare.Entity) bool {
 	text := strings.Join(slices.Collect(maps.Values(other.Final())), " ")
-	addresses := filter(history.WordsOf(cmp.Or(other.Call.Call.Recipient, text)), recipient.MatchString)
+	addresses := items.Filter(history.WordsOf(cmp.Or(other.Call.Call.Recipient, text)), recipient.MatchString)
 	isMissing := func(address string) bool { return !call.Mentions(address) }
 	return len(addresses) > 0 && !slices.ContainsFunc(addresses, isMissing)
 }
@@ -161,7 +162,7 @@ func (c *comparison) classifyRepeatedCall(e *entry, original *compare.Entity) cl
 		e.Shape, count.variation = Varies, unsavedValue{saved.Name(compare.Whole)}
 	} else if names := c.Differing(original, got); len(names) > 0 {
 		value := differingExcerpt(got.Final()[names[0]], original.Final()[names[0]])
-		e.Shape, count.variation = Varies, argumentOf(got, names[0], value)
+		e.Shape, count.variation = Varies, argument{names[0], value}
 	}
 	e.Detail = count
 	return severity
@@ -236,7 +237,7 @@ func (c *comparison) classifyCheck(e *entry) classify.Severity {
 // countOfTwo counts the entities in the group of f that the two jobs produced.
 func (c *comparison) countOfTwo(f *compare.Entity) twoJobCount {
 	isAlike := func(other *compare.Entity) bool { return other.Group == f.Group && !other.IsTransient() }
-	got := len(filter(c.OfJob(c.FinalState), isAlike))
+	got := len(items.Filter(c.OfJob(c.FinalState), isAlike))
 	return twoJobCount{job: c.Noun, equalAmounts: c.run.RunKind == EqualAmounts, of: typeOf(f), got: got}
 }
 

@@ -3,7 +3,6 @@ package oracle
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
@@ -25,7 +24,6 @@ var causes = []cause{
 	(*comparison).failedJob,
 	(*comparison).stuckJob,
 	(*comparison).unearnedCharge,
-	(*comparison).secondWinner,
 }
 
 // explain sets IsConsequence on each anomaly that a root cause explains, and raises the cause's severity to match.
@@ -38,6 +36,7 @@ func (c *comparison) explain() {
 			}
 		}
 	}
+	c.markSecondWinner()
 	c.leadWithStoredMoney()
 	c.leadWithWinner()
 }
@@ -114,6 +113,7 @@ func (c *comparison) failedJob() (int, func(entry) bool) {
 	if at < 0 || stop.IsQuestion() {
 		return -1, nil
 	}
+	stop.IsInternal = false // it now tells of the missing work
 	c.found[at] = stop
 	return at, func(e entry) bool {
 		mayFollow := e.incomplete || e.IsQuestion() || e.isNew
@@ -125,7 +125,7 @@ func (c *comparison) failedJob() (int, func(entry) bool) {
 // calls are still reported separately, because the client relies on them.
 func (c *comparison) stuckJob() (int, func(entry) bool) {
 	isStuck := func(e entry) bool { return e.Kind == Stuck && !e.IsQuestion() && e.Shape != Hangs }
-	at := c.worst(isStuck)
+	at := c.worst(func(e entry) bool { return isStuck(e) && !e.IsInternal })
 	return at, func(e entry) bool {
 		if e.d.Check == compare.Unearned {
 			// If the card is charged and the order stays `paying`, the order may still be finished, so the charge is
@@ -147,17 +147,20 @@ func (c *comparison) unearnedCharge() (int, func(entry) bool) {
 	return at, func(e entry) bool { return e.Subject == c.found[at].Subject && e.Field == c.found[at].Field }
 }
 
-// secondWinner finds a write that both jobs of a race made. It explains why both clients got a success response.
-func (c *comparison) secondWinner() (int, func(entry) bool) {
-	at := c.worst(func(e entry) bool { return c.run.RunKind == Race && e.d.Entity().IsRecord() })
+// markSecondWinner handles a race in which both clients get a success, although each serial order rejects one. That is
+// the headline, as it is wrong whatever the other differences mean. Only a charge comes before it, and then says so too.
+func (c *comparison) markSecondWinner() {
 	isRefused := func(reply *compare.Entity) bool { return c.ClientOutcome(reply) == history.Refused }
 	refusal := firstOf(c.Expected.Replies, isRefused)
-	if c.run.RunKind == Race && refusal != nil && !slices.ContainsFunc(c.Replies, isRefused) {
-		for i := range c.found {
-			c.found[i].markBothSucceed(refusal.Last())
-		}
+	if c.run.RunKind != Race || refusal == nil || slices.ContainsFunc(c.Replies, isRefused) {
+		return
 	}
-	return at, func(e entry) bool { return e.Kind == Twice && e.d.Field == compare.StatusField }
+	for i, e := range c.found {
+		if e.Kind == Twice && e.d.Field == compare.StatusField {
+			c.found[i].IsCause, c.found[i].IsNoRepeat = true, true
+		}
+		c.found[i].markBothSucceed(refusal.Last())
+	}
 }
 
 // markBothSucceed marks a call that both jobs made although one job should have been rejected. If two expenses are paid
@@ -219,9 +222,7 @@ func (c *comparison) asParked(e entry) entry {
 	e.Anomaly = e.AsQuestion(AboutParking)
 	e.Kind, e.incomplete, e.Name = Stuck, false, c.ParkingOf(e.d)
 	e.Field = cmp.Or(e.Field, c.newWordIn(got))
-	if e.d.Field != compare.Whole && strings.HasSuffix(e.Name, ":parked") {
-		e.Detail = fieldSet{e.d.Name()}
-	} else if e.Field != compare.Whole {
+	if e.Field != compare.Whole {
 		e.Detail = valueOf(got, e.Field)
 	}
 	e.Expectation = c.expect(nil, got, e.Field) // parking the job in another state is a valid fix too

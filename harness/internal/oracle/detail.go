@@ -22,9 +22,8 @@ func (d Anomaly) SameDetail(other Anomaly) bool { return reflect.DeepEqual(d.Det
 type (
 	// recordCount is a wrong number of rows, keys or messages.
 	recordCount struct {
-		of         entityType
-		got, want  int
-		keyWasSent bool // a call refers to the missing row
+		of        entityType
+		got, want int
 	}
 	// duplicateAndMissing is a duplicate record in place of an expected one.
 	duplicateAndMissing struct{ of entityType }
@@ -71,20 +70,14 @@ type (
 	}
 	// unchanged is a field that should have been updated.
 	unchanged struct{ name string }
-	// fieldSet is a field that only a stopped job sets, such as last_error.
-	fieldSet struct{ name string }
 	// notUnique is a value that two entities share.
 	notUnique struct {
 		of    entityType
 		field string
 		value excerpt
 	}
-	// idMismatch is an id that differs from the one in a record, in a call to server, or in the response to request.
-	idMismatch struct {
-		name            string
-		target          entityType
-		server, request string
-	}
+	// idMismatch is a field or response whose id differs from the one in target: a table, a call or a route.
+	idMismatch struct{ name, target string }
 	// wrongSum is a ledger account with the wrong balance.
 	wrongSum struct {
 		name      string
@@ -122,9 +115,8 @@ type (
 	}
 	// argument is the value of one field of a call.
 	argument struct {
-		field       string
-		isRecipient bool // the field is the path, and contains an email address or phone number
-		value       excerpt
+		field string
+		value excerpt
 	}
 	// unsavedValue is a generated value that was sent out, but never stored.
 	unsavedValue struct{ table string }
@@ -134,11 +126,6 @@ type (
 		server string
 		got    argument
 		want   excerpt
-	}
-	// expectedArgument is an argument that a call has in a valid outcome.
-	expectedArgument struct {
-		of   entityType
-		want argument
 	}
 	// reusedKey is a retry with the same idempotency key, at a service that may not honour it.
 	reusedKey struct{ server, request string }
@@ -215,11 +202,6 @@ type (
 		request string
 		of      entityType
 	}
-	// wrongIDInResponse is a response whose id does not identify the entity that the run created.
-	wrongIDInResponse struct {
-		request string
-		target  entityType
-	}
 	// wrongBody is a response field with an unexpected value.
 	wrongBody struct {
 		request, field string
@@ -263,11 +245,8 @@ type (
 		job     string
 		missing Detail
 	}
-	// missingEffect is an insert, call or delete that a blocked job lacks.
-	missingEffect struct {
-		of       entityType
-		isDelete bool
-	}
+	// missingEffect is an insert or call that a blocked job, or a paid renewal, lacks.
+	missingEffect struct{ of entityType }
 	// wrongNextAmount is a wrong amount in the job that follows a rejected one.
 	wrongNextAmount struct {
 		job, name string
@@ -302,10 +281,7 @@ type (
 	// doubleSubscription is a customer who is billed for two equal subscriptions.
 	doubleSubscription struct{ server string }
 	// orphanedBill is a recurring charge for a customer or subscription that the job deleted from table.
-	orphanedBill struct {
-		server, job, table string
-		keepsCustomer      bool // only the subscription was deleted
-	}
+	orphanedBill struct{ server, job, table string }
 	// keptPlan is a field that still grants a plan after the subscription ended.
 	keptPlan struct {
 		name  string
@@ -315,11 +291,6 @@ type (
 	lostPlan struct {
 		isRenewal bool
 		loss      Detail
-	}
-	// missingGrant is a record for a paid subscription that was deleted, or never inserted.
-	missingGrant struct {
-		of         entityType
-		wasDeleted bool
 	}
 	// fallsBehind is a generated date or number that is lower than the customer paid for.
 	fallsBehind struct{ name string }
@@ -406,10 +377,6 @@ func recipientOf(call *compare.Entity) string {
 		return call.Call.Object
 	}
 	return call.Call.Call.Recipient
-}
-
-func argumentOf(call *compare.Entity, field string, value excerpt) argument {
-	return argument{field, field == compare.PathField && recipient.MatchString(call.Call.Object), value}
 }
 
 func valueOf(f *compare.Entity, field string) fieldValue {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -18,8 +19,7 @@ func (c *comparison) classifyDifference(d compare.Difference) entry {
 	f := d.Entity()
 	e := entry{d: d, incomplete: d.Incomplete, Anomaly: Anomaly{
 		Kind: Wrong, Topic: AboutValue, Subject: f.Group, Field: d.Field, Call: f.Call,
-		Name: d.Name(), Table: f.Table(), Summary: d.Summary(),
-		Class: d.Class(),
+		Name: d.Name(), Table: f.Table(), Class: c.ClassOf(d), Times: d.Times, IsInternal: c.isLibraryKey(f),
 	}}
 	var severity classify.Severity
 	switch {
@@ -47,13 +47,20 @@ func (c *comparison) classifyDifference(d compare.Difference) entry {
 		severity = min(severity, c.AsResult(f))
 	}
 	e.IsDeclared = isConfirmed || c.Known.Declared.Of(f.Place, e.Name) == compare.Result
-	e.Stake, e.IsStoredMoney = c.stakeOf(e), c.Of(f, d.Field).IsStoredMoney
+	e.Stake, e.IsStoredMoney = c.stakeOf(d), c.Of(f, d.Field).IsStoredMoney
 	e.rate(severity)
 	if d.Check == "" {
 		c.adjustForRunKind(&e)
 		c.adjustForFailedRequest(&e)
 	}
 	return e
+}
+
+// isLibraryKey reports whether f is a key in the namespace of a library with built-in roles, such as bull:mail:active.
+func (b *Model) isLibraryKey(f *compare.Entity) bool {
+	namespace, _, hasNamespace := strings.Cut(f.Object, ":")
+	isInIt := func(pattern string) bool { return strings.HasPrefix(pattern, namespace+":") }
+	return f.Kind == history.KeyEffect && hasNamespace && slices.ContainsFunc(keysOf(b.Known.BuiltIn), isInIt)
 }
 
 // severityOf returns the severity of a field of f, or of f itself for compare.Whole.
@@ -96,10 +103,9 @@ func (c *comparison) classifyRecord(e *entry) (severity classify.Severity) {
 	case d.Field != compare.Whole:
 		severity = c.classifyField(e)
 	case d.Got == nil:
-		count := c.classifyCount(e, Lost)
+		c.classifyCount(e, Lost)
 		if severity = c.severityOfEntity(f); severity == classify.Unknown && c.result.HasDanglingKey(f) {
-			count.keyWasSent = true
-			severity, e.Detail = classify.Result, count
+			severity = classify.Result
 		}
 	case d.Want == nil:
 		severity = c.classifyExtra(e)
@@ -186,22 +192,22 @@ func (c *comparison) isRefusedAndWithheld(reply *compare.Entity) bool {
 		!slices.ContainsFunc(c.Expected.Replies, hasArrived)
 }
 
-// classifyCount fills in e for a wrong number of rows, keys or messages, and returns the counts.
-func (c *comparison) classifyCount(e *entry, kind Kind) recordCount {
+// classifyCount fills in e for a wrong number of rows, keys or messages.
+func (c *comparison) classifyCount(e *entry, kind Kind) {
 	f := e.d.Entity()
 	count := recordCount{of: typeOf(f), got: countNew(c.FinalState, f.Group), want: countNew(c.Expected, f.Group)}
 	e.Kind, e.Detail = kind, count
 	if kind == Twice && count.got < count.want {
 		e.Detail = duplicateAndMissing{count.of}
 	}
+	e.IsNoRepeat = kind == Twice && count.got == count.want && c.run.RunKind == Race
 	e.Money, e.Expectation = c.HasAmount(f), c.expect(f, nil, compare.Whole)
-	return count
 }
 
 // countNew counts the entities that a run added to a group and neither removed nor compensated.
 func countNew(e *compare.FinalState, group string) int {
 	isNew := func(f *compare.Entity) bool { return f.Added && f.Final()[compare.UndoneField] == "" }
-	return len(filter(e.Remaining(group), isNew))
+	return len(items.Filter(e.Remaining(group), isNew))
 }
 
 // classifyExtra classifies a stored entity that has no counterpart in the expected state.
@@ -335,14 +341,9 @@ func (c *comparison) classifyLink(e *entry) classify.Severity {
 		return c.classifyShared(e)
 	case got.Kind == compare.ReplyKind:
 		e.Subject, e.Table = got.Last().To, ""
-		label := got.Last().Label()
-		e.Detail = wrongIDInResponse{label, typeOf(other)}
-	case other.Kind == compare.ReplyKind:
-		e.Detail = idMismatch{name: got.Name(name), request: other.Last().Label()}
-	case other.Call != nil:
-		e.Detail = idMismatch{name: got.Name(name), target: typeOf(other), server: other.Call.Server}
+		e.Detail = idMismatch{"the response to " + got.Last().Label(), other.Name(compare.Whole)}
 	default:
-		e.Detail = idMismatch{name: got.Name(name), target: typeOf(other)}
+		e.Detail = idMismatch{got.Name(name), other.Name(compare.Whole)}
 	}
 	e.Expectation = c.expect(nil, got, name)
 	return c.ByRole(got, name).Severity // the ids may be equal by coincidence in all fault-free runs

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -43,8 +44,8 @@ func (e Expectation) SumOf(records []*compare.Entity) string {
 }
 
 // Matching returns the entities that belong to e.Group, still exist, and have the values in e.With.
-func (e Expectation) Matching(facts []*compare.Entity) (matching []*compare.Entity) {
-	for _, f := range facts {
+func (e Expectation) Matching(entities []*compare.Entity) (matching []*compare.Entity) {
+	for _, f := range entities {
 		if f.Group == e.Group && e.Expired && f.HasExpired() {
 			f = f.With(f.States[:len(f.States)-1]...)
 		}
@@ -56,9 +57,9 @@ func (e Expectation) Matching(facts []*compare.Entity) (matching []*compare.Enti
 	return matching
 }
 
-func fieldsIn(facts []*compare.Entity) []string {
+func fieldsIn(entities []*compare.Entity) []string {
 	var states []compare.State
-	for _, f := range facts {
+	for _, f := range entities {
 		states = append(states, f.States...)
 	}
 	return keysOf(states...)
@@ -86,7 +87,7 @@ func (e Expectation) holds(h history.History) bool {
 	}
 	count := len(e.Matching(compare.Entities(h)))
 	if e.Replays {
-		count = len(filter(h.Calls(e.Group), func(op *history.Operation) bool { return op.Call.Accepted }))
+		count = len(items.Filter(h.Calls(e.Group), func(op *history.Operation) bool { return op.Call.Accepted }))
 	}
 	return count == e.Count || e.OrMore && count > e.Count
 }
@@ -123,7 +124,7 @@ func (b *Model) keyFields(r *compare.Entity) compare.State {
 // name is the differing field, or compare.Whole.
 func (c *comparison) expect(want, got *compare.Entity, name string) Expectation {
 	var choices []compare.State
-	for _, r := range filter([]*compare.Entity{want, got}, func(r *compare.Entity) bool { return r != nil }) {
+	for _, r := range items.Filter([]*compare.Entity{want, got}, func(r *compare.Entity) bool { return r != nil }) {
 		few := c.keyFields(r)
 		if name != compare.Whole && r == want && !c.isRepeatable(r, name) && r.Final()[name] != "" {
 			continue // the right value differs in each run
@@ -144,7 +145,7 @@ func (c *comparison) expect(want, got *compare.Entity, name string) Expectation 
 	if name != compare.Whole && c.ChangesWithoutJob(subject, name) { // The final value depends on the elapsed time.
 		choices = nil
 		isSubject := func(r *compare.Entity) bool { return r.Group == subject.Group && r.ID == subject.ID }
-		for _, r := range filter(c.All, isSubject) {
+		for _, r := range items.Filter(c.All, isSubject) {
 			choices = append(choices, compare.State{name: r.Final()[name]})
 		}
 	}
@@ -282,9 +283,9 @@ func (b *Model) bookingsAbout(subject string) (all []booking) {
 // amountColumns returns the columns of a table that contain amounts in the baseline. Numbers inside JSON documents are
 // excluded, because they are usually copies of a request.
 func (b *Model) amountColumns(group string) []string {
-	facts := b.BaselineState.Groups[group]
-	return filter(fieldsIn(facts), func(name string) bool {
-		return facts[0].Kind == history.RowEffect && !strings.Contains(name, ".") && b.HoldsAmounts(group, name)
+	entities := b.BaselineState.Groups[group]
+	return items.Filter(fieldsIn(entities), func(name string) bool {
+		return entities[0].Kind == history.RowEffect && !strings.Contains(name, ".") && b.HoldsAmounts(group, name)
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -111,12 +112,12 @@ func (b *Model) assuming(answer compare.Roles) *Model {
 
 // untolerated returns the anomalies that no rule tolerates, including consequences of other anomalies.
 func (j Judgement) untolerated() []Anomaly {
-	return filter(j.Anomalies, func(h Anomaly) bool { return h.Rule == "" })
+	return items.Filter(j.Anomalies, func(h Anomaly) bool { return h.Rule == "" })
 }
 
 // hasAnomaly reports whether j contains an untolerated anomaly with the same Summary as like.
 func (j Judgement) hasAnomaly(like Anomaly) bool {
-	return slices.ContainsFunc(j.untolerated(), func(h Anomaly) bool { return h.Summary == like.Summary })
+	return slices.ContainsFunc(j.untolerated(), func(h Anomaly) bool { return h.Exception() == like.Exception() })
 }
 
 // isBetterThan reports whether j is free of at least one of other's anomalies, and adds no new finding.
@@ -129,14 +130,14 @@ func (j Judgement) isBetterThan(other Judgement) bool {
 // asking returns j with question added. The parameter rest is the judgement if the user answers "harmless". Anomalies
 // that rest lacks are marked as consequences of the question. Passes does not change.
 func (j Judgement) asking(question Anomaly, rest Judgement) Judgement {
-	harms := slices.Concat([]Anomaly{question}, rest.untolerated(), j.Tolerated())
+	anomalies := slices.Concat([]Anomaly{question}, rest.untolerated(), j.Tolerated())
 	for _, h := range j.untolerated() {
 		if h.IsConsequence = true; !rest.hasAnomaly(h) {
-			harms = append(harms, h)
+			anomalies = append(anomalies, h)
 		}
 	}
-	slices.SortStableFunc(harms, Compare)
-	j.Anomalies, j.hypotheses = harms, nil
+	slices.SortStableFunc(anomalies, Compare)
+	j.Anomalies, j.hypotheses = anomalies, nil
 	return j
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -119,8 +120,8 @@ func (b *Model) judgeOrders(run JudgedRun) Judgement {
 func (b *Model) withRefusals(run JudgedRun, serial []Serial) []Serial {
 	requests := b.requestsOf(run.History)
 	isAcknowledgedChange := func(s clientRequest) bool { return !s.isRead() && s.outcome == history.Acknowledged }
-	for _, refused := range filter(requests, isAcknowledgedChange) {
-		own := filter(requests, func(s clientRequest) bool { return s.Worker == refused.Worker })
+	for _, refused := range items.Filter(requests, isAcknowledgedChange) {
+		own := items.Filter(requests, func(s clientRequest) bool { return s.Worker == refused.Worker })
 		isLast := refused.Request == own[len(own)-1].Request
 		hasSerial := slices.ContainsFunc(serial, func(s Serial) bool { return s.Client == refused.Worker })
 		if isLast && !hasSerial {
@@ -140,7 +141,7 @@ func (b *Model) withRefusals(run JudgedRun, serial []Serial) []Serial {
 func (b *Model) ordersOf(run JudgedRun) (all []*CalibrationRun) {
 	requests := b.requestsOf(run.History)
 	var refused, failed []Request
-	for _, s := range filter(requests, func(s clientRequest) bool { return !s.isRead() && !s.seemsDone() }) {
+	for _, s := range items.Filter(requests, func(s clientRequest) bool { return !s.isRead() && !s.seemsDone() }) {
 		if failed = append(failed, s.Request); s.outcome == history.Refused {
 			refused = append(refused, s.Request)
 		}
@@ -150,7 +151,7 @@ func (b *Model) ordersOf(run JudgedRun) (all []*CalibrationRun) {
 			e.Withheld = withheld
 			all = append(all, &e)
 		}
-		sent := filter(requests, func(s clientRequest) bool { return !slices.Contains(withheld, s.Request) })
+		sent := items.Filter(requests, func(s clientRequest) bool { return !slices.Contains(withheld, s.Request) })
 		first := run.Orders[0]
 		hasWholeJobs := first.With != "" && first.At == 0
 		if hasWholeJobs && len(workersOf(sent)) > 1 && len(sent) > 2 {
@@ -210,9 +211,6 @@ func (b *Model) serialOf(order CalibrationRun, run JudgedRun, end, allowed *comp
 			}
 		case f.Kind == compare.ReplyKind || f.Kind == compare.ProgramKind || e.d.Link != nil:
 			continue
-		case e.d.Field != compare.Whole && f.Call != nil:
-			value := excerptOf(b.LastValue(f, e.d.Field))
-			detail = expectedArgument{typeOf(f), argumentOf(f, e.d.Field, value)}
 		case e.d.Field != compare.Whole:
 			detail = fieldValue{f.Name(e.d.Field), excerptOf(b.LastValue(f, e.d.Field))}
 		case f.Call != nil: // counts refunded charges too

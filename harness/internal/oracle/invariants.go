@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
 
 // effectsOn returns the effects in h on the data that invariant i reads, directly or through a view.
 func (e CalibrationData) effectsOn(i history.Invariant, h history.History) []history.Effect {
-	return filter(h.Effects, func(effect history.Effect) bool {
+	return items.Filter(h.Effects, func(effect history.Effect) bool {
 		isThere := effect.Place == i.Place || i.Place == "" && effect.Kind == history.FileEffect
 		return isThere && slices.ContainsFunc(e.NamesFor(effect.Object), i.Mentions)
 	})
@@ -26,27 +27,27 @@ func (e CalibrationData) Exercises(name string) bool {
 
 // Violation returns the Anomaly for an invariant that the run h violates. Subject and Field identify the last write
 // that the invariant can see, so that the report shows that write.
-func (e CalibrationData) Violation(i history.Invariant, h history.History, accepted map[string]string) Anomaly {
-	v := compare.Violation(i)
-	harm := Anomaly{
+func (e CalibrationData) Violation(i history.Invariant, h history.History, accepted []compare.Exception) Anomaly {
+	anomaly := Anomaly{
 		Kind: Violated, Severity: classify.Money, Field: compare.Whole, Subject: i.Name,
-		Class: i.Name + ViolatedSuffix,
-		Name:  i.Name, Detail: violatedInvariant{i.Name}, Summary: v.Summary(), AcceptedAs: v.AcceptedAs(accepted),
+		Class: compare.Class{Subject: i.Name, Direction: compare.Violated}.Masked(e.Known.Conceal), Times: i.Violations,
+		Name: i.Name, Detail: violatedInvariant{i.Name},
 	}
-	if harm.AcceptedAs != "" {
-		harm.Rule = compare.Accepted
+	covers := func(known compare.Exception) bool { return known.Covers(anomaly.Class, anomaly.Times) }
+	if at := slices.IndexFunc(accepted, covers); at >= 0 { // no role can suppress a violation
+		anomaly.Rule, anomaly.AcceptedAs = compare.Accepted, accepted[at].Entry
 	}
 	for _, effect := range e.effectsOn(i, h) {
-		harm.Subject, harm.Field = GroupOf(effect), compare.Whole
+		anomaly.Subject, anomaly.Field = GroupOf(effect), compare.Whole
 		before, _ := effect.Before.(map[string]any)
 		after, _ := effect.After.(map[string]any)
 		for _, column := range keysOf(before) {
 			if after != nil && i.Mentions(column) && !reflect.DeepEqual(before[column], after[column]) {
-				harm.Field = column
+				anomaly.Field = column
 			}
 		}
 	}
-	return harm
+	return anomaly
 }
 
 // IsPurged reports whether the longer run deleted all of the job's rows from a table that invariant i reads. The
@@ -65,6 +66,3 @@ func (e CalibrationData) IsPurged(i history.Invariant, shorter, longer history.H
 		return usual[group] && before[group] && !after[group]
 	})
 }
-
-// ViolatedSuffix follows the name of an invariant in Anomaly.Class.
-const ViolatedSuffix = ": violated"

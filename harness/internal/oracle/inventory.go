@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -26,7 +27,7 @@ type Item struct {
 }
 
 // Inventory lists what the job changes in the baseline.
-func (b *Model) Inventory() (items []Item) {
+func (b *Model) Inventory() (listed []Item) {
 	add := func(f *compare.Entity, name, text string) {
 		rating := b.Of(f, name)
 		key := compare.Difference{Want: f, Field: name}.Name()
@@ -34,13 +35,15 @@ func (b *Model) Inventory() (items []Item) {
 		if rating.Severity < classify.Unknown {
 			item.Role = cmp.Or(item.Role, compare.Result)
 		}
-		if !slices.ContainsFunc(items, func(other Item) bool { return other.Name == item.Name }) {
-			items = append(items, item)
+		if !slices.ContainsFunc(listed, func(other Item) bool { return other.Name == item.Name }) {
+			listed = append(listed, item)
 		}
 	}
 	own := b.BaselineState.Own()
 	for _, f := range own {
-		count := len(filter(own, func(other *compare.Entity) bool { return other.Group == f.Group && other.Added }))
+		count := len(
+			items.Filter(own, func(other *compare.Entity) bool { return other.Group == f.Group && other.Added }),
+		)
 		switch {
 		case f.Call != nil:
 			add(f, "", describeCalls(f.Call, count))
@@ -54,10 +57,10 @@ func (b *Model) Inventory() (items []Item) {
 		}
 	}
 	isIgnored := func(f *compare.Entity) bool { return b.Declared(f, compare.Whole) == compare.Ignore }
-	for _, f := range filter(b.BaselineState.All, isIgnored) {
+	for _, f := range items.Filter(b.BaselineState.All, isIgnored) {
 		add(f, "", "not compared")
 	}
-	return items
+	return listed
 }
 
 // describeCalls returns a text such as "POST /v1/charges at Stripe, with an idempotency key, and 2 more".
@@ -91,7 +94,6 @@ func (b *Model) Compared() []string {
 	var calls, others []string
 	for _, group := range keysOf(b.BaselineState.Groups) {
 		switch r := b.BaselineState.Groups[group][0]; {
-		case b.HasVaryingCount(group):
 		case r.Call == nil:
 			others = append(others, r.Table())
 		case r.Call.Story != "": // not an HTTP call, so there is no method or path
@@ -105,7 +107,7 @@ func (b *Model) Compared() []string {
 
 // Excluded lists the data that the oracle does not compare, as one display line per reason.
 func (b *Model) Excluded() []string {
-	var anyway, generated, uneven, ignored, files []string
+	var anyway, generated, ignored, files []string
 	idle := slices.Concat(b.IdleState.All, compare.Entities(b.Restart))
 	for _, r := range slices.Concat(compare.Entities(b.Restart), b.BaselineState.All) {
 		switch {
@@ -118,8 +120,6 @@ func (b *Model) Excluded() []string {
 			ignored = append(ignored, r.Table())
 		case b.IsBackground(r):
 			anyway = append(anyway, r.Name(compare.Whole))
-		case b.HasVaryingCount(r.Group):
-			uneven = append(uneven, r.Name(compare.Whole))
 		default:
 			for _, name := range r.Fields() {
 				column, _, _ := strings.Cut(name, ".") // one document can have hundreds of fields
@@ -142,7 +142,6 @@ func (b *Model) Excluded() []string {
 	}
 	add("data that also changes without a job", anyway)
 	add("generated values, such as ids and times", generated)
-	add("data whose size varies between runs", uneven)
 	add("data with the role ignore", ignored)
 	add("files", files)
 	return lines
@@ -157,7 +156,7 @@ func (b *Model) comparesField(group, name string) bool {
 // VaryingCounts returns the groups of calls and results whose size differs between two fault-free runs. The oracle
 // can't reliably detect lost or duplicated work in them.
 func (b *Model) VaryingCounts() []string {
-	return filter(keysOf(b.BaselineState.Groups), func(group string) bool {
+	return items.Filter(keysOf(b.BaselineState.Groups), func(group string) bool {
 		r := b.BaselineState.Groups[group][0]
 		if !b.HasVaryingCount(group) {
 			return false

@@ -94,8 +94,8 @@ func (c *comparison) classifySum(e *entry) bool {
 func (c *comparison) readAsLedger(
 	wanted, got []*compare.Entity, amount string,
 ) (implies [2]compare.Roles, isLedger bool) {
-	total := func(facts []*compare.Entity) string {
-		return Expectation{Group: got[0].Group, Summed: amount}.SumOf(facts)
+	total := func(entities []*compare.Entity) string {
+		return Expectation{Group: got[0].Group, Summed: amount}.SumOf(entities)
 	}
 	if len(got) == 0 || total(wanted) != total(got) || total(c.BaselineState.All) == "0" {
 		return implies, false

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -64,7 +65,7 @@ func (c *comparison) classifyNext(e *entry) classify.Severity {
 	e.Expectation = c.counting(c.All, f.Group, with)
 	e.Expectation.Count, e.Expectation.OrMore = e.Expectation.Count+1, true
 	if f.Final() == nil {
-		missing, e.Expectation = missingEffect{of: typeOf(f), isDelete: true}, Expectation{}
+		missing, e.Expectation = notRemoved{typeOf(f)}, Expectation{}
 	}
 	e.Kind, e.Shape, e.Detail = Stuck, Blocks, blockedJob{c.Noun, missing}
 	return c.severityOf(f, name)
@@ -92,7 +93,7 @@ func (c *comparison) classifyRejected(e *entry) classify.Severity {
 	}
 	// If the job makes other calls, this one may be just a notification. The program may also record failures
 	// elsewhere.
-	isMainCall := e.Money || len(filter(own, func(f *compare.Entity) bool { return f.Call != nil })) == 1
+	isMainCall := e.Money || len(items.Filter(own, func(f *compare.Entity) bool { return f.Call != nil })) == 1
 	if isMainCall && c.IsState(f.Group, name) && !c.notesRefusal() {
 		return c.severityOfEntity(refused)
 	}

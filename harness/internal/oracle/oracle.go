@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -81,17 +82,17 @@ func Learn(e CalibrationData) *Model {
 	return newModel(e, learnt, classify.Join(classify.Rate(learnt), e.OtherRatings))
 }
 
-func newModel(e CalibrationData, learnt *compare.Model, guesses classify.Ratings) *Model {
+func newModel(e CalibrationData, learnt *compare.Model, ratings classify.Ratings) *Model {
 	return &Model{
 		Model:      learnt,
-		Severities: classify.New(learnt, guesses),
+		Severities: classify.New(learnt, ratings),
 		Noun:       e.Noun,
 		oneSetup:   e.OneSetup,
 		calibrate:  func(CalibrationRun) history.History { return history.History{} },
 		two:        learnt.FinalStateOf(e.Two),
 		payment:    classify.PaymentOf(learnt),
 		rivals:     e.Rivals,
-		ratings:    guesses,
+		ratings:    ratings,
 		derived:    &sync.Map{},
 	}
 }
@@ -114,9 +115,9 @@ func (b *Model) cached(key string) *Model {
 
 // With returns a copy of the model that can request further fault-free runs. Without a Calibrator, all such runs count
 // as unavailable.
-func (b *Model) With(lab Calibrator) *Model {
+func (b *Model) With(calibrate Calibrator) *Model {
 	asking := *b
-	asking.calibrate = lab
+	asking.calibrate = calibrate
 	return &asking
 }
 
@@ -136,7 +137,7 @@ type JudgedRun struct {
 	// Lasted is the run's virtual duration if that exceeds the baseline's, or 0. The runs to compare with last as long.
 	Lasted time.Duration `json:",omitempty"`
 	// Accepted lists the known bugs for this run's fault: see compare.Run.Accepted.
-	Accepted map[string]string `json:"-"`
+	Accepted []compare.Exception `json:"-"`
 }
 
 // RunKind says what a run exercises, which determines its valid outcomes.
@@ -218,12 +219,15 @@ type Judgement struct {
 
 // Findings returns the anomalies that are definitely bugs, without those that another anomaly explains.
 func (j Judgement) Findings() []Anomaly {
-	return filter(j.Anomalies, func(h Anomaly) bool { return h.Rule == "" && !h.IsConsequence && !h.IsQuestion() })
+	return items.Filter(
+		j.Anomalies,
+		func(h Anomaly) bool { return h.Rule == "" && !h.IsConsequence && !h.IsQuestion() },
+	)
 }
 
 // Questions returns the anomalies that the user must decide on, without those that another anomaly explains.
 func (j Judgement) Questions() []Anomaly {
-	return filter(j.Anomalies, func(h Anomaly) bool { return h.Rule == "" && !h.IsConsequence && h.IsQuestion() })
+	return items.Filter(j.Anomalies, func(h Anomaly) bool { return h.Rule == "" && !h.IsConsequence && h.IsQuestion() })
 }
 
 // Open returns the findings, and then the questions.
@@ -231,7 +235,7 @@ func (j Judgement) Open() []Anomaly { return append(j.Findings(), j.Questions().
 
 // Tolerated returns the anomalies that a compare.Rule tolerates.
 func (j Judgement) Tolerated() []Anomaly {
-	return filter(j.Anomalies, func(h Anomaly) bool { return h.Rule != "" })
+	return items.Filter(j.Anomalies, func(h Anomaly) bool { return h.Rule != "" })
 }
 
 // comparison is the working state for classifying the differences of one compare.Comparison.

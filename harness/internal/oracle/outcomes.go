@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -192,6 +193,9 @@ func (b *Model) judgeByOutcomes(run JudgedRun, end *compare.FinalState) Judgemen
 	if j := b.judgeAbandoned(run, end); j.Passes {
 		return j
 	}
+	if j := b.judgeInTurns(run); j.Passes {
+		return j
+	}
 	return search.result()
 }
 
@@ -323,7 +327,7 @@ func (b *Model) outcomesOfTwoJobs(run JudgedRun, requests []clientRequest, withh
 		// A server that responds with 500 to every request after the fault, including the second job's, must not pass.
 		// So only a client that started before the second job may have requests without effects.
 		next := run.History.Marked(history.NextMark).After
-		withheld = filter(withheld, func(r Request) bool {
+		withheld = items.Filter(withheld, func(r Request) bool {
 			return slices.ContainsFunc(requests, func(s clientRequest) bool {
 				return s.Worker == r.Worker && s.attempts[0].Request.Sequence <= next
 			})
@@ -337,7 +341,10 @@ func (b *Model) outcomesOfTwoJobs(run JudgedRun, requests []clientRequest, withh
 	case run.RunKind == NextJob:
 		add(CalibrationRun{Jobs: []int{1, 2}, Next: true})
 	case len(requests) > 0:
-		all = orders(filter(requests, func(s clientRequest) bool { return !slices.Contains(withheld, s.Request) }), nil)
+		all = orders(
+			items.Filter(requests, func(s clientRequest) bool { return !slices.Contains(withheld, s.Request) }),
+			nil,
+		)
 	}
 	for _, order := range all[:min(len(all), maxOrders)] {
 		add(CalibrationRun{Jobs: []int{1, 2}, Order: order})
@@ -548,7 +555,7 @@ func orders(left []clientRequest, done []Request) (all [][]Request) {
 		return [][]Request{done}
 	}
 	end := func(s clientRequest) int { return max(s.last().Reply.Sequence, s.last().Request.Sequence) }
-	next := filter(left, func(s clientRequest) bool {
+	next := items.Filter(left, func(s clientRequest) bool {
 		return !slices.ContainsFunc(left, func(other clientRequest) bool {
 			return end(other) < s.attempts[0].Request.Sequence || other.Worker == s.Worker && other.Nth < s.Nth
 		})
@@ -560,7 +567,7 @@ func orders(left []clientRequest, done []Request) (all [][]Request) {
 	}
 	for _, s := range next {
 		if len(all) <= maxOrders {
-			rest := filter(left, func(other clientRequest) bool { return other.Request != s.Request })
+			rest := items.Filter(left, func(other clientRequest) bool { return other.Request != s.Request })
 			all = append(all, orders(rest, append(slices.Clone(done), s.Request))...)
 		}
 	}

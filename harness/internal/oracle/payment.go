@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -84,7 +85,7 @@ func (c *comparison) classifyUnpaid(e *entry) classify.Severity {
 // the program did not notice the decline, and both are findings. If a log row differs too, the program may have
 // noticed, so only results known to depend on the payment are findings.
 func (c *comparison) judgeUnpaid(payment *compare.Entity) {
-	signs := filter(
+	signs := items.Filter(
 		c.Compare(compare.Run{FinalState: c.FinalState}, c.BaselineState).Differences,
 		func(d compare.Difference) bool {
 			f := d.Entity()
@@ -146,7 +147,7 @@ func (c *comparison) isAsIfPaid(e entry, follows func(*compare.Entity) bool) boo
 func (c *comparison) classifyUnearned(e *entry) classify.Severity {
 	good, charge := e.d.Want, e.d.Charge.Call.Call
 	payment := unearnedPayment{amount: charge.Money(), byBuyer: charge.ByBuyer, table: good.Table()}
-	missing := filter(c.result.Differences, func(d compare.Difference) bool {
+	missing := items.Filter(c.result.Differences, func(d compare.Difference) bool {
 		isPlain := d.Check == "" && d.Link == nil
 		return isPlain && d.Want != nil && d.Want.Group == good.Group
 	})
@@ -239,7 +240,7 @@ func (b *Model) openReservations(records []*compare.Entity, group string) int {
 			return endsIt && other.Group != group && other.Mentions(reservation.ID)
 		})
 	}
-	return len(filter(records, func(r *compare.Entity) bool { return r.Group == group && !isEnded(r) }))
+	return len(items.Filter(records, func(r *compare.Entity) bool { return r.Group == group && !isEnded(r) }))
 }
 
 // Reservations returns a note for each kind of payment authorization that the job leaves open even without a fault.

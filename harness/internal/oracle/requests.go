@@ -112,16 +112,16 @@ func (b *Model) judgeLateRetry(run JudgedRun, end *compare.FinalState, late, lik
 	if role == compare.Result {
 		return b.judgeByOutcomes(run, end)
 	}
-	experiment := b.calibrate(CalibrationRun{Late: like.Nth})
+	reference := b.calibrate(CalibrationRun{Late: like.Nth})
 	isLateCopy := func(op *history.Operation) bool { return op.Sending == like.Nth && len(op.Names) == 0 }
-	at := slices.IndexFunc(experiment.Operations, isLateCopy)
+	at := slices.IndexFunc(reference.Operations, isLateCopy)
 	if at < 0 {
 		return Judgement{Inconclusive: noCalibration}
 	}
-	old := experiment.Operations[at]
+	old := reference.Operations[at]
 	// A server with one thread waits for the held original, and handles that first. The copy then shows only how it
 	// treats a duplicate.
-	for _, op := range experiment.Operations[:at] {
+	for _, op := range reference.Operations[:at] {
 		isOriginal := op.WorkerID == old.WorkerID && op.Sending == old.Sending
 		cameFirst := op.Status > 0 && op.Reply.Sequence < old.Reply.Sequence
 		if isOriginal && cameFirst && op.EffectiveStatus() != late.status() {
@@ -131,7 +131,7 @@ func (b *Model) judgeLateRetry(run JudgedRun, end *compare.FinalState, late, lik
 	if old.EffectiveStatus() != late.status() {
 		return b.judgeByOutcomes(run, end)
 	}
-	looksUp := experiment.Any(func(op *history.Operation) bool {
+	looksUp := reference.Any(func(op *history.Operation) bool {
 		isBeforeReply := op.Request.Sequence > old.Request.Sequence && op.Request.Sequence < old.Reply.Sequence
 		return isBeforeReply && op.Kind != history.PeerCall
 	})

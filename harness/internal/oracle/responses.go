@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -19,7 +20,7 @@ func (c *comparison) classifyResponse(e *entry) classify.Severity {
 	wanted, value := d.Want.Final()[d.Field], d.Got.Final()[d.Field]
 	e.Subject, e.Field, e.Table = request.To, "", ""
 	e.Response = &WrongResponse{Client: d.Got.ID, With: compare.State{compare.RouteField: d.Got.Group, d.Field: value}}
-	e.Response.Allowed = len(filter(c.Expected.Replies, func(f *compare.Entity) bool {
+	e.Response.Allowed = len(items.Filter(c.Expected.Replies, func(f *compare.Entity) bool {
 		return f.ID == d.Got.ID && compare.HasResponse(f.Copies, e.Response.With)
 	}))
 	body := wrongBody{request: d.Got.Group, field: d.Field, got: differingExcerpt(value, wanted)}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -27,7 +28,7 @@ func UnusedRoles(roles compare.Roles, runs ...history.History) []string {
 		}
 	}
 	known := keysOf(names)
-	return filter(keysOf(roles), func(pattern string) bool {
+	return items.Filter(keysOf(roles), func(pattern string) bool {
 		if compare.IsClass(pattern) { // an answer stays valid after a fix removes the difference
 			return false
 		}

@@ -161,9 +161,9 @@ func TestDates(t *testing.T) {
 		next  func(old, now time.Time) time.Time
 		twice string
 	}{
-		"a month from its old value":  {first: today, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "DONE TWICE plans.until"},
-		"a month from the setup":      {first: now, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "DONE TWICE plans.until"},
-		"a month from a fixed date":   {first: longAgo, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "DONE TWICE plans.until"},
+		"a month from its old value":  {first: today, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "plans.until?"},
+		"a month from the setup":      {first: now, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "plans.until?"},
+		"a month from a fixed date":   {first: longAgo, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "plans.until?"},
 		"a month from now":            {first: now, next: func(_, now time.Time) time.Time { return month(now) }},
 		"30 days from today":          {first: today, next: func(_, now time.Time) time.Time { return today(now).AddDate(0, 0, 30) }},
 		"a lease as long as the wait": {first: now, next: func(_, now time.Time) time.Time { return now.Add(Downtime) }},

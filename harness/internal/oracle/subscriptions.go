@@ -37,22 +37,19 @@ func (c *comparison) classifyBill(e *entry) classify.Severity {
 	e.Subject, e.Call, e.Money, e.Topic = bill.Group, bill.Call, true, AboutBill
 	e.Expectation = c.counting(c.All, bill.Group, nil)
 	e.Expectation.Count--
-	holders := func(end *compare.FinalState, name string) int { return len(compare.Holding(end, bill.Final()[name])) }
-	isCertain := holders(c.BaselineState, "customer")+holders(c.BaselineState, "subscription") == 0
-	keepsCustomer := !isCertain && holders(c.BaselineState, "customer") == holders(c.IdleState, "customer")
+	content := bill.Call.Call.Bill()
+	isForgotten := func(id string) bool { return len(compare.Holding(c.BaselineState, id)) == 0 }
+	isCertain := isForgotten(content.Customer) && isForgotten(content.Subscription)
+	e.Detail = orphanedBill{server: bill.Call.Server, job: c.Noun, table: e.d.Entity().Name(compare.Whole)}
 	if e.d.Check == compare.Equal {
 		e.Kind, e.Detail = Twice, doubleSubscription{bill.Call.Server}
-		isCertain = slices.ContainsFunc(c.All, func(other *compare.Entity) bool {
-			same := func(name string) bool { return bill.Final()[name] == other.Final()[name] }
-			isTwin := other.Group == bill.Group && compare.IsBilledTwice(bill, other)
-			return isTwin && same("prices") && same("metadata")
+		isCertain = c.History.Any(func(op *history.Operation) bool {
+			if op.Call == nil || op == bill.Call {
+				return false
+			}
+			other := op.Call.Bill()
+			return content.Duplicates(other) && content.Prices == other.Prices && content.Metadata == other.Metadata
 		})
-	} else {
-		lostSubscription := holders(c.BaselineState, "subscription") < holders(c.IdleState, "subscription")
-		e.Detail = orphanedBill{
-			server: bill.Call.Server, job: c.Noun, table: e.d.Want.Name(compare.Whole),
-			keepsCustomer: keepsCustomer && lostSubscription,
-		}
 	}
 	if isCertain || c.byAnswer(e) < classify.Unknown {
 		return classify.Money
@@ -88,9 +85,9 @@ func (c *comparison) classifyLostPlan(e *entry) classify.Severity {
 	e.Expectation.Count, e.Expectation.OrMore = 1, true
 	switch {
 	case got == nil:
-		e.Detail, e.Expectation = missingGrant{of: typeOf(want)}, c.counting(c.Expected.All, want.Group, nil)
+		e.Detail, e.Expectation = missingEffect{typeOf(want)}, c.counting(c.Expected.All, want.Group, nil)
 	case got.Final() == nil:
-		e.Detail = missingGrant{of: typeOf(want), wasDeleted: true}
+		e.Detail = removed{typeOf(want)}
 	case got.Final()[name] != "" && c.IsGenerated(want.Group, name): // a scenario can't assert a generated date
 		e.Detail, e.Expectation = fallsBehind{want.Name(name)}, Expectation{}
 	case isRenewal:
@@ -117,22 +114,17 @@ func (c *comparison) leadWithPlan() {
 		rank := func(e entry) int {
 			f := e.d.Entity()
 			value := f.Final()[e.Field]
-			isStatus := value == "active" || value == "trialing"
 			switch {
 			case !e.IsQuestion() && compare.IsWord(value):
 				return 0
 			case !e.IsQuestion():
 				return 1
-			case isStatus && !f.Added:
-				return 2
 			case c.IsState(f.Group, e.Field):
-				return 3
-			case isStatus:
-				return 4
+				return 2
 			case compare.IsWord(value):
-				return 5
+				return 3
 			}
-			return 6
+			return 4
 		}
 		return rank(a) - rank(b)
 	})

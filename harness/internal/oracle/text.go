@@ -60,9 +60,6 @@ func (d recordCount) String() string {
 	case d.want == 0:
 		text = "it leaves " + d.of.count(d.got)
 	}
-	if d.keyWasSent {
-		text += ", although its key was sent out"
-	}
 	return text
 }
 
@@ -108,20 +105,12 @@ func (d wrongRow) String() string {
 
 func (d unchanged) String() string { return d.name + " stays as it was" }
 
-func (d fieldSet) String() string { return "it sets " + d.name }
-
 func (d notUnique) String() string {
 	return fmt.Sprintf("%s have the same %s, %s", d.of.count(2), d.field, d.value)
 }
 
 func (d idMismatch) String() string {
-	switch {
-	case d.request != "":
-		return fmt.Sprintf("%s does not match the response to %s", d.name, d.request)
-	case d.server != "":
-		return fmt.Sprintf("%s does not match the %s at %s", d.name, d.target, d.server)
-	}
-	return fmt.Sprintf("%s does not match the %s", d.name, d.target)
+	return fmt.Sprintf("%s does not match the id in %s", d.name, d.target)
 }
 
 func (d wrongSum) String() string {
@@ -158,6 +147,8 @@ func (d callCount) String() string {
 		text = fmt.Sprintf("one %s is made twice, and another never", d.call)
 	case d.want == 0:
 		text = d.call.arrived(d.got)
+	case d.want > 1 && d.got < d.want && d.call.recipient != "":
+		text = fmt.Sprintf("%s instead of %d (%s misses one)", d.call.of.count(d.got), d.want, d.call.recipient)
 	case d.want > 1:
 		text = fmt.Sprintf("%s instead of %d (%s)", d.call.of.count(d.got), d.want, d.call.destination())
 	default:
@@ -174,10 +165,8 @@ func (d callCount) String() string {
 
 func (d argument) String() string {
 	name := d.field
-	if d.isRecipient {
-		name = "the address"
-	} else if d.field == compare.PathField {
-		name = "the path"
+	if d.field == compare.PathField { // a URL's path, or an email's recipient
+		name = "the destination"
 	}
 	return name + " " + d.value.String()
 }
@@ -187,8 +176,6 @@ func (d unsavedValue) String() string { return "a value that is not saved in " +
 func (d wrongArgument) String() string {
 	return fmt.Sprintf("the %s to %s has %s instead of %s", d.of, d.server, d.got, d.want)
 }
-
-func (d expectedArgument) String() string { return fmt.Sprintf("the %s has %s", d.of, d.want) }
 
 func (d reusedKey) String() string {
 	return fmt.Sprintf("%s gets %s again, with the same key", d.server, d.request)
@@ -268,10 +255,6 @@ func (d discardedResult) String() string {
 	return fmt.Sprintf("%s can never succeed, and its %s is deleted", d.request, d.of)
 }
 
-func (d wrongIDInResponse) String() string {
-	return fmt.Sprintf("the response to %s refers to the wrong %s", d.request, d.target)
-}
-
 func (d wrongBody) String() string {
 	switch {
 	case d.stored != nil:
@@ -310,7 +293,7 @@ func (d carriedOver) String() string {
 
 func (d missingRejection) String() string {
 	if d.sameJob {
-		return fmt.Sprintf("both clients succeed with %s; run serially, one gets %s", d.want.request, d.want.status)
+		return fmt.Sprintf("both %s succeed, but run serially, one gets %s", d.want.request, d.want.status)
 	}
 	return fmt.Sprintf("both succeed; run serially, %s", d.want)
 }
@@ -325,9 +308,6 @@ func (d blockedJob) String() string {
 }
 
 func (d missingEffect) String() string {
-	if d.isDelete {
-		return fmt.Sprintf("its %s is not removed", d.of)
-	}
 	return fmt.Sprintf("it gets no %s", d.of)
 }
 
@@ -375,11 +355,8 @@ func (d doubleSubscription) String() string {
 }
 
 func (d orphanedBill) String() string {
-	subject := "a customer whom"
-	if d.keepsCustomer {
-		subject = "for a subscription that"
-	}
-	return fmt.Sprintf("%s goes on billing %s the %s has removed from %s", d.server, subject, d.job, d.table)
+	return fmt.Sprintf("%s goes on billing a customer or subscription that the %s has removed from %s",
+		d.server, d.job, d.table)
 }
 
 func (d keptPlan) String() string {
@@ -391,13 +368,6 @@ func (d lostPlan) String() string {
 		return "the renewal is paid in the end, but " + d.loss.String()
 	}
 	return "the new subscription is paid, but " + d.loss.String()
-}
-
-func (d missingGrant) String() string {
-	if d.wasDeleted {
-		return fmt.Sprintf("its %s is removed", d.of)
-	}
-	return fmt.Sprintf("there is no further %s", d.of)
 }
 
 func (d fallsBehind) String() string { return d.name + " falls behind" }

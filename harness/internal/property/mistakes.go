@@ -124,10 +124,12 @@ func validateField(db *sqlite3.Conn, q Query, column, field, literals string) er
 	}
 	isQuoted, hasText := strings.Contains(literals, "'"), slices.Contains(types, "text")
 	hasOther := slices.ContainsFunc(types, func(name string) bool { return name != "text" })
+	hasJSON := slices.Contains(types, "object") || slices.Contains(types, "array") // ->> returns these as text
+	isNeverText := hasOther && !hasText && !hasJSON
 	switch {
 	case !slices.Contains(names, field) && column != "fields": // a fault may cause other calls
 		return errors.New(yaml.Unknown("field of "+column, field, slices.Compact(slices.Sorted(slices.Values(names)))))
-	case isQuoted && hasOther && !hasText && !slices.Contains(types, "object") && !slices.Contains(types, "array"):
+	case isQuoted && isNeverText:
 		return fmt.Errorf(
 			"%s ->> '%s' is a number or a boolean, which in SQLite never equals a text: remove the quotes",
 			column,

@@ -60,7 +60,7 @@ func (q Query) ReadsChanges() bool { return q.Mentions(changes.name) }
 // query that reads one may still fail there.
 func (q Query) Validate(system *scenario.System) error {
 	run := Run{Facts: map[string]check.Table{}}
-	for _, name := range system.Facts.Names() {
+	for _, name := range yaml.Names(system.Facts) {
 		if !q.Mentions(name) {
 			continue
 		}
@@ -74,7 +74,7 @@ func (q Query) Validate(system *scenario.System) error {
 		return err
 	}
 	defer db.Close()
-	statement, err := prepare(db, q, system.Facts.Names())
+	statement, err := prepare(db, q, yaml.Names(system.Facts))
 	if err == nil {
 		_ = statement.Close()
 	} else if len(run.Facts) == 0 || !strings.Contains(err.Error(), "column") {

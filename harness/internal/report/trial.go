@@ -32,8 +32,9 @@ type Trial struct {
 // TrialFinding is one bug in the HTML report.
 type TrialFinding struct {
 	Headline, Summary, Mistake string
-	// Also lists additional details, as pairs of heading and text.
-	Also [][2]string
+	// Advice has the Why and the Fix, which precede the diagram. Also has the details that follow it. Both are pairs of
+	// heading and text.
+	Advice, Also [][2]string
 	// Again is the command that reproduces the finding.
 	Again string
 	Run   TrialRun

@@ -8,6 +8,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/variant/build"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // InvertExpectedFailures swaps pass and fail for each check in s.MustFail, which is expected to fail against a
@@ -71,7 +72,7 @@ func CheckPreFixResult(r report.Result, s *scenario.Scenario) error {
 // expectedFailures returns the checks that must fail against the scenario's variant, according to system.yaml or the
 // mutation.
 func expectedFailures(s *scenario.Scenario) ([]scenario.Failure, error) {
-	if variant, ok := s.System.Variants.Get(s.Variant.Value); ok {
+	if variant, ok := yaml.Get(s.System.Variants, s.Variant.Value); ok {
 		return variant.Fails, nil
 	}
 	mutation, err := build.LoadMutation(s.System.MutationsFolder(), s.Variant.Value)

@@ -25,7 +25,8 @@ type Options struct {
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
 	OnlyVerdicts bool
-	// Progress is called from any goroutine when a search has planned its faults, and after each of them. It may be nil.
+	// Progress is called from any goroutine when a search or a saved test has planned its faults, and after each of
+	// them. A total of 0 means that the runs without a fault are in progress. It may be nil.
 	Progress func(s *scenario.Scenario, done, total int)
 }
 

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +64,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	}
 	began := realtime.Now()
 	x := &search{Runner: r, scenario: s, secrets: s.Secrets()}
-	x.start = cmp.Or(s.ClockOf().Start, scenario.StartOfRunsOn(began))
+	x.start = r.shared.StartOf(s)
 	workload := plan.WorkloadOf(s)
 	x.baseline = r.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{
 		KeepSecrets: true, Begin: x.watchLanguages,

@@ -100,7 +100,8 @@ func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
 			saves, calls = saves || matters[op.ID], calls || op.Call != nil && op.MayChange()
 		}
 		isHit := i+1 < len(lines) && lines[i+1].Fault && !line.TimePasses
-		lines[i].Essential = line.Fault || isHit || line.Again || saves && showsFailure
+		showsFault, showsDamage := line.Fault || isHit, line.Again || saves && showsFailure
+		lines[i].Essential = showsFault || showsDamage
 		lines[i].Needed = lines[i].Essential || saves || calls
 		lines[i].Main = lines[i].Needed
 		if found := known.Of(story.SendersOf(line, whole, h.Effects)...); found != nil {
@@ -154,7 +155,11 @@ func (c checkedNames) reads(e history.Effect, column string) bool {
 	}
 	row, _ := e.After.(map[string]any)
 	namesColumns := slices.ContainsFunc(slices.Collect(maps.Keys(row)), isOwn)
-	return column == "" || isOwn(column) || !namesColumns && (isOfFact(column) || isOfFact("*"))
+	isReadByFact := isOfFact(column) || isOfFact("*")
+	if column == "" || isOwn(column) {
+		return true
+	}
+	return isReadByFact && !namesColumns
 }
 
 func identifiersIn(text string) []string {

@@ -4,70 +4,61 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/try/baseline"
-	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/saved"
 	"lostreply/harness/realtime"
 )
 
-// DryRun runs each job once without faults and summarizes its behavior. It updates system.yaml only if no saved test
-// depends on the existing file. If a job fails, it returns a NeedsInput error and the summaries of the others.
-func DryRun(ctx context.Context, shared *prepare.Shared, options Options) (_ []render.Preview, err error) {
-	if err := options.CheckKinds(); err != nil {
+// DryRun runs each job once without faults and summarizes its behavior. It writes system.yaml if there is none. If a
+// job fails, it writes nothing, and returns a NeedsInput error and the summaries of the others.
+func DryRun(ctx context.Context, shared *prepare.Shared, options Options) ([]render.Preview, error) {
+	s, jobs, err := dryRun(ctx, shared, options)
+	if jobs == nil {
 		return nil, err
+	}
+	return previewJobs(jobs, s.runner.Measured().EffectiveParallel()), err
+}
+
+// dryRun implements DryRun, and returns the jobs that have not failed.
+func dryRun(ctx context.Context, shared *prepare.Shared, options Options) (*session, []baseline.Job, error) {
+	if err := options.CheckKinds(); err != nil {
+		return nil, nil, err
 	}
 	options.Began = realtime.Now
-	_, earlierSum := saved.SystemIn(options.Folder)
-	system, dir, err := config.Open(options, false)
-	defer func() {
-		if dir != nil && (err != nil || !dir.HasNone("")) {
-			dir.Restore()
-		}
-	}()
-	if err == nil {
-		err = shared.GetImages(ctx, system.Loaded())
-	}
+	s, end, err := openSession(ctx, shared, options)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	defer system.WriteServiceStubs(options.Log) // also after an error: the job may fail for lack of a real response
-	s := newSession(ctx, shared, system, options)
-	s.stamp = s.currentStamp(ctx, earlierSum)
+	defer end()
 	defer logTiming(options, s.runner.Timing)
 	jobs, err := skippingFailedJobs(s, func() ([]baseline.Job, error) {
 		return baseline.Baselines(ctx, s.baselineInput())
 	})
-	if err == nil && len(s.skipped) == 0 && !dir.WasEdited() {
-		err = s.saveDryRun(jobs)
-	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if dir.WasEdited() {
-		options.Log(editWarning(dir))
+	if len(s.skipped) > 0 {
+		return s, jobs, s.skippedError()
 	}
-	return previewJobs(jobs, s.runner.Measured().EffectiveParallel()), s.skippedError()
+	if err := s.saveSystem(jobs); err != nil {
+		return nil, nil, err
+	}
+	return s, jobs, s.saveDryRun(jobs)
 }
 
 // saveDryRun stores what the next `try` can reuse from a dry run: its runs, the services that it discovered, and the
 // JVM class data archives that speed up startup.
-func (s *session) saveDryRun(jobs []baseline.Job) (err error) {
-	dir, folder := s.setting.System.Dir, s.setting.Options.Folder
-	dry := saved.DryRun{Stamp: s.stamp, Runs: baseline.DryRunOf(jobs), Answered: s.usedAnswers()}
+func (s *session) saveDryRun(jobs []baseline.Job) error {
+	system := s.setting.System
+	dry := saved.DryRun{Stamp: s.stamp, Runs: baseline.DryRunOf(jobs), System: system.Description()}
 	if dry.Runs == nil {
 		return nil
 	}
-	if dir.HasNone("") { // otherwise the old system.yaml is restored
-		_, dry.Stamp.System = saved.SystemIn(folder)
-	}
-	if dry.SystemText, err = os.ReadFile(dir.SystemFile()); err != nil {
-		return err
-	}
-	if err := dry.Save(folder); err != nil {
+	dry.Answered, _ = system.Stubs()
+	if err := dry.Save(s.setting.Options.Folder); err != nil {
 		return fmt.Errorf("save the dry run: %w", err)
 	}
 	s.shared.SaveClassArchives(dry.Path)
@@ -84,7 +75,7 @@ func (s *session) adoptDryRun(ctx context.Context) (*baseline.DryRun, error) {
 	}
 	// Users assign roles and select faults after the dry run, whose runs depend on neither.
 	dry.Stamp.SkipsStripe = s.stamp.SkipsStripe
-	dry.Stamp.System.Roles, dry.System.Roles = s.stamp.System.Roles, s.setting.System.Loaded().Roles
+	dry.Stamp.System.Roles = s.stamp.System.Roles
 	if change := s.changeSince(ctx, dry.Stamp); change != "" {
 		options.Log("not reusing the dry run, as " + change)
 		return nil, saved.RemoveDryRun(options.Folder)

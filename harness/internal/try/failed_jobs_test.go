@@ -30,7 +30,7 @@ func TestAFailedJobStopsOnlyItsDependentsAndPreventsAPass(t *testing.T) {
 		job := trytest.Job(t)
 		s := &session{setting: job.Setting}
 		options := &s.setting.Options
-		options.Jobs, options.After, _ = project.ParseJobs([]string{"pay: a", "refund after pay: b", "mail: c"})
+		options.Jobs, _ = project.ParseJobs([]string{"pay: a", "refund after pay: b", "mail: c"})
 		calibrate := s.withSkippedJobs(func(_ context.Context, publish func([]baseline.Job)) error {
 			for _, name := range options.InOrder() {
 				if slices.Contains(strings.Fields(c.failing), name) {

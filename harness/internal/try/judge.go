@@ -15,7 +15,7 @@ import (
 	"lostreply/harness/internal/try/verdict"
 )
 
-// Judge re-evaluates a saved session with the current roles in system.yaml. It executes only runs that are not cached,
+// Judge re-evaluates a saved session with the current roles. It executes only runs that are not cached,
 // such as the confirmation run of a new finding.
 func Judge(ctx context.Context, shared *prepare.Shared, last *saved.Session) (render.Report, error) {
 	// Another version may have saved the session. An unknown kind in its --only would silently select no fault.
@@ -55,13 +55,13 @@ type Replay struct {
 // machine.
 const replayCores = 2
 
-// NewReplay prepares the replay of a saved session, using the current roles in system.yaml.
+// NewReplay prepares the replay of a saved session, using the current roles.
 func NewReplay(last *saved.Session) (*Replay, error) {
 	options, system, err := last.Open()
 	if err != nil {
 		return nil, err
 	}
-	options.Parallel, options.Log = replayCores, func(string) {}
+	options.Parallel, options.Log, options.Show = replayCores, func(string) {}, func(string) {}
 	s := &session{
 		setting: config.NewSetting(options, system),
 		runner:  runs.NewRunner(nil, replayCores, replayCores),

@@ -22,13 +22,13 @@ import (
 func previewJobs(jobs []baseline.Job, parallel int) (previews []render.Preview) {
 	jobs = slices.Clone(jobs)
 	for i := range jobs {
-		e := &jobs[i].Calibration.Experiments
+		e := &jobs[i].Calibration.Data
 		e.Later, e.Renumbered, e.Refusal = e.Baseline, history.History{}, history.History{}
 		e.Two = e.Baseline // stand-in for the two-job run, so that races are counted
 	}
 	var written []string
 	for i, pl := range baseline.Plans(jobs) {
-		previews = append(previews, previewOf(jobs[i], pl.Experiments))
+		previews = append(previews, previewOf(jobs[i], pl.Calibration))
 		previews[i].After, previews[i].Does = pl.Job.Predecessor(), summarizeActions(jobs[i], pl)
 		previews[i].Pairs, written = pl.Pairs(), append(written, pl.Writes()...)
 		estimate(jobs[i], parallel, &previews[i], pl)
@@ -84,7 +84,7 @@ func previewOf(job baseline.Job, e oracle.CalibrationData) render.Preview {
 
 // summarizeActions describes a job's calls, state transitions and written tables, for render.Preview.Does.
 func summarizeActions(job baseline.Job, pl *plan.Plan) (does []string) {
-	own, model := plan.AfterPreparation(pl.Baseline()), oracle.Learn(pl.Experiments)
+	own, model := plan.AfterPreparation(pl.Baseline()), oracle.Learn(pl.Calibration)
 	add := func(text string) {
 		if text = job.Setting.System.Conceal(text); !slices.Contains(does, text) {
 			does = append(does, text)
@@ -134,7 +134,7 @@ func summarizeActions(job baseline.Job, pl *plan.Plan) (does []string) {
 func estimate(job baseline.Job, parallel int, p *render.Preview, pl *plan.Plan) {
 	const calibrationRuns = 8 // approximate number of calibration and control runs
 	all := slices.DeleteFunc(pl.Applicable(), job.Setting.Options.Excludes)
-	needsAll := func(p plan.Planned) bool { return p.Round == plan.Extra && !job.Setting.Options.All }
+	needsAll := job.Setting.Options.NeedsAll
 	chosen := slices.DeleteFunc(slices.Clone(all), needsAll)
 	if limit := job.Setting.Options.MaxFaults; limit > 0 {
 		chosen = chosen[:min(limit, len(chosen))]

@@ -2,25 +2,30 @@ package try
 
 import (
 	"errors"
-	"maps"
 	"slices"
 	"strings"
 
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/inject"
-	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/regression"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/saved"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // report renders the verdicts, writes the output files, and saves the session for `judge` and `accept`.
 func (s *session) report(results []inject.Result) (render.Report, error) {
 	isNewAndWhole := !s.setting.IsRejudging && !results[0].IsCutShort
 	var names []string
+	var tested []baseline.Job
 	for _, each := range results {
-		names = append(names, each.Plan.Job.Name)
+		names, tested = append(names, each.Plan.Job.Name), append(tested, each.Job)
 	}
+	if err := s.saveSystem(tested); err != nil {
+		return render.Report{}, err
+	}
+	system := s.setting.System
 	var parts []render.Part
 	var jobs []*saved.Job
 	for i, each := range results {
@@ -32,10 +37,10 @@ func (s *session) report(results []inject.Result) (render.Report, error) {
 		job.Index.Count = len(results)
 		parts, jobs = append(parts, part), append(jobs, job)
 	}
-	err := s.reportUnused(jobs, parts, results[0].IsCutShort)
-	dir := s.setting.System.Dir
-	if dir.WasEdited() {
-		parts[0].Report.Warnings = append(parts[0].Report.Warnings, editWarning(dir))
+	err := errors.Join(system.SaveNeedsOfTests(), s.reportUnused(jobs, parts, results[0].IsCutShort))
+	if !system.CanSaveTests() {
+		const warning = "no test is saved, because it would run what system.yaml says, and this session ran something else"
+		parts[0].Report.Warnings = append(parts[0].Report.Warnings, warning)
 	}
 	parts[0].Report.NotTested = append(parts[0].Report.NotTested, s.setting.System.UntestedServices()...)
 	if slices.ContainsFunc(parts, func(p render.Part) bool { return len(p.Report.Findings) > 0 }) {
@@ -51,9 +56,12 @@ func (s *session) report(results []inject.Result) (render.Report, error) {
 	for _, f := range result.Findings {
 		index.Includes[f.Name] = f.Includes
 	}
-	if isNewAndWhole && s.setting.Options.Scenario == nil {
-		err = errors.Join(err, dir.KeepOrder())
-		s.addStamp(index)
+	if !s.setting.IsRejudging {
+		index.System = system.Description()
+		index.Answered, _ = system.Stubs()
+	}
+	if isNewAndWhole {
+		index.Stamp = s.stamp // lets the next session reuse the calibration runs
 		s.shared.SaveClassArchives(jobs[0].Cache.Path())
 	}
 	index.Stamp.ServiceFiles = s.setting.System.ServiceFilesChecksum() // Judge needs it even without the other parts
@@ -63,8 +71,26 @@ func (s *session) report(results []inject.Result) (render.Report, error) {
 	return result, errors.Join(err, writeErr)
 }
 
-func editWarning(dir *project.Dir) string {
-	return dir.SystemFile() + " was edited meanwhile, so lostreply stopped updating it. Run `try` again to use your edit"
+// saveSystem writes system.yaml if there is none. Otherwise it prints the lines that the file lacks.
+func (s *session) saveSystem(jobs []baseline.Job) error {
+	system, options := s.setting.System, s.setting.Options
+	for _, job := range jobs {
+		for _, each := range append(slices.Clone(job.Setting.Job.After), job.Setting.Job) {
+			system.NoteJob(each)
+		}
+	}
+	s.hasCreatedSystem = !system.HasFile()
+	if err := system.CreateFile(); err != nil {
+		return err
+	}
+	s.stamp.System = system.Checksum()
+	if lines := system.MissingLines(); lines != "" {
+		options.Log(
+			"this session has used the lines below. To keep them, add or change them in " + system.Dir.SystemFile(),
+		)
+		options.Show("\n    " + strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n    "))
+	}
+	return nil
 }
 
 // savedJob returns the on-disk record for the nth job (zero-based): the existing one when re-judging, otherwise a new
@@ -82,33 +108,15 @@ func finishJob(r inject.Result, job *saved.Job, allJobs []string) (render.Part, 
 	files, err := regression.Save(regression.Job{
 		Setting: s, Plan: r.Plan, Input: r.VerdictInput, Verdict: r.Verdict, AllJobs: allJobs,
 	})
-	if err == nil && !r.LacksChanges { // saving changed but untested points would let the next session pass
+	// Saving changed but untested points would let the next session pass.
+	if err == nil && !r.LacksChanges && s.System.CanSaveTests() {
 		err = baseline.SavePoints(s, r.Plan, r.Changes, r.Verdict)
-	}
-	if err == nil {
-		err = job.SetVerdict(r)
 	}
 	if err != nil {
 		return render.Part{}, err
 	}
+	job.SetVerdict(r)
 	return s.Options.Render(r.Verdict, r.Plan, s.System, r.Remarks, files, r.Lines), nil
-}
-
-// addStamp records a fingerprint of this session's inputs, so that the next session can reuse the calibration runs if
-// the inputs are unchanged.
-func (s *session) addStamp(index *saved.Index) {
-	index.Stamp = s.stamp
-	_, index.Stamp.System = saved.SystemIn(s.setting.Options.Folder)
-	if s.setting.System.Dir.WasEdited() { // the runs were not made with that file
-		index.Stamp = saved.Stamp{}
-	}
-	index.Answered = s.usedAnswers()
-}
-
-// usedAnswers returns the keys of the --answer stubs that matched a call.
-func (s *session) usedAnswers() []string {
-	isUnused := func(key string) bool { return !s.setting.System.HasUsed(key) }
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.setting.Options.Answers)), isUnused)
 }
 
 // reportUnused adds unused configuration to parts[0]: --answer stubs that no call matched, `roles` entries that match
@@ -118,7 +126,7 @@ func (s *session) usedAnswers() []string {
 // mistyped stub makes the fake invent a response, which the verdict already accounts for.
 func (s *session) reportUnused(jobs []*saved.Job, parts []render.Part, isCutShort bool) error {
 	options, system, index := s.setting.Options, s.setting.System, &jobs[0].Index
-	hasAllJobs := !isCutShort && len(jobs) >= options.Jobs.Len() && options.HasAllJobs()
+	hasAllJobs := !isCutShort && len(jobs) >= len(options.Jobs.Entries) && options.HasAllJobs()
 	lacksFaults := slices.ContainsFunc(parts, func(p render.Part) bool { return p.Report.Tried < p.Report.Planned })
 	isDone := options.Shards == 0 && hasAllJobs && !lacksFaults
 	isLimited := slices.ContainsFunc(parts, func(p render.Part) bool { return p.Report.BeyondLimit > 0 })
@@ -129,10 +137,13 @@ func (s *session) reportUnused(jobs []*saved.Job, parts []render.Part, isCutShor
 		index.Unused = append(index.Unused, s.unusedAnswers()...)
 	}
 	var mistakes, notes []string
-	unused, err := saved.UnusedRoles(jobs, index.Facts.Experiments.Known.Declared)
+	unused, err := saved.UnusedRoles(jobs, index.Input.Calibration.Known.Declared)
 	for _, name := range unused {
 		if hasTriedDefault && !hasMore {
-			mistakes = append(mistakes, "the role of "+name+" in "+system.Dir.SystemFile()+": "+saved.MatchesNothing)
+			mistakes = append(
+				mistakes,
+				"the role of "+name+" in "+fileOf(system.Loaded().Roles, name)+": "+saved.MatchesNothing,
+			)
 		} else if options.HasAllJobs() { // the role may match in a fault that was skipped
 			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
 		}
@@ -140,14 +151,12 @@ func (s *session) reportUnused(jobs []*saved.Job, parts []render.Part, isCutShor
 	var gone []string
 	for _, each := range system.Loaded().Accept.Entries {
 		hasShownIt := func(job *saved.Job) bool { return slices.Contains(job.Index.Accepted, each.Name) }
-		if each.Value.After.Len() == 0 {
-			notes = append(notes, system.Loaded().HowToRenew(each.Name))
-		} else if !slices.ContainsFunc(jobs, hasShownIt) {
+		if !slices.ContainsFunc(jobs, hasShownIt) {
 			gone = append(gone, each.Name)
 		}
 	}
 	if len(gone) > 0 && hasTriedDefault {
-		note := "no longer reproduced, so remove from `accept` in " + system.Dir.SystemFile() + ": " +
+		note := "no longer reproduced, so remove from `accept` in " + fileOf(system.Loaded().Accept, gone[0]) + ": " +
 			strings.Join(gone, ", ")
 		if hasMore {
 			note += ". Try --all first"
@@ -161,11 +170,18 @@ func (s *session) reportUnused(jobs []*saved.Job, parts []render.Part, isCutShor
 
 // unusedAnswers returns a warning for each --answer stub that no call matched.
 func (s *session) unusedAnswers() (lines []string) {
-	for _, name := range slices.Sorted(maps.Keys(s.setting.Options.Answers)) {
-		if !s.setting.System.HasUsed(name) {
-			lines = append(lines, "--answer '"+name+"': no run made this call. Write its method and its path "+
-				"without the host; * stands for any text")
-		}
+	_, unused := s.setting.System.Stubs()
+	for _, name := range unused {
+		lines = append(lines, "--answer '"+name+"': no run made this call. Write its method and its path "+
+			"without the host; * stands for any text")
 	}
 	return lines
+}
+
+// fileOf returns the path of the file that has the named entry.
+func fileOf[T any](entries yaml.Map[T], name string) string {
+	if at := slices.Index(yaml.Names(entries), name); at >= 0 {
+		return entries.Entries[at].At.File
+	}
+	return scenario.SystemFile
 }

@@ -11,9 +11,10 @@
 //  5. render formats the report, and regression writes the tests (see report.go)
 //
 // The stages are supported by runs (executes and caches a run), saved (persists the session), config (options) and
-// project (generates system.yaml).
+// project (describes the system).
 //
-// [Judge] and [Replay] re-evaluate a saved session. [DryRun] summarizes the jobs without injecting faults.
+// [Judge] and [Replay] re-evaluate a saved session. [DryRun] summarizes the jobs without injecting faults, and
+// [Init] also drafts a scenario for each.
 package try
 
 import (
@@ -34,7 +35,6 @@ import (
 	"lostreply/harness/internal/try/runs"
 	"lostreply/harness/internal/try/saved"
 	"lostreply/harness/realtime"
-	"lostreply/harness/scenario"
 )
 
 // Options configures a session.
@@ -75,37 +75,48 @@ func run(
 	options Options,
 	last *saved.Session,
 	timing *runs.Timing,
-) (_ render.Report, err error) {
-	earlier, earlierSum := saved.SystemIn(options.Folder)
-	system, dir, err := config.Open(options, false)
-	defer func() {
-		if err != nil && dir != nil {
-			dir.Restore()
-		}
-	}()
-	if err == nil {
-		err = shared.GetImages(ctx, system.Loaded())
-	}
+) (render.Report, error) {
+	s, end, err := openSession(ctx, shared, options)
 	if err != nil {
 		return render.Report{}, err
 	}
-	defer system.WriteServiceStubs(options.Log) // also after an error: the job may fail for lack of a real response
-	s := newSession(ctx, shared, system, options)
-	s.last, s.runner.Timing, s.stamp = last, timing, s.currentStamp(ctx, earlierSum)
-	if s.setting.Git, err = dir.ChangesSince(ctx, options.Base); err != nil {
+	defer end()
+	s.last, s.runner.Timing = last, timing
+	if s.setting.Git, err = s.setting.System.Dir.ChangesSince(ctx, options.Base); err != nil {
 		return render.Report{}, err
 	}
 	s.logChangedFiles()
-	if !options.Fresh && earlier != nil && last != nil {
+	if !options.Fresh && last != nil {
 		change := s.changeSince(ctx, last.Stamp())
 		if change == "" {
-			return s.resume(ctx, earlier)
+			return s.resume(ctx)
 		}
 		if last.IsUnfinished() {
 			options.Log("not continuing the last session, as " + change)
 		}
 	}
 	return skippingFailedJobs(s, func() (render.Report, error) { return s.calibrateAndInject(ctx) })
+}
+
+// openSession reads the files and the flags of a new session. The caller must call end, also if the session fails.
+func openSession(ctx context.Context, shared *prepare.Shared, options Options) (_ *session, end func(), _ error) {
+	system, err := config.Open(&options)
+	if err == nil {
+		err = shared.GetImages(ctx, system.Loaded())
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	removeIfEmpty, err := system.Dir.Create()
+	if err != nil {
+		return nil, nil, project.NeedsInput{Reason: err}
+	}
+	s := newSession(ctx, shared, system, options)
+	s.stamp = s.currentStamp(ctx)
+	return s, func() {
+		system.WriteServiceStubs(options.Log) // the job may have failed for lack of a real response
+		removeIfEmpty()
+	}, nil
 }
 
 // session holds the state of one invocation of `try` or `judge`.
@@ -115,7 +126,9 @@ type session struct {
 	runner  *runs.Runner
 	last    *saved.Session // the previous session, or the one being re-judged; may be nil
 	stamp   saved.Stamp
-	skipped []string // one message for each job that skippingFailedJobs has deselected
+	// hasCreatedSystem is true once the session has written system.yaml.
+	hasCreatedSystem bool
+	skipped          []string // one message for each job that skippingFailedJobs has deselected
 }
 
 func newSession(ctx context.Context, shared *prepare.Shared, system *project.System, o Options) *session {
@@ -125,7 +138,7 @@ func newSession(ctx context.Context, shared *prepare.Shared, system *project.Sys
 		runner:  runs.NewRunner(shared, o.Parallel, runtime.GOMAXPROCS(0)),
 	}
 	if shared.WhyRealClock(ctx) == "" {
-		s.setting.Date = scenario.StartOfRunsOn(realtime.Now())
+		s.setting.UseVirtualClock()
 	}
 	return s
 }
@@ -142,12 +155,12 @@ func (s *session) logChangedFiles() {
 	s.setting.Options.Log(fmt.Sprintf("git shows a change in %d %s since %s", len(git.Files), noun, git.Base))
 }
 
-// currentStamp returns the fingerprint of the session's inputs. systemSum is the checksum of system.yaml.
-func (s *session) currentStamp(ctx context.Context, systemSum saved.SystemSum) saved.Stamp {
+// currentStamp returns the fingerprint of the session's inputs.
+func (s *session) currentStamp(ctx context.Context) saved.Stamp {
 	return saved.Stamp{
 		Project:      s.shared.StampOf(ctx, s.setting.System.Loaded()),
-		Commands:     saved.CommandsOf(s.setting.Options, realtime.Now()),
-		System:       systemSum,
+		Commands:     saved.CommandsOf(s.setting.System, realtime.Now()),
+		System:       s.setting.System.Checksum(),
 		ServiceFiles: s.setting.System.ServiceFilesChecksum(),
 		SkipsStripe:  s.setting.Options.Skips(plan.Stripe),
 	}
@@ -157,8 +170,6 @@ func (s *session) currentStamp(ctx context.Context, systemSum saved.SystemSum) s
 // parameter then is the fingerprint of that session's inputs. It returns "" if they can be reused.
 func (s *session) changeSince(ctx context.Context, then saved.Stamp) string {
 	switch {
-	case s.setting.Options.Scenario != nil:
-		return "the job is a scenario"
 	case then.Commands == "":
 		return "its calibration was not saved"
 	case then.Project.Checksum != s.stamp.Project.Checksum:
@@ -172,7 +183,7 @@ func (s *session) changeSince(ctx context.Context, then saved.Stamp) string {
 	case then.SkipsStripe != s.stamp.SkipsStripe:
 		return "--only or --skip has changed"
 	case then.System != s.stamp.System:
-		return "system.yaml has changed"
+		return "system.yaml or a flag has changed"
 	}
 	return ""
 }
@@ -197,9 +208,9 @@ func (s *session) calibrateAndInject(ctx context.Context) (_ render.Report, err 
 }
 
 // resume injects the faults, reusing the previous session's calibration runs. If that session is unfinished, its fault
-// runs count too. earlier is the system.yaml that it wrote.
-func (s *session) resume(ctx context.Context, earlier *scenario.System) (render.Report, error) {
-	if err := s.setting.System.Resume(earlier, s.last.Job(0).Index.Answered); err != nil {
+// runs count too.
+func (s *session) resume(ctx context.Context) (render.Report, error) {
+	if err := s.setting.System.Resume(s.last.Job(0).Index.System, s.last.Job(0).Index.Answered); err != nil {
 		return render.Report{}, err
 	}
 	jobs, err := s.last.RestoreJobs(s.setting, s.runner)
@@ -253,8 +264,8 @@ func (s *session) earlier(nth int, name string) inject.Earlier {
 		OutOfTime:      index.OutOfTime,
 		Pace:           index.Pace,
 		Changes:        index.Changes,
-		Faults:         index.Facts.Faults,
-		WasInterrupted: index.Facts.Untried > 0,
-		NoLongRuns:     index.Facts.NoLongRuns,
+		Faults:         index.Input.Faults,
+		WasInterrupted: index.Input.Untried > 0,
+		NoLongRuns:     index.Input.NoLongRuns,
 	}
 }

@@ -18,7 +18,7 @@ type Decoder interface {
 	StrictSchema(g *Generator) map[string]any
 }
 
-// ruleDecoder is a type of this package that applies the tags of its field: Text, Value or Map.
+// ruleDecoder is a type of this package that applies the tags of its field: Text or Value.
 type ruleDecoder interface {
 	decodeWithRules(c *Context, node *yaml.Node, r rules)
 	schemaWithRules(g *Generator, r rules) map[string]any
@@ -80,6 +80,10 @@ func (c *Context) decode(node *yaml.Node, v reflect.Value, r rules) {
 		return
 	case Decoder:
 		target.DecodeStrict(c, node)
+		return
+	}
+	if isMap(v.Type()) {
+		c.decodeMap(node, v, r)
 		return
 	}
 	if v.Type() == durationType {

@@ -46,14 +46,15 @@ func encode(v reflect.Value) *Node {
 	switch value := v.Interface().(type) {
 	case Encoder:
 		return encode(reflect.ValueOf(value.Encoded()))
-	case interface{ node() *Node }:
-		return value.node()
 	case time.Duration:
 		return textNode(DurationText(value))
 	case time.Time:
 		return &Node{Kind: yaml.ScalarNode, Value: value.Format(time.RFC3339)}
 	case json.Number:
 		return &Node{Kind: yaml.ScalarNode, Value: string(value)}
+	}
+	if isMap(v.Type()) {
+		return encodeMap(v)
 	}
 	switch v.Kind() {
 	case reflect.String:
@@ -91,6 +92,9 @@ func textNode(text string) *Node {
 	if yesNoPattern.MatchString(text) || strings.ContainsAny(text, "\n,[]{}#") {
 		node.Style = yaml.DoubleQuotedStyle
 	}
+	if node.Style != 0 && strings.ContainsAny(text, `"\`) && !strings.Contains(text, "\n") { // needs fewer escapes
+		node.Style = yaml.SingleQuotedStyle
+	}
 	return node
 }
 
@@ -100,16 +104,8 @@ func (t Text) Encoded() any { return t.Value }
 // Encoded returns the YAML form: the data alone.
 func (v Value) Encoded() any { return v.Data }
 
-func (m Map[T]) node() *Node {
-	node := &Node{Kind: yaml.MappingNode}
-	for _, entry := range m.Entries {
-		node.Content = append(node.Content, textNode(entry.Name), encode(reflect.ValueOf(entry.Value)))
-	}
-	return node
-}
-
 // Set gives a key a value. A new key comes last.
-func (m *Map[T]) Set(name string, value T) {
+func Set[T any](m *Map[T], name string, value T) {
 	for i := range m.Entries {
 		if m.Entries[i].Name == name {
 			m.Entries[i].Value = value

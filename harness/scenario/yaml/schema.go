@@ -101,6 +101,9 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 	if custom, ok := zero.(Decoder); ok {
 		return g.define(t, func() map[string]any { return custom.StrictSchema(g) })
 	}
+	if isMap(t) {
+		return g.mapSchema(t, r)
+	}
 	if t == dateType {
 		return g.orPlaceholder(map[string]any{"type": "string", "format": "date-time"})
 	}
@@ -221,14 +224,6 @@ func addGroup(schema map[string]any, g group) map[string]any {
 
 func (t *Text) schemaWithRules(g *Generator, r rules) map[string]any {
 	return g.orPlaceholder(textSchema(r))
-}
-
-func (m *Map[T]) schemaWithRules(g *Generator, r rules) map[string]any {
-	schema := map[string]any{"type": "object", "additionalProperties": g.ofType(reflect.TypeFor[T](), r.elements())}
-	if r.names {
-		schema["propertyNames"] = map[string]any{"pattern": namePattern.String()}
-	}
-	return addBounds(schema, r, "minProperties", "maxProperties")
 }
 
 func (v *Value) schemaWithRules(*Generator, rules) map[string]any { return map[string]any{} }

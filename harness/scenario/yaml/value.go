@@ -30,14 +30,15 @@ type Entry[T any] struct {
 	Value T
 }
 
-// Map is a mapping with the order and the positions of its keys.
+// Map is a mapping with the order and the positions of its keys. It has functions instead of methods, which would be
+// compiled again for each T in each package that can reach such a map.
 type Map[T any] struct {
 	At      Position
 	Entries []Entry[T]
 }
 
 // Get returns the value of a key. It returns false if there is no such key.
-func (m Map[T]) Get(name string) (T, bool) {
+func Get[T any](m Map[T], name string) (T, bool) {
 	for _, entry := range m.Entries {
 		if entry.Name == name {
 			return entry.Value, true
@@ -48,25 +49,12 @@ func (m Map[T]) Get(name string) (T, bool) {
 }
 
 // Names returns the keys, in the order of the file.
-func (m Map[T]) Names() []string {
+func Names[T any](m Map[T]) []string {
 	names := make([]string, 0, len(m.Entries))
 	for _, entry := range m.Entries {
 		names = append(names, entry.Name)
 	}
 	return names
-}
-
-// Len returns the number of keys.
-func (m Map[T]) Len() int { return len(m.Entries) }
-
-func (m *Map[T]) decodeWithRules(c *Context, node *yaml.Node, r rules) {
-	m.At = c.PositionOf(node)
-	pairs, _ := c.entries(node, r)
-	for _, p := range pairs {
-		entry := Entry[T]{Name: p.key.Value, At: c.PositionOf(p.key)}
-		c.decodeWithRules(p.value, &entry.Value, r.elements())
-		m.Entries = append(m.Entries, entry)
-	}
 }
 
 // Value is any value, for example one that a check expects.

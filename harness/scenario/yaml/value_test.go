@@ -22,10 +22,10 @@ func load[T any](t *testing.T, source string) T {
 func TestAValueKeepsWhatWasWritten(t *testing.T) {
 	value := load[yaml.Value](t, `{z: 1.50, a: [null, true, 9223372036854775807, "5"], m: {}}`)
 	mapping := value.Data.(yaml.Map[yaml.Value])
-	if diff := cmp.Diff([]string{"z", "a", "m"}, mapping.Names()); diff != "" {
+	if diff := cmp.Diff([]string{"z", "a", "m"}, yaml.Names(mapping)); diff != "" {
 		t.Errorf("the keys differ (-want +got):\n%s", diff)
 	}
-	decimal, ok := mapping.Get("z")
+	decimal, ok := yaml.Get(mapping, "z")
 	if !ok || decimal.Data != json.Number("1.50") || decimal.Source != "1.50" {
 		t.Errorf("z is %#v", decimal)
 	}

@@ -252,7 +252,7 @@ func TestFalseGreensAreProved(t *testing.T) {
 
 func packageFolder(t *testing.T, name string) (string, bool) {
 	t.Helper()
-	for _, parent := range []string{"harness", "harness/*", "harness/*/*", "harness/internal/*/*", "examples", "."} {
+	for _, parent := range []string{"harness", "harness/*", "harness/*/*", "harness/internal/*/*", "examples/systems", "."} {
 		if files, _ := filepath.Glob(filepath.Join(moduleRoot(t), parent, name, "*.go")); len(files) > 0 {
 			return filepath.Dir(files[0]), true
 		}

@@ -26,9 +26,9 @@ var publishedKinds = []struct{ tag, heading string }{
 // publicReport matches the issue link on a scenario's first line.
 var publicReport = regexp.MustCompile(`^# (https://github\.com/(\S+)/(?:issues|pull)/(\d+)): (.+)\n`)
 
-// TestPublishedBugs writes examples/published/README.md from the scenarios there.
+// TestPublishedBugs writes examples/track-record/DIAGRAMS.md from the scenarios there that place their fault by hand.
 func TestPublishedBugs(t *testing.T) {
-	const folder = "examples/published"
+	const folder = "examples/track-record"
 	root := moduleRoot(t)
 	suite, err := scenario.Load(step.All(), filepath.Join(root, folder))
 	if err != nil {
@@ -48,6 +48,12 @@ func TestPublishedBugs(t *testing.T) {
 			t.Errorf("%s: the first line names no public report: # URL: LIBRARY VERSION fails, VERSION passes.", file)
 			continue
 		}
+		if !strings.Contains(read(t, folder, "README.md"), "("+report[1]+")") {
+			t.Errorf("%s/README.md has no row that links to %s", folder, report[1])
+		}
+		if s.Faults != nil {
+			continue // a search has many runs, and needs a whole application
+		}
 		picture := strings.TrimSuffix(file, ".yaml") + ".svg"
 		drawPublished(t, filepath.Join(root, folder, picture), s)
 		kind := ""
@@ -64,14 +70,11 @@ func TestPublishedBugs(t *testing.T) {
 	}
 	page := "# Published bugs of libraries\n\n<!-- Written by `go test ./harness/selftest/docs -update` from the scenarios here. -->\n\n" +
 		"Real users reported these bugs. Each scenario fails with the version that has the bug, and passes with the " +
-		"fix.\n`./run.sh examples/published` runs both.\n\n"
+		"fix.\n[The track record](README.md) says how to run them.\n\n"
 	for _, kind := range publishedKinds {
 		page += "## " + kind.heading + "\n\n" + sections[kind.tag]
 	}
-	page += "## What `lostreply try` finds by itself\n\nIt got only the program, and no scenario. A " +
-		"finding counts only if the fixed version does not have it.\n`./table` generates this table.\n\n" +
-		read(t, folder, "found.md")
-	generated(t, folder+"/README.md", []byte(strings.TrimSpace(page)+"\n"))
+	generated(t, folder+"/DIAGRAMS.md", []byte(strings.TrimSpace(page)+"\n"))
 }
 
 // drawPublished redraws a picture only if it is missing or its title is outdated. Pictures can't be compared, because

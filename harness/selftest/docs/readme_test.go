@@ -37,7 +37,7 @@ func TestReadmeExample(t *testing.T) {
 	section := readmeSection(t, "Find bugs automatically with `try`")
 	project := filepath.Join(t.TempDir(), "shop")
 	write(t, filepath.Join(project, "package.json"), "{}")
-	standIn(t, "npm", "examples/charge")
+	standIn(t, "npm", "examples/recipes/charge")
 	out, status := shell(t, filepath.Dir(project), blocksOf(t, "README.md", section, "sh")[0].text)
 	if status != 1 { // 1 means a finding
 		t.Fatalf("README.md: try exited with status %d:\n%s", status, out)
@@ -65,7 +65,7 @@ func TestReadmeFirstScreen(t *testing.T) {
 
 // TestReadmeScenario runs the README's search, and compares the output.
 func TestReadmeScenario(t *testing.T) {
-	const file = "examples/charge/charged-once.yaml"
+	const file = "examples/recipes/charge/charged-once.yaml"
 	section := readmeSection(t, "State what must hold")
 	shown := blocksOf(t, "README.md", section, "yaml "+file)[0].text
 	if strings.TrimSpace(shown) != strings.TrimSpace(read(t, file)) {
@@ -111,7 +111,7 @@ func sameEachTime(text string) string {
 // TestPicture redraws the README's picture with the documented command.
 func TestPicture(t *testing.T) {
 	drawn := filepath.Join(t.TempDir(), "drawn.svg")
-	run := exec.Command(command(t), "show", "examples/charge/charged-twice.yaml", "--out", drawn)
+	run := exec.Command(command(t), "show", "examples/recipes/charge/charged-twice.yaml", "--out", drawn)
 	run.Dir = moduleRoot(t)
 	if out, err := run.CombinedOutput(); err != nil {
 		t.Fatalf("draw README.md's picture: %v\n%s", err, out)
@@ -122,7 +122,7 @@ func TestPicture(t *testing.T) {
 	}
 	if sameEachTime(read(t, "docs/charged-twice.svg")) != sameEachTime(string(picture)) {
 		t.Error("docs/charged-twice.svg is out of date: " +
-			"./run.sh show examples/charge/charged-twice.yaml --out docs/charged-twice.svg")
+			"./run.sh show examples/recipes/charge/charged-twice.yaml --out docs/charged-twice.svg")
 	}
 }
 

@@ -51,7 +51,7 @@ const dockerSeccomp = "github.com/moby/profiles/seccomp@v0.3.0"
 
 // TestRecipes runs each recipe for several machines. Its four shards together must find what one run finds.
 func TestRecipes(t *testing.T) {
-	standIn(t, "npm", "examples/charge")
+	standIn(t, "npm", "examples/recipes/charge")
 	t.Setenv("PATH", filepath.Dir(command(t))+":"+os.Getenv("PATH"))
 	const unsharded = `lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0`
 	lastLine := sh(t, t.TempDir(), unsharded+` | grep -E '^[0-9]+ finding'`)

@@ -1,7 +1,9 @@
 package docs
 
 import (
+	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -34,7 +36,18 @@ func TestSearchGuide(t *testing.T) {
 	if status != 0 {
 		t.Errorf("%s: the correct program fails with status %d:\n%s", page, status, out)
 	}
-	out, _ = shell(t, project, "BROKEN=1 ./run.sh .")
+	out, _ = shell(t, project, "BROKEN=1 ./run.sh . --format json --out out")
+	var report any
+	text, err := os.ReadFile(filepath.Join(project, "out", "report.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &report)
+	}
+	if err == nil {
+		err = schemaIn(t, "docs/report.schema.json").Validate(report)
+	}
+	if err != nil {
+		t.Errorf("the JSON report of the searches: %v", err)
+	}
 	for _, want := range []string{
 		"an acknowledged order exists", "charged exactly if paid", "no email after it is marked as sent", "balances", "bookings",
 	} {

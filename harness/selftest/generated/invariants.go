@@ -2,8 +2,6 @@ package generated
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 )
 
@@ -27,20 +25,16 @@ var invariants = []struct{ name, needs, sql string }{
 	},
 }
 
-// writeInvariants writes a partial system.yaml with the program's invariants, if it declares any. `try` fills in the
-// rest.
-func (p Program) writeInvariants(dir string) error {
+// invariantsText returns the lines that the program's user would add to system.yaml, or "" if it declares no invariants.
+func (p Program) invariantsText() string {
 	if !slices.Contains(p.Habits, declaresInvariants) {
-		return nil
+		return ""
 	}
-	text := "# Written by `lostreply try`, which replaces this file unless you delete this line.\ninvariants:\n"
+	text := "invariants:\n"
 	for _, each := range invariants {
 		if each.needs == "" || slices.Contains(p.Habits, each.needs) {
 			text += fmt.Sprintf("  %s:\n    sql: %s\n", each.name, p.spell(each.sql))
 		}
 	}
-	if err := os.MkdirAll(filepath.Join(dir, testsDir), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(dir, testsDir, "system.yaml"), []byte(text), 0o644)
+	return text
 }

@@ -42,7 +42,8 @@ func (p Program) answer(q Question) (flags []string, _ error) {
 // matters reports whether the difference in s is a real anomaly. docs/reference/RULES.md defines the suffixes of its
 // name.
 func (p Program) matters(s Subject) (bool, error) {
-	name, aspect, _ := strings.Cut(compare.ParseSummary(s.Name).Name, ":")
+	parsed, _ := compare.ParseException(s.Name)
+	name, aspect, _ := strings.Cut(parsed.Subject, ":")
 	if isHarmlessAspect(aspect) {
 		return false, nil
 	}

@@ -22,7 +22,6 @@ func (p Program) write(dir, shop string) error {
 		return err
 	}
 	return errors.Join(
-		p.writeInvariants(dir),
 		os.Link(shop, filepath.Join(dir, "shop")),
 		os.WriteFile(filepath.Join(dir, "variant.json"), variant, 0o644),
 		os.WriteFile(filepath.Join(dir, "schema.sql"), []byte(p.Schema()), 0o644),

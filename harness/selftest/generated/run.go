@@ -36,10 +36,30 @@ type project struct {
 
 // tryAnew runs `try` on the program, and copies the output directory for judgeAgain.
 func (p *project) tryAnew(ctx context.Context, flags []string) error {
+	if err := p.declareInvariants(ctx); err != nil {
+		return err
+	}
 	if err := p.run(ctx, slices.Concat(list("try"), p.try.Program.Arguments(), flags)); err != nil {
 		return err
 	}
 	return os.CopyFS(filepath.Join(p.dir, unanswered), os.DirFS(filepath.Join(p.dir, testsDir)))
+}
+
+// declareInvariants lets a dry run write system.yaml, and adds the program's invariants to it, if it has any.
+func (p *project) declareInvariants(ctx context.Context) error {
+	invariants, file := p.try.Program.invariantsText(), filepath.Join(p.dir, testsDir, "system.yaml")
+	if invariants == "" {
+		return nil
+	}
+	if output, err := p.command(ctx, append(list("try", "--dry-run"), p.try.Program.Arguments()...)).
+		CombinedOutput(); err != nil {
+		return fmt.Errorf("the dry run: %w\n%s", err, output)
+	}
+	system, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(file, append(system, invariants...), 0o644)
 }
 
 // judgeAgain discards the answers, and runs `judge` on the cached runs.

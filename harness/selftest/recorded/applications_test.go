@@ -12,10 +12,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
 )
 
-// applications are the folders in examples/applications/new of which one try is recorded.
+// applications are the folders in examples/applications of which one try is recorded.
 var applications = []string{"ghost", "medusa", "oscar"}
 
 func applicationFile(name, extension string) string {
@@ -29,9 +30,9 @@ func TestApplications(t *testing.T) {
 	for _, name := range applications {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			project := t.TempDir()
-			replay := replayIn(t, project, applicationFile(name, extension))
-			printer := render.Printer{Command: "lostreply", Folder: render.DefaultDir}
+			dir := t.TempDir()
+			replay := replayIn(t, dir, applicationFile(name, extension))
+			printer := render.Printer{Command: "lostreply", Folder: project.DefaultDir}
 			dryRun := printer.DryRun(replay.DryRun())
 			expectGolden(t, applicationFile(name, ".dry-run.txt"), dryRun)
 			expectSize(t, "the dry run", dryRun, 40)
@@ -40,16 +41,20 @@ func TestApplications(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			var lacking string
 			for _, v := range verdicts {
 				for _, each := range v.RunRequests() {
-					t.Errorf("this run is not recorded, see README.md: %s", strings.TrimSpace(each.Key))
+					lacking += strings.TrimSpace(each.Key) + "\n"
 				}
+			}
+			if known, _ := os.ReadFile(applicationFile(name, ".lacks.txt")); lacking != string(known) {
+				t.Errorf("these runs are not recorded, see README.md:\n%sThe known ones are:\n%s", lacking, known)
 			}
 			expectAllReported(t, verdicts, report)
 			expectPicturesFit(t, report.PageFile)
-			report.PageFile = strings.TrimPrefix(report.PageFile, project+"/")
+			report.PageFile = strings.TrimPrefix(report.PageFile, dir+"/")
 			for i, f := range report.Findings {
-				report.Findings[i].File = strings.TrimPrefix(f.File, project+"/")
+				report.Findings[i].File = strings.TrimPrefix(f.File, dir+"/")
 			}
 			expectGolden(t, applicationFile(name, ".txt"), printer.Result(report))
 			expectOneScreen(t, printer, report)

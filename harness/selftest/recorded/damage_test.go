@@ -30,7 +30,7 @@ type damage struct {
 }
 
 // mayCover are the rules that stand for a known or declared role, or for a count that runs without a fault have too.
-var mayCover = []string{"at-least-once", "idempotent-method", "same-message", "varying-count", compare.Accepted}
+var mayCover = []string{"at-least-once", "idempotent-method", "same-message", compare.Accepted}
 
 func TestNoDamagePasses(t *testing.T) {
 	t.Parallel()
@@ -50,13 +50,13 @@ func TestNoDamagePasses(t *testing.T) {
 		if finds != "NOTHING" {
 			return
 		}
-		damages := append(damagesOf(all.Experiments), swapsOf(all.Experiments)...)
+		damages := append(damagesOf(all.Calibration), swapsOf(all.Calibration)...)
 		if len(damages) == 0 {
 			t.Error("the job has no effect that could be damaged")
 		}
 		cache := &verdict.Cache{}
 		all.Faults = []verdict.Fault{{Key: "damage", Kind: "damage"}}
-		for _, each := range append(damages, damage{run: all.Experiments.Baseline}) {
+		for _, each := range append(damages, damage{run: all.Calibration.Baseline}) {
 			all.Runs["damage"] = verdict.Observation{History: each.run, Complete: true}
 			v := verdict.Decide(all, cache.ClearRuns())
 			fate := fmt.Sprint("exit with ", v.Status().Exit())

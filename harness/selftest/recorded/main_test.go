@@ -15,13 +15,14 @@ import (
 
 	"lostreply/harness/internal/testinput"
 	"lostreply/harness/internal/try"
-	"lostreply/harness/internal/try/render"
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/saved"
+	"lostreply/harness/scenario"
 )
 
 var (
 	update = flag.Bool("update", false, "write the golden files")
-	record = flag.String("record", "", "first save the last try of this application in examples/applications/new")
+	record = flag.String("record", "", "first save the last try of this application in examples/applications")
 )
 
 // replaysAll is false in a plain `go test`, which replays only a sample: see selectedCases.
@@ -51,7 +52,7 @@ func TestMain(m *testing.M) {
 // values for secrets, and hide each word that looks like one.
 func runAlone(m *testing.M) (status int, _ error) {
 	if *record != "" {
-		folder := filepath.Join("../../../examples/applications/new", *record, render.DefaultDir)
+		folder := filepath.Join("../../../examples/applications", *record, project.DefaultDir)
 		if err := writeSession(applicationFile(*record, extension), folder); err != nil {
 			return 0, err
 		}
@@ -71,14 +72,17 @@ func runAlone(m *testing.M) (status int, _ error) {
 }
 
 // replayIn puts a recorded try into the folder of a project, and begins to replay it.
-func replayIn(t *testing.T, project, file string) *try.Replay {
+func replayIn(t *testing.T, dir, file string) *try.Replay {
 	t.Helper()
 	r, err := unpack(file)
 	if err != nil {
 		t.Fatalf("%v\nRecord it: see README.md", err)
 	}
 	replaceRuns(t, r, strings.TrimSuffix(file, extension)+".replaced.txt")
-	last, err := r.Restore(filepath.Join(project, render.DefaultDir))
+	if system, err := os.ReadFile(strings.TrimSuffix(file, extension) + ".system.yaml"); err == nil { // see README.md
+		r[scenario.SystemFile] = system
+	}
+	last, err := r.Restore(filepath.Join(dir, project.DefaultDir))
 	if err != nil {
 		t.Fatal(err)
 	}

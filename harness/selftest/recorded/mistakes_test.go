@@ -90,16 +90,16 @@ func TestAccept(t *testing.T) {
 			return
 		}
 		accepting := func(only string) verdict.Verdict {
-			facts := all
-			facts.Known = before.Accepting(func(name string) bool { return only == "" || name == only }, only == "")
+			input := all
+			input.Known = before.Accepting(func(name string) bool { return only == "" || name == only }, only == "")
 			for name, old := range all.Known {
 				merged := verdict.Acceptance{After: maps.Clone(old.After)}
-				for trigger, summaries := range facts.Known[name].After {
+				for trigger, summaries := range input.Known[name].After {
 					merged.After[trigger] = slices.Concat(merged.After[trigger], summaries)
 				}
-				facts.Known[name] = merged
+				input.Known[name] = merged
 			}
-			return verdict.Decide(facts, nil)
+			return verdict.Decide(input, nil)
 		}
 		if v := accepting(""); len(v.Findings()) > 0 || slices.ContainsFunc(v.Questions(), isAboutDifference) {
 			t.Errorf("after accept --all:\n%s", describe(v))

@@ -62,7 +62,7 @@ func TestDefaultPlans(t *testing.T) {
 	requireAll(t)
 	t.Parallel()
 	for _, c := range allCases(t) {
-		if !c.IsShort || c.Finds(false) == Nothing || c.Keys["asks"] != "" {
+		if !c.IsShort || c.Finds(false) == Nothing || !c.IsRecorded() {
 			continue
 		}
 		t.Run(filepath.Base(c.Folder), func(t *testing.T) {
@@ -111,7 +111,7 @@ func describePlan(pl *plan.Plan) string {
 		fmt.Fprintln(&text, "Not tested:", each)
 	}
 	if !pl.Job.IsStripeJob() {
-		for _, job := range plan.StripeJobsAfter(pl.Job, pl.Experiments) {
+		for _, job := range plan.StripeJobsAfter(pl.Job, pl.Calibration) {
 			fmt.Fprintf(&text, "Stripe's job %s follows %s: %s\n", job.Name, job.Predecessor(), job.Acts)
 		}
 	}

@@ -29,8 +29,8 @@ func TestAnAnswerRemovesNothingElse(t *testing.T) {
 
 func expectOnlyAnswered(t testing.TB, all verdict.Input, before verdict.Verdict, q verdict.Question, isBug bool) {
 	roles := compare.Roles{}
-	maps.Copy(roles, all.Experiments.Known.Declared)
-	all.Experiments.Known.Declared, all.Runs = roles, maps.Clone(all.Runs)
+	maps.Copy(roles, all.Calibration.Known.Declared)
+	all.Calibration.Known.Declared, all.Runs = roles, maps.Clone(all.Runs)
 	after := answer(all, []verdict.Question{q}, isBug)
 	outcomes := map[string]verdict.Outcome{}
 	for _, o := range after.Outcomes() {

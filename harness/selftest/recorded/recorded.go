@@ -25,6 +25,9 @@ type Case struct {
 	ShortArguments string
 }
 
+// IsRecorded is false if `try` stops before it judges, or if the verdict depends on more than the runs.
+func (c Case) IsRecorded() bool { return c.Keys["asks"]+c.Keys["live only"] == "" }
+
 // Cases reads all benchmark cases below a directory.
 func Cases(benchmark string) (all []Case, err error) {
 	files, _ := filepath.Glob(filepath.Join(benchmark, "*", "*", "case")) // the pattern is valid
@@ -107,7 +110,7 @@ func (c Case) BaselinesFile() string {
 
 // Write records a job's verdict input, including its runs. It omits the data that a verdict does not read.
 func Write(file string, all verdict.Input) error {
-	whole, experiments := all.Runs, all.Experiments
+	whole, calibration := all.Runs, all.Calibration
 	differs := map[string]bool{}
 	for _, o := range verdict.Decide(all, nil).Outcomes() {
 		differs[o.Key] = len(o.Open())+len(o.Accepted) > 0
@@ -117,8 +120,8 @@ func Write(file string, all verdict.Input) error {
 	for _, f := range all.Faults {
 		if f.HoldsInsert { // only the polls show whether it has happened
 			differs[f.Key] = true
-			all.Experiments.Baseline = trimmed(experiments.Baseline, true)
-			all.Experiments.Restart = trimmed(experiments.Restart, true)
+			all.Calibration.Baseline = trimmed(calibration.Baseline, true)
+			all.Calibration.Restart = trimmed(calibration.Restart, true)
 		}
 	}
 	for key, run := range all.Runs {
@@ -128,7 +131,7 @@ func Write(file string, all verdict.Input) error {
 		run.Problem, _, _ = strings.Cut(run.Problem, "\n") // the rest is what the workers print
 		all.Runs[key] = run
 	}
-	all.Experiments.Known.BuiltIn = nil // Read supplies the current ones
+	all.Calibration.Known.BuiltIn = nil // Read supplies the current ones
 	r, err := saved.RecordingOf(all)
 	if err != nil {
 		return err
@@ -143,7 +146,7 @@ func Read(file string) (verdict.Input, error) {
 		return verdict.Input{}, err
 	}
 	input, err := r.VerdictInput()
-	input.Experiments.Known.BuiltIn = project.KnownRoles()
+	input.Calibration.Known.BuiltIn = project.KnownRoles()
 	return input, err
 }
 
@@ -156,7 +159,7 @@ func NeedsRenewal(file string) bool {
 
 // edit applies change to every history of a verdict input.
 func edit(all *verdict.Input, change func(history.History) history.History) {
-	e := &all.Experiments
+	e := &all.Calibration
 	for _, h := range []*history.History{
 		&e.Start, &e.Restart, &e.Baseline, &e.Later, &e.Renumbered, &e.Two, &e.Refusal,
 	} {

@@ -73,7 +73,7 @@ func forEach(t *testing.T, test caseTest) {
 	name := t.Name()
 	for _, c := range selectedCases(t) {
 		for _, fixed := range c.Programs() {
-			if c.Keys["asks"] != "" { // try stops before it judges
+			if !c.IsRecorded() {
 				continue
 			}
 			t.Run(c.Program(fixed), func(t *testing.T) {
@@ -123,7 +123,12 @@ func TestVerdicts(t *testing.T) {
 		}
 		for _, o := range v.Outcomes() {
 			if o.Inconclusive+o.NotTested == "" && o.Passes != (len(o.Open()) == 0) {
-				t.Errorf("%s: the core says %t, but %d harms are told", o.Fault.Title, o.Passes, len(o.Open()))
+				t.Errorf(
+					"%s: the comparison says %t, but %d anomalies are reported",
+					o.Fault.Title,
+					o.Passes,
+					len(o.Open()),
+				)
 			}
 		}
 	})
@@ -142,7 +147,7 @@ func TestAnswers(t *testing.T) {
 			return f.Follows != "" && !isRecorded
 		})
 		for _, isBug := range []bool{true, false} {
-			all.Experiments.Known.Declared = compare.Roles{}
+			all.Calibration.Known.Declared = compare.Roles{}
 			v, want := answer(all, asked.Questions(), isBug), verdict.Passed
 			switch {
 			case isBug && !slices.ContainsFunc(asked.Questions(), isAboutDifference):
@@ -160,7 +165,7 @@ func TestAnswers(t *testing.T) {
 				want = verdict.Inconclusive // no answer mends a run that has failed
 			}
 			if v.Status() != want {
-				t.Errorf("with the roles %v:\n%s", all.Experiments.Known.Declared, describe(v))
+				t.Errorf("with the roles %v:\n%s", all.Calibration.Known.Declared, describe(v))
 			}
 		}
 	})
@@ -173,12 +178,12 @@ func lacksDuplicate(o verdict.Outcome) bool {
 	return slices.ContainsFunc(o.Anomalies, func(h oracle.Anomaly) bool { return h.Rule == "baseline-duplicate" })
 }
 
-// answer gives some questions the same answer, and decides again. It adds the roles to the facts, and the
+// answer gives some questions the same answer, and decides again. It adds the roles to the input, and the
 // runs that they make necessary.
 func answer(all verdict.Input, questions []verdict.Question, isBug bool) verdict.Verdict {
 	for _, q := range questions {
 		question := render.Question{Subjects: render.SubjectsOf(q, func(text string) string { return text })}
-		maps.Copy(all.Experiments.Known.Declared, question.Roles(isBug))
+		maps.Copy(all.Calibration.Known.Declared, question.Roles(isBug))
 	}
 	cache := &verdict.Cache{}
 	for _, w := range verdict.Decide(all, cache).RunRequests() {
@@ -187,9 +192,9 @@ func answer(all verdict.Input, questions []verdict.Question, isBug bool) verdict
 			all.Runs[w.Key] = all.Runs[w.Fault]
 		case w.Calibration == nil:
 		case w.Calibration.Delay > 0: // no case with a question depends on the hour
-			all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Baseline, Complete: true}
+			all.Runs[w.Key] = verdict.Observation{History: all.Calibration.Baseline, Complete: true}
 		case len(w.Calibration.Withheld) == all.Job.Requests: // nothing arrives
-			all.Runs[w.Key] = verdict.Observation{History: all.Experiments.Start, Complete: true}
+			all.Runs[w.Key] = verdict.Observation{History: all.Calibration.Start, Complete: true}
 		}
 	}
 	return verdict.Decide(all, cache)
@@ -274,7 +279,7 @@ func TestNamesHideNothing(t *testing.T) {
 		for seed := range uint64(2) {
 			r := renamer{rand.New(rand.NewPCG(seed, 0)), map[string]string{}}
 			edit(&all, r.history)
-			known := &all.Experiments.Known
+			known := &all.Calibration.Known
 			hasRoles := len(known.Declared) > 0 ||
 				slices.ContainsFunc(
 					before.Model().Excluded(),
@@ -315,12 +320,12 @@ func TestChecks(t *testing.T) {
 	t.Parallel()
 	hasFound := map[string]bool{}
 	for _, c := range allCases(t) {
-		if c.Finds(false) == Nothing || c.Keys["asks"] != "" {
+		if c.Finds(false) == Nothing || !c.IsRecorded() {
 			continue
 		}
 		for _, o := range recordingOf(t, c, false).verdict.Outcomes() {
-			for _, harm := range o.Open() {
-				hasFound[harm.Check] = true
+			for _, anomaly := range o.Open() {
+				hasFound[anomaly.Check] = true
 			}
 		}
 	}
@@ -350,7 +355,7 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 	all.Runs[keys[0]] = last
 	v := verdict.Decide(all, nil)
 	for len(v.RunRequests()) > 0 && v.RunRequests()[0].Calibration != nil { // the two jobs end alike in each order
-		all.Runs[v.RunRequests()[0].Key] = verdict.Observation{History: all.Experiments.Two, Complete: true}
+		all.Runs[v.RunRequests()[0].Key] = verdict.Observation{History: all.Calibration.Two, Complete: true}
 		v = verdict.Decide(all, nil)
 	}
 	if !slices.ContainsFunc(
@@ -368,7 +373,7 @@ func TestRealClockGivesNoPass(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all.Experiments.Known.Declared = compare.Roles{"*:invented": compare.Ignore}
+	all.Calibration.Known.Declared = compare.Roles{"*:invented": compare.Ignore}
 	edit(&all, func(h history.History) history.History {
 		h.RealTime = true
 		return h

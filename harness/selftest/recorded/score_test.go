@@ -35,7 +35,7 @@ func (s *score) add(isBroken bool, status verdict.Status) {
 	}
 }
 
-// ofBroken and ofCorrect are sentences of the project's README.
+// ofBroken and ofCorrect are sentences of the benchmark's README.
 func (s *score) ofBroken() string {
 	return fmt.Sprintf("Of %d broken programs, it detects %d, only asks about %d, and misses %d.",
 		s.found+s.onlyAsked+s.missed, s.found, s.onlyAsked, s.missed)
@@ -59,7 +59,7 @@ func TestScore(t *testing.T) {
 			s.withSelectedFaults++
 		}
 		for _, fixed := range c.Programs() {
-			if c.Keys["asks"] != "" {
+			if !c.IsRecorded() {
 				s.unjudged++
 			} else {
 				s.add(c.Finds(fixed) != Nothing, recordingOf(t, c, fixed).verdict.Status())
@@ -72,13 +72,13 @@ func TestScore(t *testing.T) {
 	t.Log("\n" + text)
 	expectGolden(t, "testdata/score.txt", text)
 
-	readme, err := os.ReadFile("../../../README.md")
+	readme, err := os.ReadFile("../testdata/bench/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, sentence := range []string{s.ofBroken(), s.ofCorrect()} {
 		if !strings.Contains(strings.Join(strings.Fields(string(readme)), " "), sentence) {
-			t.Errorf("the project's README.md must say: %s", sentence)
+			t.Errorf("the benchmark's README.md must say: %s", sentence)
 		}
 	}
 }

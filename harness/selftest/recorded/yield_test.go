@@ -26,7 +26,7 @@ func TestYield(t *testing.T) {
 	t.Parallel()
 	runs, bugs := map[plan.FaultID]int{}, map[plan.FaultID]float64{}
 	for _, c := range allCases(t) {
-		if c.Keys["asks"] != "" || c.Finds(false) == Nothing {
+		if !c.IsRecorded() || c.Finds(false) == Nothing {
 			continue
 		}
 		v := recordingOf(t, c, false).verdict

@@ -2,7 +2,7 @@ mutation: no-transaction
 system: dispatcher
 title: each statement commits separately, so a crash leaves partial writes
 edit:
-  package: ./examples/program
+  package: ./examples/systems/program
   function: (*Session).BeginTx
   code:
     old: return s.connection.BeginTx(ctx, options)

@@ -2,7 +2,7 @@ mutation: redirect-followed
 system: dispatcher
 title: a redirect is followed, and its target's reply counts as the channel's
 edit:
-  package: ./examples/program
+  package: ./examples/systems/program
   function: OneRequestClient
   code:
     old: return http.ErrUseLastResponse

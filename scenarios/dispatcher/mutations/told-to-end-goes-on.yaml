@@ -2,7 +2,7 @@ mutation: told-to-end-goes-on
 system: dispatcher
 title: a worker keeps claiming tasks after SIGTERM
 edit:
-  package: ./examples/program
+  package: ./examples/systems/program
   function: (*Pace).Loop
   code:
     old: for stopping.Err() == nil

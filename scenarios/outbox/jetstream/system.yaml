@@ -7,20 +7,20 @@ clock: {frozen: true}
 evidence: ../../../evidence/outbox-jetstream
 pre_fix: {JS4: known-by-delivery}
 databases:
-  sender: {schema: ../../../examples/outbox/schema/sender.sql}
-  receiver: {schema: ../../../examples/outbox/schema/receiver.sql}
+  sender: {schema: ../../../examples/systems/outbox/schema/sender.sql}
+  receiver: {schema: ../../../examples/systems/outbox/schema/receiver.sql}
   # The broker's status, recorded by a process outside the pipeline.
-  observed: {schema: ../../../examples/outbox/schema/observed.sql}
+  observed: {schema: ../../../examples/systems/outbox/schema/observed.sql}
 
 programs:
   broker:
-    build: {go: ./examples/outbox/cmd/broker}
+    build: {go: ./examples/systems/outbox/cmd/broker}
     command: [broker, "--store=${scratch}/store", "--address-file=${scratch}/brokers/broker"]
     ready: {line: BROKER READY}
     databases: []
   # One node of a cluster of three. Name the worker n1, n2 or n3. Clients use the first node that responds.
   node:
-    build: {go: ./examples/outbox/cmd/broker}
+    build: {go: ./examples/systems/outbox/cmd/broker}
     command:
       - broker
       - "--store=${scratch}/store-${worker}"
@@ -31,7 +31,7 @@ programs:
     ready: {line: BROKER READY}
     databases: []
   set-up:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, set-up]
     args:
       window: {type: duration, default: 1m}
@@ -40,7 +40,7 @@ programs:
     env: {NATS_URLS: "${scratch}/brokers"}
     databases: []
   accept:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, accept]
     args:
       contract: {type: string, default: R1}
@@ -49,39 +49,39 @@ programs:
     env: {SENDER_URL: "${sender.url}"}
     databases: [sender]
   publish:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, publish, --drain, --transport=jetstream]
     args: {timeout: {type: duration, default: 30s}}
     env: {SENDER_URL: "${sender.url}", NATS_URLS: "${scratch}/brokers"}
     databases: [sender]
   # Keeps running, so it retries postponed messages.
   publisher:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, publish, --transport=jetstream, --poll=100ms]
     args: {timeout: {type: duration, default: 30s}}
     env: {SENDER_URL: "${sender.url}", NATS_URLS: "${scratch}/brokers"}
     databases: [sender]
   consume:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, consume, --drain, --transport=jetstream]
     env: {RECEIVER_URL: "${receiver.url}", NATS_URLS: "${scratch}/brokers"}
     databases: [receiver]
   # Makes a node the leader of streams and consumer.
   lead:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, lead]
     args: {node: string}
     env: {NATS_URLS: "${scratch}/brokers"}
     databases: []
   # Returns when the broker has forgotten the message ids that it has seen so far.
   outlast:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, outlast]
     env: {NATS_URLS: "${scratch}/brokers"}
     databases: []
   # Records the broker's status.
   status:
-    build: {go: ./examples/outbox/cmd/outbox}
+    build: {go: ./examples/systems/outbox/cmd/outbox}
     command: [outbox, status, --record]
     env: {STATUS_URL: "${observed.url}", NATS_URLS: "${scratch}/brokers"}
     databases: [observed]

@@ -2,7 +2,7 @@ mutation: accepted-double
 system: outbox
 title: an accepted contract is written a second time, under another id
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: insertContract
   code:
     old: 'INSERT INTO contract (id, amount) VALUES ($1, $2::numeric)'

@@ -2,7 +2,7 @@ mutation: ack-before-booking
 system: outbox
 title: a delivery is acknowledged before it is booked, so a crash between the two loses it forever
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Consumer).Handle
     code:
       old: result, err := c.receive(ctx, delivery.Message())
@@ -11,7 +11,7 @@ edits:
             return "", err
         }
         result, err := c.receive(ctx, delivery.Message())
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Consumer).Handle
     code:
       old: return c.end(ctx, result, nil, delivery.Ack)

@@ -2,7 +2,7 @@ mutation: ack-of-nothing
 system: outbox
 title: a delivery that is done is postponed for a year, and not acknowledged
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*queued).Ack
   code:
     old: SET acked_at = now(), last_error = NULL

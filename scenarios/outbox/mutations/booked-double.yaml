@@ -2,7 +2,7 @@ mutation: booked-double
 system: outbox
 title: each amount is doubled in the ledger
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).addToLedger
   code:
     old: VALUES ($1, ($2::jsonb ->> 'amount')::numeric)

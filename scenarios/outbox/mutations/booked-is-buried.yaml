@@ -2,7 +2,7 @@ mutation: booked-is-buried
 system: outbox
 title: a booked delivery becomes a dead letter instead of being acknowledged
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Consumer).Handle
   code:
     old: return c.end(ctx, result, nil, delivery.Ack)

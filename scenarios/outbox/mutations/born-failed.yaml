@@ -2,7 +2,7 @@ mutation: born-failed
 system: outbox
 title: a new message starts with one failure
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: insertMessage
   code:
     old: INSERT INTO outbox (msg_id, contract_id, amount) VALUES ($1, $2, $3::numeric)

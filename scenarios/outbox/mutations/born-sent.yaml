@@ -2,7 +2,7 @@ mutation: born-sent
 system: outbox
 title: a new message is already marked sent, so it is never sent
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: insertMessage
   code:
     old: INSERT INTO outbox (msg_id, contract_id, amount) VALUES ($1, $2, $3::numeric)

@@ -2,7 +2,7 @@ mutation: buried-without-a-letter
 system: outbox
 title: a delivery that is given up leaves no dead letter, and is lost
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*queued).Bury
   code:
     old: |

@@ -2,17 +2,17 @@ mutation: commit-error-ignored
 system: outbox
 title: COMMIT errors are ignored, so data is lost
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Sender).accept
     code:
       old: if err := tx.Commit(ctx); err != nil {
       new: if err := tx.Commit(ctx); false {
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Queue).Send
     code:
       old: if err := tx.Commit(ctx); err != nil {
       new: if err := tx.Commit(ctx); false {
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Inbox).book
     code:
       old: if err := tx.Commit(ctx); err != nil {

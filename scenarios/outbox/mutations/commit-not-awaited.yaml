@@ -2,7 +2,7 @@ mutation: commit-not-awaited
 system: outbox
 title: synchronous_commit is off, so commits are lost when the server is killed
 edit:
-  package: ./examples/program
+  package: ./examples/systems/program
   function: connect
   code:
     old: config.DefaultQueryExecMode = pgx.QueryExecModeExec

@@ -2,7 +2,7 @@ mutation: conflict-retried
 system: outbox
 title: a payload conflict is retried instead of buried
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Consumer).fail
   code:
     old: |

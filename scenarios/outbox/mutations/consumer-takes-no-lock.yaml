@@ -2,7 +2,7 @@ mutation: consumer-takes-no-lock
 system: outbox
 title: a consumer reads the next delivery without locking it
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Queue).Take
   code:
     old: LIMIT 1 FOR UPDATE SKIP LOCKED

@@ -2,7 +2,7 @@ mutation: contract-before-message
 system: outbox
 title: the contract is committed before its message, so a crash between the two loses the message
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Sender).accept
   code:
     old: if err := insertMessage(ctx, tx, contract); err != nil {

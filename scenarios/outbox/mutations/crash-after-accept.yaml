@@ -2,7 +2,7 @@ mutation: crash-after-accept
 system: outbox
 title: the sender exits with status 73 right after contract and message were committed
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Sender).accept
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: crash-after-booking
 system: outbox
 title: the consumer exits with status 73 after inbox and ledger were committed, before it acknowledges
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).book
   code:
     old: return Booked, nil

@@ -2,7 +2,7 @@ mutation: crash-before-accept
 system: outbox
 title: the sender exits with status 73 just before it would commit contract and message
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Sender).accept
   code:
     old: if err := tx.Commit(ctx); err != nil {

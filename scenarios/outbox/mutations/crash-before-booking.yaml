@@ -2,7 +2,7 @@ mutation: crash-before-booking
 system: outbox
 title: the consumer exits with status 73 just before it would commit inbox and ledger
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).book
   code:
     old: if err := tx.Commit(ctx); err != nil {

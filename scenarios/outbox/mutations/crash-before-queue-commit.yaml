@@ -2,7 +2,7 @@ mutation: crash-before-queue-commit
 system: outbox
 title: the publisher exits with status 73 just before it would commit the delivery
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Queue).Send
   code:
     old: if err := tx.Commit(ctx); err != nil {

@@ -2,7 +2,7 @@ mutation: delivered-double
 system: outbox
 title: each message is written into the queue twice
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: insertDelivery
   code:
     old: VALUES ($1, $2) RETURNING

@@ -2,7 +2,7 @@ mutation: drain-ends-early
 system: outbox
 title: "--drain stops after one message"
 edit:
-  package: ./examples/outbox/cmd/outbox
+  package: ./examples/systems/outbox/cmd/outbox
   function: loop
   code:
     old: return settled, err

@@ -2,7 +2,7 @@ mutation: failed-send-not-counted
 system: outbox
 title: a failed send is postponed but not counted
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*unsent).putOff
   code:
     old: SET failures = failures + 1, last_error = $2,

@@ -2,7 +2,7 @@ mutation: failed-send-repeated
 system: outbox
 title: a failed send is retried at once, and the result is ignored
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Publisher).send
   code:
     old: if err != nil {

@@ -2,7 +2,7 @@ mutation: failure-not-counted
 system: outbox
 title: a delivery's failures are not counted, so it is never buried
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*queued).PutOff
   code:
     old: SET failures = failures + 1, last_error = $2,

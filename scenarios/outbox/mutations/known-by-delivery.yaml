@@ -2,7 +2,7 @@ mutation: known-by-delivery
 system: outbox
 title: the inbox deduplicates by delivery id, which changes with each delivery
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*queued).Message
   code:
     old: return d.message

@@ -2,7 +2,7 @@ mutation: ledger-before-inbox
 system: outbox
 title: the booking is committed before the inbox row, so a crash between the two books it twice
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Inbox).book
     code:
       old: |
@@ -10,7 +10,7 @@ edits:
             return "", err
         }
       new: ""
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Inbox).book
     code:
       old: |

@@ -2,7 +2,7 @@ mutation: lock-ends-before-mark
 system: outbox
 title: a message is unlocked before it is sent and marked
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Publisher).PublishOnce
   code:
     old: p.settings.say("LOCKED msg=%s", held.ID)

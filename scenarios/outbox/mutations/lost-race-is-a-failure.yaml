@@ -2,7 +2,7 @@ mutation: lost-race-is-a-failure
 system: outbox
 title: a consumer that loses the race to insert counts a failure instead of rereading
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).Receive
   code:
     old: if lostTheRace(err) {

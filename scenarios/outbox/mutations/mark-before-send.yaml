@@ -2,7 +2,7 @@ mutation: mark-before-send
 system: outbox
 title: a message is marked sent before it is sent, so a crash between the two loses it forever
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Publisher).PublishOnce
     code:
       old: deliveryID, err := p.send(ctx, held.Message)
@@ -11,7 +11,7 @@ edits:
             return "", err
         }
         deliveryID, err := p.send(ctx, held.Message)
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Publisher).PublishOnce
     code:
       old: |

@@ -2,7 +2,7 @@ mutation: mark-of-nothing
 system: outbox
 title: a message that was sent is postponed for a year, and not marked
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*unsent).markSent
   code:
     old: SET sent_at = now(), last_error = NULL

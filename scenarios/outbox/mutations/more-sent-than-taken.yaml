@@ -2,12 +2,12 @@ mutation: more-sent-than-taken
 system: outbox
 title: each message is written into the queue twice, and a consumer ends after one delivery
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: insertDelivery
     code:
       old: VALUES ($1, $2) RETURNING
       new: VALUES ($1, $2), ($1, $2) RETURNING
-  - package: ./examples/outbox/cmd/outbox
+  - package: ./examples/systems/outbox/cmd/outbox
     function: loop
     code:
       old: return settled, err

@@ -2,7 +2,7 @@ mutation: put-off-is-gone
 system: outbox
 title: a postponed delivery is dropped without a dead letter
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*queued).PutOff
   code:
     old: SET failures = failures + 1, last_error = $2,

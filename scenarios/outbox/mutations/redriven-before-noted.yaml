@@ -2,7 +2,7 @@ mutation: redriven-before-noted
 system: outbox
 title: a redriven delivery is committed before its letter is marked; a crash in between doubles it
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Queue).Redrive
   code:
     old: _, err = tx.Exec(ctx,

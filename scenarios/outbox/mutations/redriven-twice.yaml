@@ -2,7 +2,7 @@ mutation: redriven-twice
 system: outbox
 title: a dead letter can be redriven more than once
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: lockLetters
   code:
     old: WHERE redriven_at IS NULL

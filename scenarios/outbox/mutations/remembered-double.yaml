@@ -2,7 +2,7 @@ mutation: remembered-double
 system: outbox
 title: the inbox stores each message under two ids
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).remember
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: repetition-writes-again
 system: outbox
 title: accepting a contract again resets its message
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Sender).accept
   code:
     old: return false, compareAccepted(ctx, tx, contract)

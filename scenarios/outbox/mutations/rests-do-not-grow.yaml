@@ -2,7 +2,7 @@ mutation: rests-do-not-grow
 system: outbox
 title: the backoff doesn't grow
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: Settings.delay
   code:
     old: delay *= 2

@@ -2,7 +2,7 @@ mutation: send-error-ignored
 system: outbox
 title: a message that the queue did not take is marked sent
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Publisher).PublishOnce
   code:
     old: return p.putOff(ctx, held, err)

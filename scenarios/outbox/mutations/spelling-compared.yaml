@@ -2,7 +2,7 @@ mutation: spelling-compared
 system: outbox
 title: a payload with different formatting counts as a conflict
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).lookUp
   code:
     old: payload = $2::jsonb

@@ -2,14 +2,14 @@ mutation: told-too-early
 system: outbox
 title: a step is printed as done before its COMMIT
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Publisher).PublishOnce
     code:
       old: deliveryID, err := p.send(ctx, held.Message)
       new: |
         p.settings.say("QUEUED msg=%s", held.ID)
         deliveryID, err := p.send(ctx, held.Message)
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Consumer).Handle
     code:
       old: result, err := c.receive(ctx, delivery.Message())

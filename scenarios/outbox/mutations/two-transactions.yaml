@@ -2,7 +2,7 @@ mutation: two-transactions
 system: outbox
 title: the inbox row is committed before the booking, so a crash in between leaves it unbooked forever
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).book
   code:
     old: if err := i.addToLedger(ctx, tx, message); err != nil {

@@ -2,7 +2,7 @@ mutation: unreadable-retried
 system: outbox
 title: an unreadable payload is retried instead of buried
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Consumer).fail
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: ack-by-asking-ignored
 system: relay
 title: collect ignores the ACKs that it gets
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Courier).Collect
   code:
     old: takeACKs(ctx, c.database, answer.acks)

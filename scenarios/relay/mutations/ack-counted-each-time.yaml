@@ -2,7 +2,7 @@ mutation: ack-counted-each-time
 system: relay
 title: a repeated ACK is counted as a new one
 edits:
-  - package: ./examples/relay
+  - package: ./examples/systems/relay
     function: ackOne
     code:
       old: |
@@ -11,7 +11,7 @@ edits:
             return false, nil
         }
       new: ""
-  - package: ./examples/relay
+  - package: ./examples/systems/relay
     function: ackOne
     code:
       old: WHERE id = $1 AND acked_as IS NULL

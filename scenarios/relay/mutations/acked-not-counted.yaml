@@ -2,7 +2,7 @@ mutation: acked-not-counted
 system: relay
 title: an ACK marks its item but is not counted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: ackOne
   code:
     old: counted.add(acked, tag.RowsAffected())

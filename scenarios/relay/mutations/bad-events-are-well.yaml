@@ -2,7 +2,7 @@ mutation: bad-events-are-well
 system: relay
 title: health ignores malformed events
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: isError
   code:
     old: return true

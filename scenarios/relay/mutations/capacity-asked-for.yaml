@@ -2,7 +2,7 @@ mutation: capacity-asked-for
 system: relay
 title: the relay uses the requested capacity instead of the effective one
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).capacity
   code:
     old: return i.contract.QueueSizeBytes

@@ -2,7 +2,7 @@ mutation: claim-waits
 system: relay
 title: a claim waits for a locked item instead of skipping it
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: claimIn
   code:
     old: LIMIT 1 FOR UPDATE SKIP LOCKED

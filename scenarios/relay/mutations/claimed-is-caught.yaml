@@ -2,7 +2,7 @@ mutation: claimed-is-caught
 system: relay
 title: an item is marked acked when it is claimed, before it is sent
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: claimIn
   code:
     old: 'due_at = now() + make_interval(secs => $1::float8 / 1000)'

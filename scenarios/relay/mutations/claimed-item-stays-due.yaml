@@ -2,7 +2,7 @@ mutation: claimed-item-stays-due
 system: relay
 title: a claimed item stays due, and is delivered again
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: claimIn
   code:
     old: due_at = now() + make_interval(secs => $1::float8 / 1000)

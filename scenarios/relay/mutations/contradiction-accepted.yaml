@@ -2,7 +2,7 @@ mutation: contradiction-accepted
 system: relay
 title: the relay accepts a contract whose requested capacity exceeds the effective one
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Contract).fill
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: degraded-constant
 system: relay
 title: health never finds the relay degraded, whatever the issues
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: 'health.Degraded = len(health.Issues) > 0 || !health.SelfConsistent'

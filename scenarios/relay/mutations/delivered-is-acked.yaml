@@ -2,7 +2,7 @@ mutation: delivered-is-acked
 system: relay
 title: each ACK counts as a delivery, even if the item was never sent
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: ackOne
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: delivery-repeated
 system: relay
 title: a delivery without a reply is retried at once, and the retry is not counted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Sink).call
   code:
     old: 'response, err := program.OneRequestClient(dialer, timeout).Do(request)'

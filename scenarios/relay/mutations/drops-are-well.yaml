@@ -2,7 +2,7 @@ mutation: drops-are-well
 system: relay
 title: health ignores dropped events
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

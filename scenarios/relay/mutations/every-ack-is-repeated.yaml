@@ -2,7 +2,7 @@ mutation: every-ack-is-repeated
 system: relay
 title: every ACK is counted as a repeat
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: takeACKs
   code:
     old: len(ids)-len(heard)

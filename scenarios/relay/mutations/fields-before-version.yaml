@@ -2,7 +2,7 @@ mutation: fields-before-version
 system: relay
 title: fields are checked before the version
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*event).validate
   code:
     old: |

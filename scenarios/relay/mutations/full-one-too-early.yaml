@@ -2,7 +2,7 @@ mutation: full-one-too-early
 system: relay
 title: the queue refuses the event that would fill it to its last byte
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: writeItem
   code:
     old: <= (SELECT capacity_bytes FROM queue)

@@ -2,7 +2,7 @@ mutation: gate-without-stop
 system: relay
 title: events over a tenant's limit are counted, but still forwarded
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).admit
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: id-per-delivery
 system: relay
 title: each delivery has a new id, so the sink can't detect redeliveries
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: claimIn
   code:
     old: RETURNING id, tenant, body

@@ -2,7 +2,7 @@ mutation: limit-not-judged
 system: relay
 title: health doesn't check the limit on unacked items
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: 'unacked > contract.UnackedLimit'

@@ -2,7 +2,7 @@ mutation: limit-off-by-one
 system: relay
 title: a tenant at its limit gets one more event admitted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).admit
   code:
     old: if unacked >= i.contract.UnackedLimit {

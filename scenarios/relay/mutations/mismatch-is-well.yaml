@@ -2,7 +2,7 @@ mutation: mismatch-is-well
 system: relay
 title: health ignores a capacity mismatch
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

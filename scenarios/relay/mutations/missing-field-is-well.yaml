@@ -2,7 +2,7 @@ mutation: missing-field-is-well
 system: relay
 title: health ignores events that lack a field
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: missing-file-has-defaults
 system: relay
 title: a missing contract file falls back to defaults
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: readSettings
   code:
     old: |

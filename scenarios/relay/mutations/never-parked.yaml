@@ -2,7 +2,7 @@ mutation: never-parked
 system: relay
 title: a permanently refused item is redelivered forever
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Courier).noteProblem
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: never-redelivered
 system: relay
 title: a claimed item is never due again, so it is stuck if its ACK is lost
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: claimIn
   code:
     old: 'due_at = now() + make_interval(secs => $1::float8 / 1000)'

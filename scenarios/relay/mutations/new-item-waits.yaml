@@ -2,7 +2,7 @@ mutation: new-item-waits
 system: relay
 title: a new item is not due until after a delay
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: writeItem
   code:
     old: |

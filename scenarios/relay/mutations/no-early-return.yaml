@@ -2,7 +2,7 @@ mutation: no-early-return
 system: relay
 title: an invalid event is counted as refused, but still queued
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).admit
   code:
     old: |

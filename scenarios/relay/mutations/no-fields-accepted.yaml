@@ -2,13 +2,13 @@ mutation: no-fields-accepted
 system: relay
 title: an empty list of required fields is accepted
 edits:
-  - package: ./examples/relay
+  - package: ./examples/systems/relay
     function: readSettings
     code:
       old: |
         if read.values[key] == "" {
       new: 'if _, given := read.values[key]; !given {'
-  - package: ./examples/relay
+  - package: ./examples/systems/relay
     function: (*settings).list
     code:
       old: |

@@ -2,7 +2,7 @@ mutation: no-report-is-well
 system: relay
 title: health exits with 0 when there is no report to judge
 edit:
-  package: ./examples/relay/cmd/relay
+  package: ./examples/systems/relay/cmd/relay
   function: tell
   code:
     old: |

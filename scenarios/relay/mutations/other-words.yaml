@@ -2,40 +2,40 @@ mutation: other-words
 system: relay
 title: the relay and the probe print in the wrong format
 edits:
-  - package: ./examples/relay/cmd/relay
+  - package: ./examples/systems/relay/cmd/relay
     function: printDelivery
     code:
       old: |
         "RESULT PARKED item=%s\n"
       new: |
         "parked %s\n"
-  - package: ./examples/relay/cmd/relay
+  - package: ./examples/systems/relay/cmd/relay
     function: pushAll
     code:
       old: |
         "ADMITTED item=%s\n"
       new: |
         "admitted %s\n"
-  - package: ./examples/relay/cmd/relay
+  - package: ./examples/systems/relay/cmd/relay
     function: health
     code:
       old: err := json.NewEncoder(os.Stdout).Encode(health); err != nil
       new: _, err := fmt.Println(health); err != nil
-  - package: ./examples/relay/cmd/probe
+  - package: ./examples/systems/relay/cmd/probe
     function: (*seen).print
     code:
       old: |
         "PROBE %s=%d\n"
       new: |
         "probe %s=%d\n"
-  - package: ./examples/relay/cmd/probe
+  - package: ./examples/systems/relay/cmd/probe
     function: run
     code:
       old: |
         "RESULT: OK"
       new: |
         "result: ok"
-  - package: ./examples/relay/cmd/probe
+  - package: ./examples/systems/relay/cmd/probe
     function: run
     code:
       old: |
@@ -46,7 +46,7 @@ edits:
         fmt.Fprintln(output, "result: bad")
         return exitBad
         }
-  - package: ./examples/relay/cmd/probe
+  - package: ./examples/systems/relay/cmd/probe
     function: run
     code:
       old: |

@@ -2,7 +2,7 @@ mutation: over-limit-is-a-problem
 system: relay
 title: a normal refusal at the limit marks the relay as degraded
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: isError
   code:
     old: 'case TenantOverlimit, CoreVersionMismatch, RequiredFieldMissing, QueueFull:'

@@ -2,7 +2,7 @@ mutation: parked-at-once
 system: relay
 title: one refusal parks an item, whatever the settings allow
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Courier).noteProblem
   code:
     old: parked = parked OR refusals + $3 >= $4,

@@ -2,7 +2,7 @@ mutation: parked-is-well
 system: relay
 title: health ignores parked items
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: prefix-is-the-name
 system: relay
 title: a required prefix must match the whole field name
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*event).hasPrefix
   code:
     old: strings.HasPrefix(name, prefix)

@@ -2,7 +2,7 @@ mutation: probe-accepts-contradiction
 system: relay
 title: the probe accepts a contradictory contract
 edit:
-  package: ./examples/relay/cmd/probe
+  package: ./examples/systems/relay/cmd/probe
   function: readTerms
   code:
     old: |

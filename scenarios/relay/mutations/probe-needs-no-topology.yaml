@@ -2,7 +2,7 @@ mutation: probe-needs-no-topology
 system: relay
 title: the probe ignores a missing contract file
 edit:
-  package: ./examples/relay/cmd/probe
+  package: ./examples/systems/relay/cmd/probe
   function: readPairs
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: probe-passes-over-capacity
 system: relay
 title: the probe doesn't check the queue's capacity against the contract
 edit:
-  package: ./examples/relay/cmd/probe
+  package: ./examples/systems/relay/cmd/probe
   function: (*seen).countRecords
   code:
     old: |

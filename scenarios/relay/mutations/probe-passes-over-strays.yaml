@@ -2,7 +2,7 @@ mutation: probe-passes-over-strays
 system: relay
 title: the probe ignores ACKs for unknown items
 edit:
-  package: ./examples/relay/cmd/probe
+  package: ./examples/systems/relay/cmd/probe
   function: (*seen).compareSink
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: probe-passes-over-the-limit
 system: relay
 title: the probe doesn't check the limit on unacked items
 edit:
-  package: ./examples/relay/cmd/probe
+  package: ./examples/systems/relay/cmd/probe
   function: (*seen).countRecords
   code:
     old: 's.unacked[tenant] > terms.unackedLimit'

@@ -2,7 +2,7 @@ mutation: pushed-not-counted
 system: relay
 title: offered events are not counted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).Push
   code:
     old: 'counted := changes{{pushed, 1}}'

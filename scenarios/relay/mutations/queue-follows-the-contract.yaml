@@ -2,7 +2,7 @@ mutation: queue-follows-the-contract
 system: relay
 title: a new contract silently changes the queue's capacity
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: makeQueue
   code:
     old: ON CONFLICT (single) DO NOTHING

@@ -2,7 +2,7 @@ mutation: queue-made-as-asked
 system: relay
 title: the queue is created with the requested capacity instead of the effective one
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: OpenIntake
   code:
     old: makeQueue(ctx, tx, contract.QueueSizeBytes)

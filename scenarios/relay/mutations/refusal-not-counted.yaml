@@ -2,7 +2,7 @@ mutation: refusal-not-counted
 system: relay
 title: refusals are not counted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).Push
   code:
     old: counted.refuse(wrong.reason)

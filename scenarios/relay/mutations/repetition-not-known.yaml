@@ -2,7 +2,7 @@ mutation: repetition-not-known
 system: relay
 title: a duplicate event is written again
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: findEarlier
   code:
     old: 'case body == nil:'

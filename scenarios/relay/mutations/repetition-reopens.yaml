@@ -2,7 +2,7 @@ mutation: repetition-reopens
 system: relay
 title: an event that is offered again makes its item unacked and due again
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: findEarlier
   code:
     old: SELECT (SELECT body FROM item WHERE id = $1)

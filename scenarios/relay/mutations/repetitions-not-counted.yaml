@@ -2,7 +2,7 @@ mutation: repetitions-not-counted
 system: relay
 title: repeated ACKs are not counted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: ackOne
   code:
     old: counted.add(acksRepeated, 1)

@@ -2,7 +2,7 @@ mutation: resolve-unguarded
 system: relay
 title: an item can be resolved without being parked
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Resolve
   code:
     old: WHERE id = $1 AND parked

@@ -2,7 +2,7 @@ mutation: self-consistent-constant
 system: relay
 title: health always finds the figures consistent
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: health.SelfConsistent = selfConsistent(report)

@@ -2,7 +2,7 @@ mutation: sent-is-caught
 system: relay
 title: a sent item counts as acked, whatever the sink replies
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Courier).RunOnce
   code:
     old: takeACKs(ctx, c.database, answer.acks)

@@ -2,7 +2,7 @@ mutation: stray-ack-is-well
 system: relay
 title: health doesn't compare sink_received with acked
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: strays-not-noted
 system: relay
 title: an ACK for an unknown item is silently ignored
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: takeStrays
   code:
     old: if len(strays) > 0 {

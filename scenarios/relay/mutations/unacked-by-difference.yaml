@@ -2,7 +2,7 @@ mutation: unacked-by-difference
 system: relay
 title: the unacked count is computed from two sequence numbers
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: lockAndCount
   code:
     old: 'SELECT count(*) FROM item WHERE tenant = $1 AND acked_as IS NULL'

@@ -2,7 +2,7 @@ mutation: undelivered-ack-is-well
 system: relay
 title: health doesn't compare ACKs with deliveries
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

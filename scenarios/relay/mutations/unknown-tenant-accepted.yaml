@@ -2,7 +2,7 @@ mutation: unknown-tenant-accepted
 system: relay
 title: events from unknown tenants are admitted
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: readEvent
   code:
     old: 'json.Unmarshal(e.fields[tenantField], &tenant) != nil || !contract.knows(tenant)'

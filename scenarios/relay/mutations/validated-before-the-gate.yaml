@@ -2,7 +2,7 @@ mutation: validated-before-the-gate
 system: relay
 title: an event is validated before its tenant's limit is checked
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).admit
   code:
     old: 'unacked, err := lockAndCount(ctx, tx, e.tenant)'

@@ -2,7 +2,7 @@ mutation: write-result-ignored
 system: relay
 title: the write's result is ignored, so dropped events count as written
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: (*Intake).write
   code:
     old: |

@@ -2,7 +2,7 @@ mutation: wrong-version-is-well
 system: relay
 title: health ignores events with the wrong version
 edit:
-  package: ./examples/relay
+  package: ./examples/systems/relay
   function: Judge
   code:
     old: |

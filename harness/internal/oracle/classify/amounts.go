@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -22,9 +23,9 @@ const smallestAmount = 10
 
 func amountsOf(m *compare.Model) Amounts {
 	a := Amounts{model: m, values: map[float64]bool{}}
-	facts := slices.Concat(m.OfJob(m.BaselineState), filter(m.BaselineState.All, isBill))
+	entities := slices.Concat(m.OfJob(m.BaselineState), items.Filter(m.BaselineState.All, isBill))
 	firstTables, words := map[float64]string{}, history.WordsOf(m.Job)
-	for _, f := range facts {
+	for _, f := range entities {
 		if amount := a.declaredIn(f); amount != 0 {
 			a.values[float64(amount)] = true
 		}
@@ -40,7 +41,7 @@ func amountsOf(m *compare.Model) Amounts {
 			}
 		}
 	}
-	for _, f := range facts {
+	for _, f := range entities {
 		if id, isNumber := compare.Number(f.ID); isNumber && f.Kind == history.RowEffect {
 			delete(a.values, id)
 		}
@@ -106,7 +107,7 @@ func (a Amounts) IsAmountField(f *compare.Entity, name string) bool {
 
 // AmountFields returns the sorted names of the fields of f that satisfy IsAmountField.
 func (a Amounts) AmountFields(f *compare.Entity) []string {
-	return filter(f.Fields(), func(name string) bool { return a.IsAmountField(f, name) })
+	return items.Filter(f.Fields(), func(name string) bool { return a.IsAmountField(f, name) })
 }
 
 // HasAmount reports whether f has a declared amount, or a field with one of the job's amounts. f may be nil.
@@ -143,7 +144,7 @@ func (a Amounts) movesMoney(call *compare.Entity) bool {
 // PaymentOf returns the name of the job's payment call, such as stripe.pay, or "". A calibration run rejects that call
 // to reveal which writes depend on the payment.
 func PaymentOf(m *compare.Model) string {
-	if bills := filter(m.BaselineState.All, isBill); len(bills) > len(filter(m.IdleState.All, isBill)) {
+	if bills := items.Filter(m.BaselineState.All, isBill); len(bills) > len(items.Filter(m.IdleState.All, isBill)) {
 		return bills[0].Group
 	}
 	a := amountsOf(m)
@@ -152,8 +153,4 @@ func PaymentOf(m *compare.Model) string {
 		return payment.Group
 	}
 	return ""
-}
-
-func filter[T any](items []T, match func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !match(item) })
 }

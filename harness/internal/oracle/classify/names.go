@@ -22,14 +22,15 @@ import (
 	"lostreply/harness/internal/oracle/compare"
 )
 
-// Words in a table or column name that hint at its importance.
+// Words in the name of a table, a column or a state.
 var (
+	// incidental matches data that programs write on a best-effort basis, such as a purchase in analytics_events. With
+	// the job's amount, it would look like a ledger. A difference there is a question rather than a finding.
+	incidental = words(`analytics telemetry thumbnails? cache pixel`)
+	// bookkeeping matches the tables and keys that only count or log failures.
 	bookkeeping = words(`attempt(s|ed)? tries retr(y|ies|ied) errors? exceptions? failures? version revision ` +
 		`(lock|lease|claim)(e?d|s)? owner workers? pid logs? history audits? runs executions heartbeats? ` +
 		`stats? metrics? sessions? tokens? cache duration elapsed`)
-	money = words(`amounts? balances? cents credits? ledger payments? prices? stock totals? ` +
-		`wallets? orders? invoices?`)
-	incidental = words(`analytics telemetry thumbnails? cache pixel`)
 	// broken matches failure states. Unlike "cancelled", they are never the intended result of a job.
 	broken = words(`fail(ed|ure)? error(ed)? dead`)
 	// outcome matches the fields that say how the work on a record ended.
@@ -56,18 +57,10 @@ func ends(name string, words *regexp.Regexp) bool {
 	return len(all) > 0 && words.MatchString(all[len(all)-1])
 }
 
-// SoundsLikeMoney reports whether a name ends with a word such as balance or payments.
-func SoundsLikeMoney(name string) bool { return ends(name, money) }
-
-// SoundsLikeBookkeeping reports whether a name ends with a word such as attempts or log.
-func SoundsLikeBookkeeping(name string) bool { return ends(name, bookkeeping) }
-
 // soundsBroken reports whether text contains a word such as "failed" or "dead".
 func soundsBroken(text string) bool { return slices.ContainsFunc(wordsOf(text), broken.MatchString) }
 
-// SoundsIncidental reports whether name contains a word such as "analytics" or "cache". A difference in such data is
-// reported as a question rather than a finding.
-func SoundsIncidental(name string) bool {
+func soundsIncidental(name string) bool {
 	return slices.ContainsFunc(wordsOf(name), incidental.MatchString)
 }
 

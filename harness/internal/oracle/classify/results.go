@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -28,7 +29,6 @@ func Rate(m *compare.Model) Ratings {
 	j.rateStates()
 	j.rateRecords()
 	j.ratePurpose()
-	j.rateDeduplicated()
 	return j.ratings
 }
 
@@ -94,7 +94,7 @@ func (c change) isFlag() bool { return c.to == "true" || c.to == "false" }
 
 // rate records the rating of a change. Stored data with a name such as "analytics" stays unrated.
 func (j *job) rate(c change, r Rating) {
-	if c.IsRecord() && SoundsIncidental(c.Name(c.name)) {
+	if c.IsRecord() && soundsIncidental(c.Name(c.name)) {
 		return
 	}
 	r.IsStoredMoney = c.IsRecord() && j.isStoredMoney(c)
@@ -169,9 +169,6 @@ type heuristic struct {
 var resultHeuristics = []heuristic{
 	{"gets the job's amount", (*job).getsAmount},
 	{"only changes if the payment succeeds", (*job).isBought},
-	{"is taken and given back", (*job).isReversed},
-	{"always advances by the same interval", (*job).isExtended},
-	{"gets a text that the client has sent", (*job).getsClientsText},
 	{"holds the queued job", (*job).hasJob},
 }
 
@@ -197,56 +194,14 @@ func (j *job) getsAmount(c change) bool {
 	return !c.Added || !isInDocument && (j.RefusedState == nil || j.needsPayment(c))
 }
 
-// distance returns the job's net change to a number in a pre-existing record, or 0 for any other change.
-func (j *job) distance(c change) float64 {
+// isBought matches a number in an existing record, such as credits or stock, that changes only if the payment
+// succeeds. An increment of 1 is excluded because it may be a statistic.
+func (j *job) isBought(c change) bool {
 	_, isNumber := compare.Number(c.to)
 	if !isNumber || c.Added || j.IsGenerated(c.Group, c.name) {
-		return 0
+		return false
 	}
-	return c.Delta(c.name)
-}
-
-// isQuantity matches a changed number, such as credits or stock. An increment of 1 is excluded because it may be a
-// statistic.
-func (j *job) isQuantity(c change) bool {
-	distance := j.distance(c)
-	return distance != 0 && distance != 1
-}
-
-// isBought matches a quantity that changes only if the payment succeeds.
-func (j *job) isBought(c change) bool { return j.isQuantity(c) && j.needsPayment(c) }
-
-// isReversed matches a number that a preceding job, or a rollback after a failed payment, changes in the opposite
-// direction. Mere counters are never reversed.
-func (j *job) isReversed(c change) bool {
-	goesBothWays := func(f *compare.Entity) bool {
-		var rises, falls bool
-		for i := 1; i < len(f.States); i++ {
-			step := f.With(f.States[i-1], f.States[i])
-			step.Added = false
-			rises, falls = rises || step.Delta(c.name) > 0, falls || step.Delta(c.name) < 0
-		}
-		isSameRecord := f.Group == c.Group && f.ID == c.ID && f.Final() != nil
-		return isSameRecord && rises && falls
-	}
-	return j.distance(c) != 0 &&
-		slices.ContainsFunc(slices.Concat(j.BaselineState.Groups[c.Group], j.refused), goesBothWays)
-}
-
-// isExtended matches a date that the job extends, such as paid_until. The job's own row is excluded, because a date
-// there may be the next retry time.
-func (j *job) isExtended(c change) bool {
-	isSteady := j.MovesByStep(c.Group, c.name) || !j.IsGenerated(c.Group, c.name)
-	isMovedDate := c.isUpdate() && !compare.DateOf(c.to).IsZero() && !c.IsWriteTime(c.name)
-	return isMovedDate && isSteady && !j.IsJobSource(c.Group)
-}
-
-// getsClientsText matches a field that is updated with text from the job's input, such as a description.
-func (j *job) getsClientsText(c change) bool {
-	words := history.WordsOf(c.to)
-	isUnsaid := func(word string) bool { return !slices.Contains(j.jobWords, word) }
-	getsText := c.isUpdate() && !c.isFlag() && !j.IsGenerated(c.Group, c.name)
-	return getsText && slices.ContainsFunc(words, compare.IsWord) && !slices.ContainsFunc(words, isUnsaid)
+	return c.Delta(c.name) != 0 && c.Delta(c.name) != 1 && j.needsPayment(c)
 }
 
 // hasJob matches the job's own entry in a queue or job table.
@@ -260,7 +215,7 @@ func (j *job) hasJob(c change) bool {
 // one, as with a customer's wallet.
 func (j *job) rateRecords() {
 	isInserted := func(f *compare.Entity) bool { return f.Call == nil && f.Added && f.Final() != nil }
-	for _, f := range filter(j.own, isInserted) {
+	for _, f := range items.Filter(j.own, isInserted) {
 		whole := j.changeOf(f, compare.Whole)
 		for _, name := range j.AmountFields(f) {
 			if j.isRated(f.Group, name) || j.hasState(f) && !strings.Contains(name, ".") {
@@ -289,46 +244,32 @@ func (j *job) ratePurpose() {
 		return
 	}
 	isReferenced := func(c change) bool { return c.name == compare.Whole && j.IsReferredTo(c.Entity) }
-	if named := filter(things, isReferenced); len(named) > 0 {
+	if named := items.Filter(things, isReferenced); len(named) > 0 {
 		j.rateAll(named, "is written by the job, and its id is used elsewhere")
 		return
 	}
 	var largest []change
-	for _, c := range filter(things, func(c change) bool { return c.commit.Operation != nil }) {
-		together := filter(things, func(other change) bool { return other.commit.Operation == c.commit.Operation })
+	for _, c := range items.Filter(things, func(c change) bool { return c.commit.Operation != nil }) {
+		together := items.Filter(
+			things,
+			func(other change) bool { return other.commit.Operation == c.commit.Operation },
+		)
 		if len(together) > max(1, len(largest)) {
 			largest = together
 		}
 	}
 	j.rateAll(largest, "is in the job's largest commit, and it has no other result")
 	hasClientsWords := func(c change) bool { return c.name == compare.Whole && slices.ContainsFunc(j.jobWords, c.Mentions) }
-	if filled := filter(things, hasClientsWords); len(largest) == 0 && len(filled) == 1 {
+	if filled := items.Filter(things, hasClientsWords); len(largest) == 0 && len(filled) == 1 {
 		j.rateAll(filled, "is the only record that contains the job's input")
 	}
-}
-
-// rateDeduplicated rates the number that an idempotent consumer protects. If a job stores its event's id and adds 100
-// credits, the id is only a means, so the credits are its purpose. If it changes anything else, the id may protect that
-// instead, and the number may be a metric.
-func (j *job) rateDeduplicated() {
-	rest := slices.DeleteFunc(j.distinctChanges(), j.isDeduplicationMarker)
-	if len(rest) == 1 && j.isQuantity(rest[0]) && !j.isRated(rest[0].Group, rest[0].name) {
-		j.rateAll(rest, "is all that the job changes, apart from storing its own id")
-	}
-}
-
-// isDeduplicationMarker matches a new record that contains only an id from the job's input, and generated values such
-// as a timestamp.
-func (j *job) isDeduplicationMarker(c change) bool {
-	data := filter(c.Fields(), func(name string) bool { return !j.IsGenerated(c.Group, name) })
-	return c.IsRecord() && c.Added && len(data) == 1 && slices.Contains(j.OwnWords, c.Final()[data[0]])
 }
 
 // distinctChanges returns one change per kind of call, per table or key with inserts or deletes, and per updated column
 // of a pre-existing record.
 func (j *job) distinctChanges() (all []change) {
 	for _, f := range j.own {
-		names := filter(f.Changed(), func(name string) bool {
+		names := items.Filter(f.Changed(), func(name string) bool {
 			isMovedNumber := f.Delta(name) != 0 && compare.DateOf(f.Final()[name]).IsZero()
 			hasOtherValue := isMovedNumber || j.LastValue(f, name) != j.LastValue(f.With(f.States[0]), name)
 			return !f.Added && f.Final() != nil && hasOtherValue
@@ -346,7 +287,7 @@ func (j *job) distinctChanges() (all []change) {
 }
 
 func (j *job) rateAll(things []change, reason string) {
-	for _, c := range filter(things, func(c change) bool { return c.Call == nil && !j.HasVaryingCount(c.Group) }) {
+	for _, c := range items.Filter(things, func(c change) bool { return c.Call == nil && !j.HasVaryingCount(c.Group) }) {
 		j.rate(c, Rating{Severity: Result, Reason: reason})
 		if c.Kind == history.KeyEffect && c.name == compare.Whole {
 			j.rate(j.changeOf(c.Entity, compare.ValueField), Rating{Severity: Result, Reason: reason})

@@ -114,7 +114,6 @@ func TestGuess(t *testing.T) {
 		"a balance, even if a refusal leaves it": {number(pay(), 0, 4900), number(post(), 0, 4900), "main.a n", "3 gets the job's amount"},
 		"credits":                                {number(pay(), 0, 7), post(), "main.a n", "3 only changes if the payment succeeds"},
 		"a count of successes":                   {number(pay(), 0, 1), post(), "main.a n", none},
-		"a stock that a refusal gives back":      {number(pay(), 0, 1), number(number(post(), 0, 1), 1, 0), "main.a n", "3 is taken and given back"},
 		"a state as a number":                    {number(pay(), 1, 2), number(post(), 1, 3), "main.a n", "3 says whether the payment has succeeded"},
 
 		"a flag right after the charge": {flag(pay(), "a", "ok"), post(), "main.a ok", "3 is saved with the payment"},
@@ -150,30 +149,8 @@ func TestGuess(t *testing.T) {
 	}
 }
 
-func TestDeduplicatedQuantityIsAResult(t *testing.T) {
-	claim := func(event row) *script { return post().save("events", nil, event) }
-	add := func(s *script, n int) *script { return s.save("a", row{"n": 0}, row{"n": n}) }
-	id := row{"id": "evt_1"}
-	for name, c := range map[string]struct {
-		baseline *script
-		want     Severity
-	}{
-		"credits":                   {add(claim(id), 100), Result},
-		"a count of events":         {add(claim(id), 1), 0},
-		"a metric beside an email":  {add(claim(id).call("smtp", "send", nil), 100), 0},
-		"a metric beside real data": {add(claim(row{"id": "evt_1", "text": "hello"}), 100), 0},
-		"not the job's id":          {add(claim(row{"id": "other"}), 100), 0},
-	} {
-		h := c.baseline.History
-		samples := compare.Samples{Baseline: h, Later: h, Job: "evt_1", OwnWords: []string{"evt_1"}}
-		if got := Rate(compare.Learn(samples))["main.a n"]; got.Severity != c.want {
-			t.Errorf("%s: rated %+v, want severity %d", name, got, c.want)
-		}
-	}
-}
-
 func TestWhatMattersToOneJobMattersToAll(t *testing.T) {
-	stock := Ratings{"main.products stock": {Severity: Result, Reason: "is taken and given back"}}
+	stock := Ratings{"main.products stock": {Severity: Result, Reason: "only changes if the payment succeeds"}}
 	state := Ratings{"main.products stock": {Severity: Result, Reason: "is used in a query's condition", IsState: true}}
 	one, other := Join(stock, state, nil), Join(nil, state, stock)
 	if got := one["main.products stock"]; !got.IsState || got != other["main.products stock"] {

@@ -74,8 +74,8 @@ type Severities struct {
 }
 
 // New returns the Severities of a job, given its model and the merged ratings of all jobs.
-func New(model *compare.Model, guesses Ratings) *Severities {
-	return &Severities{Amounts: amountsOf(model), model: model, ratings: guesses}
+func New(model *compare.Model, ratings Ratings) *Severities {
+	return &Severities{Amounts: amountsOf(model), model: model, ratings: ratings}
 }
 
 // Of returns the rating of a field of f, or of f itself for compare.Whole. A role can raise the heuristic severity, but

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -52,7 +53,7 @@ func (j *job) rateStates() {
 		hasResult = true
 	}
 	// If a record already has a state column, another enum may be just a label, such as source changing to `web`.
-	for _, c := range filter(others, func(c change) bool { return j.advances(c) && !j.hasState(c.Entity) }) {
+	for _, c := range items.Filter(others, func(c change) bool { return j.advances(c) && !j.hasState(c.Entity) }) {
 		j.rate(c, state("goes from one state to another when the job succeeds"))
 		hasResult = true
 	}
@@ -161,11 +162,11 @@ func (j *job) completionMarkers() (all []change) {
 		if f.Call != nil || !j.IsJobSource(f.Group) || j.hasState(f) {
 			continue
 		}
-		last := filter(
+		last := items.Filter(
 			j.updates(),
 			func(c change) bool { return c.Entity == f && f.LastChange(c.name) == len(f.States)-1 },
 		)
-		if filled := filter(last, func(c change) bool { return c.from == "" }); len(filled) > 0 {
+		if filled := items.Filter(last, func(c change) bool { return c.from == "" }); len(filled) > 0 {
 			last = filled
 		}
 		all = append(all, last...)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // background describes the changes that the programs make without any job, such as heartbeats. They are excluded from
@@ -96,7 +97,7 @@ func (m *Model) HasBackground(group string) bool { return m.background.added[gro
 func (m *Model) withoutNoise(f *Entity, commits func() history.Commits) *Entity {
 	result := f.With(slices.Clone(f.States)...)
 	isNoise := func(name string) bool { return m.ChangesWithoutJob(f, name) || m.Ignores(f, name) }
-	for _, name := range filter(f.Fields(), isNoise) {
+	for _, name := range items.Filter(f.Fields(), isNoise) {
 		at := field{f.Group, name}
 		isOwn := func(text string) bool { return m.background.own[trait{at, text}] }
 		keepsOwnSteps := m.background.hasOwnSteps[at] && !m.Ignores(f, name)
@@ -166,11 +167,11 @@ func (m *Model) learnBackground() {
 		counted:     map[field]*Entity{},
 	}
 	start, baseline := groupsOf(Entities(m.Start)), groupsOf(Entities(m.Baseline))
-	for group, facts := range groupsOf(Entities(m.Restart)) {
-		for _, f := range filter(facts, func(f *Entity) bool { return !f.Added }) {
+	for group, entities := range groupsOf(Entities(m.Restart)) {
+		for _, f := range items.Filter(entities, func(f *Entity) bool { return !f.Added }) {
 			m.background.learnChanges(f)
 		}
-		if added := filter(facts, func(f *Entity) bool { return f.Added }); len(added) > 0 {
+		if added := items.Filter(entities, func(f *Entity) bool { return f.Added }); len(added) > 0 {
 			m.background.added[group] = steadyValues(added, start[group], baseline[group])
 		}
 	}
@@ -221,16 +222,16 @@ func steadyValues(added, start, baseline []*Entity) map[string]map[string]bool {
 // result, that number is compared between runs.
 func (m *Model) learnCounted(start, baseline map[string][]*Entity) {
 	later, two := groupsOf(Entities(m.Later)), groupsOf(Entities(m.Two))
-	for group, facts := range baseline {
-		for _, name := range append(fieldsOf(facts), Whole) {
-			count, f := m.countOf(facts, name), facts[0]
+	for group, entities := range baseline {
+		for _, name := range append(fieldsOf(entities), Whole) {
+			count, f := m.countOf(entities, name), entities[0]
 			if count == 0 || f.Kind == history.FileEffect || m.Ignores(f, name) {
 				continue
 			}
 			perJob := count - m.countOf(start[group], name)
 			isSteady := m.countOf(later[group], name) == count
 			growsWithJobs := perJob > 0 && isSteady && m.countOf(two[group], name) == count+perJob
-			isDeclared := m.Declared(f, name) == Result && (name != Whole || count == len(facts))
+			isDeclared := m.Declared(f, name) == Result && (name != Whole || count == len(entities))
 			if isDeclared || growsWithJobs && !isDate(f.Final()[name]) {
 				m.background.counted[field{group, name}] = f
 			}
@@ -275,10 +276,10 @@ func (m *Model) learnOwn(baseline map[string][]*Entity, anyway map[trait]bool) {
 
 func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.text)} }
 
-// countOf counts the updates to the named field of facts, if the programs also update that field without a job. If name
+// countOf counts the updates to the named field of entities, if the programs also update that field without a job. If name
 // is Whole, it counts such inserts and deletes instead.
-func (m *Model) countOf(facts []*Entity, name string) (count int) {
-	for _, f := range facts {
+func (m *Model) countOf(entities []*Entity, name string) (count int) {
+	for _, f := range entities {
 		switch {
 		case f.IsTransient() || m.background.hasOwnSteps[field{f.Group, name}]:
 		case name == Whole:
@@ -296,7 +297,7 @@ func (m *Model) countOf(facts []*Entity, name string) (count int) {
 // background.counted). The entity's CountField contains that number.
 func (m *Model) addCounts(e *FinalState) {
 	for at, like := range m.background.counted {
-		count := m.countOf(filter(e.All, func(f *Entity) bool { return f.Group == at.group }), at.name)
+		count := m.countOf(items.Filter(e.All, func(f *Entity) bool { return f.Group == at.group }), at.name)
 		f := like.With(State{CountField: "0"}, State{CountField: strconv.Itoa(count)})
 		f.Group, f.Object, f.ID = at.group+" "+at.name, like.Name(at.name), at.name
 		f.Call, f.Added = nil, false
@@ -305,27 +306,27 @@ func (m *Model) addCounts(e *FinalState) {
 	}
 }
 
-func groupsOf(facts []*Entity) map[string][]*Entity {
+func groupsOf(entities []*Entity) map[string][]*Entity {
 	groups := map[string][]*Entity{}
-	for _, f := range facts {
+	for _, f := range entities {
 		groups[f.Group] = append(groups[f.Group], f)
 	}
 	return groups
 }
 
-func fieldsOf(facts []*Entity) []string {
+func fieldsOf(entities []*Entity) []string {
 	var states []State
-	for _, f := range facts {
+	for _, f := range entities {
 		states = append(states, f.States...)
 	}
 	return keysOf(states...)
 }
 
 // valuesOf returns all values that a field has had. That includes the empty one.
-func valuesOf(name string, facts ...*Entity) map[string]bool {
+func valuesOf(name string, entities ...*Entity) map[string]bool {
 	values := map[string]bool{}
-	for _, f := range facts {
-		for _, state := range filter(f.States, func(s State) bool { return s != nil }) {
+	for _, f := range entities {
+		for _, state := range items.Filter(f.States, func(s State) bool { return s != nil }) {
 			values[state[name]] = true
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // The names of the checks. A check judges a run that has no fault-free equivalent, such as one with a declined card.
@@ -34,9 +35,9 @@ var Checks = []string{Unpaid, Twice, batch, Next, Rejected, Unearned, Deleted, E
 func (m *Model) CheckUnpaid(run Run, payment *Entity) *Comparison {
 	c := Comparison{Model: m, Run: run, Expected: m.BaselineState}
 	isCharge := func(f *Entity) bool { return f.Group == payment.Group || slices.Contains(m.Known.Charging, f.Group) }
-	charges, usual := filter(run.Entities(), isCharge), filter(m.BaselineState.Entities(), isCharge)
+	charges, usual := items.Filter(run.Entities(), isCharge), items.Filter(m.BaselineState.Entities(), isCharge)
 	if len(charges) >= len(usual) { // another card or provider was charged instead
-		return c.applyRules(filter(m.Compare(run, m.BaselineState).Differences, func(d Difference) bool {
+		return c.applyRules(items.Filter(m.Compare(run, m.BaselineState).Differences, func(d Difference) bool {
 			return len(charges) > len(usual) && d.Want == nil && slices.Contains(charges, d.Got)
 		}))
 	}
@@ -89,7 +90,7 @@ func (m *Model) CheckBatch(run Run, like *FinalState) *Comparison {
 	c := Comparison{Model: m, Run: run, Expected: cmp.Or(like, m.BaselineState)}
 	var all []Difference
 	isCountable := func(f *Entity) bool { return f.Added && !f.IsTransient() && !m.HasVaryingCount(f.Group) }
-	own := groupsOf(filter(m.beyond(m.BaselineState, m.StartState), isCountable))
+	own := groupsOf(items.Filter(m.beyond(m.BaselineState, m.StartState), isCountable))
 	for _, group := range keysOf(own) {
 		one, got := own[group], run.Remaining(group)
 		f, count, wanted := one[len(one)-1], len(got), len(m.BaselineState.Remaining(group))+len(one)
@@ -130,7 +131,7 @@ func (f *Entity) Mentions(word string) bool {
 // changes much else, so only the fields that holdsAmounts selects are compared, and the calls that have such a field.
 func (m *Model) CheckAmounts(run Run, apart *FinalState, holdsAmounts func(group, name string) bool) *Comparison {
 	c := m.Compare(run, apart)
-	c.Differences = filter(c.Differences, func(d Difference) bool {
+	c.Differences = items.Filter(c.Differences, func(d Difference) bool {
 		f := d.Entity()
 		isCall := f.Call != nil && d.Field == Whole && len(run.Groups[f.Group]) == len(apart.Groups[f.Group])
 		isAmount := func(name string) bool { return holdsAmounts(f.Group, name) }
@@ -149,11 +150,11 @@ func (m *Model) sameAsPaid(run *FinalState, payment *Entity) []Difference {
 		}
 		isWrittenOnce := len(want.States) == 1
 		hasAsMany := len(run.Groups[want.Group]) >= len(m.BaselineState.Groups[want.Group])
-		for _, got := range filter(run.Groups[want.Group], want.hasSameLifecycle) {
-			differing := filter(m.Differing(want, got), func(name string) bool {
+		for _, got := range items.Filter(run.Groups[want.Group], want.hasSameLifecycle) {
+			differing := items.Filter(m.Differing(want, got), func(name string) bool {
 				return !Difference{Want: want, Got: got, Field: name}.OnlyLacksReplyOf(payment)
 			})
-			reached := filter(want.Changed(), func(name string) bool {
+			reached := items.Filter(want.Changed(), func(name string) bool {
 				return !slices.Contains(differing, name) && m.showsProgress(got, name)
 			})
 			saysMore := slices.ContainsFunc(differing, func(name string) bool { return got.Final()[name] != "" })

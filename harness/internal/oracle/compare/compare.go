@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // Difference is one mismatch between a run's final state and the expected one. Callers must not modify it.
@@ -68,15 +69,15 @@ func (m *Model) Compare(run Run, allowed *FinalState) *Comparison {
 	c, p := Comparison{Model: m, Run: run, Expected: allowed}, m.pair(allowed, run.FinalState)
 	var all []Difference
 	for _, group := range keysOf(allowed.Groups, run.Groups) {
-		wanted := filter(allowed.Remaining(group), func(f *Entity) bool { return p.partners[f] == nil })
-		got := filter(run.Remaining(group), func(f *Entity) bool { return !p.taken[f] })
+		wanted := items.Filter(allowed.Remaining(group), func(f *Entity) bool { return p.partners[f] == nil })
+		got := items.Filter(run.Remaining(group), func(f *Entity) bool { return !p.taken[f] })
 		for _, want := range wanted {
 			partner := c.nearest(want, got)
 			if partner == nil && want.Added {
 				all = append(all, Difference{Want: want, Incomplete: true})
 				continue
 			}
-			got = filter(got, func(f *Entity) bool { return f != partner })
+			got = items.Filter(got, func(f *Entity) bool { return f != partner })
 			untouched := want.With(want.States[0])
 			p.partners[want] = cmp.Or(partner, untouched)
 			all = append(all, m.differences(want, p.partners[want])...)
@@ -124,7 +125,7 @@ func (c *Comparison) nearest(want *Entity, others []*Entity) *Entity {
 			return !f.Added && f.ID == want.ID && isIdentified
 		})
 	}
-	others = filter(others, func(f *Entity) bool {
+	others = items.Filter(others, func(f *Entity) bool {
 		if !f.Added {
 			return false
 		}
@@ -175,7 +176,7 @@ func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 
 // compareExpiries finds rows that expire in the expected run, but that this run kept for more than twice as long.
 func (c *Comparison) compareExpiries(p *pairing) (all []Difference) {
-	for _, want := range filter(c.Expected.Entities(), func(f *Entity) bool { return len(f.Dates) > len(f.States) }) {
+	for _, want := range items.Filter(c.Expected.Entities(), func(f *Entity) bool { return len(f.Dates) > len(f.States) }) {
 		got, life := p.partners[want], want.Dates[len(want.Dates)-1].Sub(want.Dates[0])
 		if got != nil && len(got.Dates) == len(got.States) && c.History.Any(func(op *history.Operation) bool {
 			return c.History.Start.Add(op.Reply.Time).Sub(got.Dates[len(got.Dates)-1]) > 2*life
@@ -213,7 +214,7 @@ func (c *Comparison) comparePrograms() (all []Difference) {
 // troubleOf returns [fails] or [Hangs] if the worker behaves that way only after the fault, and "" otherwise.
 func (c *Comparison) troubleOf(worker string) string {
 	startsIn := func(h history.History) []history.Worker { // latest first
-		starts := filter(h.Workers, func(w history.Worker) bool { return w.Worker == worker })
+		starts := items.Filter(h.Workers, func(w history.Worker) bool { return w.Worker == worker })
 		slices.SortFunc(starts, func(a, b history.Worker) int { return b.Incarnation - a.Incarnation })
 		return starts
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // Entity is one thing that a run changed, with every state that it went through: a row, a key, an element of a list or
@@ -139,7 +140,7 @@ func (f *Entity) isBefore(i int, mark history.Step) bool {
 
 // Changed returns the sorted names of the fields that were updated at least once.
 func (f *Entity) Changed() []string {
-	return filter(f.Fields(), func(name string) bool { return f.ChangeCount(name) > 0 })
+	return items.Filter(f.Fields(), func(name string) bool { return f.ChangeCount(name) > 0 })
 }
 
 // Entities folds the effects in a history into one Entity per row, key, message, call or file. Read-only calls are
@@ -285,10 +286,6 @@ func keysOf[M ~map[string]V, V any](all ...M) (keys []string) {
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)
-}
-
-func filter[T any](items []T, match func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !match(item) })
 }
 
 // first returns the first item that matches, or the zero value.

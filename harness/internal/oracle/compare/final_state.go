@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // FinalState is the multiset of entities that a run has changed. Its Groups exclude background activity, anything with
@@ -111,7 +112,7 @@ func (m *Model) addReplays(e *FinalState) {
 
 // Remaining returns the entities of a group, except those that the run both added and removed.
 func (e *FinalState) Remaining(group string) []*Entity {
-	return filter(e.Groups[group], func(f *Entity) bool { return !f.IsTransient() })
+	return items.Filter(e.Groups[group], func(f *Entity) bool { return !f.IsTransient() })
 }
 
 // Entities returns the entities of all groups, sorted by group name.
@@ -131,7 +132,7 @@ func (m *Model) IsJobSource(group string) bool { return m.jobGroups[group] }
 
 func (m *Model) learnJobGroups() {
 	m.jobGroups = map[string]bool{}
-	for _, f := range filter(m.OfJob(m.BaselineState), func(f *Entity) bool { return f.Call == nil && m.Added != nil }) {
+	for _, f := range items.Filter(m.OfJob(m.BaselineState), func(f *Entity) bool { return f.Call == nil && m.Added != nil }) {
 		firstChange := 1
 		if f.Added {
 			firstChange = 0
@@ -179,8 +180,8 @@ func (m *Model) Expires(group string) bool { return m.expiring[group] }
 // The row of a job that waits in a queue for an hour is also deleted long after it was written. But the job takes
 // effect at that moment, so this is not an expiry.
 func (m *Model) learnExpiring() {
-	facts, lastEffect := m.FinalStateOf(m.Baseline).Entities(), time.Time{}
-	for _, f := range filter(facts, (*Entity).HasNetChange) {
+	entities, lastEffect := m.FinalStateOf(m.Baseline).Entities(), time.Time{}
+	for _, f := range items.Filter(entities, (*Entity).HasNetChange) {
 		for i, date := range f.Dates {
 			if date.After(lastEffect) && (i == 0 || !maps.Equal(f.States[i], f.States[i-1])) {
 				lastEffect = date
@@ -188,7 +189,7 @@ func (m *Model) learnExpiring() {
 		}
 	}
 	m.expiring = map[string]bool{}
-	for _, f := range filter(facts, (*Entity).HasExpired) {
+	for _, f := range items.Filter(entities, (*Entity).HasExpired) {
 		m.expiring[f.Group] = m.expiring[f.Group] || f.Dates[len(f.Dates)-1].Sub(lastEffect) >= shortestLife
 	}
 }

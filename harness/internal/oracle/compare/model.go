@@ -79,6 +79,7 @@ type Model struct {
 	repeated   map[position]bool
 	purchases  []purchase
 	heartbeats func() map[string]bool
+	answers    map[Role][]Exception
 	roles      sync.Map // caches Role: field → Role
 }
 
@@ -90,6 +91,7 @@ type field struct{ group, name string }
 func Learn(s Samples) *Model {
 	m := &Model{
 		Samples:   s,
+		answers:   s.Known.Declared.answers(),
 		generated: map[field]*variation{},
 		notID:     map[field]bool{},
 		links:     map[position][]position{},
@@ -143,12 +145,12 @@ type Run struct {
 	IsRace bool
 	// HasTwoJobs is true if two jobs ran concurrently, and neither was interrupted.
 	HasTwoJobs bool
-	// Accepted lists the known bugs for this run's fault. It maps a Difference.Summary to its name under `accept`.
-	Accepted map[string]string
+	// Accepted lists the known bugs for this run's fault.
+	Accepted []Exception
 	// Results supplies the severity heuristic. If it is nil, Compare does not check charges and response bodies.
 	Results Results
 	// IsQuestion reports whether a difference would be a question rather than a finding. An answer about a
-	// [Difference.Class] applies only to questions, and to nothing if IsQuestion is nil.
+	// [Class] applies only to questions, and to nothing if IsQuestion is nil.
 	IsQuestion func(*Comparison, Difference) bool
 }
 
@@ -198,7 +200,6 @@ var Rules = []Rule{
 	compensated,
 	refunded,
 	blocked,
-	varyingCount,
 	baselineDuplicate,
 	harmless,
 	accepted,

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // This file finds charges that buy nothing. Suppose that Ann and Bob have the same voucher in their carts. The shop
@@ -34,7 +35,7 @@ type good struct {
 // Payment returns the baseline's payment call, or nil. That is the last call known to charge, since earlier ones only
 // authorize. If there is none, it is the first call that hasAmount selects.
 func (m *Model) Payment(hasAmount func(*Entity) bool) *Entity {
-	calls := filter(m.BaselineState.Own(), func(f *Entity) bool { return f.Call != nil })
+	calls := items.Filter(m.BaselineState.Own(), func(f *Entity) bool { return f.Call != nil })
 	slices.SortFunc(calls, func(a, b *Entity) int { return a.Call.ID - b.Call.ID })
 	for _, f := range slices.Backward(calls) {
 		if slices.Contains(m.Known.Charging, f.Group) {
@@ -53,7 +54,7 @@ func (m *Model) ChargesIn(e *FinalState) []*Entity {
 	}
 	isCapture := func(f *Entity) bool { return takes(f) && !f.Call.Call.ByBuyer }
 	isCapturedLater := slices.ContainsFunc(m.BaselineState.Own(), isCapture)
-	return filter(e.Own(), func(f *Entity) bool {
+	return items.Filter(e.Own(), func(f *Entity) bool {
 		if !takes(f) {
 			return false
 		}
@@ -134,7 +135,7 @@ func (m *Model) jobBegins() (all []int) {
 
 // savedAfter returns the baseline's writes that are committed after call.
 func (m *Model) savedAfter(call *Entity) []good {
-	return filter(m.goods(), func(g good) bool { return g.comesAfter(call) })
+	return items.Filter(m.goods(), func(g good) bool { return g.comesAfter(call) })
 }
 
 // goods returns the job's inserts and updates in the baseline, ordered by the first write to each table or key.
@@ -144,7 +145,7 @@ func (m *Model) goods() (all []good) {
 		return slices.IndexFunc(m.BaselineState.All, func(other *Entity) bool { return other.Group == f.Group })
 	}
 	slices.SortStableFunc(own, func(a, b *Entity) int { return order(a) - order(b) })
-	for _, f := range filter(own, func(f *Entity) bool { return f.IsRecord() && f.Final() != nil }) {
+	for _, f := range items.Filter(own, func(f *Entity) bool { return f.IsRecord() && f.Final() != nil }) {
 		for _, name := range slices.Concat([]string{Whole}, f.Changed()) {
 			g := good{entity: f, name: name, savedBy: m.BaselineState.commitOfField(f, name)}
 			if g.isNew() {
@@ -190,7 +191,7 @@ func (g good) comesAfter(call *Entity) bool {
 func (g good) holdersIn(e *FinalState) []*Entity {
 	value := g.entity.Final()[g.name]
 	mustBeSame := IsWord(value) || (g.entity.Added || g.isState) && isNumber(value)
-	return filter(e.Own(), func(f *Entity) bool {
+	return items.Filter(e.Own(), func(f *Entity) bool {
 		switch {
 		case f.Group != g.entity.Group || f.Final() == nil:
 			return false
@@ -221,7 +222,7 @@ func (c *Comparison) checkCharges(known []Difference) []Difference {
 	hasAllRequests := !slices.ContainsFunc(c.Expected.Replies, func(f *Entity) bool { return f.Last().Status == 0 })
 	for _, charge := range charges {
 		goods := c.goodsFor(charge)
-		lacking := filter(goods, func(g good) bool { return g.isPerCharge && !c.hasForEach(g, charge, charges) })
+		lacking := items.Filter(goods, func(g good) bool { return g.isPerCharge && !c.hasForEach(g, charge, charges) })
 		differs := slices.ContainsFunc(known, func(d Difference) bool {
 			isAboutIt := func(g good) bool { return g.entity.Group == d.Want.Group }
 			return d.Want != nil && slices.ContainsFunc(goods, isAboutIt)
@@ -307,14 +308,14 @@ func (c *Comparison) goodsFor(charge *Entity) []good {
 			all = append(all, each.goods...)
 		}
 	}
-	all = filter(all, func(g good) bool { return !c.HasVaryingCount(g.entity.Group) })
+	all = items.Filter(all, func(g good) bool { return !c.HasVaryingCount(g.entity.Group) })
 	isField := func(g good) bool { return g.name != Whole }
-	all = slices.Concat(slices.DeleteFunc(slices.Clone(all), isField), filter(all, isField)) // inserts first
-	results := filter(all, func(g good) bool { return c.Results.IsResult(g.entity, g.name) })
+	all = slices.Concat(slices.DeleteFunc(slices.Clone(all), isField), items.Filter(all, isField)) // inserts first
+	results := items.Filter(all, func(g good) bool { return c.Results.IsResult(g.entity, g.name) })
 	if len(results) > 0 || !charge.Call.Call.ByBuyer {
 		return results
 	}
-	return filter(all, func(g good) bool { return c.RefusedState == nil || g.countIn(c.RefusedState) == 0 })
+	return items.Filter(all, func(g good) bool { return c.RefusedState == nil || g.countIn(c.RefusedState) == 0 })
 }
 
 // isRefunded reports whether any refund follows charge. The comparison checks whether it is the right refund.

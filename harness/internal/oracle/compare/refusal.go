@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // This file checks that a permanently failed job neither counts as done nor affects the next job. Suppose that Stripe
@@ -36,7 +37,7 @@ func (c *Comparison) checkSecondJob(two *FinalState) (all []Difference) {
 			if len(both[at]) <= len(one[at]) { // needed only once, like an account that the first job opens
 				done = slices.Concat(done, early[at])
 			} else if countRecords(both[at]) > countRecords(one[at]) { // a late retry of the first job does not count
-				done = filter(done, func(f *Entity) bool { return !f.Added || !f.isBefore(0, next) })
+				done = items.Filter(done, func(f *Entity) bool { return !f.Added || !f.isBefore(0, next) })
 			}
 			if len(done) == 0 || c.lacksCall(want, done) {
 				isReported[at] = true
@@ -52,7 +53,7 @@ func (c *Comparison) checkSecondJob(two *FinalState) (all []Difference) {
 // about the first job's failure does not count as the second job's receipt.
 func (c *Comparison) lacksCall(want *Entity, calls []*Entity) bool {
 	isLike := func(f *Entity) bool { return f.Group == want.Group && c.which(f) == c.which(want) }
-	return want.Call != nil && len(filter(calls, isLike)) < len(filter(c.Expected.Own(), isLike))
+	return want.Call != nil && len(items.Filter(calls, isLike)) < len(items.Filter(c.Expected.Own(), isLike))
 }
 
 // countRecords counts the distinct entities in a list from changesIn, which repeats an entity for each change.
@@ -167,23 +168,23 @@ func (c *Comparison) statesFor(call *Entity) []good {
 	charges, isNotice := c.ChargesIn(c.BaselineState), slices.Contains(c.Known.Keyless, call.Group)
 	if len(states) == 0 && !isNotice { // an insert, such as into payouts, also records success
 		isInsertedResult := func(g good) bool { return g.name == Whole && c.Results.IsResult(g.entity, Whole) }
-		return filter(c.savedAfter(call), isInsertedResult)
+		return items.Filter(c.savedAfter(call), isInsertedResult)
 	}
 	if len(charges) == 0 || !isNotice {
 		return states
 	}
 	paid := c.statesAfter(charges[0])
-	return filter(states, func(state good) bool { return len(paid) == 0 || state.savedBy != paid[0].savedBy })
+	return items.Filter(states, func(state good) bool { return len(paid) == 0 || state.savedBy != paid[0].savedBy })
 }
 
 // statesAfter returns the state changes that the baseline commits after call, in commit order. If no state column is
 // known, every enum-like value and newly set timestamp counts.
 func (c *Comparison) statesAfter(call *Entity) []good {
-	saved := filter(c.savedAfter(call), func(g good) bool {
+	saved := items.Filter(c.savedAfter(call), func(g good) bool {
 		f := g.entity
 		isWord := IsWord(f.Final()[g.name]) && !c.IsGenerated(f.Group, g.name)
 		isStamp := f.States[0][g.name] == "" && f.IsWriteTime(g.name)
-		isState := g.name != Whole && (isWord || isStamp || c.Results.IsState(f.Group, g.name))
+		isState := isWord || isStamp || c.Results.IsState(f.Group, g.name)
 		isItsWebhook := func(op *history.Operation) bool {
 			return op.Webhook != nil && history.IsServing(g.savedBy, op)
 		}
@@ -193,7 +194,12 @@ func (c *Comparison) statesAfter(call *Entity) []good {
 		saved[i].isState = !c.IsGenerated(g.entity.Group, g.name)
 	}
 	slices.SortStableFunc(saved, func(a, b good) int { return a.savedBy.ID - b.savedBy.ID })
-	if known := filter(saved, func(g good) bool { return c.Results.IsState(g.entity.Group, g.name) }); len(known) > 0 {
+	if known := items.Filter(
+		saved,
+		func(g good) bool { return c.Results.IsState(g.entity.Group, g.name) },
+	); len(
+		known,
+	) > 0 {
 		return known
 	}
 	return saved

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // ReplyKind is the Kind of an entity that represents the response to a client request. Its Object is the route, such as
@@ -125,7 +126,7 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 			}
 			continue
 		}
-		for _, op := range filter(got.Copies, isSuccess) { // every successful attempt must return ids that exist
+		for _, op := range items.Filter(got.Copies, isSuccess) { // every successful attempt must return ids that exist
 			name, other := c.DanglingSymbol(got.With(contentOf(op)))
 			if other != nil && op != effectiveAttempt(got.Copies) {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})

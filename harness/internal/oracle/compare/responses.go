@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // This file compares response bodies. If a retry returns seat 12B while the booking has 12A, the status and all rows
@@ -12,14 +13,13 @@ import (
 // field that contradicts stored data is distinguished from one that merely differs.
 
 // compareResponses compares the deterministic fields of each successful response to a request. It returns every field
-// that contradicts stored data, and the first of the other differing fields. GETs are skipped, because they may observe
-// any intermediate state.
+// that contradicts stored data, and the first of the other differing fields.
 func (c *Comparison) compareResponses(p *pairing, want, got *Entity) (all []Difference) {
 	isSampled := hasRoute(c.BaselineState, want) && hasRoute(c.LaterState, want)
-	if c.Results == nil || got.IsRead() || !isSampled || c.ClientOutcome(want) != history.Acknowledged {
+	if c.Results == nil || !isSampled || c.ClientOutcome(want) != history.Acknowledged {
 		return nil
 	}
-	for _, op := range filter(got.Copies, isSuccess) {
+	for _, op := range items.Filter(got.Copies, isSuccess) {
 		response := got.With(contentOf(op))
 		for _, name := range keysOf(want.Final()) {
 			d, differs := c.compareResponseField(p, want, response, name)
@@ -39,7 +39,7 @@ func (c *Comparison) compareResponseField(p *pairing, want, got *Entity, name st
 		return d, false
 	}
 	wasStored := false
-	for _, record := range filter(c.Expected.Entities(), (*Entity).IsRecord) {
+	for _, record := range items.Filter(c.Expected.Entities(), (*Entity).IsRecord) {
 		stored := p.partners[record]
 		for _, column := range keysOf(record.Final()) {
 			if stored == nil || value == "" || canonical(record.Final()[column]) != wanted {
@@ -94,7 +94,7 @@ const RouteField = "(route)"
 // HasResponse reports whether any attempt of a request got a successful response whose fields match the patterns in
 // with: see Matches.
 func HasResponse(copies history.ClientRequest, with State) bool {
-	return slices.ContainsFunc(filter(copies, isSuccess), func(op *history.Operation) bool {
+	return slices.ContainsFunc(items.Filter(copies, isSuccess), func(op *history.Operation) bool {
 		fields := contentOf(op)
 		fields[RouteField] = op.Verb + " " + history.WithoutIDs(op.Object)
 		return every(keysOf(with), func(name string) bool { return Matches(with[name], fields[name]) })

@@ -20,7 +20,7 @@ const (
 
 // Roles maps names to roles. A name denotes a call, table, key or column: stripe.pay, orders, balances[ann],
 // orders.status. It may be prefixed with its store, and * matches any text. A suffix after a colon narrows it to one
-// aspect, such as the state in orders.status:review. A key may also be a [Difference.Class].
+// aspect, such as the state in orders.status:review. A key may also be a [Class].
 type Roles map[string]Role
 
 // Knowledge contains what runs can't reveal: the semantics of service calls, and the declared roles.
@@ -45,6 +45,8 @@ type Knowledge struct {
 	UnknownKeys []string
 	// MayBeKeyless lists the calls for which it is unknown whether the service offers an idempotency mechanism.
 	MayBeKeyless []string
+	// Conceal masks secrets, as they are masked in the user's files. It may be nil.
+	Conceal func(string) string `json:"-"`
 }
 
 // MovesMoney reports whether the named call is a known charge, authorization or refund.

@@ -46,8 +46,7 @@ func (c *Comparison) isAnswered(d Difference) bool {
 			return c.Known.Of(other.Entity().Place, other.Name()) == Ignore
 		})
 	case d.Check == batch: // a call with the first job's key or input can't serve the second job
-		servesBoth := isHarmless(d.Name()) && !c.IsOnlyForFirst(d.Want)
-		return servesBoth || f.Call == nil && isHarmless(f.Name(Whole))
+		return isHarmless(d.Name()) && !c.IsOnlyForFirst(d.Want)
 	case d.Check != "" || f.Final()[ReplayField] != "" || isFurtherReply:
 		return isHarmless(d.Name())
 	}

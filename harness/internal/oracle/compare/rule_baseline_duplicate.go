@@ -1,6 +1,10 @@
 package compare
 
-import "slices"
+import (
+	"slices"
+
+	"lostreply/harness/internal/items"
+)
 
 var baselineDuplicate = Rule{
 	Name: "baseline-duplicate",
@@ -20,7 +24,7 @@ var baselineDuplicate = Rule{
 			return distinct(c.FinalState, c.Groups[group]) >= 2*distinct(c.BaselineState, c.BaselineState.Groups[group])
 		}
 		equalIn := func(e *FinalState) []*Entity {
-			return filter(e.Groups[group], func(f *Entity) bool { return c.Equal(d.Want, f) })
+			return items.Filter(e.Groups[group], func(f *Entity) bool { return c.Equal(d.Want, f) })
 		}
 		got, wanted, perJob := equalIn(c.FinalState), equalIn(c.Expected), len(equalIn(c.BaselineState))
 		hasOnePerJob := perJob == 0 || len(got)*perJob >= len(wanted) // two jobs may make identical calls
@@ -40,10 +44,10 @@ func (m *Model) learnDuplicates() {
 // that intentional.
 func (m *Model) HasDuplicate(group string) bool { return m.duplicated[group] }
 
-// WithoutDuplicates returns facts, which belong to e, with identical calls reduced to the first one. It only affects
+// WithoutDuplicates returns entities, which belong to e, with identical calls reduced to the first one. It only affects
 // kinds of calls that the program duplicates even without a fault: see [Model.HasDuplicate].
-func (m *Model) WithoutDuplicates(e *FinalState, facts []*Entity) (kept []*Entity) {
-	for _, f := range facts {
+func (m *Model) WithoutDuplicates(e *FinalState, entities []*Entity) (kept []*Entity) {
+	for _, f := range entities {
 		isOriginal := func(other *Entity) bool { return other.Group == f.Group && e.hasSameContent(f, other) }
 		if !m.HasDuplicate(f.Group) || !slices.ContainsFunc(kept, isOriginal) {
 			kept = append(kept, f)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // Compensated is the name of the rule that tolerates an extra call which the program has undone.
@@ -22,13 +23,13 @@ var compensated = Rule{
 
 // flagUndone sets UndoneField on each call that fully compensates another, and on the compensated call.
 func (m *Model) flagUndone(e *FinalState) {
-	calls := filter(e.Entities(), func(f *Entity) bool { return f.Call != nil })
+	calls := items.Filter(e.Entities(), func(f *Entity) bool { return f.Call != nil })
 	for _, undo := range calls {
 		if !m.mayUndo(undo) {
 			continue
 		}
 		targets, isRestricted := m.Known.Undoes[undo.Group]
-		earlier := filter(calls, func(f *Entity) bool {
+		earlier := items.Filter(calls, func(f *Entity) bool {
 			isOtherCallThere := f.Place == undo.Place && f.Group != undo.Group
 			isTarget := isOtherCallThere && (!isRestricted || slices.Contains(targets, f.Group))
 			return isTarget && f.Final()[UndoneField] == "" && coversAmount(undo, f)
@@ -68,11 +69,9 @@ func targetOf(undo *Entity, calls []*Entity) *Entity {
 	reply := undo.With(stateOf(undo.Call.Call.Reply)) // the response to a refund of ch_1 names its intent pi_1
 	isNamed := func(f *Entity) bool { return undo.Mentions(f.ID) }
 	isNamedInReply := func(f *Entity) bool { return reply.Mentions(f.ID) }
-	// The id of a checkout session or invoice differs from that of its payment, so match by amount.
 	hasSameAmount := func(f *Entity) bool {
-		paid := cmp.Or(f.Final()["amount"], stateOf(f.Call.Call.Reply)["amount_paid"])
-		hasOtherID := f.Call.Call.ByBuyer || f.Final()["amount"] == ""
-		return hasOtherID && paid != "" && paid == reply.Final()["amount"]
+		paid := f.Call.Call.PaidIndirectly()
+		return paid != 0 && paid == undo.Call.Call.Money().Amount
 	}
 	return cmp.Or(first(calls, isNamed), first(calls, isNamedInReply), first(calls, hasSameAmount))
 }

@@ -3,11 +3,9 @@ package compare
 import (
 	"slices"
 	"strings"
-
-	"lostreply/harness/history"
 )
 
-// Harmless is the name of the rule that tolerates a [Difference.Class] which the user has declared harmless.
+// Harmless is the name of the rule that tolerates a [Class] which the user has declared harmless.
 const Harmless = "harmless"
 
 var harmless = Rule{
@@ -16,35 +14,42 @@ var harmless = Rule{
 		"with that name and direction, after any fault and in any number. The rule applies only to questions, " +
 		"so it never hides a finding.",
 	Example: "With `'invite_codes: more': ignore`, extra rows in that table pass. A missing row or a wrong value " +
-		"does not.",
+		"does not. `'invite_codes: more x2'` allows at most two.",
 	Broken: "trust/spare-token-hides-the-lost-one",
 	tolerates: func(c *Comparison, d Difference) bool {
 		return c.IsQuestion != nil && c.AnswerTo(d) == Ignore && c.IsQuestion(c, d)
 	},
 }
 
-// Class returns the name and the direction of a difference, which is what one answer covers: "invite_codes: more",
-// "accounts.credits: lower". It is the [Difference.Summary] without the count.
-//
-// A field of a JSON document keeps its path, since an answer about meta.attempts says nothing about meta.credits.
-func (d Difference) Class() string {
-	parts := SummaryParts{Name: d.Name(), Which: d.Which, Direction: d.direction()}
-	if _, path, isNested := strings.Cut(d.Field, "."); isNested && d.Check == "" && d.Entity().Kind != ReplyKind {
-		for step := range strings.SplitSeq(path, ".") {
-			parts.Name += "." + history.WithoutIDs(step)
-		}
-	}
-	return parts.String()
+// IsClass reports whether a key of [Roles] is a [Class], such as "orders: more", rather than a plain name.
+func IsClass(key string) bool {
+	_, isClass := ParseException(key)
+	return isClass
 }
-
-// IsClass reports whether a key of [Roles] is a [Difference.Class], such as "orders: more", rather than a plain name.
-func IsClass(key string) bool { return slices.Contains(directions, ParseSummary(key).Direction) }
 
 // AnswerTo returns the user's answer for the class of a difference: Result for "yes, a bug", Ignore for "no", or the
 // empty role.
 func (m *Model) AnswerTo(d Difference) Role {
-	if len(m.Known.Declared) == 0 {
-		return ""
+	covers := func(answer Exception) bool { return answer.Covers(m.ClassOf(d), d.Times) }
+	for _, role := range []Role{Result, Ignore} {
+		if slices.ContainsFunc(m.answers[role], covers) {
+			return role
+		}
 	}
-	return m.Known.Declared[d.Class()]
+	return ""
+}
+
+// answers returns the keys that are classes, by role. Unlike an accepted bug, an answer has no limit unless it gives
+// one.
+func (all Roles) answers() map[Role][]Exception {
+	answers := map[Role][]Exception{}
+	for key, role := range all {
+		if answer, isClass := ParseException(key); isClass {
+			if strings.HasSuffix(key, string(answer.Direction)) {
+				answer.Limit = 0
+			}
+			answers[role] = append(answers[role], answer)
+		}
+	}
+	return answers
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // InFlight is the name of the rule that tolerates a duplicate of a call that a fault interrupted.
@@ -30,9 +31,12 @@ var inFlight = Rule{
 // WasInFlight reports whether the extra call got duplicates an expected call, and a fault hit while one of them was in
 // flight. Each fault accounts for at most one duplicate.
 func (c *Comparison) WasInFlight(got *Entity) bool {
-	copies := filter(c.Groups[got.Group], func(f *Entity) bool { return c.Equal(got, f) })
-	extra := filter(c.Differences, func(d Difference) bool { return d.Want == nil && slices.Contains(copies, d.Got) })
-	faults := filter(c.History.Faults(), func(fault *history.Operation) bool {
+	copies := items.Filter(c.Groups[got.Group], func(f *Entity) bool { return c.Equal(got, f) })
+	extra := items.Filter(
+		c.Differences,
+		func(d Difference) bool { return d.Want == nil && slices.Contains(copies, d.Got) },
+	)
+	faults := items.Filter(c.History.Faults(), func(fault *history.Operation) bool {
 		call := callInFlight(c.History, fault, c.heartbeats())
 		return slices.ContainsFunc(copies, func(f *Entity) bool { return f.Call == call })
 	})
@@ -50,9 +54,9 @@ func callInFlight(run history.History, fault *history.Operation, heartbeats map[
 	events, last := run.Of(fault.WorkerID).Events(), max(fault.Request.Sequence, fault.Reply.Sequence)
 	isFrozen := fault.Fault == "" && fault.Kind == history.Query
 	if isFrozen {
-		events = filter(events, func(e history.Event) bool { return e.Sequence > last })
+		events = items.Filter(events, func(e history.Event) bool { return e.Sequence > last })
 	} else {
-		events = filter(events, func(e history.Event) bool { return e.Sequence <= last })
+		events = items.Filter(events, func(e history.Event) bool { return e.Sequence <= last })
 		slices.Reverse(events)
 	}
 	for _, e := range events {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // This file checks fault-free runs in which a subscription renews or ends. There is no expected final state for them,
@@ -15,14 +16,18 @@ import (
 // customer who is billed the same amount for two subscriptions.
 func (m *Model) CheckBills(run Run) *Comparison {
 	var all []Difference
-	bills := filter(run.All, func(f *Entity) bool { return f.Call != nil && f.Call.Call.ByService })
+	bills := items.Filter(run.All, func(f *Entity) bool { return f.Call != nil && f.Call.Call.ByService })
 	for i, bill := range bills {
-		for _, id := range []string{bill.Final()["customer"], bill.Final()["subscription"]} {
+		content := bill.Call.Call.Bill()
+		for _, id := range []string{content.Customer, content.Subscription} {
 			if gone := cmp.Or(m.forgotten(id), m.removedOwner(id)); gone != nil {
 				all = append(all, Difference{Want: gone, Got: bill, Check: Deleted})
 			}
 		}
-		if slices.ContainsFunc(bills[:i], func(other *Entity) bool { return IsBilledTwice(bill, other) }) {
+		if slices.ContainsFunc(
+			bills[:i],
+			func(other *Entity) bool { return content.Duplicates(other.Call.Call.Bill()) },
+		) {
 			all = append(all, Difference{Got: bill, Check: Equal})
 		}
 	}
@@ -72,16 +77,9 @@ func (m *Model) removedOwner(id string) *Entity {
 
 // Holding returns the stored entities in e that have a field whose final value is id.
 func Holding(e *FinalState, id string) []*Entity {
-	return filter(e.Entities(), func(f *Entity) bool {
+	return items.Filter(e.Entities(), func(f *Entity) bool {
 		return f.Call == nil && id != "" && slices.Contains(slices.Collect(maps.Values(f.Final())), id)
 	})
-}
-
-// IsBilledTwice reports whether two charges take the same amount from one customer, for two subscriptions.
-func IsBilledTwice(one, other *Entity) bool {
-	same := func(name string) bool { return one.Final()[name] != "" && one.Final()[name] == other.Final()[name] }
-	isSamePayer := same("customer") || same("email")
-	return isSamePayer && same("amount") && !same("subscription")
 }
 
 // stateAt returns the state of f at the step mark, or nil if f did not exist then.
@@ -128,7 +126,7 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 func (m *Model) notesEnding(h history.History, f *Entity) bool {
 	ending := h.Marked(history.EndingMark)
 	before := f.stateAt(ending)
-	if f.Call != nil || before == nil {
+	if before == nil {
 		return false
 	}
 	if f.Final() == nil {
@@ -192,7 +190,7 @@ func (m *Model) CheckRecovered(run Run, punctual *FinalState) *Comparison {
 			continue
 		}
 		count := func(e *FinalState) int {
-			return len(filter(e.Groups[d.Want.Group], func(f *Entity) bool { return f.Final() != nil }))
+			return len(items.Filter(e.Groups[d.Want.Group], func(f *Entity) bool { return f.Final() != nil }))
 		}
 		keepsOldRecord := !d.Want.Added && d.Want.Final() != nil
 		isMissing := d.Field == Whole && (count(run.FinalState) < count(punctual) || keepsOldRecord)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // This file checks the referential consistency of generated values. Suppose that a worker generates a code, stores it
@@ -86,10 +87,10 @@ func (m *Model) learnLinks(samples ...*FinalState) {
 	}
 	last := words[len(words)-1]
 	isRenumbered := func(at position) bool { return len(last[at]) > 0 && !slices.Equal(words[0][at], last[at]) }
-	positions := filter(slices.SortedFunc(maps.Keys(words[0]), comparePositions), isRenumbered)
+	positions := items.Filter(slices.SortedFunc(maps.Keys(words[0]), comparePositions), isRenumbered)
 	for _, one := range positions {
 		m.repeated[one] = len(slices.Compact(slices.Sorted(slices.Values(words[0][one])))) < len(words[0][one])
-		m.links[one] = filter(positions, func(other position) bool {
+		m.links[one] = items.Filter(positions, func(other position) bool {
 			return every(words, func(in map[position][]string) bool {
 				return slices.ContainsFunc(in[one], func(word string) bool { return slices.Contains(in[other], word) })
 			})
@@ -158,7 +159,7 @@ func (m *Model) pair(allowed, run *FinalState) *pairing {
 		}
 	}
 	p.pairReplies(allowed, run)
-	equals, left := map[*Entity][]*Entity{}, filter(
+	equals, left := map[*Entity][]*Entity{}, items.Filter(
 		allowed.Entities(),
 		func(f *Entity) bool { return !f.IsTransient() },
 	)
@@ -167,7 +168,7 @@ func (m *Model) pair(allowed, run *FinalState) *pairing {
 	}
 	slices.SortStableFunc(left, func(a, b *Entity) int { return len(equals[a]) - len(equals[b]) })
 	for i := 0; i < len(left); i++ {
-		want, free := left[i], filter(equals[left[i]], func(got *Entity) bool { return !p.taken[got] })
+		want, free := left[i], items.Filter(equals[left[i]], func(got *Entity) bool { return !p.taken[got] })
 		if p.partners[want] != nil || len(free) == 0 {
 			continue
 		}
@@ -190,7 +191,7 @@ func (m *Model) equalsOf(want *Entity, run *FinalState) []*Entity {
 	if same := first(candidates, isSameRow); same != nil {
 		candidates = []*Entity{same}
 	}
-	return filter(candidates, func(got *Entity) bool { return m.isEqualRow(want, got) })
+	return items.Filter(candidates, func(got *Entity) bool { return m.isEqualRow(want, got) })
 }
 
 // cost rates how well got matches the expected entity want; lower is better. Each inconsistent reference, such as a
@@ -223,7 +224,7 @@ func (p *pairing) forLinks(want *Entity, do func(at, there position, other *Enti
 	for _, at := range slices.SortedFunc(maps.Keys(p.symbols[want]), comparePositions) {
 		word := p.symbols[want][at]
 		for _, there := range p.links[at] {
-			for _, other := range filter(p.holders[there], func(f *Entity) bool { return f != want || there != at }) {
+			for _, other := range items.Filter(p.holders[there], func(f *Entity) bool { return f != want || there != at }) {
 				do(at, there, other, p.symbols[other][there] == word)
 			}
 		}
@@ -245,7 +246,7 @@ func (p *pairing) symbolMismatches(want, got *Entity) (all []Difference) {
 		}
 		mustShare := isShared && (at != there || p.repeated[at])
 		mustDiffer := !isShared && at == there && want.Added
-		if mustShare && !hasIt() || mustDiffer && mine == theirs {
+		if mustShare && mine != theirs && !hasIt() || mustDiffer && mine == theirs {
 			all = append(all, Difference{Want: want, Got: got, Field: at.name, Link: p.partners[other]})
 		}
 	})
@@ -255,7 +256,7 @@ func (p *pairing) symbolMismatches(want, got *Entity) (all []Difference) {
 // conflicts returns a difference for each field whose generated id refers to the wrong entity, except for the fields
 // already in known. If a foreign key and a primary key disagree, only the foreign key is reported.
 func (p *pairing) conflicts(known []Difference) (all []Difference) {
-	for _, want := range filter(p.wanted, func(f *Entity) bool { return p.partners[f] != nil }) {
+	for _, want := range items.Filter(p.wanted, func(f *Entity) bool { return p.partners[f] != nil }) {
 		for _, d := range p.symbolMismatches(want, p.partners[want]) {
 			isSameField := func(other Difference) bool { return other.Got == d.Got && other.Field == d.Field }
 			if !slices.ContainsFunc(slices.Concat(known, all), isSameField) {
@@ -303,19 +304,19 @@ func (c *Comparison) DanglingSymbol(f *Entity) (name string, lacking *Entity) {
 // names the table or call that should contain the id. It returns false if the run has no entities of that table or
 // call.
 func (c *Comparison) lacksSymbol(there position, word string, referrer *Entity) bool {
-	facts := c.Groups[there.group]
-	if facts == nil {
+	entities := c.Groups[there.group]
+	if entities == nil {
 		return false
 	}
-	isSource := there.name == IDField || facts[0].Call == nil // a call's arguments are only references
-	if !isSource || slices.ContainsFunc(facts, func(f *Entity) bool { return f.Mentions(word) }) {
+	isSource := there.name == IDField || entities[0].Call == nil // a call's arguments are only references
+	if !isSource || slices.ContainsFunc(entities, func(f *Entity) bool { return f.Mentions(word) }) {
 		return false
 	}
 	if referrer.Kind != ReplyKind {
 		return true
 	}
 	hasIt := func(f *Entity) bool { return f.Mentions(word) || f.ID == word }
-	return c.Role(facts[0], Whole) != AtLeastOnce && !slices.ContainsFunc(c.All, hasIt)
+	return c.Role(entities[0], Whole) != AtLeastOnce && !slices.ContainsFunc(c.All, hasIt)
 }
 
 // comparePositions defines an arbitrary order, so that the reported mismatch does not depend on map iteration.

@@ -95,10 +95,7 @@ type dateChange struct {
 }
 
 func (f *Entity) dateChangeOf(name string) dateChange {
-	at, last := len(f.States)-1, DateOf(f.Final()[name])
-	for at > 0 && f.States[at-1][name] == f.Final()[name] {
-		at--
-	}
+	at, last := f.LastChange(name), DateOf(f.Final()[name])
 	c := dateChange{whole: span{DateOf(f.States[0][name]), last}, lead: span{f.Dates[at], last}}
 	if at > 0 {
 		c.lastStep = span{DateOf(f.States[at-1][name]), last}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // A value on which all samples agree is a literal, and must be identical in every run. Any other value is "generated":
@@ -61,14 +62,14 @@ func (m *Model) HasVaryingCount(group string) bool {
 // statesIn returns a rough size of e: the number of states and final fields of its entities. If a run with shifted id
 // sequences differs in size from the baseline, its job took a different code path.
 func (m *Model) statesIn(e *FinalState) (count int) {
-	for _, f := range filter(e.Entities(), func(f *Entity) bool { return !m.HasVaryingCount(f.Group) }) {
+	for _, f := range items.Filter(e.Entities(), func(f *Entity) bool { return !m.HasVaryingCount(f.Group) }) {
 		count += len(f.States) + len(f.Final())
 	}
 	return count
 }
 
-func beginnings(facts []*Entity) (first []*Entity) {
-	for _, f := range filter(facts, func(f *Entity) bool { return f.Added }) {
+func beginnings(entities []*Entity) (first []*Entity) {
+	for _, f := range items.Filter(entities, func(f *Entity) bool { return f.Added }) {
 		first = append(first, f.With(f.States[0]))
 	}
 	return first
@@ -80,7 +81,7 @@ func (m *Model) learnValues(usual, again, renumbered *FinalState) {
 		in := func(e *FinalState) []*Entity {
 			return append(slices.Clone(e.Groups[group]), groupsOf(e.Replies)[group]...)
 		}
-		facts, laters, same, other := in(usual), in(again), in(usual), in(renumbered)
+		entities, laters, same, other := in(usual), in(again), in(usual), in(renumbered)
 		if !isIntact {
 			// If the job's input names order 1, which has id 4 in the Renumbered sample, the job fails halfway there.
 			// Final values then differ for that reason alone, so only the initial states of new entities are used.
@@ -89,14 +90,14 @@ func (m *Model) learnValues(usual, again, renumbered *FinalState) {
 		if len(same) != len(other) {
 			same, other = nil, nil
 		}
-		for _, name := range fieldsOf(slices.Concat(facts, laters)) {
-			byDate, byID := differ(name, facts, laters), differ(name, same, other)
+		for _, name := range fieldsOf(slices.Concat(entities, laters)) {
+			byDate, byID := differ(name, entities, laters), differ(name, same, other)
 			if !byDate && !byID {
 				continue
 			}
 			v := &variation{isDated: !byID, isNumbered: !byDate}
-			v.learnWords(name, facts, laters, other)
-			for _, f := range facts {
+			v.learnWords(name, entities, laters, other)
+			for _, f := range entities {
 				for _, later := range laters {
 					v.isNearClock = v.isNearClock ||
 						f.dateChangeOf(name).lead.isLike(later.dateChangeOf(name).lead, day)
@@ -121,9 +122,9 @@ func haveSameStep(name string, f, later *Entity) bool {
 
 // differ reports whether a field took different values in two runs. Skipping an intermediate value does not count.
 func differ(name string, first, second []*Entity) bool {
-	last := func(facts []*Entity) map[string]bool {
+	last := func(entities []*Entity) map[string]bool {
 		values := map[string]bool{}
-		for _, f := range facts {
+		for _, f := range entities {
 			values[f.Final()[name]] = true
 		}
 		return values
@@ -134,9 +135,9 @@ func differ(name string, first, second []*Entity) bool {
 
 func (v *variation) learnWords(name string, samples ...[]*Entity) {
 	counts := map[string]int{}
-	samples = filter(samples, func(facts []*Entity) bool { return slices.Contains(fieldsOf(facts), name) })
-	for _, facts := range samples {
-		values := keysOf(valuesOf(name, facts...))
+	samples = items.Filter(samples, func(entities []*Entity) bool { return slices.Contains(fieldsOf(entities), name) })
+	for _, entities := range samples {
+		values := keysOf(valuesOf(name, entities...))
 		for _, word := range slices.Compact(slices.Sorted(slices.Values(wordsOf(strings.Join(values, " "))))) {
 			counts[word]++
 		}
@@ -149,8 +150,8 @@ func (v *variation) learnWords(name string, samples ...[]*Entity) {
 		v.fixed[word] = count == len(samples) && !v.isOptional
 		v.anyWord = v.anyWord || !v.fixed[word] && !history.HasDigit(word)
 	}
-	v.mayBeBare = slices.ContainsFunc(samples, func(facts []*Entity) bool {
-		return !slices.ContainsFunc(keysOf(valuesOf(name, facts...)), v.hasGenerated)
+	v.mayBeBare = slices.ContainsFunc(samples, func(entities []*Entity) bool {
+		return !slices.ContainsFunc(keysOf(valuesOf(name, entities...)), v.hasGenerated)
 	})
 }
 
@@ -270,7 +271,7 @@ func (m *Model) isID(f *Entity, name string) bool {
 // row. It stores them in the notID of each inserted row.
 func flagNotID(group []*Entity) {
 	notID := map[string]bool{}
-	for _, f := range filter(group, func(f *Entity) bool { return f.Added && f.Kind == history.RowEffect }) {
+	for _, f := range items.Filter(group, func(f *Entity) bool { return f.Added && f.Kind == history.RowEffect }) {
 		f.notID = notID
 		for name, value := range f.Final() {
 			notID[name] = notID[name] || value != f.ID
@@ -280,7 +281,10 @@ func flagNotID(group []*Entity) {
 
 // Differing returns the sorted names of the fields for which EqualField is false.
 func (m *Model) Differing(want, got *Entity) []string {
-	return filter(keysOf(want.Final(), got.Final()), func(name string) bool { return !m.EqualField(want, got, name) })
+	return items.Filter(
+		keysOf(want.Final(), got.Final()),
+		func(name string) bool { return !m.EqualField(want, got, name) },
+	)
 }
 
 // Equal reports whether two entities have equivalent final states, allowing for generated values.

@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/variant/build"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // buildKey identifies a built program. Its mutation is empty for the unchanged program.
@@ -79,7 +80,7 @@ func (shared *Shared) buildAll(ctx context.Context, scenarios []*scenario.Scenar
 func (shared *Shared) buildKeys(scenarios []*scenario.Scenario) (map[buildKey]string, error) {
 	names := map[buildKey]string{}
 	for _, s := range scenarios {
-		for _, name := range s.System.Programs.Names() {
+		for _, name := range yaml.Names(s.System.Programs) {
 			program := shared.programOf(s, name)
 			if program.Build == nil {
 				continue
@@ -186,7 +187,7 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 		}
 	}
 	for _, name := range s.ProgramsUsed() {
-		program, _ := s.System.Programs.Get(name)
+		program, _ := yaml.Get(s.System.Programs, name)
 		err := shared.provideRequirements(ctx, s, &program, Placeholders{})
 		var unmet build.Unmet
 		if errors.As(err, &unmet) {

@@ -14,10 +14,11 @@ import (
 
 	"lostreply/harness/internal/input"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // projectChanged reports whether a file was changed, added or removed below one of the system's sourcesOf. It follows
-// symlinks, as `npm link` creates them. In the system's own directory, it omits what `try` writes there.
+// symlinks, as `npm link` creates them. In the system's own directory, it omits lostreply's own files.
 func (shared *Shared) projectChanged(system *scenario.System, since files) bool {
 	w := &changeWalk{
 		since: since.Began, pending: sourcesOf(system), hasSameNames: map[string]bool{},
@@ -63,7 +64,7 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 		return fs.SkipDir
 	case err != nil:
 		return err
-	case filepath.Dir(path) == w.own && isOutput(path):
+	case filepath.Dir(path) == w.own && isOwnFile(path):
 		return nil
 	case entry.IsDir():
 		w.skipped[path] = true
@@ -80,30 +81,38 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 	return err
 }
 
-// outputs matches the names of the files that `try` writes next to system.yaml, apart from saved tests.
-var outputs = regexp.MustCompile(`^(system\.yaml|report\.html|points\.txt|\.gitignore|shard-\d+-of-\d+\.json)$`)
+// ownFiles matches the names of lostreply's files next to system.yaml, apart from scenarios and saved tests.
+var ownFiles = regexp.MustCompile(
+	`^(system\.yaml|try-state\.yaml|report\.html|points\.txt|\.gitignore|shard-\d+-of-\d+\.json)$`)
 
-// isOutput reports whether a file in the directory of system.yaml is one that `try` writes. A user may keep others
-// there, such as a seed file for the setup.
-func isOutput(path string) bool {
-	if outputs.MatchString(filepath.Base(path)) {
+// isOwnFile reports whether a file in the directory of system.yaml is one that only lostreply reads or writes. A user
+// may keep others there, such as a seed file for the setup.
+func isOwnFile(path string) bool {
+	if ownFiles.MatchString(filepath.Base(path)) {
 		return true
 	}
 	if filepath.Ext(path) != ".yaml" {
 		return false
 	}
 	text, _ := input.ReadFile(path) // an unreadable file counts as the user's
-	return savedTest.Match(text)
+	return scenarioKey.Match(text)
 }
 
-// savedTest matches the key that only a saved test has.
-var savedTest = regexp.MustCompile(`(?m)^finding:`)
+// scenarioKey matches the key that every scenario and saved test has.
+var scenarioKey = regexp.MustCompile(`(?m)^scenario:`)
 
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
 
 // sourcesOf returns the files and directories from which the programs may load code: each program's directory or the
-// Git repository around it, its bind mounts, its library paths, and the paths in its command.
-func sourcesOf(system *scenario.System) (sources []string) {
+// Git repository around it, its bind mounts, its library paths, and the paths in its command. It adds the schema
+// files, and the directory of system.yaml.
+func sourcesOf(system *scenario.System) []string {
+	sources := []string{filepath.Dir(system.File)}
+	for _, each := range system.Stores() {
+		for _, file := range each.Schema {
+			sources = append(sources, system.Path(file.Value))
+		}
+	}
 	for _, each := range system.Programs.Entries {
 		dir, _ := filepath.Abs(system.Path(each.Value.Folder.Value))
 		if service := each.Value.Composed; service != nil {
@@ -132,7 +141,7 @@ var libraryVariables = []string{
 func librariesOf(program scenario.Program, dir string) (paths []string) {
 	for _, name := range libraryVariables {
 		list := os.Getenv(name)
-		if own, isSet := program.Env.Get(name); isSet {
+		if own, isSet := yaml.Get(program.Env, name); isSet {
 			list = expanded(own.Value)
 		}
 		for _, entry := range filepath.SplitList(list) {

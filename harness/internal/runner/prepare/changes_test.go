@@ -46,7 +46,7 @@ func TestProjectChanged(t *testing.T) {
 		}
 	}
 	shared, system := &Shared{}, &scenario.System{File: "shop/tests/system.yaml", Folder: "shop/tests"}
-	system.Programs.Set("worker", scenario.Program{
+	yaml.Set(&system.Programs, "worker", scenario.Program{
 		Folder:   yaml.Text{Value: ".."},
 		Command:  []yaml.Text{{Value: "psql -f tests/schema.sql; ls tests; sh ../job.sh; python ../api/main.py"}},
 		Composed: &compose.Service{Mounts: []compose.Mount{{Bind: "mounted"}, {Volume: "data"}}},
@@ -55,8 +55,8 @@ func TestProjectChanged(t *testing.T) {
 		{Value: "RUBYLIB=$ROOT/inline ruby " + root + "/absolute/main.rb"},
 		{Value: "../venv/bin/python --prefix / --spool /tmp >/dev/null; sh $ROOT/job.sh"},
 	}}
-	second.Env.Set("NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
-	system.Programs.Set("second", second)
+	yaml.Set(&second.Env, "NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
+	yaml.Set(&system.Programs, "second", second)
 	for file, want := range counts {
 		since := files{write("try.log"), shared.listingsAbove(system)}
 		for changed := since.Began; !changed.After(since.Began); { // file times are coarse

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/sandbox/image"
 	"lostreply/harness/internal/sandbox/trust"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // container is the effective configuration of a Compose service: its image's defaults, overridden by the Compose file.
@@ -35,7 +36,7 @@ const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 // GetImages unpacks the images of a system. Otherwise the first run does that.
 func (shared *Shared) GetImages(ctx context.Context, system *scenario.System) error {
-	for _, name := range system.Programs.Names() {
+	for _, name := range yaml.Names(system.Programs) {
 		if _, err := shared.containerOf(ctx, system, name); err != nil {
 			return err
 		}
@@ -45,7 +46,7 @@ func (shared *Shared) GetImages(ctx context.Context, system *scenario.System) er
 
 // containerOf returns the container of a program, or nil if that runs on the machine.
 func (shared *Shared) containerOf(ctx context.Context, system *scenario.System, name string) (*container, error) {
-	program, _ := system.Programs.Get(name)
+	program, _ := yaml.Get(system.Programs, name)
 	service := program.Composed
 	if service == nil {
 		return nil, nil

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Resources contains everything that one run of a scenario needs. Call Close at the end.
@@ -55,7 +56,7 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resou
 	if err := shared.prepareStores(ctx, s); err != nil {
 		return nil, err
 	}
-	for _, database := range s.System.Databases.Names() {
+	for _, database := range yaml.Names(s.System.Databases) {
 		r.SetupFiles = append(r.SetupFiles, shared.filesOfSetup(shared.setupKey(s, database))...)
 	}
 	if r.Scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {

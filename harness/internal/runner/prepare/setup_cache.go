@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/internal/cache"
@@ -21,7 +22,7 @@ import (
 )
 
 // SetupCache controls whether the results of setup programs, such as migrations, are cached between invocations. It
-// applies only to systems that `try` generated.
+// applies only to runs with a fixed start date: those of `try`, of saved tests, of searches, and with `clock.start`.
 type SetupCache int
 
 // The cache modes.
@@ -62,7 +63,8 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 		_, saves := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
 		return !saves
 	}
-	isWanted := shared.options.SetupCache != NoSetupCache && s.System.Try != nil && len(stores) > 0
+	hasFixedDate := !s.ClockOf().Start.IsZero() // otherwise the dates in the setup's data would be out of date
+	isWanted := shared.options.SetupCache != NoSetupCache && hasFixedDate && len(stores) > 0
 	if !isWanted || shared.WhyRealClock(ctx) != "" || slices.ContainsFunc(stores, cannotSave) {
 		return nil, nil
 	}
@@ -121,20 +123,48 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 	for _, each := range storesWithSetup(s) {
 		fmt.Fprintln(hash, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
 		for _, name := range each.Setup {
-			program, _ := s.System.Programs.Get(name.Value)
-			fmt.Fprintln(hash, yaml.Print(yaml.Encode(program)))
+			fmt.Fprintln(hash, yaml.Print(yaml.Encode(shared.programOf(s, name.Value))))
 			shared.writeContainer(ctx, hash, s.System, name.Value)
 		}
 	}
-	if try := s.System.Try; try != nil {
-		fmt.Fprintln(hash, yaml.Print(yaml.Encode(try.Answers)))
+	for _, each := range s.System.Programs.Entries {
+		if each.Value.Sidecar {
+			fmt.Fprintln(hash, yaml.Print(yaml.Encode(each.Value)))
+		}
 	}
+	variant, _ := yaml.Get(s.System.Variants, shared.VariantOf(s))
+	fmt.Fprintln(hash, yaml.Print(yaml.Encode(s.System.Install)), yaml.Print(yaml.Encode(variant.Install)))
+	fmt.Fprintln(hash, stubbedResponses(s.System))
 	if key := os.Getenv(setupKeyVariable); key != "" {
 		fmt.Fprintln(hash, key)
 		return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 	}
 	writeEnvironment(hash)
 	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
+}
+
+// stubbedResponses returns the distinct responses that system.yaml or --answer stubs, each with its method and path. The
+// result stays the same when `try` discovers the call of an --answer.
+func stubbedResponses(system *scenario.System) (responses []string) {
+	for _, each := range system.Try.Answers.Entries {
+		responses = append(responses, each.Name+" "+each.Value)
+	}
+	for _, name := range system.CallNames() {
+		call, _ := system.Call(name)
+		method, paths := call.Method()
+		request := method + " " + strings.Join(paths, " ") + " "
+		switch {
+		case call.File.Value != "":
+			responses = append(responses, request+"@"+call.File.Value)
+		case call.Answer == nil || call.Answer.At.File != system.File: // built in, or in a file of the project
+		case call.Answer.Status == 0 && call.Answer.Body.Given():
+			responses = append(responses, request+fmt.Sprint(call.Answer.Body.Plain()))
+		default:
+			responses = append(responses, request+yaml.Print(yaml.Encode(call.Answer)))
+		}
+	}
+	slices.Sort(responses)
+	return slices.Compact(responses)
 }
 
 // listingsAbove maps system.yaml's directory and each of its ancestors to a hash of its entry names, without those of
@@ -147,7 +177,7 @@ func (shared *Shared) listingsAbove(system *scenario.System) map[string]string {
 		entries, _ := os.ReadDir(folder) // an unreadable directory counts as empty
 		hash := sha256.New()
 		for _, each := range entries {
-			if path := filepath.Join(folder, each.Name()); !shared.isOut(path) && (folder != own || !isOutput(path)) {
+			if path := filepath.Join(folder, each.Name()); !shared.isOut(path) && (folder != own || !isOwnFile(path)) {
 				fmt.Fprint(hash, each.Name(), "/")
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file ends a setup program of `try` as soon as it needs something that the system still lacks. `try` then adds
@@ -26,7 +27,7 @@ type lacks struct{ call route.RefusedConnection }
 func (l lacks) Error() string { return fmt.Sprintf("it %s: %s", l.call.Problem(), l.call.Remedy()) }
 
 // stopAtMissingDatabase calls stop when a connection to a database server is refused, until stopWatching is called. It
-// does nothing for a hand-written system.
+// does nothing outside of `try`.
 //
 // Other stores are left out, because a migration that boots the application often succeeds without its broker.
 func stopAtMissingDatabase(
@@ -36,7 +37,7 @@ func stopAtMissingDatabase(
 	ctx, cancel := context.WithCancel(ctx)
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
-		for routes.System.Try != nil && ctx.Err() == nil {
+		for routes.System.IsDraft && ctx.Err() == nil {
 			for _, call := range routes.RefusedStores() {
 				if call.Store.Key == "" {
 					stop(lacks{call})
@@ -64,11 +65,11 @@ var idPlaceholder = regexp.MustCompile(`\{id\d*\}`)
 
 // Decide lets every event pass.
 func (p setupPolicy) Decide(e history.Event) *fault.Breakpoint {
-	try := p.routes.System.Try
-	if try == nil || e.Call == nil || e.Call.Name != "" && !strings.HasPrefix(e.Call.Name, route.CatchAllPrefix) {
+	system := p.routes.System
+	if !system.IsDraft || e.Call == nil || e.Call.Name != "" && !strings.HasPrefix(e.Call.Name, route.CatchAllPrefix) {
 		return nil
 	}
-	isAnswered := slices.ContainsFunc(try.Answers.Names(), func(key string) bool {
+	isAnswered := slices.ContainsFunc(yaml.Names(system.Try.Answers), func(key string) bool {
 		return compare.Matches(idPlaceholder.ReplaceAllString(key, "*"), e.Label())
 	})
 	if place, isKnown := p.placeOf(e.To); isAnswered && isKnown {
@@ -79,7 +80,7 @@ func (p setupPolicy) Decide(e history.Event) *fault.Breakpoint {
 
 // placeOf returns the address of one of a setup program's fakes.
 func (p setupPolicy) placeOf(service string) (_ scenario.Place, isKnown bool) {
-	if declared, isDeclared := p.routes.System.Services.Get(service); isDeclared {
+	if declared, isDeclared := yaml.Get(p.routes.System.Services, service); isDeclared {
 		if len(declared.Host) == 0 {
 			return scenario.Place{}, false
 		}

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -28,6 +29,7 @@ import (
 	"lostreply/harness/internal/sandbox/trust"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/variant/build"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -83,6 +85,7 @@ func (o Options) warnOfMachine(line string) {
 type Shared struct {
 	options Options
 	runID   string // a random name, in the markers of all processes
+	opened  time.Time
 	keeper  *process.Keeper
 	cache   string // the cache's directory
 	// releaseCache allows others to delete from the cache. Call it only when nothing uses the cache.
@@ -126,6 +129,7 @@ func Open(options Options) (*Shared, error) {
 	}
 	shared := &Shared{
 		options: options, runID: hex.EncodeToString(name), cache: folder, releaseCache: release,
+		opened:   realtime.Now(),
 		builder:  build.Builder{CacheDir: folder},
 		installs: installs{npm: build.Installer{CacheDir: folder, Log: options.Log}},
 	}
@@ -164,6 +168,15 @@ func (shared *Shared) nameRun(s *scenario.Scenario) string {
 	return fmt.Sprintf("%s:%s:%d", s.System.Name.Value, s.Name(), shared.runs.Add(1))
 }
 
+// StartOf returns the date at which the runs of a scenario begin, or zero for the current time. The setup runs once for
+// each such date.
+func (shared *Shared) StartOf(s *scenario.Scenario) time.Time {
+	if start := s.ClockOf().Start; s.Faults == nil || !start.IsZero() {
+		return start
+	}
+	return scenario.StartOfRunsOn(shared.opened)
+}
+
 // Prepare prepares the stores of all scenarios, and builds the programs of the first; the others are built on demand.
 // It returns the first failure, such as a missing PostgreSQL or a compile error.
 func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
@@ -179,7 +192,13 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 				return err
 			}
 		}
-		return shared.prepareStores(ctx, runnable...)
+		var dated []*scenario.Scenario
+		for _, s := range runnable {
+			asRun := *s
+			asRun.Clock.Start = shared.StartOf(s)
+			dated = append(dated, &asRun)
+		}
+		return shared.prepareStores(ctx, dated...)
 	})
 	group.Go(func() error {
 		if err := shared.Expect(runnable); err != nil {

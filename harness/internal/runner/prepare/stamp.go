@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Stamp is a fingerprint of a project's files, images and environment, and of lostreply's binary. It can be serialized
@@ -37,7 +38,7 @@ func (shared *Shared) filesNow(system *scenario.System) files {
 // StampOf returns the current fingerprint of the system's project.
 func (shared *Shared) StampOf(ctx context.Context, system *scenario.System) Stamp {
 	hash := sha256.New()
-	for _, name := range system.Programs.Names() {
+	for _, name := range yaml.Names(system.Programs) {
 		shared.writeContainer(ctx, hash, system, name)
 	}
 	writeEnvironment(hash)

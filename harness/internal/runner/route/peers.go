@@ -20,7 +20,7 @@ import (
 // on localhost, as if all ran on one machine.
 type Peers struct {
 	mutex     sync.Mutex
-	running   []*Router           // in the order of their starts
+	running   []*Router           // in the order of their starts, unless one is preferred
 	addresses scenario.Places     // where any of them listens or has listened: hosts of programs, and localhost ports
 	published map[uint16]endpoint // by the port on localhost
 	problem   error               // why a worker may not find the others
@@ -68,6 +68,15 @@ func (p *Peers) remove(r *Router) {
 	p.running = slices.DeleteFunc(p.running, func(other *Router) bool { return other == r })
 	if len(r.listensAt) > 0 {
 		p.updateOthers(r)
+	}
+}
+
+// Prefer makes a running worker the first choice among those that listen on the same address.
+func (p *Peers) Prefer(r *Router) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if at := slices.Index(p.running, r); at > 0 {
+		p.running = slices.Insert(slices.Delete(p.running, at, at+1), 0, r)
 	}
 }
 

@@ -99,7 +99,7 @@ var sidecarServers = map[string]string{
 }
 
 // SidecarAdvice is the remedy for RefusedConnection.NeedsSidecar.
-const SidecarAdvice = "run the server as a sidecar, as lostreply's examples/sidecar/system.yaml does"
+const SidecarAdvice = "run the server as a sidecar, as lostreply's examples/recipes/sidecar/system.yaml does"
 
 // NeedsSidecar returns a name such as "NATS" if the connection was to a well-known server that lostreply does not
 // provide, and otherwise "".

@@ -33,6 +33,7 @@ import (
 	"lostreply/harness/network"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Config configures a Router.
@@ -95,7 +96,7 @@ func (r *Router) handlers() []network.Handler {
 
 // Connect makes the network and the router for one incarnation of a worker. Call Disconnect at the end.
 func Connect(config Config) (*Router, error) {
-	definition, _ := config.System.Programs.Get(config.Program)
+	definition, _ := yaml.Get(config.System.Programs, config.Program)
 	r := &Router{
 		Config:      config,
 		Network:     &network.Shared{},
@@ -230,7 +231,7 @@ const httpPort, httpsPort = 80, 443
 // needsTLSTermination reports whether the program is a sidecar that does not serve HTTPS itself. lostreply then acts as
 // its load balancer, so that callers can keep the address of the hosted service that the sidecar replaces.
 func (r *Router) needsTLSTermination() bool {
-	program, _ := r.System.Programs.Get(r.Program)
+	program, _ := yaml.Get(r.System.Programs, r.Program)
 	ports := r.Ports()
 	return program.Sidecar && len(ports) == 1 && ports[0] != httpsPort
 }
@@ -242,7 +243,7 @@ func (r *Router) RouteTo(program, host string, port uint16) fakes.Route {
 		return server
 	}}
 	// The queries of any other program are events themselves.
-	if callee, _ := r.System.Programs.Get(program); callee.Sidecar {
+	if callee, _ := yaml.Get(r.System.Programs, program); callee.Sidecar {
 		route.Database = r.System.Stores().DefaultOf("PostgreSQL")
 		if watcher, canWatch := r.Listeners[route.Database].(store.WriteWatcher); canWatch {
 			route.WatchWrites = watcher.WatchWrites
@@ -253,7 +254,7 @@ func (r *Router) RouteTo(program, host string, port uint16) fakes.Route {
 
 // Resends returns the maximum number of retries for the worker's HTTP requests, or nil if the worker is not a client.
 func (r *Router) Resends() *int {
-	program, _ := r.System.Programs.Get(r.Program)
+	program, _ := yaml.Get(r.System.Programs, r.Program)
 	return program.Resends
 }
 
@@ -319,7 +320,7 @@ const smtpsPort = 465
 
 // toMail handles connections to mail servers. Only the address identifies them: in SMTP, the server speaks first.
 func (r *Router) toMail(conn *network.Connection) bool {
-	service, _ := r.System.Services.Get(scenario.MailName)
+	service, _ := yaml.Get(r.System.Services, scenario.MailName)
 	fake := r.Services[scenario.MailName]
 	if fake == nil || !service.Host.Match(conn.Host, conn.Port) {
 		return false
@@ -344,7 +345,7 @@ func (r *Router) FakeAll(gate *fault.Gate, onMadeUp func(host string)) (closeAll
 		for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete} {
 			var call scenario.Call
 			call.SetMethod(method, scenario.Strings{"/*"})
-			service.Calls.Set(CatchAllPrefix+method, call)
+			yaml.Set(&service.Calls, CatchAllPrefix+method, call)
 		}
 		fake := fakes.New(name, service, nil, gate)
 		all = append(all, fake)

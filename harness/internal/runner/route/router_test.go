@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 func TestEachRefusalHasItsRemedy(t *testing.T) {
@@ -42,7 +43,7 @@ func TestADownloadNamesItsCommand(t *testing.T) {
 // A port of localhost leads to lostreply if a store or another program is there. A client also waits for one that is down.
 func TestRedirectedPorts(t *testing.T) {
 	system := &scenario.System{Servers: scenario.Servers{"redis": {}}}
-	system.Programs.Set("client", scenario.Program{Resends: new(3)})
+	yaml.Set(&system.Programs, "client", scenario.Program{Resends: new(3)})
 	at := func(program string, port uint16) *Router {
 		return &Router{
 			Config:    Config{System: system, Program: program},

@@ -114,7 +114,7 @@ func (s *Breakpoint) planSince(p *scenario.Plan) {
 // planEmpty reports wrong uses of `empty`: with nth, for an event that is neither a statement nor a commit, or at a
 // statement's request, when the number of rows is not known yet.
 func (s *Breakpoint) planEmpty(p *scenario.Plan) {
-	_, named := p.System.Events.Get(s.Event.Value)
+	_, named := yaml.Get(p.System.Events, s.Event.Value)
 	switch {
 	case s.Nth > 0:
 		p.Problemf(s.At, "empty holds the first query that matches no row: leave nth out")

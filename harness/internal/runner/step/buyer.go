@@ -47,7 +47,7 @@ func (s *Buyer) Plan(p *scenario.Plan) {
 // Do applies the action to each fake service.
 func (s *Buyer) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	hasPaid := false
-	for _, name := range fx.System().Services.Names() {
+	for _, name := range yaml.Names(fx.System().Services) {
 		switch service := fx.Service(name); s.Action {
 		case SecondCard:
 			service.DeclineFirstCard(s.Withhold)

@@ -193,7 +193,7 @@ func subjectName(subject *scenario.Subject) string {
 		return subject.Fact.Value
 	case subject.Journal.Value != "":
 		return subject.Journal.Value
-	case subject.Effects.Value != "" && subject.With.Len() > 0:
+	case subject.Effects.Value != "" && len(subject.With.Entries) > 0:
 		var values []string
 		for _, entry := range subject.With.Entries {
 			values = append(values, entry.Name+" "+cmp.Or(entry.Value, "empty"))
@@ -223,7 +223,7 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 	case subject.Requests.Value != "":
 		table := check.Table{Columns: []string{"request", "outcome", "errors"}}
 		for _, s := range fx.History().ClientRequests(func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }) {
-			if subject.With.Len() == 0 || compare.HasResponse(s, wantedEffects(subject).With) {
+			if len(subject.With.Entries) == 0 || compare.HasResponse(s, wantedEffects(subject).With) {
 				table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome(), int64(s.ServerErrors())})
 			}
 		}
@@ -294,7 +294,7 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted oracle.Expecta
 // check for 0 rows would pass for any misspelt name.
 func requireTable(ctx context.Context, fx *fixture.Fixture, group string) error {
 	place, name, _ := strings.Cut(group, ".")
-	if _, isService := fx.System().Services.Get(place); isService {
+	if _, isService := yaml.Get(fx.System().Services, place); isService {
 		return nil
 	}
 	database, hasTables := fx.Stores.Get(yaml.Text{Value: place}).(store.Sampler)
@@ -372,7 +372,7 @@ func list(values []yaml.Value) []any {
 }
 
 func pairs(values yaml.Map[yaml.Value]) check.Map {
-	literals := make(check.Map, 0, values.Len())
+	literals := make(check.Map, 0, len(values.Entries))
 	for _, entry := range values.Entries {
 		literals = append(literals, check.Pair{Key: entry.Name, Value: literal(entry.Value)})
 	}
@@ -427,7 +427,7 @@ func defaultReplies(fx *fixture.Fixture) []string {
 			continue
 		}
 		last := journal[len(journal)-1].Call
-		if call, _ := service.Value.Calls.Get(last.Name); call.Answer == nil && last.Reply != "" {
+		if call, _ := yaml.Get(service.Value.Calls, last.Name); call.Answer == nil && last.Reply != "" {
 			lines = append(lines, fmt.Sprintf("%s replied %s; if a worker needs more, give the call an "+
 				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Reply)))
 		}
@@ -453,7 +453,7 @@ func (s *Check) lint(p *scenario.Plan) {
 		if worker == nil || !worker.RunsFreely() {
 			continue
 		}
-		program, _ := p.System.Programs.Get(worker.Program)
+		program, _ := yaml.Get(p.System.Programs, worker.Program)
 		hasText := func(line string) bool { return strings.Contains(line, *s.Line) }
 		if s.Count == nil && (slices.ContainsFunc(worker.Printed, hasText) ||
 			program.Ready != nil && hasText(program.Ready.Line)) {

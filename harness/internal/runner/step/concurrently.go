@@ -20,7 +20,7 @@ type Concurrently struct {
 
 // Doc returns the step's description for the language reference.
 func (*Concurrently) Doc() string {
-	return "In a search, race two `send` or `run` steps, given as a list. Without a fault, they run in order."
+	return "In a search, race two `send`, `run` or `submit` steps, given as a list. Without a fault, they run in order."
 }
 
 // DecodeStrict decodes the list of sides.
@@ -33,6 +33,12 @@ func (s *Concurrently) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // can't contain itself.
 func (Concurrently) StrictSchema(*yaml.Generator) map[string]any {
 	return map[string]any{"type": "array", "minItems": 2, "maxItems": 2, "items": map[string]any{"type": "object"}}
+}
+
+// Expand replaces the shorthands among the sides.
+func (s *Concurrently) Expand(system *scenario.System, own scenario.Step) []scenario.Step {
+	s.Sides = scenario.Expanded(system, s.Sides)
+	return []scenario.Step{own}
 }
 
 // Plan validates both sides.
@@ -48,7 +54,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 	}
 	for _, side := range s.Sides {
 		switch action := side.Action.(type) {
-		case nil: // the decoder has reported it
+		case nil, *Submit: // reported elsewhere
 		case *Send:
 			if action.As.Value != "" || action.For.Value != "" || action.Times > 1 {
 				p.Problemf(side.At, "a side is one request, and waits for its reply: leave out as, for and times")
@@ -58,7 +64,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 				p.Problemf(side.At, "a side is one worker: give as a single name")
 			}
 		default:
-			p.Problemf(side.At, "a side must be send or run, not %s", side.Kind)
+			p.Problemf(side.At, "a side must be send, run, or submit of a job without sql; not %s", side.Kind)
 		}
 	}
 	p.PlanSteps(s.Sides)

@@ -68,10 +68,10 @@ func hasOtherServer(system *scenario.System) bool {
 func (s *Fail) isCall(system *scenario.System) bool {
 	held := s.breakpoint.Address.Event
 	if place, _ := system.SplitEvent(held); place != "" {
-		return slices.Contains(system.Programs.Names(), place)
+		return slices.Contains(yaml.Names(system.Programs), place)
 	}
 	return slices.Contains(system.CallNames(), held) ||
-		slices.Contains(system.Programs.Names(), held) && system.PeerEventName(held) != ""
+		slices.Contains(yaml.Names(system.Programs), held) && system.PeerEventName(held) != ""
 }
 
 // Do replies with the error.

@@ -34,7 +34,7 @@ func (s *Mark) Plan(p *scenario.Plan) {
 // Do starts counting events for the breakpoints that refer to this mark.
 func (s *Mark) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	fx.Faults.Mark(s.As.Value)
-	for _, name := range fx.System().Services.Names() {
+	for _, name := range yaml.Names(fx.System().Services) {
 		fx.Service(name).ForgetWebhooks()
 	}
 	return nil, nil

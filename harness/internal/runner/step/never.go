@@ -40,7 +40,7 @@ func evaluateNever(
 	run := property.Run{History: fx.History(), Fault: fx.Scenario().Fault, Facts: map[string]check.Table{}}
 	run.History.Start = fx.Time.Start
 	violations, required := property.Query(never.Value), property.Query(of.Value)
-	for _, name := range fx.System().Facts.Names() {
+	for _, name := range yaml.Names(fx.System().Facts) {
 		if violations.Mentions(name) || required.Mentions(name) {
 			table, err := fx.Fact(ctx, name, fresh)
 			if err != nil {

@@ -48,8 +48,8 @@ func (s *Outage) StoryText() string {
 
 // Plan resolves the named service or store, and checks that it supports the options.
 func (s *Outage) Plan(p *scenario.Plan) {
-	names := p.System.Services.Names()
-	_, isService := p.System.Services.Get(s.Of.Value)
+	names := yaml.Names(p.System.Services)
+	_, isService := yaml.Get(p.System.Services, s.Of.Value)
 	for _, store := range p.System.Stores() {
 		if names = append(names, store.Name); store.Name == s.Of.Value {
 			s.kind = store.Kind

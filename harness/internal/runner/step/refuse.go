@@ -87,7 +87,7 @@ func needsDatabase(p *scenario.Plan, event, database string) bool {
 	if event == history.CommitName {
 		return p.System.OnlyDatabase() == database
 	}
-	named, known := p.System.Events.Get(event)
+	named, known := yaml.Get(p.System.Events, event)
 	return known && p.System.DatabaseOf(named.Database) == database
 }
 

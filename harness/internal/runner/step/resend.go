@@ -57,7 +57,7 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 	if worker == nil {
 		return
 	}
-	if program, _ := p.System.Programs.Get(worker.Program); program.Resends == nil {
+	if program, _ := yaml.Get(p.System.Programs, worker.Program); program.Resends == nil {
 		p.Problemf(
 			name.At,
 			"program %s is not a client: give it `resends` in system.yaml, such as resends: 0",

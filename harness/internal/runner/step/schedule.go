@@ -121,7 +121,7 @@ func (e ScheduleEntry) planWorker(p *scenario.Plan, name yaml.Text, ended map[st
 			p.ValidateReachable(name, event)
 		}
 	}
-	if program, _ := p.System.Programs.Get(worker.Program); program.Ready != nil && program.Ready.Line == "" {
+	if program, _ := yaml.Get(p.System.Programs, worker.Program); program.Ready != nil && program.Ready.Line == "" {
 		p.Problemf(name.At, "worker %s can't be scheduled: its program %s is ready only "+
 			"after an event, which the schedule would hold", name.Value, worker.Program)
 	}

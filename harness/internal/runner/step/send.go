@@ -296,7 +296,7 @@ func (s *Send) request(now time.Time) (*http.Request, []byte, error) {
 			return nil, nil, err
 		}
 		body, contentType = string(text), "application/json"
-	case s.Form.Len() > 0:
+	case len(s.Form.Entries) > 0:
 		fields := url.Values{}
 		for _, field := range s.Form.Entries {
 			fields.Set(field.Name, field.Value)

@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"testing"
 	"time"
+
+	"lostreply/harness/scenario/yaml"
 )
 
 // TestSign compares with published signatures. Stripe's was made with its Python library.
@@ -12,7 +14,7 @@ func TestSign(t *testing.T) {
 	at := time.Unix(1614265330, 0)
 	custom := &HMAC{Secret: "4a656665"}
 	custom.Key, custom.Algorithm, custom.Text = "hex", "hmac-sha1", "what do ya want ${body}"
-	custom.Headers.Set("X-Signature", "ts=${now.unix};h1=${signature}")
+	yaml.Set(&custom.Headers, "X-Signature", "ts=${now.unix};h1=${signature}")
 	for _, each := range []struct {
 		by           Signature
 		body         string

@@ -116,16 +116,21 @@ var pauses = []struct {
 	{5 * time.Hour, false}, {15*time.Hour + 25*time.Minute, true}, {extraPause, false},
 }
 
-// laterStops lists the elapsed times at which the workers run again after the first day. The first is just before a
-// 24-hour idempotency key expires. Most others are an hour after a typical timeout in days.
-var laterStops = []time.Duration{
-	day - 35*time.Minute,
-	day + time.Hour,
-	2*day + time.Hour,
-	4*day + time.Hour,
-	8*day + time.Hour,
-	16*day + time.Hour,
-	32 * day,
+// lastDay is the length of a thorough run in days.
+const lastDay = 32
+
+// laterStop returns how long after start the workers run again, for n from 0 to lastDay. The first stop is just before a
+// 24-hour idempotency key expires. The others are on consecutive dates, so that a daily timer fires on each. Until they
+// reach midnight, each is an hour later than the one before, because a poller may retry only at a certain hour.
+func laterStop(start time.Time, n int) time.Duration {
+	switch n {
+	case 0:
+		return day - 35*time.Minute
+	case lastDay:
+		return lastDay * day
+	}
+	hoursLeft := 24 - start.UTC().Add(time.Hour).Hour()
+	return time.Duration(n)*day + time.Duration(min(n, hoursLeft))*time.Hour
 }
 
 const (
@@ -208,13 +213,14 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	if err := state.passDay(ctx, spent); err != nil {
 		return nil, err
 	}
-	for i, stop := range laterStops {
-		if stop += began; stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
+	for n := range lastDay + 1 {
+		stop := began + laterStop(fx.Time.Start.Add(began), n)
+		if stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
 			// Otherwise a renewal's webhooks could make up for one that was lost.
 			if service := fx.Service(scenario.StripeName); service != nil {
 				service.StopBilling()
 			}
-			if err := state.pauseUntil(ctx, stop, i == 0 || i == len(laterStops)-1); err != nil {
+			if err := state.pauseUntil(ctx, stop, n == 0 || stop == began+lastDay*day); err != nil {
 				return nil, err
 			}
 		}

@@ -11,21 +11,33 @@ import (
 
 // Start starts one or more workers, and does not wait for their end.
 type Start struct {
-	At      yaml.Position        `key:"-"`
-	Program yaml.Text            `key:"program,required" doc:"A program of the system."`
-	As      scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
-	Args    yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
-	Early   bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
+	At        yaml.Position        `key:"-"`
+	Program   yaml.Text            `key:"program,required" doc:"A program of the system."`
+	As        scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
+	Args      yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
+	Early     bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
+	Preferred bool                 `key:"preferred" doc:"Route further connections and webhooks to this instance, as a load balancer may. Default: to the oldest."`
 }
 
 // Doc returns the step's description for the language reference.
 func (*Start) Doc() string { return "Start a program in the background." }
+
+// StoryText says that further requests go to this instance. Any other start needs no text.
+func (s *Start) StoryText() string {
+	if s.Preferred {
+		return "a second instance of " + s.Program.Value + " starts, and gets the next request"
+	}
+	return ""
+}
 
 // Plan marks the workers as running.
 func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
 
 // Do starts the workers.
 func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	_, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
+	workers, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
+	if err == nil && s.Preferred {
+		workers[0].Prefer()
+	}
 	return nil, err
 }

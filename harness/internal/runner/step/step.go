@@ -78,6 +78,7 @@ func All() []yaml.Kind {
 		kind[Stop]("stop"),
 		kind[Buyer](history.BuyerStep),
 		kind[Stripe](history.StripeStep),
+		kind[Submit]("submit"),
 		kind[Takeover]("takeover"),
 		kind[Terminate]("terminate"),
 		kind[Wait]("wait"),

@@ -45,5 +45,9 @@ func (s *Stop) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	if err := worker.Stop(ctx); err != nil || s.Holds {
 		return nil, err
 	}
-	return nil, worker.ReleaseAll(ctx)
+	if err := worker.ReleaseAll(ctx); err != nil {
+		return nil, err
+	}
+	// A thread that was held at an SQLite commit has counted as stopped, but takes the signal only after its release.
+	return nil, worker.Stop(ctx)
 }

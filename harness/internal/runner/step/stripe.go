@@ -33,7 +33,7 @@ func (s *Stripe) StoryText() string { return s.Action }
 
 // Plan checks that the system declares the Stripe service.
 func (s *Stripe) Plan(p *scenario.Plan) {
-	if _, exists := p.System.Services.Get(scenario.StripeName); !exists {
+	if _, exists := yaml.Get(p.System.Services, scenario.StripeName); !exists {
 		p.Problemf(s.At, "the system has no Stripe: add it to the services in system.yaml, as stripe: {}")
 	}
 }

@@ -48,7 +48,7 @@ func (s *Webhooks) Plan(p *scenario.Plan) {
 // Do applies the action to each fake service.
 func (s *Webhooks) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	hasEffect := s.Action == Withhold || s.Action == Overtake
-	for _, name := range fx.System().Services.Names() {
+	for _, name := range yaml.Names(fx.System().Services) {
 		switch service := fx.Service(name); s.Action {
 		case Withhold:
 			service.WithholdWebhooks()

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/store/postgres/wire"
 	"lostreply/harness/internal/store/sqltext"
 	"lostreply/harness/network"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Listen creates the proxy through which a worker reaches the database.
@@ -49,7 +50,7 @@ func (d *database) Listen(ctx context.Context, client store.Client) (store.Liste
 // in separate PID namespaces may use the same PIDs.
 func (d *database) sessionBase() uint32 {
 	const pidLimit = 1 << 22 // proc(5), pid_max
-	return pidLimit * uint32(slices.Index(d.spec.Scenario.System.Databases.Names(), d.spec.Name))
+	return pidLimit * uint32(slices.Index(yaml.Names(d.spec.Scenario.System.Databases), d.spec.Name))
 }
 
 // checkName aborts the run if the programs connect to the default database by two different names. They

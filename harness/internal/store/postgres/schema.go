@@ -180,8 +180,9 @@ const superuserHint = "the schema belongs to a role that is not a superuser; if 
 // missingPrivilege matches PostgreSQL's errors about missing privileges in the output of a program.
 var missingPrivilege = regexp.MustCompile(`permission denied|must be (superuser|owner|able to)|42501`)
 
-// superuserHintForTry replaces superuserHint if system.yaml is generated, and so can't be edited.
-const superuserHintForTry = "the setup's role is not a superuser; if it needs one, add --superuser"
+// superuserHintForTry replaces superuserHint where system.yaml may not exist yet.
+const superuserHintForTry = "the setup's role is not a superuser; if it needs one, add --superuser, " +
+	"or superuser: true to the database in system.yaml"
 
 // extensionHint is the advice for an extension that is not installed.
 const extensionHint = "install PostgreSQL with that extension, as with `apt install postgresql-17-pgvector`, and set " +
@@ -192,7 +193,7 @@ func withSetupHint(err error, system *scenario.System) error {
 	switch lacksPrivilege := missingPrivilege.MatchString(err.Error()); {
 	case missingExtension.MatchString(err.Error()):
 		return fmt.Errorf("%w\n%s", err, extensionHint)
-	case lacksPrivilege && system.Try != nil:
+	case lacksPrivilege && system.IsDraft:
 		return fmt.Errorf("%w\n%s", err, superuserHintForTry)
 	case lacksPrivilege:
 		return fmt.Errorf("%w\n%s", err, superuserHint)

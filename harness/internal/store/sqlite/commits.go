@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/sandbox/virtual"
 	"lostreply/harness/internal/store/sqltext"
+	"lostreply/harness/scenario/yaml"
 )
 
 // IsAtCommit implements store.Embedded. It checks the locks, because SQLite makes the same system calls when it closes
@@ -65,7 +66,7 @@ func (d *database) BeforeCommit(ctx context.Context) (commit history.Operation, 
 	_ = d.catchUp(ctx) // Effects reports a file that stays unreadable
 	missed, d.writes, d.beforeCommit = d.writes, nil, d.files
 	// There is one writer at a time, so one session per database is enough. Those of servers are lower.
-	session := 1<<31 + uint32(slices.Index(d.spec.Scenario.System.Databases.Names(), d.spec.Name))
+	session := 1<<31 + uint32(slices.Index(yaml.Names(d.spec.Scenario.System.Databases), d.spec.Name))
 	commit = history.Operation{
 		Kind: history.Query, To: d.spec.Name, Server: Kind.Name, Session: session, Transactional: true, Observed: true,
 		Command: history.Command{Verb: history.CommitName},

@@ -146,8 +146,8 @@ func isWriteVerb(word string) bool {
 }
 
 // mainTable is a statement's first table: the one after INTO, FROM or UPDATE, outside of parentheses. For a SELECT
-// without a table, mainTable is the function that the SELECT calls. For `select exists (select …)`, it is the table of
-// the inner SELECT.
+// without a table, mainTable is the function that the SELECT calls. For `select exists (select …)` and
+// `select … from (select …)`, it is the table of the inner SELECT.
 func mainTable(tokens []token) string {
 	depth := tokens[0].depth
 	switch tokens[0].text {
@@ -162,7 +162,11 @@ func mainTable(tokens []token) string {
 			break
 		}
 		if t.depth == depth && !t.quoted && (t.text == "from" || t.text == "into") {
-			return nameAfter(tokens[i+2:], "only", "table", "temp", "temporary", "unlogged")
+			rest := tokens[i+2:]
+			if len(rest) > 1 && rest[0].text == "(" && rest[1].text == "select" {
+				return mainTable(rest[1:])
+			}
+			return nameAfter(rest, "only", "table", "temp", "temporary", "unlogged")
 		}
 		if i == 0 && isName(t) {
 			function = nameAfter(tokens[1:])

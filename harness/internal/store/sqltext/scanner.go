@@ -107,6 +107,9 @@ func (s *scanner) add(t token) {
 	}
 	t.depth = s.depth
 	s.nested++
+	if t.text == "from" && !t.quoted && s.depth == 1 { // a subquery's table follows its columns, however many
+		s.nested = 0
+	}
 	s.accessFinder.add(t)
 	labelMayNeed := s.depth == 0 || s.depth == 1 && s.nested <= maxNestedTokens
 	if labelMayNeed && len(s.current) < maxTokens || len(s.current) == 0 {

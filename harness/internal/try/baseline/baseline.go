@@ -26,7 +26,7 @@ func (c *calibrator) learnBaseline(ctx context.Context, idleRun *idleBehavior) (
 	if err := c.useServers(idleRun.listening); err != nil {
 		return nil, err
 	}
-	if !c.job.Requests && len(idleRun.listening) > 0 && c.options.Scenario == nil && len(c.options.Programs) == 1 {
+	if !c.job.Requests && len(idleRun.listening) > 0 && len(c.options.Workers) == 1 {
 		c.notTested(fmt.Sprintf("requests to port %s (--job 'curl http://localhost:%s/…' sends one)",
 			strings.Join(idleRun.ports, " and "), idleRun.ports[0]))
 	}
@@ -38,7 +38,7 @@ func (c *calibrator) learnBaseline(ctx context.Context, idleRun *idleBehavior) (
 		return nil, err
 	}
 	unused := idleRun.unusedServers(baseline.History)
-	if len(unused) > 0 && len(c.options.Programs) > 1 && c.options.Jobs.Len() < 2 {
+	if len(unused) > 0 && len(c.options.Workers) > 1 && len(c.options.Jobs.Entries) < 2 {
 		servers := strings.Join(unused, " and ")
 		c.notTested("requests to " + servers + " (--job 'curl http://localhost:PORT/…' sends one)")
 	}
@@ -97,10 +97,7 @@ func (c *calibrator) findJob(ctx context.Context, idleRun *idleBehavior) (*runs.
 		if err := checkBacklog(*idleRun); err != nil {
 			return nil, err
 		}
-		c.job.Noun = "job"
-		if c.options.Scenario == nil {
-			c.job.Noun = "run"
-		}
+		c.job.Noun = "run"
 		isCall := func(f *compare.Entity) bool { return f.Call != nil }
 		calls := slices.ContainsFunc(compare.Entities(idleRun.restart), isCall)
 		c.job.Once = calls || !hasWork
@@ -181,7 +178,7 @@ func (c *calibrator) runBaseline(ctx context.Context, idleRun idleBehavior) (*ru
 	}
 	err = c.checkBaseline(r, idleRun)
 	isIgnored := errors.As(err, new(ignoredJob))
-	mayWorkItself := isIgnored || err == nil && c.options.Jobs.Len() > 1
+	mayWorkItself := isIgnored || err == nil && len(c.options.Jobs.Entries) > 1
 	isGiven := c.job.IsAdded() && c.job.Guessed == ""
 	mayWaitForTimer := !c.date.IsZero() && !idleRun.exits()
 	mayBeSlow := !c.job.IsSlow && isGiven && mayWaitForTimer
@@ -255,10 +252,10 @@ func (c *calibrator) runJobOnce(ctx context.Context) (*runs.Observation, error) 
 func (c *calibrator) commandDoesWork(h history.History) bool {
 	own := h.Of(history.WorkerID{Worker: plan.JobProgram, Incarnation: 1})
 	isRequest := func(op *history.Operation) bool { return op.Kind == history.PeerCall }
-	if c.job.Works || c.options.Scenario != nil || own.Any(isRequest) {
+	if c.job.Works || own.Any(isRequest) {
 		return false
 	}
-	return own.Any(plan.IsServiceChange) || c.options.Jobs.Len() > 1 && changesAfterRead(own)
+	return own.Any(plan.IsServiceChange) || len(c.options.Jobs.Entries) > 1 && changesAfterRead(own)
 }
 
 // changesAfterRead reports whether h contains a read of a table followed by an UPDATE or DELETE on that table.

@@ -42,7 +42,7 @@ type Input struct {
 	DryRun *DryRun
 }
 
-// ErrHasIDs means that calibration found IDs in URL paths, and renamed the calls in system.yaml. The caller must
+// ErrHasIDs means that calibration found IDs in URL paths, and renamed the calls. The caller must
 // restart calibration, because the histories still use the old names.
 var ErrHasIDs = errors.New("found an id in the URL path of a call, so calibration restarts")
 
@@ -69,10 +69,6 @@ func Calibrate(ctx context.Context, in Input, publish func([]Job)) error {
 		if err := jobs[i].makeCache(i); err != nil {
 			return err
 		}
-	}
-	wasPoint := func(call string) bool { return hadCall(in.Setting, call) }
-	if err := in.Setting.System.KeepCallsOfFaults(wasPoint); err != nil {
-		return err
 	}
 	unaffected, err := in.checkInvariants(ctx, jobs)
 	if err != nil {
@@ -143,10 +139,7 @@ func (in Input) runBaselines(ctx context.Context) (jobs []Job, calibrators []*ca
 	idleRun := early.idle
 	jobOf, calibratorOf := map[string]*Job{}, map[string]*calibrator{}
 	for _, name := range options.InOrder() {
-		c, err := in.calibratorFor(name, jobOf[options.After[name]])
-		if err != nil {
-			return nil, nil, err
-		}
+		c := in.calibratorFor(name, jobOf[options.Predecessor(name)])
 		c.early = early.runs[name]
 		learned, err := c.begin(ctx, idleRun)
 		if err != nil {
@@ -167,7 +160,7 @@ func (in Input) learnIDs(jobs ...Job) (result error) {
 		return nil
 	}
 	for _, job := range jobs {
-		e := job.Calibration.Experiments
+		e := job.Calibration.Data
 		found, err := in.Setting.System.LearnIDs(e.Baseline, e.Two, e.Later)
 		if err != nil {
 			return err

@@ -45,8 +45,8 @@ func TestAFailureWithoutAFaultStopsTheTry(t *testing.T) {
 	} {
 		options := config.Options{Log: func(string) {}, Stage: func(string) {}}
 		options.Folder = filepath.Join(t.TempDir(), "lostreply-tests")
-		options.Programs = []project.Program{{Name: "worker", Command: "node worker.js"}}
-		system, _, err := config.Open(options, false)
+		options.Flags.Programs = []project.Program{{Name: "worker", Command: "node worker.js"}}
+		system, err := config.Open(&options)
 		if err != nil {
 			t.Fatal(err)
 		}

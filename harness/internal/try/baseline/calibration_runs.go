@@ -43,7 +43,7 @@ func (c *calibrator) runCalibration(ctx context.Context, e *oracle.CalibrationDa
 		}
 		return err
 	})
-	why := "put " + plan.JobNumber + " into --job"
+	why := "put " + scenario.JobNumber + " into --job"
 	if !c.job.IsAdded() {
 		why = "there is no --job"
 	}
@@ -81,9 +81,8 @@ func (c *calibrator) checkComparable(e oracle.CalibrationData, points []plan.Poi
 	c.remarks.Notes = append(c.remarks.Notes, model.Reservations()...)
 	if len(compared) == 0 && len(e.Known.Declared) > 0 {
 		return project.NeedsInputf(
-			"with the roles in %s, nothing is left to compare. Remove the role ignore from what this job changes, "+
+			"with your roles, nothing is left to compare. Remove the role ignore from what this job changes, " +
 				"or give another job",
-			c.system.Loaded().File,
 		)
 	}
 	if len(compared) == 0 {
@@ -110,10 +109,6 @@ func (c *calibrator) checkComparable(e oracle.CalibrationData, points []plan.Poi
 		}
 	}
 	c.noteSidecars(baseline)
-	sends := func(s scenario.Step) bool { return s.Kind == "send" }
-	if c.options.Scenario != nil && slices.ContainsFunc(c.options.Scenario.Steps, sends) {
-		c.notTested("a client that sends its request again (give the request as --job)")
-	}
 	return nil
 }
 

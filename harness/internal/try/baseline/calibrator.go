@@ -62,17 +62,14 @@ func (c *calibrator) setting() config.Setting {
 }
 
 // calibratorFor returns a calibrator for the named job. before is the job's predecessor, or nil.
-func (in Input) calibratorFor(name string, before *Job) (_ *calibrator, err error) {
+func (in Input) calibratorFor(name string, before *Job) *calibrator {
 	c := in.newCalibrator(in.Setting)
-	c.isDiscovering = true
-	if c.job, err = c.options.JobNamed(name); err != nil {
-		return nil, project.NeedsInput{Reason: err}
-	}
+	c.isDiscovering, c.job = true, c.system.JobNamed(name)
 	if before != nil {
 		c.job.After = append(slices.Clone(before.Setting.Job.After), before.Setting.Job.Named())
-		c.before = before.Calibration.Experiments.Baseline
+		c.before = before.Calibration.Data.Baseline
 	}
-	return c, nil
+	return c
 }
 
 // begin runs the programs without a job (the idle run) and then with one (the baseline run), and returns an error if
@@ -87,7 +84,7 @@ func (c *calibrator) begin(ctx context.Context, earlier *idleBehavior) (_ Calibr
 	if err != nil {
 		return Calibration{}, err
 	}
-	e := c.experimentsOf(c.idleRun, baseline)
+	e := c.dataOf(c.idleRun, baseline)
 	pl := plan.New(c.job, c.system.Loaded, e)
 	err = cmp.Or(c.checkPayments(baseline.History, pl.Heartbeats), c.checkOutcome(e.Baseline, c.idleRun))
 	if err != nil {
@@ -98,7 +95,7 @@ func (c *calibrator) begin(ctx context.Context, earlier *idleBehavior) (_ Calibr
 	c.notTested(c.embeddedStoreGaps(baseline)...)
 	c.logf("it %s", describeWork(pl.Points))
 	c.deadline = c.executor.Measured().Deadline
-	return Calibration{Experiments: e, FirstRun: first, idle: withoutJob}, nil
+	return Calibration{Data: e, FirstRun: first, idle: withoutJob}, nil
 }
 
 // finish performs the calibration runs that remain after begin, and stores them in job.
@@ -106,7 +103,7 @@ func (c *calibrator) finish(ctx context.Context, job *Job) error {
 	l, s := &job.Calibration, c.setting()
 	var touching sync.WaitGroup
 	defer touching.Wait()
-	e := l.Experiments
+	e := l.Data
 	pl := plan.New(c.job, c.system.Loaded, e)
 	touching.Go(func() { l.Touched = touchedPoints(ctx, c.executor, s, job.Cache, pl) })
 	err := c.runCalibration(ctx, &e)
@@ -117,11 +114,12 @@ func (c *calibrator) finish(ctx context.Context, job *Job) error {
 	if err == nil {
 		err = c.runDeclinedPayment(ctx, pl, &e)
 	}
-	l.Experiments, l.Remarks, l.Doubts = e, c.remarks, c.doubts
+	c.doubtUnknownObjects(e.Baseline)
+	l.Data, l.Remarks, l.Doubts = e, c.remarks, c.doubts
 	return err
 }
 
-func (c *calibrator) experimentsOf(idleRun idleBehavior, baseline *runs.Observation) oracle.CalibrationData {
+func (c *calibrator) dataOf(idleRun idleBehavior, baseline *runs.Observation) oracle.CalibrationData {
 	e := oracle.CalibrationData{Noun: c.job.Noun, Views: baseline.Views, Samples: compare.Samples{
 		Start:    idleRun.start,
 		Restart:  idleRun.restart,

@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/internal/source"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/runs"
 	"lostreply/harness/internal/try/verdict"
 )
@@ -71,16 +72,7 @@ func touchedPoints(
 // on the base branch. Otherwise no injection point counts as changed.
 func HasTriedBefore(s config.Setting) bool { return savedOutlines(s) != nil || s.Git.Points != nil }
 
-// hadCall reports whether the named service call, such as "stripe.pay", is among the injection points that an earlier
-// `try` saved.
-func hadCall(s config.Setting, call string) bool {
-	lines := slices.Concat(slices.Collect(maps.Values(savedOutlines(s)))...)
-	return slices.ContainsFunc(lines, func(line string) bool {
-		return strings.Contains(line+",", ": "+call+",")
-	})
-}
-
-const pointsHeader = "# Written by `lostreply try`: the calls and writes of each job. Commit this file.\n" +
+const pointsHeader = project.PointsMarker + ": the calls and writes of each job. Commit this file.\n" +
 	"# The next try begins with the points that differ. In parentheses is a checksum of the SQL.\n"
 
 // outlinesIn parses a points file into the plan.Plan.Outline of each job, by job name. It returns nil if text is nil.

@@ -3,7 +3,6 @@ package baseline
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/runs"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file determines which database receives the job.
@@ -23,7 +23,7 @@ import (
 // findDatabase returns the first database that accepts the job's SQL in a rolled-back transaction. It defaults to the
 // first database.
 func findDatabase(ctx context.Context, j plan.Job, fx *fixture.Fixture) string {
-	names := fx.System().Databases.Names()
+	names := yaml.Names(fx.System().Databases)
 	for i := 0; i < len(names) && len(names) > 1; i++ {
 		trying := &step.SQL{Database: text(names[i]), Session: "trying", Run: "begin; " + j.SQL[0] + "; rollback"}
 		if _, err := trying.Do(ctx, fx); err == nil {
@@ -115,11 +115,6 @@ func (c *calibrator) embeddedStoreGaps(baseline *runs.Observation) (lines []stri
 			lines = append(lines, "faults at the writes to "+file+", as lostreply did not see all their commits")
 		} else if len(writes.Operations) > 0 {
 			lines = append(lines, "races, errors and power loss at the commits to "+file+", which get only crashes")
-		}
-	}
-	for _, file := range baseline.Files {
-		if c.options.Scenario != nil { // otherwise the file is temporary: see project.System.AddFiles
-			lines = append(lines, fmt.Sprintf("the rows in %s (add it to databases in system.yaml)", file.Path))
 		}
 	}
 	return lines

@@ -18,13 +18,6 @@ func Baselines(ctx context.Context, in Input) ([]Job, error) {
 	for i := range jobs {
 		jobs[i].Stage = Complete
 	}
-	// they may refer to calls made only after a fault
-	if system := in.Setting.System; system.Loaded().Invariants.Len() > 0 {
-		wasPoint := func(call string) bool { return hadCall(in.Setting, call) }
-		if err := system.KeepCallsOfFaults(wasPoint); err != nil {
-			return nil, err
-		}
-	}
 	_, err = in.checkInvariants(ctx, jobs)
 	return jobs, err
 }
@@ -43,7 +36,7 @@ type DryRun struct {
 // DryRunOf extracts the reusable part from the result of [Baselines]. It returns nil without --job, because a job can
 // only be inferred while the idle run's stores exist.
 func DryRunOf(jobs []Job) *DryRun {
-	if jobs[0].Setting.Options.Jobs.Len() == 0 {
+	if len(jobs[0].Setting.Options.Jobs.Entries) == 0 {
 		return nil
 	}
 	idle := jobs[0].Calibration.idle
@@ -52,7 +45,7 @@ func DryRunOf(jobs []Job) *DryRun {
 		StartCost: idle.startCost, Baselines: map[string]history.History{},
 	}
 	for _, job := range jobs {
-		d.Baselines[job.Setting.Job.Name] = job.Calibration.Experiments.Baseline
+		d.Baselines[job.Setting.Job.Name] = job.Calibration.Data.Baseline
 	}
 	return d
 }

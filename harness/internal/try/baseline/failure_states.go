@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/try/project"
+	"lostreply/harness/scenario/yaml"
 )
 
 // checkOutcome returns a NeedsInput error if the application recorded a failure in the baseline run, such as the status
@@ -20,9 +21,8 @@ func (c *calibrator) checkOutcome(baseline history.History, idleRun idleBehavior
 		background = idleRun.restart
 	}
 	for _, failure := range classify.Failures(baseline, background, project.KnownRoles()) {
-		argument := c.job.Prefix(": ") + strings.TrimSuffix(failure.Name+"="+failure.State, "=")
-		given, advice := c.options.Given, cmp.Or(c.jobAdvice(baseline), "\nGive a job that succeeds with --job")
-		if given != nil && slices.Contains(given.ExpectFailures, argument) {
+		state := strings.TrimSuffix(failure.Name+"="+failure.State, "=")
+		if definition, _ := yaml.Get(c.options.Jobs, c.job.Name); slices.Contains(definition.ExpectFailure, state) {
 			continue
 		}
 		if c.isInsertedByJob(failure) {
@@ -36,9 +36,8 @@ func (c *calibrator) checkOutcome(baseline history.History, idleRun idleBehavior
 			}
 			continue
 		}
-		if given != nil {
-			advice += "\nOr is that the job's purpose? Then add:  --expect-failure '" + argument + "'"
-		}
+		advice := cmp.Or(c.jobAdvice(baseline), "\nGive a job that succeeds with --job") +
+			"\nOr is that the job's purpose? Then add:  --expect-failure '" + c.job.Prefix(": ") + state + "'"
 		isWorker := func(w history.Worker) bool { return !slices.Contains(c.job.Senders, w.Program) }
 		const format = "your worker %s, although there was no fault.%s%s"
 		return project.NeedsInputf(format, failure, c.outputExcerpt(baseline, isWorker), advice)
@@ -63,11 +62,6 @@ func (c *calibrator) dataSentIn(h history.History) string {
 	var data []string
 	if c.job.Guessed == "" {
 		data = sqlLiteral.FindAllString(c.job.SQL[0], -1)
-	}
-	for _, each := range h.Steps {
-		if c.options.Scenario != nil && (each.Kind == "sql" || each.Kind == "send") {
-			data = append(data, each.Text)
-		}
 	}
 	for _, op := range h.Operations {
 		isSender := func(w history.Worker) bool { return w.WorkerID == op.WorkerID && c.isJob(w) }

@@ -15,11 +15,7 @@ import (
 
 func TestAFailureStateMayBeTheJobsPurpose(t *testing.T) {
 	options := config.Options{Log: func(string) {}}
-	options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-	system, _, err := config.Open(options, false)
-	if err != nil {
-		t.Fatal(err)
-	}
+	options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
 	for _, row := range []struct {
 		job, body, table, state, flag string
 		continues                     bool
@@ -39,11 +35,16 @@ func TestAFailureStateMayBeTheJobsPurpose(t *testing.T) {
 		{job: "insert into reports (error) values (null)", state: "error"},
 		{body: "status=failed", table: "pgboss.job", state: "failed"},
 	} {
-		options.Given = &scenario.Try{ExpectFailures: scenario.Strings{row.flag}}
-		job := plan.NewJob("sms", []string{cmp.Or(row.job, "curl")}, nil)
-		c := &calibrator{options: options, system: system, job: job}
-		err := c.checkOutcome(history.History{
-			Workers:    []history.Worker{{Program: plan.ProgramOfJob("sms")}},
+		flags := options
+		flags.Flags.Jobs, _ = project.ParseJobs([]string{"sms: " + cmp.Or(row.job, "curl"), "other: curl"})
+		flags.Flags.Failures = strings.FieldsFunc(row.flag, func(r rune) bool { return r == ',' })
+		system, err := config.Open(&flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &calibrator{options: flags, system: system, job: system.JobNamed("sms")}
+		err = c.checkOutcome(history.History{
+			Workers:    []history.Worker{{Program: scenario.ProgramOfJob("sms")}},
 			Operations: []*history.Operation{{Sent: &history.Sent{Body: row.body}}},
 			Effects: []history.Effect{{
 				Kind: history.RowEffect, Object: cmp.Or(row.table, "texts"), ID: "1",
@@ -57,7 +58,9 @@ func TestAFailureStateMayBeTheJobsPurpose(t *testing.T) {
 }
 
 func TestOnlyTheJobsOwnRowMayBeginAsFailed(t *testing.T) {
-	c := &calibrator{job: plan.NewJob("remind", []string{"insert into payments (status) values ('failed')"}, nil)}
+	c := &calibrator{
+		job: plan.NewJob("remind", scenario.Job{SQL: "insert into payments (status) values ('failed')"}, nil),
+	}
 	for failure, want := range map[classify.Failure]bool{
 		{Name: "payments.status", State: "failed", IsInitial: true}:  true,
 		{Name: "payments.status", State: "failed"}:                   false,

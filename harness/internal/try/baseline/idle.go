@@ -70,7 +70,7 @@ func (c *calibrator) learnIdle(ctx context.Context, earlier *idleBehavior) (idle
 			main.Kind.Name,
 		)
 	}
-	if len(idleRun.addresses) > 0 && c.options.Scenario == nil {
+	if len(idleRun.addresses) > 0 {
 		c.orderWorkers(idleRun.listening)
 		wasExternal, changeErr := c.system.AddAddresses(idleRun.addresses)
 		if changeErr != nil {
@@ -86,9 +86,6 @@ func (c *calibrator) learnIdle(ctx context.Context, earlier *idleBehavior) (idle
 	if errors.As(err, new(project.NeedsInput)) && hasStarted && c.system.AddRedis() {
 		idleRun, err = c.runIdle(ctx)
 	}
-	if err == nil && c.options.Scenario != nil {
-		idleRun, err = c.findSenders(ctx, idleRun)
-	}
 	if err == nil && idleRun.lacksArchive {
 		_, err = c.runStartup(ctx)
 	}
@@ -98,7 +95,7 @@ func (c *calibrator) learnIdle(ctx context.Context, earlier *idleBehavior) (idle
 // hasOneSQLDatabase reports whether the job's default database is the only one, and accepts SQL.
 func (c *calibrator) hasOneSQLDatabase() bool {
 	main, _ := c.system.Loaded().StoreOf(text(c.job.Database))
-	return c.system.Loaded().Databases.Len() == 1 && main.Kind != nil && main.Kind.SQL
+	return len(c.system.Loaded().Databases.Entries) == 1 && main.Kind != nil && main.Kind.SQL
 }
 
 const (
@@ -130,7 +127,7 @@ func (c *calibrator) runIdle(ctx context.Context) (idleRun idleBehavior, err err
 		return nil
 	})
 	guess := runs.Probe(func(ctx context.Context, fx *fixture.Fixture) (err error) {
-		if h := fx.History(); !c.job.IsAdded() && c.options.Scenario == nil {
+		if h := fx.History(); !c.job.IsAdded() {
 			h.Start, h.RealTime = fx.Time.Start, c.date.IsZero()
 			h.Effects = slices.Concat(h.Effects, fx.Stores.AllEffects(ctx))
 			_, restart := middle.Split(h.WithKnownReads())
@@ -146,9 +143,6 @@ func (c *calibrator) runIdle(ctx context.Context) (idleRun idleBehavior, err err
 	})
 	r, err := c.run(ctx, func(s *plan.Script) {
 		s.Open()
-		if c.options.Scenario != nil { // any program may submit a job on each start, so rerun only the last
-			s.Job.Workers = s.Job.Workers[len(s.Job.Workers)-1:]
-		}
 		s.AwaitQuiescence()
 		s.Steps = append(s.Steps, listeners.Step())
 		s.Settle()
@@ -156,7 +150,7 @@ func (c *calibrator) runIdle(ctx context.Context) (idleRun idleBehavior, err err
 		for _, worker := range c.job.Workers {
 			s.Add("start", worker)
 		}
-		if len(c.options.Programs) > 1 {
+		if len(c.options.Workers) > 1 {
 			s.AwaitQuiescence()
 			s.Steps = append(s.Steps, sameAgain.Step())
 		}
@@ -180,7 +174,7 @@ func (c *calibrator) noteStart(fx *fixture.Fixture, idleRun *idleBehavior) {
 		if len(worker.Ports()) > 0 {
 			idleRun.listening = append(idleRun.listening, worker.Program)
 		}
-		if len(worker.Ports()) > 0 && len(c.options.Programs) > 1 {
+		if len(worker.Ports()) > 0 && len(c.options.Workers) > 1 {
 			idleRun.addresses[worker.Program] = worker.Ports()
 		}
 		for _, port := range worker.Ports() {
@@ -245,24 +239,4 @@ func (c *calibrator) guessJobs(
 		}
 	}
 	return guesses, err
-}
-
-// findSenders identifies the programs in a user's scenario that submit a job on every start, and excludes them from the
-// programs under test.
-func (c *calibrator) findSenders(ctx context.Context, idleRun idleBehavior) (idleBehavior, error) {
-	var senders []string
-	for _, worker := range idleRun.restart.Workers {
-		changes := idleRun.restart.Of(worker.WorkerID).Any(func(op *history.Operation) bool {
-			isKnownWrite := op.Access == history.Changes || len(op.Writes) > 0
-			return plan.IsChange(op) && (isKnownWrite || op.Kind == history.PeerCall)
-		})
-		if worker.Crashed() || worker.Succeeded() && changes {
-			senders = append(senders, worker.Program)
-		}
-	}
-	if rest := c.job.WithoutSenders(senders); len(senders) > 0 && len(rest.Workers) > 0 {
-		c.job = rest
-		return c.runIdle(ctx)
-	}
-	return idleRun, nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/scenario/yaml"
 )
 
 // checkInvariants returns an error if an invariant can't be evaluated on a baseline run. For each invariant that no job
@@ -13,7 +14,7 @@ import (
 func (in Input) checkInvariants(ctx context.Context, jobs []Job) (notTested []string, _ error) {
 	system := in.Setting.System
 	for i, job := range jobs {
-		baseline := &jobs[i].Calibration.Experiments.Baseline
+		baseline := &jobs[i].Calibration.Data.Baseline
 		hasProblem := func(result history.Invariant) bool { return result.Problem != "" }
 		// The invariant may read a store that was only discovered with a later job, so evaluate it again.
 		if len(jobs) > 1 && slices.ContainsFunc(baseline.Invariants, hasProblem) {
@@ -27,8 +28,8 @@ func (in Input) checkInvariants(ctx context.Context, jobs []Job) (notTested []st
 			return nil, err
 		}
 	}
-	for _, name := range system.Loaded().Invariants.Names() {
-		if !slices.ContainsFunc(jobs, func(j Job) bool { return j.Calibration.Experiments.Exercises(name) }) {
+	for _, name := range yaml.Names(system.Loaded().Invariants) {
+		if !slices.ContainsFunc(jobs, func(j Job) bool { return j.Calibration.Data.Exercises(name) }) {
 			in.Setting.Options.Log(fmt.Sprintf("no job changes anything that the invariant %q reads", name))
 			notTested = append(notTested, fmt.Sprintf("the invariant %q, as no job changes what it reads", name))
 		}

@@ -36,11 +36,11 @@ const (
 
 // Calibration holds a job's fault-free runs, and the warnings and measurements derived from them.
 type Calibration struct {
-	Experiments oracle.CalibrationData
-	Remarks     render.Remarks
-	Doubts      []string // problems that make the verdict inconclusive
-	FirstRun    FirstRun
-	Touched     []int // IDs of the injection points with changed code on their call stack
+	Data     oracle.CalibrationData
+	Remarks  render.Remarks
+	Doubts   []string // problems that make the verdict inconclusive
+	FirstRun FirstRun
+	Touched  []int // IDs of the injection points with changed code on their call stack
 
 	idle idleBehavior // reused by the next job: see learnIdle
 }
@@ -76,7 +76,7 @@ func Plans(jobs []Job) (plans []*plan.Plan) {
 	var calibrated []*plan.Plan
 	guesses := severitiesOf(jobs)
 	for i, job := range jobs {
-		e, system := job.Calibration.Experiments, job.Setting.System
+		e, system := job.Calibration.Data, job.Setting.System
 		e.Known, e.Rivals = system.Knowledge(), nil
 		if job.Stage != Complete {
 			e.Later = e.Baseline // a stand-in that affects only the order of the faults
@@ -102,7 +102,7 @@ func severitiesOf(jobs []Job) []classify.Ratings {
 	all := make([]classify.Ratings, len(jobs))
 	for i, job := range jobs {
 		if job.Stage == Complete && len(jobs) > 1 {
-			samples := job.Calibration.Experiments.Samples
+			samples := job.Calibration.Data.Samples
 			samples.Known = job.Setting.System.Knowledge()
 			all[i] = classify.Rate(compare.Learn(samples))
 		}

@@ -85,8 +85,8 @@ func (in Input) runJobsFirst(ctx context.Context) (earlyRuns, error) {
 func (in Input) learnStartup(ctx context.Context) (*idleBehavior, error) {
 	options := in.Setting.Options
 	needsIdleRun := func(name string) bool {
-		job, err := options.JobNamed(name)
-		return err != nil || job.Command == "" || job.HasSQL()
+		job := in.Setting.System.JobNamed(name)
+		return job.Command == "" || job.HasSQL()
 	}
 	if !in.JobsFirst || slices.ContainsFunc(options.InOrder(), needsIdleRun) {
 		return nil, nil
@@ -94,10 +94,7 @@ func (in Input) learnStartup(ctx context.Context) (*idleBehavior, error) {
 	if in.DryRun != nil {
 		return in.DryRun.idle(), nil
 	}
-	c, err := in.calibratorFor(options.InOrder()[0], nil)
-	if err != nil {
-		return nil, err
-	}
+	c := in.calibratorFor(options.InOrder()[0], nil)
 	startup, err := c.runStartup(ctx)
 	if startup == nil || err != nil {
 		return nil, in.Setting.WrapError(err)
@@ -112,11 +109,8 @@ func (in Input) learnStartup(ctx context.Context) (*idleBehavior, error) {
 func (in Input) earlyCalibrators(listening []string) (all []*calibrator, _ error) {
 	options, jobOf := in.Setting.Options, map[string]*Job{}
 	for _, name := range options.InOrder() {
-		c, err := in.calibratorFor(name, jobOf[options.After[name]])
-		if err == nil {
-			err = c.useServers(listening)
-		}
-		if err != nil {
+		c := in.calibratorFor(name, jobOf[options.Predecessor(name)])
+		if err := c.useServers(listening); err != nil {
 			return nil, err
 		}
 		all, jobOf[name] = append(all, c), &Job{Setting: c.setting()}
@@ -127,10 +121,7 @@ func (in Input) earlyCalibrators(listening []string) (all []*calibrator, _ error
 // runEarlyIdle runs the programs without a job. If a program fails or its ports differ from those in startup, it
 // returns nil and no error, so that learnIdle can retry with another configuration.
 func (in Input) runEarlyIdle(ctx context.Context, startup idleBehavior) (*idleBehavior, error) {
-	c, err := in.calibratorFor(in.Setting.Options.InOrder()[0], nil)
-	if err != nil {
-		return nil, err
-	}
+	c := in.calibratorFor(in.Setting.Options.InOrder()[0], nil)
 	c.orderWorkers(startup.listening)
 	idleRun, err := c.runIdle(ctx)
 	if errors.As(err, new(project.NeedsInput)) || !reflect.DeepEqual(idleRun.addresses, startup.addresses) {

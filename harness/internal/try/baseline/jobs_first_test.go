@@ -12,9 +12,9 @@ import (
 
 func TestAnEarlyRunCountsOnlyIfItsAssumptionsHold(t *testing.T) {
 	var options config.Options
-	options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-	options.Ignore = scenario.Places{{Host: "statsd", Port: 8125}}
-	system, _, err := config.Open(options, false)
+	options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
+	options.Flags.Ignore = scenario.Places{{Host: "statsd", Port: 8125}}
+	system, err := config.Open(&options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ const nearDate = runs.OtherDate - 365*24*time.Hour
 // --setup. A second setup reveals more nondeterministic values, so the list is empty if the setup is fast or has
 // already run for that date.
 func (c *calibrator) pauses() []time.Duration {
-	if c.date.IsZero() || !c.options.HasSetup() {
+	if c.date.IsZero() || !c.options.HasSetup {
 		return nil
 	}
 	if !c.hadSlowSetup(c.date) || c.hadSlowSetup(c.date.Add(runs.OtherDate)) {

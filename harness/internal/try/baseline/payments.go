@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // checkPayments returns a NeedsInput error if the baseline run's webhooks fail, or if the buyer's payment has no
@@ -52,7 +53,7 @@ func (c *calibrator) checkPayments(h history.History, heartbeats plan.Heartbeats
 // ignoredPurchaseAdvice says why no webhook may have made the program act on a purchase.
 func (c *calibrator) ignoredPurchaseAdvice(h history.History, purchase *history.Operation) string {
 	name, system := purchase.To, c.system.Loaded()
-	service, _ := system.Services.Get(name)
+	service, _ := yaml.Get(system.Services, name)
 	var events []string
 	for _, op := range plan.Deliveries(h) {
 		event := fmt.Sprintf("%s (status %d)", op.Webhook.Type, op.Status)
@@ -188,7 +189,7 @@ func (c *calibrator) bodyAdvice(op *history.Operation, name string, service scen
 // hasVariable reports whether a variable that a program may read matches any pattern: see scenario.System.ValuesOf.
 func (c *calibrator) hasVariable(program string, patterns []string) bool {
 	system := c.system.Loaded()
-	definition, _ := system.Programs.Get(program)
+	definition, _ := yaml.Get(system.Programs, program)
 	var environment []string
 	for _, each := range definition.Env.Entries {
 		environment = append(environment, each.Name+"="+each.Value.Value)
@@ -224,7 +225,7 @@ func (c *calibrator) noteMissingAmounts(h history.History, name string, service 
 func (c *calibrator) noteUntestedPayment(h history.History, name string, service scenario.Service) {
 	var offers, pays bool
 	for _, op := range h.Where(plan.IsServiceChange).Calls(name) {
-		call, _ := service.Calls.Get(op.Call.Name)
+		call, _ := yaml.Get(service.Calls, op.Call.Name)
 		offers = offers || call.Does == scenario.DoesOffer
 		takesMoney := call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
 		pays = pays || takesMoney || op.Call.Subscription != nil

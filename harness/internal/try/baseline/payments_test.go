@@ -23,9 +23,9 @@ func TestAnEndpointWithTheWrongSenders(t *testing.T) {
 		{address: "localhost:1/hooks", rejected: "PayPal", want: "--webhook SERVICE=ADDRESS"},
 	} {
 		options := config.Options{Log: func(string) {}}
-		options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-		options.Webhooks = []string{row.address}
-		system, _, err := config.Open(options, false)
+		options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
+		options.Flags.Webhooks = []string{row.address}
+		system, err := config.Open(&options)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,8 +56,8 @@ func checkAcme(t *testing.T, h history.History, webhooks ...string) string {
 	const service = `{name: Acme, host: api.acme.example, unit: minor, webhooks: {sign: github, secret: ACME_SECRET},
   calls: {refund: {post: /refunds, does: refund, amount: sum.value}}}`
 	options := config.Options{Log: func(string) {}}
-	options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-	options.Webhooks = webhooks
+	options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
+	options.Flags.Webhooks = webhooks
 	file := filepath.Join(options.Folder, serviceFile("acme"))
 	if err := os.Mkdir(filepath.Dir(file), 0o755); err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func checkAcme(t *testing.T, h history.History, webhooks ...string) string {
 	if err := os.WriteFile(file, []byte(service), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	system, _, err := config.Open(options, false)
+	system, err := config.Open(&options)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -94,7 +94,7 @@ func checkAll(ctx context.Context, executor runs.Executor, jobs []Job) error {
 // checkPoints repeats the baseline run, and returns the plan for the saved one. It returns ErrDiffers if the injection
 // points or the final state have changed.
 func (j Job) checkPoints(ctx context.Context, executor runs.Executor) (*plan.Plan, error) {
-	s, e := j.Setting, j.Calibration.Experiments
+	s, e := j.Setting, j.Calibration.Data
 	again, err := j.repeatBaseline(ctx, executor)
 	if err != nil {
 		return nil, err
@@ -124,7 +124,7 @@ func (j Job) repeatBaseline(ctx context.Context, executor runs.Executor) (histor
 
 // checkTwoJobs repeats the two-job run, if there is one. It returns ErrDiffers if the final state has changed.
 func (j Job) checkTwoJobs(ctx context.Context, executor runs.Executor) error {
-	if len(j.Calibration.Experiments.Two.Workers) == 0 {
+	if len(j.Calibration.Data.Two.Workers) == 0 {
 		return nil
 	}
 	r, err := executor.Run(ctx, j.Setting, (*plan.Script).OpenTwo, nil)
@@ -140,7 +140,7 @@ func (j Job) checkFinalState(r *runs.Observation, err error, hasTwoJobs bool) er
 	if err != nil {
 		return err
 	}
-	e := j.Calibration.Experiments
+	e := j.Calibration.Data
 	e.Known = j.Setting.System.Knowledge()
 	if r.Problem != "" || !oracle.Learn(e).EndsLikeBaseline(r.History, hasTwoJobs) {
 		return ErrDiffers

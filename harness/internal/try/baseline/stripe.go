@@ -26,8 +26,8 @@ func (in Input) calibrateStripeJobs(
 	all, events := slices.Clone(jobs), stripeEvents{}
 	for i, job := range jobs {
 		s, user := job.Setting, &all[i].Calibration
-		events.note(plan.New(s.Job, s.System.Loaded, job.Calibration.Experiments))
-		followers := plan.StripeJobsAfter(s.Job, job.Calibration.Experiments)
+		events.note(plan.New(s.Job, s.System.Loaded, job.Calibration.Data))
+		followers := plan.StripeJobsAfter(s.Job, job.Calibration.Data)
 		if len(followers) == 0 {
 			continue
 		}
@@ -90,9 +90,9 @@ func (in Input) calibrateFollowers(
 			c.before = baselines[before].History
 		}
 		next := &Job{Setting: c.setting(), Stage: Complete}
-		next.Calibration.Experiments = c.experimentsOf(user.Calibration.idle, baselines[at])
+		next.Calibration.Data = c.dataOf(user.Calibration.idle, baselines[at])
 		next.Calibration.FirstRun.Took = baselines[at].Took
-		pl := plan.New(c.job, c.system.Loaded, next.Calibration.Experiments)
+		pl := plan.New(c.job, c.system.Loaded, next.Calibration.Data)
 		if c.rejectsFollower(baselines[at], &user.Calibration) {
 			continue
 		}
@@ -128,7 +128,7 @@ func (in Input) runFollowers(
 	group.SetLimit(in.Executor.Measured().Parallel)
 	for i, each := range followers {
 		c := in.newCalibrator(user.Setting)
-		c.job, c.isDiscovering, c.before = each, false, user.Calibration.Experiments.Baseline
+		c.job, c.isDiscovering, c.before = each, false, user.Calibration.Data.Baseline
 		calibrators = append(calibrators, c)
 		c.options.Stage("running Stripe-initiated jobs without a fault")
 		group.Go(func() (err error) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/runs"
@@ -54,11 +56,52 @@ func (c *calibrator) checkBaseline(r *runs.Observation, idleRun idleBehavior) er
 		if err := c.checkRequests(r, idleRun); err != nil {
 			return err
 		}
+		if work := timersWorkIn(r.History, idleRun); work != nil {
+			return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker handles the job, but a timer does "+
+				"the same work without it, such as %s. So `try` can't tell what belongs to the job.\n"+
+				"Not tested: faults in periodic work. Write a searching scenario (%s)",
+				plan.LabelOf(work), plan.PeriodicRecipe)}}
+		}
 		reason := fmt.Errorf("your worker ignored the job. Add one that it handles: "+
 			"--job \"insert into …\"%s%s", idleRun.requestAdvice(), c.outputExcerpt(r.History, anyWorker))
 		return ignoredJob{project.NeedsInput{Reason: reason}}
 	}
 	return nil
+}
+
+// timersWorkIn returns a change that the programs make right after the job, but only much later without it, or nil.
+func timersWorkIn(h history.History, idleRun idleBehavior) *history.Operation {
+	isEarly := func(op *history.Operation) bool { return op.Request.Time <= 2*step.FirstQuiet }
+	for _, op := range h.Where(plan.IsChange).Where(isEarly).Operations {
+		alike := idleRun.start.Where(func(other *history.Operation) bool {
+			return plan.IsChange(other) && other.Command == op.Command && other.Shape() == op.Shape()
+		})
+		if len(alike.Operations) > 0 && !alike.Any(isEarly) {
+			return op
+		}
+	}
+	return nil
+}
+
+// doubtUnknownObjects makes the verdict inconclusive if the job fetches an object that no call has created, and then changes
+// nothing at that service. Its faults would then test only the handling of that error. A program that creates the
+// object after such a lookup is fine.
+func (c *calibrator) doubtUnknownObjects(h history.History) {
+	for _, read := range h.Operations {
+		if read.Call == nil || !read.Call.Recalled || read.Call.Status != http.StatusNotFound {
+			continue
+		}
+		id := cmp.Or(read.Call.Ref, path.Base(read.Object))
+		explainsIt := func(op *history.Operation) bool {
+			hasSucceeded := op.Call != nil && op.To == read.To && scenario.IsSuccess(op.Call.Status)
+			return hasSucceeded && (op.ID > read.ID && op.MayChange() || strings.Contains(op.Call.Reply, id))
+		}
+		if !h.Any(explainsIt) {
+			const format = "%s: without a fault, the job fetches %s, which the fake has never issued, and gets 404. " +
+				"Create it in the job, or give its object `assume` in a service file"
+			c.doubts = append(c.doubts, fmt.Sprintf(format, read.Server, id))
+		}
+	}
 }
 
 func anyWorker(history.Worker) bool { return true }
@@ -128,11 +171,11 @@ func (c *calibrator) setupAdvice(h history.History, problem string) string {
 	lacksTable := slices.ContainsFunc(texts, noTable.MatchString) || h.Any(func(op *history.Operation) bool {
 		return slices.Contains([]string{"42P01", "42S02"}, op.Reply.ErrorCode) // the SQLSTATEs of PostgreSQL and MySQL
 	})
-	if c.options.HasSetup() || c.options.Scenario != nil || !lacksTable {
+	if c.options.HasSetup || !lacksTable {
 		return ""
 	}
 	advice := "\nA table is missing. Say how to create your tables: --setup 'npm run migrate'"
-	if c.options.Application != nil {
+	if c.options.HasCompose {
 		advice += ", or --setup SERVICE"
 	}
 	return advice
@@ -214,7 +257,7 @@ func (c *calibrator) checkRequests(baseline *runs.Observation, idleRun idleBehav
 
 // isJob reports whether w is the process of the --job command.
 func (c *calibrator) isJob(w history.Worker) bool {
-	return c.options.Scenario == nil && slices.Contains(c.job.Senders, w.Program)
+	return slices.Contains(c.job.Senders, w.Program)
 }
 
 // hasFailedJob reports whether the --job command exited with an error. This matters only in fault-free runs: a test
@@ -246,11 +289,8 @@ func (i idleBehavior) logs(line string) bool {
 // answerAdvice suggests an --answer flag for the last response that a fake invented. The hint starts with a newline, or
 // is empty.
 func (c *calibrator) answerAdvice(h history.History) string {
-	if c.options.Scenario != nil {
-		return ""
-	}
 	for _, op := range slices.Backward(h.Operations) {
-		if op.Call == nil || op.Story != "" || c.system.StubFor(op.Command) != "" {
+		if op.Call == nil || op.Story != "" || c.system.IsStubbed(op) {
 			continue
 		}
 		if c.system.InventsResponse(op) || op.Call.Kind == history.ReadCall && op.Access == history.Reads {

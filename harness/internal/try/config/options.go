@@ -17,8 +17,12 @@ import (
 
 // Options holds the command-line options and progress callbacks of a `try` session.
 type Options struct {
-	project.Spec
+	// Flags is what the command line says about the system. [Open] derives Subject from it and from system.yaml.
+	Flags project.Flags `json:"-"`
+	project.Subject
 	render.Output
+	// Variant names the variant of the system to test; empty for none.
+	Variant string
 	// MaxFaults limits the number of faults; 0 means no limit.
 	MaxFaults int
 	// Time is the time budget, counted from the end of the setup. No new fault starts after it. 0 means no limit.
@@ -42,6 +46,8 @@ type Options struct {
 	ListFaults bool
 	// Log receives progress messages for the user. It may be called from any goroutine.
 	Log func(text string) `json:"-"`
+	// Show is like Log, for lines that must not be wrapped or prefixed.
+	Show func(text string) `json:"-"`
 	// Found is called as soon as a finding is confirmed, from any goroutine. Later faults may extend the finding.
 	Found func(render.Finding) `json:"-"`
 	// Unfinished is like Found, for a provisional finding: the job is incomplete after one virtual day, and the 32-day
@@ -75,6 +81,12 @@ func (o Options) Excludes(p plan.Planned) bool {
 	return slices.Contains(o.Skip, p.Name) || o.Skips(kind)
 }
 
+// NeedsAll reports whether a planned fault is left out for lack of --all.
+func (o Options) NeedsAll(p plan.Planned) bool {
+	isNamed := p.IsRare && slices.Contains(o.Only, p.Name)
+	return p.Round == plan.Extra && !o.All && !isNamed
+}
+
 // Skips reports whether Only or Skip filters out a kind of fault.
 func (o Options) Skips(kind string) bool {
 	return slices.Contains(o.Skip, kind) || len(o.Only) > 0 && !slices.Contains(o.Only, kind)
@@ -90,21 +102,25 @@ func (o Options) CheckKinds() error {
 	return nil
 }
 
-// Open opens the output directory and builds the system description that all jobs share. If only the second step fails,
-// it still returns the directory, so that the caller can restore it.
-func Open(o Options, isRejudging bool) (*project.System, *project.Dir, error) {
-	dir, err := project.OpenDir(o.Folder, o.Scenario, isRejudging)
+// Open builds the system description that all jobs share, and sets o.Subject. It returns a NeedsInput error if a file
+// or a flag is invalid.
+func Open(o *Options) (*project.System, error) {
+	dir, err := project.OpenDir(o.Folder, len(o.Flags.Programs) == 0)
 	if err != nil {
-		return nil, nil, project.NeedsInput{Reason: err}
+		return nil, project.NeedsInput{Reason: err}
 	}
-	if len(o.OpenAPI) > 0 && !isRejudging {
-		o.Stage("reading " + strings.Join(o.OpenAPI, " and "))
+	if len(o.Flags.OpenAPI) > 0 {
+		o.Stage("reading " + strings.Join(o.Flags.OpenAPI, " and "))
 	}
-	system, err := project.NewSystem(o.Spec, dir, isRejudging)
+	system, err := project.Open(dir, o.Flags)
 	if err != nil {
-		return nil, dir, project.NeedsInput{Reason: err}
+		return nil, project.NeedsInput{Reason: err}
 	}
-	return system, dir, nil
+	if variants := system.Loaded().VariantNames(); o.Variant != "" && !slices.Contains(variants, o.Variant) {
+		return nil, project.NeedsInputf("%s", yaml.Unknown("variant", o.Variant, variants))
+	}
+	o.Subject = system.Subject
+	return system, nil
 }
 
 // CacheKey returns the path that identifies the session's run cache.

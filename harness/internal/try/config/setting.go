@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -76,6 +77,13 @@ func NewSetting(o Options, system *project.System) Setting {
 	return Setting{Options: o, System: system, Deadline: firstDeadline}
 }
 
+// UseVirtualClock sets Date to the system's `clock.start`, or else to a time of today.
+func (s *Setting) UseVirtualClock() {
+	if s.Date = s.System.Loaded().Clock.Start.UTC(); s.Date.IsZero() {
+		s.Date = scenario.StartOfRunsOn(realtime.Now())
+	}
+}
+
 // Logf prints a progress message, prefixed with the job's name and with secrets redacted.
 func (s Setting) Logf(format string, arguments ...any) {
 	s.Options.Log(s.Job.Prefix(": ") + s.System.Conceal(fmt.Sprintf(format, arguments...)))
@@ -99,14 +107,11 @@ func (s Setting) WrapError(err error) error {
 // call.
 func (s *Setting) OrderWorkers(servers []string) {
 	s.Job.Servers = servers
-	if s.Options.Scenario != nil {
-		return
-	}
 	s.Job.Workers = plan.ServersFirst(s.Job.Workers, servers)
 	for _, worker := range s.Job.Workers {
 		// Don't wait for readiness: another job may have defined that as listening on a port, and by then the worker
 		// may already be processing this job.
-		worker.Early = s.Options.Jobs.Len() > 1 && !s.Job.Requests
+		worker.Early = len(s.Options.Jobs.Entries) > 1 && !s.Job.Requests
 	}
 }
 
@@ -117,7 +122,7 @@ const Patience = 5 * time.Minute
 // ScenarioOf builds a scenario from the steps that write adds, followed by one virtual day for the workers to finish.
 func (s Setting) ScenarioOf(write func(*plan.Script)) *scenario.Scenario {
 	script := &plan.Script{Job: s.Job}
-	if s.System.Loaded().Databases.Len() < 2 {
+	if len(s.System.Loaded().Databases.Entries) < 2 {
 		script.Job.Database = ""
 	}
 	write(script)
@@ -138,11 +143,6 @@ func (s Setting) ScenarioOf(write func(*plan.Script)) *scenario.Scenario {
 	if s.Job.IsSlow {
 		result.MaxWait = plan.SlowJobTime
 	}
-	if s.Options.Scenario != nil {
-		result.Clock, result.Services = s.Options.Scenario.ClockOf(), s.Options.Scenario.Services
-	}
-	if result.Clock.Start.IsZero() {
-		result.Clock.Start = s.Date
-	}
+	result.Clock.Start = s.Date
 	return result
 }

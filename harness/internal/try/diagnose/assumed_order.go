@@ -10,23 +10,15 @@ import (
 
 var assumedOrder = Mistake{
 	Name: "assumed-order",
-	check: func(r *analysis) *Diagnosis {
-		if r.skipsLateCommit() {
-			return causedBy(SkipsLateCommit)
-		}
+	Why:  "events can arrive in any order, but the result depends on the usual one",
+	Fix: "treat an event only as a hint: lock the row, fetch the current state from the sender, and store that. " +
+		"Or compare the events' versions, ignore an older one, and fail one that is too early",
+	// Two events arrive in the other order, and the last write differs or is missing.
+	pattern: func(r *analysis) *Diagnosis {
 		if r.duplicate != nil || !r.endsWithOldEvent() && !r.hasSwappedEvents() {
 			return nil
 		}
-		relevant := r.affecting(r.changes)
-		if len(relevant) == 0 || len(relevant) < len(r.affecting(r.expected)) {
-			return causedBy(DropsEarlyEvent, r.lastAffecting())
-		}
-		isWebhook := func(op *history.Operation) bool { return op.Webhook != nil }
-		webhook, remedy := first(r.History.Operations, isWebhook), UsualFix
-		if webhook != nil { // Stripe creates several events in the same second
-			remedy = FetchCurrentState
-		}
-		return causedBy(LastEventWins, r.lastAffecting()).about(webhook).fixedBy(remedy)
+		return matched(r.lastAffecting())
 	},
 	Page: Page{
 		Summary: "Events or commits arrive in a different order than the code expects",
@@ -73,31 +65,6 @@ func (r *analysis) hasOtherOrder() bool {
 	}
 	got, usual := types(r.History), types(r.Baseline)
 	return r.target != nil || len(usual) == 0 || !slices.Equal(got[:min(len(got), len(usual))], usual)
-}
-
-// skipsLateCommit reports whether a job was committed after a later job had been processed, and no worker has started a
-// job since that commit.
-func (r *analysis) skipsLateCommit() bool {
-	at := slices.IndexFunc(r.History.Steps, func(s history.Step) bool {
-		releasesSender := s.Kind == "release" && r.target != nil && r.isSender(r.target)
-		return s.Kind == "sql" && s.Text == "commit" || releasesSender
-	})
-	hasOtherCause := r.anomaly.Kind == oracle.Twice || r.anomaly.Shape == oracle.Merged
-	if r.RunKind != oracle.Race || hasOtherCause || at < 0 {
-		return false
-	}
-	committed := r.History.Steps[at].After
-	insert := first(r.Baseline.Operations, func(op *history.Operation) bool { return op.ID == r.Point })
-	if insert != nil && insert.Verb == "insert" { // a request inserts the job
-		polls := plan.PollsAfter(insert, *r.CalibrationData)
-		return !r.History.Any(func(op *history.Operation) bool {
-			return op.Request.Sequence > committed && plan.FindsLike(op, polls)
-		})
-	}
-	isWork := func(c *change) bool { return !r.isSender(c.Operation) && !r.Heartbeats.Has(c.Operation) }
-	firstStep := first(r.expected, isWork)
-	begun := last(r.changes, func(c *change) bool { return firstStep != nil && countLike(firstStep, []*change{c}) > 0 })
-	return begun != nil && begun.Reply.Sequence <= committed
 }
 
 // endsWithOldEvent reports whether the retry of an older webhook overwrote the correct value from a newer one.

@@ -1,38 +1,23 @@
 package diagnose
 
-import (
-	"slices"
-
-	"lostreply/harness/internal/oracle"
-)
+import "lostreply/harness/internal/oracle"
 
 var blindRetry = Mistake{
-	Name:      "blind-retry",
+	Name: "blind-retry",
+	Why:  "$subject succeeds, but the worker has no record of that, and repeats the work",
+	Fix: "store the $job's id with the change, and look it up at $service before each retry. If you can't, commit " +
+		"the outcome as unknown before the attempt, and park the $job for review if it stays so",
 	alsoFixes: []string{"expired-lease", "check-then-act"},
-	check: func(r *analysis) *Diagnosis {
+	// A call or a commit succeeds, its reply is lost, and it is made again, here or at another service.
+	pattern: func(r *analysis) *Diagnosis {
 		if r.anomaly.Shape == oracle.Elsewhere && r.gotError() && r.wasDone() {
 			isAtOtherService := func(c *change) bool { return c.ID > r.target.ID && c.Has(r.anomaly.Expectation.Group) }
-			other := first(r.changes, isAtOtherService)
-			return causedBy(FailsOver, other.firstWrite(), r.target).about(r.target)
+			return matched(first(r.changes, isAtOtherService).firstWrite()).about(r.target)
 		}
 		if !r.isBlind() {
 			return nil
 		}
-		switch p := r.duplicate; {
-		case p.second.Call == nil:
-			return causedBy(RetriesWrite, r.pair()...).about(r.original())
-		case p.second.Call.Key != "":
-			return causedBy(KeyExpired, r.pair()...).about(r.original())
-		case r.step.Kind == "terminate":
-			return causedBy(ExitsMidJob, r.pair()...)
-		case r.anomaly.Shape == oracle.Varies && !r.forbidsRetry(r.anomaly.Subject):
-			return causedBy(ContentVaries, r.pair()...)
-		case slices.Contains(r.Keyless, r.anomaly.Subject):
-			d := causedBy(RetriesKeylessCall, r.pair()...).about(r.original())
-			d.Keyless = r.keylessCall(p.second.Operation)
-			return d
-		}
-		return causedBy(RetriesUnknownCall, r.pair()...).about(r.original())
+		return matched(r.pair()...).about(r.original())
 	},
 	Page: Page{
 		Summary: "An operation is retried although it may have succeeded",
@@ -70,5 +55,6 @@ func (r *analysis) isBlind() bool {
 		// If the keys differ, the program either considers it different work, or needs a stable key.
 		return r.wasInFlight() && r.duplicate.first.Call.Key == r.duplicate.second.Call.Key
 	}
-	return r.retriesCommit()
+	isOnlyChange := r.target == r.duplicate.first.Operation && len(r.remaining()) == 0 && r.duplicate.resent == nil
+	return isOnlyChange && !r.wasHeld() || r.retriesCommit()
 }

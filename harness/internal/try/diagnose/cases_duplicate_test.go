@@ -4,16 +4,14 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/historytest"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/try/diagnose"
 )
 
 // duplicateCases covers the diagnoses about duplicated work.
 var duplicateCases = []testCase{
 	{
 		mistake: "no-idempotency-key",
-		want:    result{cause: diagnose.MissingKey},
 		unless:  "the service has no keys",
-		then:    result{cause: diagnose.RetriesKeylessCall},
+		then:    "blind-retry",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			f.run.Keyless = either(positive, nil, []string{payCall})
@@ -23,23 +21,8 @@ var duplicateCases = []testCase{
 		},
 	},
 	{
-		mistake: "no-idempotency-key",
-		want:    result{diagnose.MissingKey, diagnose.KeyIfSupported},
-		unless:  "the service is known to support keys",
-		then:    result{cause: diagnose.MissingKey},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Twice, payCall)
-			f.run.WithoutKey = either(positive, []string{payCall}, nil)
-			f.baseline(1, charge(""), markPaid)
-			f.crashAfter(charge(""))
-			f.do(charge(""), markPaid)
-		},
-	},
-	{
 		mistake: "new-key-per-attempt",
-		want:    result{cause: diagnose.KeyPerAttempt},
 		unless:  "the retry has the same key",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			f.baseline(1, charge("a"), markPaid)
@@ -48,24 +31,8 @@ var duplicateCases = []testCase{
 		},
 	},
 	{
-		mistake: "new-key-per-attempt",
-		want:    result{cause: diagnose.KeyPerJob},
-		unless:  "the calls have different bodies",
-		then:    undiagnosed,
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Twice, payCall)
-			f.run.RunKind = oracle.Interleaving
-			resume := f.pause()
-			f.do(charge("a")).Call.Body = "amount=49"
-			resume()
-			f.do(charge("b")).Call.Body = either(positive, "amount=49", "amount=5")
-		},
-	},
-	{
 		mistake: "shared-key",
-		want:    result{cause: diagnose.KeyCollision},
 		unless:  "the keys differ",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Merged, inCall(oracle.Lost, payCall))
 			f.run.RunKind = oracle.TwoJobs
@@ -74,9 +41,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "blind-retry",
-		want:    result{cause: diagnose.FailsOver},
 		unless:  "the first service did not execute the call",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Elsewhere, inCall(oracle.Twice, payCall))
 			f.baseline(1, charge("a"))
@@ -90,9 +55,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "blind-retry",
-		want:    result{cause: diagnose.RetriesWrite},
 		unless:  "the worker reads the order before it retries",
-		then:    result{cause: diagnose.SeparateMarker},
+		then:    "split-transaction",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			f.baseline(1, book(1), markPaid)
@@ -102,9 +66,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "blind-retry",
-		want:    result{cause: diagnose.KeyExpired},
 		unless:  "the service still knows the key",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			f.baseline(1, charge("a"), markPaid)
@@ -115,38 +77,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "blind-retry",
-		want:    result{cause: diagnose.ExitsMidJob},
-		unless:  "the signal is SIGKILL",
-		then:    result{cause: diagnose.RetriesKeylessCall},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Twice, emailCall)
-			f.run.Keyless = []string{emailCall}
-			f.baseline(1, email, markPaid)
-			f.Inject(either(positive, "terminate", "kill"), f.do(email))
-			f.worker.Exit(1)
-			f.worker = f.Start("worker")
-			f.do(email, markPaid)
-		},
-	},
-	{
-		mistake: "blind-retry",
-		want:    result{cause: diagnose.ContentVaries},
-		unless:  "no duplicate is tolerated at all",
-		then:    result{cause: diagnose.RetriesKeylessCall},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Varies, inCall(oracle.Twice, emailCall))
-			f.run.Keyless = []string{emailCall}
-			f.run.Known.Keyless = either(positive, f.run.Keyless, nil)
-			f.baseline(1, email, markPaid)
-			f.crashAfter(email)
-			f.do(email, markPaid)
-		},
-	},
-	{
-		mistake: "blind-retry",
-		want:    result{cause: diagnose.RetriesKeylessCall},
 		unless:  "the worker saw the call succeed",
-		then:    result{cause: diagnose.StartsOver},
+		then:    "no-checkpoint",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, emailCall)
 			f.run.Keyless = []string{emailCall}
@@ -157,9 +89,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "blind-retry",
-		want:    result{cause: diagnose.RetriesUnknownCall},
 		unless:  "the call is a POST, which can have a key",
-		then:    result{cause: diagnose.MissingKey},
+		then:    "no-idempotency-key",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			send := charge("").with(func(op *history.Operation) { op.Verb = either(positive, "PUT", "POST") })
@@ -170,9 +101,21 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-checkpoint",
-		want:    result{cause: diagnose.StartsOver},
+		unless:  "the second email replaces another",
+		build: func(f *fixture, positive bool) {
+			f.anomaly = inCall(oracle.Twice, emailCall)
+			f.run.Keyless = []string{emailCall}
+			toBob := email.with(func(op *history.Operation) { op.Call.Ref = "bob" })
+			f.baseline(2, email, toBob)
+			f.do(email)
+			f.fail(historytest.ServiceCall(emailCall))
+			f.do(email, either(positive, toBob, nothing))
+		},
+	},
+	{
+		mistake: "no-checkpoint",
 		unless:  "the service supports keys",
-		then:    result{cause: diagnose.MissingKey},
+		then:    "no-idempotency-key",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, emailCall)
 			f.run.Keyless = either(positive, []string{emailCall}, nil)
@@ -184,9 +127,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.WebhookRepeatsRequest},
 		unless:  "the second write is not in the webhook's handler",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			f.run.RunKind = oracle.AnyOrder
@@ -199,9 +140,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.RedeliveredMessage},
 		unless:  "the message is delivered once",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			f.baseline(0, receive, book(1), ack)
@@ -210,9 +149,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.RedeliveredWebhook},
 		unless:  "the events differ",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			f.baseline(0, book(1))
@@ -222,9 +159,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.RetriedPeerCall},
 		unless:  "the baseline also has two calls",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			callWorker := func(handler action) { f.serve(f.request(), handler).Sending = 0 }
@@ -239,9 +174,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.RetriedRequest},
 		unless:  "no second row explains the second key",
-		then:    result{cause: diagnose.KeyPerAttempt},
+		then:    "new-key-per-attempt",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			f.run.Anomalies = []oracle.Anomaly{inRows(oracle.Twice, "ledger")}
@@ -253,9 +187,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "no-deduplication",
-		want:    result{cause: diagnose.RetriedRequest},
 		unless:  "the key does not come from the minor duplicate row",
-		then:    result{cause: diagnose.KeyPerAttempt},
+		then:    "new-key-per-attempt",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Twice, payCall)
 			f.run.Anomalies = []oracle.Anomaly{inRows(oracle.Twice, "ledger").AsQuestion(oracle.AboutValue)}
@@ -266,9 +199,8 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "dual-write",
-		want:    result{cause: diagnose.MarkerInOtherStore},
 		unless:  "the marker is in the same database",
-		then:    result{cause: diagnose.SeparateMarker},
+		then:    "split-transaction",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			marker := either(positive, setKey("done", 1), markPaid)
@@ -279,9 +211,7 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "split-transaction",
-		want:    result{cause: diagnose.SeparateMarker},
 		unless:  "the job writes no marker",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
 			marker := either(positive, markPaid, nothing)
@@ -292,32 +222,13 @@ var duplicateCases = []testCase{
 	},
 	{
 		mistake: "split-transaction",
-		want:    result{cause: diagnose.SeparateMarker},
-		unless:  "the row's id is sent to a service before the marker",
-		then:    undiagnosed,
+		unless:  "a call lies between the write and the marker",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Twice, "ledger")
-			notify := func(id string) action {
-				return email.with(func(op *history.Operation) { op.Call.Body = either(positive, "hello", id) })
-			}
-			f.baseline(1, book(1), notify("1"), markPaid)
+			notify := either(positive, nothing, email)
+			f.baseline(1, book(1), notify, markPaid)
 			f.crashAfter(book(1))
-			f.do(book(2), notify("2"), markPaid)
-		},
-	},
-	{
-		mistake: "split-transaction",
-		want:    result{cause: diagnose.OutsideTransaction},
-		unless:  "the write precedes the transaction",
-		then:    result{cause: diagnose.SeparateMarker},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inRows(oracle.Twice, "ledger")
-			book := plain(historytest.Statement("insert", "ledger", "insert into ledger"))
-			book = book.with(func(op *history.Operation) { op.Session, op.Reply.InTransaction = 50, false })
-			job := either(positive, []action{begin, markPaid, book, commit}, []action{book, begin, markPaid, commit})
-			f.baseline(3, job...)
-			f.crashAfter(job[:3]...)
-			f.do(job...)
+			f.do(book(2), notify, markPaid)
 		},
 	},
 }

@@ -4,16 +4,13 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
-	"lostreply/harness/internal/try/diagnose"
 )
 
 // lossCases covers the diagnoses about missing work.
 var lossCases = []testCase{
 	{
 		mistake: "dual-write",
-		want:    result{cause: diagnose.SecondWriteLost},
 		unless:  "the crash precedes both changes",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Lost, emailCall)
 			f.baseline(either(positive, 2, 1), readOrder, markPaid, email)
@@ -22,9 +19,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "dual-write",
-		want:    result{diagnose.SecondWriteLost, diagnose.RecordIntent},
 		unless:  "the first change is in the same database",
-		then:    result{cause: diagnose.PartialCommit},
+		then:    "split-transaction",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			first := either(positive, charge("a"), markPaid)
@@ -33,36 +29,9 @@ var lossCases = []testCase{
 		},
 	},
 	{
-		mistake: "dual-write",
-		want:    result{diagnose.SecondWriteLost, diagnose.GuardKeylessRetry},
-		unless:  "a duplicate email is tolerated",
-		then:    result{cause: diagnose.SecondWriteLost},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, emailCall)
-			f.run.Keyless = []string{emailCall}
-			f.run.Known.Keyless = either(positive, nil, f.run.Keyless)
-			f.baseline(1, markPaid, email)
-			f.crashAfter(markPaid)
-		},
-	},
-	{
-		mistake: "dual-write",
-		want:    result{cause: diagnose.ExitsBeforeResponse},
-		unless:  "the worker is killed",
-		then:    result{cause: diagnose.SecondWriteLost},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, payCall)
-			f.baseline(2, markPaid, charge("a"))
-			f.do(markPaid)
-			f.Inject(either(positive, "delay", "kill"), f.worker.Send(chargeRequest))
-			f.worker.Exit(0)
-		},
-	},
-	{
 		mistake: "split-transaction",
-		want:    result{cause: diagnose.PartialCommit},
 		unless:  "a call lies between the writes",
-		then:    result{cause: diagnose.SecondWriteLost},
+		then:    "dual-write",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			f.baseline(1, markPaid, either(positive, nothing, email), book(1))
@@ -71,9 +40,28 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "early-ack",
-		want:    result{cause: diagnose.RespondsBeforeCommit},
+		unless:  "the popped job is already reserved",
+		then:    "orphaned-job",
+		build: func(f *fixture, positive bool) {
+			f.anomaly = inCall(oracle.Lost, emailCall)
+			pop := setKey("queue", "empty").with(func(op *history.Operation) { op.Pops = true })
+			job, point := []action{
+				pop,
+				setKey("reserved", "job"),
+				email,
+				setKey("reserved", nil),
+			}, either(
+				positive,
+				1,
+				2,
+			)
+			f.baseline(point, job...)
+			f.crashAfter(job[:point]...)
+		},
+	},
+	{
+		mistake: "early-ack",
 		unless:  "the client has no response yet",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			f.serve(f.request())
@@ -86,36 +74,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "early-ack",
-		want:    result{cause: diagnose.UnconfirmedPublish},
-		unless:  "the publisher waits for a confirm",
-		then:    result{cause: diagnose.StopsOnError},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, emailCall)
-			f.baseline(1, publish)
-			request := message(history.Publishes)
-			request.OneWay = positive
-			f.Inject("sever", f.worker.Send(request))
-		},
-	},
-	{
-		mistake: "early-ack",
-		want:    result{cause: diagnose.NonDurableMessage},
-		unless:  "the broker does not restart",
-		then:    result{cause: diagnose.DestructivePop},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inRows(oracle.Lost, "ledger")
-			f.baseline(1, receive, book(1), ack)
-			f.crashAfter(receive)
-			if positive {
-				f.Step("database", "restart")
-			}
-		},
-	},
-	{
-		mistake: "early-ack",
-		want:    result{cause: diagnose.AcksBeforeWork},
 		unless:  "the ack follows the work",
-		then:    result{cause: diagnose.NeverReclaimed},
+		then:    "orphaned-job",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			job := either(positive, []action{receive, ack, book(1)}, []action{receive, readOrder, book(1), ack})
@@ -125,9 +85,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "early-ack",
-		want:    result{cause: diagnose.DestructivePop},
 		unless:  "the queue expects an ack",
-		then:    result{cause: diagnose.NeverReclaimed},
+		then:    "orphaned-job",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			f.baseline(2, receive, readOrder, book(1), either(positive, nothing, ack))
@@ -136,9 +95,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "orphaned-job",
-		want:    result{cause: diagnose.NeverReclaimed},
 		unless:  "the job does not come from a queue",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			take := either(positive, receive, readStock)
@@ -148,9 +105,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "orphaned-job",
-		want:    result{cause: diagnose.StaysInProgress},
 		unless:  "the worker never advances that state",
-		then:    result{cause: diagnose.SecondWriteLost},
+		then:    "dual-write",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inStatus(oracle.Stuck)
 			f.baseline(1, setStatus("running"), email, either(positive, markPaid, nothing))
@@ -159,9 +115,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "no-retry",
-		want:    result{cause: diagnose.SenderNeverRetries},
 		unless:  "the sender retries",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			request := f.Inject("sever", f.request())
@@ -172,9 +126,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "no-retry",
-		want:    result{cause: diagnose.NeverReconnects},
 		unless:  "the worker contacts the broker again",
-		then:    result{cause: diagnose.NeverReclaimed},
 		build: func(f *fixture, positive bool) {
 			f.anomaly = oracle.Anomaly{Kind: oracle.Stuck, Subject: "broker.jobs"}
 			f.baseline(1, receive, book(1), ack)
@@ -184,21 +136,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "no-retry",
-		want:    result{cause: diagnose.FailsAfterCrash},
-		unless:  "the worker survives and sees an error",
-		then:    result{cause: diagnose.FailsOnUnknown},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
-			f.baseline(1, charge("a"), markPaid)
-			either(positive, f.crashAfter, f.loseReply)(charge("a"))
-			f.do(markFailed)
-		},
-	},
-	{
-		mistake: "no-retry",
-		want:    result{cause: diagnose.FailsOnTransientError},
 		unless:  "the call was executed",
-		then:    result{cause: diagnose.FailsOnUnknown},
+		then:    "unknown-as-failure",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
 			f.baseline(1, charge("a"), markPaid)
@@ -212,9 +151,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "no-retry",
-		want:    result{cause: diagnose.StopsOnError},
 		unless:  "the worker retries",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inStatus(oracle.Stuck)
 			f.baseline(1, charge("a"), markPaid)
@@ -224,9 +161,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "no-timeout",
-		want:    result{cause: diagnose.WaitsForever},
 		unless:  "the call times out",
-		then:    result{cause: diagnose.StopsOnError},
+		then:    "no-retry",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inStatus(oracle.Stuck)
 			f.run.TimedOut = !positive
@@ -236,9 +172,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "poison-job",
-		want:    result{cause: diagnose.RetriesForever},
 		unless:  "the retries end before the next job",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Blocks, inStatus(oracle.Stuck))
 			f.run.RunKind = oracle.NextJob
@@ -249,9 +183,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "swallowed-error",
-		want:    result{cause: diagnose.IgnoresRejection},
 		unless:  "the anomaly is about the next job",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inStatus(oracle.Wrong)
 			f.run.RunKind = oracle.NextJob
@@ -261,9 +193,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "swallowed-error",
-		want:    result{cause: diagnose.NoRollback},
 		unless:  "the worker rolls back before it retries",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Wrong, "ledger")
 			f.baseline(3, begin, book(1), markPaid, commit)
@@ -278,9 +208,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "swallowed-error",
-		want:    result{cause: diagnose.IgnoresError},
 		unless:  "the worker stops at the error",
-		then:    result{cause: diagnose.StopsOnError},
+		then:    "no-retry",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inCall(oracle.Lost, payCall)
 			f.baseline(1, charge("a"), markPaid)
@@ -290,23 +219,8 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "swallowed-error",
-		want:    result{diagnose.IgnoresError, diagnose.AckOnlyCompleted},
-		unless:  "the next step is not an ack",
-		then:    result{cause: diagnose.IgnoresError},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, payCall)
-			next := either(positive, ack, markPaid)
-			f.baseline(2, receive, charge("a"), next)
-			f.do(receive)
-			f.fail(chargeRequest)
-			f.do(next)
-		},
-	},
-	{
-		mistake: "swallowed-error",
-		want:    result{diagnose.IgnoresError, diagnose.AwaitOutcome},
 		unless:  "the worker stops at the error",
-		then:    result{diagnose.SecondWriteLost, diagnose.RecordIntent},
+		then:    "dual-write",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = inRows(oracle.Lost, "ledger")
 			f.baseline(1, charge("a"), book(1), markPaid)
@@ -315,66 +229,9 @@ var lossCases = []testCase{
 		},
 	},
 	{
-		mistake: "swallowed-error",
-		want:    result{diagnose.IgnoresError, diagnose.RetryStep},
-		unless:  "nothing was committed before the error",
-		then:    result{cause: diagnose.IgnoresError},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, payCall)
-			first := either(positive, book(1), readOrder)
-			f.baseline(2, first, charge("a"), markPaid)
-			f.do(first)
-			f.fail(chargeRequest)
-			f.do(markPaid)
-		},
-	},
-	{
-		mistake: "swallowed-error",
-		want:    result{cause: diagnose.IgnoresBatchFailure},
-		unless:  "the request has a single message",
-		then:    result{cause: diagnose.IgnoresError},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = inCall(oracle.Lost, emailCall)
-			f.baseline(1, publish, markPaid)
-			request := message(history.Publishes)
-			request.IsBatch = positive
-			f.fail(request)
-			f.do(markPaid)
-		},
-	},
-	{
 		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.RejectsInOutage},
-		unless:  "the store is back when the retry is rejected",
-		then:    undiagnosed,
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Refused, inStatus(oracle.Wrong))
-			request := f.request()
-			f.fail(updateRequest)
-			f.Step("outage", "")
-			f.Respond(request, 500, "")
-			retry := f.client.Retry(request)
-			f.do(either(positive, nothing, markPaid))
-			f.Respond(retry, 401, "")
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.MisreadsRejectedRetry},
-		unless:  "the retry gets a 503",
-		then:    result{cause: diagnose.FailsOnUnknown},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
-			f.baseline(1, charge(""), markPaid)
-			f.loseReply(charge(""))
-			f.do(failedCharge(either(positive, 400, 503)), markFailed)
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.RejectsRetry},
 		unless:  "a later call is missing",
-		then:    result{cause: diagnose.SecondWriteLost},
+		then:    "dual-write",
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Refused, inStatus(oracle.Lost))
 			f.serve(f.request(), markPaid, either(positive, nothing, email))
@@ -386,23 +243,7 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.RejectsOnUnknown},
-		unless:  "the first response is a 500",
-		then:    result{cause: diagnose.RejectsRetry},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Refused, inCall(oracle.Wrong, payCall))
-			f.serve(f.request(), charge("a"))
-			f.baseline(2)
-			request := f.request()
-			f.loseReply(charge("a"))
-			f.Respond(request, either(positive, 402, 500), "")
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.UndoesSuccess},
 		unless:  "the worker saw no error",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Undone, inCall(oracle.Lost, payCall))
 			f.baseline(1, charge("a"), markPaid)
@@ -414,55 +255,13 @@ var lossCases = []testCase{
 	},
 	{
 		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.ReplayedError},
-		unless:  "the service does not replay the error",
-		then:    result{cause: diagnose.FailsOnUnknown},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
-			f.run.RunKind = either(positive, oracle.StoredError, oracle.OneJob)
-			f.baseline(1, charge("a"), markPaid)
-			f.Inject("fail", f.do(charge("a")))
-			f.do(markFailed)
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{cause: diagnose.FailsOnUnknown},
 		unless:  "the new state may mean that the job is parked",
-		then:    undiagnosed,
 		build: func(f *fixture, positive bool) {
 			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
 			f.anomaly.Topic = either(positive, 0, oracle.AboutParking)
 			f.baseline(1, charge("a"), markPaid)
 			f.loseReply(charge("a"))
 			f.do(setStatus(either(positive, "failed", "review")))
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{diagnose.FailsOnUnknown, diagnose.RecordUnknown},
-		unless:  "the service supports keys",
-		then:    result{cause: diagnose.FailsOnUnknown},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
-			f.run.Keyless = either(positive, []string{emailCall}, nil)
-			f.baseline(1, email, markPaid)
-			f.loseReply(email)
-			f.do(markFailed)
-		},
-	},
-	{
-		mistake: "unknown-as-failure",
-		want:    result{diagnose.FailsOnUnknown, diagnose.RecordUnknownOrRetry},
-		unless:  "no duplicate is tolerated",
-		then:    result{diagnose.FailsOnUnknown, diagnose.RecordUnknown},
-		build: func(f *fixture, positive bool) {
-			f.anomaly = shaped(oracle.Failed, inStatus(oracle.Lost))
-			f.run.Keyless = []string{emailCall}
-			f.run.Known.Keyless = either(positive, f.run.Keyless, nil)
-			f.baseline(1, email, markPaid)
-			f.loseReply(email)
-			f.do(markFailed)
 		},
 	},
 }

@@ -7,26 +7,22 @@ import (
 )
 
 var dualWrite = Mistake{
-	Name:               "dual-write",
-	alsoFixes:          []string{"check-then-act", "expired-lease"},
-	LosesOrDuplicates:  true,
-	advisesRetry:       true,
-	advisesTransaction: true,
-	check: func(r *analysis) *Diagnosis {
-		if marker := r.doneMarker(); marker != nil && marker.To != r.duplicate.first.To {
-			return causedBy(MarkerInOtherStore, r.pair()...).between(r.original(), marker.firstWrite())
-		}
-		if !r.isHalfDone() || r.isOneStore(r.loss.done, r.loss.missing) {
+	Name: "dual-write",
+	Why:  "$subject takes effect, and after an interruption nothing records what is left to do",
+	Fix: "keep $missing pending in a status or an outbox, from the first step until it has succeeded. Finish " +
+		"pending work from there, and make each step idempotent",
+	alsoFixes:         []string{"check-then-act", "expired-lease"},
+	LosesOrDuplicates: true,
+	// A change takes effect, and the attempt ends before a change in another system.
+	pattern: func(r *analysis) *Diagnosis {
+		done, missing := r.halves()
+		if done == nil || r.isOneStore(done, missing) || r.duplicate != nil && done.To == missing.To {
 			return nil
 		}
-		done, next := r.trigger().firstWrite(), r.loss.missing.statement(r.anomaly.Table)
-		if r.step.Kind == "delay" {
-			return causedBy(ExitsBeforeResponse, r.target, done)
+		if r.loss != nil {
+			done = r.trigger()
 		}
-		if !done.Transactional && (done.Call != nil || r.loss.missing.Transactional) {
-			return causedBy(SecondWriteLost, done, r.target).between(done, next).fixedBy(RecordIntent)
-		}
-		return causedBy(SecondWriteLost, done, r.target).between(done, next)
+		return r.halfDone(done, missing)
 	},
 	Page: Page{
 		Summary: "Two systems must both change, and an interruption leaves only one changed",
@@ -73,4 +69,26 @@ func (r *analysis) trigger() *change {
 	return cmp.Or(last(r.changes, func(c *change) bool {
 		return c.WorkerID == r.target.WorkerID && c.Transactional && history.IsServing(c.Operation, request)
 	}), r.loss.done)
+}
+
+// halves returns the last change before an interruption, and the baseline change that it prevented, or two nils. The
+// result is that the second is lost, or that the first is duplicated.
+func (r *analysis) halves() (done, missing *change) {
+	if marker := r.doneMarker(); marker != nil {
+		return r.duplicate.first, marker
+	}
+	if r.isHalfDone() && !r.loss.done.TakesJob() { // taking a job from a queue is no part of its work
+		return r.loss.done, r.loss.missing
+	}
+	return nil, nil
+}
+
+// halfDone returns the diagnosis of an attempt that ended between two changes.
+func (r *analysis) halfDone(done, missing *change) *Diagnosis {
+	d := matched(done.firstWrite(), r.target).about(done.firstWrite())
+	if r.duplicate != nil {
+		d = matched(r.pair()...).about(r.original())
+	}
+	d.Missing = missing.statement(r.anomaly.Table)
+	return d
 }

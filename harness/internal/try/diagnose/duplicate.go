@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/plan"
@@ -18,10 +19,8 @@ type duplicate struct {
 	first, second *change
 	// extra is the number of such changes beyond those in the baseline.
 	extra int
-	// resent is the redelivered request or message that led to the duplicate, or nil.
+	// resent is the request, webhook or message that arrived for work that was already begun, or nil.
 	resent *history.Operation
-	// webhook is set if a webhook's handler duplicated work that a request had already committed.
-	webhook *history.Operation
 	// overlaps is true if one attempt began while the other was held, so that the two were concurrent.
 	overlaps bool
 }
@@ -49,12 +48,12 @@ func (r *analysis) findDuplicate() *duplicate {
 	if p.second == nil {
 		return nil
 	}
+	p.resent = r.resentBefore(p)
 	isFirstHeld := r.RunKind == oracle.AnyOrder && r.target == p.first.Operation
 	if isFirstHeld && r.target.Kind == history.Query && r.wasDone() {
 		// The first write was committed before the webhook arrived, so no lock would have helped.
-		p.overlaps, p.webhook = false, r.webhookServedBy(p.second.Operation)
+		p.overlaps, p.resent = false, r.webhookServedBy(p.second.Operation)
 	}
-	p.resent = r.resentBefore(p)
 	return p
 }
 
@@ -62,7 +61,8 @@ func (r *analysis) findDuplicate() *duplicate {
 // a kind that a second attempt causes.
 func (r *analysis) mayHaveDuplicate(relevant []*change, usual int) bool {
 	hasCause := r.target != nil || r.History.Any(r.isRedelivery)
-	hasShape := r.anomaly.Shape == oracle.General || r.anomaly.Shape == oracle.Varies && !r.gotError()
+	mayIgnoreError := r.gotError() && r.target.Call == nil // a failed write explains other content better
+	hasShape := r.anomaly.Shape == oracle.General || r.anomaly.Shape == oracle.Varies && !mayIgnoreError
 	isMadeTwice := len(relevant) >= 2 && !r.anomaly.Expectation.Replays
 	if !hasCause || !hasShape || !isMadeTwice {
 		return false
@@ -90,7 +90,7 @@ func (r *analysis) webhookServedBy(op *history.Operation) *history.Operation {
 
 // resentBefore returns the redelivered request or message that led to the duplicate p, or nil.
 func (r *analysis) resentBefore(p *duplicate) *history.Operation {
-	copies := filter(r.History.Operations, func(op *history.Operation) bool {
+	copies := items.Filter(r.History.Operations, func(op *history.Operation) bool {
 		return op.Request.Sequence < p.second.Reply.Sequence && r.isRedelivery(op) && r.leadsTo(op, p)
 	})
 	// Prefer the request, since a duplicate message may be just its consequence.
@@ -152,42 +152,10 @@ func (r *analysis) isRedelivery(op *history.Operation) bool {
 		if r.RunKind == oracle.Race {
 			withoutFault = r.Two
 		}
-		usual = max(1, len(filter(withoutFault.Operations, isSame)))
+		usual = max(1, len(items.Filter(withoutFault.Operations, isSame)))
 	}
 	isEarlierCopy := func(other *history.Operation) bool { return other.ID <= op.ID && isSame(other) }
-	return len(filter(r.History.Operations, isEarlierCopy)) > usual
-}
-
-// overlaps reports whether a second worker or request became active while an operation in the middle of the job was
-// held.
-func (r *analysis) overlaps() bool {
-	if !r.wasHeld() || r.isSender(r.target) || r.target.Handling == history.Acknowledges {
-		return false
-	}
-	meanwhile := r.meanwhile()
-	endsOrRetries := func(op *history.Operation) bool {
-		return op.WorkerID == r.target.WorkerID && (op.Kind == history.Exit || op.Command == r.target.Command)
-	}
-	hasGivenUp := r.wasDone() && r.target.Call != nil && slices.ContainsFunc(meanwhile, endsOrRetries)
-	return !hasGivenUp && slices.ContainsFunc(meanwhile, func(op *history.Operation) bool {
-		isFurtherWorker := r.programOf(op) != op.Worker && !r.isSender(op)
-		return r.programOf(op) == r.programOf(r.target) || isFurtherWorker || op.Kind == history.PeerCall
-	})
-}
-
-// meanwhile returns the operations that began while the fault was delaying r.target, the query or call at the injection
-// point.
-func (r *analysis) meanwhile() []*history.Operation {
-	end := r.step.After
-	for _, s := range r.History.Steps {
-		if s.Kind == "continue" {
-			end = s.After
-		}
-	}
-	return filter(r.History.Operations, func(op *history.Operation) bool {
-		begin := cmp.Or(op.Request.Sequence, op.Reply.Sequence)
-		return begin > r.step.Event && begin <= end
-	})
+	return len(items.Filter(r.History.Operations, isEarlierCopy)) > usual
 }
 
 // ofTwoJobs reports whether two concurrent jobs each did the work once, although only one should have.
@@ -218,7 +186,7 @@ func (r *analysis) needsKey() bool {
 func (r *analysis) followsExtraWrite() bool {
 	p := r.duplicate
 	isEarlierExtra := func(c *change) bool { return c.ID < p.second.ID && r.isExtraWrite(c) }
-	return (p.resent != nil || p.overlaps) && slices.ContainsFunc(r.changes, isEarlierExtra)
+	return (p.resent != nil || p.overlaps) && slices.ContainsFunc(slices.Concat(r.changes, r.logs), isEarlierExtra)
 }
 
 // isExtraWrite reports whether c writes a duplicate row or amount that may explain the anomaly. A second order explains
@@ -265,17 +233,14 @@ func (r *analysis) wasInFlight() bool {
 	if couldHaveFinished || isAtOtherCall {
 		return false
 	}
-	own := filter(r.changes, r.isMadeBeforeFault)
+	own := items.Filter(r.changes, r.isMadeBeforeFault)
 	isLastChange := len(own) > 0 && own[len(own)-1] == p.first
 	return isLastChange && (p.extra <= 1 || len(r.affecting(own)) == 1)
 }
 
 // isSequential reports whether one job's work was duplicated by a second attempt that began after the first ended.
 func (r *analysis) isSequential() bool {
-	if r.duplicate == nil || r.duplicate.overlaps || r.duplicate.webhook != nil {
-		return false
-	}
-	return !r.ofTwoJobs() && r.transactionAround() == nil
+	return r.duplicate != nil && !r.duplicate.overlaps && !r.ofTwoJobs()
 }
 
 // doneMarker returns the baseline change that marks a write as done, if the write was duplicated because the fault
@@ -292,8 +257,8 @@ func (r *analysis) doneMarker() *change {
 	if !isFirstInterrupted || r.retriesCommit() {
 		return nil
 	}
-	// Unlike a log entry, the marker is in a table that the second attempt reads.
-	later := filter(r.remaining(), func(c *change) bool {
+	// The marker is in a table that the second attempt reads.
+	later := items.Filter(r.remaining(), func(c *change) bool {
 		isPartOfFirst := slices.ContainsFunc(r.duplicate.first.statements, func(op *history.Operation) bool {
 			return len(op.Writes) > 0 && op.Shape() == c.firstWrite().Shape()
 		})
@@ -305,9 +270,6 @@ func (r *analysis) doneMarker() *change {
 			looksAt := func(table string) bool { return table != r.anomaly.Table && op.Mentions(table) }
 			return isBeforeRepeat && op.Verb != "insert" && slices.ContainsFunc(c.firstWrite().Writes, looksAt)
 		})
-	}
-	if len(later) == 1 {
-		return later[0]
 	}
 	return cmp.Or(
 		last(later, isLookedAt),
@@ -339,23 +301,9 @@ func (r *analysis) pair() []*history.Operation {
 // original returns the call or write that was later duplicated.
 func (r *analysis) original() *history.Operation { return r.duplicate.first.statement(r.anomaly.Table) }
 
-// keyAdvice determines how to build an idempotency key that both attempts at the duplicated call would share.
-func (r *analysis) keyAdvice() KeyAdvice {
-	call := r.duplicate.second
-	callsToService := filter(r.expected, func(c *change) bool { return c.To == call.To })
-	key := KeyAdvice{
-		Name:            r.Known.KeyNames[r.anomaly.Subject],
-		HasSeveralCalls: len(callsToService) > 1,
-		MovesMoney:      r.anomaly.Money,
-		IsCharge:        slices.ContainsFunc(r.Known.Charging, call.Has),
-	}
-	switch resent := r.duplicate.resent; {
-	case resent == nil || resent.TakesJob() || r.programOf(call.Operation) != resent.To:
-		key.Source = JobID
-	case resent.Webhook != nil:
-		key.Source = EventObjectID
-	default:
-		key.Source = RequestID
-	}
-	return key
+// withKey returns the diagnosis of a duplicate call that a stable idempotency key would have prevented.
+func (r *analysis) withKey() *Diagnosis {
+	d := matched(r.pair()...).about(r.original())
+	d.KeyName = r.Known.KeyNames[r.anomaly.Subject]
+	return d
 }

@@ -4,26 +4,21 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 var earlyAck = Mistake{
-	Name:      "early-ack",
+	Name: "early-ack",
+	Why:  "the $job counts as delivered before it is done or stored, so nobody sends it again",
+	Fix: "keep the $job in a durable store until it is done: respond or acknowledge only after the commit, and " +
+		"requeue it if its worker dies. Make the work idempotent",
 	alsoFixes: []string{"no-retry"},
-	check: func(r *analysis) *Diagnosis {
-		switch ack := r.acknowledgement(); {
-		case ack == nil:
-			return nil
-		case ack.Kind == history.PeerCall:
-			return causedBy(RespondsBeforeCommit, r.target, ack)
-		case ack.Handling == history.Publishes:
-			return causedBy(UnconfirmedPublish, ack)
-		case slices.ContainsFunc(r.History.Steps, func(s history.Step) bool { return s.Kind == "database" }):
-			return causedBy(NonDurableMessage, ack)
-		case ack.Handling == history.Acknowledges:
-			return causedBy(AcksBeforeWork, ack)
-		default:
-			return causedBy(DestructivePop, ack)
+	// The job is acknowledged, popped or answered with a success, and the attempt ends before the work is done.
+	pattern: func(r *analysis) *Diagnosis {
+		if ack := r.acknowledgement(); ack != nil {
+			return matched(ack, r.target)
 		}
+		return nil
 	},
 	Page: Page{
 		Summary: "Work is acknowledged before it is done or durably stored",
@@ -52,13 +47,10 @@ https://github.com/celery/celery/issues/14`,
 // acknowledgement returns the operation after which an interrupted job existed only in memory although its sender
 // considered it delivered, such as an ack, a pop or a 200 response. It returns nil if there is none.
 func (r *analysis) acknowledgement() *history.Operation {
-	if r.loss != nil && r.losesUnconfirmedMessage() {
-		return r.target
-	}
 	if !r.reacts(stops) {
 		return nil
 	}
-	own := filter(r.History.Operations, func(op *history.Operation) bool {
+	own := items.Filter(r.History.Operations, func(op *history.Operation) bool {
 		isFinished := op.Replied() && op.Reply.Sequence <= r.step.After
 		return op.WorkerID == r.target.WorkerID && (op == r.target || isFinished)
 	})
@@ -75,19 +67,30 @@ func (r *analysis) acknowledgement() *history.Operation {
 	if ack := last(own, acknowledges); ack != nil {
 		return ack
 	}
-	isKept := slices.ContainsFunc(r.remaining(), func(c *change) bool { return c.To == taken.To })
-	mayBeForgotten := !isKept || taken == r.target && taken.Handling != ""
-	isTakenAgain := r.History.Any(func(op *history.Operation) bool { return op.ID > r.target.ID && op.TakesJob() })
-	if mayBeForgotten && !isTakenAgain {
+	mayBeForgotten := !r.isKeptBy(taken.To) || taken == r.target && taken.Handling != ""
+	if mayBeForgotten && !r.isTakenAgain() {
 		return taken
 	}
 	return nil
 }
 
-// losesUnconfirmedMessage reports whether the fault dropped a message that was published without publisher confirms.
-func (r *analysis) losesUnconfirmedMessage() bool {
-	isUnconfirmed := r.target.Handling == history.Publishes && r.target.OneWay
-	return isUnconfirmed && r.gotError() && !r.wasDone()
+// isKeptBy reports whether a store still had the job at the fault, as the baseline later removes or updates it there. A
+// key that is only created after the fault, such as a reservation after a pop, has kept nothing.
+func (r *analysis) isKeptBy(store string) bool {
+	isCreated := map[string]bool{}
+	for _, c := range items.Filter(r.remaining(), func(c *change) bool { return c.To == store }) {
+		if len(c.effects) == 0 || c.Handling != "" {
+			return true
+		}
+		for _, e := range c.effects {
+			if e.Before == nil {
+				isCreated[e.Object] = true
+			} else if !isCreated[e.Object] {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // earlySuccess returns the last request to the faulted program, provided that it got a successful response before the

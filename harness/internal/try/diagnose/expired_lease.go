@@ -4,21 +4,27 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/plan"
 )
 
 var expiredLease = Mistake{
 	Name: "expired-lease",
-	check: func(r *analysis) *Diagnosis {
-		if lock, hasExpired := r.lockOfRequest(); hasExpired {
-			return causedBy(LockExpired, append(r.pair(), lock)...)
-		}
-		claim := r.lease()
-		if claim == nil {
+	Why:  "the lease from $subject expires, a second attempt takes over, and the first one continues",
+	Fix: "renew the lease while the $job runs, and check that it is still held before each call. " +
+		"Commit a result only if this attempt still owns the $job, checked in the same transaction",
+	// An attempt stores a claim with an expiry and is held. A second one waits, and then makes the same claim.
+	pattern: func(r *analysis) *Diagnosis {
+		if r.duplicate == nil || !r.duplicate.overlaps || r.ofTwoJobs() {
 			return nil
 		}
-		return causedBy(LeaseExpired, append(r.pair(), claim.firstWrite())...)
+		for _, claim := range items.Filter(r.changes, r.isMadeBeforeFault) {
+			if takeover := r.takeoverOf(claim); takeover != nil && r.expires(claim) {
+				return matched(append(r.pair(), takeover.firstWrite())...).about(claim.firstWrite())
+			}
+		}
+		return nil
 	},
 	Page: Page{
 		Summary: "A slow worker continues after another one has taken over its job",
@@ -50,49 +56,33 @@ https://github.com/Tracer-Cloud/opensre/issues/6082`,
 	},
 }
 
-// lockOfRequest returns the operation with which a delayed request took a lock, such as SET NX, or nil. A lock is
-// recognized because a duplicate request failed at the same operation. hasExpired is true if the duplicate later
-// acquired the lock, and false if it proceeded without the lock.
-func (r *analysis) lockOfRequest() (lock *history.Operation, hasExpired bool) {
-	if !r.overlapsItself() || r.duplicate.resent == nil {
-		return nil, false
+// takeoverOf returns the same write as claim that the concurrent attempt could make only much later, or nil.
+func (r *analysis) takeoverOf(claim *change) *change {
+	// A duplicate request may simply arrive late, so it must have tried in vain.
+	isRefused := func(op *history.Operation) bool {
+		return op.Command == claim.firstWrite().Command && (op.Reply.Idle || op.Reply.ErrorCode != "")
 	}
-	hasFailed := func(op *history.Operation) bool { return op.Reply.Idle || op.Reply.ErrorCode != "" }
-	for _, op := range slices.Backward(r.History.Operations) {
-		isEarlierQuery := op.WorkerID == r.target.WorkerID && op.ID < r.target.ID && op.Kind == history.Query
-		if !isEarlierQuery || hasFailed(op) {
-			continue
-		}
-		if !plan.IsChange(op) && op.Access != history.Locks {
-			continue
-		}
-		isAttempt := func(other *history.Operation) bool { return other.Replied() && other.Shape() == op.Shape() }
-		attempts := filter(r.meanwhile(), isAttempt)
-		wasBlocked := len(attempts) > 0 && hasFailed(attempts[0])
-		if wasBlocked && r.duplicate.second.Reply.Time-attempts[0].Reply.Time > step.FirstQuiet {
-			return op, slices.ContainsFunc(attempts, func(other *history.Operation) bool { return !hasFailed(other) })
-		}
-	}
-	return nil, false
-}
-
-// lease returns the write with which the held worker claimed the job, if a second worker could make the same claim only
-// much later. Otherwise it returns nil.
-func (r *analysis) lease() *change {
-	if !r.overlapsItself() || r.duplicate.resent != nil {
+	if r.duplicate.resent != nil && !slices.ContainsFunc(r.meanwhile(), isRefused) {
 		return nil
 	}
-	return first(r.changes, func(claim *change) bool {
-		takesOver := func(c *change) bool {
-			isMuchLater := c.Reply.Time-claim.Reply.Time > step.FirstQuiet
-			return c.Worker != claim.Worker && isMuchLater && countLike(claim, []*change{c}) > 0
-		}
-		mayBeClaim := r.isMadeBeforeFault(claim) && claim.Call == nil && !claim.affects(r.anomaly)
-		return mayBeClaim && slices.ContainsFunc(r.changes, takesOver)
+	return first(r.changes, func(c *change) bool {
+		isMuchLater := c.Reply.Time-claim.Reply.Time > step.FirstQuiet
+		return r.isDuringHold(c.Operation) && isMuchLater && countLike(claim, []*change{c}) > 0
 	})
 }
 
-// overlapsItself reports whether a second attempt at the same job began while the first attempt was held.
-func (r *analysis) overlapsItself() bool {
-	return r.duplicate != nil && r.duplicate.overlaps && !r.ofTwoJobs()
+// expires reports whether a write is a lock with a TTL, or stores a time on which the concurrent attempt has a
+// condition. SQLite's conditions are not visible.
+func (r *analysis) expires(claim *change) bool {
+	for _, e := range claim.effects {
+		for _, column := range changedColumns(e) {
+			comparesIt := func(op *history.Operation) bool {
+				return op.Mentions(e.Object) && (op.HasConditionOn(column) || op.Observed)
+			}
+			if !compare.DateOf(valueIn(e.After, column)).IsZero() && slices.ContainsFunc(r.meanwhile(), comparesIt) {
+				return true
+			}
+		}
+	}
+	return claim.LocksFor > 0
 }

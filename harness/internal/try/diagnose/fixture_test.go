@@ -23,11 +23,46 @@ type fixture struct {
 	worker, client *historytest.Worker
 	run            diagnose.Run
 	anomaly        oracle.Anomaly
+	noise          noise
 }
 
-func newFixture() *fixture {
-	f := &fixture{run: diagnose.Run{CalibrationData: &oracle.CalibrationData{}}}
-	f.reset()
+// noise is activity of the worker that has nothing to do with its mistake.
+type noise struct {
+	// hasColumn makes the baseline's updates of the order also store an id from a response.
+	hasColumn bool
+	// between runs before each operation of a worker, and uses the table "noise". With isPeriodic, it also runs without
+	// a job.
+	between    func(f *fixture, w *historytest.Worker)
+	isPeriodic bool
+}
+
+func (f *fixture) makeNoise(w *historytest.Worker) {
+	if f.noise.between != nil {
+		f.noise.between(f, w)
+	}
+}
+
+func addColumn(h history.History) {
+	for _, e := range h.Effects {
+		if row, isRow := e.After.(map[string]any); isRow && e.Object == "orders" {
+			row["provider_id"] = "em_1"
+		}
+	}
+	for _, op := range h.Operations {
+		if op.Verb == "update" && op.Object == "orders" {
+			op.Request.Text += ", provider_id = 'em_1'"
+		}
+	}
+}
+
+func newFixture(with noise) *fixture {
+	f := &fixture{run: diagnose.Run{CalibrationData: &oracle.CalibrationData{}}, noise: with}
+	f.run.IsResult = func(group, _ string) bool { return group != "main.noise" }
+	if f.reset(); with.isPeriodic {
+		f.makeNoise(f.worker)
+		f.run.Restart = f.History()
+		f.reset()
+	}
 	return f
 }
 
@@ -43,7 +78,13 @@ func (f *fixture) reset() {
 // point: the position of a baseline operation from 1, or 0 for none.
 func (f *fixture) baseline(point int, actions ...action) {
 	f.do(actions...)
-	f.run.Baseline, f.run.Point = f.History(), point
+	f.run.Baseline = f.History()
+	if work := f.run.Baseline.Where(func(op *history.Operation) bool { return op.Object != "noise" }); point > 0 {
+		f.run.Point = work.Operations[point-1].ID
+	}
+	if f.noise.hasColumn {
+		addColumn(f.run.Baseline)
+	}
 	f.reset()
 }
 
@@ -54,15 +95,16 @@ func (f *fixture) diagnose() diagnose.Diagnosis {
 }
 
 // do runs actions in the worker, and returns the last operation.
-func (f *fixture) do(actions ...action) *history.Operation { return perform(f.worker, actions) }
+func (f *fixture) do(actions ...action) *history.Operation { return f.perform(f.worker, actions) }
 
 // doInSecondWorker runs actions in another instance of the worker's program.
 func (f *fixture) doInSecondWorker(actions ...action) {
-	perform(f.StartAs("worker-2", "worker"), actions)
+	f.perform(f.StartAs("worker-2", "worker"), actions)
 }
 
-func perform(w *historytest.Worker, actions []action) (last *history.Operation) {
+func (f *fixture) perform(w *historytest.Worker, actions []action) (last *history.Operation) {
 	for _, each := range actions {
+		f.makeNoise(w)
 		last = each(w)
 	}
 	return last
@@ -78,7 +120,10 @@ func (f *fixture) crashAfter(actions ...action) {
 func (f *fixture) loseReply(actions ...action) { f.Inject("sever", f.do(actions...)) }
 
 // fail injects an error into a request, which the server does not execute.
-func (f *fixture) fail(request history.Operation) { f.Inject("fail", f.worker.Send(request)) }
+func (f *fixture) fail(request history.Operation) {
+	f.makeNoise(f.worker)
+	f.Inject("fail", f.worker.Send(request))
+}
 
 // pause holds the worker at an unrelated query until resume is called.
 func (f *fixture) pause() (resume func()) {

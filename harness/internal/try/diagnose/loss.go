@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/plan"
 )
@@ -47,7 +47,7 @@ func (r *analysis) mayHaveLoss() bool {
 	case r.anomaly.Shape == oracle.Elsewhere, r.RunKind == oracle.BuyerLeaves:
 		return false
 	}
-	return r.earlyMessage() == nil && r.earlyEvent() == nil && !r.refusesInOutage() && !r.leavesLock()
+	return !r.refusesInOutage() && !r.leavesLock()
 }
 
 // findLoss determines which work is missing and how the program reacted. It returns nil if no work was lost.
@@ -64,11 +64,13 @@ func (r *analysis) findLoss() *loss {
 		// The call remains even if the writes around the failed one are made atomic.
 		l.done = cmp.Or(last(r.affecting(r.changes), r.isMadeBeforeFault), l.done)
 	}
-	isMissing := func(c *change) bool { return countLike(c, r.changes) < countLike(c, r.expected)*r.jobs() }
-	missing := filter(remaining, isMissing)
-	altered := filter(remaining, func(c *change) bool { return !slices.ContainsFunc(r.changes, c.hasShapeOf) })
-	if candidates := slices.Concat(r.affecting(remaining), missing, altered); len(candidates) > 0 {
-		l.missing = candidates[0]
+	isMissing := func(c *change) bool {
+		return countLike(c, r.changes) < countLike(c, r.expected)*r.jobs() ||
+			!slices.ContainsFunc(r.changes, c.isMadeBy)
+	}
+	missing := items.Filter(remaining, isMissing)
+	if len(missing) > 0 {
+		l.missing = append(r.affecting(missing), missing...)[0]
 	}
 	if r.anomaly.Shape == oracle.Refused && !slices.ContainsFunc(remaining, r.lacks) { // refused, yet complete
 		l.missing = nil
@@ -96,7 +98,7 @@ func (r *analysis) findLoss() *loss {
 // lacks reports whether the run is missing a baseline change that the job needs. For example, an order still counts as
 // complete if the restarted worker only omits a flag for statistics.
 func (r *analysis) lacks(usual *change) bool {
-	if slices.ContainsFunc(r.changes, usual.sharesWrite) {
+	if slices.ContainsFunc(r.changes, usual.isMadeBy) {
 		return false
 	}
 	return usual.Call != nil || len(usual.effects) == 0 || slices.ContainsFunc(usual.effects, r.changesResult)
@@ -106,16 +108,11 @@ func (r *analysis) lacks(usual *change) bool {
 // opposed to bookkeeping.
 func (r *analysis) changesResult(e history.Effect) bool {
 	group := oracle.GroupOf(e)
-	row, isRow := e.After.(map[string]any)
-	if !isRow || e.Before == nil {
-		return r.Severities.OfGroup(group) < classify.Unknown
+	if e.Kind != history.RowEffect || e.Before == nil || e.After == nil {
+		return r.IsResult(group, compare.Whole)
 	}
-	for column := range row {
-		if changesColumn(e, column) && r.Severities.IsResult(&compare.Entity{Group: group}, column) {
-			return true
-		}
-	}
-	return false
+	isResult := func(column string) bool { return r.IsResult(group, column) }
+	return slices.ContainsFunc(changedColumns(e), isResult)
 }
 
 func (r *analysis) jobs() int {
@@ -127,7 +124,7 @@ func (r *analysis) jobs() int {
 
 // countLike counts the changes in all that run the same statements on the same tables as c.
 func countLike(c *change, all []*change) int {
-	return len(filter(all, func(other *change) bool {
+	return len(items.Filter(all, func(other *change) bool {
 		return other.To == c.To && slices.EqualFunc(other.statements, c.statements, func(a, b *history.Operation) bool {
 			return a.Command == b.Command || a.Call != nil && slices.Equal(a.Names, b.Names)
 		})
@@ -144,28 +141,48 @@ func (c *change) sharesWrite(other *change) bool {
 	})
 }
 
-// isPartOf reports whether the row updates of c are a proper subset of those of whole, regardless of the SQL. For
-// example, marking a transfer as booked is part of a change that also raises the account's balance.
-func (c *change) isPartOf(whole *change) bool {
-	isExtra := func(e history.Effect) bool {
-		return !slices.ContainsFunc(whole.effects, func(other history.Effect) bool { return setsSameValues(e, other) })
-	}
-	return len(c.effects) > 0 && len(c.effects) < len(whole.effects) && !slices.ContainsFunc(c.effects, isExtra)
-}
-
-// setsSameValues reports whether other leaves the same values in all the columns of the row that update changes.
-func setsSameValues(update, other history.Effect) bool {
-	row, isRow := update.After.(map[string]any)
-	isSameRow := update.Object == other.Object && update.ID == other.ID
-	if !isRow || update.Before == nil || !isSameRow {
-		return false
-	}
-	for column := range row {
-		if changesColumn(update, column) && valueIn(update.After, column) != valueIn(other.After, column) {
-			return false
+// isMadeBy reports whether other makes the step c of the baseline, such as marking the job as sent. It compares states, not the SQL
+// or other columns: after an ignored error, the id from the response is missing.
+func (c *change) isMadeBy(other *change) bool {
+	agrees := c.sharesWrite(other)
+	for _, own := range other.effects {
+		for _, usual := range items.Filter(c.effects, func(e history.Effect) bool { return isSameRow(e, own) }) {
+			for _, column := range items.Filter(changedColumns(usual), func(column string) bool { return isState(usual, column) }) {
+				if valueIn(own.After, column) != valueIn(usual.After, column) {
+					return false
+				}
+				agrees = true
+			}
 		}
 	}
-	return true
+	return agrees
+}
+
+// isState reports whether an effect updates a column to a word or a flag, such as sent.
+func isState(e history.Effect, column string) bool {
+	row, _ := e.After.(map[string]any)
+	return e.Before != nil && row[column] != nil && compare.IsWord(valueIn(row, column))
+}
+
+// setsOtherStateThan reports whether c moves a row to another state than step does, such as review instead of paid.
+func (c *change) setsOtherStateThan(step *change) bool {
+	return slices.ContainsFunc(c.effects, func(own history.Effect) bool {
+		return slices.ContainsFunc(step.effects, func(usual history.Effect) bool {
+			return isSameRow(own, usual) && slices.ContainsFunc(changedColumns(own), func(column string) bool {
+				areStates := isState(own, column) && isState(usual, column) && changesColumn(usual, column)
+				return areStates && valueIn(own.Before, column) == valueIn(usual.Before, column) &&
+					valueIn(own.After, column) != valueIn(usual.After, column)
+			})
+		})
+	})
+}
+
+// updatesRowOf reports whether c changes a row that step changes too.
+func (c *change) updatesRowOf(step *change) bool {
+	return slices.ContainsFunc(c.effects, func(own history.Effect) bool {
+		return own.Before != nil &&
+			slices.ContainsFunc(step.effects, func(e history.Effect) bool { return isSameRow(e, own) })
+	})
 }
 
 // isNeverRetried reports whether the faulted operation returned an error and was never retried.
@@ -213,24 +230,28 @@ func (r *analysis) hasRecovered() bool {
 		isRefusedCall := c.Call != nil && c.Call.Status >= http.StatusBadRequest
 		// A periodic charge, such as an hourly rent, may look like the order's charge, but is not a retry of it.
 		hasSameOrigin := r.Heartbeats.Has(c.Operation) == r.Heartbeats.Has(usual.Operation)
-		return c.Shape == usual.Shape && hasSameOrigin && c.Fault == "" && !isRefusedCall
+		return usual.isMadeBy(c) && countLike(usual, []*change{c}) > 0 && hasSameOrigin && c.Fault == "" &&
+			!isRefusedCall
 	}
-	return len(filter(r.changes, isLike)) >= len(filter(r.expected, isLike))*r.jobs()
+	return len(items.Filter(r.changes, isLike)) >= len(items.Filter(r.expected, isLike))*r.jobs()
 }
 
 // reactionToError classifies what the program did after the injected error, and returns the operation that shows it.
 func (r *analysis) reactionToError(remaining []*change) (reaction, *history.Operation) {
 	request := r.openRequest()
-	later := filter(r.changes, func(c *change) bool {
+	later := items.Filter(r.changes, func(c *change) bool {
 		isLater := c.WorkerID == r.target.WorkerID && c.ID > r.target.ID
 		isWork := isLater && !c.TakesJob() && !r.Heartbeats.Has(c.Operation)
 		return isWork && (request == nil || c.Reply.Sequence < request.Reply.Sequence)
 	})
 	unusual := first(later, func(c *change) bool { return !r.isExpected(c) })
 	next := first(later, func(c *change) bool {
-		isLaterStep := func(other *change) bool { return other.ID != r.Point && c.sharesWrite(other) }
-		return slices.ContainsFunc(remaining, isLaterStep) || slices.ContainsFunc(remaining, c.isPartOf)
+		return slices.ContainsFunc(remaining, func(step *change) bool {
+			isRetry := step.ID == r.Point && c.sharesWrite(step)
+			return !isRetry && r.isProgress(step) && step.isMadeBy(c)
+		})
 	})
+	noted := first(later, func(c *change) bool { return slices.ContainsFunc(remaining, c.setsOtherStateThan) })
 	switch {
 	case r.anomaly.Shape == oracle.Failed || r.anomaly.Shape == oracle.Undone || r.anomaly.Topic == oracle.AboutParking:
 		write := last(later, func(c *change) bool { return c.affects(r.anomaly) })
@@ -241,12 +262,33 @@ func (r *analysis) reactionToError(remaining []*change) (reaction, *history.Oper
 		return handles, unusual.Operation
 	case request != nil && !succeeded(request) && request.EffectiveStatus() < http.StatusInternalServerError:
 		return givesUp, request
+	case noted != nil:
+		return handles, noted.firstWrite()
 	case request != nil && succeeded(request):
 		return continues, request
+	case request == nil && next != nil && isQueueScript(next.Operation):
+		return handles, next.Operation // a queue library's script looks the same whether it completes or fails the job
 	case request == nil && next != nil:
 		return continues, next.firstWrite()
+	case unusual != nil && slices.ContainsFunc(items.Filter(remaining, r.isProgress), unusual.updatesRowOf): // it has noticed the error
+		return handles, unusual.firstWrite()
 	}
 	return stops, nil
+}
+
+// isQueueScript reports whether op is a script of a job queue library, such as BullMQ.
+func isQueueScript(op *history.Operation) bool {
+	return op.Kind == history.Query && op.Story != "" && op.Handling == ""
+}
+
+// isProgress reports whether a change advances the job, as opposed to a counter that is updated in any case.
+func (r *analysis) isProgress(c *change) bool {
+	advances := func(e history.Effect) bool {
+		setsState := slices.ContainsFunc(changedColumns(e), func(column string) bool { return isState(e, column) })
+		return e.After == nil || setsState || r.changesResult(e)
+	}
+	return c.Kind != history.Query || c.Handling != "" || len(c.effects) == 0 ||
+		slices.ContainsFunc(c.effects, advances)
 }
 
 // refusedRetry returns a call or write that the server refused because it had already executed the same one, or nil.

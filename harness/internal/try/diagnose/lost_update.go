@@ -5,28 +5,32 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 )
 
 var lostUpdate = Mistake{
-	Name:               "lost-update",
-	IsPerSubject:       true,
-	advisesTransaction: true,
-	check: func(r *analysis) *Diagnosis {
-		shown := r.overwrite()
-		if shown == nil {
+	Name: "lost-update",
+	Why:  "one side reads $column, the other updates it, and the first then overwrites that change",
+	Fix: "write only the columns that you change, each in one statement with any check in its condition: " +
+		"set n = n - 1 where n > 0. Or lock the row before the read, and hold the lock until the commit",
+	scope:        faultedJob | interleavedJobs,
+	IsPerSubject: true,
+	// One side reads a row, the other updates it, and the first one then sets the same column of that row.
+	pattern: func(r *analysis) *Diagnosis {
+		if r.duplicate != nil || !r.overlaps() {
 			return nil
 		}
-		return causedBy(ReadModifyWrite, shown...).inColumn(r.anomaly.Name).fixedBy(lockRemedy(shown[1]))
-	},
-	checkPair: func(r *analysis, m interleaving) *Diagnosis {
-		write, other, column := r.undoneIn(m)
-		if write == nil {
-			return nil
+		concurrent := items.Filter(r.changes, func(c *change) bool { return !r.precedesFault(c) })
+		for i, earlier := range concurrent {
+			for _, later := range concurrent[i+1:] {
+				if d := r.overwrite(earlier, later); d != nil {
+					return d
+				}
+			}
 		}
-		read := r.readBefore(m.held, write.Writes...)
-		return causedBy(OverwritesOtherJob, write, read, other).inColumn(column).fixedBy(lockRemedy(read))
+		return nil
 	},
 	Page: Page{
 		Summary: "Two workers read the same value, and one overwrites the other's change",
@@ -53,42 +57,61 @@ https://github.com/diefenbach/django-lfs/issues/203`,
 	},
 }
 
-// overwrite returns the four operations of a lost update: the overwriting write, the stale read that it is based on,
-// the overwritten write, and that write's read. It returns nil if the run has no lost update.
-func (r *analysis) overwrite() []*history.Operation {
-	isWrongColumn := r.anomaly.Field != compare.Whole && r.anomaly.Call == nil && r.anomaly.Kind != oracle.Twice
-	if !isWrongColumn || !r.overlaps() {
-		return nil
-	}
-	group, _, _ := strings.Cut(r.anomaly.Subject, "[")
-	writes := filter(r.changes, func(c *change) bool {
-		return !r.precedesFault(c) && (c.writes(r.anomaly.Table) || c.affects(r.anomaly))
-	})
-	for i, second := range writes {
-		write := second.statement(r.anomaly.Table)
-		isOfOtherSide := func(c *change) bool { return c.affects(r.anomaly) && sessionOf(c.Operation) != sessionOf(write) }
-		earlier := last(writes[:i], isOfOtherSide)
-		read := r.readBefore(write, r.anomaly.Table)
-		isStale := earlier != nil && read != nil && read.Reply.Sequence < earlier.Reply.Sequence
-		if isStale && second.setsValue(group, r.anomaly.Field) {
-			other := earlier.statement(r.anomaly.Table)
-			return []*history.Operation{write, read, other, r.readBefore(other, r.anomaly.Table)}
+// overwrite returns the diagnosis if later overwrites a column that earlier has updated since later's side has read
+// it, and that column has an anomaly. Otherwise it returns nil.
+func (r *analysis) overwrite(earlier, later *change) *Diagnosis {
+	for _, theirs := range earlier.effects {
+		write, other := later.statement(theirs.Object), earlier.statement(theirs.Object)
+		read := last(r.readsOf(other), func(op *history.Operation) bool {
+			isOwn := op.WorkerID == write.WorkerID && r.isDuringHold(op) == r.isDuringHold(write)
+			return isOwn && op.ID < write.ID
+		})
+		isStale := read != nil && read.Reply.Sequence < earlier.Reply.Sequence
+		if !isStale || sessionOf(write) == sessionOf(other) && r.isDuringHold(write) == r.isDuringHold(other) {
+			continue
+		}
+		for _, column := range changedColumns(theirs) {
+			if h := r.anomalyIn(oracle.GroupOf(theirs), column); h != nil && later.overwrites(theirs, h.Field) {
+				d := matched(write, read, other)
+				d.Column = h.Name
+				if h.Check != "" { // its name is that of the check
+					d.Column = h.Table + "." + h.Field
+				}
+				return d
+			}
 		}
 	}
 	return nil
 }
 
-// setsValue reports whether c writes an absolute value to a column (set n = 39) rather than a relative one (set n = n -
-// 1). A change without any effect must have written the existing value, so it counts as absolute.
-func (c *change) setsValue(group, field string) bool {
-	column, _, isPart := strings.Cut(field, ".")
-	return len(c.effects) == 0 || isPart || slices.ContainsFunc(c.effects, func(e history.Effect) bool {
-		value := valueIn(e.After, column)
-		sendsValue := func(op *history.Operation) bool {
-			text, _ := op.Request.Content()
-			return strings.Contains(text, value)
+// anomalyIn returns an anomaly in the given column that may explain the one being diagnosed, or nil. A question can't
+// explain a finding: a lost update to a statistics counter is not why a buyer paid for nothing.
+func (r *analysis) anomalyIn(group, column string) *oracle.Anomaly {
+	for _, h := range r.Anomalies {
+		subject, _, _ := strings.Cut(h.Subject, "[")
+		field, _, _ := strings.Cut(h.Field, ".")
+		if subject == group && field == column && (!h.IsQuestion() || r.anomaly.IsQuestion()) {
+			return &h
 		}
-		isUnchanged := value == valueIn(e.Before, column)
-		return oracle.GroupOf(e) == group && (isUnchanged || slices.ContainsFunc(c.statements, sendsValue))
+	}
+	return nil
+}
+
+// overwrites reports whether c discards what the effect theirs wrote to a field of the same row. It writes the old
+// value back, a whole document, or a number that it has computed itself (set n = 39, as opposed to set n = n - 1).
+func (c *change) overwrites(theirs history.Effect, field string) bool {
+	column, _, isInDocument := strings.Cut(field, ".")
+	write := c.statement(theirs.Object)
+	sends := func(value string) bool { return strings.Contains(write.Request.Text, value) }
+	_, isNumber := compare.Number(valueIn(theirs.After, column))
+	own := items.Filter(c.effects, func(e history.Effect) bool { return e.Object == theirs.Object })
+	if len(own) == 0 { // some stores log no effect for a write of the existing value
+		return isNumber && write.Verb != "insert" && c.writes(theirs.Object) && sends(valueIn(theirs.After, column))
+	}
+	return slices.ContainsFunc(own, func(e history.Effect) bool {
+		value := valueIn(e.After, column)
+		isComputed := isInDocument || isNumber && (sends(value) || write.Observed)
+		return e.ID == theirs.ID && e.Before != nil &&
+			(isComputed || !isNumber && value == valueIn(theirs.Before, column))
 	})
 }

@@ -2,16 +2,17 @@
 // run has an anomaly; [Diagnose] then examines the run's operations, without knowing which kind of fault was planned.
 // The result is a [Diagnosis], a plain value that package render turns into text.
 //
-// Each [Mistake] has its own file with its check and its `lostreply explain` page. The checks share the
-// analysis in run.go, duplicate.go (duplicated work), loss.go (missing work) and interleaving.go (two concurrent jobs).
+// Each [Mistake] has its own file with one pattern, one Why, one Fix, and its `lostreply explain` page. The patterns share
+// the analysis in run.go, duplicate.go (duplicated work), loss.go (missing work) and race.go (concurrent work).
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -20,18 +21,16 @@ import (
 type Mistake struct {
 	// Name must stay stable, because it is part of the finding names in users' files.
 	Name string
-	// check returns a diagnosis if the run's operations show that this mistake caused the anomaly, or else nil.
-	check func(r *analysis) *Diagnosis
-	// scope is the kind of run to which check applies.
+	// Why and Fix are templates for the user. $subject, $other, $missing, $column and $keyPlace stand for the fields of
+	// the Diagnosis, $service for the server of its Subject, $receiver for the program that gets that request or
+	// message, and $job for a noun such as "order".
+	Why, Fix string
+	// pattern returns a diagnosis if the run has the sequence of operations that defines this mistake, or else nil.
+	pattern func(r *analysis) *Diagnosis
+	// scope is the set of runs to which pattern applies. The default is faultedJob.
 	scope scope
-	// checkPair replaces check for a run that interleaves two different jobs. It is nil for most mistakes.
-	checkPair func(r *analysis, m interleaving) *Diagnosis
 	// alsoFixes names the mistakes that this mistake's fix also removes, if they affect the same call or table.
 	alsoFixes []string
-	// advisesRetry is true if the usual fix is to retry a call whose outcome may be unknown.
-	advisesRetry bool
-	// advisesTransaction is true if the usual fix needs several statements in one transaction.
-	advisesTransaction bool
 	// LosesOrDuplicates is true if the mistake can both lose and duplicate work. Each gets its own finding.
 	LosesOrDuplicates bool
 	// IsPerSubject is true if each affected table needs its own fix, and so gets its own finding. Duplicated work is
@@ -45,9 +44,10 @@ type Mistake struct {
 type scope int
 
 const (
-	faultedJob       scope = iota // a job runs with a fault or a race
-	nextJob                       // a second job is submitted after the fault
-	subscriptionLife              // a subscription is billed or ends, without a fault
+	faultedJob       scope = 1 << iota // a job runs with a fault or a race
+	interleavedJobs                    // two different jobs run concurrently
+	nextJob                            // a second job is submitted after the fault
+	subscriptionLife                   // a subscription is billed or ends, without a fault
 )
 
 func scopeOf(test oracle.RunKind, anomaly oracle.Anomaly) scope {
@@ -55,6 +55,8 @@ func scopeOf(test oracle.RunKind, anomaly oracle.Anomaly) scope {
 	switch {
 	case test == oracle.NextJob && !isAboutFirstJob:
 		return nextJob
+	case test == oracle.Interleaving:
+		return interleavedJobs
 	case test.IsAboutSubscription():
 		return subscriptionLife
 	}
@@ -70,7 +72,7 @@ var All = []Mistake{
 	uncheckedSubscription, orphanedSubscription,
 }
 
-// precedence decides which mistake is reported if several checks match one anomaly. For example, two workers both find
+// precedence decides which mistake is reported if several patterns match one anomaly. For example, two workers both find
 // an order unpaid, and charge it without an idempotency key. That is also check-then-act, but a key fixes more cases.
 var precedence = []struct{ winners, losers []Mistake }{
 	{ // a stable key makes a duplicate call harmless, whatever caused it
@@ -82,7 +84,11 @@ var precedence = []struct{ winners, losers []Mistake }{
 	// Deduplicating whole requests does not help if a request is interrupted between its calls.
 	{winners: []Mistake{noCheckpoint}, losers: []Mistake{noDeduplication}},
 	// These are more specific explanations of the same race.
-	{winners: []Mistake{noDeduplication, expiredLease, lostUpdate}, losers: []Mistake{checkThenAct}},
+	{
+		winners: []Mistake{noDeduplication, expiredLease, lostUpdate, publishBeforeCommit},
+		losers:  []Mistake{checkThenAct},
+	},
+	{winners: []Mistake{lostUpdate}, losers: []Mistake{publishBeforeCommit}},
 	// A half-finished job would be completed if it were redelivered.
 	{winners: []Mistake{earlyAck}, losers: []Mistake{orphanedJob}},
 	{winners: []Mistake{earlyAck, orphanedJob}, losers: []Mistake{dualWrite, splitTransaction}},
@@ -119,14 +125,19 @@ func AlsoFixes(name, other string) bool {
 	return slices.Contains(m.alsoFixes, other)
 }
 
+// FixesRaces reports whether the fix for the named mistake also makes the work safe against a concurrent attempt.
+func FixesRaces(name string) bool { return AlsoFixes(name, checkThenAct.Name) }
+
 // IsSame reports whether two mistakes that were found at the same statement are one bug. A write based on a stale read
 // can appear as lost-update in one run and as check-then-act in another, and one lock fixes both.
 func IsSame(name, other string) bool {
-	needsLock := func(name string) bool { return name == lostUpdate.Name || name == checkThenAct.Name }
-	return name != "" && (name == other || needsLock(name) && needsLock(other))
+	return name != "" && (name == other || NeedsLock(name) && NeedsLock(other))
 }
 
-// Diagnose explains one anomaly of a run. It returns the zero Diagnosis if no check matches, or if several match and
+// NeedsLock reports whether the named mistake is a race that one lock fixes, whatever anomalies it causes.
+func NeedsLock(name string) bool { return name == lostUpdate.Name || name == checkThenAct.Name }
+
+// Diagnose explains one anomaly of a run. It returns the zero Diagnosis if no pattern matches, or if several match and
 // precedence does not single one out, because a wrong fix is worse than none.
 func Diagnose(input Run, anomaly oracle.Anomaly) Diagnosis {
 	if anomaly.Shape == oracle.Mismatched || anomaly.Topic == oracle.AboutInstead { // nothing lost or duplicated
@@ -136,32 +147,19 @@ func Diagnose(input Run, anomaly oracle.Anomaly) Diagnosis {
 	var claimants []Mistake
 	diagnoses := map[string]Diagnosis{}
 	for _, m := range All {
-		if d := m.diagnose(r); d != nil {
+		if cmp.Or(m.scope, faultedJob)&scopeOf(r.RunKind, anomaly) == 0 {
+			continue
+		}
+		if d := m.pattern(r); d != nil {
 			d.Mistake = m.Name
-			d.DuplicatesCall = r.duplicate != nil && r.duplicate.second.Call != nil
-			d.NeedsFunction = m.advisesTransaction && d.Remedy == UsualFix &&
-				r.History.Any((*history.Operation).IsHTTPQuery)
 			claimants, diagnoses[m.Name] = append(claimants, m), *d
 		}
 	}
-	winners := filter(claimants, func(m Mistake) bool { return !slices.ContainsFunc(claimants, m.losesTo) })
+	winners := items.Filter(claimants, func(m Mistake) bool { return !slices.ContainsFunc(claimants, m.losesTo) })
 	if len(winners) != 1 {
 		return Diagnosis{}
 	}
-	if winners[0].advisesRetry {
-		return r.withoutBlindRetry(diagnoses[winners[0].Name])
-	}
 	return diagnoses[winners[0].Name]
-}
-
-func (m Mistake) diagnose(r *analysis) *Diagnosis {
-	switch {
-	case r.RunKind == oracle.Interleaving && m.checkPair != nil:
-		return m.checkPair(r, r.interleaving())
-	case r.RunKind == oracle.Interleaving, m.scope != scopeOf(r.RunKind, r.anomaly):
-		return nil
-	}
-	return m.check(r)
 }
 
 // Page is the documentation of a mistake, as `lostreply explain` prints it.

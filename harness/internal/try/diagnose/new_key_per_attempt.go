@@ -1,20 +1,17 @@
 package diagnose
 
 var newKeyPerAttempt = Mistake{
-	Name:      "new-key-per-attempt",
+	Name: "new-key-per-attempt",
+	Why:  "each attempt has its own key, so $service treats the retry as a new call",
+	Fix: "build the key from an id that all attempts share. " +
+		"If one id can have several such calls, add a sequence number",
 	alsoFixes: []string{"check-then-act", "expired-lease", "no-deduplication", "no-checkpoint"},
-	check: func(r *analysis) *Diagnosis {
+	// A call succeeds, and is made again with another key.
+	pattern: func(r *analysis) *Diagnosis {
 		if !r.needsKey() || r.duplicate.first.Call.Key == "" {
 			return nil
 		}
-		return causedBy(KeyPerAttempt, r.pair()...).about(r.original()).withKey(r.keyAdvice())
-	},
-	checkPair: func(r *analysis, m interleaving) *Diagnosis {
-		calls := r.callsWithTwoKeys(m)
-		if calls == nil {
-			return nil
-		}
-		return causedBy(KeyPerJob, calls...).about(calls[0])
+		return r.withKey()
 	},
 	Page: Page{
 		Summary: "A retry has a different idempotency key than the first attempt",

@@ -1,18 +1,19 @@
 package diagnose
 
-import (
-	"lostreply/harness/history"
-)
+import "lostreply/harness/history"
 
 var noCheckpoint = Mistake{
-	Name:               "no-checkpoint",
-	alsoFixes:          []string{"blind-retry", "check-then-act", "no-deduplication"},
-	advisesTransaction: true,
-	check: func(r *analysis) *Diagnosis {
+	Name: "no-checkpoint",
+	Why:  "the worker does not record that $subject succeeded, so after an error or a restart it starts over",
+	Fix: "mark each call as done right after it, and skip those that are done. " +
+		"Keep its row locked from that check until the commit",
+	alsoFixes: []string{"blind-retry", "check-then-act", "no-deduplication"},
+	// A call succeeds, the attempt ends at a later step, and the next one repeats the call.
+	pattern: func(r *analysis) *Diagnosis {
 		if !r.startsOver() {
 			return nil
 		}
-		return causedBy(StartsOver, r.pair()...).about(r.original())
+		return matched(r.pair()...).about(r.original())
 	},
 	Page: Page{
 		Summary: "A batch does not record its progress, and starts over",
@@ -51,6 +52,9 @@ https://github.com/knadh/listmonk/issues/2313`,
 // the calls then belong to that order.
 func (r *analysis) startsOver() bool {
 	if !r.isSequential() || r.duplicate.second.Call == nil || r.target == nil {
+		return false
+	}
+	if r.duplicate.extra == 0 { // the call took the place of another, as when a retry goes to the wrong recipient
 		return false
 	}
 	isInterruptedAtCall := r.target.WorkerID == r.duplicate.first.WorkerID && r.target.Kind == history.ServiceCall

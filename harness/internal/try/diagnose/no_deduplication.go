@@ -8,34 +8,22 @@ import (
 )
 
 var noDeduplication = Mistake{
-	Name:               "no-deduplication",
-	alsoFixes:          []string{"check-then-act", "blind-retry", "split-transaction", "expired-lease"},
-	advisesTransaction: true,
-	check: func(r *analysis) *Diagnosis {
-		if r.duplicate != nil && r.duplicate.webhook != nil {
-			return causedBy(WebhookRepeatsRequest, append(r.pair(), r.duplicate.webhook)...)
-		}
+	Name: "no-deduplication",
+	Why:  "the same $job arrives twice, and $receiver does not detect the duplicate",
+	Fix: "take an id that both arrivals share, such as that of the payment or the event. Store it under a unique " +
+		"index, in one transaction with the work, and skip the work if it exists. Mark a call as done only after it",
+	alsoFixes: []string{"check-then-act", "blind-retry", "split-transaction", "expired-lease"},
+	// The work is done, a request, webhook or message arrives for it again, and the work is repeated.
+	pattern: func(r *analysis) *Diagnosis {
 		if !r.ignoresRedelivery() {
 			return nil
 		}
-		resent := r.duplicate.resent
 		// Deduplication belongs before the first duplicated write, which may be far from the most severe one.
-		shown := append(r.pair(), resent)
 		isEarlierExtra := func(c *change) bool {
-			return c.ID > resent.ID && c.ID < r.duplicate.second.ID && r.isExtraWrite(c)
+			return c.ID > r.duplicate.resent.ID && c.ID < r.duplicate.second.ID && r.isExtraWrite(c)
 		}
-		if c := first(r.changes, isEarlierExtra); c != nil {
-			shown = slices.Insert(shown, 0, c.firstWrite())
-		}
-		switch {
-		case resent.TakesJob():
-			return causedBy(RedeliveredMessage, shown...)
-		case resent.Webhook != nil:
-			return causedBy(RedeliveredWebhook, shown...).about(resent)
-		case resent.Sending == 0:
-			return causedBy(RetriedPeerCall, shown...).about(resent)
-		}
-		return causedBy(RetriedRequest, shown...)
+		earlier := first(slices.Concat(r.changes, r.logs), isEarlierExtra).firstWrite()
+		return matched(append([]*history.Operation{earlier}, r.pair()...)...).about(r.duplicate.resent)
 	},
 	Page: Page{
 		Summary: "A duplicate message or request is treated as a new one",

@@ -1,17 +1,17 @@
 package diagnose
 
 var noIdempotencyKey = Mistake{
-	Name:      "no-idempotency-key",
+	Name: "no-idempotency-key",
+	Why:  "the call has no idempotency key$keyPlace, so $service can't detect the duplicate",
+	Fix: "send an idempotency key$keyPlace, built from an id that all attempts share. If one id can have several such " +
+		"calls, add a sequence number. Where keys are not supported, look up the first attempt before you retry",
 	alsoFixes: []string{"check-then-act", "expired-lease", "no-deduplication", "no-checkpoint"},
-	check: func(r *analysis) *Diagnosis {
+	// A call without a key succeeds, and is made again.
+	pattern: func(r *analysis) *Diagnosis {
 		if !r.needsKey() || r.duplicate.first.Call.Key != "" {
 			return nil
 		}
-		remedy := UsualFix
-		if !r.takesKeys() {
-			remedy = KeyIfSupported
-		}
-		return causedBy(MissingKey, r.pair()...).about(r.original()).withKey(r.keyAdvice()).fixedBy(remedy)
+		return r.withKey()
 	},
 	Page: Page{
 		Summary: "A call is retried, and the service can't detect the duplicate",

@@ -10,19 +10,18 @@ import (
 
 var noRetry = Mistake{
 	Name: "no-retry",
-	check: func(r *analysis) *Diagnosis {
+	Why:  "$subject fails with a transient error, and the worker gives up instead of retrying it",
+	Fix:  "retry it later on a new connection, and make it idempotent. Give up only after a permanent error",
+	// An operation fails without an effect, and the job is abandoned.
+	pattern: func(r *analysis) *Diagnosis {
 		switch {
-		case r.gotError() && r.target.Sending > 0 && !r.History.Any(r.isRedelivery):
-			return causedBy(SenderNeverRetries, r.target)
-		case r.reacts(staysOffline):
-			return causedBy(NeverReconnects, r.target).about(r.target)
+		case r.gotError() && r.target.Sending > 0 && !r.History.Any(r.isRedelivery), r.reacts(staysOffline):
+			return matched().about(r.target)
 		case r.anomaly.Shape == oracle.Undone:
-		case r.reacts(givesUp) && !r.gotError():
-			return causedBy(FailsAfterCrash, r.lastAffecting(), r.target)
-		case r.reacts(givesUp) && !r.wasDone():
-			return causedBy(FailsOnTransientError, r.target, r.loss.evidence).about(r.target)
-		case r.stopsBeforeAnyChange() && r.isNeverRetried() && r.acknowledgement() == nil:
-			return causedBy(StopsOnError, r.target).about(r.target)
+		case r.reacts(givesUp) && r.gotError() && !r.wasDone():
+			return matched(r.target, r.loss.evidence).about(r.target)
+		case r.reacts(stops) && r.loss.done == nil && r.isNeverRetried() && r.acknowledgement() == nil:
+			return matched().about(r.target)
 		}
 		return nil
 	},
@@ -59,9 +58,6 @@ GOV.UK Notify treated every 4xx as permanent, so it dropped a callback after a 4
 https://github.com/alphagov/notifications-api/issues/3289`,
 	},
 }
-
-// stopsBeforeAnyChange reports whether the program abandoned an attempt before it had changed anything.
-func (r *analysis) stopsBeforeAnyChange() bool { return r.reacts(stops) && r.loss.done == nil }
 
 // neverReconnects reports whether the job is still queued, and the consumer has not contacted the broker since its
 // connection was reset.

@@ -2,11 +2,15 @@ package diagnose
 
 var noTimeout = Mistake{
 	Name: "no-timeout",
-	check: func(r *analysis) *Diagnosis {
+	Why:  "$subject has no timeout: a day later, the worker is still waiting for the response",
+	Fix: "set a timeout. A call that times out may have succeeded, " +
+		"so retry it with the same idempotency key if the service supports one",
+	// A reply is withheld, and the program does nothing more for the job.
+	pattern: func(r *analysis) *Diagnosis {
 		if !r.reacts(waits) {
 			return nil
 		}
-		return causedBy(WaitsForever, r.target).about(r.target)
+		return matched().about(r.target)
 	},
 	Page: Page{
 		Summary: "A call waits forever for a response that never arrives",

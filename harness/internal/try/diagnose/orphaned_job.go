@@ -4,22 +4,21 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 )
 
 var orphanedJob = Mistake{
-	Name:         "orphaned-job",
-	alsoFixes:    []string{"no-retry"},
-	advisesRetry: true,
-	check: func(r *analysis) *Diagnosis {
-		claim := r.claim()
-		if claim == nil {
-			return nil
+	Name:      "orphaned-job",
+	Why:       "the $job is marked as in progress, and nothing resumes it after an interruption",
+	Fix:       "look for ${job}s that stay in this state too long, and resume them. First make each step idempotent",
+	alsoFixes: []string{"no-retry"},
+	// A worker claims the job, the attempt ends, and nobody takes the job again.
+	pattern: func(r *analysis) *Diagnosis {
+		if claim := r.claim(); claim != nil {
+			return matched(claim.statement(r.anomaly.Table), r.target)
 		}
-		if claim.TakesJob() {
-			return causedBy(NeverReclaimed, claim.Operation, r.target)
-		}
-		return causedBy(StaysInProgress, claim.statement(r.anomaly.Table), r.target)
+		return nil
 	},
 	Page: Page{
 		Summary: "A job is marked as in progress, and nothing resumes it after a crash",
@@ -54,14 +53,22 @@ func (r *analysis) claim() *change {
 	if !r.isHalfDone() {
 		return nil
 	}
-	own := filter(r.changes, func(c *change) bool { return r.isMadeBeforeFault(c) && r.isOfAttempt(c) })
-	for _, anomaly := range filter(r.Anomalies, func(anomaly oracle.Anomaly) bool { return anomaly.Kind == oracle.Stuck }) {
+	own := items.Filter(r.changes, func(c *change) bool { return r.isMadeBeforeFault(c) && r.isOfAttempt(c) })
+	for _, anomaly := range items.Filter(r.Anomalies, func(anomaly oracle.Anomaly) bool { return anomaly.Kind == oracle.Stuck }) {
 		movesJob := func(c *change) bool { return c.affects(anomaly) || c.writes(anomaly.Table) }
 		if claim := last(own, movesJob); claim != nil && slices.ContainsFunc(r.remaining(), movesJob) {
 			return claim
 		}
 	}
+	if r.isTakenAgain() { // so the queue has resumed it
+		return nil
+	}
 	return last(own, func(c *change) bool { return c.TakesJob() })
+}
+
+// isTakenAgain reports whether a worker has taken a job from a queue after the fault.
+func (r *analysis) isTakenAgain() bool {
+	return r.History.Any(func(op *history.Operation) bool { return op.ID > r.target.ID && op.TakesJob() })
 }
 
 // leavesLock reports whether the anomaly is a leftover key that the faulted program only creates and deletes, such as a

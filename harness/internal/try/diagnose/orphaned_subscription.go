@@ -8,25 +8,27 @@ import (
 )
 
 var orphanedSubscription = Mistake{
-	Name:              "orphaned-subscription",
+	Name: "orphaned-subscription",
+	Why:  "the worker replaces or removes a subscription in its own data, but Stripe keeps billing for it",
+	Fix: "first list the customer's subscriptions at Stripe, and update or cancel the current one there. " +
+		"Keep one Stripe customer per account, and treat a 404 as already cancelled",
 	scope:             subscriptionLife,
 	LosesOrDuplicates: true,
-	check: func(r *analysis) *Diagnosis {
-		if r.RunKind != oracle.Billed {
+	// The program drops a subscription or creates a second one, and Stripe then bills the first.
+	pattern: func(r *analysis) *Diagnosis {
+		bill := last(
+			r.History.Operations,
+			func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService },
+		)
+		if r.RunKind != oracle.Billed || bill == nil {
 			return nil
 		}
-		isBill := func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService }
-		bill := last(r.History.Operations, isBill)
-		if r.anomaly.Kind == oracle.Twice {
-			subscribes := func(op *history.Operation) bool { return op.Call != nil && op.Call.Subscription != nil }
-			second := last(r.History.Operations, subscribes)
-			return causedBy(SecondSubscription, second, bill)
-		}
 		changesOldRow := func(e history.Effect) bool { return e.Object == r.anomaly.Table && e.Before != nil }
-		removal := last(r.changes, func(c *change) bool {
-			return c.ID < bill.ID && slices.ContainsFunc(c.effects, changesOldRow)
+		replacement := last(r.changes, func(c *change) bool {
+			subscribes := c.Call != nil && c.Call.Subscription != nil && r.anomaly.Kind == oracle.Twice
+			return c.ID < bill.ID && (subscribes || slices.ContainsFunc(c.effects, changesOldRow))
 		})
-		return causedBy(NeverCancelled, removal.statement(r.anomaly.Table), bill)
+		return matched(replacement.statement(r.anomaly.Table), bill)
 	},
 	Page: Page{
 		Summary: "Stripe keeps billing for a subscription that nobody uses",

@@ -6,16 +6,19 @@ import (
 )
 
 var poisonJob = Mistake{
-	Name:  "poison-job",
+	Name: "poison-job",
+	Why:  "$service permanently rejects one $job. The worker retries it forever, and never reaches the next",
+	Fix: "after a permanent error or a limited number of attempts, mark the $job as failed and move on. " +
+		"While one waits for its retry, process the others",
 	scope: nextJob,
-	check: func(r *analysis) *Diagnosis {
-		isRejected := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
+	// A call is rejected, a second job arrives, and the worker makes the rejected call again instead.
+	pattern: func(r *analysis) *Diagnosis {
 		retry := last(r.History.Operations, isRejected)
 		isAfterNextJob := retry != nil && retry.Request.Sequence > r.History.Marked(history.NextMark).After
 		if r.anomaly.Shape != oracle.Blocks || !isAfterNextJob {
 			return nil
 		}
-		return causedBy(RetriesForever, retry).about(retry)
+		return matched().about(retry)
 	},
 	Page: Page{
 		Summary: "One job that can never succeed blocks all later ones",
@@ -40,3 +43,5 @@ In Ory Kratos, the courier retried a permanently rejected email, and sent no lat
 https://github.com/ory/kratos/issues/1598`,
 	},
 }
+
+func isRejected(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }

@@ -4,37 +4,18 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 )
 
 var publishBeforeCommit = Mistake{
-	Name:      "publish-before-commit",
+	Name: "publish-before-commit",
+	Why:  "$subject reaches its receiver before $other is committed, so the receiver acts on stale data",
+	Fix: "commit that write first, or in the same transaction. To cover a crash between the two, " +
+		"also look for unfinished rows periodically. Or have the receiver fail and retry what comes too early",
 	alsoFixes: []string{"orphaned-job", "dual-write", "early-ack"},
-	check: func(r *analysis) *Diagnosis {
-		if r.anomaly.Kind == oracle.Twice {
-			return nil
-		}
-		if shown := r.earlyMessage(); shown != nil {
-			return causedBy(EnqueuesBeforeCommit, shown...)
-		}
-		if shown := r.earlyEvent(); shown != nil {
-			event, write := shown[0], shown[2]
-			return causedBy(EventBeforeState, shown...).between(event, write)
-		}
-		isReplyHeld := r.wasHeld() && r.wasDone() && r.target.Call != nil
-		if !isReplyHeld || r.RunKind != oracle.AnyOrder {
-			return nil
-		}
-		if len(r.remaining()) == 0 || r.overwrite() != nil {
-			return nil
-		}
-		isAcknowledged := func(op *history.Operation) bool { return op.Kind == history.PeerCall && succeeded(op) }
-		webhook := first(r.meanwhile(), isAcknowledged)
-		if webhook == nil {
-			return nil
-		}
-		return causedBy(WebhookBeforeCommit, r.target, webhook)
-	},
+	// A program announces a job, the receiver looks for its data, and only then the program commits that data.
+	pattern: (*analysis).earlyAnnouncement,
 	Page: Page{
 		Summary: "A job or webhook arrives before the row that it needs is committed",
 		Text: `
@@ -67,95 +48,65 @@ https://github.com/ansible/awx/issues/2336`,
 	},
 }
 
-// earlyMessage returns three operations: a message published inside a transaction, the consumer's query for that
-// transaction's rows before the COMMIT, and the COMMIT. It returns nil if the run has no such sequence.
-func (r *analysis) earlyMessage() []*history.Operation {
-	for _, commit := range filter(r.changes, func(c *change) bool { return len(c.statements) > 1 }) {
-		message := last(r.changes, func(c *change) bool {
-			isToOtherStore := c.WorkerID == commit.WorkerID && c.Kind == history.Query && c.To != commit.To
-			isInside := c.ID > commit.statements[0].ID && c.ID < commit.ID
-			return isToOtherStore && isInside
-		})
-		if message == nil {
-			continue
-		}
-		taken := first(r.History.Operations, func(op *history.Operation) bool {
-			return op.TakesJob() && op.To == message.To && op.Reply.Sequence > message.Request.Sequence
-		})
-		if taken == nil {
-			continue
-		}
-		looksTooEarly := func(op *history.Operation) bool {
-			isByReceiver := op.WorkerID == taken.WorkerID && op.Request.Sequence > taken.Reply.Sequence
-			isBeforeCommit := op.To == commit.To && op.Replied() && op.Reply.Sequence < commit.Reply.Sequence
-			if !isByReceiver || !isBeforeCommit {
-				return false
-			}
-			return sessionOf(op) != sessionOf(commit.Operation) && commit.writes(op.Object)
-		}
-		if lookup := first(r.History.Operations, looksTooEarly); lookup != nil {
-			return []*history.Operation{message.Operation, lookup, commit.Operation}
-		}
+// earlyAnnouncement returns the diagnosis if a program was held right after an announcement, and its receiver has
+// looked for data that the program committed only later. Otherwise it returns nil.
+func (r *analysis) earlyAnnouncement() *Diagnosis {
+	if !r.wasHeld() || r.anomaly.Kind == oracle.Twice {
+		return nil
 	}
-	return nil
-}
-
-// earlyEvent is like earlyMessage, for a queue that is a table. It returns the insert of the event, the consumer's
-// read, the producer's write that this read missed, and the write that consumes the event. It returns nil if the run
-// has no such sequence.
-func (r *analysis) earlyEvent() []*history.Operation {
-	handovers := handoversIn(r.changes)
-	for _, usual := range handoversIn(r.expected) {
-		got := first(handovers, func(h *handover) bool { return h.table == usual.table })
-		makesResult := func(c *change) bool { return usual.isByConsumer(c.Operation) }
-		if got == nil || !slices.ContainsFunc(r.affecting(r.expected), makesResult) {
+	announcement := last(r.changes, r.isMadeBeforeFault)
+	if announcement == nil || announcement.TakesJob() {
+		return nil
+	}
+	receiver, since := r.receiverOf(announcement)
+	for _, commit := range r.changes {
+		if commit.WorkerID != announcement.WorkerID || commit.Reply.Sequence <= r.holdEnd() {
 			continue
 		}
-		for _, needed := range filter(r.expected, usual.isByProducer) {
-			late := first(r.changes, needed.sharesWrite)
-			read := last(r.History.Operations, func(op *history.Operation) bool {
-				return got.isByConsumer(op) && r.isReadOf(op, needed.firstWrite())
+		decisive := last(r.changes, func(c *change) bool { return c.affects(r.anomaly) })
+		if r.anomaly.Kind == oracle.Wrong && decisive != nil && decisive.ID > commit.ID {
+			continue // the wrong value comes from later work, which could see this commit
+		}
+		for _, write := range commit.statements {
+			lookup := first(r.History.Operations, func(op *history.Operation) bool {
+				isBetween := op.Request.Sequence > since && op.Replied() && op.Reply.Sequence <= r.holdEnd()
+				isByReceiver := op.Worker == receiver && op != r.target && op.ID != write.ID
+				return isBetween && isByReceiver && slices.ContainsFunc(write.Writes, op.Mentions)
 			})
-			if late != nil && read != nil && read.Reply.Sequence < late.Reply.Sequence {
-				return []*history.Operation{
-					got.added.statement(got.table), read, late.firstWrite(), got.consumed.statement(got.table),
-				}
+			if lookup != nil {
+				return matched(
+					announcement.firstWrite(),
+					lookup,
+					commit.Operation,
+				).between(announcement.firstWrite(), write)
 			}
 		}
 	}
 	return nil
 }
 
-// handover is a row that one database session inserts and another then updates or deletes, as in a job table.
-type handover struct {
-	table           string
-	added, consumed *change
-}
-
-func handoversIn(changes []*change) (all []*handover) {
-	type row struct{ place, table, id string }
-	inserts := map[row]*change{}
-	for _, c := range changes {
-		for _, e := range c.effects {
-			key := row{e.Place, e.Object, e.ID}
-			added := inserts[key]
-			delete(inserts, key)
-			if e.Kind == history.RowEffect && e.Before == nil {
-				inserts[key] = c
-			} else if added != nil && sessionOf(added.Operation) != sessionOf(c.Operation) {
-				all = append(all, &handover{e.Object, added, c})
-			}
+// receiverOf returns the worker that has consumed what c announces, and the sequence number from which it knew of it. The
+// announcement is a message, a call that triggers a webhook, or a new row that is changed during the hold.
+func (r *analysis) receiverOf(c *change) (worker string, since int) {
+	for _, op := range r.History.Operations {
+		switch {
+		case op.TakesJob() && op.To == c.To && !c.Transactional && op.Reply.Sequence > c.Request.Sequence:
+			return op.Worker, op.Reply.Sequence
+		case op.Kind == history.PeerCall && c.Call != nil && r.RunKind == oracle.AnyOrder && r.isDuringHold(op) && succeeded(op):
+			return op.To, op.Request.Sequence
 		}
 	}
-	return all
-}
-
-// isByProducer reports whether the inserting session made c between the row's insertion and its consumption.
-func (h *handover) isByProducer(c *change) bool {
-	return h.added.ID < c.ID && c.ID < h.consumed.ID && sessionOf(c.Operation) == sessionOf(h.added.Operation)
-}
-
-// isByConsumer reports whether the consuming session sent op between the row's insertion and its consumption.
-func (h *handover) isByConsumer(op *history.Operation) bool {
-	return h.added.ID < op.ID && op.ID <= h.consumed.ID && sessionOf(op) == sessionOf(h.consumed.Operation)
+	if slices.ContainsFunc(r.meanwhile(), func(op *history.Operation) bool { return op.Sending > 0 }) {
+		return "", 0 // a concurrent request needs no announcement
+	}
+	for _, added := range items.Filter(c.effects, func(e history.Effect) bool { return e.Before == nil }) {
+		consumer := first(r.changes, func(other *change) bool {
+			changesIt := func(e history.Effect) bool { return isSameRow(e, added) }
+			return r.isDuringHold(other.Operation) && slices.ContainsFunc(other.effects, changesIt)
+		})
+		if consumer != nil {
+			return consumer.Worker, c.Reply.Sequence
+		}
+	}
+	return "", 0
 }

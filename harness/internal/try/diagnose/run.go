@@ -3,13 +3,15 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/plan"
 )
 
@@ -22,7 +24,9 @@ type Run struct {
 	// Point is the injection point, as the ID of a baseline operation. It is 0 if the fault targets no operation.
 	Point      int
 	Heartbeats plan.Heartbeats
-	Severities *classify.Severities
+	// IsResult reports whether a column holds a result of the job, as opposed to bookkeeping. With compare.Whole, it
+	// does so for any part of the table.
+	IsResult func(group, column string) bool
 	// Keyless names the calls whose service is known to have no idempotency keys. WithoutKey names the calls for which
 	// system.yaml declares no key, although their service may support one.
 	Keyless, WithoutKey []string
@@ -30,7 +34,7 @@ type Run struct {
 	TimedOut bool
 }
 
-// analysis contains a Run, the anomaly to explain, and the derived data that the checks share.
+// analysis contains a Run, the anomaly to explain, and the derived data that the patterns share.
 type analysis struct {
 	Run
 	anomaly oracle.Anomaly
@@ -42,14 +46,23 @@ type analysis struct {
 	moment int
 	// changes lists the durable changes of this run, and expected lists those of the baseline.
 	changes, expected []*change
-	duplicate         *duplicate // nil unless the anomaly is duplicated work
-	loss              *loss      // nil unless work is missing after a crash or an error
+	// logs lists the changes of this run that only add to a log. They are not in changes.
+	logs      []*change
+	duplicate *duplicate // nil unless the anomaly is duplicated work
+	loss      *loss      // nil unless work is missing after a crash or an error
+
+	// These cache sideOf, shapeOf and readsOf. A framework makes thousands of queries in one run.
+	sides  map[*history.Operation]side
+	shapes map[*history.Operation]string
+	reads  map[string][]*history.Operation
 }
 
 func newAnalysis(input Run, anomaly oracle.Anomaly) *analysis {
-	r := &analysis{Run: input, anomaly: anomaly}
+	r := &analysis{Run: input, anomaly: anomaly, sides: map[*history.Operation]side{},
+		shapes: map[*history.Operation]string{}, reads: map[string][]*history.Operation{}}
 	for _, s := range r.History.Steps {
-		if s.Event != 0 && s.Kind != "breakpoint" && r.target == nil {
+		isLastHold := r.RunKind == oracle.Interleaving && s.Kind == "release"
+		if s.Event != 0 && s.Kind != "breakpoint" && (r.target == nil || isLastHold) {
 			r.step = s
 			r.target = first(r.History.Operations, func(op *history.Operation) bool {
 				return op.Request.Sequence == s.Event || op.Reply.Sequence == s.Event
@@ -59,8 +72,10 @@ func newAnalysis(input Run, anomaly oracle.Anomaly) *analysis {
 	if r.moment = r.step.Event; r.target != nil {
 		r.findMoment()
 	}
-	r.changes, r.expected = r.changesOf(r.History), r.changesOf(r.Baseline)
-	if r.writeForSpareOffer() != nil { // the job itself was done once, and completely
+	r.History = r.withoutPolls(r.History)
+	r.changes, r.logs = r.withoutLogs(r.changesOf(r.History))
+	r.expected, _ = r.withoutLogs(r.changesOf(r.Baseline))
+	if r.RunKind == oracle.Interleaving { // its baseline is only one of the valid orders
 		return r
 	}
 	if r.duplicate = r.findDuplicate(); r.duplicate == nil {
@@ -68,6 +83,43 @@ func newAnalysis(input Run, anomaly oracle.Anomaly) *analysis {
 	}
 	return r
 }
+
+// withoutPolls returns h without the empty reads that the programs also make when they have no job.
+func (r *analysis) withoutPolls(h history.History) history.History {
+	polls := map[string]bool{}
+	for _, op := range r.Restart.Operations {
+		if op.Kind == history.Query && op.Reply.Idle {
+			polls[op.Shape()] = true
+		}
+	}
+	return h.Where(func(op *history.Operation) bool { return op == r.target || !op.Reply.Idle || !polls[op.Shape()] })
+}
+
+// withoutLogs separates the changes that only add to a log, such as an audit table. A log is no step of the job, so it
+// must not decide which pattern matches.
+func (r *analysis) withoutLogs(all []*change) (changes, logs []*change) {
+	isLog := func(op *history.Operation) bool {
+		usesIt := func(other *history.Operation) bool { // an insert that can conflict is a check
+			isPlainInsert := other.Verb == "insert" && !other.Reply.Idle && other.Reply.ErrorCode == ""
+			return other.Mentions(op.Object) && !isPlainInsert && other.Fault == ""
+		}
+		isInsert := op.Transactional && op.Verb == "insert" && len(op.Writes) == 1 && op.Object != r.anomaly.Table
+		return isInsert && !r.IsResult(op.To+"."+op.Object, compare.Whole) && !r.Baseline.Any(usesIt) &&
+			!r.History.Any(usesIt)
+	}
+	for _, c := range all {
+		work := slices.DeleteFunc(slices.Clone(c.statements), isLog)
+		if len(work) < len(c.statements) && !slices.ContainsFunc(work, isNoCommit) {
+			logs = append(logs, c)
+			continue
+		}
+		c.statements = work
+		changes = append(changes, c)
+	}
+	return changes, logs
+}
+
+func isNoCommit(op *history.Operation) bool { return !op.Has(history.CommitName) || len(op.Writes) > 0 }
 
 // findMoment advances r.moment to the program's exit, if the fault terminated the program. So if a worker gets SIGTERM
 // during a call and still commits the order before it exits, that write counts as preceding the fault.
@@ -190,6 +242,19 @@ func changesColumn(e history.Effect, column string) bool {
 	return valueIn(e.Before, column) != valueIn(e.After, column)
 }
 
+// changedColumns returns the sorted names of the columns that an effect changes. A key with a single value has one.
+func changedColumns(e history.Effect) []string {
+	row, isRow := e.After.(map[string]any)
+	if !isRow {
+		return []string{compare.ValueField}
+	}
+	return items.Filter(slices.Sorted(maps.Keys(row)), func(column string) bool { return changesColumn(e, column) })
+}
+
+func isSameRow(a, b history.Effect) bool {
+	return a.Kind == history.RowEffect && a.Place == b.Place && a.Object == b.Object && a.ID == b.ID
+}
+
 // valueIn formats one column of a row, or the whole value of a key in a key-value store.
 func valueIn(row any, column string) string {
 	if fields, isRow := row.(map[string]any); isRow {
@@ -200,7 +265,7 @@ func valueIn(row any, column string) string {
 
 // affecting returns the changes that affect the anomaly's call, rows or column.
 func (r *analysis) affecting(changes []*change) []*change {
-	return filter(changes, func(c *change) bool { return c.affects(r.anomaly) })
+	return items.Filter(changes, func(c *change) bool { return c.affects(r.anomaly) })
 }
 
 // lastAffecting returns the run's last statement or call that affected the subject of the anomaly, or nil.
@@ -250,7 +315,7 @@ func (r *analysis) isMadeBeforeFault(c *change) bool {
 
 // remaining returns the baseline changes that the faulted program had yet to make at the injection point.
 func (r *analysis) remaining() []*change {
-	return filter(r.expected, func(c *change) bool {
+	return items.Filter(r.expected, func(c *change) bool {
 		isToCome := c.ID > r.Point || c.ID == r.Point && !r.wasDone()
 		return r.target != nil && c.Worker == r.target.Worker && isToCome
 	})
@@ -262,7 +327,7 @@ func succeeded(request *history.Operation) bool {
 
 // readBefore returns the last read that op's worker made before op, of op's key or of one of the tables, or nil.
 func (r *analysis) readBefore(op *history.Operation, tables ...string) *history.Operation {
-	reads := filter(r.History.Operations, func(read *history.Operation) bool {
+	reads := items.Filter(r.History.Operations, func(read *history.Operation) bool {
 		isEarlier := read.WorkerID == op.WorkerID && read.ID < op.ID
 		if !isEarlier || read.Kind != history.Query || !readsOrLocks(read) {
 			return false
@@ -275,10 +340,6 @@ func (r *analysis) readBefore(op *history.Operation, tables ...string) *history.
 		last(reads, func(read *history.Operation) bool { return read.Session == op.Session && op.Reply.InTransaction }),
 		last(reads, func(*history.Operation) bool { return true }),
 	)
-}
-
-func filter[T any](all []T, match func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(each T) bool { return !match(each) })
 }
 
 // first returns the first item that matches, or nil.
@@ -297,27 +358,4 @@ func last[T any](all []*T, match func(*T) bool) *T {
 		}
 	}
 	return nil
-}
-
-// hasStableKey reports whether a call has the same idempotency key in two baseline runs on different dates.
-func (r *analysis) hasStableKey(call *history.Operation) bool {
-	if len(call.Names) == 0 {
-		return false
-	}
-	return slices.ContainsFunc(r.Baseline.Calls(call.Names[0]), func(op *history.Operation) bool {
-		hasSameKey := func(later *history.Operation) bool { return later.Call.Key == op.Call.Key }
-		return op.Call.Key != "" && slices.ContainsFunc(r.Later.Calls(call.Names[0]), hasSameKey)
-	})
-}
-
-// lockRemedy returns the remedy for a race that starts with the given read, which may be nil. The usual fix, select …
-// for update, does not apply to a key-value store or to a read that already locks.
-func lockRemedy(read *history.Operation) Remedy {
-	switch {
-	case read != nil && read.Item != "":
-		return UseAtomicCommand
-	case read != nil && read.Access == history.Locks:
-		return ExtendLock
-	}
-	return UsualFix
 }

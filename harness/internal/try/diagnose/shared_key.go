@@ -7,7 +7,10 @@ import (
 
 var sharedKey = Mistake{
 	Name: "shared-key",
-	check: func(r *analysis) *Diagnosis {
+	Why:  "both ${job}s have the same key, so $service treats the second call as a retry",
+	Fix:  "build the key from the $job's id",
+	// Two jobs each make a call, and the second is replayed or rejected for its key.
+	pattern: func(r *analysis) *Diagnosis {
 		calls := r.History.Calls(r.anomaly.Subject)
 		refused := first(r.History.Operations, (*history.Operation).HasKeyConflict)
 		if refused != nil && len(calls) == 0 {
@@ -21,7 +24,7 @@ var sharedKey = Mistake{
 		if !hasTwoJobs || second == nil {
 			return nil
 		}
-		return causedBy(KeyCollision, second, calls[0]).about(second)
+		return matched(second, calls[0]).about(second)
 	},
 	Page: Page{
 		Summary: "Two different calls have the same idempotency key",

@@ -8,36 +8,22 @@ import (
 )
 
 var swallowedError = Mistake{
-	Name:              "swallowed-error",
+	Name: "swallowed-error",
+	Why:  "$subject returns an error, and the worker continues as if it had succeeded",
+	Fix: "check its result. After an error, roll back and keep this step pending, so that it is retried " +
+		"idempotently. After a permanent error, mark the $job as failed",
 	LosesOrDuplicates: true,
-	advisesRetry:      true,
-	check: func(r *analysis) *Diagnosis {
-		if r.anomaly.Check == compare.Rejected {
-			isRefused := func(op *history.Operation) bool { return op.Call != nil && op.Call.Rejected }
-			call := first(r.History.Operations, isRefused)
-			return causedBy(IgnoresRejection, call).about(call)
+	// An operation fails, and the same attempt then commits, acknowledges, or responds with a success.
+	pattern: func(r *analysis) *Diagnosis {
+		switch {
+		case r.anomaly.Check == compare.Rejected:
+			return matched().about(first(r.History.Operations, isRejected))
+		case r.staysInTransaction():
+			return matched().about(r.target)
+		case r.reacts(continues) && r.acknowledgement() == nil:
+			return matched(r.target, r.loss.evidence).about(r.target)
 		}
-		if r.staysInTransaction() {
-			return causedBy(NoRollback, r.target)
-		}
-		if !r.reacts(continues) || r.acknowledgement() != nil {
-			return nil
-		}
-		d := causedBy(IgnoresError, r.target, r.loss.evidence).about(r.target)
-		switch done := r.loss.done; {
-		case r.target.IsBatch && r.step.Kind == "fail":
-			d.Cause = IgnoresBatchFailure
-		case r.loss.evidence.Handling == history.Acknowledges:
-			d.Remedy = AckOnlyCompleted
-		case r.wasDone():
-			d.Remedy = AwaitOutcome
-		case done != nil && !done.TakesJob():
-			// Retrying the whole job could skip this step, or duplicate the earlier ones.
-			d.Remedy = RetryStep
-		}
-		mayTakeKey := r.target.Kind == history.ServiceCall && !slices.ContainsFunc(r.Keyless, r.target.Has)
-		d.RetryNeedsKey = mayTakeKey && r.target.MayChange() && !r.hasStableKey(r.target)
-		return d
+		return nil
 	},
 	Page: Page{
 		Summary: "A step fails, and the program continues as if it had succeeded",

@@ -1,57 +1,34 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/oracle/compare"
-	"lostreply/harness/internal/try/plan"
-	"lostreply/harness/scenario"
 )
 
 var uncheckedPayment = Mistake{
 	Name: "unchecked-payment",
-	check: func(r *analysis) *Diagnosis {
-		payment := first(r.History.Operations, func(op *history.Operation) bool {
-			return op.Call != nil && (op.Call.Declined || op.Call.ByBuyer)
-		})
-		if payment == nil || r.repeatsUnknownCall(payment) {
+	Why:  "the payment at $service ends one way, and the worker leaves the $job as if it had ended the other",
+	Fix: "let the payment's status at $service decide, also from its webhook. Fulfill the $job once that is paid, " +
+		"and not before. Give it up only when the payment has expired or is cancelled: a buyer can try another card",
+	// A payment is declined and the result is kept, or a buyer pays and the result is withheld.
+	pattern: func(r *analysis) *Diagnosis {
+		isPaid := func(op *history.Operation) bool { return op.Call != nil && op.Call.ByBuyer && op.Call.Accepted }
+		isDeclined := func(op *history.Operation) bool { return op.Call != nil && op.Call.Declined }
+		payment := cmp.Or(last(r.History.Operations, isPaid), first(r.History.Operations, isDeclined))
+		if payment == nil {
 			return nil
 		}
-		if write := r.writeForSpareOffer(); write != nil {
-			return causedBy(EndsWithSpareOffer, write, r.webhookServedBy(write), payment)
+		isGranted := payment.Call.Declined && r.anomaly.Shape == oracle.Unpaid && !r.mayBeDeliberate(payment)
+		hasLateWebhooks := r.RunKind == oracle.AnyOrder && r.target == nil && !r.hasOtherOrder()
+		isLate := r.RunKind == oracle.LatePayment || r.RunKind == oracle.SecondCard || hasLateWebhooks
+		isWithheld := payment.Call.Accepted && (isLate || r.target == payment) && r.anomaly.Kind != oracle.Twice
+		if !isGranted && !isWithheld {
+			return nil
 		}
-		result := r.lastAffecting()
-		earlier := first(r.affecting(r.changes), func(c *change) bool { return c.ID < payment.ID })
-		if earlier != nil && len(r.affecting(r.expected)) == 1 {
-			result = earlier.statement(r.anomaly.Table)
-		}
-		hasNoticed := r.hasNoticed(payment)
-		isUnpaid := payment.Call.Declined && r.anomaly.Shape == oracle.Unpaid
-		isSavedBefore := result != nil && result.ID < payment.ID
-		keepsEarlierWork := hasNoticed && (result == nil || isSavedBefore)
-		mayBeFromPayer := !r.anomaly.IsQuestion() || result == nil || result.Worker == payment.Worker
-		isHitAfterPaying := r.target == payment && payment.Call.Accepted
-		switch givenUp := r.givenUp(payment); {
-		case givenUp != nil && r.RunKind == oracle.SecondCard:
-			return causedBy(DeclineIsFinal, givenUp, payment)
-		case givenUp != nil:
-			return causedBy(ExpiresLocally, givenUp, payment).about(payment)
-		case isUnpaid && keepsEarlierWork && !payment.Call.ByBuyer:
-			return causedBy(DeclineNotUndone, result, payment)
-		case isUnpaid && isSavedBefore:
-			return causedBy(GrantsBeforePayment, result, payment)
-		case isUnpaid && payment.Call.ByBuyer:
-			return causedBy(TrustsReturn, result, payment).about(payment)
-		case isUnpaid && !hasNoticed && mayBeFromPayer:
-			return causedBy(IgnoresDecline, payment, result).about(payment).fixedBy(remedyForDecline(payment))
-		case isUnpaid && !r.anomaly.IsQuestion(): // for example, the program only logs the error
-			return causedBy(ContinuesAfterDecline, payment, result)
-		case isHitAfterPaying && r.RunKind != oracle.LatePayment && r.anomaly.Kind != oracle.Twice:
-			return causedBy(ReliesOnReturn, result, payment)
-		}
-		return nil
+		return matched(r.lastAffecting()).about(payment)
 	},
 	Page: Page{
 		Summary: "An order's state does not reflect the real outcome of its payment",
@@ -80,65 +57,14 @@ https://github.com/oc-shopaholic/oc-omnipay-shopaholic-plugin/issues/24`,
 	},
 }
 
-func remedyForDecline(payment *history.Operation) Remedy {
-	if scenario.IsSuccess(payment.Call.Status) {
-		return ReadPaymentStatus
-	}
-	return UsualFix
-}
-
-// writeForSpareOffer returns the write with which the expiry of a second, unused offer caused the anomaly, or nil.
-// Its webhook has a type that the baseline lacks, and no call has caused it.
-func (r *analysis) writeForSpareOffer() *history.Operation {
-	payment := plan.Purchase(r.History)
-	hasSpare := payment != nil && slices.ContainsFunc(r.History.Calls(payment.To), func(op *history.Operation) bool {
-		isOffer := op.Call.Accepted && r.Known.BuiltIn.Of("", op.Names...) == compare.AtLeastOnce
-		return isOffer && op.Call.ID != payment.Call.ID && !slices.Contains(payment.Call.Parents, op.Call.ID)
-	})
-	if !hasSpare {
-		return nil
-	}
-	return last(r.affecting(r.changes), func(c *change) bool {
-		served := r.webhookServedBy(c.Operation)
-		isUsual := func(op *history.Operation) bool { return op.Webhook.Type == served.Webhook.Type }
-		return served != nil && served.Webhook.Cause == 0 && !slices.ContainsFunc(plan.Deliveries(r.Baseline), isUsual)
-	}).statement(r.anomaly.Table)
-}
-
-// repeatsUnknownCall reports whether a call that is not known to be a charge occurs more often than in the baseline. A
-// program that retries such a call after a 402 treats it neither as a success nor as a payment.
-func (r *analysis) repeatsUnknownCall(call *history.Operation) bool {
-	if slices.ContainsFunc(r.Known.Charging, call.Has) {
-		return false
-	}
-	return len(r.History.Calls(call.Names[0])) > len(r.Baseline.Calls(call.Names[0]))
-}
-
-// hasNoticed reports whether the program reacted to a declined payment with a change that the baseline lacks, other
-// than the anomaly itself.
-func (r *analysis) hasNoticed(payment *history.Operation) bool {
-	return slices.ContainsFunc(r.changes, func(c *change) bool {
-		hasEffect := c.Call != nil || len(c.effects) > 0
-		isReaction := c.ID > payment.ID && hasEffect && !r.isExpected(c)
-		return isReaction && !c.affects(r.anomaly)
-	})
-}
-
-// givenUp returns the write with which the program abandoned a job that the buyer paid for, or nil. The baseline lacks
-// that write: it is made while the buyer or the webhooks are late, or after a first card was declined.
-func (r *analysis) givenUp(payment *history.Operation) *history.Operation {
-	hasLateWebhooks := r.RunKind == oracle.AnyOrder && r.target == nil && !r.hasOtherOrder()
-	isLate := r.RunKind == oracle.LatePayment || hasLateWebhooks
-	hadToWait := isLate || r.RunKind == oracle.SecondCard
-	if !payment.Call.Accepted || !hadToWait || r.anomaly.Kind == oracle.Twice {
-		return nil
-	}
-	givesJobUp := func(c *change) bool {
-		isForWebhook := r.webhookServedBy(c.Operation) != nil
-		if isLate { // the program's own timer has fired
-			return !isForWebhook && !r.isExpected(c)
-		}
-		return isForWebhook && !r.isExpected(c)
-	}
-	return first(r.affecting(r.changes), givesJobUp).statement(r.anomaly.Table)
+// mayBeDeliberate reports whether a result that may be valid without a payment is not known to ignore one: the declined
+// call may be no charge, or the program has reacted to it before it saved the result.
+func (r *analysis) mayBeDeliberate(declined *history.Operation) bool {
+	result := r.lastAffecting()
+	hasReacted := result != nil && result.ID > declined.ID &&
+		slices.ContainsFunc(slices.Concat(r.changes, r.logs), func(c *change) bool {
+			return c.ID > declined.ID && !r.isExpected(c) && !c.affects(r.anomaly)
+		})
+	isCharge := declined.Call.ByBuyer || slices.ContainsFunc(r.Known.Charging, declined.Has)
+	return r.anomaly.IsQuestion() && (hasReacted || !isCharge)
 }

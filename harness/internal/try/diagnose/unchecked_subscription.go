@@ -6,21 +6,20 @@ import (
 )
 
 var uncheckedSubscription = Mistake{
-	Name:  "unchecked-subscription",
+	Name: "unchecked-subscription",
+	Why:  "a subscription changes at Stripe, and the worker leaves a plan that the customer's subscriptions don't give",
+	Fix: "on each customer.subscription.* event, lock the customer's row, " +
+		"and list the customer's subscriptions at Stripe. Grant the plan only if one of them is current",
 	scope: subscriptionLife,
-	check: func(r *analysis) *Diagnosis {
+	// A subscription ends or recovers, and the last write of the plan says otherwise.
+	pattern: func(r *analysis) *Diagnosis {
+		if r.RunKind == oracle.Billed {
+			return nil
+		}
 		ending := last(r.History.Operations, func(op *history.Operation) bool {
 			return op.Webhook != nil && op.Webhook.Type == "customer.subscription.deleted"
 		})
-		switch r.RunKind {
-		case oracle.Ended:
-			return causedBy(IgnoresEnding, ending, r.lastAffecting())
-		case oracle.Recovered:
-			return causedBy(IgnoresRecovery, r.lastAffecting())
-		case oracle.Resubscribed:
-			return causedBy(EndsWrongSubscription, r.lastAffecting(), ending)
-		}
-		return nil
+		return matched(r.lastAffecting(), ending)
 	},
 	Page: Page{
 		Summary: "A customer's plan is out of sync with the customer's subscriptions",

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 
 	"lostreply/harness/history"
@@ -8,38 +9,27 @@ import (
 )
 
 var unknownAsFailure = Mistake{
-	Name:              "unknown-as-failure",
+	Name: "unknown-as-failure",
+	Why:  "$subject succeeds, but the worker then treats the $job as failed",
+	Fix: "while an outcome is unknown or a store is down, keep the $job open and respond with a 5xx. Ask $service " +
+		"what has happened, and give the retry of completed work its original response",
 	LosesOrDuplicates: true,
-	check: func(r *analysis) *Diagnosis {
+	// An operation succeeds, its reply is lost, and the program then records, undoes or responds with a failure.
+	pattern: func(r *analysis) *Diagnosis {
 		switch {
-		case r.refusesInOutage():
-			return causedBy(RejectsInOutage, r.target).about(r.target)
+		case r.refusesInOutage() && r.lastAffecting() != nil:
+			return matched(r.target).about(r.lastAffecting())
 		case r.reacts(isRefused):
-			refused := r.loss.evidence
-			refusals := filter(r.History.Operations, func(op *history.Operation) bool {
-				return op == refused || op.Command == refused.Command && op.Reply.ErrorCode != ""
-			})
-			return causedBy(MisreadsRejectedRetry, append(refusals, r.originalOf(refused))...).about(refused)
-		case r.anomaly.Shape == oracle.Refused && r.stopsWithAllDone():
-			return causedBy(RejectsRetry, r.loss.done.statement(r.anomaly.Table), r.target)
-		case !r.reacts(givesUp) || !r.wasDone() || !r.gotError():
-			return nil
-		case r.anomaly.Shape == oracle.Refused:
-			return causedBy(RejectsOnUnknown, r.target, r.loss.evidence)
-		case r.anomaly.Shape == oracle.Undone:
-			return causedBy(UndoesSuccess, r.loss.evidence, r.target)
-		case r.RunKind == oracle.StoredError:
-			return causedBy(ReplayedError, r.target, r.loss.evidence).about(r.target)
-		case r.anomaly.Topic == oracle.AboutParking: // the new state may well mean "unknown"
-			return nil
-		case slices.ContainsFunc(r.Keyless, r.target.Has):
-			remedy := RecordUnknown
-			if !slices.ContainsFunc(r.target.Names, r.forbidsRetry) {
-				remedy = RecordUnknownOrRetry
-			}
-			return causedBy(FailsOnUnknown, r.target, r.loss.evidence).about(r.target).fixedBy(remedy)
+			return matched(
+				r.loss.evidence,
+			).about(cmp.Or(r.originalOf(r.loss.evidence), r.loss.done.firstWrite(), r.target))
+		case r.anomaly.Shape == oracle.Refused && r.reacts(stops) && r.loss.done != nil && r.loss.missing == nil:
+			done := r.loss.done.statement(r.anomaly.Table)
+			return matched(done, r.target).about(done)
+		case r.reacts(givesUp) && r.wasDone() && r.gotError() && r.anomaly.Topic != oracle.AboutParking:
+			return matched(r.target, r.loss.evidence).about(r.target) // a parked job's state may well mean "unknown"
 		}
-		return causedBy(FailsOnUnknown, r.target, r.loss.evidence).about(r.target)
+		return nil
 	},
 	Page: Page{
 		Summary: "A call succeeded, but its unknown outcome is treated as a failure",
@@ -89,9 +79,4 @@ func (r *analysis) refusesInOutage() bool {
 		return op.To == r.target.To && op.Replied() && history.IsServing(op, refusal)
 	}
 	return hasOutage && !r.History.Any(isReplyOfStore)
-}
-
-// stopsWithAllDone reports whether the program stopped only after its last change, so that no work is missing.
-func (r *analysis) stopsWithAllDone() bool {
-	return r.reacts(stops) && r.loss.done != nil && r.loss.missing == nil
 }

@@ -30,10 +30,14 @@ func (j *jobState) chooseFaults() (lines []string) {
 	j.noteLeftOut(&remarks, take(lacksClock), "that need the virtual clock")
 	extra := take(func(p plan.Planned) bool { // a fault that failed last time stays selected until it passes
 		isKept := slices.Contains(j.earlier.Failed, p.Key()) || j.earlier.selected(p)
-		return p.Round == plan.Extra && !s.Options.All && !isKept
+		return s.Options.NeedsAll(p) && !isKept
 	})
 	remarks.Extra, remarks.TimeForRest = len(extra), j.timeFor(extra)
 	j.noteLeftOut(&remarks, extra, "that only --all injects")
+	for _, line := range pl.GapsForSearches() {
+		remarks.NotTested = append(slices.Clip(remarks.NotTested), line)
+		remarks.WorstGap = remarks.WorstGap.Or(render.Gap{Text: s.Job.Prefix(": ") + line, Severity: classify.Result})
+	}
 	say := func(format string, arguments ...any) {
 		if !s.IsRejudging {
 			lines = append(lines, fmt.Sprintf(format, arguments...))

@@ -130,7 +130,7 @@ func (q *queue) conclude() (results []Result) {
 		pace := cmp.Or(j.earlier.Pace, q.pace())
 		results = append(results, Result{
 			Job: j.learned, Plan: j.plan, Changes: j.changes, FailedBefore: j.earlier.Failed,
-			VerdictInput: j.input, Verdict: verdict.Decide(j.input, j.cache),
+			VerdictInput: j.input, Verdict: verdict.Decide(j.input, j.cache).Final(),
 			Remarks: j.withTimeLimit(pace), Pace: pace, Lines: j.lines,
 			OutOfTime: j.outOfTime, IsCutShort: j.isCutShort || lacksJobs,
 			LacksChanges: len(j.leftAtChanges()) > 0 || lacksJobs, // races with the missing jobs were never planned

@@ -92,6 +92,7 @@ func (j *jobState) choose(ctx context.Context) {
 			j.input.Untried++
 		default:
 			f := verdict.FaultOf(j.plan, p)
+			f.AllowsSecondServer = f.AllowsSecondServer && !slices.Contains(s.Options.Skip, plan.SecondWorker)
 			if at := j.earlier.indexOf(p); at >= 0 {
 				f.Order = j.earlier.Faults[at].Order // keeps the examples, whose confirmation runs are cached
 			}
@@ -224,10 +225,10 @@ func (j *jobState) waiting() (all []queuedRun) {
 // declarations in system.yaml.
 func VerdictInput(job baseline.Job, pl *plan.Plan) verdict.Input {
 	s := job.Setting
-	facts := verdict.Input{
-		Experiments: pl.Experiments, Job: verdict.JobOf(pl), Doubts: job.Calibration.Doubts,
+	input := verdict.Input{
+		Calibration: pl.Calibration, Job: verdict.JobOf(pl), Doubts: job.Calibration.Doubts,
 		Known: Acceptances(s.System, s.Job), Conceal: s.System.Conceal,
 	}
-	facts.Guesses = runs.InventedReads(s, pl.Baseline(), pl, "")
-	return facts
+	input.Guesses = runs.InventedReads(s, pl.Baseline(), pl, "")
+	return input
 }

@@ -55,7 +55,7 @@ func TestWhichRunsWait(t *testing.T) {
 		"32 days run beside the faults":             {&queue{}, weeks, true, false},
 		"but only one at a time":                    {&queue{long: 1}, weeks, true, true},
 		"until no fault is left":                    {&queue{long: 1}, weeks, false, false},
-		"a first fault runs beside the experiments": {&queue{isCalibrating: true, running: 1}, early, true, false},
+		"a first fault runs beside the calibration": {&queue{isCalibrating: true, running: 1}, early, true, false},
 		"a later fault does not slow them":          {&queue{isCalibrating: true, running: 1}, late, true, true},
 		"four jobs share the first faults": {
 			&queue{isCalibrating: true, running: 1, jobs: make([]*jobState, 4)},

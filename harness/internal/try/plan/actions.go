@@ -292,6 +292,15 @@ func startSecond(s *Script, p Point) {
 	}
 }
 
+// startSecondServer routes further requests to a new instance of the held server, if RunOptions.SecondServer is set.
+func startSecondServer(s *Script, p Point) {
+	if s.options.SecondServer {
+		second := s.startOf(p.Worker)
+		second.As, second.Preferred = s.secondOf(p.Worker), true
+		s.Add("start", &second)
+	}
+}
+
 // overtake starts a second worker and lets it run as far as it can while the first one is held.
 func overtake(s *Script, p Point) {
 	startSecond(s, p)
@@ -456,7 +465,7 @@ func sendNext(s *Script, p Point) {
 	send.SetTarget(next.Verb, next.Sent.URL)
 	for _, name := range sortedKeys(next.Sent.Header) {
 		if !slices.Contains([]string{"Content-Length", "Connection", "Expect", "User-Agent"}, name) {
-			send.Headers.Set(name, http.Header(next.Sent.Header).Get(name))
+			yaml.Set(&send.Headers, name, http.Header(next.Sent.Header).Get(name))
 		}
 	}
 	s.Add("send", send)

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/scenario"
 )
 
 // Fault is one row of the fault table, [Faults]. Most faults hold a worker at an injection point, run some actions
@@ -27,6 +29,8 @@ type Fault struct {
 	// likely selects the points at which the fault is likely to reveal a new bug. The others require --all. Nil selects
 	// every point.
 	likely predicate
+	// covered selects the points at which another row finds the same bugs: see Planned.IsRare. Nil selects none.
+	covered predicate
 	// adjust corrects a point whose occurrence number under this fault differs from the baseline. It may be nil.
 	adjust func(*Plan, Point) Point
 
@@ -186,12 +190,14 @@ func allWithTraits(rows []Fault) []Fault {
 // appliesAt reports whether the fault can be injected at p.
 func (f Fault) appliesAt(pl *Plan, p Point) bool {
 	isAboutJob := f.RunKind != oracle.OneJob && f.RunKind != oracle.NoJob // changes the job's order or outcome
+	needsNoConnection := f.Family == Crash || f.FaultID == sideDuringSideID
+	fitsSQLite := isCommit(p) && needsNoConnection
 	switch {
 	case f.at&p.PointKind == 0, pl.Job.IsStripeJob() && !f.forStripe:
 		return false
 	case p.BeforeJob && isAboutJob:
 		return false
-	case p.Observed && p.PointKind != atBuyer && (!isCommit(p) || f.Family != Crash && f.FaultID != sideDuringSideID):
+	case p.Observed && p.PointKind != atBuyer && !fitsSQLite:
 		return false // an SQLite commit has no connection to break, and blocks all other writers while it is held
 	case pl.search == nil && !f.IsOfTry(), pl.search != nil && !f.appliesInSearch(pl, p):
 		return false
@@ -217,8 +223,14 @@ func Table() string {
 	table := "| kind | round | at | fault | typical bug |\n|---|---|---|---|---|\n"
 	for _, f := range Faults {
 		round, _ := f.position()
+		when := strconv.Itoa(int(round))
+		if round == Extra {
+			when = "`--all`"
+		} else if f.covered != nil {
+			when += " or `--all`"
+		}
 		only := map[scope]string{onlyInTry: " (only `try`)", onlyInSearch: " (only a search)"}[f.scope]
-		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Name, round, f.at, f.Description+only, f.typicalBug)
+		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s |\n", f.Name, when, f.at, f.Description+only, f.typicalBug)
 	}
 	return table
 }
@@ -231,6 +243,9 @@ type Planned struct {
 	// Round is the fault's priority among the faults of all jobs. Rank is its position within its own job, from 0.
 	Round Round
 	Rank  int
+	// IsRare is true if the fault is in the Extra round only because other rows find the same bugs. --only may leave
+	// those out, so naming its kind selects it.
+	IsRare bool
 	// Pair names the two jobs of an interleaving, such as "pay-beside-cancel". It is empty for other faults.
 	Pair string
 	// Follows is set for a next-job fault. It is the key of the fault that is injected before the second job.
@@ -260,6 +275,8 @@ type RunOptions struct {
 	Prompt bool
 	// Paused suspends the held worker during a race, so that the second worker takes the second job.
 	Paused bool
+	// SecondServer sends the concurrent request to a second instance of the held server: see Planned.AllowsSecondServer.
+	SecondServer bool `json:",omitempty"`
 	// Brief holds the worker in a race only for BriefWait. It is used if the worker timed out during a longer hold.
 	Brief bool
 }
@@ -274,6 +291,7 @@ func (p Planned) Write(s *Script, phase string) {
 	s.options, s.ForTwo = p.RunOptions, p.RunKind == oracle.Race
 	if p.holdsPoint() && p.RunKind != oracle.Interleaving { // an interleaving sets its own breakpoints
 		s.holdAt(p.Point, phase)
+		startSecondServer(s, p.Point)
 	}
 	for _, each := range p.actions() {
 		each.write(s, p.Point)
@@ -281,6 +299,19 @@ func (p Planned) Write(s *Script, phase string) {
 	if !p.Family.Overlaps() {
 		s.awaitRedelivery()
 	}
+}
+
+// AllowsSecondServer reports whether the fault holds a request handler while another request arrives, which a second
+// instance of that server could handle instead. A program that uses SQLite is assumed to run only once.
+func (p Planned) AllowsSecondServer() bool {
+	if !p.Family.Overlaps() || !p.isServed() || p.isCalled() || p.of == nil {
+		return false
+	}
+	sendsRequest := slices.Contains([]FaultID{
+		concurrentRequest, "concurrent-webhook", overlappingWebhook, "race-two-workers", jobDuringJob.FaultID,
+	}, p.FaultID)
+	isEmbedded := func(s scenario.Store) bool { return s.Kind.Embedded }
+	return sendsRequest && !slices.ContainsFunc(p.of.Loaded().Stores(), isEmbedded)
 }
 
 // Row returns the index of the fault's row in Faults.

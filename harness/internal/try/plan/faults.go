@@ -10,7 +10,14 @@ import (
 // --skip, it also selects the jobs that Stripe initiates.
 const Stripe = "stripe"
 
-const concurrentRequest FaultID = "concurrent-request"
+// SecondWorker is the fault kind that starts a second instance of a program. In --skip, it also keeps races from
+// starting a second server.
+const SecondWorker = "second-worker"
+
+const (
+	concurrentRequest  FaultID = "concurrent-request"
+	overlappingWebhook FaultID = "overlapping-webhook"
+)
 
 // Abbreviations for the fault table.
 const (
@@ -55,7 +62,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "duplicate-webhooks", Name: "duplicate",
-		at: atWebhooks, forStripe: true,
+		at: atWebhooks, covered: isOfUsersJob, forStripe: true,
 		end:         webhooksRepeat,
 		Description: "duplicate delivery of every webhook",
 		typicalBug:  "processes a webhook twice",
@@ -80,6 +87,13 @@ var Faults = allWithTraits([]Fault{
 		Phase: request, meanwhile: during(duplicateWebhook), end: released,
 		Description: "concurrent duplicate webhook",
 		typicalBug:  "check-then-act without a lock",
+	},
+	{
+		FaultID: overlappingWebhook, Name: "overlap", scope: onlyInTry,
+		at: anyChange, needs: liesBetweenWebhooks, likely: writesResult, adjust: waitsForNextWebhook,
+		Phase: request, meanwhile: during(nextWebhookComes), end: released,
+		Description: "webhook's work delayed while the next webhook is handled",
+		typicalBug:  "the status sent overwrites delivered",
 	},
 	{
 		FaultID: "swapped-webhook", Name: "reordered",
@@ -153,7 +167,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "overlapping-request", Name: "overlap",
-		at: anyChange, needs: mayOverlap, likely: mayBeStale, scope: onlyInTry,
+		at: anyChange, needs: mayOverlap, likely: mayBeStale, covered: overlapsOwnRequest, scope: onlyInTry,
 		Phase: request, meanwhile: during(nextRequest), end: released,
 		Description: "overlap with the client's next request",
 		typicalBug:  "a webhook and the buyer's return both create the order",
@@ -220,7 +234,7 @@ var Faults = allWithTraits([]Fault{
 	recovers,
 	{
 		FaultID: "unpaid-return", Name: "declined",
-		at: atBuyer, needs: opensPage,
+		at: atBuyer, needs: opensPage, covered: getsExpiryWebhook,
 		end:         buyerDeclined,
 		Description: "return from checkout without payment",
 		typicalBug:  "trusts the URL of the success page",
@@ -359,13 +373,6 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "a queue or message is not durable",
 	},
 	{
-		FaultID: "race-after-claim-two-workers", Name: "race", scope: onlyInTry,
-		at: AtWrite, needs: mayRaceAfterTaking,
-		Phase: reply, meanwhile: during(jobForSecondWorker), end: released,
-		Description: "second job on a second worker, right after the claim",
-		typicalBug:  "processes jobs that it has not claimed",
-	},
-	{
 		FaultID: "race-after-claim-one-worker", Name: "race", scope: onlyInTry,
 		at: AtWrite, needs: mayRaceAfterTaking,
 		Phase: reply, meanwhile: during(jobForSameWorker), end: released,
@@ -373,7 +380,7 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "validates one job but books all pending jobs",
 	},
 	{
-		FaultID: "second-worker-at-call", Name: "second-worker",
+		FaultID: "second-worker-at-call", Name: SecondWorker,
 		at: anyCall, needs: allowsSecond,
 		Phase: request, meanwhile: during(secondWorker), end: released,
 		Description: "delay while a second worker starts",
@@ -479,8 +486,8 @@ var Faults = allWithTraits([]Fault{
 		typicalBug:  "treats a second missing reply as a rejection",
 	},
 	{
-		FaultID: "second-worker-at-write", Name: "second-worker",
-		at: AtWrite | atRoutine | inTransaction, needs: allowsSecond,
+		FaultID: "second-worker-at-write", Name: SecondWorker,
+		at: AtWrite | atRoutine | inTransaction, needs: allowsSecond, covered: getsRace,
 		Phase: request, meanwhile: during(secondWorker), end: released,
 		Description: "delay while a second worker starts",
 		typicalBug:  "the claim is not atomic",
@@ -531,7 +538,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "race-one-worker", Name: "race", scope: onlyInTry,
-		at: anyChange, needs: mayRaceAlone, likely: followsReadOrCalls,
+		at: anyChange, needs: mayRaceAlone, likely: followsReadOrCalls, covered: claimsByWrite,
 		Phase: request, meanwhile: during(jobForSameWorker), end: released,
 		Description: "race with a second job on the same worker",
 		typicalBug:  "marks all jobs as done, including the new one",

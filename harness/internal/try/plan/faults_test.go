@@ -40,7 +40,7 @@ func TestWhereFaultsApply(t *testing.T) {
 		{"process-pause", server, ""},
 		{"reply-after-lease", poller, "stripe.pay"},
 		{"reply-after-lease", sample{work: "call stripe.pay; update orders"}, ""},
-		{"race-after-claim-two-workers", poller, "update orders"},
+		{"race-after-claim-one-worker", poller, "update orders"},
 		{"race-one-worker", server, ""},
 		{"second-worker-at-write", server, ""},
 		{"late-job-commit", poller, "*"},

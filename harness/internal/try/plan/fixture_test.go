@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // sample describes a job by what its single worker, w, does. Each field lists operations, separated by "; ":
@@ -40,11 +41,12 @@ type sample struct {
 
 // plan records the sample's fault-free runs and plans its faults.
 func (s sample) plan() *Plan {
-	hasClient, part := strings.Contains(s.work, "POST"), "insert into orders values (${n})"
+	hasClient, definition := strings.Contains(s.work, "POST"), scenario.Job{SQL: "insert into orders values (${n})"}
 	if hasClient || s.sender != "" {
-		part = "./submit ${n}"
+		definition = scenario.Job{Command: text("./submit ${n}")}
 	}
-	job := NewJob(cmp.Or(s.name, Unnamed), []string{part}, []string{"w"})
+	definition.Database = text(MainDatabase)
+	job := NewJob(cmp.Or(s.name, Unnamed), definition, []string{"w"})
 	job.Requests = hasClient
 	if s.after != nil {
 		job.After = []Job{s.after.Job.Named()}
@@ -59,10 +61,10 @@ func (s sample) plan() *Plan {
 	}
 
 	system := &scenario.System{}
-	system.Databases.Set(MainDatabase, scenario.Database{})
+	yaml.Set(&system.Databases, MainDatabase, scenario.Database{})
 	if strings.Contains(s.work, "purchase") {
-		system.Services.Set("stripe", scenario.BuiltIn("stripe"))
-		system.Services.Set("mollie", scenario.BuiltIn("mollie"))
+		yaml.Set(&system.Services, "stripe", scenario.BuiltIn("stripe"))
+		yaml.Set(&system.Services, "mollie", scenario.BuiltIn("mollie"))
 	}
 	for _, kind := range all.Kinds {
 		if kind.Key == "redis" || kind.Key == "kafka" {

@@ -53,7 +53,7 @@ func usesQueue(op *history.Operation) bool {
 // excludes polls and writes that also occur without the job.
 func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 	f, anyway, commits := footprint{writes: map[resource]bool{}, of: pl}, map[string]bool{}, pl.commits()
-	for _, op := range pl.Experiments.Restart.Operations {
+	for _, op := range pl.Calibration.Restart.Operations {
 		anyway[op.Shape()] = true
 	}
 	for _, op := range pl.Job.UnderTest(pl.Baseline()).Operations {
@@ -81,7 +81,7 @@ func (pl *Plan) footprintOf(match func(*history.Operation) bool) footprint {
 		}
 	}
 	maps.DeleteFunc(f.writes, func(t resource, isWritten bool) bool {
-		return !isWritten || pl.Experiments.Known.Of(t.server, t.name) == compare.Ignore
+		return !isWritten || pl.Calibration.Known.Of(t.server, t.name) == compare.Ignore
 	})
 	return f
 }
@@ -92,7 +92,7 @@ func (f footprint) touches(t resource) bool {
 
 // touching returns a predicate for the operations that access resource t, directly or through a view or function.
 func (pl *Plan) touching(t resource) func(*history.Operation) bool {
-	names := pl.Experiments.NamesFor(t.name)
+	names := pl.Calibration.NamesFor(t.name)
 	return func(op *history.Operation) bool {
 		if op.To != t.server {
 			return false

@@ -114,11 +114,11 @@ func (pl *Plan) Interleave(others []*Plan) {
 
 func (pl *Plan) addConcurrent(other *Plan) {
 	pl.concurrent = append(pl.concurrent, other)
-	if pl.Experiments.Rivals == nil {
-		pl.Experiments.Rivals = map[string]oracle.OtherJob{}
+	if pl.Calibration.Rivals == nil {
+		pl.Calibration.Rivals = map[string]oracle.OtherJob{}
 	}
-	pl.Experiments.Rivals[other.Job.Name] = oracle.OtherJob{
-		Job: other.Experiments.Job, Senders: other.Job.Senders, Solo: other.Experiments.Solo(),
+	pl.Calibration.Rivals[other.Job.Name] = oracle.OtherJob{
+		Job: other.Calibration.Job, Senders: other.Job.Senders, Solo: other.Calibration.Solo(),
 	}
 }
 
@@ -400,7 +400,7 @@ func (pl *Plan) startOfTask(p Point) Point {
 func (pl *Plan) firstOperationOfTask(p Point) *history.Operation {
 	own, begins := pl.Baseline().Of(p.WorkerID), pl.clientBegins(pl.Baseline())
 	occursWithoutJob := map[string]bool{}
-	for _, op := range pl.Experiments.Restart.Operations {
+	for _, op := range pl.Calibration.Restart.Operations {
 		occursWithoutJob[op.Shape()] = true
 	}
 	isRoutine := func(op *history.Operation) bool {
@@ -492,6 +492,7 @@ func (pl *Plan) writeInterleaving(s *Script, order oracle.CalibrationRun, p Poin
 	s.later = nil
 	s.Add("wait", &step.Wait{Rest: true, Quiet: BriefWait})
 	stopHeldWorker(s, p)
+	startSecondServer(s, p)
 	s.join(other)
 	if needsSecond {
 		s.drain()

@@ -2,8 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,9 +40,8 @@ type Job struct {
 	// also runs concurrently with the user's jobs.
 	Acts        []stripe.Act
 	Interleaves bool
-	// steps is set if the job comes from a scenario file. The steps replace SQL and Command, and start the workers.
-	steps []scenario.Step
-	// workload is set if the job is that of a searching scenario.
+	// steps and workload are set for a searching scenario. The steps replace SQL and Command, and start the workers.
+	steps    []scenario.Step
 	workload *Workload
 
 	Workers []*step.Start // start steps of the workers under test, which are restarted if they exit
@@ -60,85 +57,23 @@ type Job struct {
 // JobProgram is the name of the worker that runs the --job command. SetupProgram is the name of the program that runs
 // the --setup command.
 const (
-	JobProgram   = "job"
+	JobProgram   = scenario.UnnamedJob
 	SetupProgram = "setup"
 )
 
-// JobNumber is the placeholder in --job that is replaced with 1 for the first job and 2 for the second.
-const JobNumber = "${n}"
-
-// jobSQL matches a --job value that is SQL rather than a shell command.
-var jobSQL = regexp.MustCompile(`(?is)^\s*(insert|replace|select|update|with|call|copy|do|notify)\s`)
-
-// NewJob builds a job from its --job values. Each part is SQL or a shell command; programs names the workers.
-func NewJob(name string, parts, programs []string) Job {
-	j := Job{Name: name, Noun: "job", Database: MainDatabase}
-	var statements, commands []string
-	for _, each := range parts {
-		if jobSQL.MatchString(each) {
-			statements = append(statements, strings.TrimRight(strings.TrimSpace(each), ";"))
-		} else {
-			commands, j.Senders = append(commands, each), []string{ProgramOfJob(name)}
-		}
+// NewJob builds the job that definition describes. programs names the workers.
+func NewJob(name string, definition scenario.Job, programs []string) Job {
+	j := Job{Name: name, Noun: "job", Database: definition.Database.Value, Command: definition.Command.Value}
+	if j.Command != "" {
+		j.Senders = []string{scenario.ProgramOfJob(name)}
 	}
 	for i := range j.SQL[:2] {
-		j.SQL[i] = strings.ReplaceAll(strings.Join(statements, "; "), JobNumber, strconv.Itoa(i+1))
+		j.SQL[i] = definition.Statements(i + 1)
 	}
-	j.Command = strings.Join(commands, "; ")
 	for _, each := range programs {
 		j.Workers = append(j.Workers, &step.Start{Program: text(each)})
 	}
 	return j
-}
-
-// JobOf converts a fault-free scenario into a job. It drops the checks, and replaces each wait with a wait for
-// quiescence, because a fault may prevent the awaited event. It returns an error if the scenario contains an
-// unsupported step, such as a fault, or starts no worker.
-func JobOf(s *scenario.Scenario) (Job, error) {
-	j, w, names := Job{Noun: "job", Database: MainDatabase}, &Script{}, map[string]int{}
-	for _, each := range s.Steps {
-		switch each.Kind {
-		case "check", "note":
-		case "sql", "advance":
-			w.Add(each.Kind, each.Action)
-		case "send":
-			send := *each.Action.(*step.Send)
-			send.As, send.Replies = yaml.Text{}, nil
-			w.Add(each.Kind, &send)
-		case "wait", "await":
-			w.AwaitQuiescence()
-		case "start", "run":
-			start := step.StartOf(each.Action)
-			for _, name := range start.As.Or(start.Program).Values() {
-				names[name]++
-				if names[name] > 1 { // give each start its own name, so that breakpoints are unambiguous
-					name = fmt.Sprintf("%s-run-%d", name, names[name])
-				}
-				worker := &step.Start{Program: start.Program, As: scenario.Names{text(name)}, Args: start.Args}
-				if each.Kind == "run" { // only the last run of a command is restarted to finish remaining work
-					isSame := func(other *step.Start) bool { return sameCommand(other, worker) }
-					j.Workers = slices.DeleteFunc(j.Workers, isSame)
-				}
-				j.Workers = append(j.Workers, worker)
-				w.Add("start", worker)
-			}
-			if each.Kind == "run" {
-				w.AwaitQuiescence()
-			}
-		default:
-			return Job{}, fmt.Errorf("%s: try takes a scenario without faults, and adds them itself: leave %s out",
-				each.At, each.Kind)
-		}
-	}
-	j.steps = w.Steps
-	if len(j.Workers) == 0 {
-		return Job{}, fmt.Errorf("%s starts no worker", s.File)
-	}
-	return j, nil
-}
-
-func sameCommand(a, b *step.Start) bool {
-	return a.Program.Value == b.Program.Value && yaml.Print(yaml.Encode(a.Args)) == yaml.Print(yaml.Encode(b.Args))
 }
 
 // NameOf returns the name of the worker that a step starts.
@@ -156,14 +91,14 @@ func (j Job) HasSQL() bool { return j.SQL[0] != "" }
 // DiffersEachTime reports whether a second submission is a distinct job rather than a duplicate. It is true for `curl
 // -d order=${n}`, and false for `curl -d order=1`.
 func (j Job) DiffersEachTime() bool {
-	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, JobNumber)
+	return j.Guessed != "" || j.SQL[0] != j.SQL[1] || strings.Contains(j.Command, scenario.JobNumber)
 }
 
 // OwnWords returns the tokens that occur in the first job but not in the second, such as "ann1" for `curl -d
 // user=ann${n}`.
 func (j Job) OwnWords() []string {
 	wordsOf := func(n int) []string {
-		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, JobNumber, strconv.Itoa(n)))
+		return history.WordsOf(j.SQL[n-1] + " " + strings.ReplaceAll(j.Command, scenario.JobNumber, strconv.Itoa(n)))
 	}
 	return slices.DeleteFunc(wordsOf(1), func(word string) bool {
 		return len(word) < 2 || slices.Contains(wordsOf(2), word) // single characters match by chance
@@ -172,7 +107,7 @@ func (j Job) OwnWords() []string {
 
 // TextIn returns the job's input in run h as one string: its SQL, its command, and its request paths and bodies.
 func (j Job) TextIn(h history.History) string {
-	texts := []string{j.SQL[0], strings.ReplaceAll(j.Command, JobNumber, "1")}
+	texts := []string{j.SQL[0], strings.ReplaceAll(j.Command, scenario.JobNumber, "1")}
 	for _, each := range h.Steps {
 		if each.Kind == "sql" || each.Kind == "send" {
 			texts = append(texts, each.Text)
@@ -184,16 +119,6 @@ func (j Job) TextIn(h history.History) string {
 		}
 	}
 	return strings.Join(texts, " ")
-}
-
-// WithoutSenders returns a copy of the job in which the given programs count only as clients that submit it (Senders),
-// and are no longer under test (Workers).
-func (j Job) WithoutSenders(programs []string) Job {
-	j.Senders = programs
-	j.Workers = slices.DeleteFunc(slices.Clone(j.Workers), func(worker *step.Start) bool {
-		return slices.Contains(programs, worker.Program.Value)
-	})
-	return j
 }
 
 // CompareBools is a comparison function for sorting that orders false before true.
@@ -208,15 +133,7 @@ func CompareBools(a, b bool) int {
 }
 
 // Unnamed is the default name of a job.
-const Unnamed = "job"
-
-// ProgramOfJob returns the name of the program in system.yaml that runs a job's command, such as "job_pay".
-func ProgramOfJob(name string) string {
-	if name == Unnamed {
-		return JobProgram
-	}
-	return JobProgram + "_" + name
-}
+const Unnamed = scenario.UnnamedJob
 
 // Prefix returns the job's name followed by separator, or "" for an unnamed job. It prefixes messages and the names of
 // findings.
@@ -227,7 +144,7 @@ func (j Job) Prefix(separator string) string {
 	return j.Name + separator
 }
 
-// MainDatabase is the name of the default database in system.yaml. Its server type is assumed at first, and replaced if
+// MainDatabase is the name of the first database of a new system.yaml. Its server type is assumed at first, and replaced if
 // the programs turn out to use a different one.
 const MainDatabase = "main"
 

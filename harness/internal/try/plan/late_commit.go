@@ -82,7 +82,7 @@ func (pl *Plan) addsPolledRow(p Point) bool {
 	if !isInsertOfRequest || pl.Job.HasPredecessor() || !hasSecondJob(pl, p) {
 		return false
 	}
-	return len(PollsAfter(p.Operation, pl.Experiments)) > 0
+	return len(PollsAfter(p.Operation, pl.Calibration)) > 0
 }
 
 // PollsAfter returns the baseline's background queries that pick up an inserted row. They follow the insert, return

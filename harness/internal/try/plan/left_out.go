@@ -9,6 +9,8 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/runner/step"
 )
 
 // The reasons why a baseline operation gets no fault.
@@ -102,7 +104,7 @@ func (pl *Plan) dropHiddenReads() {
 // noteTimersCharges reports a payment endpoint as untested (in pl.Unreachable) if all calls to it were classified as
 // periodic background work. Otherwise a misclassified payment would silently get no faults.
 func (pl *Plan) noteTimersCharges() {
-	for _, name := range pl.Experiments.Known.Charging {
+	for _, name := range pl.Calibration.Known.Charging {
 		isPoint := slices.ContainsFunc(pl.Points, func(p Point) bool { return p.Event == name })
 		if !isPoint && slices.ContainsFunc(pl.Baseline().Calls(name), pl.Heartbeats.Has) {
 			line := "faults at " + name + ", as your programs make the same calls without the job"
@@ -118,7 +120,7 @@ func (pl *Plan) LeftOut() (lines []string) {
 	for _, p := range pl.applicable() {
 		hasFault[p.OperationID()] = true
 	}
-	for _, op := range pl.Experiments.Restart.Operations {
+	for _, op := range pl.Calibration.Restart.Operations {
 		polls[op.Shape()] = true
 	}
 	labels := map[string]map[string]bool{}
@@ -165,3 +167,34 @@ func (pl *Plan) whyNoPoint(op *history.Operation, isPoll bool) string {
 
 // joinedTable matches a JOIN keyword and its table.
 var joinedTable = regexp.MustCompile(`(?i)\bjoin\s+[\w."` + "`" + `]+`)
+
+// GapsForSearches describes the faults that only a searching scenario can inject into this job's programs, each with
+// the recipe for it. They have no fault-free equivalent that `try` could compare with.
+func (pl *Plan) GapsForSearches() (lines []string) {
+	if work := PeriodicWork(pl.Calibration); work != nil {
+		lines = append(lines, "faults in periodic work, such as "+LabelOf(work)+" ("+PeriodicRecipe+")")
+	}
+	if slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Family == Decline }) {
+		lines = append(lines, "faults after a declined payment (see docs/guides/SEARCH.md#after-a-decline)")
+	}
+	return lines
+}
+
+// PeriodicRecipe points to the searching scenario for periodic work.
+const PeriodicRecipe = "see docs/guides/SEARCH.md#a-cron-job"
+
+// PeriodicWork returns a change that a timer makes without any job, or nil. It prefers a service call, and leaves out
+// data with the role `ignore`, such as the heartbeats of well-known queue libraries.
+func PeriodicWork(e oracle.CalibrationData) (first *history.Operation) {
+	isCompared := func(r resource) bool { return e.Known.Of(r.server, r.name) != compare.Ignore }
+	for _, op := range e.Start.Operations {
+		switch {
+		case op.Request.Time <= 2*step.FirstQuiet || !IsChange(op):
+		case op.Call != nil:
+			return op
+		case first == nil && isKnownWrite(op) && slices.ContainsFunc(resourcesOf(op), isCompared):
+			first = op
+		}
+	}
+	return first
+}

@@ -83,7 +83,7 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 		p.FaultID = first.FaultID + "+" + nextJob.FaultID
 		p.meanwhile, p.end = first.actions(), nextJobComes
 		p.Fault, p.Follows, p.row, p.Round = p.withTraits(), first.Key(), row, LastRound
-		p.covers = coverage{}
+		p.covers, p.IsRare = coverage{}, false
 		if servers[p.To] || first.Round == Extra {
 			p.Round = Extra
 		}
@@ -113,8 +113,8 @@ func (pl *Plan) wordOf(p Point) (best string) {
 	}
 	for _, word := range p.CallWords() {
 		one, own := count(pl.Baseline(), word)
-		two, shared := count(pl.Experiments.Two, word)
-		_, later := count(pl.Experiments.Later, word)
+		two, shared := count(pl.Calibration.Two, word)
+		_, later := count(pl.Calibration.Later, word)
 		isOnlyOfFirst, isInEachRun := two > one && shared == own, later == own
 		isBetter := cmp.Or(len(word)-len(best), cmp.Compare(best, word)) > 0 // longest first, then alphabetical
 		if isOnlyOfFirst && isInEachRun && isBetter {

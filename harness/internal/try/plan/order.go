@@ -88,6 +88,8 @@ func (pl *Plan) placeFaults() (all []Planned) {
 			own[i].row, own[i].Round = row, p.earliestRound()
 			if !f.likely.holdsAt(pl, p.Point) || p.isRedundant(points) || p.isMinor() || pl.isTriedByEarlierJob(p) {
 				own[i].Round = Extra
+			} else if own[i].Round == Extra || f.covered != nil && f.covered(pl, p.Point) {
+				own[i].Round, own[i].IsRare = Extra, true
 			}
 		}
 		all = append(all, bestFirst(own)...)

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"testing"
 
 	"lostreply/harness/history"
@@ -36,6 +37,27 @@ func TestMoneyIsAtRiskFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 	for i, want := range []classify.Severity{rest, money, money, money, money, money, rest, rest, money} {
 		if points[i].priority.severity != want {
 			t.Errorf("point %d has the severity %d, want %d", i, points[i].priority.severity, want)
+		}
+	}
+}
+
+// Only these rows find the bugs of these programs, so they must not need --all.
+func TestRareFaultsThatAProgramNeeds(t *testing.T) {
+	t.Parallel()
+	locksAndCharges := sample{work: "begin; lock orders; call stripe.pay; update orders; commit"}
+	for _, c := range []struct {
+		program string
+		fault   FaultID
+		job     sample
+	}{
+		{"charges the orders that it has locked, but marks all due ones as paid", "race-one-worker", locksAndCharges},
+		{"retries a 504 with a new idempotency key, and a lost reply with the same", "gateway-timeout", poller},
+		{"retries a 5xx, but swallows a connection error", "reset-before-call", poller},
+		{"commits an order, and then enqueues its task", "sender-crash", lateSender},
+		{"polls only above the highest ID seen, as watermill-sql 1.4 did", "late-job-commit", poller},
+	} {
+		if !slices.ContainsFunc(placed(c.job.plan(), c.fault), func(p Planned) bool { return p.Round != Extra }) {
+			t.Errorf("%s needs --all, so try passes a program that %s", c.fault, c.program)
 		}
 	}
 }

@@ -49,7 +49,7 @@ func (pl *Plan) describe(p Point) (text string) {
 	switch {
 	case p.Call != nil && p.Call.Key == "":
 		text = p.Event
-	case p.Call != nil && slices.ContainsFunc(pl.Experiments.Later.Calls(p.Event), hasSameKey):
+	case p.Call != nil && slices.ContainsFunc(pl.Calibration.Later.Calls(p.Event), hasSameKey):
 		text = p.Event + ", with the same key in each run"
 	case p.Call != nil:
 		text = p.Event + ", with another key in each run"
@@ -96,11 +96,11 @@ func (pl *Plan) ChangedSince(earlier []string, hide func(string) string, hasSame
 		return lines, changedLines(earlier, lines)
 	}
 	lines, changed := changesIn(pl)
-	for _, h := range []history.History{pl.Experiments.Later, pl.Experiments.Renumbered} {
+	for _, h := range []history.History{pl.Calibration.Later, pl.Calibration.Renumbered} {
 		if len(changed) == 0 || len(h.Workers) == 0 {
 			continue
 		}
-		e := pl.Experiments
+		e := pl.Calibration
 		e.Baseline, e.Later = h, pl.Baseline()
 		others, at := changesIn(New(pl.Job, pl.Loaded, e))
 		onlyOrderDiffers := isPermutation(lines, earlier)

@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file defines the injection points and actions of the payment faults, which involve buyers, cards and webhooks.
@@ -22,6 +23,10 @@ var (
 	webhooksCome     = action{advanceBy(webhookTime), Traits{RunKind: oracle.AnyOrder, NeedsClock: true}}
 	lateWebhooksCome = action{
 		sendWithheld,
+		Traits{Family: DuplicateWork, RunKind: oracle.AnyOrder, NeedsClock: true},
+	}
+	nextWebhookComes = action{
+		func(s *Script, p Point) { s.Add("advance", &step.Advance{By: p.params.nextWebhookIn + webhookTime}) },
 		Traits{Family: DuplicateWork, RunKind: oracle.AnyOrder, NeedsClock: true},
 	}
 	duplicateWebhook = action{toWebhooks(step.Repeat), Traits{Family: DuplicateWork}}
@@ -123,11 +128,11 @@ func takesMoney(pl *Plan, p Point) bool {
 		return false
 	}
 	// A PUT or PATCH that the second job sends to the same URL only sets a value, such as a limit.
-	same := pl.Experiments.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command })
+	same := pl.Calibration.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command })
 	setsValue := (p.Verb == http.MethodPut || p.Verb == http.MethodPatch) && len(same.Operations) > 1
 	call, _ := pl.Loaded().Call(p.Event)
 	mayCharge := !call.IsBuiltIn && call.Does == "" && !setsValue && pl.model().HasAmounts(p.Event)
-	return mayCharge || slices.Contains(pl.Experiments.Known.Charging, p.Event)
+	return mayCharge || slices.Contains(pl.Calibration.Known.Charging, p.Event)
 }
 
 // isFirstOfItsName reports whether p is the job's first injection point with its event name.
@@ -162,9 +167,9 @@ func hasSeveralWebhooks(pl *Plan, p Point) bool {
 // getsDeclineWebhook selects a payment page that reports a declined card, and lets the buyer try another.
 func getsDeclineWebhook(pl *Plan, p Point) bool {
 	page, _ := pl.Loaded().Call(p.Event)
-	service, _ := pl.Loaded().Services.Get(p.To)
+	service, _ := yaml.Get(pl.Loaded().Services, p.To)
 	decline := cmp.Or(page.Decline, service.Decline, &scenario.Refusal{})
-	isReported := len(decline.Event) > 0 || decline.Creates.Len() > 0
+	isReported := len(decline.Event) > 0 || len(decline.Creates.Entries) > 0
 	return isReported && sendsWebhook(pl, p) && !IsFree(p.Operation)
 }
 
@@ -176,6 +181,29 @@ func IsFree(purchase *history.Operation) bool {
 }
 
 func isInWebhook(_ *Plan, p Point) bool { return p.inDelivery }
+
+// nextWebhookAfter returns the delivery that follows p, if p is work for an earlier one of the same service. That work
+// may be in the handler, or in a task that runs right after it.
+func (pl *Plan) nextWebhookAfter(p Point) *history.Operation {
+	all := Deliveries(AfterPreparation(pl.Baseline()))
+	next := slices.IndexFunc(all, func(d *history.Operation) bool { return d.ID > p.ID })
+	if next < 1 || p.InRequest || p.Routine || all[next].Worker != all[next-1].Worker {
+		return nil
+	}
+	followsSoon := p.inDelivery || p.Request.Time-all[next-1].Request.Time < webhookTime
+	if !followsSoon || all[next].Request.Time-p.Request.Time > maxClientWait-webhookTime {
+		return nil
+	}
+	return all[next]
+}
+
+func liesBetweenWebhooks(pl *Plan, p Point) bool { return pl.nextWebhookAfter(p) != nil }
+
+// waitsForNextWebhook adjusts p, so that it is held until the next webhook has arrived.
+func waitsForNextWebhook(pl *Plan, p Point) Point {
+	p.params.nextWebhookIn = (pl.nextWebhookAfter(p).Request.Time - p.Request.Time).Truncate(time.Second)
+	return p
+}
 
 func mayMissConcurrentWrite(pl *Plan, p Point) bool { return mayBeStale(pl, p) || p.IsCall() }
 

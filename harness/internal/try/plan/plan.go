@@ -30,7 +30,7 @@ type Plan struct {
 	Job Job
 	// Loaded returns the current system definition, which grows as `try` discovers services.
 	Loaded        func() *scenario.System
-	Experiments   oracle.CalibrationData
+	Calibration   oracle.CalibrationData
 	Heartbeats    Heartbeats // periodic background work, which gets no faults
 	baselineSteps []history.Step
 	Requests      []*JobRequest
@@ -64,7 +64,7 @@ func New(job Job, loaded func() *scenario.System, e oracle.CalibrationData) *Pla
 	pl := &Plan{
 		Job:         job,
 		Loaded:      loaded,
-		Experiments: e,
+		Calibration: e,
 		reasons:     map[int]string{},
 		Heartbeats:  job.HeartbeatsIn(e),
 		commits:     sync.OnceValue(e.Baseline.Commits),
@@ -92,10 +92,10 @@ func AllExit(h history.History) bool {
 }
 
 // Baseline returns the history of the first fault-free run of the job.
-func (pl *Plan) Baseline() history.History { return pl.Experiments.Baseline }
+func (pl *Plan) Baseline() history.History { return pl.Calibration.Baseline }
 
 // ranTwoJobs reports whether a fault-free run with two jobs is available.
-func (pl *Plan) ranTwoJobs() bool { return len(pl.Experiments.Two.Workers) > 0 }
+func (pl *Plan) ranTwoJobs() bool { return len(pl.Calibration.Two.Workers) > 0 }
 
 // UnderTest returns h restricted to the programs under test. It drops the operations of Senders, and operations that
 // services initiate, such as webhook deliveries.
@@ -122,7 +122,7 @@ func (pl *Plan) takesOneAtATime() bool {
 			return !op.Reply.Idle && op.Shape() == pl.Points[at].Operation.Shape()
 		}).Operations)
 	}
-	return count(pl.Experiments.Two) > count(pl.Baseline())
+	return count(pl.Calibration.Two) > count(pl.Baseline())
 }
 
 // RunOf returns the parameters with which the oracle judges a run of p. The caller adds the run's history.

@@ -135,7 +135,7 @@ func TestJobsThatStripeInitiates(t *testing.T) {
 	} {
 		pl := job.plan()
 		var got []string
-		for _, next := range StripeJobsAfter(pl.Job, pl.Experiments) {
+		for _, next := range StripeJobsAfter(pl.Job, pl.Calibration) {
 			got = append(got, strings.TrimPrefix(next.Name, "stripe-"))
 		}
 		expectList(t, got, want)

@@ -140,6 +140,7 @@ type faultParams struct {
 	offerLasts time.Duration // how long the buyer can delay the payment
 	word       string        // a token that only the first job's call contains, or empty: see wordOf
 
+	nextWebhookIn time.Duration // until the next webhook arrives, in whole seconds
 	// The following are set only in a search.
 	webhooks   int   // the number of deliveries in the point's window
 	comesEarly bool  // one of them comes hours before the window ends

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // unrelatedPenalty is added to the penalty of a point that may not belong to the job, so that the point sorts last.
@@ -305,7 +306,7 @@ func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
 	p := Point{Operation: op, PointKind: AtWrite, Provenance: Provenance{Origin: op.Worker}}
 	var earlier []*history.Operation
 	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
-	p.unlikePolls = textUnlikePolls(op, pl.Experiments)
+	p.unlikePolls = textUnlikePolls(op, pl.Calibration)
 	begins := pl.clientBegins(baseline)
 	followsBeginning := max(op.Request.Sequence, op.Reply.Sequence-1) >= begins
 	for _, other := range earlier {
@@ -587,7 +588,7 @@ func (pl *Plan) senderChanges() []Change {
 	}
 	var again []Change
 	if pl.ranTwoJobs() {
-		again = of(pl.Experiments.Two, SecondOf(JobProgram))
+		again = of(pl.Calibration.Two, SecondOf(JobProgram))
 	}
 	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
 		isSame := func(other Change) bool { return other.Label() == first.Label() }
@@ -656,7 +657,7 @@ func (p *Point) reach(pl *Plan) obstacle {
 	if p.before < len(steps) {
 		p.pauses = nil
 		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {
-			if program, _ := system.Programs.Get(start.Program.Value); program.Ready != nil && !start.Early {
+			if program, _ := yaml.Get(system.Programs, start.Program.Value); program.Ready != nil && !start.Early {
 				return beforeReady
 			}
 		}

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/scenario"
 )
 
 // queries returns a run with one session. A statement that ends in "…" leaves a transaction open, and one that ends in
@@ -75,16 +76,16 @@ func TestEventOf(t *testing.T) {
 
 func TestHowAJobIsAdded(t *testing.T) {
 	for _, row := range []struct {
-		parts    []string
+		job      scenario.Job
 		requests bool
 		want     string
 	}{
-		{nil, false, "start"},
-		{[]string{"insert into orders default values"}, false, "sql start"},
-		{[]string{"./enqueue"}, false, "run start"},
-		{[]string{"insert into users default values", "curl localhost"}, true, "sql start wait start"},
+		{scenario.Job{}, false, "start"},
+		{scenario.Job{SQL: "insert into orders default values"}, false, "sql start"},
+		{scenario.Job{Command: text("./enqueue")}, false, "run start"},
+		{scenario.Job{SQL: "insert into users default values", Command: text("curl localhost")}, true, "sql start wait start"},
 	} {
-		s := Script{Job: NewJob(Unnamed, row.parts, []string{"worker"})}
+		s := Script{Job: NewJob(Unnamed, row.job, []string{"worker"})}
 		s.Job.Requests = row.requests
 		s.Open(1)
 		var kinds []string
@@ -92,7 +93,7 @@ func TestHowAJobIsAdded(t *testing.T) {
 			kinds = append(kinds, each.Kind)
 		}
 		if got := strings.Join(kinds, " "); got != row.want {
-			t.Errorf("%q: the steps are %q, want %q", row.parts, got, row.want)
+			t.Errorf("%+v: the steps are %q, want %q", row.job, got, row.want)
 		}
 	}
 }
@@ -105,7 +106,7 @@ func TestUpkeep(t *testing.T) {
 			Request: history.Message{Time: at},
 		}
 	}
-	pl := Plan{Job: NewJob(Unnamed, []string{"./enqueue"}, []string{"worker"})}
+	pl := Plan{Job: NewJob(Unnamed, scenario.Job{Command: text("./enqueue")}, []string{"worker"})}
 	without := oracle.CalibrationData{}
 	without.Start.Operations = []*history.Operation{read("/rates", 0), read("/updates", 3*time.Hour)}
 	for op, want := range map[*history.Operation]bool{
@@ -131,7 +132,7 @@ func TestAChargeIsTheJobsIfItHasAValueThatNoTimerSends(t *testing.T) {
 	var e oracle.CalibrationData
 	e.Job, e.Restart.Operations = "insert into orders values ('cus_P3', 'cus_R7')", []*history.Operation{rent}
 	e.Baseline.Operations = []*history.Operation{rent, order}
-	heartbeats := NewJob(Unnamed, []string{e.Job}, []string{"worker"}).HeartbeatsIn(e)
+	heartbeats := NewJob(Unnamed, scenario.Job{SQL: e.Job}, []string{"worker"}).HeartbeatsIn(e)
 	if !heartbeats.Has(rent) || heartbeats.Has(order) {
 		t.Errorf("the rent is a timer's: %t, and the order's charge: %t", heartbeats.Has(rent), heartbeats.Has(order))
 	}
@@ -140,7 +141,7 @@ func TestAChargeIsTheJobsIfItHasAValueThatNoTimerSends(t *testing.T) {
 func TestAQueryTouchesATableThroughViews(t *testing.T) {
 	t.Parallel()
 	views := map[string][]string{"entries": {"payouts"}, "balances": {"entries"}, "names": {"users"}}
-	touchesPayouts := (&Plan{Experiments: oracle.CalibrationData{Views: views}}).touching(resource{name: "payouts"})
+	touchesPayouts := (&Plan{Calibration: oracle.CalibrationData{Views: views}}).touching(resource{name: "payouts"})
 	for query, want := range map[string]bool{"select payouts": true, "select balances": true, "select names": false} {
 		if got := touchesPayouts(queries(query).Operations[0]); got != want {
 			t.Errorf("%s touches payouts: %t, want %t", query, got, want)

@@ -130,6 +130,25 @@ func (p Point) consumesMessage() bool { return p.TakesJob() || p.Handling == his
 // is the negation of mayFollowReply.
 func precedesReply(pl *Plan, p Point) bool { return !mayFollowReply(pl, p) }
 
+// Predicates for Fault.covered. Each names the row that finds the same bugs.
+
+// getsRace selects the points at which race-two-workers shows that a claim is not atomic.
+func getsRace(pl *Plan, p Point) bool { return !p.Routine && hasSecondJob(pl, p) && mayBeStale(pl, p) }
+
+// claimsByWrite selects the jobs that get race-after-claim-one-worker.
+func claimsByWrite(pl *Plan, _ Point) bool {
+	return slices.ContainsFunc(pl.Points, func(p Point) bool { return p.role.takesJob })
+}
+
+// overlapsOwnRequest is false only if the job sends two webhooks, which really arrive independently. Other requests get
+// concurrent-request.
+func overlapsOwnRequest(_ *Plan, p Point) bool {
+	return !p.JobRequest.Sent.IsEvent || !p.JobRequest.Next.Sent.IsEvent
+}
+
+// isOfUsersJob selects the jobs that get concurrent-webhook.
+func isOfUsersJob(pl *Plan, _ Point) bool { return !pl.Job.IsStripeJob() }
+
 // Predicates for Fault.likely. If one is false, the fault is injected at that point only with --all.
 
 // differsFromKillBefore reports whether a crash just before p may leave a different state than a crash right after the
@@ -219,7 +238,7 @@ func (pl *Plan) hasTwoJobs() bool {
 		}
 		return effects
 	}
-	return pl.ranTwoJobs() && count(pl.Experiments.Two) > count(pl.Baseline())
+	return pl.ranTwoJobs() && count(pl.Calibration.Two) > count(pl.Baseline())
 }
 
 // jobPoint returns the injection point for the fault in which two submitted jobs commit in reverse order. ok is true if
@@ -243,7 +262,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	if !hasTransaction || pl.Job.HasPredecessor() || !pl.ranTwoJobs() {
 		return p, false
 	}
-	return p, len(compare.Entities(pl.Experiments.Two)) > len(compare.Entities(pl.Baseline()))
+	return p, len(compare.Entities(pl.Calibration.Two)) > len(compare.Entities(pl.Baseline()))
 }
 
 // wholeJobPoint returns a point that stands for the whole job, with a placeholder operation.

@@ -14,9 +14,6 @@ import (
 	"lostreply/harness/internal/oracle/compare"
 )
 
-// MaxResends is the maximum number of retries of a client request that gets no response or a 5xx status.
-const MaxResends = 3
-
 // JobRequest is a request that the job's client sends to a worker in the baseline run.
 type JobRequest struct {
 	*history.Operation
@@ -290,7 +287,7 @@ func mayOverlap(pl *Plan, p Point) bool {
 		isBetween := p.JobRequest.ID < op.ID && op.ID < next.ID
 		return isBetween && op.Kind != history.PeerCall && IsChange(op)
 	})
-	return next.Sent.IsEvent || !isPrepared && pl.Experiments.Later.Any(next.isSameAs)
+	return next.Sent.IsEvent || !isPrepared && pl.Calibration.Later.Any(next.isSameAs)
 }
 
 // isSameAs reports whether other, from a different run, has the same position, URL, body and credentials as r.
@@ -359,7 +356,7 @@ func consumesRecord(pl *Plan, p Point) bool {
 func consumesPolledRecord(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(pl.recordsConsumedBy(p.JobRequest), func(f *compare.Entity) bool {
 		touches := pl.touching(resource{f.Place, f.Table()})
-		return pl.Experiments.Restart.Any(func(op *history.Operation) bool { return looksForWork(op) && touches(op) })
+		return pl.Calibration.Restart.Any(func(op *history.Operation) bool { return looksForWork(op) && touches(op) })
 	})
 }
 

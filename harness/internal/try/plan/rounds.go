@@ -77,7 +77,6 @@ var rounds = [...][]FaultID{
 		"late-checkout",
 		"disconnect-during-call",
 		"late-webhooks",
-		"network-outage",
 		"race-after-claim-one-worker",
 		"webhooks-before-reply",
 		"expired-lock",
@@ -92,15 +91,20 @@ var rounds = [...][]FaultID{
 		"declined-buyer",
 	},
 	thirdRound: {
-		"second-worker-at-call", "caller-timeout", "service-outage", "rate-limit", "slow-commit",
+		"second-worker-at-call", "service-outage", "rate-limit", "slow-commit",
 		// These apply so rarely that their yield is unknown, but they cost few runs.
-		"late-payment", "client-stops", "sender-crash", "swapped-request", "second-card-reordered", "rebalance",
-		"duplicate-webhooks", "subscription-cancelled", "subscription-unpaid", "return-during-webhook", "redelivery",
-		"overlapping-request", "disconnect-before-commit",
+		"late-payment", "client-stops", "sender-crash", "swapped-request", "duplicate-webhooks",
+		"subscription-cancelled", overlappingWebhook, "overlapping-request",
 	},
 	LastRound: {
-		"store-outage", "failed-read", "second-worker-at-write", "race-after-claim-two-workers", "deployment",
-		"gateway-timeout", "late-job-commit", "read-only-store", "race-one-worker", "reset-before-call", "next-job",
+		"store-outage", "failed-read", "second-worker-at-write", "deployment", "late-job-commit",
+		"gateway-timeout", "race-one-worker", "reset-before-call", "next-job",
+	},
+	// These have found no bug that the others miss, in the benchmark or in an application.
+	Extra: {
+		"network-outage", "caller-timeout", "second-card-reordered", "rebalance", "subscription-unpaid",
+		"return-during-webhook", "redelivery", "disconnect-before-commit",
+		"read-only-store",
 	},
 }
 

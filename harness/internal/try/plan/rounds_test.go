@@ -64,7 +64,7 @@ func TestFirstRound(t *testing.T) {
 func TestATableThatAnInvariantReadsComesFirst(t *testing.T) {
 	t.Parallel()
 	pl := sample{work: "call stripe.pay; update orders; insert notes"}.plan()
-	pl.Experiments.Baseline.Invariants = []history.Invariant{{Place: MainDatabase, Identifiers: []string{"notes"}}}
+	pl.Calibration.Baseline.Invariants = []history.Invariant{{Place: MainDatabase, Identifiers: []string{"notes"}}}
 	expectList(t, firstRound(pl, "crash-after-commit"), "insert notes; update orders")
 }
 

@@ -74,7 +74,7 @@ func (s *Script) StartWorkers() {
 
 // sender returns the step that starts the --job command for the nth job.
 func (s *Script) sender(n int) *step.Start {
-	start := &step.Start{Program: text(ProgramOfJob(s.Job.Name))}
+	start := &step.Start{Program: text(scenario.ProgramOfJob(s.Job.Name))}
 	if start.Program.Value != JobProgram {
 		start.As = scenario.Names{text(s.Job.worker())}
 	}
@@ -82,7 +82,7 @@ func (s *Script) sender(n int) *step.Start {
 		start.As = scenario.Names{text(fmt.Sprint(s.Job.worker(), "-", n))}
 	}
 	if n > 1 && (Job{Command: s.Job.Command}).DiffersEachTime() {
-		start.Args.Set("n", yaml.Value{Data: int64(n)})
+		yaml.Set(&start.Args, "n", yaml.Value{Data: int64(n)})
 	}
 	return start
 }

@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file finds the injection points of a searching scenario. Unlike `try`, a search has no run without the job, and
@@ -21,6 +22,7 @@ import (
 const (
 	precedesFault      = "it precedes a fault that a step places"
 	isOfStartUp        = "a server gets only a crash after each write until it is ready for the first time"
+	onlySubmits        = "it only submits a job: to test its command too, give the job `works: true`"
 	isNearHorizon      = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook      = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance = "it is not delayed, as it comes during a long `advance` step: split that step after it"
@@ -48,7 +50,7 @@ func NewSearch(w *Workload, baseline history.History) *Plan {
 		}
 	}
 	pl := &Plan{
-		Job: w.job(), Loaded: func() *scenario.System { return system }, Experiments: e,
+		Job: w.job(), Loaded: func() *scenario.System { return system }, Calibration: e,
 		search:  &searchFacts{Workload: w, history: baseline, hidden: map[int]bool{}},
 		reasons: map[int]string{}, commits: sync.OnceValue(baseline.Commits),
 		model: sync.OnceValue(func() *oracle.Model { return oracle.Learn(e) }),
@@ -150,14 +152,16 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	baseline, f := pl.Baseline(), pl.search
 	all = slices.DeleteFunc(ChangesOf(baseline, Heartbeats{}), func(c Change) bool { return c.Kind != history.Query })
 	idle := map[string]int{}
-	for _, op := range pl.Experiments.Restart.Operations {
+	for _, op := range pl.Calibration.Restart.Operations {
 		idle[op.Shape()]++
 	}
 	for _, op := range baseline.Operations {
-		isOfOthers := op.Sending > 0 || op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
-		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && !isOfOthers
+		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
+		isOfProgram := op.Sending == 0 && !isOfService
+		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
 		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.mayFail(op)
-		if isCall || isRead && (!op.Reply.Idle || idle[op.Shape()] == 1 || pl.isInHandler(op)) {
+		isPoll := op.Reply.Idle && idle[op.Shape()] > 1 && !pl.isInHandler(op)
+		if isCall || isRead && !isPoll {
 			all = append(all, Change{op, op.Shape()})
 		}
 	}
@@ -169,6 +173,8 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	return slices.DeleteFunc(all, func(c Change) bool {
 		switch {
 		case !slices.ContainsFunc(pl.Job.Workers, func(w *step.Start) bool { return NameOf(w) == c.Worker }):
+		case pl.isOfClientJob(c.Worker):
+			pl.reasons[c.ID] = onlySubmits
 		case f.stepOf(beginOf(c.Operation)) < f.begins:
 			if f.steps[f.begins-1].Kind != history.MarkStep { // the user knows what `since` leaves out
 				pl.reasons[c.ID] = precedesFault
@@ -185,6 +191,20 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		}
 		return true
 	})
+}
+
+// isOfClientJob reports whether a worker runs the command of a job that only submits work. After a crash, running that
+// command again would submit a second job.
+func (pl *Plan) isOfClientJob(worker string) bool {
+	for _, each := range pl.Loaded().Jobs.Entries {
+		runsIt := func(w *step.Start) bool {
+			return NameOf(w) == worker && w.Program.Value == scenario.ProgramOfJob(each.Name)
+		}
+		if !each.Value.Works && slices.ContainsFunc(pl.Job.Workers, runsIt) {
+			return true
+		}
+	}
+	return false
 }
 
 // isInHandler reports whether op's worker is handling a client's request.
@@ -236,7 +256,7 @@ func (f *searchFacts) isStartingUp(op *history.Operation) bool {
 	if !isStart || start.Early || !slices.Contains(start.As.Or(start.Program).Values(), op.Worker) {
 		return false
 	}
-	program, _ := f.scenario.System.Programs.Get(start.Program.Value)
+	program, _ := yaml.Get(f.scenario.System.Programs, start.Program.Value)
 	isInput := func(each scenario.Step) bool { return slices.Contains(inputSteps, each.Kind) }
 	return program.Ready != nil && !slices.ContainsFunc(f.steps[:at], isInput)
 }

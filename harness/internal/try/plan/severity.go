@@ -65,9 +65,9 @@ func (pl *Plan) ownWrites(p Point) []fieldWrite {
 func (pl *Plan) withDeclarations(p Point) classify.Severity {
 	matters := func(place, object string, names ...string) bool {
 		readsIt := func(i history.Invariant) bool {
-			return i.Place == place && slices.ContainsFunc(pl.Experiments.NamesFor(object), i.Mentions)
+			return i.Place == place && slices.ContainsFunc(pl.Calibration.NamesFor(object), i.Mentions)
 		}
-		return pl.Experiments.Known.Declared.Of(place, names...) == compare.Result ||
+		return pl.Calibration.Known.Declared.Of(place, names...) == compare.Result ||
 			slices.ContainsFunc(pl.Baseline().Invariants, readsIt)
 	}
 	isDeclared := func(w fieldWrite) bool {

@@ -147,7 +147,7 @@ func (pl *Plan) HasWork() bool {
 // background work.
 func (pl *Plan) HandledWebhooks() map[string]bool {
 	types, anyway := map[string]bool{}, map[string]bool{}
-	for _, each := range ChangesOf(pl.Experiments.Restart, pl.Heartbeats) {
+	for _, each := range ChangesOf(pl.Calibration.Restart, pl.Heartbeats) {
 		anyway[each.Shape] = true
 	}
 	own := AfterPreparation(pl.Baseline())

@@ -224,8 +224,8 @@ func (w *Workload) rivalsOf(worker string) scenario.Names {
 
 func (w *Workload) job() Job {
 	job := Job{Name: Unnamed, Noun: "job", steps: w.steps, Workers: workersOf(w.steps), workload: w}
-	if w.scenario.System.Databases.Len() > 1 {
-		job.Database = w.scenario.System.Databases.Names()[0] // makes the breakpoint at a first commit explicit
+	if len(w.scenario.System.Databases.Entries) > 1 {
+		job.Database = yaml.Names(w.scenario.System.Databases)[0] // makes the breakpoint at a first commit explicit
 	}
 	return job
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -15,9 +14,9 @@ import (
 // withBuiltIn returns a copy of system that lists all built-in services, followed by its other services.
 func withBuiltIn(system scenario.System) scenario.System {
 	var services yaml.Map[scenario.Service]
-	for _, name := range slices.Concat(scenario.BuiltInNames(), system.Services.Names()) {
-		service, _ := system.Services.Get(name)
-		services.Set(name, service)
+	for _, name := range slices.Concat(scenario.BuiltInNames(), yaml.Names(system.Services)) {
+		service, _ := yaml.Get(system.Services, name)
+		yaml.Set(&services, name, service)
 	}
 	system.Services = services
 	return system
@@ -25,33 +24,21 @@ func withBuiltIn(system scenario.System) scenario.System {
 
 var nameInYAML = regexp.MustCompile(`\w+`)
 
-// withoutUnused returns the system without the built-in services that are never called, configured or mentioned.
-// Services already listed in the file are kept: a skipped fault or a scenario may need them.
-func (s *System) withoutUnused() scenario.System {
+// withoutUnusedServices returns the description without the built-in services that are never called, configured or
+// mentioned, nor listed in system.yaml.
+func (s *System) withoutUnusedServices() scenario.System {
 	system := s.described
-	mentions := s.user.text + yaml.Print(yaml.Encode(system.Programs)) // a command may use ${stripe.url}
-	needed := slices.Concat(s.called, s.user.services, nameInYAML.FindAllString(mentions, -1))
+	mentions := yaml.Print(yaml.Encode([]any{system.Programs, system.Jobs})) // a command may use ${stripe.url}
+	needed := slices.Concat(s.called, yaml.Names(s.declared().Services), nameInYAML.FindAllString(mentions, -1))
 	endpoints := strings.ToLower(strings.Join(system.Webhooks, " ")) // see scenario.System.SendersTo
 	system.Services = yaml.Map[scenario.Service]{}
 	for _, each := range s.described.Services.Entries {
-		isDefault := plan.IsBuiltIn(each.Name) && len(yaml.Encode(each.Value).Content) == 0
-		if !isDefault || slices.Contains(needed, each.Name) || strings.Contains(endpoints, each.Name) {
-			system.Services.Set(each.Name, each.Value)
+		isDefault := len(yaml.Encode(each.Value).Content) == 0
+		isInFile := slices.Contains(yaml.Names(s.files.services), each.Name) // system.yaml need not list it
+		isNeeded := slices.Contains(needed, each.Name) || strings.Contains(endpoints, each.Name)
+		if !isDefault || isNeeded && !isInFile {
+			yaml.Set(&system.Services, each.Name, each.Value)
 		}
 	}
 	return system
-}
-
-// loadAsTried loads the previous session's system.yaml, and adds back the built-in services that the file omits.
-func (s *System) loadAsTried() (*scenario.System, error) {
-	loaded, err := scenario.LoadSystem(s.Dir.path)
-	if err != nil || !strings.HasPrefix(string(s.Dir.oldSystem), generatedHeader) {
-		return loaded, err
-	}
-	written, err := scenario.ReadSystem(s.Dir.path)
-	if err != nil {
-		return nil, err
-	}
-	s.text = s.render(withBuiltIn(*written))
-	return scenario.LoadDraft(s.Dir.path, []byte(s.text))
 }

@@ -39,6 +39,7 @@ type Application struct {
 	Plan []string
 
 	system  scenario.System // paths are relative to the working directory
+	files   Compose
 	project *compose.Project
 	stores  map[string]string // store name by service name
 }
@@ -60,7 +61,7 @@ func (c Compose) Read() (*Application, error) {
 			return nil, errors.New("--without: " + yaml.Unknown("service", name, project.Names()))
 		}
 	}
-	a := &Application{project: project, stores: map[string]string{}}
+	a := &Application{files: c, project: project, stores: map[string]string{}}
 	width := len(slices.MaxFunc(append(project.Names(), ""), func(x, y string) int { return len(x) - len(y) }))
 	var setups, helpers []*compose.Service
 	for _, service := range project.Services {
@@ -108,7 +109,7 @@ func (c Compose) Read() (*Application, error) {
 // Plan.
 func (a *Application) Check() (err error) {
 	for _, service := range a.project.Services {
-		_, isSetup := a.system.Programs.Get(nameOf(service.Name))
+		_, isSetup := yaml.Get(a.system.Programs, nameOf(service.Name))
 		isWorker := slices.Contains(a.Workers, programOf(service))
 		if service.Err != nil && (isSetup || isWorker) {
 			its := fmt.Errorf("service %s: %w (--without %[1]s leaves it out)", service.Name, service.Err)
@@ -122,9 +123,6 @@ func (a *Application) Check() (err error) {
 func (a *Application) HasServices(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return a.project.Service(name) == nil })
 }
-
-// hasSetup reports whether the Compose project contributes a setup program. The receiver may be nil.
-func (a *Application) hasSetup() bool { return a != nil && a.system.Programs.Len() > 0 }
 
 // hosts returns the names and aliases of all services, so that they can be exempted from secret redaction.
 func (a *Application) hosts() (hosts []string) {
@@ -238,7 +236,7 @@ func (a *Application) addStore(
 		return becomes, lacks
 	}
 	database, name := kind.NewDatabase(), nameOf(service.Name)
-	if a.system.Databases.Len() == 0 {
+	if len(a.system.Databases.Entries) == 0 {
 		name = plan.MainDatabase
 	}
 	database.Places, database.Superuser = places, kind.Superuser // like the image's default user
@@ -253,9 +251,9 @@ func (a *Application) addStore(
 			program := scenario.Program{Command: []yaml.Text{text("bash"), text(script)}}
 			programName := fmt.Sprint(name, "_init_", len(database.Setup)+1)
 			for _, variable := range sortedKeys(service.Env) {
-				program.Env.Set(variable, text(fmt.Sprintf("${compose.%s.%s}", service.Name, variable)))
+				yaml.Set(&program.Env, variable, text(fmt.Sprintf("${compose.%s.%s}", service.Name, variable)))
 			}
-			a.system.Programs.Set(programName, program)
+			yaml.Set(&a.system.Programs, programName, program)
 			database.Setup = append(database.Setup, text(programName))
 		case ".js":
 			lacks = append(lacks, script+": run it with --setup")
@@ -266,7 +264,7 @@ func (a *Application) addStore(
 		}
 		becomes += ", then " + filepath.Base(script)
 	}
-	a.system.Databases.Set(name, database)
+	yaml.Set(&a.system.Databases, name, database)
 	a.stores[service.Name] = name
 	return becomes, lacks
 }
@@ -308,9 +306,9 @@ func (a *Application) addPoolers(c Compose, helpers []*compose.Service) {
 		servers := c.serversOf(a.project, kind)
 		used := slices.IndexFunc(servers, func(server *compose.Service) bool { return uses(helper, server) })
 		name := a.stores[servers[max(used, 0)].Name]
-		database, _ := a.system.Databases.Get(name)
+		database, _ := yaml.Get(a.system.Databases, name)
 		database.Places = append(database.Places, c.placesOf(a.project, helper, kind, kind.Ports)...)
-		a.system.Databases.Set(name, database)
+		yaml.Set(&a.system.Databases, name, database)
 	}
 }
 
@@ -384,15 +382,15 @@ func isRunBy(kind *store.Kind, name string) bool {
 // database.
 func (a *Application) addSetups(services []*compose.Service) {
 	for _, service := range services {
-		a.system.Programs.Set(nameOf(service.Name), scenario.Program{Service: text(service.Name)})
+		yaml.Set(&a.system.Programs, nameOf(service.Name), scenario.Program{Service: text(service.Name)})
 		names := a.databasesOf(service)
 		if len(names) == 0 {
 			names = []string{plan.MainDatabase}
 		}
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-			database, _ := a.system.Databases.Get(name)
+			database, _ := yaml.Get(a.system.Databases, name)
 			database.Setup = append(database.Setup, text(nameOf(service.Name)))
-			a.system.Databases.Set(name, database)
+			yaml.Set(&a.system.Databases, name, database)
 		}
 	}
 }
@@ -408,31 +406,50 @@ func (a *Application) databasesOf(service *compose.Service) (names []string) {
 	return names
 }
 
-// describe returns the initial system.yaml for the application. workDir is the working directory, relative to that
-// file.
-func (a *Application) describe(c Compose, workDir string) scenario.System {
+// addTo adds the application's files, stores and setup programs to a system, unless it has them already. workDir is the
+// working directory, relative to system.yaml.
+func (a *Application) addTo(system *scenario.System, workDir string) {
 	relative := func(file string) string {
 		if filepath.IsAbs(file) {
 			return file
 		}
 		return filepath.Join(workDir, file)
 	}
-	system := a.system
-	for _, file := range c.Files {
+	system.Compose = nil
+	for _, file := range a.files.Files {
 		system.Compose = append(system.Compose, relative(file))
 	}
-	for _, file := range c.Images {
-		system.Images = append(system.Images, relative(file))
+	for _, file := range a.files.Images {
+		system.Images = union(system.Images, []string{relative(file)})
 	}
-	for _, database := range system.Databases.Entries {
-		for i, file := range database.Value.Schema {
-			database.Value.Schema[i] = text(relative(file.Value))
+	system.Postgres = cmp.Or(system.Postgres, a.system.Postgres)
+	for key, server := range a.system.Servers {
+		if system.AddServer(key) {
+			system.Servers[key] = server
 		}
 	}
-	for i, program := range system.Programs.Entries {
-		if program.Value.Service.Value == "" {
-			system.Programs.Entries[i].Value.Folder = text(cmp.Or(workDir, "."))
+	for _, each := range a.system.Databases.Entries {
+		database, isDeclared := yaml.Get(system.Databases, each.Name)
+		if !isDeclared {
+			database = each.Value
+			database.Schema, database.Setup = nil, nil
+			for _, file := range each.Value.Schema {
+				database.Schema = append(database.Schema, text(relative(file.Value)))
+			}
+		}
+		for _, program := range each.Value.Setup {
+			if !slices.Contains(scenario.Names(database.Setup).Values(), program.Value) {
+				database.Setup = append(database.Setup, program)
+			}
+		}
+		yaml.Set(&system.Databases, each.Name, database)
+	}
+	for _, each := range a.system.Programs.Entries {
+		if each.Value.Service.Value == "" {
+			each.Value.Folder = text(workDir)
+		}
+		if _, isDeclared := yaml.Get(system.Programs, each.Name); !isDeclared {
+			yaml.Set(&system.Programs, each.Name, each.Value)
 		}
 	}
-	return system
 }

@@ -1,83 +1,92 @@
 package project
 
 import (
-	"bytes"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
-
-	plainyaml "go.yaml.in/yaml/v3"
 
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
 
-// Dir is the output directory of `try`, by default lostreply-tests. Files that the user created or edited there are
-// never overwritten.
+// Dir is the directory of a project's system.yaml, scenarios and saved tests. Files that the user created or edited
+// there are never overwritten.
 type Dir struct {
-	path      string
-	oldSystem []byte          // system.yaml before this session; nil if there was none
-	written   map[string]bool // paths of the tests written by this session
-
-	newSystem []byte // what this session last wrote to system.yaml; nil before the first write
-	isEdited  bool   // see WasEdited
-	isLinked  bool   // system.yaml is that of a scenario, and is never written
+	path string
+	// file is the path of system.yaml without symlinks, and home is its directory. That differs from path for a session
+	// that writes its results elsewhere, as a shard does.
+	file, home   string
+	hasSavedTest bool // by this session
 }
 
-// generatedHeader is the first line of a system.yaml that `try` may overwrite.
-const generatedHeader = "# Written by `lostreply try`, which replaces this file unless you delete this line."
+// DefaultDir is the directory that lostreply creates in a project that has none.
+const DefaultDir = "lostreply-tests"
 
-// OpenDir opens or creates the output directory. It fails if the directory contains a special file such as a FIFO or,
-// unless keepsSystem is set, a hand-written system.yaml. If job is not nil, system.yaml becomes a symlink to that
-// scenario's system.
-func OpenDir(path string, job *scenario.Scenario, keepsSystem bool) (*Dir, error) {
-	f := &Dir{path: path, written: map[string]bool{}, isLinked: job != nil}
+// FindDir returns the project's directory: lostreply-tests or scenarios, if it directly holds a system.yaml of
+// lostreply, and otherwise DefaultDir.
+func FindDir() string {
+	for _, dir := range []string{DefaultDir, "scenarios"} {
+		if text, _ := input.ReadFile(filepath.Join(dir, scenario.SystemFile)); topLevelKey("programs").Match(text) {
+			return dir
+		}
+	}
+	return DefaultDir
+}
+
+// OpenDir returns the directory at a path, which need not exist yet. If it has no system.yaml and mayBorrow is set, it
+// uses that of FindDir. It fails if the directory contains a special file such as a FIFO, or if CheckOutputs does.
+func OpenDir(path string, mayBorrow bool) (*Dir, error) {
 	entries, _ := os.ReadDir(path) // it may not exist yet
 	for _, entry := range entries {
 		if err := input.Check(filepath.Join(path, entry.Name())); err != nil {
 			return nil, err
 		}
 	}
-	if job != nil {
-		return f, f.link(job.System.File)
+	if err := CheckOutputs(path); err != nil {
+		return nil, err
 	}
-	text, err := os.ReadFile(f.SystemFile())
-	if err == nil && !keepsSystem && !strings.HasPrefix(string(text), generatedHeader) {
-		return nil, fmt.Errorf(
-			"%s has a hand-written system.yaml: name another directory with --out, or delete this file",
-			path,
-		)
+	f := &Dir{path: path, file: filepath.Join(path, scenario.SystemFile)}
+	if other := filepath.Join(FindDir(), scenario.SystemFile); mayBorrow && !exists(f.file) && exists(other) {
+		f.file = other
 	}
-	f.oldSystem = text
-	return f, os.MkdirAll(path, 0o755)
+	f.file = scenario.ResolveLink(f.file)
+	f.home = filepath.Dir(f.file)
+	return f, nil
 }
 
-func (f *Dir) link(system string) error {
-	if have, err := os.Stat(f.SystemFile()); err == nil {
-		if want, err := os.Stat(system); err != nil || !os.SameFile(have, want) {
-			return fmt.Errorf("%s has another system.yaml: name another directory with --out", f.path)
-		}
-		f.written[f.SystemFile()] = true // keeps Restore from removing the file
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}
+
+// HasSystem reports whether system.yaml exists.
+func (f *Dir) HasSystem() bool { return exists(f.file) }
+
+// Create creates the directory, and returns a function that removes it again if it is new and still empty.
+func (f *Dir) Create() (removeIfEmpty func(), _ error) {
+	if exists(f.path) {
+		return func() {}, nil
+	}
+	return func() { _ = os.Remove(f.path) }, os.MkdirAll(f.path, 0o755)
+}
+
+// linkSystem gives a directory that borrows its system.yaml a symlink to it, so that its saved tests can run.
+func (f *Dir) linkSystem() error {
+	link := filepath.Join(f.path, scenario.SystemFile)
+	if f.home == filepath.Clean(f.path) || exists(link) {
 		return nil
 	}
-	target, err := relativeTo(f.path, system)
-	if err == nil {
-		err = os.MkdirAll(f.path, 0o755)
-	}
+	target, err := relativeTo(f.path, f.file)
 	if err != nil {
 		return err
 	}
-	return os.Symlink(target, f.SystemFile())
+	return os.Symlink(target, link)
 }
 
 // relativeTo returns the path of file relative to dir.
@@ -94,10 +103,35 @@ func relativeTo(dir, file string) (string, error) {
 }
 
 // SystemFile returns the path of system.yaml.
-func (f *Dir) SystemFile() string { return filepath.Join(f.path, scenario.SystemFile) }
+func (f *Dir) SystemFile() string { return f.file }
+
+// StateFile returns the path of the file in which `try` keeps what it must remember.
+func (f *Dir) StateFile() string { return filepath.Join(f.home, scenario.StateFile) }
 
 // PointsFile returns the path of points.txt, which lists each job's injection points.
-func (f *Dir) PointsFile() string { return filepath.Join(f.path, "points.txt") }
+func (f *Dir) PointsFile() string { return filepath.Join(f.path, pointsFile) }
+
+const pointsFile = "points.txt"
+
+// PageFile is the name of the HTML report in the directory.
+const PageFile = "report.html"
+
+// PointsMarker begins points.txt.
+const PointsMarker = "# Written by `lostreply try`"
+
+// CheckOutputs returns an error if the user has a file in dir with the name of one that each session replaces.
+func CheckOutputs(dir string) error {
+	outputs := []struct{ name, marker string }{{PageFile, "<title>lostreply: "}, {pointsFile, PointsMarker}}
+	for _, each := range outputs {
+		file := filepath.Join(dir, each.name)
+		text, _ := input.ReadFile(file) // it need not exist
+		if len(text) > 0 && !strings.Contains(string(text), each.marker) {
+			return fmt.Errorf("%s is not from lostreply, and would be overwritten: rename it, or name another "+
+				"directory with --out", file)
+		}
+	}
+	return nil
+}
 
 // FileOf returns the path of the named saved test.
 func (f *Dir) FileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
@@ -105,7 +139,9 @@ func (f *Dir) FileOf(name string) string { return filepath.Join(f.path, name+".y
 // HasNone reports whether the directory contains no scenario or saved test whose name starts with prefix.
 func (f *Dir) HasNone(prefix string) bool {
 	files, _ := filepath.Glob(f.FileOf(prefix + "*")) // the pattern is valid
-	return !slices.ContainsFunc(files, func(file string) bool { return file != f.SystemFile() })
+	return !slices.ContainsFunc(files, func(file string) bool {
+		return filepath.Base(file) != scenario.SystemFile && filepath.Base(file) != scenario.StateFile
+	})
 }
 
 // signature matches the checksum line of a saved test, which reveals edits by the user.
@@ -136,7 +172,7 @@ func (f *Dir) Save(name, comment, text string) error {
 	if f.Has(name) && !IsUnedited(file) {
 		return fmt.Errorf("%s has your edits, so it is not replaced", file)
 	}
-	f.written[file] = true
+	f.hasSavedTest = true
 	if err := os.WriteFile(file, []byte(signed(comment, text)), 0o644); err != nil {
 		return fmt.Errorf("save a test: %w", err)
 	}
@@ -144,10 +180,10 @@ func (f *Dir) Save(name, comment, text string) error {
 }
 
 // Has reports whether the named test's file exists.
-func (f *Dir) Has(name string) bool {
-	_, err := os.Lstat(f.FileOf(name))
-	return err == nil
-}
+func (f *Dir) Has(name string) bool { return exists(f.FileOf(name)) }
+
+// CreateScenario writes the named scenario. It returns fs.ErrExist if its file exists.
+func (f *Dir) CreateScenario(name, text string) error { return createFile(f.FileOf(name), text) }
 
 // SavedTests returns the valid saved tests in the directory tree, including edited ones.
 func (f *Dir) SavedTests(system *scenario.System) []*scenario.Scenario {
@@ -176,85 +212,6 @@ func (f *Dir) hasOtherSystem(file string) bool {
 		}
 	}
 	return false
-}
-
-// expectedSystem returns the content that system.yaml has unless it was edited, or nil if it should not exist.
-func (f *Dir) expectedSystem() []byte {
-	if f.newSystem != nil {
-		return f.newSystem
-	}
-	return f.oldSystem
-}
-
-// WasEdited reports whether anyone else has changed or deleted a generated system.yaml during the session. From then
-// on, the session keeps its own changes in memory. Call it only while no run is in progress.
-func (f *Dir) WasEdited() bool {
-	text, _ := os.ReadFile(f.SystemFile()) // a missing file compares as empty
-	return !f.isLinked && (f.isEdited || !bytes.Equal(text, f.expectedSystem()))
-}
-
-// writeSystem replaces the content of system.yaml, unless the file was edited. It compares and writes through one
-// descriptor, so it never writes to a file that an editor renames into place in between.
-func (f *Dir) writeSystem(text []byte) (err error) {
-	expected, flags := f.expectedSystem(), os.O_RDWR
-	if f.isEdited || bytes.Equal(text, expected) {
-		return nil
-	}
-	if expected == nil {
-		flags |= os.O_CREATE
-	}
-	file, err := os.OpenFile(f.SystemFile(), flags, 0o644)
-	if f.isEdited = expected != nil && errors.Is(err, fs.ErrNotExist); f.isEdited {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, file.Close()) }()
-	found, err := io.ReadAll(file)
-	if f.isEdited = !bytes.Equal(found, expected); f.isEdited || err != nil {
-		return err
-	}
-	if _, err := file.WriteAt(text, 0); err != nil {
-		return err
-	}
-	f.newSystem = text
-	return file.Truncate(int64(len(text)))
-}
-
-// SystemChecksum returns the checksum of the system.yaml in dir. `try` records it at startup, to detect later edits by
-// the user.
-func SystemChecksum(dir string) string {
-	text, _ := input.ReadFile(filepath.Join(dir, scenario.SystemFile)) // a missing file counts as empty
-	return Checksum(string(text))
-}
-
-// KeepOrder restores the previous system.yaml if the new one differs only in key order or formatting. That avoids
-// spurious diffs, since calls triggered by faults are discovered in any order.
-func (f *Dir) KeepOrder() error {
-	if !equalYAML(f.oldSystem, f.expectedSystem()) {
-		return nil
-	}
-	return f.writeSystem(f.oldSystem)
-}
-
-// equalYAML reports whether two documents are valid YAML with equal values.
-func equalYAML(one, other []byte) bool {
-	var first, second any
-	areValid := plainyaml.Unmarshal(one, &first) == nil && plainyaml.Unmarshal(other, &second) == nil
-	return areValid && reflect.DeepEqual(first, second)
-}
-
-// Restore reverts system.yaml to its state before the session, unless the session has written tests that depend on it,
-// or the user has edited it meanwhile.
-func (f *Dir) Restore() {
-	switch {
-	case len(f.written) > 0, f.WasEdited():
-	case f.oldSystem != nil:
-		_ = f.writeSystem(f.oldSystem) // best effort: the next session rewrites the file
-	default:
-		_ = os.Remove(f.SystemFile())
-		_ = os.Remove(f.path) // succeeds only if the directory is empty
-	}
 }
 
 // Checksum returns the first 8 bytes of the SHA-256 of text, in hex.

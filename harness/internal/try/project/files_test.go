@@ -2,6 +2,7 @@ package project
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 
@@ -9,7 +10,7 @@ import (
 )
 
 func TestSaveNeverReplacesAnEditedTest(t *testing.T) {
-	dir, err := OpenDir(t.TempDir(), nil, false)
+	dir, err := OpenDir(t.TempDir(), false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,4 +47,21 @@ func TestSavedTestsAreFoundAfterTheyWereMoved(t *testing.T) {
 	if !slices.Equal(names, []string{"a", "b"}) {
 		t.Errorf("found %v, want a and b", names)
 	}
+}
+func projectWith(t *testing.T, files map[string]string) (root string) {
+	t.Helper()
+	root = t.TempDir()
+	for name, content := range files {
+		file := filepath.Join(root, name)
+		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
+func savedTestNamed(name string) string {
+	return "scenario: " + name + "\ntitle: t\nsystem: shop\nfinding: {faults: [killed]}\n"
 }

@@ -7,6 +7,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // httpDatabase describes a database with an HTTP API, such as DynamoDB. A generic fake does not store its data, so any
@@ -100,7 +101,7 @@ func checkHTTPDatabase(place scenario.Place, path, request string) error {
 // the user's programs is allowed.
 func (s *System) checkHTTPDatabases(h history.History) error {
 	for _, op := range h.Operations {
-		service, _ := s.described.Services.Get(op.To)
+		service, _ := yaml.Get(s.described.Services, op.To)
 		if op.Call == nil || op.To == scenario.MailName || len(service.Host) == 0 {
 			continue
 		}

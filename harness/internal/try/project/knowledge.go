@@ -122,7 +122,7 @@ func (s *System) addKeyContract(k *compare.Knowledge, name string, call scenario
 	if hasContract && call.Key.Header != usualKeyHeader {
 		k.KeyNames[name] = cmp.Or(call.Key.Field, call.Key.Header)
 	}
-	isGuessed := s.Scenario == nil && !(service.IsDescribed && hasContract)
+	isGuessed := !hasContract || service.OpenAPI.Value != "" && !service.IsDescribed
 	if isGuessed && call.Key != nil && service.OpenAPI.Value == "" {
 		k.UnknownKeys = append(k.UnknownKeys, name)
 	}

@@ -28,7 +28,7 @@ roles: {mail: at-most-once}
 	if problems := yaml.Load("p.yaml", []byte(file), &service); len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	system.Services.Set("p", service)
+	yaml.Set(&system.Services, "p", service)
 	k := new(System).knowledgeOf(system)
 	for name, c := range map[string]struct {
 		got  []string

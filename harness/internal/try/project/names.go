@@ -1,15 +1,11 @@
 package project
 
 import (
-	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
-	"lostreply/harness/internal/try/plan"
-	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
+	"lostreply/harness/internal/input"
 )
 
 var (
@@ -44,58 +40,15 @@ func ProgramName(command string) string {
 	return "worker"
 }
 
-// WithStableNames gives each program a unique name. Saved tests refer to these names, so a program keeps its name from
-// earlier, the previous system.yaml (which may be nil). Programs are matched by command, and then by script.
-func WithStableNames(programs []Program, earlier *scenario.System) []Program {
-	programs = slices.Clone(programs)
-	taken, isNamed := map[string]bool{plan.SetupProgram: true, plan.JobProgram: true}, map[int]bool{}
-	assign := func(i int, name string) {
-		if !isNamed[i] && !taken[name] {
-			programs[i].Name, isNamed[i], taken[name] = name, true, true
-		}
-	}
-	for i, each := range programs {
-		if each.Service != "" {
-			assign(i, each.Name)
-		}
-	}
-	for _, identity := range []func(string) string{strings.TrimSpace, ProgramName} {
-		for _, old := range workersOf(earlier) {
-			for i, each := range programs {
-				if identity(commandLine(commandList(each.Command))) == identity(old.Command) {
-					assign(i, old.Name)
-				}
-			}
-		}
-	}
-	for i, each := range programs {
-		assign(i, each.Name)
-		for number := 2; !isNamed[i]; number++ {
-			assign(i, fmt.Sprint(each.Name, "_", number))
-		}
-	}
-	return programs
-}
+var procfileLine = regexp.MustCompile(`^([A-Za-z0-9_-]+):\s*(.+?)\s*$`)
 
-// workersOf returns the programs of a generated system that have a command, and don't submit a job.
-func workersOf(system *scenario.System) (workers []Program) {
-	if system == nil {
-		return nil
-	}
-	for _, each := range system.Programs.Entries {
-		submits := func(job string) bool { return plan.ProgramOfJob(job) == each.Name }
-		if len(each.Value.Command) > 0 && !each.Value.Sidecar &&
-			!slices.ContainsFunc(system.Try.Jobs.Names(), submits) {
-			workers = append(workers, Program{Name: each.Name, Command: commandLine(each.Value.Command)})
+// ReadProcfile parses a Procfile. It does not normalize the process names.
+func ReadProcfile(file string) (programs []Program, _ error) {
+	text, err := input.ReadFile(file)
+	for line := range strings.Lines(string(text)) {
+		if match := procfileLine.FindStringSubmatch(line); match != nil {
+			programs = append(programs, Program{Name: match[1], Command: match[2]})
 		}
 	}
-	return workers
-}
-
-func commandLine(command []yaml.Text) string {
-	var words []string
-	for _, word := range command {
-		words = append(words, word.Value)
-	}
-	return strings.Join(words, " ")
+	return programs, err
 }

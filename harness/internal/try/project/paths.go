@@ -21,7 +21,7 @@ import (
 // for values that a program generates, the heuristic in plan.PathPattern applies.
 
 // LearnIDs compares the calls of the baseline run with those of other runs, and merges paths that differ only in IDs
-// into one call in system.yaml. It reports whether anything changed, in which case existing histories use outdated call
+// into one call. It reports whether anything changed, in which case existing histories use outdated call
 // names.
 func (s *System) LearnIDs(baseline history.History, others ...history.History) (found bool, _ error) {
 	err := s.change(func() error {
@@ -39,16 +39,37 @@ func (s *System) learnIDs(baseline history.History, others ...history.History) {
 		pairs = append(pairs, pairsOf(baseline, other)...)
 	}
 	pairs = slices.DeleteFunc(pairs, func(p pair) bool { return !s.needsCall(p, baseline) })
+	pairs = slices.DeleteFunc(pairs, s.widenDeclaredCall)
 	for _, p := range pairs {
-		service, _ := s.described.Services.Get(p.first.To)
+		service, _ := yaml.Get(s.described.Services, p.first.To)
 		service.Calls.Entries = slices.DeleteFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
 			return matchesCall(each.Value, p.first.Command) || matchesCall(each.Value, p.second.Command)
 		})
-		s.described.Services.Set(p.first.To, service)
+		yaml.Set(&s.described.Services, p.first.To, service)
 	}
 	for _, p := range pairs { // added last, so that /users/{path_id} does not shadow /users/search
 		s.addCallAt(p.first.To, p.first.Command, p.pattern)
 	}
+}
+
+// widenDeclaredCall reports whether system.yaml declares a call for p, which must then keep its name and settings. If
+// only one of the two requests has such a call, it widens its path to cover the other.
+func (s *System) widenDeclaredCall(p pair) (isDeclared bool) {
+	declared, _ := yaml.Get(s.declared().Services, p.first.To)
+	first, second := findCall(declared, p.first.Command), findCall(declared, p.second.Command)
+	if first < 0 || second >= 0 {
+		return second >= 0
+	}
+	service, _ := yaml.Get(s.described.Services, p.first.To)
+	name := declared.Calls.Entries[first].Name
+	service.Calls.Entries = slices.DeleteFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
+		return each.Name != name && matchesCall(each.Value, p.second.Command)
+	})
+	call, _ := yaml.Get(service.Calls, name)
+	call.SetMethod(p.first.Verb, scenario.Strings{p.pattern})
+	yaml.Set(&service.Calls, name, call)
+	yaml.Set(&s.described.Services, p.first.To, service)
+	return true
 }
 
 // pair is a call in the baseline run and the corresponding call in another run.
@@ -61,13 +82,13 @@ type pair struct {
 // does if the existing patterns treat them as two endpoints, as with /users/ann and /users/bob, or also match an
 // unrelated route.
 func (s *System) needsCall(p pair, baseline history.History) bool {
-	service, _ := s.described.Services.Get(p.first.To)
+	service, _ := yaml.Get(s.described.Services, p.first.To)
 	first, second := findCall(service, p.first.Command), findCall(service, p.second.Command)
 	paths := p.first.Object + " " + p.second.Object
 	switch {
 	case first < 0 || second < 0: // built-in and OpenAPI services define their own paths
 		return false
-	case s.StubFor(p.first.Command) != s.StubFor(p.second.Command): // a call has only one stubbed response
+	case s.stubFor(p.first.Command) != s.stubFor(p.second.Command): // a call has only one stubbed response
 		return false
 	case s.secrets.Redact(paths) != paths: // a partly replaced secret would not be redacted
 		return false

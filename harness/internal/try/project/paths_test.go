@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/sandbox/secret"
+	"lostreply/harness/scenario/yaml"
 )
 
 func TestRunsShowTheIDsInPaths(t *testing.T) {
@@ -45,7 +46,7 @@ func TestRunsShowTheIDsInPaths(t *testing.T) {
 			return h
 		}
 		s.learnIDs(run(row.baseline, 1), run(row.other, 2))
-		service, _ := s.described.Services.Get("shop")
+		service, _ := yaml.Get(s.described.Services, "shop")
 		var paths []string
 		for _, call := range service.Calls.Entries {
 			paths = append(paths, call.Value.Post...)

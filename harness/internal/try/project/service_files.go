@@ -45,52 +45,23 @@ func readServiceFiles(dir string) (serviceFiles, error) {
 	return files, nil
 }
 
-// openServiceFiles takes the session's snapshot. A session that writes to a new directory, as a shard does, gets a
-// symlink to the service files of the system that it repeats.
-func (s *System) openServiceFiles() (err error) {
-	if s.Previous != nil && !s.replacesPrevious() {
-		if err := s.Dir.linkServiceFiles(s.Previous.Folder); err != nil {
-			return err
-		}
-	}
-	s.files, err = readServiceFiles(s.Dir.path)
-	return err
-}
-
-func (f *Dir) linkServiceFiles(from string) error {
-	wanted, err := readServiceFiles(from)
-	own, _ := readServiceFiles(f.path) // the caller reports its problems
-	if err != nil || wanted.checksum == "" || wanted.checksum == own.checksum {
-		return err
-	}
-	source, link := filepath.Join(from, scenario.ServicesFolder), filepath.Join(f.path, scenario.ServicesFolder)
-	target, err := relativeTo(realPath(f.path), realPath(source))
-	if err == nil {
-		err = os.Symlink(target, link)
-	}
-	if errors.Is(err, fs.ErrExist) {
-		return NeedsInputf("%s differs from %s: delete it, or name another directory with --out", link, source)
-	}
-	return err
-}
-
 // ServiceFilesChecksum identifies the service files with which the session began. Unfilled stubs don't count.
 func (s *System) ServiceFilesChecksum() string { return s.files.checksum }
 
 // requireSameServiceFiles returns a NeedsInput error if reloading the system would change a fake between two runs that
 // the oracle compares.
 func (s *System) requireSameServiceFiles() error {
-	if now, err := readServiceFiles(s.Dir.path); err == nil && now.checksum == s.files.checksum {
+	if now, err := readServiceFiles(s.Dir.home); err == nil && now.checksum == s.files.checksum {
 		return nil
 	}
 	return NeedsInputf("a file in %s was edited meanwhile: run the command again to use your edit",
-		filepath.Join(s.Dir.path, scenario.ServicesFolder))
+		filepath.Join(s.Dir.home, scenario.ServicesFolder))
 }
 
 // isInServiceFile reports whether one of the user's service files defines the call that op matched.
 func (s *System) isInServiceFile(op *history.Operation) bool {
-	service, _ := s.files.services.Get(op.To)
-	return slices.Contains(service.Calls.Names(), op.Call.Name)
+	service, _ := yaml.Get(s.files.services, op.To)
+	return slices.Contains(yaml.Names(service.Calls), op.Call.Name)
 }
 
 // checkStray returns a NeedsInput error if op matches no call of a service file, but a generated call for it would hide
@@ -113,16 +84,16 @@ func (s *System) checkStray(op *history.Operation) error {
 
 // unknownServices returns the services that `try` knows only from their requests. The caller holds the mutex.
 func (s *System) unknownServices() []serviceEntry {
-	if s.Scenario != nil || s.current == nil {
-		return nil
-	}
 	return slices.DeleteFunc(slices.Clone(s.current.Services.Entries), func(each serviceEntry) bool {
-		return each.Value.IsDescribed || each.Value.OpenAPI.Value != "" || len(each.Value.Host) == 0
+		hasKnownKey := slices.ContainsFunc(each.Value.Calls.Entries, func(call yaml.Entry[scenario.Call]) bool {
+			return call.Value.Key != nil && call.Value.Key.Header != scenario.AnyKey // written by the user
+		})
+		return each.Value.IsDescribed || each.Value.OpenAPI.Value != "" || len(each.Value.Host) == 0 || hasKnownKey
 	})
 }
 
 func (f *Dir) serviceFile(name string) string {
-	return filepath.Join(f.path, scenario.ServicesFolder, name+".yaml")
+	return filepath.Join(f.home, scenario.ServicesFolder, name+".yaml")
 }
 
 // UntestedServices returns a "Not tested" entry for each unknown service that gets more than reads, and for the calls
@@ -143,9 +114,6 @@ func (s *System) UntestedServices() (lines []string) {
 // undescribedCalls returns a "Not tested" entry for each provider with payments or keys that gets writes which its file
 // lacks. The user would otherwise assume that a built-in service knows them. The caller holds the mutex.
 func (s *System) undescribedCalls() (lines []string) {
-	if s.Scenario != nil || s.current == nil {
-		return nil
-	}
 	for _, each := range s.current.Services.Entries {
 		service := each.Value
 		if !service.IsDescribed || service.OpenAPI.Value != "" || !service.TakesPayments() && service.Key == nil {
@@ -252,7 +220,7 @@ var secretPlaceholder = regexp.MustCompile(`\$\{[^}]*\}`)
 func (s *System) serviceStub(service scenario.Service) string {
 	host := s.secrets.Redact(service.Host[0].String())
 	stub := fmt.Sprintf(stubHeader, host)
-	if service.Calls.Len() > 0 {
+	if len(service.Calls.Entries) > 0 {
 		stub += "calls:\n"
 	}
 	for _, call := range service.Calls.Entries {
@@ -265,7 +233,7 @@ func (s *System) serviceStub(service scenario.Service) string {
 			stub += fmt.Sprintf(stubOfWrite, strings.Join(call.Value.Does.Valid(), ", "))
 		}
 	}
-	if service.Calls.Len() > 0 {
+	if len(service.Calls.Entries) > 0 {
 		stub += stubOfCheckout
 	}
 	var commented strings.Builder

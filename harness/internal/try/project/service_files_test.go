@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 func must(t *testing.T, err error) {
@@ -18,15 +19,16 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func openSystem(t *testing.T, path string, previous *scenario.System) *System {
+func openSystem(t *testing.T, path string) *System {
 	t.Helper()
-	dir, err := OpenDir(path, nil, false)
+	return openWith(t, path, Flags{Programs: []Program{{Name: "worker", Command: "true"}}})
+}
+
+func openWith(t *testing.T, path string, f Flags) *System {
+	t.Helper()
+	dir, err := OpenDir(path, false)
 	must(t, err)
-	s, err := NewSystem(Spec{
-		Programs: []Program{{Name: "worker", Command: "true"}},
-		Given:    &scenario.Try{Commands: scenario.Strings{"true"}},
-		Previous: previous,
-	}, dir, false)
+	s, err := Open(dir, f)
 	must(t, err)
 	return s
 }
@@ -34,12 +36,13 @@ func openSystem(t *testing.T, path string, previous *scenario.System) *System {
 // withStub returns a system that has seen a POST to each path of an unknown host, and the text of its stub.
 func withStub(t *testing.T, paths ...string) (*System, string) {
 	t.Helper()
-	s := openSystem(t, t.TempDir(), nil)
+	s := openSystem(t, t.TempDir())
 	for _, path := range paths {
 		call := route.RefusedConnection{Host: "api.pay.example", Port: 443}
 		call.Request = history.Command{Verb: "POST", Object: path}
 		must(t, s.AddCalls(history.History{}, []route.RefusedConnection{call}, false, true, t.Logf))
 	}
+	must(t, s.CreateFile())
 	s.WriteServiceStubs(func(string) {})
 	stub, err := os.ReadFile(s.Dir.serviceFile("pay"))
 	must(t, err)
@@ -52,12 +55,11 @@ func TestAStubHasNoEffectAndNoSecret(t *testing.T) {
 	if strings.Contains(stub, "dummy") || !strings.Contains(stub, `post: "/bot*/send"`) {
 		t.Errorf("the stub is:\n%s", stub)
 	}
-	if next := openSystem(t, s.Dir.path, nil); next.ServiceFilesChecksum() != "" || len(s.UntestedServices()) != 1 {
+	if next := openSystem(t, s.Dir.path); next.ServiceFilesChecksum() != "" || len(s.UntestedServices()) != 1 {
 		t.Error("the stub counts as a description")
 	}
 	must(t, os.WriteFile(s.Dir.serviceFile("pay"), []byte("# mine"), 0o644))
 	s.WriteServiceStubs(func(line string) { t.Error(line) })
-	s.Dir.Restore()
 	if text, _ := os.ReadFile(s.Dir.serviceFile("pay")); string(text) != "# mine" {
 		t.Errorf("the edit became %q", text)
 	}
@@ -70,11 +72,11 @@ func TestTheExamplesInAStubAreValid(t *testing.T) {
 	for _, want := range []scenario.Purpose{"", scenario.DoesCharge} {
 		stub = regexp.MustCompile(`(?m)^( *)# `).ReplaceAllString(stub, "$1")
 		must(t, os.WriteFile(s.Dir.serviceFile("pay"), []byte(stub), 0o644))
-		if call, found := openSystem(t, s.Dir.path, nil).Loaded().Call("pay.charges"); !found || call.Does != want {
+		if call, found := openSystem(t, s.Dir.path).Loaded().Call("pay.charges"); !found || call.Does != want {
 			t.Errorf("the call does %q, want %q, with:\n%s", call.Does, want, stub)
 		}
 	}
-	if page, _ := openSystem(t, s.Dir.path, nil).Loaded().Call("pay.example_page"); !page.IsPage() {
+	if page, _ := openSystem(t, s.Dir.path).Loaded().Call("pay.example_page"); !page.IsPage() {
 		t.Errorf("there is no payment page in:\n%s", stub)
 	}
 }
@@ -90,16 +92,14 @@ func TestAServiceFileSupersedesGeneratedCalls(t *testing.T) {
 		if first.requireSameServiceFiles() == nil {
 			t.Error("an edit during the session goes unnoticed")
 		}
-		stale, err := scenario.LoadSystem(dir)
+		ofScenarios, err := scenario.LoadSystem(dir)
 		must(t, err)
-		previous, err := LoadPrevious(dir)
-		must(t, err)
-		next, shard := openSystem(t, dir, previous), openSystem(t, t.TempDir(), previous)
-		must(t, next.Resume(previous, nil))
-		for i, system := range []*scenario.System{stale, next.Loaded(), shard.Loaded()} {
-			got, _ := system.Services.Get(service)
-			if len(got.Host) != 2 || got.Calls.Len() != 1 || got.Calls.Entries[0].Value.Does != scenario.DoesSend {
-				t.Errorf("%s in system %d has the hosts %v and the calls %v", name, i, got.Host, got.Calls.Names())
+		next := openSystem(t, dir)
+		for i, system := range []*scenario.System{ofScenarios, next.Loaded()} {
+			got, _ := yaml.Get(system.Services, service)
+			if len(got.Host) != 2 || len(got.Calls.Entries) != 1 ||
+				got.Calls.Entries[0].Value.Does != scenario.DoesSend {
+				t.Errorf("%s in system %d has the hosts %v and the calls %v", name, i, got.Host, yaml.Names(got.Calls))
 			}
 		}
 		if untested := next.UntestedServices(); len(untested) > 0 {
@@ -113,15 +113,15 @@ func TestAGeneratedCallHidesNoDescribedOne(t *testing.T) {
 	first, _ := withStub(t, "/mails")
 	const file = "host: api.pay.example\nkey: X-Key\ncalls: {mails: {post: /mails, with: {draft: false}, does: send}}"
 	must(t, os.WriteFile(first.Dir.serviceFile("pay"), []byte(file), 0o644))
-	s := openSystem(t, first.Dir.path, nil)
+	s := openSystem(t, first.Dir.path)
 	stray := func(path string) error {
 		op := &history.Operation{To: "pay", Command: history.Command{Verb: "POST", Object: path}}
 		op.Call = &history.Call{Kind: history.StrayCall}
 		return s.AddCalls(history.History{Operations: []*history.Operation{op}}, nil, false, true, t.Logf)
 	}
 	must(t, stray("/v2/mails"))
-	if got, _ := s.Loaded().Services.Get("pay"); strings.Join(got.Calls.Names(), " ") != "mails_2 mails" {
-		t.Errorf("the calls are %v", got.Calls.Names())
+	if got, _ := yaml.Get(s.Loaded().Services, "pay"); strings.Join(yaml.Names(got.Calls), " ") != "mails_2 mails" {
+		t.Errorf("the calls are %v", yaml.Names(got.Calls))
 	}
 	if call, _ := s.Loaded().Call("pay.mails_2"); call.Key == nil || call.Key.Header != "X-Key" {
 		t.Errorf("the generated call has the key %+v, not the service's", call.Key)

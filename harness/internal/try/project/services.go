@@ -21,7 +21,7 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// AddCalls adds to system.yaml the stores, services and calls that a run used and that are not listed yet. hasTables
+// AddCalls adds to the description the stores, services and calls that a run used and that are not listed yet. hasTables
 // means that the setup created tables in the main database, which confirms its kind. isDiscovering is true during a
 // job's first fault-free runs.
 func (s *System) AddCalls(
@@ -45,7 +45,7 @@ func (s *System) AddCalls(
 			if name := call.NeedsSidecar(); name != "" {
 				place := scenario.Place{Host: call.Host, Port: call.Port}
 				warning := fmt.Sprintf("your worker connects to %s at %s, which `try` can't run.\n"+
-					"If the job needs it, write a scenario, and try that: %s", name, place, route.SidecarAdvice)
+					"If the job needs it: %s", name, place, route.SidecarAdvice)
 				warnings, s.LastAdvice = append(warnings, warning), "\nBut "+warning
 			}
 		}
@@ -112,10 +112,10 @@ func (s *System) addReceived(op *history.Operation, isDiscovering bool) error {
 		return nil
 	}
 	s.usedStubs[s.stubKeyFor(op.Command)] = true
-	hasAnswer := s.StubFor(op.Command) != ""
+	hasAnswer := s.stubFor(op.Command) != ""
 	needsName := len(op.Names) == 0 && isDiscovering // faults can only target named calls
 	switch kind := op.Call.Kind; {
-	case hasAnswer && (kind == history.RequestCall || s.isInServiceFile(op)):
+	case hasAnswer && (kind == history.RequestCall || s.isInServiceFile(op) || s.isListed(op)):
 		s.overrideResponse(op)
 	case kind == history.StrayCall, kind == history.ReadCall && (needsName || hasAnswer):
 		if err := s.checkStray(op); err != nil {
@@ -138,14 +138,18 @@ func (s *System) serviceAt(call route.RefusedConnection) string {
 		}
 	}
 	name := s.nameFor(place)
-	s.described.Services.Set(name, scenario.Service{Host: scenario.Places{place}})
+	yaml.Set(&s.described.Services, name, scenario.Service{Host: scenario.Places{place}})
 	return name
 }
 
 // nameFor returns an unused name for a new service, such as partner for api.partner.co.uk.
 func (s *System) nameFor(place scenario.Place) string {
-	taken := slices.Concat(s.described.Services.Names(), s.described.Programs.Names(), s.described.Databases.Names())
-	taken = append(taken, s.files.services.Names()...)
+	taken := slices.Concat(
+		yaml.Names(s.described.Services),
+		yaml.Names(s.described.Programs),
+		yaml.Names(s.described.Databases),
+	)
+	taken = append(taken, yaml.Names(s.files.services)...)
 	nameOf := func(text string) string { return plan.NameFrom(s.secrets.Redact(text), "_") }
 	if domain, err := publicsuffix.EffectiveTLDPlusOne(place.Host); err == nil && net.ParseIP(place.Host) == nil {
 		if owner, _, _ := strings.Cut(domain, "."); !slices.Contains(taken, nameOf(owner)) {
@@ -176,13 +180,23 @@ func (s *System) addOpenAPIService(argument string) error {
 		err = fmt.Errorf("it names no server. Say where your worker calls it:  --openapi api.example.com=%s", file)
 	}
 	if err == nil {
-		service.OpenAPI.Value, err = relativeTo(s.Dir.path, file)
+		file, err = relativeTo(s.Dir.home, file)
 	}
 	if err != nil {
 		return fmt.Errorf("--openapi %s: %w", argument, err)
 	}
 	const httpsPort = 443 // a port must be given, or the mail server would match
-	s.described.Services.Set(cmp.Or(scenario.BuiltInAt(hosts[0].Host, httpsPort), s.nameFor(hosts[0])), service)
+	name := cmp.Or(scenario.BuiltInAt(hosts[0].Host, httpsPort), s.nameFor(hosts[0]))
+	for _, each := range s.described.Services.Entries {
+		if each.Value.OpenAPI.Value == file {
+			return nil
+		}
+		if each.Value.Host.Match(hosts[0].Host, cmp.Or(hosts[0].Port, httpsPort)) {
+			name = each.Name
+		}
+	}
+	service.OpenAPI = text(file)
+	yaml.Set(&s.described.Services, name, service)
 	return nil
 }
 
@@ -190,7 +204,7 @@ func (s *System) addOpenAPIService(argument string) error {
 // pattern.
 func (s *System) stubKeyFor(request history.Command) (best string) {
 	label, pattern := request.Label(), request.Verb+" "+plan.PathPattern(request.Object)
-	for _, key := range sortedKeys(s.Answers) {
+	for _, key := range sortedSet(yaml.Names(s.described.Try.Answers)) {
 		fits := compare.Matches(key, label) || compare.Matches(key, pattern)
 		isBetter := key == label || best != label && len(key) > len(best)
 		if fits && isBetter {
@@ -200,38 +214,54 @@ func (s *System) stubKeyFor(request history.Command) (best string) {
 	return best
 }
 
-// StubFor returns the response body that --answer configures for request, or "" if there is none.
-func (s *System) StubFor(request history.Command) string { return s.Answers[s.stubKeyFor(request)] }
-
-// HasUsed reports whether any call matched the --answer stub with this key.
-func (s *System) HasUsed(key string) bool {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.usedStubs[key]
+// stubFor returns the response body that --answer configures for request, or "" if there is none.
+func (s *System) stubFor(request history.Command) string {
+	body, _ := yaml.Get(s.described.Try.Answers, s.stubKeyFor(request))
+	return body
 }
 
-// Resume adopts the stores and services discovered by a previous session with the same commands. used lists the
-// --answer keys that matched in that session.
-func (s *System) Resume(earlier *scenario.System, used []string) error {
-	return s.change(func() error {
-		for _, key := range used {
-			s.usedStubs[key] = true
+// IsStubbed reports whether the user has stubbed the response to op, with --answer or in system.yaml.
+func (s *System) IsStubbed(op *history.Operation) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.isStubbed(op)
+}
+
+func (s *System) isStubbed(op *history.Operation) bool {
+	service, _ := yaml.Get(s.described.Services, op.To)
+	call, _ := yaml.Get(service.Calls, op.Call.Name)
+	return call.IsStubbed() || s.stubFor(op.Command) != ""
+}
+
+// isListed reports whether the description itself has an entry for the call that op matched.
+func (s *System) isListed(op *history.Operation) bool {
+	service, _ := yaml.Get(s.described.Services, op.To)
+	return slices.Contains(yaml.Names(service.Calls), op.Call.Name)
+}
+
+// Stubs returns the keys of the --answer stubs that a call has matched, and of the others.
+func (s *System) Stubs() (used, unused []string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	for _, key := range sortedSet(yaml.Names(s.described.Try.Answers)) {
+		if s.usedStubs[key] {
+			used = append(used, key)
+		} else {
+			unused = append(unused, key)
 		}
-		s.keep(earlier)
-		return nil
-	})
+	}
+	return used, unused
 }
 
 // applyStub sets the response of call to the --answer stub that matches request, if any.
 func (s *System) applyStub(call *scenario.Call, request history.Command) {
-	body := s.StubFor(request)
+	body := s.stubFor(request)
 	if file, isFile := strings.CutPrefix(body, "@"); isFile {
-		// This fails only without a working directory, as NewSystem would have.
-		call.File.Value, _ = relativeTo(s.Dir.path, file)
-	} else if body != "" {
-		call.Answer = &scenario.Answer{Body: yaml.Value{Data: body}}
+		call.Answer, call.File = nil, text(file)
+	} else if body != "" && (call.Answer == nil || call.Answer.Body.Data != body) {
+		call.Answer, call.File = &scenario.Answer{Body: yaml.Value{Data: body}}, yaml.Text{}
 		if !LooksLikeJSON(body) {
-			call.Answer.Headers.Set("Content-Type", scenario.ContentType(request.Object, []byte(body)))
+			yaml.Set(&call.Answer.Headers, "Content-Type", scenario.ContentType(request.Object, []byte(body)))
 		}
 	}
 }
@@ -240,15 +270,26 @@ func (s *System) applyStub(call *scenario.Call, request history.Command) {
 // placeholders are expanded.
 func LooksLikeJSON(body string) bool { return strings.IndexAny(strings.TrimSpace(body), "{[") == 0 }
 
-// overrideResponse applies an --answer stub to a call of a built-in or OpenAPI service. The call keeps its name and
-// idempotency behavior.
+// overrideResponse applies an --answer stub to a named call. The call keeps its name and idempotency behavior.
 func (s *System) overrideResponse(op *history.Operation) {
-	service, _ := s.described.Services.Get(op.To)
-	if !slices.Contains(service.Calls.Names(), op.Call.Name) {
-		var call scenario.Call
-		s.applyStub(&call, op.Command)
-		service.Calls.Set(op.Call.Name, call)
-		s.described.Services.Set(op.To, service)
+	service, _ := yaml.Get(s.described.Services, op.To)
+	if !s.isListed(op) {
+		yaml.Set(&service.Calls, op.Call.Name, scenario.Call{})
+		yaml.Set(&s.described.Services, op.To, service)
+	}
+	s.restub(op.To, slices.Index(yaml.Names(service.Calls), op.Call.Name), op.Command)
+}
+
+// restub gives the nth call of a service the --answer stub that matches request, if any. Only a flag replaces a response
+// that the call has, and only once, since the requests of one call may match different stubs.
+func (s *System) restub(name string, nth int, request history.Command) {
+	service, _ := yaml.Get(s.described.Services, name)
+	call, key := &service.Calls.Entries[nth], s.stubKeyFor(request)
+	full := scenario.CallName(name, call.Name)
+	mayReplace := slices.Contains(s.givenStubs, key) && !slices.Contains(s.restubbed, full)
+	if key != "" && (mayReplace || !call.Value.IsStubbed()) {
+		s.applyStub(&call.Value, request)
+		s.usedStubs[key], s.restubbed = true, append(s.restubbed, full)
 	}
 }
 
@@ -263,7 +304,7 @@ func (s *System) addCall(name string, request history.Command) {
 
 // addCallAt is like addCall, with an explicit path pattern.
 func (s *System) addCallAt(name string, request history.Command, path string) {
-	service, _ := s.described.Services.Get(name)
+	service, _ := yaml.Get(s.described.Services, name)
 	if findCall(service, request) >= 0 {
 		return
 	}
@@ -276,31 +317,31 @@ func (s *System) addCallAt(name string, request history.Command, path string) {
 		// It is unknown how this provider treats an idempotency key reused with a different body, so assume that it
 		// succeeds.
 		call.Key = &scenario.Key{Header: scenario.AnyKey, Reused: http.StatusOK}
-		if s.ExactlyOnce {
-			call.Key = &scenario.Key{Header: scenario.AnyKey, Replays: new(false)}
-		}
 	}
 	withoutID := strings.TrimSuffix(strings.TrimSuffix(path, "/{id}"), "/{path_id}")
 	base := strings.TrimLeft(fakes.CallNameFor(withoutID), "_")
 	if base == "NAME" || base == "" || !strings.Contains(strings.ToLower(s.secrets.Redact(path)), base) {
 		base = strings.ToLower(request.Verb)
 	}
-	callName, taken := base, slices.Concat(service.Calls.Names(), s.inheritedCalls(name))
+	callName, taken := base, slices.Concat(yaml.Names(service.Calls), s.inheritedCalls(name))
 	for number := 2; slices.Contains(taken, callName); number++ {
 		callName = fmt.Sprint(base, "_", number)
 	}
-	service.Calls.Set(callName, call)
-	s.described.Services.Set(name, service)
+	if call.IsStubbed() {
+		s.restubbed = append(s.restubbed, scenario.CallName(name, callName))
+	}
+	yaml.Set(&service.Calls, callName, call)
+	yaml.Set(&s.described.Services, name, service)
 }
 
 // inheritedCalls returns the names of the calls in a service's files. A generated call of the same name would replace
 // one.
 func (s *System) inheritedCalls(service string) []string {
-	file, _ := s.files.services.Get(service)
+	file, _ := yaml.Get(s.files.services, service)
 	if !plan.IsBuiltIn(service) {
-		return file.Calls.Names()
+		return yaml.Names(file.Calls)
 	}
-	return append(file.Calls.Names(), scenario.BuiltIn(service).Calls.Names()...)
+	return append(yaml.Names(file.Calls), yaml.Names(scenario.BuiltIn(service).Calls)...)
 }
 
 // findCall returns the index of the call in service that matches request, or -1.
@@ -317,10 +358,10 @@ func findCall(service scenario.Service, request history.Command) int {
 // of matching calls.
 func (s *System) addRefs(h history.History) {
 	for _, read := range h.Operations {
-		if read.Call == nil || read.Call.Kind != history.ReadCall || s.StubFor(read.Command) == "" {
+		if read.Call == nil || read.Call.Kind != history.ReadCall || !s.isStubbed(read) {
 			continue
 		}
-		service, _ := s.described.Services.Get(read.To)
+		service, _ := yaml.Get(s.described.Services, read.To)
 		for _, write := range h.Calls(read.To) {
 			if write.Call.Kind != history.RequestCall {
 				continue
@@ -371,7 +412,7 @@ func sharedField(read, call *history.Operation) (readField, callField string) {
 func (s *System) InventsResponse(op *history.Operation) bool {
 	call, _ := s.Loaded().Call(scenario.CallName(op.To, op.Call.Name))
 	if asksModel(op) { // the response format is known, but not the model's output
-		return s.StubFor(op.Command) == ""
+		return !s.IsStubbed(op)
 	}
 	return call.Answer == nil && call.File.Value == "" && !call.IsBuiltIn && !call.IsModeled()
 }
@@ -381,7 +422,7 @@ func asksModel(op *history.Operation) bool { return op.To == "openai" || op.To =
 // IsInventedRead reports whether op is, or may be, a read whose response was invented: neither stubbed by the user nor
 // derived from earlier calls.
 func (s *System) IsInventedRead(op *history.Operation) bool {
-	if op.Call == nil || op.To == scenario.MailName || op.Call.Recalled || s.StubFor(op.Command) != "" {
+	if op.Call == nil || op.To == scenario.MailName || op.Call.Recalled || s.IsStubbed(op) {
 		return false
 	}
 	call, _ := s.Loaded().Call(scenario.CallName(op.To, op.Call.Name))

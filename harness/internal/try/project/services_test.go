@@ -8,12 +8,13 @@ import (
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 func TestEachHostHasItsOwnService(t *testing.T) {
 	t.Parallel()
 	s := &System{secrets: secret.Of(nil)}
-	s.described.Programs.Set("worker", scenario.Program{})
+	yaml.Set(&s.described.Programs, "worker", scenario.Program{})
 	for _, each := range [][2]string{
 		{"api.my-shop.example", "my_shop"}, {"auth.my-shop.example", "auth_my_shop_example"},
 		{"auth.my.shop.example", "shop"}, {"auth-my.shop.example", "auth_my_shop_example_2"},
@@ -32,8 +33,11 @@ func TestEachPathHasItsOwnCall(t *testing.T) {
 	for _, path := range strings.Fields("/v1/payment_intents /v1/shipping_labels /v2/shipping_labels /v1/a/7 /v1/a/8") {
 		s.addCall("shop", history.Command{Verb: "POST", Object: path})
 	}
-	service, _ := s.described.Services.Get("shop")
-	if got := strings.Join(service.Calls.Names(), " "); got != "payment_intents shipping_labels shipping_labels_2 a" {
+	service, _ := yaml.Get(s.described.Services, "shop")
+	if got := strings.Join(
+		yaml.Names(service.Calls),
+		" ",
+	); got != "payment_intents shipping_labels shipping_labels_2 a" {
 		t.Errorf("the calls are %s", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // addStore adds the store that a refused connection tried to reach, unless the system already has it.
@@ -30,7 +31,10 @@ func (s *System) addStore(call route.RefusedConnection, isDiscovering bool) {
 // addDatabase adds a database, which replaces the main database if that is still unused during discovery. The setup
 // also runs for each additional database server.
 func (s *System) addDatabase(name string, database scenario.Database, isDiscovering bool) {
-	main, _ := s.described.Databases.Get(plan.MainDatabase)
+	var main scenario.Database
+	if len(s.described.Databases.Entries) > 0 {
+		main = s.described.Databases.Entries[0].Value
+	}
 	if !s.isMainUsed && isDiscovering {
 		name, s.isMainUsed = plan.MainDatabase, true
 	} else {
@@ -39,7 +43,7 @@ func (s *System) addDatabase(name string, database scenario.Database, isDiscover
 	if name == plan.MainDatabase || database.File == "" {
 		database.Setup = main.Setup
 	}
-	s.described.Databases.Set(name, database)
+	yaml.Set(&s.described.Databases, name, database)
 }
 
 // AddFiles adds the embedded databases, such as SQLite files, that a run opened. To exclude temporary files, a file is
@@ -47,7 +51,7 @@ func (s *System) addDatabase(name string, database scenario.Database, isDiscover
 func (s *System) AddFiles(files []fixture.StoreFile) (inDoubt bool, _ error) {
 	err := s.change(func() error {
 		for _, file := range files {
-			path, err := relativeTo(s.Dir.path, file.Path)
+			path, err := relativeTo(s.Dir.home, file.Path)
 			if inProject, _ := relativeTo(".", file.Path); !filepath.IsLocal(inProject) {
 				path = file.Path
 			}
@@ -92,9 +96,9 @@ func (s *System) addStoreAddress(kind *scenario.StoreKind, address scenario.Plac
 	name := s.described.Stores().DefaultOf(kind.Name)
 	if server := s.described.Servers[kind.Key]; server != nil {
 		server.Places = append(server.Places, address)
-	} else if database, found := s.described.Databases.Get(name); found {
+	} else if database, found := yaml.Get(s.described.Databases, name); found {
 		database.Places = append(database.Places, address)
-		s.described.Databases.Set(name, database)
+		yaml.Set(&s.described.Databases, name, database)
 		s.isMainUsed = s.isMainUsed || name == plan.MainDatabase
 	}
 }

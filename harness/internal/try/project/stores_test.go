@@ -23,7 +23,7 @@ func TestAnUnknownPortIsIdentifiedBeforeItIsIgnored(t *testing.T) {
 		"no store":           {run{{}}, "[]main[] [localhost:7001]"},
 		"only a port check":  {run{{IsEmpty: true}}, "[]main[] [localhost:7001]"},
 	} {
-		system := systemIn(t, t.TempDir())
+		system := openSystem(t, t.TempDir())
 		for _, refused := range []run{{unread}, c.second} {
 			for i := range refused {
 				refused[i].Host, refused[i].Port = "localhost", 7001

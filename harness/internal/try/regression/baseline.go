@@ -17,9 +17,12 @@ import (
 // For example, it maps "stripe.pay" to 1. Identical calls count once, so that no test requires a duplicate.
 func Results(m *oracle.Model) map[string]int {
 	counts := map[string]int{}
-	facts := m.BaselineState.Own()
-	for i, f := range facts {
-		isDuplicate := slices.ContainsFunc(facts[:i], func(earlier *compare.Entity) bool { return m.Equal(earlier, f) })
+	entities := m.BaselineState.Own()
+	for i, f := range entities {
+		isDuplicate := slices.ContainsFunc(
+			entities[:i],
+			func(earlier *compare.Entity) bool { return m.Equal(earlier, f) },
+		)
 		if isDuplicate || f.IsTransient() {
 			continue
 		}
@@ -92,7 +95,7 @@ func requiredResults(m *oracle.Model, anomalies []oracle.Anomaly, hide func(stri
 	}
 	for _, name := range slices.Sorted(maps.Keys(needed)) {
 		if needed[name] > 0 {
-			required.Set(hide(name), needed[name])
+			yaml.Set(&required, hide(name), needed[name])
 		}
 	}
 	return required

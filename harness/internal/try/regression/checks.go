@@ -60,7 +60,7 @@ func checksOf(all []oracle.Expectation) (checks []scenario.Step) {
 			check.Count, check.Column = nil, &[]yaml.Value{{Data: each.Sum}}
 		}
 		for _, name := range slices.Sorted(maps.Keys(each.With)) {
-			check.With.Set(name, each.With[name])
+			yaml.Set(&check.With, name, each.With[name])
 		}
 		checks = append(checks, scenario.Step{Kind: "check", Action: check})
 	}
@@ -71,7 +71,7 @@ func checksOf(all []oracle.Expectation) (checks []scenario.Step) {
 func journalCheck(call, counted string, count int) scenario.Step {
 	check := &step.Check{}
 	check.Journal, check.Count = text(call), &scenario.Count{ByName: &yaml.Map[scenario.Amount]{}}
-	check.Count.ByName.Set(counted, scenario.Amount{Min: int64(count), Max: new(int64(count))})
+	yaml.Set(check.Count.ByName, counted, scenario.Amount{Min: int64(count), Max: new(int64(count))})
 	return scenario.Step{Kind: "check", Action: check}
 }
 

@@ -2,7 +2,7 @@
 // runs them.
 //
 //   - save.go writes a test for each finding, or extends an existing one
-//   - scope.go decides which faults a test injects, and which test reports an anomaly
+//   - scope.go decides which faults a test injects, and what it is about
 //   - baseline.go counts the fault-free results that a fix must preserve
 //   - regression.go and checks.go express one failing run as an ordinary scenario
 package regression

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/verdict"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Job contains the configuration, plan and verdict from which [Save] writes one job's regression tests.
@@ -25,7 +26,11 @@ type Job struct {
 
 // Save ensures that each finding has a regression test, and returns the tests' paths. A job with neither findings nor
 // tests gets one passing test. Save never deletes a file, changes a file that the user edited, or weakens a test.
+// It saves nothing, and returns empty paths, if the session has overridden system.yaml.
 func Save(j Job) (files []string, err error) {
+	if !j.Setting.System.CanSaveTests() {
+		return make([]string, len(j.Verdict.Findings())), nil
+	}
 	alone := &verdict.Cache{}
 	for _, f := range j.Verdict.Findings() {
 		body := j.describe(f)
@@ -53,8 +58,10 @@ func (j Job) describe(f verdict.Finding) scenario.Finding {
 	hide := j.Setting.System.Conceal
 	body := scenario.Finding{
 		Job: j.Plan.Job.Prefix(""), Pair: f.Run.Fault.Pair, Request: j.requestOf(f.Run),
-		Mistake: f.Run.Cause.Mistake, Program: f.Run.Cause.Program, ExactlyOnce: j.Setting.Options.ExactlyOnce,
-		Baseline: requiredResults(j.Verdict.Model(), f.Anomalies(), hide),
+		ExactlyOnce: j.Setting.Options.ExactlyOnce,
+		OneInstance: slices.Contains(j.Setting.Options.Skip, plan.SecondWorker),
+		Inferred:    len(j.Setting.Options.Jobs.Entries) == 0,
+		Baseline:    requiredResults(j.Verdict.Model(), f.Anomalies(), hide),
 	}
 	if f.Run.Fault.Key != plan.OneJob.Key() {
 		body.First = hide(strings.TrimSpace(f.Run.Fault.Key))
@@ -76,7 +83,7 @@ func (j Job) describe(f verdict.Finding) scenario.Finding {
 			body.Request = ""
 		}
 		for _, anomaly := range o.Caused {
-			body.Anomalies = append(body.Anomalies, hide(anomaly.Class))
+			body.Anomalies = append(body.Anomalies, anomaly.Class.String())
 		}
 	}
 	body.Faults, body.Anomalies = sortedSet(body.Faults), sortedSet(body.Anomalies)
@@ -111,11 +118,11 @@ func (j Job) neededJobs(f verdict.Finding, alone *verdict.Cache) (names []string
 	if rival := concurrentJobOf(f.Run); rival != "" {
 		names = append(names, rival)
 	}
-	if f.Anomaly.Kind == 0 || f.Anomaly.Kind == oracle.Violated || len(j.Input.Experiments.OtherRatings) == 0 {
+	if f.Anomaly.Kind == 0 || f.Anomaly.Kind == oracle.Violated || len(j.Input.Calibration.OtherRatings) == 0 {
 		return names
 	}
 	input := j.Input
-	input.Experiments.OtherRatings = nil
+	input.Calibration.OtherRatings = nil
 	if verdict.Reproduces(input, alone, f) {
 		return names
 	}
@@ -125,11 +132,8 @@ func (j Job) neededJobs(f verdict.Finding, alone *verdict.Cache) (names []string
 
 // save writes a test named base, or extends the existing one, and returns its path. If the user has edited the existing
 // test and it does not cover body, save writes a new test with a numeric suffix.
-func (j Job) save(base, title string, body scenario.Finding) (_ string, err error) {
+func (j Job) save(base, title string, body scenario.Finding) (string, error) {
 	system := j.Setting.System
-	if body.JobFile, err = system.JobFile(); err != nil {
-		return "", err
-	}
 	existing := system.Dir.Scenarios(system.Loaded())
 	for number, name := 2, base; ; number, name = number+1, fmt.Sprint(base, "-", number) {
 		file := system.Dir.FileOf(name)
@@ -154,13 +158,14 @@ func (j Job) save(base, title string, body scenario.Finding) (_ string, err erro
 }
 
 func hasSameJob(a, b scenario.Finding) bool {
-	return a.Job == b.Job && a.JobFile == b.JobFile && a.Pair == b.Pair
+	return a.Job == b.Job && a.Inferred == b.Inferred && a.Pair == b.Pair
 }
 
 // includes reports whether the old test already detects everything that the fresh one would.
 func includes(old, fresh scenario.Finding) bool {
 	hasAll := func(have, want []string) bool { return len(sortedSet(have, want)) == len(sortedSet(have)) }
-	hasScope := (old.Request == "" || old.Request == fresh.Request) && (old.ExactlyOnce || !fresh.ExactlyOnce)
+	isLaxer := fresh.ExactlyOnce && !old.ExactlyOnce || old.OneInstance && !fresh.OneInstance
+	hasScope := (old.Request == "" || old.Request == fresh.Request) && !isLaxer
 	return hasScope && hasAll(old.Faults, fresh.Faults) && hasAll(old.Anomalies, fresh.Anomalies) &&
 		hasAll(old.Needs, fresh.Needs)
 }
@@ -171,11 +176,12 @@ func extended(old, fresh scenario.Finding) scenario.Finding {
 	fresh.Anomalies = sortedSet(old.Anomalies, fresh.Anomalies)
 	fresh.Needs = sortedSet(old.Needs, fresh.Needs)
 	fresh.ExactlyOnce = fresh.ExactlyOnce || old.ExactlyOnce
+	fresh.OneInstance = fresh.OneInstance && old.OneInstance
 	if old.Request != fresh.Request {
 		fresh.Request = ""
 	}
 	for _, each := range old.Baseline.Entries {
-		fresh.Baseline.Set(each.Name, each.Value)
+		yaml.Set(&fresh.Baseline, each.Name, each.Value)
 	}
 	return fresh
 }

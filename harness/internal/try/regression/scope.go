@@ -4,12 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
-	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
-	"lostreply/harness/internal/try/verdict"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -29,15 +27,15 @@ func Validate(test *scenario.Scenario) error {
 			return errors.New(yaml.Unknown("kind of fault", kind, plan.Kinds()))
 		}
 	}
-	for _, each := range f.Anomalies {
-		name, isInvariant := strings.CutSuffix(each, oracle.ViolatedSuffix)
-		if _, exists := test.System.Invariants.Get(name); isInvariant && !exists {
+	for _, each := range ClassesOf(f) {
+		name := each.Subject
+		if _, exists := yaml.Get(test.System.Invariants, name); each.Direction == compare.Violated && !exists {
 			return fmt.Errorf("%s has no invariant %q. Restore it, rename it here, or delete this test",
 				scenario.SystemFile, name)
 		}
 	}
-	if f.JobFile == "" && test.System.Try == nil {
-		return fmt.Errorf("%s has no `try` with the job. Run `try` again, with your commands", scenario.SystemFile)
+	if _, err := scenario.ReadState(test.System.Folder, test.System.Variables()); err != nil {
+		return err
 	}
 	return nil
 }
@@ -58,38 +56,20 @@ func Selects(test *scenario.Finding, pl *plan.Plan, p plan.Planned) bool {
 	return from < 0 || p.JobRequest == nil || !slices.Contains(pl.Requests[:from], p.JobRequest)
 }
 
-// Owner returns the saved test that should fail for an anomaly that test observed. Every test in others must also
-// inject the fault that caused the anomaly.
-//
-// The owner is test itself unless another test matches the anomaly better. This catches a bug that has merely moved,
-// yet lets two bugs be fixed one at a time. The best match never defers, so at least one test always fails.
-func Owner(test *scenario.Scenario, others []*scenario.Scenario, anomaly string, c verdict.Cause) *scenario.Scenario {
-	match := func(s *scenario.Scenario) (score int) {
-		if !slices.Contains(s.Finding.Anomalies, anomaly) {
-			return 0
-		}
-		if s.Finding.Program == c.Program {
-			score += 2
-		}
-		if s.Finding.Mistake == c.Mistake {
-			score++
-		}
-		return score + 1
+// ClassesOf returns the anomalies that a saved test lists.
+func ClassesOf(test *scenario.Finding) (classes []compare.Class) {
+	for _, each := range test.Anomalies {
+		e, _ := compare.ParseException(each) // without a direction, it still names a subject
+		classes = append(classes, e.Class)
 	}
-	best := test
-	for _, other := range others {
-		if match(other) > match(best) {
-			best = other
-		}
-	}
-	return best
+	return classes
 }
 
 // FirstFaults returns the key of the fault that originally failed for each saved test of a job. It skips tests whose
 // bug is accepted.
 func FirstFaults(system *project.System, job string) (keys []string) {
 	for _, test := range system.Dir.SavedTests(system.Loaded()) {
-		_, isAccepted := system.Loaded().Accept.Get(test.ID.Value)
+		_, isAccepted := yaml.Get(system.Loaded().Accept, test.ID.Value)
 		if f := test.Finding; f.Job == (plan.Job{Name: job}).Prefix("") && f.First != "" && !isAccepted {
 			keys = append(keys, f.First+"\n")
 		}

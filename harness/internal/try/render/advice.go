@@ -5,7 +5,6 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lostreply/harness/history"
@@ -16,33 +15,17 @@ import (
 // Fix returns the recommended fix for a diagnosis, or "" for the zero Diagnosis. noun is what the output calls the job,
 // such as "order". Secrets are not masked.
 func Fix(d diagnose.Diagnosis, noun string) string {
-	text := causeTexts[d.Cause]
-	template := text.fix
-	switch {
-	case d.Remedy != diagnose.UsualFix:
-		template = remedyTexts[d.Remedy]
-	case d.DuplicatesCall && text.callFix != "":
-		template = text.callFix
-	}
-	if d.NeedsFunction {
-		template += ". With Supabase, a transaction or lock ends with its request: " +
-			"put these statements in one SQL function, and call it with rpc"
-		if d.DuplicatesCall {
-			template += ". Around a call, use a lease instead of a lock"
-		}
-	}
-	if d.RetryNeedsKey {
-		template += ". Send the same idempotency key each time"
-	}
+	m, _ := diagnose.Named(d.Mistake)
 	w := wording{Diagnosis: d, noun: noun}
-	return w.expand(template)
+	return w.expand(m.Fix)
 }
 
 // Why returns the explanation of a diagnosis, and the tables, queues and services that it mentions. The explanation
 // makes sense only if the finding's printed timeline shows those names.
 func Why(d diagnose.Diagnosis, noun string) (why string, mentions []string) {
+	m, _ := diagnose.Named(d.Mistake)
 	w := wording{Diagnosis: d, noun: noun}
-	why = w.expand(causeTexts[d.Cause].why)
+	why = w.expand(m.Why)
 	return why, w.mentions
 }
 
@@ -75,30 +58,26 @@ func (w *wording) variable(name string) string {
 		return w.mention(referenceTo(w.Subject))
 	case "other":
 		return w.mention(referenceTo(w.Other))
-	case "later": // Other, in a sentence that already names Subject
-		w.mention(referenceTo(w.Other))
-		return w.later()
-	case "missing": // like later, but the operation never happened, so no story shows it
-		return w.later()
+	case "missing":
+		if missing := referenceTo(w.Missing); missing != referenceTo(w.Subject) {
+			return missing.String()
+		}
+		return "the next step"
 	case "column":
 		w.mentions = append(w.mentions, w.Column)
 		return w.Column
 	case "service":
-		return w.Subject.Server
-	case "sender":
-		return w.Subject.Worker
+		return cmp.Or(w.Subject.Server, w.Subject.To)
 	case "receiver":
-		return w.Subject.To
-	case "status":
-		return strconv.Itoa(w.Subject.Call.Status)
-	case "keyPlace":
-		return keyPlaceText(w.Key)
-	case "keySource":
-		return w.expand(keySourceText(w.Key))
-	case "keylessFix":
-		return keylessFix(w.Keyless, w.variable("job"))
-	case "deduplication":
-		return deduplicationText(w.DuplicatesCall)
+		if w.Subject.Kind == history.PeerCall {
+			return w.Subject.To
+		}
+		return w.Subject.Worker
+	case "keyPlace": // completes "an idempotency key" with its header or field, if that is unusual
+		if w.KeyName == "" {
+			return ""
+		}
+		return " in " + w.KeyName
 	}
 	panic("unknown variable in an advice template: " + name)
 }
@@ -112,15 +91,6 @@ func (w *wording) mention(r reference) string {
 	return r.String()
 }
 
-// later names the second operation of the diagnosis, as in "the write to orders". It returns "a later one" if the first
-// operation would be named the same.
-func (w *wording) later() string {
-	if other := referenceTo(w.Other); other != referenceTo(w.Subject) {
-		return other.String()
-	}
-	return "a later one"
-}
-
 // reference is how a sentence refers to an operation, as in "the call to Stripe" or "the write to orders".
 type reference struct{ action, name string }
 
@@ -128,6 +98,8 @@ func (r reference) String() string { return "the " + r.action + " " + r.name }
 
 func referenceTo(op *history.Operation) reference {
 	switch {
+	case op.Sending > 0: // a story shows a client's request without its receiver
+		return reference{"request", op.Label()}
 	case op.Kind != history.Query:
 		return reference{"call to", cmp.Or(op.Server, op.To)}
 	case op.Handling == history.Publishes:
@@ -138,53 +110,4 @@ func referenceTo(op *history.Operation) reference {
 		return reference{"read of", cmp.Or(op.Object, op.Server)}
 	}
 	return reference{"write to", op.Server}
-}
-
-// keyPlaceText completes "an idempotency key" with its header or field, if that is unusual.
-func keyPlaceText(key diagnose.KeyAdvice) string {
-	if key.Name == "" {
-		return ""
-	}
-	return " in " + key.Name
-}
-
-// keySourceText returns a template that completes "build the key from".
-func keySourceText(key diagnose.KeyAdvice) string {
-	text := map[diagnose.KeySource]string{
-		diagnose.JobID:         "the $job's id",
-		diagnose.EventObjectID: "the id of the event's object",
-		diagnose.RequestID:     "an id that all retries of the request share",
-	}[key.Source]
-	if key.HasSeveralCalls {
-		text += ", plus what distinguishes its calls"
-	}
-	if !key.MovesMoney {
-		return text
-	}
-	noun := "call"
-	if key.IsCharge {
-		noun = "charge"
-	}
-	return text + ". If one id can have several " + noun + "s, add a sequence number per " + noun
-}
-
-// keylessFix explains how to avoid duplicates of a call to a service without idempotency keys.
-func keylessFix(call diagnose.KeylessCall, job string) string {
-	if call.AtMostOnce {
-		return "commit a marker before the call, in a step that only one worker can win. " +
-			"Never retry a marked call, unless " + call.Server + " has definitely rejected it"
-	}
-	return "commit the outcome as unknown before the call, and the real one after it. If it stays unknown, ask " +
-		call.Server + " whether it got the call, or park the " + job + " for review. " +
-		"Retry only if it surely did not. If a loss is acceptable, give " + call.Name + " the role at-most-once"
-}
-
-// deduplicationText returns the rest of the advice that begins "store the id", for a program that processes a duplicate
-// request or message twice.
-func deduplicationText(duplicatesCall bool) string {
-	if duplicatesCall {
-		return "under a unique index, in one transaction with the writes, and mark it as done after the call. " +
-			"On a duplicate, lock that row and skip what is done"
-	}
-	return "under a unique index, in one transaction with the work. If it already exists, skip the work"
 }

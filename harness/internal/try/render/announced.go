@@ -39,5 +39,5 @@ func (r *Report) FollowUp(early Finding) string {
 			}
 		}
 	}
-	return quoted + " is not among the findings: later runs did not confirm it"
+	return quoted + " is not among the findings: no later run has confirmed it"
 }

@@ -27,7 +27,7 @@ func TestAnAnnouncedFindingIsTracedToTheReport(t *testing.T) {
 		`"2 mails" is now part of LOST: no mail [smtp]`:                included,
 		`"x" is now part of LOST: no mail [smtp]`:                      finding("x", "crash", "smtp"),
 		`"y" is now part of LOST: no mail [smtp]`:                      finding("y", "reset", "users"),
-		`"z" is not among the findings: later runs did not confirm it`: finding("z", "outage", "smtp"),
+		`"z" is not among the findings: no later run has confirmed it`: finding("z", "outage", "smtp"),
 	} {
 		if got := r.FollowUp(early); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -25,9 +25,9 @@ import (
 type Output struct {
 	// Shard selects the subset of faults to inject, from 1 to Shards. Both are 0 without sharding.
 	Shard, Shards int
-	// Subject identifies the session, so that [Join] can reject shards of different sessions. It is any text that all
+	// Session identifies the session, so that [Join] can reject shards of different sessions. It is any text that all
 	// shards share, such as the command line and the project's version. Only its checksum is saved.
-	Subject string
+	Session string
 	// CommandLine is the command that started the session. The HTML report shows it.
 	CommandLine string
 	// Folder is the directory for the saved tests and the HTML report.
@@ -59,7 +59,7 @@ func (o Output) InShard(all []plan.Planned) []plan.Planned {
 // shard is the content of the JSON file that each shard writes for [Join].
 type shard struct {
 	Number, Of int
-	Subject    string // the checksum of Output.Subject
+	Subject    string // the checksum of Output.Session
 	Parts      []Part
 }
 
@@ -82,6 +82,7 @@ type findingDetail struct {
 	Cause            verdict.Cause
 	Subjects         []string
 	Points           []string
+	Triggers         []string
 	Jobs             []string
 	Site             string
 	IsStripes        bool // the job is a built-in Stripe job
@@ -107,7 +108,7 @@ func RemoveShard(dir string, number, of int) error {
 }
 
 func (o Output) saveShard(parts []Part) error {
-	subject := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Subject)))
+	subject := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(o.Session)))
 	text, err := json.Marshal(shard{Number: o.Shard, Of: o.Shards, Subject: subject, Parts: parts})
 	if err != nil {
 		return err
@@ -164,9 +165,12 @@ func readShards(dir string) (all []shard, err error) {
 // Join merges the results of all shards in a directory into one report, and writes the HTML report there. It runs no
 // programs. It returns a NeedsInput error if a shard is missing or unusable.
 func Join(dir string) (Report, error) {
+	if err := project.CheckOutputs(dir); err != nil {
+		return Report{}, project.NeedsInput{Reason: err}
+	}
 	shards, err := readShards(dir)
 	if err != nil {
-		_ = os.Remove(filepath.Join(dir, pageFile)) // an existing page would show a stale verdict
+		_ = os.Remove(filepath.Join(dir, project.PageFile)) // an existing page would show a stale verdict
 		return Report{}, project.NeedsInput{Reason: err}
 	}
 	var parts []Part
@@ -206,6 +210,7 @@ func merge(parts []Part) (joined Report, page report.Trial) {
 			detail := each.Details[i]
 			f.anomaly, f.rank, f.cause, f.drawn = detail.Rank, detail.First, detail.Cause, detail.Drawn
 			f.subjects, f.points, f.isStripes = detail.Subjects, detail.Points, detail.IsStripes
+			f.triggers = detail.Triggers
 			f.jobs, f.site, f.harmsStoredMoney = detail.Jobs, detail.Site, detail.HarmsStoredMoney
 			if at := slices.IndexFunc(joined.Findings, f.isSameAs); at >= 0 {
 				joined.Findings[at] = joined.Findings[at].mergedWith(f)
@@ -265,8 +270,12 @@ func disambiguate(findings []Finding) {
 // isPartOf reports whether the fix for other should also resolve f, and other is at least as severe, so that f need not
 // be reported separately.
 func (f Finding) isPartOf(other Finding) bool {
-	isIncluded := verdict.Includes(other.cause, f.cause, other.subjects, f.subjects)
+	isIncluded := verdict.Includes(other.extent(), f.extent())
 	return isIncluded && oracle.Compare(other.anomaly, f.anomaly) <= 0
+}
+
+func (f Finding) extent() verdict.Extent {
+	return verdict.Extent{Cause: f.cause, Subjects: f.subjects, Triggers: f.triggers}
 }
 
 // isSameAs reports whether f and other show the same mistake at the same statement or call. They may come from
@@ -303,7 +312,7 @@ func (f Finding) mergedWith(other Finding) Finding {
 	}
 	f.Faults, f.FirstFault = f.Faults+other.Faults, earlier(f.FirstFault, other.FirstFault)
 	f.subjects, f.points = slices.Concat(f.subjects, other.subjects), slices.Concat(f.points, other.points)
-	f.Includes = f.including(other)
+	f.Includes, f.triggers = f.including(other), slices.Concat(f.triggers, other.triggers)
 	f.addDifferences(other)
 	f.cause.Program = cmp.Or(f.cause.Program, other.cause.Program)
 	summaryOf := func(f Finding) string { return strings.ToLower(f.Headline) + ": " + f.Summary }

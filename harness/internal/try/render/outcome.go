@@ -105,7 +105,7 @@ func (r *renderer) finding(found verdict.Finding, file string) Finding {
 	f.harmsStoredMoney = slices.ContainsFunc(found.Anomalies(), func(each oracle.Anomaly) bool {
 		return each.IsStoredMoney && !each.IsQuestion()
 	})
-	f.drawn.Run.Source = at.excerpt
+	f.drawn.Run.Source, f.triggers = at.excerpt, found.Extent().Triggers
 	f.site, f.jobs = hide(o.Site()), []string{plan.NameFrom(cmp.Or(f.Job, plan.Unnamed), "-")}
 	if pair := found.Run.Fault.Pair; pair != "" {
 		f.Job, f.jobs = plan.PairText(pair), plan.JobsOfPair(pair)
@@ -152,7 +152,7 @@ func differencesOf(found verdict.Finding, hide func(string) string) (all []Diffe
 			IsHeadline: each.AnswerKey() == found.Anomaly.AnswerKey(),
 			IsDeclared: each.IsDeclared && !each.IsQuestion(),
 		})
-		isMinor := each.IsQuestion() && (each.Stake == classify.Unknown || each.Call != nil)
+		isMinor := each.IsQuestion() && (each.Stake != classify.Money || each.Call != nil)
 		if !each.IsConsequence && !isMinor && !isListed[each.Table+each.Subject] {
 			also, isListed[each.Table+each.Subject] = append(also, text), true
 		}
@@ -160,15 +160,10 @@ func differencesOf(found verdict.Finding, hide func(string) string) (all []Diffe
 	return all, also
 }
 
-// caveatOf returns a warning if confirmation runs were skipped or did not always reproduce f, or else "".
+// caveatOf returns a warning if the confirmation runs did not always reproduce f, or else "".
 func caveatOf(f verdict.Finding) string {
-	switch {
-	case f.Tries == 0 && verdict.IsUnfinished(f.Anomaly) && !f.Run.HadMoreTime:
-		return "It was " + Unfinished + ", and try was interrupted before a longer run"
-	case f.Tries == 0:
-		return "It is unconfirmed, because try was interrupted"
-	case f.Shown < f.Tries:
-		return fmt.Sprintf("It reproduced in only %d of %d runs, so its test may pass by chance", f.Shown, f.Tries)
+	if f.Shown == f.Tries {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf("It reproduced in only %d of %d runs, so its test may pass by chance", f.Shown, f.Tries)
 }

@@ -92,14 +92,11 @@ func (r *renderer) cellOf(p plan.Planned) report.TrialFault {
 
 // judgeCommand returns the `judge` command line for the try session saved in a directory.
 func judgeCommand(lostreply, dir string) string {
-	if filepath.Clean(dir) == DefaultDir {
+	if filepath.Clean(dir) == project.FindDir() {
 		return lostreply + " judge"
 	}
 	return lostreply + " judge --out " + report.ShellWord(dir)
 }
-
-// DefaultDir is the output directory of `try` unless --out is given.
-const DefaultDir = "lostreply-tests"
 
 // part wraps one job's report with the data needed to merge it with others and to draw it.
 func (r *renderer) part(result Report, cells []report.TrialFault, o Output) Part {
@@ -121,7 +118,7 @@ func (r *renderer) part(result Report, cells []report.TrialFault, o Output) Part
 		detail := findingDetail{
 			Rank: f.anomaly.ForOrder(), First: f.rank, Cause: f.cause, Drawn: f.drawn, IsStripes: r.Job.IsStripeJob(),
 			HarmsStoredMoney: f.harmsStoredMoney,
-			Jobs:             f.jobs, Site: f.site,
+			Jobs:             f.jobs, Site: f.site, Triggers: f.triggers,
 		}
 		for _, subject := range f.subjects {
 			detail.Subjects = append(detail.Subjects, project.Checksum(subject)) // may contain a secret
@@ -209,14 +206,12 @@ func triedIn(faults []report.TrialFault) []string {
 	return []string{cmp.Or(strings.Join(parts, ", "), "no fault")}
 }
 
-const pageFile = "report.html"
-
 // writePage completes page with the findings, questions and verdict of r, and writes it to report.html in a directory.
 // It sets r.PageFile.
 func (r *Report) writePage(dir string, page *report.Trial, lostreply string) error {
 	for _, f := range r.Findings {
 		f.Also = nil
-		f.drawn.Summary, f.drawn.Also = f.Title(), append(f.stateLines(math.MaxInt), f.adviceLines()...)
+		f.drawn.Summary, f.drawn.Advice, f.drawn.Also = f.Title(), f.adviceLines(), f.stateLines(math.MaxInt)
 		for _, row := range f.Rows {
 			f.drawn.Also = append(f.drawn.Also, [2]string{"Row", row})
 		}
@@ -252,7 +247,7 @@ func (r *Report) writePage(dir string, page *report.Trial, lostreply string) err
 	} else if !r.isComplete() {
 		page.Class = check.Inconclusive.String()
 	}
-	r.PageFile = filepath.Join(dir, pageFile)
+	r.PageFile = filepath.Join(dir, project.PageFile)
 	hidePageFromGit(dir)
 	file, err := os.Create(r.PageFile)
 	if err != nil {
@@ -268,6 +263,6 @@ func hidePageFromGit(dir string) {
 	if err != nil {
 		return
 	}
-	_, _ = fmt.Fprintln(file, "/"+pageFile)
+	_, _ = fmt.Fprintln(file, "/"+project.PageFile)
 	_ = file.Close()
 }

@@ -25,6 +25,7 @@ import (
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/verdict"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Finding is one bug as it is reported to the user, with all the anomalies that it causes.
@@ -61,6 +62,7 @@ type Finding struct {
 	cause            verdict.Cause
 	subjects         []string // the affected calls, tables and keys
 	points           []string // see verdict.Finding.Points
+	triggers         []string // see verdict.Extent
 	jobs             []string // the name of its job, or both names for an interleaving
 	site             string   // the injection point of Fault, such as "POST /charges"
 	isStripes        bool     // the job is a built-in Stripe job
@@ -297,7 +299,7 @@ func knownIn(v verdict.Verdict, system *project.System) (lines []string) {
 	isListed := map[string]bool{}
 	for _, o := range v.Outcomes() {
 		for _, each := range o.Accepted {
-			if known, _ := system.Loaded().Accept.Get(each.Name); !isListed[each.Name] {
+			if known, _ := yaml.Get(system.Loaded().Accept, each.Name); !isListed[each.Name] {
 				lines = append(lines, fmt.Sprintf("%s: %s (%s)", each.Name, each.Anomaly.Text(), known.Reason))
 				isListed[each.Name] = true
 			}

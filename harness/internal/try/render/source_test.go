@@ -8,7 +8,7 @@ import (
 func TestOnlyWhatIsShownIsLocated(t *testing.T) {
 	for shards, want := range map[int]int32{0: 1, 2: 2} {
 		var located atomic.Int32
-		part := Part{Details: []findingDetail{{}}}
+		part := Part{Details: []findingDetail{{Subjects: []string{"orders"}}}}
 		part.Report.Findings = []Finding{{addLines: func() { located.Add(1) }}}
 		Output{Shards: shards}.addLines([]Part{part, part})
 		if got := located.Load(); got != want {

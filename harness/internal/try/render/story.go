@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/verdict"
+	"lostreply/harness/scenario"
 )
 
 // This file selects the events for a run's story: the fault, the operations in the diagnosis, and the anomaly.
@@ -85,7 +86,7 @@ func isQueueHousekeeping(op *history.Operation) bool {
 func (r *renderer) withRelevantExits(h history.History, anomalies []oracle.Anomaly) history.History {
 	showsExit := len(anomalies) > 0 && anomalies[0].Kind == oracle.WontStart
 	isClient := func(id history.WorkerID) bool {
-		return r.System.Scenario == nil && slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+		return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 			return w.WorkerID == id && addsJob(w.Program)
 		})
 	}
@@ -106,7 +107,7 @@ func (r *renderer) withRelevantExits(h history.History, anomalies []oracle.Anoma
 
 // addsJob reports whether program is a client that submits a job, rather than a program under test.
 func addsJob(program string) bool {
-	return program == plan.JobProgram || strings.HasPrefix(program, plan.ProgramOfJob(""))
+	return program == plan.JobProgram || strings.HasPrefix(program, scenario.ProgramOfJob(""))
 }
 
 // isNoise reports whether op should be hidden from a run's printed timeline. work contains the IDs of the operations
@@ -170,14 +171,14 @@ func (r *renderer) relevantEffects(o *outcome, anomalies []oracle.Anomaly) []his
 
 // isResult reports whether a column is a result of the job. An empty column stands for the whole row or key.
 func (r *renderer) isResult(group, column string) bool {
-	facts := r.Model.BaselineState.Groups[group]
-	if len(facts) == 0 {
+	entities := r.Model.BaselineState.Groups[group]
+	if len(entities) == 0 {
 		return false
 	}
-	if column == "" && facts[0].Kind == history.KeyEffect && r.isResult(group, compare.ValueField) {
+	if column == "" && entities[0].Kind == history.KeyEffect && r.isResult(group, compare.ValueField) {
 		return true
 	}
-	return r.Model.IsResult(facts[0], column) && !r.Model.Ignores(facts[0], column)
+	return r.Model.IsResult(entities[0], column) && !r.Model.Ignores(entities[0], column)
 }
 
 func isOfSubject(e history.Effect, d oracle.Anomaly) bool {

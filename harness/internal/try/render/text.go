@@ -170,7 +170,7 @@ func (r *Report) verdict() string {
 	case r.Status == verdict.Failed:
 		return r.tally() + ", with " + r.extent()
 	case r.Status == verdict.Unfinished:
-		return "INTERRUPTED: nothing was found with " + r.extent()
+		return "INTERRUPTED: no confirmed finding with " + r.extent()
 	case r.Status == verdict.Unsure:
 		return "NO VERDICT YET: " + r.tally() + ", with " + r.extent()
 	case r.Judged == 0:

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/trytest"
 	"lostreply/harness/internal/try/verdict"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 const duplicateCharge = "stripe.pay: more"
@@ -34,6 +36,7 @@ func addTest(s *session, kind, anomaly string) *scenario.Scenario {
 
 func evaluateTest(t *testing.T, s *session, test *scenario.Scenario) (report.Result, error) {
 	run := &testRun{test: test, session: s, job: s.jobs[0], result: report.Result{Reproduction: &report.Reproduction{}}}
+	run.progress = func(int, int) {}
 	err := run.evaluate(t.Context())
 	s.background.Wait()
 	run.result.Judge()
@@ -55,13 +58,13 @@ func TestVerdictOfASavedTest(t *testing.T) {
 		afterCrash verdict.Observation
 		want       check.Verdict
 	}{
-		"the bug is fixed":             {"killed", trytest.Charging(1), check.Pass},
-		"the bug is still there":       {"killed", trytest.Charging(2), check.Fail},
-		"the fix loses the job":        {"killed", trytest.Charging(0), check.Fail},
-		"the fix raises a question":    {"killed", trytest.Charging(1, "attempts"), check.Inconclusive},
-		"a run is inconclusive":        {"killed", verdict.Observation{Problem: "stopped"}, check.Inconclusive},
-		"only another fault fails":     {"lost-reply", trytest.Charging(2), check.Pass},
-		"the fault cannot be injected": {"race", trytest.Charging(1), check.Inconclusive},
+		"the bug is fixed":                {"killed", trytest.Charging(1), check.Pass},
+		"the bug is still there":          {"killed", trytest.Charging(2), check.Fail},
+		"the fix loses the job":           {"killed", trytest.Charging(0), check.Fail},
+		"the fix raises another question": {"killed", trytest.Charging(1, "attempts"), check.Pass},
+		"a run is inconclusive":           {"killed", verdict.Observation{Problem: "stopped"}, check.Inconclusive},
+		"only another fault fails":        {"lost-reply", trytest.Charging(2), check.Pass},
+		"the fault cannot be injected":    {"race", trytest.Charging(1), check.Inconclusive},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, _ := fakeSession(t, c.afterCrash)
@@ -74,17 +77,38 @@ func TestTheBaselineMustKeepItsResults(t *testing.T) {
 	for call, want := range map[string]check.Verdict{"stripe.pay": check.Pass, "smtp.send": check.Fail} {
 		s, _ := fakeSession(t, trytest.Charging(1))
 		test := addTest(s, "killed", duplicateCharge)
-		test.Finding.Baseline.Set(call, 1)
+		yaml.Set(&test.Finding.Baseline, call, 1)
 		wantVerdict(t, s, test, want)
 	}
 }
 
-func TestAnAnomalyIsLeftOnlyToATestThatInjectsItsFault(t *testing.T) {
-	for kind, want := range map[string]check.Verdict{"killed": check.Pass, "lost-reply": check.Fail} {
-		s, _ := fakeSession(t, trytest.Charging(2))
-		addTest(s, kind, duplicateCharge)
+func TestAFindingAboutAnotherSubjectFailsUnlessItIsListed(t *testing.T) {
+	for listed, want := range map[string]check.Verdict{duplicateCharge: check.Pass, "stripe.pay: fewer": check.Fail} {
+		s, fake := fakeSession(t, trytest.Charging(2))
+		fake.After["lost-reply"] = trytest.Charging(2)
+		addTest(s, "lost-reply", listed)
 		wantVerdict(t, s, addTest(s, "killed", "smtp.send: more"), want)
 	}
+	s, _ := fakeSession(t, trytest.Charging(2))
+	addTest(s, "lost-reply", duplicateCharge) // it passes, so nothing else would report the charge
+	wantVerdict(t, s, addTest(s, "killed", "smtp.send: more"), check.Fail)
+	known, _ := compare.ParseException(duplicateCharge)
+	s.jobs[0].accepted = []compare.Exception{known}
+	wantVerdict(t, s, addTest(s, "killed", "smtp.send: more"), check.Pass)
+	s, _ = fakeSession(t, trytest.Charging(5)) // only a second charge is accepted
+	s.jobs[0].accepted = []compare.Exception{known}
+	wantVerdict(t, s, addTest(s, "killed", "smtp.send: more"), check.Fail)
+}
+
+func TestItsOwnSubjectIsNeverLeftToAnotherTest(t *testing.T) {
+	s, _ := fakeSession(t, trytest.Charging(0))
+	addTest(s, "killed", "stripe.pay: fewer")
+	wantVerdict(t, s, addTest(s, "killed", duplicateCharge), check.Fail)
+}
+
+func TestAQuestionAboutItsOwnSubjectIsInconclusive(t *testing.T) {
+	s, _ := fakeSession(t, trytest.Charging(1, "attempts"))
+	wantVerdict(t, s, addTest(s, "killed", "attempts: fewer"), check.Inconclusive)
 }
 
 func TestAnAcceptedBugIsAKnownFailure(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/search"
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
@@ -33,7 +34,7 @@ type Suite struct {
 	cancel   context.CancelFunc
 	shared   *prepare.Shared
 	selected []*scenario.Scenario
-	parallel int
+	options  search.Options
 	// scenarios runs those that are not saved tests.
 	scenarios *search.Runner
 
@@ -44,17 +45,15 @@ type Suite struct {
 
 // sessionKey is equal for tests that can share their runs.
 type sessionKey struct {
-	system, jobFile string
-	exactlyOnce     bool
-	repeat          int // a test that is run again gets new runs
+	system                 string
+	exactlyOnce, infersJob bool
+	repeat                 int // a test that is run again gets new runs
 }
 
 func keyOf(test *scenario.Scenario) sessionKey {
-	key := sessionKey{exactlyOnce: test.Finding.ExactlyOnce || test.System.Try != nil && test.System.Try.ExactlyOnce}
+	key := sessionKey{exactlyOnce: test.Finding.ExactlyOnce || test.System.Try.ExactlyOnce}
 	key.system, _ = filepath.Abs(test.System.File) // it was loaded, so there is a working directory
-	if test.Finding.JobFile != "" {
-		key.jobFile = filepath.Join(filepath.Dir(test.File), test.Finding.JobFile)
-	}
+	key.infersJob = project.InfersJob(test)
 	return key
 }
 
@@ -67,7 +66,7 @@ func NewSuite(
 	options search.Options,
 ) *Suite {
 	s := &Suite{
-		shared: shared, selected: selected, parallel: options.Parallel, scenarios: search.NewRunner(shared, options),
+		shared: shared, selected: selected, options: options, scenarios: search.NewRunner(shared, options),
 		repeats: map[*scenario.Scenario]int{}, sessions: map[sessionKey]*session{},
 	}
 	s.ctx, s.cancel = context.WithCancel(ctx)
@@ -82,11 +81,18 @@ func (s *Suite) Run(test *scenario.Scenario) report.Result {
 	started := realtime.Now()
 	t := &testRun{test: test, session: s.sessionOf(test), result: runner.NewResult(s.shared, test)}
 	t.result.Reproduction = &report.Reproduction{}
+	t.progress = func(done, total int) { s.progress(test, done, total) }
 	t.run(s.ctx)
 	t.result.Conceal(t.conceal)
 	t.result.Duration = realtime.Since(started)
 	t.result.Judge()
 	return t.result
+}
+
+func (s *Suite) progress(test *scenario.Scenario, done, total int) {
+	if s.options.Progress != nil {
+		s.options.Progress(test, done, total)
+	}
 }
 
 func (s *Suite) sessionOf(test *scenario.Scenario) *session {
@@ -96,12 +102,13 @@ func (s *Suite) sessionOf(test *scenario.Scenario) *session {
 	key.repeat = s.repeats[test]
 	s.repeats[test]++
 	if s.sessions[key] == nil {
-		s.sessions[key] = newSession(s.ctx, s.shared, sharingWith(test, s.selected), s.parallel)
+		s.sessions[key] = newSession(s.ctx, s.shared, sharingWith(test, s.selected), s.options.Parallel)
+		s.sessions[key].onBaseline = func() { s.progress(test, 0, 0) }
 	}
 	return s.sessions[key]
 }
 
-// sharingWith returns the saved tests in all that use the same system, job file and oracle options as test.
+// sharingWith returns the saved tests in all that use the same system, jobs and oracle options as test.
 func sharingWith(test *scenario.Scenario, all []*scenario.Scenario) []*scenario.Scenario {
 	return slices.DeleteFunc(slices.Clone(all), func(other *scenario.Scenario) bool {
 		return other.Finding == nil || keyOf(other) != keyOf(test)

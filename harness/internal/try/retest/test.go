@@ -28,6 +28,8 @@ type testRun struct {
 	session *session
 	job     *job
 	result  report.Result
+	// progress reports how many of the test's runs are done. While the baselines are recorded, both numbers are 0.
+	progress func(done, total int)
 
 	injected   map[string]int // number of faults with a conclusive result, by kind
 	showsKnown bool           // a run reproduced the test's own bug, which the user has accepted
@@ -61,6 +63,7 @@ func (t *testRun) prepare(ctx context.Context) (err error) {
 	if t.result.Skipped, err = t.session.shared.WhySkipped(ctx, t.test); err != nil || t.result.Skipped != "" {
 		return err
 	}
+	t.progress(0, 0)
 	if err := t.session.prepare(); err != nil {
 		return err
 	}
@@ -88,9 +91,10 @@ func (t *testRun) evaluate(ctx context.Context) error {
 	faults := t.faults()
 	verdicts := make([]func() (verdict.Verdict, error), len(faults))
 	for i, p := range faults {
-		verdicts[i] = sync.OnceValues(func() (verdict.Verdict, error) { return t.job.evaluate(ctx, p) })
+		verdicts[i] = sync.OnceValues(func() (verdict.Verdict, error) { return t.job.evaluate(ctx, t.test.Finding, p) })
 	}
 	t.injected = map[string]int{}
+	defer t.progress(len(faults), len(faults))
 	for i := range faults {
 		if i > 0 { // the first fault is the most likely to fail, so it runs alone
 			end := min(len(faults), i+t.job.executor.Measured().Parallel+1)
@@ -98,8 +102,9 @@ func (t *testRun) evaluate(ctx context.Context) error {
 				t.session.background.Go(func() { _, _ = ahead() }) // prefetch; a later iteration reads the result
 			}
 		}
+		t.progress(i, len(faults))
 		v, err := verdicts[i]()
-		if err != nil || !t.addVerdict(v) {
+		if err != nil || !t.addVerdict(ctx, v) {
 			return err
 		}
 	}
@@ -111,7 +116,7 @@ func (t *testRun) evaluate(ctx context.Context) error {
 // produces all of those results.
 func (t *testRun) checkBaseline() (ok bool) {
 	counts := map[string]int{}
-	for name, count := range regression.Results(oracle.Learn(t.job.plan.Experiments)) {
+	for name, count := range regression.Results(oracle.Learn(t.job.plan.Calibration)) {
 		// the set of secrets may have changed since the test was saved
 		counts[name], counts[t.conceal(name)] = count, count
 	}
@@ -151,18 +156,21 @@ func (t *testRun) faults() []plan.Planned {
 }
 
 // addVerdict adds the verdict for one fault to the test's result. It returns false if the test has failed.
-func (t *testRun) addVerdict(v verdict.Verdict) (continues bool) {
+func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues bool) {
 	for _, f := range v.Findings() {
 		for _, o := range f.Exposing() {
-			if own := t.ownAnomalies(o, o.Caused); len(own) > 0 {
-				t.fail(v, f, o, own)
+			if failing := t.failing(ctx, o); len(failing) > 0 {
+				t.fail(v, f, o, failing)
 				return false
 			}
 		}
 	}
+	for _, o := range v.Outcomes() {
+		t.addQuestions(o)
+	}
 	for _, q := range v.Questions() {
-		for _, anomaly := range t.ownAnomalies(q.Run, q.Subjects) {
-			t.ask(q.Run, anomaly)
+		if anomaly := q.Subjects[0]; anomaly.Topic == oracle.AboutInvented {
+			t.noteQuestion(anomaly)
 		}
 	}
 	for _, doubt := range v.InconclusiveReasons() {
@@ -178,8 +186,7 @@ func (t *testRun) addVerdict(v verdict.Verdict) (continues bool) {
 			t.note("not tested: " + o.NotTested)
 		}
 		for _, each := range o.Accepted {
-			isOwn := slices.Contains(t.test.Finding.Anomalies, t.conceal(each.Anomaly.Class))
-			if isOwn && !t.showsKnown {
+			if t.isOwn(each.Anomaly) && !t.showsKnown {
 				t.showsKnown, t.result.Known, t.result.History = true, each.Name, o.History
 			}
 		}
@@ -187,19 +194,70 @@ func (t *testRun) addVerdict(v verdict.Verdict) (continues bool) {
 	return true
 }
 
-// ownAnomalies returns the anomalies that this test must report, and adds a note for each that another saved test
-// covers better.
-func (t *testRun) ownAnomalies(o verdict.Outcome, anomalies []oracle.Anomaly) []oracle.Anomaly {
-	others := slices.DeleteFunc(slices.Clone(t.session.saved), func(other *scenario.Scenario) bool {
-		return !regression.Selects(other.Finding, t.job.plan, t.job.plan.WithKey(o.Fault.Key))
+// isOwn reports whether an anomaly is about one of the test's subjects, in any direction. A test of a passing run lists
+// none, and is about all of them.
+func (t *testRun) isOwn(anomaly oracle.Anomaly) bool {
+	own := regression.ClassesOf(t.test.Finding)
+	return len(own) == 0 || slices.ContainsFunc(own, anomaly.Class.SharesSubject)
+}
+
+// failing returns the anomalies of a finding's run that fail the test: those of its own subjects, and those that
+// nothing else lists. It adds a note for each of the others.
+func (t *testRun) failing(ctx context.Context, o verdict.Outcome) (anomalies []oracle.Anomaly) {
+	hasOwnConsequence := slices.ContainsFunc(o.Anomalies, func(h oracle.Anomaly) bool {
+		return h.Rule == "" && h.IsConsequence && !h.IsQuestion() && t.isOwn(h)
 	})
-	return slices.DeleteFunc(slices.Clone(anomalies), func(h oracle.Anomaly) bool {
-		owner := regression.Owner(t.test, others, t.conceal(h.Class), o.Cause)
-		if owner != t.test {
-			t.note(fmt.Sprintf("%q remains, and is left to the test %s", h.Class, owner.ID.Value))
+	for _, h := range o.Caused {
+		if t.isOwn(h) || hasOwnConsequence {
+			anomalies = append(anomalies, h)
+		} else if listing := t.listingOf(ctx, h, o); listing == "" {
+			anomalies = append(anomalies, h)
+		} else {
+			t.note(fmt.Sprintf("%q remains, and is left to %s", h.Class, listing))
 		}
-		return owner != t.test
+	}
+	return anomalies
+}
+
+// listingOf names an accepted bug or a failing saved test of the same job that lists an anomaly of the run o, under any
+// fault. It returns "" if there is none. A test that passes does not count, or no test would report the anomaly.
+func (t *testRun) listingOf(ctx context.Context, anomaly oracle.Anomaly, o verdict.Outcome) string {
+	class := anomaly.Class
+	for _, known := range t.job.accepted {
+		if known.Covers(class, anomaly.Times) {
+			return "the accepted bug " + known.Entry
+		}
+	}
+	for _, other := range t.session.saved {
+		listsIt := other.Finding.Job == t.test.Finding.Job &&
+			slices.Contains(regression.ClassesOf(other.Finding), class)
+		if listsIt && t.job.reproduces(ctx, other.Finding, class, o.Fault.Key) {
+			return "the test " + other.ID.Value
+		}
+	}
+	return ""
+}
+
+// addQuestions reports the questions that a run raises. They make the test inconclusive if the run differs in one of
+// its own subjects, even as a consequence: a job that is parked without its charge may be no fix.
+func (t *testRun) addQuestions(o verdict.Outcome) {
+	if o.Inconclusive != "" {
+		return
+	}
+	hasOwnConsequence := slices.ContainsFunc(o.Anomalies, func(h oracle.Anomaly) bool {
+		return h.Rule == "" && h.IsConsequence && t.isOwn(h)
 	})
+	for _, anomaly := range o.Questions() {
+		if t.isOwn(anomaly) || hasOwnConsequence {
+			t.ask(o, anomaly)
+		} else {
+			t.noteQuestion(anomaly)
+		}
+	}
+}
+
+func (t *testRun) noteQuestion(anomaly oracle.Anomaly) {
+	t.note(fmt.Sprintf("%q is an open question of `lostreply try`, but not about this bug", anomaly.AnswerKey()))
 }
 
 func (t *testRun) fail(v verdict.Verdict, f verdict.Finding, o verdict.Outcome, anomalies []oracle.Anomaly) {
@@ -208,14 +266,18 @@ func (t *testRun) fail(v verdict.Verdict, f verdict.Finding, o verdict.Outcome, 
 	for _, row := range o.History.Invariant(anomaly.Name).Rows {
 		details = append(details, "| "+row)
 	}
-	if !slices.Contains(t.test.Finding.Anomalies, t.conceal(anomaly.Class)) {
-		details = append(details, "No saved test covers this anomaly. Your change may have caused it, or moved the bug")
+	if !slices.ContainsFunc(o.Anomalies, t.isOwn) {
+		details = append(
+			details,
+			"No other saved test fails for this anomaly. It may be new, or an older bug: `lostreply try` saves "+
+				"a test for it, and this test then leaves it to that one",
+		)
 	}
 	if fix := render.Fix(o.Diagnosis, v.Model().Noun); fix != "" {
 		details = append(details, "Fix ("+o.Diagnosis.Mistake+"): "+fix)
 	}
 	// The class has no generated value, so the evidence is the same in each run.
-	actual := anomaly.Headline() + ", " + anomaly.Class
+	actual := anomaly.Headline() + ", " + anomaly.Class.String()
 	t.check(check.Line{Verdict: check.Fail, Title: t.title(), Expected: "none", Actual: actual}, details...)
 	t.result.History, t.result.Known = o.History, ""
 	t.result.Entries[len(t.result.Entries)-1].After = len(o.History.Events())
@@ -278,7 +340,7 @@ func (t *testRun) conclude(faults []plan.Planned) {
 	}
 	line := check.Line{Verdict: check.Pass, Title: t.title(), Expected: "none", Actual: "none"}
 	name := cmp.Or(t.result.Known, t.test.ID.Value)
-	switch known, isAccepted := t.test.System.Accept.Get(name); {
+	switch known, isAccepted := yaml.Get(t.session.system.Loaded().Accept, name); {
 	case t.showsKnown:
 		line.Title, line.Expected, line.Actual = "known to fail: "+line.Title, "known", "known"
 		t.note(fmt.Sprintf("%s is accepted (%s)", name, known.Reason))

@@ -139,15 +139,11 @@ func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.
 // names the other job in the run, or is empty.
 func InventedReads(s config.Setting, h history.History, pl *plan.Plan, rival string) (guesses []verdict.InventedRead) {
 	baseline := pl.Baseline()
-	usual := slices.Concat(baseline.Operations, pl.Experiments.Rivals[rival].Solo.Baseline.Operations)
+	usual := slices.Concat(baseline.Operations, pl.Calibration.Rivals[rival].Solo.Baseline.Operations)
 	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
 	for _, read := range s.Job.UnderTest(h).Where(s.System.IsInventedRead).Operations {
-		guess := verdict.InventedRead{
-			Server:     read.Server,
-			Label:      s.System.Label(read),
-			InScenario: s.Options.Scenario != nil,
-		}
-		if guess.InScenario || read.Call.Kind != history.ReadCall {
+		guess := verdict.InventedRead{Server: read.Server, Label: s.System.Label(read)}
+		if read.Call.Kind != history.ReadCall {
 			guesses = append(guesses, guess)
 			continue
 		}

@@ -14,14 +14,14 @@ import (
 
 func TestAnotherJobsReadIsUsualOnlyInARunWithThatJob(t *testing.T) {
 	var options config.Options
-	options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-	system, _, err := config.Open(options, false)
+	options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
+	system, err := config.Open(&options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	b, pl := historytest.New(), &plan.Plan{}
 	b.Start("worker").Get("rates.latest", "{}")
-	pl.Experiments.Rivals = map[string]oracle.OtherJob{"pay": {Solo: compare.Solo{Baseline: b.History()}}, "ship": {}}
+	pl.Calibration.Rivals = map[string]oracle.OtherJob{"pay": {Solo: compare.Solo{Baseline: b.History()}}, "ship": {}}
 	for rival, isNew := range map[string]bool{"pay": false, "ship": true, "": true} {
 		request := verdict.RunRequest{Confirm: &verdict.Reproduction{}}
 		request.Confirm.Run.Fault.Judged.Orders = []oracle.CalibrationRun{{With: rival}}

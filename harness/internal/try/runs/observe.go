@@ -37,9 +37,7 @@ func (t *Runner) observe(ctx context.Context, s config.Setting, built *scenario.
 	watch := Probe(func(during context.Context, fx *fixture.Fixture) error {
 		running, r.setupTime = fx, realtime.Since(requested)
 		if s.IsDiscovering {
-			if s.Options.Scenario == nil {
-				r.Tables, r.hasTables = tablesOf(during, fx)
-			}
+			r.Tables, r.hasTables = tablesOf(during, fx)
 			began = realtime.Now()
 			t.watchLanguages(fx)
 		}
@@ -48,7 +46,7 @@ func (t *Runner) observe(ctx context.Context, s config.Setting, built *scenario.
 		return nil
 	})
 	built.Steps = append([]scenario.Step{watch.Step()}, built.Steps...)
-	atStep, end := t.waits.begin(s.Options.HasSetup(), func(what string) { s.Options.WaitsFor(s.System.Conceal(what)) })
+	atStep, end := t.waits.begin(s.Options.HasSetup, func(what string) { s.Options.WaitsFor(s.System.Conceal(what)) })
 	defer end()
 	result := runner.RunScenario(ctx, t.shared, built, runner.Hooks{
 		KeepSecrets: true,
@@ -138,7 +136,11 @@ func (r *Observation) problem(result report.Result) (_ string, lackedMessages bo
 // tablesOf returns the tables that the setup created in the main database. hasAny is also true if they cannot be
 // listed.
 func tablesOf(ctx context.Context, fx *fixture.Fixture) (tables []string, hasAny bool) {
-	database, canTell := fx.Stores.Get(text(plan.MainDatabase)).(store.Sampler)
+	names := yaml.Names(fx.System().Databases)
+	if len(names) == 0 {
+		return nil, false
+	}
+	database, canTell := fx.Stores.Get(text(names[0])).(store.Sampler)
 	if !canTell {
 		return nil, true
 	}

@@ -3,7 +3,7 @@
 // Start reading at [Executor].
 //
 //   - execute.go executes a run; observe.go and probe.go collect its results
-//   - experiment.go writes the steps of the fault-free calibration runs that the oracle requests
+//   - calibration.go writes the steps of the fault-free calibration runs that the oracle requests
 //   - locate.go executes instrumented runs that find source lines
 //   - cache.go stores runs on disk, so that they can be evaluated again
 //   - limits.go limits concurrency and duration, and waits.go reports what runs are waiting for

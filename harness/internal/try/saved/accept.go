@@ -18,8 +18,10 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Acceptance describes what Session.Accept saved in system.yaml.
+// Acceptance describes what Session.Accept saved.
 type Acceptance struct {
+	// File is the path of the state file.
+	File string
 	// Findings and Questions list the names of the accepted findings and questions.
 	Findings, Questions []string
 	// Covers maps each accepted name to the anomalies that are tolerated from now on, such as "after error at smtp:
@@ -32,7 +34,7 @@ type Acceptance struct {
 	Invented []string
 }
 
-// Accept records the named findings and questions as known bugs, under `accept` in system.yaml. With no names it
+// Accept records the named findings and questions as known bugs, under `accept` in the state file. With no names it
 // accepts all of them, and first calls warn if that includes questions. If a name is unknown, it saves nothing and
 // returns a NeedsInput error.
 func (l *Session) Accept(names []string, reason string, warn func([]render.Question)) (result Acceptance, _ error) {
@@ -56,21 +58,21 @@ func (l *Session) Accept(names []string, reason string, warn func([]render.Quest
 		existing = append(existing, name)
 		return len(names) == 0 || slices.Contains(names, name)
 	}
-	result.Covers = map[string][]string{}
+	result.File, result.Covers = system.Dir.StateFile(), map[string][]string{}
 	entries := map[string]scenario.Acceptance{}
 	for _, s := range l.jobs {
-		facts, err := s.verdictInput()
+		input, err := s.verdictInput()
 		if err != nil {
 			return result, err
 		}
 		job := plan.Job{Name: s.Index.Job.Name}
-		system.ExemptSchemaNames(facts.Experiments.Baseline)
-		facts.Known, facts.Conceal = inject.Acceptances(system, job), system.Conceal
+		system.ExemptSchemaNames(input.Calibration.Baseline)
+		input.Known, input.Conceal = inject.Acceptances(system, job), system.Conceal
 		result.Untried += s.Index.Untried
-		v := verdict.Decide(facts, nil)
+		v := verdict.Decide(input, nil).Final()
 		for name, known := range v.Accepting(isChosen, len(names) == 0) {
-			entry, isOld := system.Loaded().Accept.Get(name) // it may already be accepted for other faults
-			entry.Job = job.Prefix("")
+			entry, isOld := yaml.Get(system.Loaded().Accept, name) // it may already be accepted for other faults
+			entry.Job, entry.After.Entries = job.Prefix(""), slices.Clone(entry.After.Entries)
 			if !isOld || reason != "" {
 				entry.Reason = cmp.Or(reason, "known since "+realtime.Now().Format(time.DateOnly))
 			}
@@ -84,7 +86,7 @@ func (l *Session) Accept(names []string, reason string, warn func([]render.Quest
 		}
 	}
 	for _, name := range names {
-		_, isKnown := system.Loaded().Accept.Get(name)
+		_, isKnown := yaml.Get(system.Loaded().Accept, name)
 		if !isKnown && entries[name].Reason == "" && !slices.Contains(result.Invented, name) {
 			return Acceptance{}, project.NeedsInputf("%s", yaml.Unknown("finding", name, sortedSet(existing)))
 		}
@@ -97,18 +99,18 @@ func (l *Session) Accept(names []string, reason string, warn func([]render.Quest
 	if len(names) == 0 && len(result.Questions) > 0 {
 		warn(acceptable)
 	}
-	return result, project.SaveAccepted(system.Dir.SystemFile(), entries)
+	return result, system.SaveAccepted(entries)
 }
 
 // extend merges newly observed anomalies into an `accept` entry. It returns the descriptions for Acceptance.Covers.
 func extend(entry *scenario.Acceptance, known verdict.Acceptance, conceal func(string) string) (covers []string) {
 	for _, trigger := range slices.Sorted(maps.Keys(known.After)) {
-		summaries, _ := entry.After.Get(trigger)
+		summaries, _ := yaml.Get(entry.After, trigger)
 		for _, each := range known.After[trigger] {
 			summaries = append(summaries, conceal(each))
 		}
 		summaries = sortedSet(summaries)
-		entry.After.Set(trigger, summaries)
+		yaml.Set(&entry.After, trigger, summaries)
 		covers = append(covers, "after "+trigger+": "+strings.Join(summaries, "; "))
 	}
 	return covers

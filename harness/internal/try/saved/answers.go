@@ -11,14 +11,14 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Answer converts the question numbers given to --yes and --no into the entries to save under `roles` in system.yaml.
+// Answer converts the question numbers given to --yes and --no into the entries to save under `roles`.
 // It returns a NeedsInput error for an invalid number.
 func (l *Session) Answer(yes, no []string) (compare.Roles, error) {
 	questions := l.jobs[0].Index.Questions
 	if len(questions) == 0 && len(yes)+len(no) > 0 {
 		const format = "the last try session has no open question. To change an answer, edit `roles` in %s, " +
 			"and run `judge` without flags. For a finding, use the command `accept`"
-		return nil, project.NeedsInputf(format, filepath.Join(l.Options.Folder, scenario.SystemFile))
+		return nil, project.NeedsInputf(format, filepath.Join(l.Options.Folder, scenario.StateFile))
 	}
 	roles, err := render.Answer(questions, yes, no)
 	if err != nil {
@@ -27,20 +27,24 @@ func (l *Session) Answer(yes, no []string) (compare.Roles, error) {
 	return roles, nil
 }
 
-// Declare saves roles in system.yaml. If a role matches nothing in the saved runs, it saves none and returns a
+// Declare saves roles in the state file, and returns its path. If a role matches nothing in the saved runs, it saves none and returns a
 // NeedsInput error.
-func (l *Session) Declare(roles compare.Roles) error {
+func (l *Session) Declare(roles compare.Roles) (file string, _ error) {
 	if len(roles) == 0 {
-		return nil
+		return "", nil
 	}
 	unused, err := UnusedRoles(l.jobs, roles)
 	if err != nil {
-		return err
+		return "", err
 	}
 	if len(unused) > 0 {
-		return project.NeedsInputf("--role %s: %s", unused[0], MatchesNothing)
+		return "", project.NeedsInputf("--role %s: %s", unused[0], MatchesNothing)
 	}
-	return project.SaveRoles(filepath.Join(l.Options.Folder, scenario.SystemFile), roles)
+	_, system, err := l.Open()
+	if err != nil {
+		return "", err
+	}
+	return system.Dir.StateFile(), system.SaveRoles(roles)
 }
 
 // MatchesNothing is the error message for an entry under `roles` in system.yaml whose name occurs in no run.
@@ -51,7 +55,7 @@ const MatchesNothing = "no run uses a call, table, key or column with this name.
 func UnusedRoles(jobs []*Job, roles compare.Roles) ([]string, error) {
 	var runs []history.History
 	for _, s := range jobs {
-		runs = append(runs, s.Index.Facts.Experiments.Baseline, s.Index.Facts.Experiments.Restart)
+		runs = append(runs, s.Index.Input.Calibration.Baseline, s.Index.Input.Calibration.Restart)
 	}
 	if unused := oracle.UnusedRoles(roles, runs...); len(unused) == 0 {
 		return nil, nil

@@ -5,7 +5,6 @@ import (
 
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/runs"
-	"lostreply/harness/scenario"
 )
 
 // DryRun is what `try --dry-run` leaves for the next session. It has its own cache, so that `judge` and `accept` still
@@ -14,10 +13,8 @@ type DryRun struct {
 	Stamp    Stamp
 	Runs     *baseline.DryRun
 	Answered []string // keys of the --answer stubs that matched a call
-	// SystemText is system.yaml with the stores and services that the dry run discovered. System is its decoded form.
-	SystemText []byte
-	System     *scenario.System `json:"-"`
-	Path       string           `json:"-"` // the directory of the cache
+	System   string   // see project.System.Description
+	Path     string   `json:"-"` // the directory of the cache
 }
 
 func dryRunKey(dir string) string { return filepath.Join(dir, "dry run") }
@@ -40,9 +37,6 @@ func LoadDryRun(dir string) *DryRun {
 	cached, err := runs.CacheAt(dryRunKey(dir), 0)
 	d := &DryRun{Path: cached.Path()}
 	if err != nil || cached.Read(indexFile, d) != nil {
-		return nil
-	}
-	if d.System, err = scenario.ReadDraft(dir, d.SystemText); err != nil {
 		return nil
 	}
 	return d

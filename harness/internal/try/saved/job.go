@@ -3,7 +3,6 @@ package saved
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"lostreply/fakes/stripe"
@@ -13,6 +12,7 @@ import (
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/inject"
 	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/runs"
 	"lostreply/harness/internal/try/verdict"
@@ -29,15 +29,13 @@ const indexFile = "try"
 
 // Index is the serialized state of one job: its options, calibration results, and the keys of its cached runs.
 type Index struct {
-	Options      config.Options
-	Jobs         [][]string // Options.Jobs, each as its name followed by its SQL and commands
-	ScenarioFile string
-	Job          savedJob
-	Count        int // number of jobs in the session, including Stripe-initiated ones
-	Date         time.Time
-	Deadline     time.Duration
-	StartCost    time.Duration
-	Needs        timeline.Needs
+	Options   config.Options
+	Job       savedJob
+	Count     int // number of jobs in the session, including Stripe-initiated ones
+	Date      time.Time
+	Deadline  time.Duration
+	StartCost time.Duration
+	Needs     timeline.Needs
 	// Failed lists the keys of the faults that caused anomalies. FailedBefore is the same for the previous session.
 	Failed, FailedBefore []string
 	OutOfTime            []string      // keys of the faults skipped because --time ran out
@@ -49,12 +47,13 @@ type Index struct {
 	Doubts               []string // calibration problems that make the verdict inconclusive
 	Remarks              render.Remarks
 	FirstRun             baseline.FirstRun
-	Facts                verdict.Input // the verdict's input, without its runs
+	Input                verdict.Input `json:"Facts"` // without its runs. The key is that of the recordings
 	Runs                 []string      // cache keys of the runs
 	// Sent holds Operation.Sent by operation ID, for the baseline run and the run at a later date. A history's JSON
 	// omits that field.
 	Sent [2]map[int]*history.Sent
 	// The remaining fields describe the whole session, and are set only in the first job's index.
+	System    string // see project.System.Description; empty in a recording, where it is system.yaml
 	Stamp     Stamp
 	Locatable []string // programs whose source lines can be located
 	Answered  []string // keys of the --answer stubs that matched a call
@@ -87,21 +86,24 @@ func savedJobOf(j plan.Job) savedJob {
 }
 
 // restore rebuilds the plan.Job as it was after calibration.
-func (s savedJob) restore(options config.Options) (plan.Job, error) {
-	j, err := options.JobNamed(s.Name)
+func (s savedJob) restore(system *project.System) (plan.Job, error) {
+	j := system.JobNamed(s.Name)
 	j.Senders = s.Senders
-	if options.Scenario != nil {
-		j = j.WithoutSenders(s.Senders)
-	}
 	j.Noun, j.Database, j.Guessed = s.Noun, s.Database, s.Guessed
 	j.Requests, j.Once, j.Works, j.IsSlow = s.Requests, s.Once, s.Works, s.IsSlow
 	j.Acts, j.Interleaves, j.IsInChain = s.Acts, s.Meets, s.IsInChain
 	copy(j.SQL[:], s.SQL)
 	for _, each := range s.After {
-		before, _ := each.restore(options) // fails only for a scenario job, which has no predecessor
+		before, err := each.restore(system)
+		if err != nil {
+			return j, err
+		}
 		j.After = append(j.After, before.Named())
 	}
-	return j, err
+	if j.Requests {
+		return j, system.RestoreClient(j.Name)
+	}
+	return j, nil
 }
 
 // NewJob creates the on-disk record for a job of a new session, including its calibration results. failedBefore lists
@@ -113,10 +115,7 @@ func NewJob(r inject.Result, needs timeline.Needs, failedBefore []string) *Job {
 		Date: s.Date, Deadline: s.Deadline, StartCost: s.StartCost, Needs: needs,
 		FailedBefore: failedBefore, OutOfTime: r.OutOfTime, Pace: r.Pace, Changes: r.Changes,
 		Doubts: calibration.Doubts, Remarks: calibration.Remarks, FirstRun: calibration.FirstRun,
-		Sent: [2]map[int]*history.Sent{sentOf(calibration.Experiments.Baseline), sentOf(calibration.Experiments.Later)},
-	}
-	for _, each := range s.Options.Jobs.Entries {
-		index.Jobs = append(index.Jobs, append([]string{each.Name}, each.Value...))
+		Sent: [2]map[int]*history.Sent{sentOf(calibration.Data.Baseline), sentOf(calibration.Data.Later)},
 	}
 	return &Job{Index: index, Cache: r.Job.Cache}
 }
@@ -132,11 +131,11 @@ func sentOf(h history.History) map[int]*history.Sent {
 }
 
 // SetVerdict updates the index with the verdict's input and the faults that caused anomalies.
-func (s *Job) SetVerdict(r inject.Result) (err error) {
+func (s *Job) SetVerdict(r inject.Result) {
 	index := &s.Index
-	index.Facts = r.VerdictInput
-	index.IsUnfinished = len(r.OutOfTime)+len(r.Verdict.RunRequests())+index.Facts.Untried > 0 || index.Facts.NoLongRuns
-	index.Facts.Runs, index.Runs = nil, s.Cache.Keys()
+	index.Input = r.VerdictInput
+	index.IsUnfinished = len(r.OutOfTime)+len(r.Verdict.RunRequests())+index.Input.Untried > 0 || index.Input.NoLongRuns
+	index.Input.Runs, index.Runs = nil, s.Cache.Keys()
 	index.Failed, index.Accepted, index.Untried = nil, r.Verdict.Accepted(), len(r.Plan.Applicable())
 	for _, o := range r.Verdict.Outcomes() {
 		if len(o.Proven()) > 0 {
@@ -146,10 +145,6 @@ func (s *Job) SetVerdict(r inject.Result) (err error) {
 			index.Untried--
 		}
 	}
-	if given := r.Job.Setting.Options.Scenario; given != nil {
-		index.ScenarioFile, err = filepath.Abs(given.File)
-	}
-	return err
 }
 
 // Close writes the index file. The session can't be loaded until all its jobs are closed.
@@ -171,7 +166,7 @@ func readJob(dir string, nth int) (*Job, error) {
 		return nil, err
 	}
 	cached.SetKeys(s.Index.Runs)
-	e := s.Index.Facts.Experiments
+	e := s.Index.Input.Calibration
 	for i, h := range []history.History{e.Baseline, e.Later} {
 		for _, op := range h.Operations {
 			op.Sent = s.Index.Sent[i][op.ID]
@@ -182,9 +177,9 @@ func readJob(dir string, nth int) (*Job, error) {
 
 // verdictInput returns the saved input of verdict.Decide, with the runs loaded from the cache.
 func (s *Job) verdictInput() (_ verdict.Input, err error) {
-	facts := s.Index.Facts
-	if facts.Runs, err = s.Cache.All(); err != nil {
+	input := s.Index.Input
+	if input.Runs, err = s.Cache.All(); err != nil {
 		return verdict.Input{}, err
 	}
-	return facts, nil
+	return input, nil
 }

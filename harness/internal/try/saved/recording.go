@@ -24,11 +24,11 @@ type Recording map[string][]byte
 
 // Record exports the session with all its runs. It includes source file names and line numbers, but no source code.
 func (l *Session) Record() (Recording, error) {
-	system, err := os.ReadFile(filepath.Join(l.Options.Folder, scenario.SystemFile))
+	_, system, err := l.Open()
 	if err != nil {
 		return nil, err
 	}
-	r := Recording{scenario.SystemFile: system}
+	r := Recording{scenario.SystemFile: []byte(system.Description())}
 	services, problems := scenario.ServiceFiles(l.Options.Folder)
 	if len(problems) > 0 {
 		return nil, problems
@@ -64,6 +64,7 @@ func (s *Job) export() (map[string][]byte, error) {
 	}
 	index := s.Index
 	index.Stamp = Stamp{ServiceFiles: index.Stamp.ServiceFiles} // the rest is specific to this machine
+	index.System = ""
 	files[indexFile], err = json.Marshal(index)
 	return files, err
 }
@@ -82,7 +83,7 @@ func (r Recording) WithoutRuns() (Recording, error) {
 		var index Index
 		err := json.Unmarshal(text, &index)
 		if err == nil {
-			index.Runs, index.Questions, index.Facts.Faults = nil, nil, nil
+			index.Runs, index.Questions, index.Input.Faults = nil, nil, nil
 			kept[name], err = json.Marshal(index)
 		}
 		if err != nil {
@@ -129,8 +130,8 @@ func RecordingOf(input verdict.Input) (_ Recording, err error) {
 			return nil, err
 		}
 	}
-	index := Index{Count: 1, Facts: input, Runs: slices.Sorted(maps.Keys(input.Runs))}
-	index.Facts.Runs = nil
+	index := Index{Count: 1, Input: input, Runs: slices.Sorted(maps.Keys(input.Runs))}
+	index.Input.Runs = nil
 	r[firstJob+indexFile], err = json.Marshal(index)
 	return r, err
 }
@@ -141,7 +142,7 @@ func (r Recording) VerdictInput() (verdict.Input, error) {
 	if err := json.Unmarshal(r[firstJob+indexFile], &index); err != nil {
 		return verdict.Input{}, fmt.Errorf("read the index: %w", err)
 	}
-	input := index.Facts
+	input := index.Input
 	input.Runs = map[string]verdict.Observation{}
 	for _, key := range index.Runs {
 		var run verdict.Observation

@@ -6,7 +6,7 @@
 //   - job.go: the index saved for each job, next to its runs
 //   - dry_run.go: what a dry run leaves for the next session
 //   - stamp.go: the fingerprint that detects changed inputs
-//   - answers.go, accept.go: saving the user's decisions in system.yaml
+//   - answers.go, accept.go: saving the user's decisions in the state file
 //   - recording.go: exporting a session for replay on another machine
 package saved
 
@@ -18,7 +18,6 @@ import (
 	"slices"
 
 	"lostreply/harness/internal/cache"
-	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/project"
@@ -54,9 +53,6 @@ func Load(dir string) (*Session, error) {
 		}
 		cache.Touch(filepath.Dir(s.Cache.Path()))
 		last.Options, last.jobs = s.Index.Options, append(last.jobs, s)
-		for _, each := range s.Index.Jobs {
-			last.Options.Jobs.Set(each[0], each[1:])
-		}
 	}
 	last.Options.Folder = dir
 	return last, nil
@@ -97,19 +93,21 @@ func (l *Session) Failed(job string) (keys []string) {
 	return keys
 }
 
-// Open returns the session's options, and the system loaded from the current system.yaml.
+// Open returns the session's options, and its system with the current roles, accepted bugs and invariants. It returns a
+// NeedsInput error if a file is invalid.
 func (l *Session) Open() (config.Options, *project.System, error) {
 	options := l.Options
 	options.Time, options.Began = 0, realtime.Now
-	if file := l.jobs[0].Index.ScenarioFile; file != "" {
-		suite, err := scenario.Load(step.All(), file)
-		if err != nil {
-			return options, nil, err
-		}
-		options.Scenario = suite.Scenarios[0]
+	dir, err := project.OpenDir(options.Folder, false)
+	if err != nil {
+		return options, nil, project.NeedsInput{Reason: err}
 	}
-	system, _, err := config.Open(options, true)
-	return options, system, err
+	system, err := project.Reopen(dir, l.jobs[0].Index.System, options.Selected)
+	if err != nil {
+		return options, nil, project.NeedsInput{Reason: err}
+	}
+	options.Subject = system.Subject
+	return options, system, nil
 }
 
 // RestoreJobs rebuilds the calibrated jobs on top of base, the setting that they share. It also restores the session's
@@ -117,24 +115,24 @@ func (l *Session) Open() (config.Options, *project.System, error) {
 func (l *Session) RestoreJobs(base config.Setting, runner *runs.Runner) (jobs []baseline.Job, err error) {
 	for _, each := range l.jobs {
 		s, index := base, each.Index
-		if err := s.System.RequireSameInvariants(index.Facts.Experiments.Baseline); err != nil {
+		if err := s.System.RequireSameInvariants(index.Input.Calibration.Baseline); err != nil {
 			return nil, err
 		}
-		if s.Job, err = index.Job.restore(s.Options); err != nil {
-			return nil, project.NeedsInput{Reason: err}
+		if s.Job, err = index.Job.restore(s.System); err != nil {
+			return nil, err
 		}
 		s.Date, s.Deadline, s.StartCost = index.Date, index.Deadline, index.StartCost
 		s.OrderWorkers(index.Job.Servers)
-		s.System.ExemptSchemaNames(index.Facts.Experiments.Baseline)
+		s.System.ExemptSchemaNames(index.Input.Calibration.Baseline)
 		runner.Restore(index.Needs, index.Locatable)
 		calibration := baseline.Calibration{
-			Experiments: index.Facts.Experiments,
-			Remarks:     index.Remarks,
-			Doubts:      index.Doubts,
-			FirstRun:    index.FirstRun,
+			Data:     index.Input.Calibration,
+			Remarks:  index.Remarks,
+			Doubts:   index.Doubts,
+			FirstRun: index.FirstRun,
 		}
 		if s.IsRejudging { // faults skipped by --time still make the verdict inconclusive
-			calibration.Doubts = index.Facts.Doubts
+			calibration.Doubts = index.Input.Doubts
 		}
 		jobs = append(
 			jobs,

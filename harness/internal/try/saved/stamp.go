@@ -5,14 +5,12 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"syscall"
 	"time"
 
 	"lostreply/harness/internal/runner/prepare"
-	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/project"
-	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // Stamp is a fingerprint of a session's inputs. Its runs can be reused as long as it is unchanged.
@@ -20,22 +18,18 @@ type Stamp struct {
 	Project prepare.Stamp
 	// Commands is a checksum of the commands and the date.
 	Commands string
-	System   SystemSum `json:"SystemSum"`
+	System   project.Sum `json:"SystemSum"`
 	// ServiceFiles is the result of project.System.ServiceFilesChecksum.
 	ServiceFiles string `json:",omitempty"`
 	// SkipsStripe is true if --only or --skip kept the jobs that Stripe initiates from being calibrated.
 	SkipsStripe bool `json:",omitempty"`
 }
 
-// SystemSum holds the checksums of the `roles` block of system.yaml, and of everything else except `accept`.
-type SystemSum struct{ Roles, Rest string }
-
 // CommandsOf returns a checksum of the session's commands, jobs and date, which decides whether saved runs can be
 // reused. It includes the date because the oracle would see differences between runs from different days.
-func CommandsOf(o config.Options, today time.Time) string {
-	given, day := yaml.Print(yaml.Encode(o.Given)), today.UTC().Format(time.DateOnly)
-	commands := fmt.Sprint(given, o.Programs, o.Setup)
-	return project.Checksum(fmt.Sprint(commands, versionsOfFiles(commands), o.JobNames(), day))
+func CommandsOf(system *project.System, today time.Time) string {
+	commands, day := strings.Join(system.Commands(), "\n"), today.UTC().Format(time.DateOnly)
+	return project.Checksum(fmt.Sprint(commands, versionsOfFiles(commands), system.JobNames(), day))
 }
 
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
@@ -52,20 +46,6 @@ func versionsOfFiles(commands string) (versions []int64) {
 		}
 	}
 	return versions
-}
-
-// SystemIn loads the system.yaml that `try` generated in a directory, and returns checksums that reveal later changes
-// to it. It returns nil if there is no valid file.
-func SystemIn(dir string) (*scenario.System, SystemSum) {
-	system, err := project.LoadPrevious(dir)
-	if system == nil || err != nil {
-		return nil, SystemSum{}
-	}
-	bare := *system
-	var empty scenario.System
-	bare.Accept, bare.Roles = empty.Accept, empty.Roles
-	sum := func(value any) string { return project.Checksum(yaml.Print(yaml.Encode(value))) }
-	return system, SystemSum{Roles: sum(scenario.System{Roles: system.Roles}), Rest: sum(bare)}
 }
 
 // Stamp returns the fingerprint of the session's inputs. Its Commands is empty if its runs must not be reused.

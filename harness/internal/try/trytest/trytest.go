@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/internal/try/runs"
 	"lostreply/harness/internal/try/verdict"
 	"lostreply/harness/realtime"
+	"lostreply/harness/scenario"
 )
 
 // Charging returns a run in which the worker charges the given number of times, and crashes between the charges.
@@ -54,18 +55,19 @@ func Job(t *testing.T) baseline.Job {
 		Found:      discard,
 		Unfinished: discard,
 	}
-	options.Folder, options.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
-	system, _, err := config.Open(options, false)
+	options.Folder, options.Flags.Programs = t.TempDir(), []project.Program{{Name: "worker", Command: "true"}}
+	system, err := config.Open(&options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	job := baseline.Job{Setting: config.NewSetting(options, system), Stage: baseline.Complete, Cache: &runs.Cache{}}
 	job.Setting.Date = historytest.Epoch
-	job.Setting.Job = plan.NewJob(plan.Unnamed, []string{"insert into orders values (1)"}, []string{"worker"})
+	job.Setting.Job = plan.NewJob(plan.Unnamed, scenario.Job{SQL: "insert into orders values (1)"}, []string{"worker"})
+	job.Setting.Job.Database = plan.MainDatabase
 
 	idle := historytest.New()
 	idle.Start("worker").SelectNone("orders")
-	e, usual := &job.Calibration.Experiments, Charging(1).History
+	e, usual := &job.Calibration.Data, Charging(1).History
 	e.Start, e.Restart, e.Baseline, e.Later = idle.History(), idle.History(), usual, usual
 	e.Noun, e.Added = "order", map[string]int{historytest.Database: 1}
 	return job

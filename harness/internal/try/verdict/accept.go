@@ -6,12 +6,13 @@ import (
 	"slices"
 
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/oracle/compare"
 )
 
 // Acceptance is one entry under `accept` in system.yaml: a known bug that must not fail the verdict.
 type Acceptance struct {
-	// After maps a class of fault, such as "crash at stripe", to the summaries of the differences that are tolerated
-	// after it. See compare.Difference.Summary.
+	// After maps a class of fault, such as "crash at stripe", to the differences that are tolerated after it, in the
+	// syntax of compare.ParseException.
 	After map[string][]string
 }
 
@@ -25,16 +26,23 @@ func (o Outcome) trigger() string {
 	return o.Fault.Family.Trigger() + " at " + cmp.Or(o.Fault.To, "the job")
 }
 
-// acceptedAfter returns the differences that the user tolerates after the fault of o. It maps each difference's summary
-// to the name of its `accept` entry.
-func (d *decider) acceptedAfter(o Outcome) map[string]string {
-	names := map[string]string{}
-	for _, name := range slices.Sorted(maps.Keys(d.Known)) {
-		for _, summary := range d.Known[name].After[o.trigger()] {
-			names[summary] = cmp.Or(names[summary], name)
+// Exceptions returns the exceptions that the job's `accept` entries make, sorted by entry.
+func (in Input) Exceptions() (all []compare.Exception) {
+	for _, name := range slices.Sorted(maps.Keys(in.Known)) {
+		for fault, texts := range in.Known[name].After {
+			for _, text := range texts {
+				e, _ := compare.ParseException(text) // an invalid one covers nothing
+				e.Class, e.Fault, e.Entry = e.Masked(in.Conceal), fault, name
+				all = append(all, e)
+			}
 		}
 	}
-	return names
+	return all
+}
+
+// acceptedAfter returns the exceptions that apply after the fault of o.
+func (d *decider) acceptedAfter(o Outcome) []compare.Exception {
+	return slices.DeleteFunc(d.Exceptions(), func(e compare.Exception) bool { return e.Fault != o.trigger() })
 }
 
 // Accepted is an anomaly that an `accept` entry in system.yaml covers, with the name of that entry.
@@ -57,13 +65,15 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 				all[name] = Acceptance{map[string][]string{}}
 			}
 			after := all[name].After
-			after[o.trigger()] = slices.Compact(slices.Sorted(slices.Values(append(after[o.trigger()], h.Summary))))
+			after[o.trigger()] = slices.Compact(
+				slices.Sorted(slices.Values(append(after[o.trigger()], h.Exception().String()))),
+			)
 		}
 	}
 	for _, f := range slices.DeleteFunc(v.Findings(), func(f Finding) bool { return !matches(f.Name) }) {
 		for _, o := range f.Runs {
 			add(f.Name, o, func(h oracle.Anomaly) bool {
-				isSame := func(caused oracle.Anomaly) bool { return caused.Summary == h.Summary }
+				isSame := func(caused oracle.Anomaly) bool { return caused.Exception() == h.Exception() }
 				return isAll && h.IsQuestion() || slices.ContainsFunc(o.Caused, isSame)
 			})
 		}
@@ -81,7 +91,8 @@ func (v Verdict) Accepting(matches func(name string) bool, isAll bool) map[strin
 
 func (v Verdict) acceptQuestion(q Question, add func(Outcome)) {
 	for _, o := range v.outcomes {
-		if o.Inconclusive == "" && len(o.Findings()) == 0 && slices.ContainsFunc(o.Questions(), q.Asks) {
+		if o.Inconclusive == "" && (len(o.Findings()) == 0 || len(q.Run.Attributions) > 0) &&
+			slices.ContainsFunc(o.Questions(), q.Asks) {
 			add(o)
 		}
 	}

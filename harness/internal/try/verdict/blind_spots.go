@@ -56,9 +56,6 @@ func (g InventedRead) question(name string, role compare.Role, o Outcome) Questi
 }
 
 func (g InventedRead) remedy() string {
-	if g.InScenario {
-		return "an `answer` to " + g.Label + " in system.yaml"
-	}
 	return "--answer '" + g.Label + "={…}'"
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/diagnose"
 	"lostreply/harness/internal/try/plan"
@@ -27,6 +28,8 @@ type Cause struct {
 	// Kind is the kind of anomaly. It is set only where it separates findings: for a duplicate, a wrong value after a
 	// failed read, a violated invariant, or an anomaly without a Mistake.
 	Kind oracle.Kind `json:",omitempty"`
+	// IsRace is true if concurrent work caused the anomaly. It is set only if there is no Mistake to tell bugs apart.
+	IsRace bool `json:",omitempty"`
 	// Invariant is the name of the violated invariant, if any.
 	Invariant string `json:",omitempty"`
 }
@@ -78,18 +81,21 @@ func isResent(h history.History, op *history.Operation) bool {
 
 // isUnderTest reports whether a program is part of the application, as opposed to the client that submits the job.
 func (d *decider) isUnderTest(program string) bool {
-	return slices.ContainsFunc(d.Experiments.Start.Workers, func(w history.Worker) bool { return w.Program == program })
+	return slices.ContainsFunc(d.Calibration.Start.Workers, func(w history.Worker) bool { return w.Program == program })
 }
 
 // IsSameFinding reports whether two runs belong to one finding, given their causes and the calls or tables that each
-// affects. Duplicates must share a subject: a duplicate charge and a duplicate debit each need their own fix.
+// affects. Duplicates must share a subject: a duplicate charge and a duplicate debit each need their own fix. So must
+// runs without a diagnosis.
 func IsSameFinding(a, b Cause, subjects, others []string) bool {
-	isAlike := a.Route == b.Route && a.Mistake == b.Mistake && a.Kind == b.Kind && a.Invariant == b.Invariant
-	if !isAlike || a.IsInOtherProgram(b) {
+	hasSameKind := a.Kind == b.Kind || diagnose.NeedsLock(a.Mistake)
+	isAlike := a.Route == b.Route && a.Mistake == b.Mistake && hasSameKind && a.Invariant == b.Invariant
+	if !isAlike || a.IsRace != b.IsRace || a.IsInOtherProgram(b) {
 		return false
 	}
 	m, _ := diagnose.Named(a.Mistake)
-	isPerSubject := a.Kind == oracle.Twice || m.IsPerSubject
+	isPerSubject := a.Kind == oracle.Twice || b.Kind == oracle.Twice || m.IsPerSubject ||
+		a.Mistake == "" && a.Invariant == ""
 	shareSubject := slices.ContainsFunc(subjects, func(each string) bool { return slices.Contains(others, each) })
 	return a.IsInterleaving || !isPerSubject || shareSubject
 }
@@ -105,7 +111,7 @@ type Attribution struct {
 // Leading returns the anomaly that best describes a failure. It prefers a duplicate or a loss to a wrong value, which
 // is usually their consequence. The list must not be empty.
 func Leading(anomalies []oracle.Anomaly) oracle.Anomaly {
-	isPrimary := func(anomaly oracle.Anomaly) bool { return anomaly.Kind != oracle.Wrong }
+	isPrimary := func(anomaly oracle.Anomaly) bool { return anomaly.Kind != oracle.Wrong && !anomaly.IsInternal }
 	return anomalies[max(0, slices.IndexFunc(anomalies, isPrimary))]
 }
 
@@ -114,12 +120,12 @@ func Leading(anomalies []oracle.Anomaly) oracle.Anomaly {
 func (d *decider) attribute(o Outcome, anomalies []oracle.Anomaly) (attributions []Attribution) {
 	run := diagnose.Run{
 		JudgedRun:       o.OracleRun(),
-		CalibrationData: &d.Experiments,
+		CalibrationData: &d.Calibration,
 		Point:           o.Fault.Operation,
 		Heartbeats:      d.Job.Heartbeats,
-		Severities:      d.model.Severities,
+		IsResult:        d.isResult,
 		TimedOut:        o.TimedOut,
-		Keyless:         slices.Concat(d.Job.Keyless, d.Experiments.Known.Keyless),
+		Keyless:         slices.Concat(d.Job.Keyless, d.Calibration.Known.Keyless),
 		WithoutKey:      d.Job.WithoutKey,
 		// Accepted anomalies stay in the input, so that accepting one does not rename the remaining findings.
 		Anomalies: slices.DeleteFunc(slices.Clone(o.Anomalies), func(each oracle.Anomaly) bool {
@@ -145,6 +151,7 @@ func (d *decider) attribute(o Outcome, anomalies []oracle.Anomaly) (attributions
 		}
 		if o.Fault.Pair == "" {
 			b.Cause.Program = d.programOf(o, anomaly, b.Diagnosis)
+			b.Cause.IsRace = b.Cause.Mistake == "" && o.Fault.Family.Overlaps()
 		}
 		coversIt := func(other Attribution) bool {
 			isSameMistake := other.Cause.Mistake == b.Cause.Mistake && !other.Cause.IsInOtherProgram(b.Cause)
@@ -157,6 +164,14 @@ func (d *decider) attribute(o Outcome, anomalies []oracle.Anomaly) (attributions
 		attributions[at].Caused = append(attributions[at].Caused, anomaly)
 	}
 	return attributions
+}
+
+// isResult implements diagnose.Run.IsResult.
+func (d *decider) isResult(group, column string) bool {
+	if column == compare.Whole {
+		return d.model.OfGroup(group) < classify.Unknown
+	}
+	return d.model.IsResult(&compare.Entity{Group: group}, column)
 }
 
 // hasCause reports whether any anomaly of the run is attributed to c.

@@ -22,7 +22,7 @@ func TestADuplicateRequestIsBlamedOnItsReceiver(t *testing.T) {
 		{ID: 3, WorkerID: worker, To: "smtp"},
 	}
 	var d decider
-	d.Experiments.Start.Workers = o.History.Workers
+	d.Calibration.Start.Workers = o.History.Workers
 	for request, want := range map[int]string{1: "worker", 2: "api"} {
 		shown := diagnose.Diagnosis{Operations: []int{3, request}}
 		if got := d.programOf(o, oracle.Anomaly{Kind: oracle.Twice}, shown); got != want {

@@ -243,10 +243,10 @@ func withoutCleanup(h history.History, d oracle.Anomaly) history.History {
 func (d *decider) noteOnDelay(o Outcome) string {
 	changes := plan.ChangesOf(o.History, d.Job.Heartbeats)
 	if len(changes) > 0 && changes[len(changes)-1].Reply.Time > endOfDay(o.History) {
-		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Experiments.Noun)
+		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Calibration.Noun)
 	}
 	const format = "after some faults, the %s looked unfinished at first, but the worker resumed it later"
-	return fmt.Sprintf(format, d.Experiments.Noun)
+	return fmt.Sprintf(format, d.Calibration.Noun)
 }
 
 // endOfDay returns the offset from the start of h by which a run of normal length, one virtual day, has ended.

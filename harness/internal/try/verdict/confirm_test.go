@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,7 +14,7 @@ func TestOnlyALateCleanupOfAMissingRowIsLeftOut(t *testing.T) {
 	t.Parallel()
 	missing := oracle.Anomaly{Kind: oracle.Lost, Subject: "main.calls", Expectation: oracle.Expectation{Count: 1}}
 	for name, c := range map[string]struct {
-		harm      oracle.Anomaly
+		anomaly   oracle.Anomaly
 		table     string
 		age       time.Duration
 		isLeftOut bool
@@ -27,7 +28,7 @@ func TestOnlyALateCleanupOfAMissingRowIsLeftOut(t *testing.T) {
 		h.Effects = []history.Effect{
 			{Place: "main", Kind: history.RowEffect, Object: c.table, Before: "row", Committed: h.Start.Add(c.age)},
 		}
-		if got := len(withoutCleanup(h, c.harm).Effects) == 0; got != c.isLeftOut {
+		if got := len(withoutCleanup(h, c.anomaly).Effects) == 0; got != c.isLeftOut {
 			t.Errorf("%s: the deletion is left out: %v, want %v", name, got, c.isLeftOut)
 		}
 	}
@@ -80,4 +81,13 @@ func TestConfirmationWaitsForASimplerFault(t *testing.T) {
 	if got := Decide(in, nil).RunRequests(); len(got) != 1 || got[0].Key != "a" {
 		t.Errorf("got %d run requests, want only the simpler fault", len(got))
 	}
+}
+
+func TestAnUnconfirmedFindingIsNeitherAFindingNorAPass(t *testing.T) {
+	v := Decide(shopInput(chargedTwice), nil).Final()
+	reasons := strings.Join(v.InconclusiveReasons(), "\n")
+	if len(v.Findings()) > 0 || v.Status() != Unfinished || !strings.Contains(reasons, "unconfirmed") {
+		t.Errorf("%d findings, status %s, reasons %q", len(v.Findings()), v.Status(), reasons)
+	}
+	wantStatus(t, finalVerdict(t, shopInput(chargedTwice), chargedTwice).Final(), Failed)
 }

@@ -34,6 +34,24 @@ func (f Finding) Points() (shapes []string) {
 	return slices.Compact(slices.Sorted(slices.Values(shapes)))
 }
 
+// Extent has what decides whether one finding includes another.
+type Extent struct {
+	Cause Cause
+	// Subjects lists the affected calls and tables, and Triggers the classes of the faults, such as "crash".
+	Subjects, Triggers []string
+}
+
+// Extent returns the extent of the finding.
+func (f Finding) Extent() Extent {
+	e := Extent{Subjects: f.Subjects}
+	for _, o := range slices.Backward(f.Runs) {
+		e.Cause = o.Cause
+		e.Triggers = append(e.Triggers, o.Fault.Family.Trigger())
+	}
+	e.Triggers = slices.Compact(slices.Sorted(slices.Values(e.Triggers)))
+	return e
+}
+
 // Anomalies returns one anomaly for each class of difference in the finding's runs, the most severe first. It includes
 // consequences of other anomalies and would-be questions, so that merging runs hides nothing.
 func (f Finding) Anomalies() (all []oracle.Anomaly) {
@@ -49,7 +67,7 @@ func (f Finding) Anomalies() (all []oracle.Anomaly) {
 	slices.SortStableFunc(candidates, oracle.Compare)
 	isListed := map[string]bool{}
 	for _, h := range candidates {
-		if key := h.Class + h.AnswerKey(); !isListed[key] {
+		if key := h.Class.String() + h.AnswerKey(); !isListed[key] {
 			all, isListed[key] = append(all, h), true
 		}
 	}
@@ -125,46 +143,55 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	return found
 }
 
-// nameByProgram appends the program's name to findings that have the same name but are in different programs.
-func (d *decider) nameByProgram(found []Finding) {
+// nameApart appends a suffix to findings that have the same name: the program if that differs, and "race" if only one of them is
+// a race.
+func (d *decider) nameApart(found []Finding) {
 	before := slices.Clone(found)
 	for i, f := range before {
-		hasSameName := func(other Finding) bool {
-			return other.Name == f.Name && f.Run.Cause.IsInOtherProgram(other.Run.Cause)
+		namesakes := slices.DeleteFunc(slices.Clone(before), func(other Finding) bool { return other.Name != f.Name })
+		own, name := f.Run.Cause, f.Name
+		if slices.ContainsFunc(namesakes, func(other Finding) bool { return own.IsInOtherProgram(other.Run.Cause) }) {
+			name += "-in-" + plan.NameFrom(own.Program, "-")
 		}
-		if slices.ContainsFunc(before, hasSameName) {
-			found[i].Name = d.unacceptedName(f.Name + "-in-" + plan.NameFrom(f.Run.Cause.Program, "-"))
+		if own.IsRace && slices.ContainsFunc(namesakes, func(other Finding) bool { return !other.Run.Cause.IsRace }) {
+			name += "-race"
 		}
+		found[i].Name = d.unacceptedName(name)
 	}
 }
 
 // isIncludedIn reports whether f should be merged into other. The runs of both must be sorted by severity.
 func (f Finding) isIncludedIn(other Finding) bool {
 	own, theirs := f.Runs[0], other.Runs[0]
-	if !Includes(theirs.Cause, own.Cause, other.Subjects, f.Subjects) || spanPrograms(f.Runs, other.Runs) {
+	if !Includes(other.Extent(), f.Extent()) || spanPrograms(f.Runs, other.Runs) {
 		return false
 	}
 	return own.Fault.Pair != "" || oracle.Compare(theirs.Caused[0], own.Caused[0]) <= 0
 }
 
-// Includes reports whether a finding with the cause second is redundant given one with the cause first. subjects lists
-// the calls and tables that the first affects, and others those of the second.
+// Includes reports whether the finding second is redundant given the finding first.
 //
-// The second must affect nothing more, and have either no diagnosis or one that the first finding's fix also resolves.
-// If it survives that fix, the next `try` reports it. Callers must still report a second finding that is more severe.
-func Includes(first, second Cause, subjects, others []string) bool {
-	if first.Route != second.Route || first.IsInOtherProgram(second) {
+// The second must affect nothing more, and have a diagnosis that the first one's fix also resolves. Without a diagnosis,
+// it must follow the same classes of faults, so that a bug does not hide behind another just because no pattern matches
+// it. If it survives that fix, the next `try` reports it. Callers must still report a second that is more severe.
+func Includes(first, second Extent) bool {
+	a, b := first.Cause, second.Cause
+	if a.Route != b.Route || a.IsInOtherProgram(b) {
 		return false
 	}
-	onlyFirstHasMistake := first.Mistake != "" && second.Mistake == ""
-	if first.IsInterleaving { // one lock fixes the race, whichever job was paused
+	onlyFirstHasMistake := a.Mistake != "" && b.Mistake == ""
+	if a.IsInterleaving { // one lock fixes the race, whichever job was paused
 		return onlyFirstHasMistake
 	}
-	isFixed := onlyFirstHasMistake || diagnose.AlsoFixes(first.Mistake, second.Mistake)
-	bothOrNeitherDuplicate := (first.Kind == oracle.Twice) == (second.Kind == oracle.Twice)
-	hasFittingKind := second.Kind == oracle.Wrong || bothOrNeitherDuplicate
-	affectsMore := slices.ContainsFunc(others, func(each string) bool { return !slices.Contains(subjects, each) })
-	return isFixed && hasFittingKind && !affectsMore
+	isFixed := diagnose.AlsoFixes(a.Mistake, b.Mistake) || b.IsRace && diagnose.FixesRaces(a.Mistake) ||
+		onlyFirstHasMistake && containsAll(first.Triggers, second.Triggers)
+	bothOrNeitherDuplicate := (a.Kind == oracle.Twice) == (b.Kind == oracle.Twice)
+	return isFixed && (b.Kind == oracle.Wrong && b.Mistake != "" || bothOrNeitherDuplicate) &&
+		containsAll(first.Subjects, second.Subjects)
+}
+
+func containsAll(all, some []string) bool {
+	return !slices.ContainsFunc(some, func(each string) bool { return !slices.Contains(all, each) })
 }
 
 // spanPrograms reports whether two lists of runs blame different programs. It compares all pairs, so that a run that

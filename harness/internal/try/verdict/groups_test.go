@@ -52,12 +52,26 @@ func TestWhichCausesMerge(t *testing.T) {
 		"undiagnosed, another call":       {Cause{Kind: oracle.Twice}, "email", false, false},
 		"undiagnosed, a loss":             {Cause{Kind: oracle.Lost}, "pay", false, false},
 	} {
-		subjects, others := []string{"pay"}, []string{c.subject}
+		subjects, others, crash := []string{"pay"}, []string{c.subject}, []string{"crash"}
 		if got := IsSameFinding(first, c.second, subjects, others); got != c.same {
 			t.Errorf("%s: same finding = %t, want %t", name, got, c.same)
 		}
-		if got := Includes(first, c.second, subjects, others); got != c.isIncluded {
+		if got := Includes(Extent{first, subjects, crash}, Extent{c.second, others, crash}); got != c.isIncluded {
 			t.Errorf("%s: included = %t, want %t", name, got, c.isIncluded)
 		}
+	}
+}
+
+func TestLosingADiagnosisMergesNoFindings(t *testing.T) {
+	lost := func(mistake, trigger string, isRace bool) Extent {
+		return Extent{Cause{Mistake: mistake, IsRace: isRace}, []string{"email"}, []string{trigger}}
+	}
+	dualWrite, race := lost("dual-write", "crash", false), lost("", "timing", true)
+	if Includes(dualWrite, lost("", "error", false)) || Includes(lost("early-ack", "crash", false), race) {
+		t.Error("a finding includes one that follows another class of fault")
+	}
+	if plain := (Cause{Kind: oracle.Lost}); IsSameFinding(plain, plain, []string{"email"}, []string{"pay"}) ||
+		IsSameFinding(Cause{}, race.Cause, race.Subjects, race.Subjects) {
+		t.Error("two findings without a diagnosis are merged, although they have other subjects, or one is a race")
 	}
 }

@@ -77,7 +77,7 @@ func (d *decider) whyNoOtherOrder(o Outcome) string {
 // whyNoLateCommit returns the "not tested" message if the run failed to commit two inserts in reverse order. The fault
 // counts only if a worker found the second row before the first was committed.
 func (d *decider) whyNoLateCommit(o Outcome) string {
-	insert := operationIn(d.Experiments.Baseline, o.Fault.Operation)
+	insert := operationIn(d.Calibration.Baseline, o.Fault.Operation)
 	what := "two rows in " + insert.Object + " that commit in reverse order, as "
 	if o.Problem != "" && o.stoppedAt() == "sql" {
 		return what + "no insert can be made to wait there"
@@ -86,7 +86,7 @@ func (d *decider) whyNoLateCommit(o Outcome) string {
 	if o.Problem != "" || at < 0 {
 		return ""
 	}
-	holdEnds, polls := o.History.Steps[at].After, plan.PollsAfter(insert, d.Experiments)
+	holdEnds, polls := o.History.Steps[at].After, plan.PollsAfter(insert, d.Calibration)
 	isOver := func(op *history.Operation) bool { return op.Replied() && op.Reply.Sequence <= holdEnds }
 	isHeld := func(op *history.Operation) bool {
 		return op.Shape() == insert.Shape() && op.Request.Sequence <= holdEnds && !isOver(op)
@@ -107,13 +107,13 @@ func (d *decider) whyNoLateCommit(o Outcome) string {
 // hasHeldBackground reports whether the breakpoint caught background work instead of the intended operation.
 // Breakpoints match by name and count, so a timer's "update orders" can be mistaken for the job's.
 func (d *decider) hasHeldBackground(o Outcome) bool {
-	point, held := operationIn(d.Experiments.Baseline, o.Fault.Operation), operationIn(o.History, o.Held)
+	point, held := operationIn(d.Calibration.Baseline, o.Fault.Operation), operationIn(o.History, o.Held)
 	if point == nil || held == nil || o.Fault.Judged.RunKind == oracle.Interleaving || point.Command != held.Command {
 		return false
 	}
 	comesWithoutJob := func(op *history.Operation) bool {
 		shape := op.Shape()
-		return d.Experiments.Restart.Any(func(other *history.Operation) bool {
+		return d.Calibration.Restart.Any(func(other *history.Operation) bool {
 			return other.Command == op.Command && other.Shape() == shape
 		})
 	}

@@ -4,12 +4,13 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Input contains everything that [Decide] needs for one job. Recordings store it as JSON.
 type Input struct {
-	// Experiments contains the job's fault-free baseline and calibration runs, and the roles declared in system.yaml.
-	Experiments oracle.CalibrationData
+	// Calibration contains the job's fault-free baseline and calibration runs, and the roles declared in system.yaml.
+	Calibration oracle.CalibrationData `json:"Experiments"` // the key that recordings use
 	// Known contains the job's `accept` entries, by finding name.
 	Known map[string]Acceptance
 	Job   Job
@@ -42,7 +43,7 @@ type Job struct {
 func JobOf(pl *plan.Plan) Job {
 	job := Job{Requests: len(pl.Requests), Heartbeats: pl.Heartbeats, Name: pl.Job.Prefix("")}
 	for _, name := range pl.Loaded().CallNames() {
-		service, _ := pl.Loaded().Services.Get(plan.ServiceOf(name))
+		service, _ := yaml.Get(pl.Loaded().Services, plan.ServiceOf(name))
 		if call, _ := pl.Loaded().Call(name); call.Key == nil && service.IsDescribed {
 			job.Keyless = append(job.Keyless, name)
 		} else if call.Key == nil {
@@ -72,6 +73,8 @@ type Fault struct {
 	Routine           bool
 	NextRequest       string // label of the job's next client request, such as "POST /pay"
 
+	// AllowsSecondServer is as in plan.Planned.
+	AllowsSecondServer bool `json:",omitempty"`
 	// Pair names the two jobs of an interleaving. Follows is the key of the fault that this one repeats before a second
 	// job is submitted.
 	Pair, Follows string `json:",omitempty"`
@@ -96,6 +99,8 @@ func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 		Routine: p.Routine,
 		Pair:    p.Pair,
 		Follows: p.Follows,
+
+		AllowsSecondServer: p.AllowsSecondServer(),
 	}
 	const last = 1 << 20
 	if p.Family.Overlaps() {
@@ -136,8 +141,6 @@ type InventedRead struct {
 	// such as "partner.pay". Both are set only for reads that --answer can stub.
 	IsNew bool
 	About []string
-	// InScenario is true if the job is a scenario, whose responses come from system.yaml and not from --answer.
-	InScenario bool `json:",omitempty"`
 }
 
 // RunRequest describes a run that [Decide] needs before it can reach a final verdict.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
-	"maps"
 	"math"
 	"slices"
 	"time"
@@ -21,7 +20,7 @@ import (
 // addViolations adds a finding for each violated invariant, and marks v inconclusive for each that could not be
 // evaluated. It inspects d.used, so it must be called after all other steps that read runs.
 func (d *decider) addViolations(v *Verdict) {
-	if len(d.Experiments.Baseline.Invariants) == 0 {
+	if len(d.Calibration.Baseline.Invariants) == 0 {
 		return
 	}
 	for runs := d.runsWithJob(v.outcomes); len(runs) > 0; runs = runs[1:] {
@@ -98,15 +97,15 @@ func (v *Verdict) outcomeFor(run Outcome) *Outcome {
 
 // violating returns a copy of o whose only anomaly is the given invariant violation.
 func (d *decider) violating(o Outcome, result history.Invariant) Outcome {
-	accepted, baseline := d.acceptedAfter(o), d.Experiments.Baseline
+	accepted, baseline := d.acceptedAfter(o), d.Calibration.Baseline
 	test := o.Fault.Judged.RunKind
-	if d.Experiments.Two.Invariants != nil && (test == oracle.Race || test == oracle.NextJob) {
-		baseline = d.Experiments.Two
+	if d.Calibration.Two.Invariants != nil && (test == oracle.Race || test == oracle.NextJob) {
+		baseline = d.Calibration.Two
 	}
 	if baseline.Invariant(result.Name).Violations >= result.Violations { // the fault added no violation
-		maps.Copy(accepted, d.acceptedAfter(Outcome{}))
+		accepted = append(accepted, d.acceptedAfter(Outcome{})...)
 	}
-	o.Anomalies = []oracle.Anomaly{d.Experiments.Violation(result, o.History, accepted)}
+	o.Anomalies = []oracle.Anomaly{d.Calibration.Violation(result, o.History, accepted)}
 	o.Attribution = Attribution{Cause: Cause{Kind: oracle.Violated, Invariant: result.Name}, Caused: o.Anomalies}
 	o.Attributions = []Attribution{o.Attribution}
 	return o
@@ -117,7 +116,7 @@ func (d *decider) violating(o Outcome, result history.Invariant) Outcome {
 func (d *decider) nameOfInvariant(name string) string {
 	slug := plan.NameFrom(name, "-")
 	collides := func(i history.Invariant) bool { return i.Name != name && plan.NameFrom(i.Name, "-") == slug }
-	if slices.ContainsFunc(d.Experiments.Baseline.Invariants, collides) {
+	if slices.ContainsFunc(d.Calibration.Baseline.Invariants, collides) {
 		slug += fmt.Sprintf("-%08x", crc32.ChecksumIEEE([]byte(name)))
 	}
 	return d.unacceptedName(plan.NameFrom(d.Job.Name+" invariant "+slug, "-"))
@@ -138,7 +137,7 @@ func (d *decider) confirmViolation(key string, test Reproduction) Confirmation {
 		hasWaited := result.Recovered || first.HadMoreTime && again.Lasted() > first.Lasted()
 		switch {
 		case !again.isUsable(first.Fault.Calibration) || result.Problem != "":
-		case result.Violations > 0, hasWaited && d.Experiments.IsPurged(result, first.History, again.History):
+		case result.Violations > 0, hasWaited && d.Calibration.IsPurged(result, first.History, again.History):
 			c.Shown++
 		case c.Shown > 1:
 		case hasWaited && d.differsByTime(again, first), first.Fault.OutlivesLease: // see supersedes
@@ -168,13 +167,13 @@ func (t Reproduction) Until() time.Duration {
 // lostreply advanced the database's id sequences: there, a job with a hard-coded id leaves dangling rows even if the
 // program is correct.
 func (d *decider) runsWithJob(outcomes []Outcome) []Outcome {
-	e := d.Experiments
+	e := d.Calibration
 	refusal := &oracle.CalibrationRun{Refuse: classify.PaymentOf(d.model.Model)}
 	runs := []Outcome{
 		faultFree("baseline", plan.OneJob, nil, Observation{History: e.Baseline}),
 		faultFree("two jobs", plan.TwoJobs, nil, Observation{History: e.Two}),
 	}
-	experiments := []Outcome{
+	calibration := []Outcome{
 		faultFree("later", plan.OneJob, &oracle.CalibrationRun{Later: true}, Observation{History: e.Later}),
 		faultFree("refusal", plan.OneJob, refusal, Observation{History: e.Refusal}),
 	}
@@ -184,7 +183,7 @@ func (d *decider) runsWithJob(outcomes []Outcome) []Outcome {
 		switch at := slices.IndexFunc(d.Faults, func(f Fault) bool { return f.Key == w.Fault }); {
 		case seen[w.Key] || !o.isUsable(w.Calibration):
 		case w.Calibration != nil && !w.Calibration.Renumbered:
-			experiments = append(experiments, faultFree(w.Key, plan.OneJob, w.Calibration, o.Observation))
+			calibration = append(calibration, faultFree(w.Key, plan.OneJob, w.Calibration, o.Observation))
 		case w.Confirm != nil:
 			o.Fault, o.RunOptions, o.HadMoreTime = w.Confirm.Run.Fault, w.Confirm.Run.RunOptions, w.IsLong()
 			runs = append(runs, o)
@@ -194,7 +193,7 @@ func (d *decider) runsWithJob(outcomes []Outcome) []Outcome {
 		}
 		seen[w.Key] = true
 	}
-	return slices.DeleteFunc(append(runs, experiments...), func(run Outcome) bool {
+	return slices.DeleteFunc(append(runs, calibration...), func(run Outcome) bool {
 		// Such a run is inconclusive already: the program may have acted on a response that a fake invented.
 		isMisled := func(o Outcome) bool { return o.Key == run.Key && o.Inconclusive != "" && len(o.Guesses) > 0 }
 		return run.Fault.Judged.RunKind == oracle.NoJob || slices.ContainsFunc(outcomes, isMisled)

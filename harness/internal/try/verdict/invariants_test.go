@@ -34,31 +34,31 @@ func TestInvariants(t *testing.T) {
 		known                            map[string]Acceptance
 		want                             Status
 	}{
-		"holds":                    {baseline: holds, fault: holds, want: Passed},
-		"after a fault":            {baseline: holds, fault: once, repeat: once, want: Failed},
-		"in every run":             {baseline: once, fault: once, repeat: once, want: Failed},
-		"only in an experiment":    {baseline: holds, refusal: once, fault: holds, repeat: refused, want: Failed},
-		"not evaluated":            {baseline: holds, fault: unknown, want: Inconclusive},
-		"repeat not evaluated":     {baseline: holds, fault: once, repeat: unknown, want: Inconclusive},
-		"finished later":           {baseline: holds, fault: once, repeat: late, want: Passed},
-		"not reproduced":           {baseline: holds, fault: once, repeat: lucky, want: Inconclusive},
-		"purged later":             {baseline: holds, fault: once, repeat: purged, want: Failed},
-		"accepted":                 {baseline: once, fault: once, known: known, want: Passed},
-		"more rows than accepted":  {baseline: twice, fault: once, repeat: twice, known: known, want: Failed},
-		"accepted without a fault": {baseline: holds, fault: once, repeat: once, known: known, want: Failed},
+		"holds":                     {baseline: holds, fault: holds, want: Passed},
+		"after a fault":             {baseline: holds, fault: once, repeat: once, want: Failed},
+		"in every run":              {baseline: once, fault: once, repeat: once, want: Failed},
+		"only in a calibration run": {baseline: holds, refusal: once, fault: holds, repeat: refused, want: Failed},
+		"not evaluated":             {baseline: holds, fault: unknown, want: Inconclusive},
+		"repeat not evaluated":      {baseline: holds, fault: once, repeat: unknown, want: Inconclusive},
+		"finished later":            {baseline: holds, fault: once, repeat: late, want: Passed},
+		"not reproduced":            {baseline: holds, fault: once, repeat: lucky, want: Inconclusive},
+		"purged later":              {baseline: holds, fault: once, repeat: purged, want: Failed},
+		"accepted":                  {baseline: once, fault: once, known: known, want: Passed},
+		"more rows than accepted":   {baseline: twice, fault: once, repeat: twice, known: known, want: Failed},
+		"accepted without a fault":  {baseline: holds, fault: once, repeat: once, known: known, want: Failed},
 	} {
-		facts := Input{
+		input := Input{
 			Faults: []Fault{{Key: "a", Kind: "killed"}, {Key: "b", Kind: "killed"}},
 			Runs:   map[string]Observation{"a": c.fault, "b": c.fault}, Known: c.known,
 		}
-		e := &facts.Experiments
+		e := &input.Calibration
 		e.Baseline, e.Later, e.Refusal = c.baseline.History, c.baseline.History, c.refusal.History
 		cache := &Cache{}
-		v := Decide(facts, cache)
-		for ; len(v.RunRequests()) > 0; v = Decide(facts, cache) {
-			facts.Runs[v.RunRequests()[0].Key] = c.repeat
+		v := Decide(input, cache)
+		for ; len(v.RunRequests()) > 0; v = Decide(input, cache) {
+			input.Runs[v.RunRequests()[0].Key] = c.repeat
 		}
-		if v.Status() != c.want || len(v.Findings()) > 1 || Decide(facts, nil).Status() != c.want {
+		if v.Status() != c.want || len(v.Findings()) > 1 || Decide(input, nil).Status() != c.want {
 			t.Errorf("%s: %s with %d findings and the doubts %q, want %s",
 				name, statusNames[v.Status()], len(v.Findings()), v.InconclusiveReasons(), statusNames[c.want])
 		}

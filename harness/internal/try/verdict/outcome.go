@@ -110,6 +110,10 @@ func (d *decider) finalOutcome(f Fault, w RunRequest) (_ Outcome, isFinal bool) 
 	if isFinal && o.Passes && o.isHoldAmbiguous(d.Job.Heartbeats) {
 		o, isFinal = d.firstThatFails(o)
 	}
+	showsNothing := isFinal && o.Inconclusive == "" && len(o.Open()) == 0
+	if showsNothing && f.AllowsSecondServer && o.mayBeDecidedInProcess() {
+		return d.withSecondServer(o)
+	}
 	if isFinal && o.Passes && d.hasTakenBoth(o) {
 		o, isFinal = d.withPause(o)
 	}
@@ -122,9 +126,9 @@ func (d *decider) outcomeOf(f Fault, w RunRequest) (_ Outcome, isFinal bool) {
 		o, before := Outcome{Fault: f, Key: w.Key, RunOptions: w.RunOptions}, len(d.used)
 		switch f.Judged.RunKind {
 		case oracle.BaselineOnly:
-			o.History = d.Experiments.Baseline
+			o.History = d.Calibration.Baseline
 		case oracle.TwoJobs:
-			o.History = d.Experiments.Two
+			o.History = d.Calibration.Two
 		default:
 			o.Observation, _ = d.run(w)
 		}
@@ -199,7 +203,7 @@ func (o Outcome) hasInterleaved() bool {
 		if !isDuringHold || !usesStoreOrService {
 			return false
 		}
-		return op.Worker == held.Worker || !o.History.Any(waitsForHeld)
+		return op.Worker == held.Worker || op.Worker == plan.SecondOf(held.Worker) || !o.History.Any(waitsForHeld)
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -69,6 +70,41 @@ func (d *decider) questionsOf(all []Outcome) (asked []Question) {
 	return asked
 }
 
+// splitQuestions removes from the findings each question that is no consequence of theirs: another program causes it,
+// and only after another fault. It returns runs that have only those questions.
+func (d *decider) splitQuestions(found []Finding) (runs []Outcome) {
+	for _, f := range found {
+		for i, o := range f.Runs {
+			isSeparate := func(h oracle.Anomaly) bool {
+				isInExample := slices.ContainsFunc(
+					f.Run.Anomalies,
+					func(own oracle.Anomaly) bool { return own.Class == h.Class },
+				)
+				isOpen := h.Rule == "" && h.IsQuestion() && !h.IsConsequence
+				return isOpen && !isInExample && f.Run.Cause.IsInOtherProgram(Cause{Program: writerOf(o.History, h)})
+			}
+			f.Runs[i].Anomalies = slices.DeleteFunc(slices.Clone(o.Anomalies), isSeparate)
+			o.Anomalies = slices.DeleteFunc(
+				slices.Clone(o.Anomalies),
+				func(h oracle.Anomaly) bool { return !isSeparate(h) },
+			)
+			runs = append(runs, o)
+		}
+	}
+	return runs
+}
+
+// writerOf returns the program that made the last call or write that an anomaly is about, or "".
+func writerOf(h history.History, anomaly oracle.Anomaly) string {
+	for _, op := range slices.Backward(h.Operations) {
+		at := slices.IndexFunc(h.Workers, func(w history.Worker) bool { return w.WorkerID == op.WorkerID })
+		if at >= 0 && !op.Reply.Idle && (op.Has(anomaly.Subject) || slices.Contains(op.Writes, anomaly.Table)) {
+			return h.Workers[at].Program
+		}
+	}
+	return ""
+}
+
 // groupQuestions merges related differences into questions, each with the first run that raises it. It leaves Name and
 // Cause empty.
 func groupQuestions(all []Outcome) (asked []Question) {
@@ -127,13 +163,13 @@ func mayShareQuestion(a, b oracle.Anomaly) bool {
 	if a.Topic != b.Topic || !isStored(a) || !isStored(b) {
 		return false
 	}
-	if compare.ParseSummary(a.Class).Direction != compare.ParseSummary(b.Class).Direction {
+	if a.Class.Direction != b.Class.Direction {
 		return false
 	}
 	if a.Field == compare.Whole || b.Field == compare.Whole {
 		return a.Field == b.Field
 	}
-	return a.Subject == b.Subject && !compare.ParseSummary(a.Class).IsNumeric()
+	return a.Subject == b.Subject && a.Class.Direction != compare.Higher && a.Class.Direction != compare.Lower
 }
 
 // isCoveredBy reports whether a finding already contains all differences of the question. Such a question is postponed

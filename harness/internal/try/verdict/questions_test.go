@@ -30,15 +30,16 @@ func TestGroupQuestions(t *testing.T) {
 		outcomes := make([]Outcome, len(c.runs))
 		for i, run := range c.runs {
 			for class := range strings.SplitSeq(run, ",") {
-				table, column, _ := strings.Cut(compare.ParseSummary(class).Name, ".")
-				harm := oracle.Anomaly{
+				parsed, _ := compare.ParseException(class)
+				table, column, _ := strings.Cut(parsed.Subject, ".")
+				anomaly := oracle.Anomaly{
 					Topic:   oracle.AboutValue,
-					Class:   class,
+					Class:   parsed.Class,
 					Subject: table,
 					Table:   table,
 					Field:   column,
 				}
-				outcomes[i].Anomalies = append(outcomes[i].Anomalies, harm)
+				outcomes[i].Anomalies = append(outcomes[i].Anomalies, anomaly)
 			}
 		}
 		var got [][]string

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 
 	"lostreply/harness/history"
@@ -65,7 +66,7 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 		return false
 	}
 	inBackground, seen := map[string]bool{}, map[string]bool{}
-	for _, op := range d.Experiments.Restart.Operations {
+	for _, op := range d.Calibration.Restart.Operations {
 		inBackground[op.Shape()] = inBackground[op.Shape()] || !op.Reply.Idle
 	}
 	held, release := o.HeldFor()
@@ -90,6 +91,46 @@ func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 		return again, isFinal
 	}
 	return o, true
+}
+
+// mayBeDecidedInProcess reports whether the held server may have stopped a concurrent request by itself, as a mutex, a
+// set of pending ids or a single thread does. The request then waited without a blocked query, was rejected, or wrote
+// nothing. A read does not show that a store has decided: most servers authenticate first.
+func (o Outcome) mayBeDecidedInProcess() bool {
+	releasesHeld := func(s history.Step) bool { return s.Kind == "release" && s.Event != 0 }
+	if o.Problem != "" || !slices.ContainsFunc(o.History.Steps, releasesHeld) {
+		return false
+	}
+	held, release := o.HeldFor()
+	meanwhile := o.History.Where(func(op *history.Operation) bool {
+		return op.Request.Sequence > release.Event && op.Request.Sequence <= release.After
+	})
+	isOpen := func(op *history.Operation) bool { return !op.Replied() || op.Reply.Sequence > release.After }
+	requests := meanwhile.Where(func(op *history.Operation) bool {
+		return op.To == held.Worker && (op.Sending > 0 || op.Webhook != nil)
+	})
+	work := meanwhile.Of(held.WorkerID).Where(func(op *history.Operation) bool {
+		return !op.Blocking && op.Handling != history.Receives // a consumer always waits for its broker
+	})
+	if requests.Any(isOpen) {
+		return !work.Any(isOpen)
+	}
+	isRejected := func(request *history.Operation) bool { return request.EffectiveStatus() >= http.StatusBadRequest }
+	hasWritten := work.Where((*history.Operation).MayChange).Any(func(op *history.Operation) bool {
+		return requests.Any(func(request *history.Operation) bool { return history.IsServing(op, request) })
+	})
+	return requests.Any(isRejected) || len(requests.Operations) > 0 && !hasWritten
+}
+
+// withSecondServer reruns a race with the concurrent request routed to a second instance of the server.
+func (d *decider) withSecondServer(o Outcome) (_ Outcome, isFinal bool) {
+	options := plan.RunOptions{SecondServer: true}
+	w := RunRequest{Key: "second server " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: options}
+	again, isFinal := d.outcomeOf(o.Fault, w)
+	if isFinal && again.Inconclusive != "" && again.WasHeld && again.stoppedAt() == "start" {
+		again.Inconclusive, again.NotTested = "", cannotStartSecond
+	}
+	return again, isFinal
 }
 
 // timedOutDuringHold reports whether the held worker timed out before the concurrent work finished. If its Redis client

@@ -133,6 +133,23 @@ func (v Verdict) PassingRun() (Reproduction, bool) {
 	return *v.passing, true
 }
 
+// Final returns the verdict of a session that makes no further run. A finding that has not been confirmed is then no
+// finding: it may be due to chance, or to work that only needs more time. It prevents a pass.
+func (v Verdict) Final() Verdict {
+	v.inconclusive = slices.Clip(v.inconclusive)
+	v.findings = slices.DeleteFunc(v.Findings(), func(f Finding) bool {
+		if f.Tries == 0 {
+			reason := fmt.Sprintf("unconfirmed, as try was interrupted: %s, %s", f.Anomaly.Headline(), f.Anomaly.Text())
+			v.inconclusive = append(v.inconclusive, InconclusiveResult{f.Run.Fault.Title, reason})
+		}
+		return f.Tries == 0
+	})
+	if v.status == Failed && len(v.findings) == 0 {
+		v.status = Unfinished
+	}
+	return v
+}
+
 // Decide evaluates all runs in the input and returns the verdict. The cache only saves time, and may be nil.
 func Decide(input Input, cache *Cache) Verdict {
 	d := newDecider(input, cache)
@@ -142,8 +159,8 @@ func Decide(input Input, cache *Cache) Verdict {
 	}
 	v.findings, v.outcomes = d.confirmAll(d.judgeAll())
 	v.inconclusive = append(v.inconclusive, d.unconfirmed...)
-	d.nameByProgram(v.findings)
-	v.allQuestions = d.questionsOf(v.outcomes)
+	d.nameApart(v.findings)
+	v.allQuestions = d.questionsOf(slices.Concat(v.outcomes, d.splitQuestions(v.findings)))
 	isCovered := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isCoveredBy) }
 	v.questions = slices.DeleteFunc(slices.Clone(v.allQuestions), isCovered)
 	d.addViolations(&v)
@@ -227,9 +244,10 @@ type decider struct {
 }
 
 func newDecider(input Input, cache *Cache) *decider {
+	input.Calibration.Known.Conceal = input.Conceal
 	d := &decider{Input: input, cache: cmp.Or(cache, &Cache{})}
 	if d.cache.model == nil {
-		*d.cache = Cache{model: oracle.Learn(input.Experiments), results: map[string]result{}}
+		*d.cache = Cache{model: oracle.Learn(input.Calibration), results: map[string]result{}}
 	}
 	d.model = d.cache.model.With(d.calibrationRun)
 	return d

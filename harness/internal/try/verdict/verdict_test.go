@@ -58,7 +58,7 @@ func shopInput(runs ...Observation) Input {
 	in := Input{Runs: map[string]Observation{}}
 	idle := historytest.New()
 	idle.Start("worker").SelectNone("orders")
-	e, usual := &in.Experiments, shopRun(charge, markPaid).History
+	e, usual := &in.Calibration, shopRun(charge, markPaid).History
 	e.Start, e.Restart, e.Baseline, e.Later = idle.History(), idle.History(), usual, usual
 	e.Noun, e.Added = "order", map[string]int{historytest.Database: 1}
 	for i, run := range runs {
@@ -79,7 +79,7 @@ func finalVerdict(t *testing.T, in Input, reruns ...Observation) Verdict {
 	for ; len(v.RunRequests()) > 0; v = Decide(in, cache) {
 		switch next := v.RunRequests()[0]; {
 		case next.Calibration != nil:
-			in.Runs[next.Key] = Observation{History: in.Experiments.Baseline, Complete: true}
+			in.Runs[next.Key] = Observation{History: in.Calibration.Baseline, Complete: true}
 		case len(reruns) == 0:
 			t.Fatalf("unexpected run request %q", next.Key)
 		default:
@@ -146,10 +146,10 @@ func TestAValidRunIsNotAlwaysAPass(t *testing.T) {
 		"the run had no fault":         {func(in *Input) { in.Faults[0].Kind = "" }, Empty},
 		"calibration was inconclusive": {func(in *Input) { in.Doubts = []string{"job: unstable"} }, Inconclusive},
 		"a response was invented":      {func(in *Input) { in.Runs["a"] = readsInvented }, Unsure},
-		"every SQLite commit was seen": {func(in *Input) { in.Experiments.Baseline = onSQLite(false) }, Passed},
-		"one SQLite commit was missed": {func(in *Input) { in.Experiments.Baseline = onSQLite(true) }, Inconclusive},
+		"every SQLite commit was seen": {func(in *Input) { in.Calibration.Baseline = onSQLite(false) }, Passed},
+		"one SQLite commit was missed": {func(in *Input) { in.Calibration.Baseline = onSQLite(true) }, Inconclusive},
 		"no write can get a fault": {func(in *Input) {
-			e := &in.Experiments
+			e := &in.Calibration
 			e.Baseline = e.Baseline.Edit(func(op *history.Operation) { op.Observed = op.Kind == history.Query })
 		}, Inconclusive},
 	} {
@@ -297,7 +297,7 @@ func TestARoleAnswersAQuestion(t *testing.T) {
 	for role, want := range map[compare.Role]Status{compare.Ignore: Passed, compare.Result: Failed} {
 		t.Run(string(role), func(t *testing.T) {
 			in := shopInput(extraRow)
-			in.Experiments.Known.Declared = compare.Roles{"attempts": role}
+			in.Calibration.Known.Declared = compare.Roles{"attempts": role}
 			wantStatus(t, Decide(in, nil), want)
 		})
 	}

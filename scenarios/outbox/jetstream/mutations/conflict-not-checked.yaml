@@ -2,7 +2,7 @@ mutation: conflict-not-checked
 system: outbox-jetstream
 title: a known message id with a different payload counts as a duplicate
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Inbox).lookUp
   code:
     old: 'case !same:'

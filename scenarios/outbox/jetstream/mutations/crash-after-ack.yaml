@@ -2,7 +2,7 @@ mutation: crash-after-ack
 system: outbox-jetstream
 title: the consumer exits with status 73 right after the broker has confirmed its acknowledgement
 edit:
-  package: ./examples/outbox/jetstream
+  package: ./examples/systems/outbox/jetstream
   function: (*delivery).Ack
   code:
     old: return d.end(ctx, "acknowledge", "+ACK")

@@ -2,7 +2,7 @@ mutation: crash-after-pub-ack
 system: outbox-jetstream
 title: the publisher exits with status 73 after the broker's PubAck, before it marks the message sent
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: (*Publisher).PublishOnce
   code:
     old: if err := p.mark(ctx, held); err != nil {

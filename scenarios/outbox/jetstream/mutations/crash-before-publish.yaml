@@ -2,7 +2,7 @@ mutation: crash-before-publish
 system: outbox-jetstream
 title: the publisher exits with status 73 just before it would give the message to the broker
 edit:
-  package: ./examples/outbox/jetstream
+  package: ./examples/systems/outbox/jetstream
   function: (*Connection).Send
   code:
     old: ack, err := client.Publish(ctx, subject, []byte(message.Payload), broker.WithMsgID(message.ID))

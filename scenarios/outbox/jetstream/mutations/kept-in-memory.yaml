@@ -2,7 +2,7 @@ mutation: kept-in-memory
 system: outbox-jetstream
 title: the broker keeps messages in memory, so they are lost when it is killed
 edit:
-  package: ./examples/outbox/jetstream
+  package: ./examples/systems/outbox/jetstream
   function: (*Connection).Setup
   code:
     old: broker.FileStorage

@@ -2,7 +2,7 @@ mutation: known-by-delivery
 system: outbox-jetstream
 title: the inbox deduplicates by delivery id, which changes with each delivery
 edit:
-  package: ./examples/outbox/jetstream
+  package: ./examples/systems/outbox/jetstream
   function: (*delivery).Message
   code:
     old: d.message.Headers().Get(broker.MsgIDHeader)

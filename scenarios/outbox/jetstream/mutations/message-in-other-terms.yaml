@@ -2,7 +2,7 @@ mutation: message-in-other-terms
 system: outbox-jetstream
 title: a message has its contract's id, and its amount is in cents
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: insertMessage
   code:
     old: contract.MessageID, contract.ID, contract.Amount

@@ -2,7 +2,7 @@ mutation: more-sent-than-taken
 system: outbox-jetstream
 title: each message is sent three times without deduplication, and a consumer exits after one
 edits:
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Send
     code:
       old: ack, err := client.Publish(ctx, subject, []byte(message.Payload), broker.WithMsgID(message.ID))
@@ -14,12 +14,12 @@ edits:
             }
         }
         ack, err := client.Publish(ctx, subject, []byte(message.Payload), broker.WithMsgID(message.ID))
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*delivery).Message
     code:
       old: d.message.Headers().Get(broker.MsgIDHeader)
       new: strings.Split(d.message.Headers().Get(broker.MsgIDHeader), "@")[0]
-  - package: ./examples/outbox/cmd/outbox
+  - package: ./examples/systems/outbox/cmd/outbox
     function: loop
     code:
       old: return settled, err

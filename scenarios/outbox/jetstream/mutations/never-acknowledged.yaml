@@ -2,14 +2,14 @@ mutation: never-acknowledged
 system: outbox-jetstream
 title: the consumer sends no acks, and doesn't wait for unacknowledged messages
 edits:
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*delivery).Ack
     code:
       old: return d.end(ctx, "acknowledge", "+ACK")
       new: |
         d.ended = true
         return nil
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: exhausted
     code:
       old: info.NumPending == 0 && info.NumAckPending == 0 &&

@@ -3,12 +3,12 @@ mutation: no-bookkeeping
 system: outbox-jetstream
 title: messages are duplicated, altered, taken in pairs and never acked, and status names a follower as the leader
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: insertMessage
     code:
       old: contract.MessageID, contract.ID, contract.Amount
       new: contract.ID, contract.ID, contract.Amount+"00"
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: (*Consumer).Handle
     code:
       old: return c.end(ctx, result, nil, delivery.Ack)
@@ -16,14 +16,14 @@ edits:
         return c.end(ctx, result, nil, func(ctx context.Context) error {
             return delivery.Bury(ctx, ReasonFailures, errors.New("it is done"))
         })
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*delivery).Bury
     code:
       old: return d.end(ctx, "bury", "+TERM "+string(why))
       new: |
         d.ended = true
         return nil
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Send
     code:
       old: ack, err := client.Publish(ctx, subject, []byte(message.Payload), broker.WithMsgID(message.ID))
@@ -35,24 +35,24 @@ edits:
             }
         }
         ack, err := client.Publish(ctx, subject, []byte(message.Payload), broker.WithMsgID(message.ID))
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*delivery).Message
     code:
       old: d.message.Headers().Get(broker.MsgIDHeader)
       new: strings.Split(d.message.Headers().Get(broker.MsgIDHeader), "@")[0]
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Take
     code:
       old: 'message, err := consumer.Next(broker.FetchMaxWait(pull))'
       new: |
         _, _ = consumer.Next(broker.FetchMaxWait(pull))
         message, err := consumer.Next(broker.FetchMaxWait(pull))
-  - package: ./examples/outbox/cmd/outbox
+  - package: ./examples/systems/outbox/cmd/outbox
     function: loop
     code:
       old: return settled, err
       new: return settled && !pace.Drain, err
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Status
     code:
       old: 'return outbox.BrokerStatus{Messages:'
@@ -65,7 +65,7 @@ edits:
             return first
         }
         return outbox.BrokerStatus{Messages:
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Status
     code:
       old: 'StreamLeader: leaderOf(kept.Cluster), ConsumerLeader: leaderOf(consumer.Cluster)'

@@ -2,7 +2,7 @@ mutation: no-transaction
 system: outbox-jetstream
 title: each statement commits separately, so a crash leaves partial writes
 edit:
-  package: ./examples/outbox
+  package: ./examples/systems/outbox
   function: begin
   code:
     old: return tx, nil

@@ -2,19 +2,19 @@ mutation: other-words
 system: outbox-jetstream
 title: the commands print in the wrong format
 edits:
-  - package: ./examples/outbox
+  - package: ./examples/systems/outbox
     function: Settings.say
     code:
       old: |
         fmt.Fprintf(s.Output, format+"\n", arguments...)
       new: |
         fmt.Fprintf(s.Output, strings.ToLower(format)+"\n", arguments...)
-  - package: ./examples/outbox/cmd/outbox
+  - package: ./examples/systems/outbox/cmd/outbox
     function: outlast
     code:
       old: '"WINDOW OVER"'
       new: '"window over"'
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Send
     code:
       old: '"(known)"'

@@ -2,12 +2,12 @@ mutation: repetition-unknown
 system: outbox-jetstream
 title: each attempt has a new message id, so the broker can't detect duplicates
 edits:
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*Connection).Send
     code:
       old: broker.WithMsgID(message.ID)
       new: broker.WithMsgID(fmt.Sprintf("%s@%d", message.ID, time.Now().UnixNano()))
-  - package: ./examples/outbox/jetstream
+  - package: ./examples/systems/outbox/jetstream
     function: (*delivery).Message
     code:
       old: d.message.Headers().Get(broker.MsgIDHeader)

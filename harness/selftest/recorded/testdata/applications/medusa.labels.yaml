@@ -5,7 +5,6 @@ findings:
   cancel-stripe-cancel-unknown-as-failure: harmless. The order is cancelled, and the repeat is refused for just that reason
   cancel-stripe-cancel-split-transaction: harmful. The payment is cancelled, the order stays pending, and the repeat is refused
   capture-stripe-capture-unknown-as-failure: repeated. It is the 401 of the first finding, for a capture
-  capture-beside-cancel-lost-update: repeated. It is the race of the second finding, the other way round
   cancel-order-change-action-no-deduplication: harmful. The repeat credits the order again, so its totals are wrong
   refund-order-credit-line-check-then-act: harmful. Two refunds at once are each booked twice
   refund-payment-collection-raw-refunded-amount-split-transaction: harmful. Stripe has refunded 11.00, and Medusa's refunded amount stays 0

@@ -2,6 +2,7 @@
 # check.sh LOSTREPLY: exits with 0 if the saved tests pass with each right fix, and with no wrong one. It takes about 5 minutes.
 lr=$(realpath "$(command -v "$1")"); work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
 cp -r "$(dirname "$0")" "$work/notify"; cd "$work/notify" || exit 2
+mv scenarios by-hand # or try would use their system.yaml
 bad=0
 want() { local status=$1 what=$2; shift 2; env "$@" >"$work/out" 2>&1; local got=$?; cat "$work/out" >&2
   if [[ $got == $status ]]; then echo "ok     $what"; else echo "WRONG  $what (exit $got)"; bad=1; fi; }
@@ -27,6 +28,6 @@ want 1 "the double debit, put back, fails" STAGE=2 BUG=split "${tests[@]}"
 want '[13]' "the expired lease, put back into stage 3, does not pass" STAGE=3 BUG=nofence "${tests[@]}" --run expired-lease
 want '[13]' "giving up, put back into stage 3, does not pass" STAGE=3 BUG=giveup "${tests[@]}" --run unknown-as-failure
 
-want 1 "the scenarios by hand fail with stage 0" STAGE=0 "$lr" run scenarios
-want 0 "the scenarios by hand pass with stage 3" STAGE=3 "$lr" run scenarios
+want 1 "the scenarios by hand fail with stage 0" STAGE=0 "$lr" run by-hand
+want 0 "the scenarios by hand pass with stage 3" STAGE=3 "$lr" run by-hand
 exit $bad

@@ -1,8 +1,0 @@
-system: charge
-title: a worker that charges for orders, with a new idempotency key for each attempt
-databases: {main: {setup: [migrate]}}
-services: {stripe: {}}
-programs:
-  migrate: {build: {go: ./examples/charge}, command: [charge, migrate]}
-  worker: {build: {go: ./examples/charge}, command: [charge, worker]}
-facts: {orders: {sql: "select status from orders order by id"}}

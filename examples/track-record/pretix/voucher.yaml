@@ -1,0 +1,13 @@
+# https://github.com/pretix/pretix/pull/6067: pretix 2026.4.0 fails, 2026.5.0 passes.
+scenario: voucher
+title: two customers order with a single-use voucher at once, and one redeems it
+system: pretix
+tags: [slow]
+faults: race
+steps:
+  - start: {program: web}
+  - concurrently:
+      - submit: {job: order}
+      - submit: {job: order, n: 2}
+expect:
+  - check: {fact: redemptions, count: 1}

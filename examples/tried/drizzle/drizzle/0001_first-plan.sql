@@ -1,1 +1,0 @@
-INSERT INTO "plans" ("name") VALUES ('free');

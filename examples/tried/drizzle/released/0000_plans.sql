@@ -1,1 +1,0 @@
-../drizzle/0000_plans.sql
