@@ -14,7 +14,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/runner/fixture"
-	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/runs"
@@ -56,29 +55,15 @@ func (c *calibrator) checkBaseline(r *runs.Observation, idleRun idleBehavior) er
 		if err := c.checkRequests(r, idleRun); err != nil {
 			return err
 		}
-		if work := timersWorkIn(r.History, idleRun); work != nil {
-			return ignoredJob{project.NeedsInput{Reason: fmt.Errorf("your worker handles the job, but a timer does "+
-				"the same work without it, such as %s. So `try` can't tell what belongs to the job.\n"+
-				"Not tested: faults in periodic work. Write a searching scenario (%s)",
-				plan.LabelOf(work), plan.PeriodicRecipe)}}
+		problem := "your worker ignored the job. Add one that it handles"
+		if work := plan.PeriodicChange(idleRun.start, c.system.Knowledge()); work != nil {
+			problem = fmt.Sprintf("your worker does the same with the job as without it.\n"+
+				"Not tested: faults in periodic work, such as %s. If that is the job's work, write a searching "+
+				"scenario (%s).\nOtherwise add a job that your worker handles", plan.LabelOf(work), plan.PeriodicRecipe)
 		}
-		reason := fmt.Errorf("your worker ignored the job. Add one that it handles: "+
-			"--job \"insert into …\"%s%s", idleRun.requestAdvice(), c.outputExcerpt(r.History, anyWorker))
+		reason := fmt.Errorf("%s: --job \"insert into …\"%s%s",
+			problem, idleRun.requestAdvice(), c.outputExcerpt(r.History, anyWorker))
 		return ignoredJob{project.NeedsInput{Reason: reason}}
-	}
-	return nil
-}
-
-// timersWorkIn returns a change that the programs make right after the job, but only much later without it, or nil.
-func timersWorkIn(h history.History, idleRun idleBehavior) *history.Operation {
-	isEarly := func(op *history.Operation) bool { return op.Request.Time <= 2*step.FirstQuiet }
-	for _, op := range h.Where(plan.IsChange).Where(isEarly).Operations {
-		alike := idleRun.start.Where(func(other *history.Operation) bool {
-			return plan.IsChange(other) && other.Command == op.Command && other.Shape() == op.Shape()
-		})
-		if len(alike.Operations) > 0 && !alike.Any(isEarly) {
-			return op
-		}
 	}
 	return nil
 }

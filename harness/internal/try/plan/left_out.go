@@ -171,7 +171,7 @@ var joinedTable = regexp.MustCompile(`(?i)\bjoin\s+[\w."` + "`" + `]+`)
 // GapsForSearches describes the faults that only a searching scenario can inject into this job's programs, each with
 // the recipe for it. They have no fault-free equivalent that `try` could compare with.
 func (pl *Plan) GapsForSearches() (lines []string) {
-	if work := PeriodicWork(pl.Calibration); work != nil {
+	if work := cmp.Or(PeriodicChange(pl.Calibration.Start, pl.Calibration.Known), pl.idleSweep()); work != nil {
 		lines = append(lines, "faults in periodic work, such as "+LabelOf(work)+" ("+PeriodicRecipe+")")
 	}
 	if slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Family == Decline }) {
@@ -183,13 +183,13 @@ func (pl *Plan) GapsForSearches() (lines []string) {
 // PeriodicRecipe points to the searching scenario for periodic work.
 const PeriodicRecipe = "see docs/guides/SEARCH.md#a-cron-job"
 
-// PeriodicWork returns a change that a timer makes without any job, or nil. It prefers a service call, and leaves out
-// data with the role `ignore`, such as the heartbeats of well-known queue libraries.
-func PeriodicWork(e oracle.CalibrationData) (first *history.Operation) {
-	isCompared := func(r resource) bool { return e.Known.Of(r.server, r.name) != compare.Ignore }
-	for _, op := range e.Start.Operations {
+// PeriodicChange returns a change that a timer makes in a run without a job, or nil. It prefers a service call, and
+// leaves out data with the role `ignore`, such as the heartbeats of well-known queue libraries.
+func PeriodicChange(idle history.History, known compare.Knowledge) (first *history.Operation) {
+	isCompared := func(r resource) bool { return known.Of(r.server, r.name) != compare.Ignore }
+	for _, op := range idle.Operations {
 		switch {
-		case op.Request.Time <= 2*step.FirstQuiet || !IsChange(op):
+		case !followsStartup(op) || !IsChange(op):
 		case op.Call != nil:
 			return op
 		case first == nil && isKnownWrite(op) && slices.ContainsFunc(resourcesOf(op), isCompared):
@@ -198,3 +198,21 @@ func PeriodicWork(e oracle.CalibrationData) (first *history.Operation) {
 	}
 	return first
 }
+
+// idleSweep returns a periodic query on the job's data that never finds anything in the baseline, or nil. Its work,
+// such as the charge at the end of a trial, is not due yet and has no injection points.
+func (pl *Plan) idleSweep() *history.Operation {
+	findsWork := map[string]bool{}
+	for _, op := range pl.Baseline().Operations {
+		findsWork[op.Shape()] = findsWork[op.Shape()] || !op.Reply.Idle
+	}
+	written := pl.footprintOf(IsChange).writes
+	for _, op := range pl.Calibration.Start.Where(followsStartup).Where(looksForWork).Operations {
+		if !findsWork[op.Shape()] && slices.ContainsFunc(resourcesOf(op), func(r resource) bool { return written[r] }) {
+			return op
+		}
+	}
+	return nil
+}
+
+func followsStartup(op *history.Operation) bool { return op.Request.Time > 2*step.FirstQuiet }
