@@ -62,7 +62,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "duplicate-webhooks", Name: "duplicate",
-		at: atWebhooks, covered: isOfUsersJob, forStripe: true,
+		at: atWebhooks, forStripe: true,
 		end:         webhooksRepeat,
 		Description: "duplicate delivery of every webhook",
 		typicalBug:  "processes a webhook twice",
@@ -167,7 +167,7 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "overlapping-request", Name: "overlap",
-		at: anyChange, needs: mayOverlap, likely: mayBeStale, covered: overlapsOwnRequest, scope: onlyInTry,
+		at: anyChange, needs: mayOverlap, likely: mayBeStale, scope: onlyInTry,
 		Phase: request, meanwhile: during(nextRequest), end: released,
 		Description: "overlap with the client's next request",
 		typicalBug:  "a webhook and the buyer's return both create the order",
@@ -234,7 +234,7 @@ var Faults = allWithTraits([]Fault{
 	recovers,
 	{
 		FaultID: "unpaid-return", Name: "declined",
-		at: atBuyer, needs: opensPage, covered: getsExpiryWebhook,
+		at: atBuyer, needs: opensPage,
 		end:         buyerDeclined,
 		Description: "return from checkout without payment",
 		typicalBug:  "trusts the URL of the success page",

@@ -53,6 +53,7 @@ func TestRareFaultsThatAProgramNeeds(t *testing.T) {
 		{"charges the orders that it has locked, but marks all due ones as paid", "race-one-worker", locksAndCharges},
 		{"retries a 504 with a new idempotency key, and a lost reply with the same", "gateway-timeout", poller},
 		{"retries a 5xx, but swallows a connection error", "reset-before-call", poller},
+		{"retries a 503 for long enough, but gives up after a few connection errors", "network-outage", poller},
 		{"commits an order, and then enqueues its task", "sender-crash", lateSender},
 		{"polls only above the highest ID seen, as watermill-sql 1.4 did", "late-job-commit", poller},
 	} {

@@ -140,15 +140,6 @@ func claimsByWrite(pl *Plan, _ Point) bool {
 	return slices.ContainsFunc(pl.Points, func(p Point) bool { return p.role.takesJob })
 }
 
-// overlapsOwnRequest is false only if the job sends two webhooks, which really arrive independently. Other requests get
-// concurrent-request.
-func overlapsOwnRequest(_ *Plan, p Point) bool {
-	return !p.JobRequest.Sent.IsEvent || !p.JobRequest.Next.Sent.IsEvent
-}
-
-// isOfUsersJob selects the jobs that get concurrent-webhook.
-func isOfUsersJob(pl *Plan, _ Point) bool { return !pl.Job.IsStripeJob() }
-
 // Predicates for Fault.likely. If one is false, the fault is injected at that point only with --all.
 
 // differsFromKillBefore reports whether a crash just before p may leave a different state than a crash right after the

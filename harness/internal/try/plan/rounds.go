@@ -77,6 +77,7 @@ var rounds = [...][]FaultID{
 		"late-checkout",
 		"disconnect-during-call",
 		"late-webhooks",
+		"network-outage",
 		"race-after-claim-one-worker",
 		"webhooks-before-reply",
 		"expired-lock",
@@ -91,21 +92,19 @@ var rounds = [...][]FaultID{
 		"declined-buyer",
 	},
 	thirdRound: {
-		"second-worker-at-call", "service-outage", "rate-limit", "slow-commit",
+		"second-worker-at-call", "caller-timeout", "service-outage", "rate-limit", "slow-commit",
 		// These apply so rarely that their yield is unknown, but they cost few runs.
 		"late-payment", "client-stops", "sender-crash", "swapped-request", "duplicate-webhooks",
-		"subscription-cancelled", overlappingWebhook, "overlapping-request",
+		"subscription-cancelled", overlappingWebhook, "overlapping-request", "second-card-reordered", "rebalance",
+		"subscription-unpaid", "return-during-webhook", "redelivery",
 	},
 	LastRound: {
 		"store-outage", "failed-read", "second-worker-at-write", "deployment", "late-job-commit",
 		"gateway-timeout", "race-one-worker", "reset-before-call", "next-job",
 	},
-	// These have found no bug that the others miss, in the benchmark or in an application.
-	Extra: {
-		"network-outage", "caller-timeout", "second-card-reordered", "rebalance", "subscription-unpaid",
-		"return-during-webhook", "redelivery", "disconnect-before-commit",
-		"read-only-store",
-	},
+	// These are variations of a failed write. A low yield alone is no reason to be here: if no other row causes the
+	// same event, such as a late decline, then a program that mishandles only that event would pass.
+	Extra: {"disconnect-before-commit", "read-only-store"},
 }
 
 // position returns the priority group in rounds that lists the fault, and its index in that group. An unlisted fault
