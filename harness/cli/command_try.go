@@ -105,7 +105,7 @@ func withNarrator[T any](
 		return none, fmt.Errorf("try needs a sandbox, to isolate your worker from real services and files: %w\n%s",
 			err, seeDoctor())
 	}
-	options.Rerun, options.WorkDir = report.Rerun{Command: commandName()}, workDirInRepo()
+	options.Rerun, options.WorkDir = report.Rerun{Command: commandName(), Variant: options.Variant}, workDirInRepo()
 	options.Show = narrator.show
 	options.Log, options.Found, options.Progress = narrator.say, narrator.found, narrator.progress
 	options.Stage, options.WaitsFor, options.Unfinished = narrator.setStage, narrator.setWait, narrator.unfinished
