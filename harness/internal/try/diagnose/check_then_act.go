@@ -10,8 +10,8 @@ import (
 var checkThenAct = Mistake{
 	Name: "check-then-act",
 	Why:  "one side acts on $subject, and misses a concurrent write by the other side",
-	Fix: "on both sides, take one exclusive lock before that read and hold it until the commit (in SQL: for update). " +
-		"Or let one atomic write decide, such as an insert under a unique index, and expect its conflict",
+	Fix: "on both sides, hold one exclusive lock from before that read until the commit (in SQL: for update, on a row " +
+		"that exists). Or let one atomic write decide, such as a unique insert, and expect its conflict",
 	scope: faultedJob | interleavedJobs,
 	// One side reads, the other commits a write to the same data, and the first one then writes.
 	pattern: func(r *analysis) *Diagnosis {
