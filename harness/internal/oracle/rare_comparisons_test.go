@@ -294,6 +294,7 @@ func TestRareDeclineComparisons(t *testing.T) {
 	const (
 		ship     = `POST depot.ship {"item": "book"};`
 		transfer = `POST stripe.transfer {"to": "seller"};`
+		summed   = `carts 1 {"step": 1, "total": 0, "receipt": "none"};carts 1 {"total": 4900};`
 		locked   = `users 1* {"lock": 1SEQDAY, "plan": "free"}|{"lock": 0, "plan": "free"};`
 	)
 	for name, c := range map[string]struct{ baseline, run, want string }{
@@ -305,6 +306,10 @@ func TestRareDeclineComparisons(t *testing.T) {
 		},
 		"a shop falls back to another provider": {
 			due + charge + paid, due + refusal + `POST adyen.pay {"amount": 4900};` + paid, "",
+		},
+		"a shop with numeric states computes a total, and takes a decline for a payment": {
+			summed + charge + `carts 1 {"step": 3, "receipt": "sent"}`, summed + refusal + `carts 1 {"step": 3}`,
+			"carts.step:unpaid?",
 		},
 		"a shop sets a random lock token at each attempt": {
 			locked + charge + `users 1 {"plan": "pro"}`, locked + refusal, "",

@@ -155,7 +155,9 @@ func (m *Model) sameAsPaid(run *FinalState, payment *Entity) []Difference {
 				return !Difference{Want: want, Got: got, Field: name}.OnlyLacksReplyOf(payment)
 			})
 			reached := items.Filter(want.Changed(), func(name string) bool {
-				return !slices.Contains(differing, name) && m.showsProgress(got, name)
+				write := m.BaselineState.CommitOf(want, want.LastChange(name)).Operation
+				followsPayment := write == nil || write.ID > payment.Call.ID
+				return !slices.Contains(differing, name) && m.showsProgress(got, name, followsPayment)
 			})
 			saysMore := slices.ContainsFunc(differing, func(name string) bool { return got.Final()[name] != "" })
 			mayStandFor := isWrittenOnce && hasAsMany && (payment.Call.Call.ByBuyer || !saysMore)
@@ -179,14 +181,14 @@ func (m *Model) leadsUpTo(payment, f *Entity) bool {
 	return f.Place == payment.Place && f.Call.ID <= payment.Call.ID
 }
 
-// showsProgress reports whether a field was updated to a state name such as "paid", or is an updated number in a
-// pre-existing record, such as a balance.
-func (m *Model) showsProgress(f *Entity, name string) bool {
+// showsProgress reports whether a field was updated to a state name such as "paid", or to a number, such as a
+// balance or the value of an enum. A number that a new record gets before the payment, such as a total, only prepares it.
+func (m *Model) showsProgress(f *Entity, name string, followsPayment bool) bool {
 	if f.ChangeCount(name) == 0 || m.IsGenerated(f.Group, name) {
 		return false
 	}
 	_, isNumber := Number(f.Final()[name])
-	return IsWord(f.Final()[name]) || isNumber && !f.Added
+	return IsWord(f.Final()[name]) || isNumber && (!f.Added || followsPayment)
 }
 
 // OnlyLacksReplyOf reports whether d is merely an empty field that should contain a value from the response to call,
