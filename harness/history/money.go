@@ -62,7 +62,7 @@ type Bill struct {
 	Metadata string `json:"metadata"`
 }
 
-// Bill returns the content of a call with ByService, and the zero value for any other call.
+// Bill returns what the service has billed on its own, as for a renewal. It is zero for a call that a program has made.
 func (c *Call) Bill() (b Bill) {
 	if c.ByService {
 		_ = json.Unmarshal([]byte(c.Reply), &b) // the fake has marshalled it

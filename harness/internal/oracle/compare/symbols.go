@@ -246,7 +246,9 @@ func (p *pairing) symbolMismatches(want, got *Entity) (all []Difference) {
 		}
 		mustShare := isShared && (at != there || p.repeated[at])
 		mustDiffer := !isShared && at == there && want.Added
-		if mustShare && mine != theirs && !hasIt() || mustDiffer && mine == theirs {
+		lacksLink := mustShare && mine != theirs && !hasIt()
+		collides := mustDiffer && mine == theirs
+		if lacksLink || collides {
 			all = append(all, Difference{Want: want, Got: got, Field: at.name, Link: p.partners[other]})
 		}
 	})

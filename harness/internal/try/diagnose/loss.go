@@ -230,8 +230,9 @@ func (r *analysis) hasRecovered() bool {
 		isRefusedCall := c.Call != nil && c.Call.Status >= http.StatusBadRequest
 		// A periodic charge, such as an hourly rent, may look like the order's charge, but is not a retry of it.
 		hasSameOrigin := r.Heartbeats.Has(c.Operation) == r.Heartbeats.Has(usual.Operation)
-		return usual.isMadeBy(c) && countLike(usual, []*change{c}) > 0 && hasSameOrigin && c.Fault == "" &&
-			!isRefusedCall
+		isSameChange := usual.isMadeBy(c) && countLike(usual, []*change{c}) > 0
+		hasSucceeded := c.Fault == "" && !isRefusedCall
+		return isSameChange && hasSameOrigin && hasSucceeded
 	}
 	return len(items.Filter(r.changes, isLike)) >= len(items.Filter(r.expected, isLike))*r.jobs()
 }

@@ -88,11 +88,12 @@ func (r *analysis) earlyAnnouncement() *Diagnosis {
 // receiverOf returns the worker that has consumed what c announces, and the sequence number from which it knew of it. The
 // announcement is a message, a call that triggers a webhook, or a new row that is changed during the hold.
 func (r *analysis) receiverOf(c *change) (worker string, since int) {
+	mayTriggerWebhook := c.Call != nil && r.RunKind == oracle.AnyOrder
 	for _, op := range r.History.Operations {
 		switch {
 		case op.TakesJob() && op.To == c.To && !c.Transactional && op.Reply.Sequence > c.Request.Sequence:
 			return op.Worker, op.Reply.Sequence
-		case op.Kind == history.PeerCall && c.Call != nil && r.RunKind == oracle.AnyOrder && r.isDuringHold(op) && succeeded(op):
+		case op.Kind == history.PeerCall && mayTriggerWebhook && r.isDuringHold(op) && succeeded(op):
 			return op.To, op.Request.Sequence
 		}
 	}

@@ -142,8 +142,8 @@ func (r *analysis) raceOf(read, write *history.Operation, commit *change) *race 
 	act := first(r.History.Operations, func(op *history.Operation) bool {
 		// If the reader were done before the write began, the two would have run serially.
 		isConcurrent := op.Reply.Sequence > write.Request.Sequence
-		return op.WorkerID == read.WorkerID && op.ID > read.ID && isConcurrent && op.MayChange() &&
-			r.sideOf(op) == reader
+		followsRead := op.WorkerID == read.WorkerID && op.ID > read.ID
+		return followsRead && isConcurrent && op.MayChange() && r.sideOf(op) == reader
 	})
 	sameRead := last(r.History.Operations, func(op *history.Operation) bool {
 		isAlike := op.ID < write.ID && op.Command == read.Command && op.Item == read.Item

@@ -186,8 +186,9 @@ func Includes(first, second Extent) bool {
 	isFixed := diagnose.AlsoFixes(a.Mistake, b.Mistake) || b.IsRace && diagnose.FixesRaces(a.Mistake) ||
 		onlyFirstHasMistake && containsAll(first.Triggers, second.Triggers)
 	bothOrNeitherDuplicate := (a.Kind == oracle.Twice) == (b.Kind == oracle.Twice)
-	return isFixed && (b.Kind == oracle.Wrong && b.Mistake != "" || bothOrNeitherDuplicate) &&
-		containsAll(first.Subjects, second.Subjects)
+	isDiagnosedWrongValue := b.Kind == oracle.Wrong && b.Mistake != ""
+	hasRelatedAnomaly := bothOrNeitherDuplicate || isDiagnosedWrongValue
+	return isFixed && hasRelatedAnomaly && containsAll(first.Subjects, second.Subjects)
 }
 
 func containsAll(all, some []string) bool {
