@@ -224,6 +224,14 @@ func TestRareStops(t *testing.T) {
 			run:   due + charge + "fault",
 			want:  "STUCK: orders.status stays due",
 		},
+		"a daily job charges a donation, and does not move its due date": {
+			trial: trial{
+				baseline: `orders 1 {"due": "DATE 01:00:00"};` + charge + `orders 1 {"due": "DATE 22:00:00"}`,
+				charging: "stripe.charge",
+			},
+			run:  `orders 1 {"due": "DATE 01:00:00"};` + charge + "fault",
+			want: "STUCK: orders.due stays set",
+		},
 		"a shop responds with 200, charges, and leaves the order due": {
 			trial: trial{baseline: due + "request 200;" + charge + paid, charging: "stripe.charge"},
 			run:   due + "request 200;" + charge + "fault",

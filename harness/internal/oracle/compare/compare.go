@@ -163,8 +163,8 @@ func (m *Model) differences(want, got *Entity) (all []Difference) {
 func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 	value := got.Final()[name]
 	// A generated value, such as a lock token, differs in each run and can't be looked up in want. Any value counts as
-	// an earlier one if want ends empty, or if got is a pre-existing row with fewer updates.
-	isBehind := want.Final()[name] == "" || !want.Added && got.ChangeCount(name) < want.ChangeCount(name)
+	// an earlier one if want ends empty, or if got has had fewer updates.
+	isBehind := want.Final()[name] == "" || got.ChangeCount(name) < want.ChangeCount(name)
 	anyValueCounts := m.IsGenerated(want.Group, name) && value != "" && isBehind
 	return slices.ContainsFunc(want.States, func(s State) bool {
 		if s == nil {
