@@ -151,6 +151,24 @@ func TestAnUnfixedBugCostsOneRun(t *testing.T) {
 	}
 }
 
+func TestTheFaultThatExposedTheBugMustBeTested(t *testing.T) {
+	for name, c := range map[string]struct {
+		key          string
+		isImpossible bool
+		inconclusive int
+	}{
+		"it hit a poll instead":            {"first\n", false, 1},
+		"the fix rules it out":             {"first\n", true, 0},
+		"another fault hit a poll instead": {"second\n", false, 0},
+	} {
+		run := &testRun{test: &scenario.Scenario{Finding: &scenario.Finding{First: "first"}}}
+		run.addUntested(verdict.Outcome{Fault: verdict.Fault{Key: c.key}, IsImpossible: c.isImpossible})
+		if got := report.Count(run.result).Inconclusive; got != c.inconclusive {
+			t.Errorf("%s: %d inconclusive entries, want %d", name, got, c.inconclusive)
+		}
+	}
+}
+
 func TestAnExecutorErrorIsReturned(t *testing.T) {
 	s, fake := fakeSession(t, trytest.Charging(1))
 	failure := errors.New("disk full")

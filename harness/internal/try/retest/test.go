@@ -183,7 +183,7 @@ func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues 
 		if o.IsJudged() {
 			t.injected[o.Fault.Kind]++
 		} else if o.Counts() && o.NotTested != "" {
-			t.note("not tested: " + o.NotTested)
+			t.addUntested(o)
 		}
 		for _, each := range o.Accepted {
 			if t.isOwn(each.Anomaly) && !t.showsKnown {
@@ -192,6 +192,19 @@ func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues 
 		}
 	}
 	return true
+}
+
+// addUntested reports a fault whose run proves nothing. The test can't pass without the fault that exposed its bug,
+// unless the program now rules that fault out.
+func (t *testRun) addUntested(o verdict.Outcome) {
+	if o.IsImpossible || strings.TrimSpace(o.Fault.Key) != t.test.Finding.First {
+		t.note("not tested: " + o.NotTested)
+		return
+	}
+	t.add(report.Entry{
+		Kind: report.Inconclusive, Text: "the fault that exposed this bug is not tested: " + o.NotTested,
+		Context: []string{"If the other faults are enough, remove `first` from this test"},
+	})
 }
 
 // isOwn reports whether an anomaly is about one of the test's subjects, in any direction. A test of a passing run lists

@@ -29,6 +29,8 @@ type Outcome struct {
 	// anomalies.
 	Violations []oracle.Anomaly
 	plan.RunOptions
+	// IsImpossible is true if the run shows that the program rules out its fault. NotTested then says how.
+	IsImpossible bool
 	// HadMoreTime is true if this is a longer rerun that replaces the original run.
 	HadMoreTime bool
 	// Note tells the user that the run passed only with more time. It is empty otherwise.
@@ -147,7 +149,8 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 	if d.missing != nil {
 		return o
 	}
-	if o.NotTested = d.whyImpossible(o); o.NotTested != "" {
+	o.NotTested = d.whyImpossible(o)
+	if o.IsImpossible = o.NotTested != ""; o.IsImpossible {
 		return o
 	}
 	if o.Inconclusive, _, _ = strings.Cut(o.Problem, "\n"); o.Inconclusive != "" {
@@ -164,7 +167,7 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 	if open := o.Open(); len(open) > 0 && (!open[0].IsQuestion() || open[0].Topic == oracle.AboutInFlight) {
 		o.Inconclusive = inventedReadAdvice(o.Guesses, open[0])
 	} else if d.secondFailed(o) {
-		o.NotTested = cannotStartSecond
+		o.NotTested, o.IsImpossible = cannotStartSecond, true
 	} else if o.Passes && d.hasHeldBackground(o) {
 		o.NotTested = "some faults at " + o.Fault.Event + ", which hit a poll or a timer of the same name instead"
 	}

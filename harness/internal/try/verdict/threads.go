@@ -128,7 +128,7 @@ func (d *decider) withSecondServer(o Outcome) (_ Outcome, isFinal bool) {
 	w := RunRequest{Key: "second server " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: options}
 	again, isFinal := d.outcomeOf(o.Fault, w)
 	if isFinal && again.Inconclusive != "" && again.WasHeld && again.stoppedAt() == "start" {
-		again.Inconclusive, again.NotTested = "", cannotStartSecond
+		again.Inconclusive, again.NotTested, again.IsImpossible = "", cannotStartSecond, true
 	}
 	return again, isFinal
 }
