@@ -84,4 +84,10 @@ app.delete('/accounts/:name', async (req, res) => {
 const sweep = () => db.query('select customer from accounts where leaving').then(({ rows }) => Promise.all(rows.map(remove)));
 setInterval(() => sweep().catch(console.error), 3600_000);
 
+// Express would pass on the status of Stripe's error. A 4xx tells the client that nothing is done, yet the sweep goes on.
+app.use((error, req, res, next) => {
+  console.error(error);
+  res.sendStatus(error.type === 'StripeSignatureVerificationError' ? 400 : 500);
+});
+
 app.listen(3000);
