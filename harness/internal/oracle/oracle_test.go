@@ -827,6 +827,39 @@ func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
 	}
 }
 
+// A blocked job may stop at an earlier value of a generated field, but not at one that the field never has.
+func TestGeneratedValueOfBlockedJob(t *testing.T) {
+	t.Parallel()
+	const (
+		inserted = `passes 1 {"value": %q};`
+		updated  = `passes 1* {"value": %q}|{"value": null};`
+	)
+	for name, c := range map[string]struct {
+		write, first, last, got string
+		passes                  bool
+	}{
+		"the grace period":          {inserted, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
+		"years instead of hours":    {inserted, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
+		"the grace period, old row": {updated, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
+		"years, old row":            {updated, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
+		"a provisional number":      {inserted, "draft 47DAY", "final 47DAY", "draft 47DAY", true},
+		"a missing number":          {inserted, "draft 47DAY", "final 47DAY", "undefined", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := trial{
+				baseline: due + fmt.Sprintf(c.write, c.first) + charge + fmt.Sprintf(inserted, c.last) + paid,
+				roles:    compare.Roles{"passes.value": compare.Result},
+			}.learn(t)
+			run := historyOf(t, "2026-05-05", due+fmt.Sprintf(c.write, c.got)+charge)
+			got := verdict(b.Judge(JudgedRun{History: run, RunKind: StoredError}))
+			if strings.Contains(got, "passes.value") == c.passes {
+				t.Errorf("got %q, but the run must pass: %t", got, c.passes)
+			}
+		})
+	}
+}
+
 func TestTwins(t *testing.T) {
 	t.Parallel()
 	const both = charge + `POST stripe.charge {"amount": 5300}`

@@ -162,16 +162,28 @@ func (m *Model) differences(want, got *Entity) (all []Difference) {
 // GoesThrough reports whether want ever held, in the named field, the value that got ends with.
 func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 	value := got.Final()[name]
-	// A generated value, such as a lock token, differs in each run and can't be looked up in want. Any value counts as
-	// an earlier one if want ends empty, or if got has had fewer updates.
-	isBehind := want.Final()[name] == "" || got.ChangeCount(name) < want.ChangeCount(name)
-	anyValueCounts := m.IsGenerated(want.Group, name) && value != "" && isBehind
-	return slices.ContainsFunc(want.States, func(s State) bool {
-		if s == nil {
-			return false
+	for i, state := range want.States {
+		if state != nil && canonical(state[name]) == canonical(value) {
+			return true
 		}
-		return canonical(s[name]) == canonical(value) || anyValueCounts && s[name] != ""
-	})
+		if !m.IsGenerated(want.Group, name) || value == "" || state[name] == "" {
+			continue
+		}
+		// A generated value differs in each run. If want clears it, as it would a lock token, any value is an earlier
+		// one. Otherwise it must be equivalent to one: a grace period of two years does not pass for one of two days.
+		isBehind := got.ChangeCount(name) < want.ChangeCount(name)
+		if want.Final()[name] == "" || isBehind && m.equalsEarlier(want.With(want.States[:i+1]...), got, name) {
+			return true
+		}
+	}
+	return false
+}
+
+// equalsEarlier is EqualField for an intermediate state. What the samples show about a date concerns its final value,
+// so an earlier one may follow the clock even if the final one does not.
+func (m *Model) equalsEarlier(earlier, got *Entity, name string) bool {
+	return m.EqualField(earlier, got, name) ||
+		earlier.dateChangeOf(name).lead.isLike(got.dateChangeOf(name).lead, commitSlack)
 }
 
 // compareExpiries finds rows that expire in the expected run, but that this run kept for more than twice as long.
