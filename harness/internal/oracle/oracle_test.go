@@ -838,12 +838,15 @@ func TestGeneratedValueOfBlockedJob(t *testing.T) {
 		write, first, last, got string
 		passes                  bool
 	}{
-		"the grace period":          {inserted, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
-		"years instead of hours":    {inserted, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
-		"the grace period, old row": {updated, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
-		"years, old row":            {updated, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
-		"a provisional number":      {inserted, "draft 47DAY", "final 47DAY", "draft 47DAY", true},
-		"a missing number":          {inserted, "draft 47DAY", "final 47DAY", "undefined", false},
+		"the grace period":              {inserted, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
+		"years instead of hours":        {inserted, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
+		"the grace period, old row":     {updated, "DATE 03:00:00", "DATE 22:00:00", "DATE 03:00:00", true},
+		"years, old row":                {updated, "DATE 03:00:00", "DATE 22:00:00", "2028-05-05 03:00:00", false},
+		"hours instead of minutes":      {inserted, "DATE 01:15:00", "DATE 22:00:00", "DATE 16:00:00", false},
+		"cleared by the payment":        {inserted, "DATE 03:00:00", "", "DATE 03:00:00", true},
+		"years, cleared by the payment": {inserted, "DATE 03:00:00", "", "2028-05-05 03:00:00", false},
+		"a provisional number":          {inserted, "draft 47DAY", "final 47DAY", "draft 47DAY", true},
+		"a missing number":              {inserted, "draft 47DAY", "final 47DAY", "undefined", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -854,7 +857,7 @@ func TestGeneratedValueOfBlockedJob(t *testing.T) {
 			run := historyOf(t, "2026-05-05", due+fmt.Sprintf(c.write, c.got)+charge)
 			got := verdict(b.Judge(JudgedRun{History: run, RunKind: StoredError}))
 			if strings.Contains(got, "passes.value") == c.passes {
-				t.Errorf("got %q, but the run must pass: %t", got, c.passes)
+				t.Errorf("verdict = %q, want a pass: %t", got, c.passes)
 			}
 		})
 	}

@@ -162,17 +162,21 @@ func (m *Model) differences(want, got *Entity) (all []Difference) {
 // GoesThrough reports whether want ever held, in the named field, the value that got ends with.
 func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 	value := got.Final()[name]
+	// A generated value differs in each run and can't be looked up in want. It may be an earlier one if want ends
+	// empty, or if got has had fewer updates.
+	isCleared := want.Final()[name] == ""
+	isBehind := isCleared || got.ChangeCount(name) < want.ChangeCount(name)
+	mayBeEarlier := m.IsGenerated(want.Group, name) && value != "" && isBehind
+	// A lock token or a retry time with jitter can have any value. A grace period that is declared a result can't.
+	anyValueCounts := (isCleared || !want.Added) && m.Declared(want, name) != Result
 	for i, state := range want.States {
 		if state != nil && canonical(state[name]) == canonical(value) {
 			return true
 		}
-		if !m.IsGenerated(want.Group, name) || value == "" || state[name] == "" {
+		if !mayBeEarlier || state[name] == "" {
 			continue
 		}
-		// A generated value differs in each run. If want clears it, as it would a lock token, any value is an earlier
-		// one. Otherwise it must be equivalent to one: a grace period of two years does not pass for one of two days.
-		isBehind := got.ChangeCount(name) < want.ChangeCount(name)
-		if want.Final()[name] == "" || isBehind && m.equalsEarlier(want.With(want.States[:i+1]...), got, name) {
+		if anyValueCounts || m.equalsEarlier(want.With(want.States[:i+1]...), got, name) {
 			return true
 		}
 	}
@@ -180,10 +184,13 @@ func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 }
 
 // equalsEarlier is EqualField for an intermediate state. What the samples show about a date concerns its final value,
-// so an earlier one may follow the clock even if the final one does not.
+// so its tolerances don't apply.
 func (m *Model) equalsEarlier(earlier, got *Entity, name string) bool {
-	return m.EqualField(earlier, got, name) ||
-		earlier.dateChangeOf(name).lead.isLike(got.dateChangeOf(name).lead, commitSlack)
+	want, change := earlier.dateChangeOf(name), got.dateChangeOf(name)
+	if !isDate(earlier.Final()[name]) || !change.lead.isKnown() {
+		return m.EqualField(earlier, got, name)
+	}
+	return change.hasLeadOf(want) || change.hasStepOf(want)
 }
 
 // compareExpiries finds rows that expire in the expected run, but that this run kept for more than twice as long.

@@ -103,15 +103,30 @@ func (f *Entity) dateChangeOf(name string) dateChange {
 	return c
 }
 
+// daysAfter returns the time from the calendar day of other's last write to that of c's.
+func (c dateChange) daysAfter(other dateChange) time.Duration {
+	return c.lead.from.Truncate(day).Sub(other.lead.from.Truncate(day))
+}
+
+// hasLeadOf reports whether both dates lie equally far from their writes, as with now() + 30 days or current_date + 30.
+func (c dateChange) hasLeadOf(other dateChange) bool {
+	if !c.lead.isKnown() || !other.lead.isKnown() {
+		return false
+	}
+	return c.lead.isLike(other.lead, commitSlack) || c.lead.to.Sub(other.lead.to) == c.daysAfter(other)
+}
+
+// hasStepOf reports whether both dates have moved, and equally far, as with expires_at + 30 days.
+func (c dateChange) hasStepOf(other dateChange) bool {
+	return other.whole.length() != 0 && c.whole.isLike(other.whole, 0)
+}
+
 // equalDates reports whether two generated dates are equivalent. If the job extends expires_at by a month, got may
 // start from a different date than want, but must not advance by two months. The parameter more is the number of
 // updates to got minus that to want.
 func (v *variation) equalDates(want, got dateChange, more int) bool {
 	later, delay := got.lead.to.Sub(want.lead.to), got.lead.from.Sub(want.lead.from)
-	days := got.lead.from.Truncate(day).Sub(want.lead.from.Truncate(day))
-	hasSameLead := got.lead.isLike(want.lead, commitSlack) || later == days // days: as in current_date + 30
-	followsClock := want.lead.isKnown() && got.lead.isKnown() && hasSameLead
-	hasSameStep := want.whole.length() != 0 && got.whole.isLike(want.whole, 0)
+	days := got.daysAfter(want)
 	// A subscription that lapsed on March 1 and is renewed on March 10 runs until April 10, counted from now. A second
 	// renewal counts from the old value, and gives May 10. So the last step of c may match either the last step of
 	// once, or its lead over the time of the write.
@@ -122,7 +137,7 @@ func (v *variation) equalDates(want, got dateChange, more int) bool {
 	// A date derived from the clock can be later only by as much as its write was delayed.
 	isWithinDelay := later.Abs() <= delay.Abs()+day
 	switch {
-	case hasSameStep, followsClock && (v.isNearClock || !v.byStep):
+	case got.hasStepOf(want), got.hasLeadOf(want) && (v.isNearClock || !v.byStep):
 		return true
 	case v.byStep && (!v.isNearClock || got.lead.isKnown()),
 		more > 0 && isRenewed(got, want),
