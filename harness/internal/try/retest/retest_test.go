@@ -151,18 +151,23 @@ func TestAnUnfixedBugCostsOneRun(t *testing.T) {
 	}
 }
 
-func TestTheFaultThatExposedTheBugMustBeTested(t *testing.T) {
+func TestTheRunThatExposedTheBugMustBeTested(t *testing.T) {
+	const lostCharge = "stripe.pay:batch: fewer"
 	for name, c := range map[string]struct {
-		key          string
-		isImpossible bool
-		inconclusive int
+		key, kind, anomaly string
+		isImpossible       bool
+		inconclusive       int
 	}{
-		"it hit a poll instead":            {"first\n", false, 1},
-		"the fix rules it out":             {"first\n", true, 0},
-		"another fault hit a poll instead": {"second\n", false, 0},
+		"it hit a poll instead":                   {"first\n", "killed", duplicateCharge, false, 1},
+		"the fix rules it out":                    {"first\n", "killed", duplicateCharge, true, 0},
+		"another fault hit a poll instead":        {"second\n", "killed", duplicateCharge, false, 0},
+		"the job that lost its charge is refused": {"first\n", "", lostCharge, false, 1},
+		"the job that oversold is refused":        {"first\n", "", "in-stock: violated", false, 0},
 	} {
-		run := &testRun{test: &scenario.Scenario{Finding: &scenario.Finding{First: "first"}}}
-		run.addUntested(verdict.Outcome{Fault: verdict.Fault{Key: c.key}, IsImpossible: c.isImpossible})
+		s, _ := fakeSession(t, trytest.Charging(1))
+		run := &testRun{test: addTest(s, c.kind, c.anomaly), session: s, job: s.jobs[0]}
+		run.test.Finding.First = "first"
+		run.addUntested(verdict.Outcome{Fault: verdict.Fault{Key: c.key, Kind: c.kind}, IsImpossible: c.isImpossible})
 		if got := report.Count(run.result).Inconclusive; got != c.inconclusive {
 			t.Errorf("%s: %d inconclusive entries, want %d", name, got, c.inconclusive)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -182,7 +183,7 @@ func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues 
 	for _, o := range v.Outcomes() {
 		if o.IsJudged() {
 			t.injected[o.Fault.Kind]++
-		} else if o.Counts() && o.NotTested != "" {
+		} else if !o.Prompt && o.NotTested != "" {
 			t.addUntested(o)
 		}
 		for _, each := range o.Accepted {
@@ -194,17 +195,25 @@ func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues 
 	return true
 }
 
-// addUntested reports a fault whose run proves nothing. The test can't pass without the fault that exposed its bug,
-// unless the program now rules that fault out.
+// addUntested reports a run that proves nothing. The test can't pass without the run that exposed its bug, unless the
+// program now rules that out.
 func (t *testRun) addUntested(o verdict.Outcome) {
-	if o.IsImpossible || strings.TrimSpace(o.Fault.Key) != t.test.Finding.First {
-		t.note("not tested: " + o.NotTested)
-		return
+	key := strings.TrimSpace(o.Fault.Key)
+	isFirst := t.test.Finding.First == key || t.test.Finding.First == t.conceal(key)
+	isRuledOut := o.IsImpossible
+	if o.Fault.Kind == "" {
+		// Refusing the second of two jobs fixes an oversold seat, but not a charge that this job has lost.
+		isLoss := func(c compare.Class) bool { return c.Direction == compare.Fewer }
+		isRuledOut = !slices.ContainsFunc(regression.ClassesOf(t.test.Finding), isLoss)
 	}
-	t.add(report.Entry{
-		Kind: report.Inconclusive, Text: "the fault that exposed this bug is not tested: " + o.NotTested,
-		Context: []string{"If the other faults are enough, remove `first` from this test"},
-	})
+	if isFirst && !isRuledOut {
+		t.add(report.Entry{
+			Kind: report.Inconclusive, Text: "the run that exposed this bug is not tested: " + o.NotTested,
+			Context: []string{"If that is intended, and the other runs are enough, remove `first` from this test"},
+		})
+	} else if isFirst || o.Counts() {
+		t.note("not tested: " + o.NotTested)
+	}
 }
 
 // isOwn reports whether an anomaly is about one of the test's subjects, in any direction. A test of a passing run lists
