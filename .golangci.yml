@@ -19,12 +19,19 @@ linters:
           allow: [lostreply/harness/internal/store/all]
           deny: [pkg: lostreply/harness/internal/store/]
         below-the-runner:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{try,search,runner,doctor}}/**"]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,search,planner,runner,doctor}}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/try,
-                 pkg: lostreply/fakes]
-        below-try:
+                 pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
+        below-the-planner:
           files: ["${config-path}/harness/internal/runner/**"]
-          deny: [pkg: lostreply/harness/internal/try, pkg: lostreply/harness/internal/search]
+          deny: [pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search]
+        below-the-search:
+          files: ["${config-path}/harness/internal/{planner,try}/**"]
+          deny: [pkg: lostreply/harness/internal/search]
+        without-try: # So a search reaches neither try nor the oracle, not even through another package.
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,oracle}}/**"]
+          deny: [pkg: lostreply/harness/internal/try, pkg: lostreply/harness/internal/oracle,
+                 pkg: lostreply/harness/internal/suite, pkg: lostreply/harness/cli]
         below-the-servers:
           files: ["${config-path}/harness/internal/{sandbox,cache,report}/**"]
           deny: [pkg: lostreply/harness/internal/store, pkg: lostreply/harness/internal/proxy, pkg: lostreply/harness/internal/variant]

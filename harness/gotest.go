@@ -12,8 +12,7 @@ import (
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox"
-	"lostreply/harness/internal/search"
-	"lostreply/harness/internal/try/retest"
+	"lostreply/harness/internal/suite"
 	"lostreply/harness/scenario"
 )
 
@@ -39,18 +38,18 @@ func Main(m *testing.M) {
 // with -count=1.
 func Run(t *testing.T, paths ...string) {
 	t.Helper()
-	suite, err := scenario.Load(step.All(), paths...)
+	loaded, err := scenario.Load(step.All(), paths...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(suite.Scenarios) == 0 {
+	if len(loaded.Scenarios) == 0 {
 		t.Fatalf("%v in %s", scenario.ErrNothingSelected, strings.Join(paths, ", "))
 	}
-	if err := openProgramFiles(suite.Systems); err != nil {
+	if err := openProgramFiles(loaded.Systems); err != nil {
 		t.Fatal(err)
 	}
 	shared, err := prepare.Open(prepare.Options{
-		Effects: retest.HasSavedTests(suite.Scenarios),
+		Effects: suite.HasSavedTests(loaded.Scenarios),
 		Log:     func(line string) { t.Log(line) },
 	})
 	if err != nil {
@@ -61,10 +60,10 @@ func Run(t *testing.T, paths ...string) {
 			t.Error(err)
 		}
 	})
-	tests := retest.NewSuite(t.Context(), shared, suite.Scenarios, search.Options{})
+	tests := suite.New(t.Context(), shared, loaded.Scenarios, suite.Options{})
 	t.Cleanup(tests.Close)
-	ambiguous := ambiguousNames(suite.Scenarios)
-	for _, s := range suite.Scenarios {
+	ambiguous := ambiguousNames(loaded.Scenarios)
+	for _, s := range loaded.Scenarios {
 		name := s.Name()
 		if ambiguous[name] {
 			name = s.System.Name.Value + "." + name

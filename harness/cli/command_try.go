@@ -28,7 +28,7 @@ type tryCommand struct {
 	Base        string        `help:"The base branch or commit of your change. Injection points that the change affects are tested first, and must fit within --time. Default: origin/main or similar." placeholder:"REF"`
 	Only        []string      `help:"Inject only these kinds of faults, such as killed,race. See docs/reference/FAULTS.md." placeholder:"KIND"`
 	Skip        []string      `help:"Skip these kinds of faults." placeholder:"KIND"`
-	Parallel    int           `help:"Execute N runs concurrently. Default: one per CPU core, limited by memory." placeholder:"N"`
+	Parallel    int           `help:"Execute N runs concurrently. Default: by cores and memory." placeholder:"N"`
 	Shard       string        `help:"Split the faults into N shards, and inject only shard I, such as 1/3. Give each shard its own --out, and merge them with join." placeholder:"I/N"`
 	Verbose     bool          `short:"v" help:"List the faults before injecting them. At the end, show where the time went, the trace of each question, and what was not tested."`
 	JSON        bool          `name:"json" help:"Print the findings as JSON."`

@@ -25,7 +25,7 @@ type variantsCommand struct {
 	Match    string   `name:"run" help:"Only variants whose SYSTEM/NAME matches this regular expression." placeholder:"REGEX"`
 	Tag      []string `help:"Only scenarios with one of these tags, and the variants that they catch." placeholder:"TAG"`
 	Full     bool     `help:"Run all scenarios against each variant, not only those that it names. This finds every check that catches it, and obsolete entries in unfailed.yaml."`
-	Parallel int      `help:"Run N scenarios concurrently. Default: two per CPU core." placeholder:"N"`
+	Parallel int      `help:"Run N scenarios concurrently. Default: by cores and memory." placeholder:"N"`
 	Out      string   `help:"Also write the table to variants.html in this directory." placeholder:"DIR" type:"path"`
 }
 
@@ -41,7 +41,7 @@ func (c *variantsCommand) Run(ctx context.Context) error {
 		return err
 	}
 	run := &variantsRun{plan: plan, tally: mutation.Tally{}, table: mutation.NewTable(os.Stdout, plan.variants)}
-	err = run.run(ctx, parallelOrDefault(c.Parallel))
+	err = run.run(ctx, c.Parallel)
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}

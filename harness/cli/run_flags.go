@@ -18,7 +18,7 @@ import (
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/store/all"
-	"lostreply/harness/internal/try/retest"
+	"lostreply/harness/internal/suite"
 	"lostreply/harness/internal/variant/build"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -26,7 +26,7 @@ import (
 
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
-	Parallel    int    `help:"Run N scenarios, or faults of a search, concurrently. Default: two per CPU core." placeholder:"N"`
+	Parallel    int    `help:"Run N scenarios, or faults of a search, concurrently. Default: by cores and memory." placeholder:"N"`
 	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations directory." placeholder:"NAME"`
 	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
 	Fresh       bool   `help:"Repeat the setup instead of using its cached result."`
@@ -44,10 +44,9 @@ func (f *runFlags) rerun() report.Rerun {
 func (f *runFlags) runScenarios(
 	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
-	parallel := parallelOrDefault(f.Parallel)
 	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults,
-		Effects: f.saveResults || retest.HasSavedTests(chosen.scenarios),
+		Effects: f.saveResults || suite.HasSavedTests(chosen.scenarios),
 		Log:     logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outDir,
 	})
 	if err != nil {
@@ -64,16 +63,17 @@ func (f *runFlags) runScenarios(
 	view := &overview{total: len(chosen.scenarios)}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	options := search.Options{Parallel: f.Parallel, FailFast: f.failFast, Progress: view.updateSearch}
-	suite := retest.NewSuite(running, shared, chosen.scenarios, options)
+	tests := suite.New(running, shared, chosen.scenarios, suite.Options{
+		Parallel: f.Parallel, Options: search.Options{FailFast: f.failFast, Progress: view.updateSearch},
+	})
 	onProgress := func(s *scenario.Scenario, result *report.Result) {
 		view.update(s, result)
 		if f.failFast && result != nil && result.Verdict == check.Fail {
 			stop()
 		}
 	}
-	reported = runner.RunScenarios(running, chosen.scenarios, parallel, suite.Run, onProgress, onResult)
-	suite.Close()
+	reported = runner.RunScenarios(running, chosen.scenarios, scenariosAtOnce(f.Parallel), tests.Run, onProgress, onResult)
+	tests.Close()
 	progress.show("")
 	if f.Keep {
 		waitForInterrupt(ctx, shared)
@@ -113,7 +113,9 @@ func checkParallel(parallel int) error {
 	return nil
 }
 
-func parallelOrDefault(parallel int) int { return cmp.Or(parallel, 2*runtime.NumCPU()) }
+// scenariosAtOnce returns how many scenarios are in progress at once. That is enough to use up the limit on runs, which
+// runner.Limiter enforces.
+func scenariosAtOnce(parallel int) int { return cmp.Or(parallel, 2*runtime.NumCPU()) }
 
 func logToStderr(line string) { fmt.Fprintln(os.Stderr, line) }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/variant/mutation"
@@ -110,8 +111,8 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 // startBatches builds as many batches at once as there are cores, and runs each batch when it is built.
 func startBatches(ctx context.Context, shared *prepare.Shared, batches []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
-	slots := make(chan struct{}, parallel)
-	scenarios := search.NewRunner(shared, search.Options{Parallel: parallel, OnlyVerdicts: true})
+	slots := make(chan struct{}, scenariosAtOnce(parallel))
+	scenarios := search.NewRunner(shared, runner.NewLimiter(parallel, runtime.GOMAXPROCS(0)), search.Options{OnlyVerdicts: true})
 	for _, b := range batches {
 		building <- struct{}{}
 		started := realtime.Now()

@@ -117,3 +117,6 @@ func IsServing(op, call *Operation) bool {
 // ClientTimeout is how long lostreply waits for the reply to a client's request, or to a webhook. Real senders of
 // webhooks wait between 5 and 30 s.
 const ClientTimeout = 30 * time.Second
+
+// Downtime is how long, in virtual time, a program stays down after it is killed during a call.
+const Downtime = 15 * time.Minute

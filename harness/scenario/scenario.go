@@ -102,6 +102,8 @@ type Step struct {
 	At     yaml.Position
 	Kind   string
 	Action Action
+	// IsOfWorkload is true for a step that every run of a search executes, as opposed to a step of its fault.
+	IsOfWorkload bool
 }
 
 // Action is the validation interface of a step. The implementations are in package step, which imports this package, so

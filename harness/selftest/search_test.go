@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
 
@@ -21,12 +21,12 @@ func TestEachRunOfASearchIsAValidScenario(t *testing.T) {
 		if baseline.Verdict != check.Pass {
 			t.Fatalf("%s: %s%s", file, baseline.Skipped, strings.Join(report.ShortReport(baseline), "\n"))
 		}
-		faults := plan.NewSearch(workload, baseline.History).Applicable()
+		faults := plan.New(workload, baseline.History).Faults()
 		for _, reversed := range workload.Reversals() {
 			faults = append(faults, reversed.Reversal())
 		}
 		for _, fault := range faults {
-			text := scenario.Print(s.WithSteps(fault.SearchSteps(), s.Expect), s.Secrets())
+			text := scenario.Print(s.WithSteps(fault.Steps(), s.Expect), s.Secrets())
 			if _, err := scenario.LoadText(step.All(), s.File, []byte(text), s.System); err != nil {
 				t.Errorf("%s, %s: %v\n%s", file, fault, err, text)
 			}

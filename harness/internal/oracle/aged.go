@@ -25,7 +25,7 @@ func (b *Model) Aged() string {
 			// An expired subscription is renewed from the current date instead of from its expiry date.
 			movesFutureDate := func(f *compare.Entity) bool {
 				isMoved := !f.Added && !f.IsWriteTime(name) && f.ChangeCount(name) > 0
-				return isMoved && compare.DateOf(f.States[0][name]).After(b.Baseline.Start)
+				return isMoved && history.DateOf(f.States[0][name]).After(b.Baseline.Start)
 			}
 			hasOtherStep := !b.MovesByStep(group, name) &&
 				slices.ContainsFunc(b.BaselineState.Groups[group], movesFutureDate)
@@ -43,9 +43,9 @@ func (b *Model) Aged() string {
 func plainValues(e *compare.FinalState, group, name string) (plain []string) {
 	for _, f := range e.Remaining(group) {
 		value := f.Final()[name]
-		_, isNumber := compare.Number(value)
+		_, isNumber := history.Number(value)
 		isOneWord := !history.HasDigit(value) && !strings.Contains(value, " ")
-		if compare.DateOf(value).IsZero() && (isNumber || isOneWord) {
+		if history.DateOf(value).IsZero() && (isNumber || isOneWord) {
 			plain = append(plain, value)
 		}
 	}

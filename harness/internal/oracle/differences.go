@@ -291,8 +291,8 @@ func (c *comparison) fieldDetail(want, got *compare.Entity, name string) Detail 
 	case !want.Added && got.ChangeCount(name) == 0:
 		return unchanged{detail.name}
 	}
-	_, isNumber := compare.Number(wanted)
-	detail.want, detail.isExample = excerptOf(wanted), compare.DateOf(wanted).IsZero() && !isNumber
+	_, isNumber := history.Number(wanted)
+	detail.want, detail.isExample = excerptOf(wanted), history.DateOf(wanted).IsZero() && !isNumber
 	return detail
 }
 
@@ -322,7 +322,7 @@ func (c *comparison) findKindOfField(e *entry) {
 	case isEarlier:
 		e.Kind = Lost
 	default:
-		_, isNumber := compare.Number(wanted)
+		_, isNumber := history.Number(wanted)
 		isOtherText := !isGenerated || value == "" || wanted == ""
 		e.isNew = isState || !isNumber && isOtherText
 	}

@@ -37,7 +37,7 @@ type Expectation struct {
 func (e Expectation) SumOf(records []*compare.Entity) string {
 	total := 0.0
 	for _, r := range e.Matching(records) {
-		value, _ := compare.Number(r.Final()[e.Summed])
+		value, _ := history.Number(r.Final()[e.Summed])
 		total = total + value
 	}
 	return compare.NumberText(total)
@@ -74,7 +74,7 @@ var unlikeWords = regexp.MustCompile(`\d|[a-z][A-Z]`)
 func (b *Model) isRepeatable(r *compare.Entity, name string) bool {
 	const shortestID = 8
 	value := r.Final()[name]
-	_, isNumber := compare.Number(value)
+	_, isNumber := history.Number(value)
 	looksLikeID := len(value) >= shortestID && !isNumber && unlikeWords.MatchString(value)
 	mayBeID := looksLikeID && !strings.Contains(b.Job, value)
 	return !b.IsGenerated(r.Group, name) && (!b.oneSetup || !mayBeID)
@@ -132,7 +132,7 @@ func (c *comparison) expect(want, got *compare.Entity, name string) Expectation 
 		if name != compare.Whole {
 			few = compare.State{name: r.Final()[name]}
 		}
-		day := compare.DateOf(few[name]).Format(time.DateOnly)
+		day := history.DateOf(few[name]).Format(time.DateOnly)
 		if c.IsGenerated(r.Group, name) && strings.HasPrefix(few[name], day) {
 			choices = append(choices, compare.State{name: day + "*"}) // the time of day differs in each run
 		}

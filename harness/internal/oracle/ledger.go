@@ -107,7 +107,7 @@ func (c *comparison) readAsLedger(
 			if name == amount || c.Declared(f, name) != "" {
 				continue
 			}
-			_, isNumber := compare.Number(f.Final()[name])
+			_, isNumber := history.Number(f.Final()[name])
 			isNew := !slices.ContainsFunc(known, func(like *compare.Entity) bool { return c.EqualField(like, f, name) })
 			mayBeBalance := isNumber && !c.IsGenerated(f.Group, name) && f.Final()[name] != f.ID
 			switch {

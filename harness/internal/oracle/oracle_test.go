@@ -32,7 +32,7 @@ import (
 func historyOf(t *testing.T, date, script string) history.History {
 	t.Helper()
 	s := scribe{t: t, values: map[string]any{}, worker: history.WorkerID{Worker: "worker", Incarnation: 1}}
-	s.Start = compare.DateOf(date).Add(time.Hour)
+	s.Start = history.DateOf(date).Add(time.Hour)
 	s.Workers = []history.Worker{
 		{WorkerID: history.WorkerID{Worker: "job", Incarnation: 1}, Program: "job"},
 		{WorkerID: s.worker, Program: "worker"},

@@ -3,7 +3,6 @@ package oracle
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/compare"
@@ -81,9 +80,6 @@ func (b *Model) judgeStoppedClient(run JudgedRun, end *compare.FinalState) Judge
 	return askInstead(j, name, AboutAbandoned, route)
 }
 
-// Downtime is how long, in virtual time, a program stays down after it is killed during a call.
-const Downtime = 15 * time.Minute
-
 // lateFailure returns a request whose last retry came after the Downtime and failed, and its counterpart in the
 // baseline. Both are nil if there is none.
 func (b *Model) lateFailure(h history.History) (late, like *clientRequest) {
@@ -91,7 +87,7 @@ func (b *Model) lateFailure(h history.History) (late, like *clientRequest) {
 	for i, like := range b.counterparts(requests, b.requestsOf(b.Baseline)) {
 		s := &requests[i]
 		hasFailed := !s.seemsDone() && s.status() > 0
-		isLate := s.last().Request.Time-s.attempts[0].Request.Time >= Downtime
+		isLate := s.last().Request.Time-s.attempts[0].Request.Time >= history.Downtime
 		hasOtherStatus := like != nil && s.status() != like.status()
 		if hasFailed && isLate && hasOtherStatus {
 			return s, like

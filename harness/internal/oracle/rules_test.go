@@ -166,7 +166,7 @@ func TestDates(t *testing.T) {
 		"a month from a fixed date":   {first: longAgo, next: func(old, _ time.Time) time.Time { return month(old) }, twice: "plans.until?"},
 		"a month from now":            {first: now, next: func(_, now time.Time) time.Time { return month(now) }},
 		"30 days from today":          {first: today, next: func(_, now time.Time) time.Time { return today(now).AddDate(0, 0, 30) }},
-		"a lease as long as the wait": {first: now, next: func(_, now time.Time) time.Time { return now.Add(Downtime) }},
+		"a lease as long as the wait": {first: now, next: func(_, now time.Time) time.Time { return now.Add(history.Downtime) }},
 		"a month from whichever is later": {first: longAgo, twice: "plans.until?", next: func(old, now time.Time) time.Time {
 			return month(slices.MaxFunc([]time.Time{old, now}, time.Time.Compare))
 		}},
@@ -200,10 +200,10 @@ func TestDates(t *testing.T) {
 				},
 			},
 		)
-		if got := fates(model.Judge(JudgedRun{History: run(start, Downtime)})); got != "" {
+		if got := fates(model.Judge(JudgedRun{History: run(start, history.Downtime)})); got != "" {
 			t.Errorf("%s, late: got %q", name, got)
 		}
-		if got := fates(model.Judge(JudgedRun{History: run(start, 0, Downtime)})); got != c.twice {
+		if got := fates(model.Judge(JudgedRun{History: run(start, 0, history.Downtime)})); got != c.twice {
 			t.Errorf("%s, twice: got %q, want %q", name, got, c.twice)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/runner/timeline"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/realtime"
@@ -29,6 +30,8 @@ type Hooks struct {
 	End func(ctx context.Context, fx *fixture.Fixture) error
 	// Step is called before each step. It may be nil.
 	Step func(scenario.Step)
+	// Needed is called after the last step, with the peak resource usage of the programs. It may be nil.
+	Needed func(timeline.Needs)
 	// StoreFailed is called if the run is inconclusive because a store's server failed. It may be nil.
 	StoreFailed func(error)
 	// KeepSecrets disables the redaction of environment variable values in the result. The caller must then redact
@@ -100,6 +103,9 @@ func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Res
 	ctx, err := fx.StartSidecars(ctx)
 	if err == nil {
 		(&execution{fx: fx, result: r, hooks: hooks}).run(ctx)
+		if hooks.Needed != nil {
+			hooks.Needed(fx.Time.Needs())
+		}
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}

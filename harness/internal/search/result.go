@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -45,7 +45,7 @@ func (x *search) result(ctx context.Context) report.Result {
 	x.trials = slices.DeleteFunc(x.trials, func(t *trial) bool { return t.isImpossible })
 	result := x.newResult()
 	for _, t := range x.trials {
-		fault := report.SearchedFault{Kind: t.Name, Text: describe(t), Outcome: t.outcome, Why: reasonOf(t)}
+		fault := report.SearchedFault{Kind: t.Name, Text: t.String(), Outcome: t.outcome, Why: reasonOf(t)}
 		for id := range t.failures {
 			fault.Failed = append(fault.Failed, id.title)
 		}
@@ -130,21 +130,13 @@ func (x *search) addFailures(result *report.Result) map[int]*trial {
 
 // causeOf describes the faults under which an entry does not pass.
 func causeOf(trials []*trial) *report.Cause {
-	cause := &report.Cause{Kind: trials[0].Name, Text: describe(trials[0]), Count: len(trials)}
+	cause := &report.Cause{Kind: trials[0].Name, Text: trials[0].String(), Count: len(trials)}
 	for _, t := range trials {
 		if !slices.Contains(cause.Kinds, t.Name) {
 			cause.Kinds = append(cause.Kinds, t.Name)
 		}
 	}
 	return cause
-}
-
-// describe names a fault and its injection point, such as "worker, at POST /charges: lost reply".
-func describe(t *trial) string {
-	if t.Site() == "" {
-		return t.Description
-	}
-	return t.String()
 }
 
 // reasonOf says why a fault was not injected, or why its run is inconclusive. It is empty for other outcomes.
@@ -163,7 +155,7 @@ func (x *search) explain(ctx context.Context, result *report.Result, shown map[i
 		if stories[t] == nil {
 			stories[t] = &report.Reproduction{
 				Story:    x.storyOf(*t.result, x.sourceLines(ctx, t)),
-				Scenario: x.print(t.SearchSteps(), describe(t)),
+				Scenario: x.print(t.Steps(), t.String()),
 			}
 		}
 		result.Entries[at].Cause.SetStory(stories[t].Story)
@@ -215,7 +207,7 @@ func (x *search) gaps() (entries []report.Entry) {
 				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
 		case len(own) > 0 && !slices.ContainsFunc(own, isInjected):
 			add("no fault of the kind "+kind+" could be injected",
-				describe(own[0]), reasonOf(own[0]), "to search without it, add it to faults: {skip: [...]}")
+				own[0].String(), reasonOf(own[0]), "to search without it, add it to faults: {skip: [...]}")
 		}
 	}
 	for _, race := range plan.WorkloadOf(x.scenario).Races() {
@@ -279,7 +271,7 @@ func (x *search) notes() []string {
 	missed := x.with(report.FaultNotInjected)
 	for _, t := range missed[:min(shown, len(missed))] {
 		why, _, _ := strings.Cut(reasonOf(t), ";")
-		notes = append(notes, "not injected: "+describe(t)+" ("+why+")")
+		notes = append(notes, "not injected: "+t.String()+" ("+why+")")
 	}
 	if len(missed) > shown {
 		notes = append(notes, fmt.Sprintf("not injected: %d more, which -v lists", len(missed)-shown))

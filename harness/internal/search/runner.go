@@ -1,15 +1,13 @@
 // Package search runs scenarios, and among them those with the key `faults`. Such a scenario runs once without a fault,
 // and then once for each fault that package plan finds in that run. Only the scenario's own checks judge the runs.
 //
-//   - runner.go limits how many runs execute at once, and search.go executes those of one search.
+//   - runner.go runs any scenario, and search.go executes the runs of one search.
 //   - result.go merges their results into one, and story.go explains a failing run.
 //   - later.go finds out whether an ordinary scenario has only checked too early.
 package search
 
 import (
-	"cmp"
 	"context"
-	"runtime"
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -19,8 +17,6 @@ import (
 
 // Options configure a Runner.
 type Options struct {
-	// Parallel limits the concurrent runs of all scenarios together. 0 stands for two per CPU core.
-	Parallel int
 	// FailFast ends a search at its first failing fault.
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
@@ -34,16 +30,12 @@ type Options struct {
 type Runner struct {
 	shared  *prepare.Shared
 	options Options
-	slots   chan struct{}
+	limiter *runner.Limiter
 }
 
 // NewRunner returns a runner whose runs use the given servers and builds.
-func NewRunner(shared *prepare.Shared, options Options) *Runner {
-	return &Runner{
-		shared:  shared,
-		options: options,
-		slots:   make(chan struct{}, cmp.Or(options.Parallel, 2*runtime.NumCPU())),
-	}
+func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options) *Runner {
+	return &Runner{shared: shared, limiter: limiter, options: options}
 }
 
 // Run executes a scenario that has steps, and returns its result. If ctx ends, a search reports the failures that it
@@ -59,13 +51,9 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) report.Result {
 	return result
 }
 
-// acquire waits until a further run may begin. The caller must call release when that has ended.
-func (r *Runner) acquire() (release func()) {
-	r.slots <- struct{}{}
-	return func() { <-r.slots }
-}
-
+// runOnce executes one run as soon as the limiter allows it, and tells the limiter what the run has needed.
 func (r *Runner) runOnce(ctx context.Context, s *scenario.Scenario, hooks runner.Hooks) report.Result {
-	defer r.acquire()()
+	defer r.limiter.Acquire()()
+	hooks.Needed = r.limiter.Note
 	return runner.RunScenario(ctx, r.shared, s, hooks)
 }

@@ -16,7 +16,7 @@ import (
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox/secret"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -120,19 +120,19 @@ func isCheckOf(invariant string, s scenario.Step) bool {
 
 // injectAll plans the faults, and runs them.
 func (x *search) injectAll(ctx context.Context, workload *plan.Workload) {
-	pl := plan.NewSearch(workload, x.baseline.History)
-	faults := pl.Applicable()
+	pl := plan.New(workload, x.baseline.History)
+	faults := pl.Faults()
 	x.omitted = pl.Omitted()
 	for _, reversed := range workload.Reversals() {
 		t := &trial{Planned: reversed.Reversal()}
 		x.trials = append(x.trials, t)
-		release := x.acquire()
+		release := x.limiter.Acquire()
 		x.run(ctx, t)
 		release()
 		if t.outcome == report.FaultPassed || t.outcome == report.FaultFailed {
 			faults = append(
 				faults,
-				plan.NewSearch(reversed, reversed.WithoutInjection(t.result.History)).Applicable()...)
+				plan.New(reversed, reversed.WithoutInjection(t.result.History)).Faults()...)
 		}
 	}
 	done := len(x.trials)
@@ -154,7 +154,7 @@ func (x *search) runFrom(ctx context.Context, first int) {
 	}
 	progress()
 	for _, t := range x.trials[first:] {
-		release := x.acquire()
+		release := x.limiter.Acquire()
 		if ctx.Err() != nil || x.options.FailFast && x.hasFailure() {
 			release()
 			break
@@ -226,7 +226,7 @@ func (x *search) hasFailedBefore(own *trial, at yaml.Position, title string) boo
 
 // judge executes the run of a fault, for the trial own.
 func (x *search) judge(ctx context.Context, fault plan.Planned, own *trial) trial {
-	s := x.scenarioOf(fault.SearchSteps())
+	s := x.scenarioOf(fault.Steps())
 	settleOf(s).HasFailed = func(at yaml.Position, title string) bool { return x.hasFailedBefore(own, at, title) }
 	result := runner.RunScenario(ctx, x.shared, s, runner.Hooks{KeepSecrets: true})
 	t := trial{Planned: fault, result: &result, outcome: report.FaultPassed}

@@ -9,12 +9,13 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -45,7 +46,7 @@ func (x *search) sourceLines(ctx context.Context, t *trial) source.Lines {
 	if !x.canLocate.Load() || x.options.OnlyVerdicts || ctx.Err() != nil {
 		return nil
 	}
-	locator, s := &source.Locator{}, x.scenarioOf(t.SearchSteps())
+	locator, s := &source.Locator{}, x.scenarioOf(t.Steps())
 	settleOf(s).HasFailed = func(yaml.Position, string) bool { return true }
 	again := x.runOnce(ctx, s, runner.Hooks{
 		KeepSecrets: true,
@@ -81,7 +82,7 @@ func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
 	for _, e := range h.Effects {
 		matters[e.Operation] = true
 	}
-	for _, each := range plan.ChangesOf(whole, plan.Heartbeats{}) {
+	for _, each := range planner.ChangesOf(whole, planner.Heartbeats{}) {
 		seen[each.Shape]++
 		if _, isKnown := matters[each.ID]; !isKnown && each.Kind == history.Query && seen[each.Shape] > repeatsShown {
 			matters[each.ID] = false

@@ -3,6 +3,7 @@ package try
 import (
 	"context"
 
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
@@ -64,7 +65,7 @@ func NewReplay(last *saved.Session) (*Replay, error) {
 	options.Parallel, options.Log, options.Show = replayCores, func(string) {}, func(string) {}
 	s := &session{
 		setting: config.NewSetting(options, system),
-		runner:  runs.NewRunner(nil, replayCores, replayCores),
+		runner:  runs.NewRunner(nil, runner.NewLimiter(replayCores, replayCores)),
 		last:    last,
 	}
 	s.setting.IsRejudging = true

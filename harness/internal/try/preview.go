@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/plan"
@@ -84,7 +85,7 @@ func previewOf(job baseline.Job, e oracle.CalibrationData) render.Preview {
 
 // summarizeActions describes a job's calls, state transitions and written tables, for render.Preview.Does.
 func summarizeActions(job baseline.Job, pl *plan.Plan) (does []string) {
-	own, model := plan.AfterPreparation(pl.Baseline()), oracle.Learn(pl.Calibration)
+	own, model := planner.AfterPreparation(pl.Baseline()), oracle.Learn(pl.Calibration)
 	add := func(text string) {
 		if text = job.Setting.System.Conceal(text); !slices.Contains(does, text) {
 			does = append(does, text)

@@ -24,11 +24,12 @@ import (
 	"runtime"
 	"sync"
 
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/inject"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/regression"
 	"lostreply/harness/internal/try/render"
@@ -135,7 +136,7 @@ func newSession(ctx context.Context, shared *prepare.Shared, system *project.Sys
 	s := &session{
 		setting: config.NewSetting(o, system),
 		shared:  shared,
-		runner:  runs.NewRunner(shared, o.Parallel, runtime.GOMAXPROCS(0)),
+		runner:  runs.NewRunner(shared, runner.NewLimiter(o.Parallel, runtime.GOMAXPROCS(0))),
 	}
 	if shared.WhyRealClock(ctx) == "" {
 		s.setting.UseVirtualClock()
@@ -162,7 +163,7 @@ func (s *session) currentStamp(ctx context.Context) saved.Stamp {
 		Commands:     saved.CommandsOf(s.setting.System, realtime.Now()),
 		System:       s.setting.System.Checksum(),
 		ServiceFiles: s.setting.System.ServiceFilesChecksum(),
-		SkipsStripe:  s.setting.Options.Skips(plan.Stripe),
+		SkipsStripe:  s.setting.Options.Skips(planner.Stripe),
 	}
 }
 

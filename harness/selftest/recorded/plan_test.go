@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/verdict"
 )
@@ -49,7 +50,7 @@ func TestPlans(t *testing.T) {
 	if !isWhole {
 		return
 	}
-	for i, row := range plan.Faults {
+	for i, row := range planner.Faults {
 		if !isUsed[i] && row.IsOfTry() {
 			t.Errorf("no plan has the fault %s (%s). Add a case for it to ../testdata/bench/short",
 				row.Name, row.Description)
@@ -72,7 +73,7 @@ func TestDefaultPlans(t *testing.T) {
 			}
 			for _, pl := range replayIn(t, project, filepath.Join("testdata", c.BaselinesFile())).Plans() {
 				for _, p := range slices.Concat(pl.FaultFreeRuns(), pl.Applicable()) {
-					isPlanned[p.Key()] = isPlanned[p.Key()] || p.Round != plan.Extra
+					isPlanned[p.Key()] = isPlanned[p.Key()] || p.Round != planner.Extra
 				}
 			}
 			v := recordingOf(t, c, false).verdict
@@ -93,7 +94,7 @@ func TestDefaultPlans(t *testing.T) {
 func describePlan(pl *plan.Plan) string {
 	var text strings.Builder
 	all := pl.Applicable()
-	byDefault := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Round == plan.Extra })
+	byDefault := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Round == planner.Extra })
 	fmt.Fprintf(&text, "JOB %s: %d of %d faults\n", pl.Job.Name, len(byDefault), len(all))
 	for _, p := range pl.FaultFreeRuns() {
 		fmt.Fprintf(&text, "%-18s %s\n", "(none)", p)

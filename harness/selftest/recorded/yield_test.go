@@ -7,16 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/verdict"
 )
 
 // rowOf returns the row of the fault table that a run injected: see plan.Planned.Key.
-func rowOf(o verdict.Outcome) plan.FaultID {
+func rowOf(o verdict.Outcome) planner.FaultID {
 	if o.Fault.Follows != "" {
 		return "next-job"
 	}
-	return plan.FaultID(o.Fault.Key[:strings.IndexAny(o.Fault.Key+" ", " (\n")])
+	return planner.FaultID(o.Fault.Key[:strings.IndexAny(o.Fault.Key+" ", " (\n")])
 }
 
 // TestYield measures how many bugs each row of the fault table adds to the first round, per run on a broken program. A
@@ -24,7 +24,7 @@ func rowOf(o verdict.Outcome) plan.FaultID {
 func TestYield(t *testing.T) {
 	requireAll(t)
 	t.Parallel()
-	runs, bugs := map[plan.FaultID]int{}, map[plan.FaultID]float64{}
+	runs, bugs := map[planner.FaultID]int{}, map[planner.FaultID]float64{}
 	for _, c := range allCases(t) {
 		if !c.IsRecorded() || c.Finds(false) == Nothing {
 			continue
@@ -34,7 +34,7 @@ func TestYield(t *testing.T) {
 			runs[rowOf(o)]++
 		}
 		for _, f := range v.Findings() {
-			rows, isFoundEarly := map[plan.FaultID]bool{}, false
+			rows, isFoundEarly := map[planner.FaultID]bool{}, false
 			for _, o := range f.Runs {
 				rows[rowOf(o)] = true
 				isFoundEarly = isFoundEarly || o.Fault.Kind == "" || rowOf(o).IsInFirstRound()
@@ -47,12 +47,12 @@ func TestYield(t *testing.T) {
 		}
 	}
 	const prior = 10 // fruitless runs added to each row, so that one case written for a row does not put it first
-	yield := func(f plan.Fault) float64 { return 100 * bugs[f.FaultID] / float64(runs[f.FaultID]+prior) }
+	yield := func(f planner.Fault) float64 { return 100 * bugs[f.FaultID] / float64(runs[f.FaultID]+prior) }
 	rows := slices.DeleteFunc(
-		slices.Clone(plan.Faults),
-		func(f plan.Fault) bool { return f.FaultID.IsInFirstRound() || !f.IsOfTry() },
+		slices.Clone(planner.Faults),
+		func(f planner.Fault) bool { return f.FaultID.IsInFirstRound() || !f.IsOfTry() },
 	)
-	slices.SortStableFunc(rows, func(a, b plan.Fault) int {
+	slices.SortStableFunc(rows, func(a, b planner.Fault) int {
 		return cmp.Or(cmp.Compare(yield(b), yield(a)), runs[a.FaultID]-runs[b.FaultID])
 	})
 	text := fmt.Sprintf("%-30s %5s %5s %7s\n", "fault", "runs", "bugs", "yield %")

@@ -18,9 +18,6 @@ type Amounts struct {
 	values map[float64]bool
 }
 
-// smallestAmount is the smallest integer that can be an amount. Smaller ones are usually counts or flags.
-const smallestAmount = 10
-
 func amountsOf(m *compare.Model) Amounts {
 	a := Amounts{model: m, values: map[float64]bool{}}
 	entities := slices.Concat(m.OfJob(m.BaselineState), items.Filter(m.BaselineState.All, isBill))
@@ -42,7 +39,7 @@ func amountsOf(m *compare.Model) Amounts {
 		}
 	}
 	for _, f := range entities {
-		if id, isNumber := compare.Number(f.ID); isNumber && f.Kind == history.RowEffect {
+		if id, isNumber := history.Number(f.ID); isNumber && f.Kind == history.RowEffect {
 			delete(a.values, id)
 		}
 	}
@@ -66,15 +63,14 @@ func (a Amounts) AmountIn(f *compare.Entity, name string) float64 {
 	if f.Final() == nil {
 		f = f.With(f.States[0])
 	}
-	value, isNumber := compare.Number(f.Final()[name])
+	value, isNumber := history.Number(f.Final()[name])
 	if f.ChangeCount(name) > 0 {
-		first, _ := compare.Number(f.States[0][name])
+		first, _ := history.Number(f.States[0][name])
 		value -= first
 	}
 	value = math.Round(math.Abs(value)*1e6) / 1e6
 	isID := a.model.IsGenerated(f.Group, name) || f.Final()[name] == f.ID
-	isCount := strings.HasSuffix(name, "length") || value < smallestAmount && value == math.Trunc(value)
-	if !isNumber || isID || isCount {
+	if !isNumber || isID || history.IsCount(name, value) {
 		return 0
 	}
 	return value
@@ -82,7 +78,7 @@ func (a Amounts) AmountIn(f *compare.Entity, name string) float64 {
 
 // IsAmount reports whether text is one of the job's amounts, in major or minor units (49.00 or 4900).
 func (a Amounts) IsAmount(text string) bool {
-	value, _ := compare.Number(strings.TrimPrefix(text, "-"))
+	value, _ := history.Number(strings.TrimPrefix(text, "-"))
 	for amount := range a.values {
 		if IsSameAmount(amount, value) {
 			return true

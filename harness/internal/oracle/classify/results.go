@@ -197,7 +197,7 @@ func (j *job) getsAmount(c change) bool {
 // isBought matches a number in an existing record, such as credits or stock, that changes only if the payment
 // succeeds. An increment of 1 is excluded because it may be a statistic.
 func (j *job) isBought(c change) bool {
-	_, isNumber := compare.Number(c.to)
+	_, isNumber := history.Number(c.to)
 	if !isNumber || c.Added || j.IsGenerated(c.Group, c.name) {
 		return false
 	}
@@ -270,7 +270,7 @@ func (j *job) ratePurpose() {
 func (j *job) distinctChanges() (all []change) {
 	for _, f := range j.own {
 		names := items.Filter(f.Changed(), func(name string) bool {
-			isMovedNumber := f.Delta(name) != 0 && compare.DateOf(f.Final()[name]).IsZero()
+			isMovedNumber := f.Delta(name) != 0 && history.DateOf(f.Final()[name]).IsZero()
 			hasOtherValue := isMovedNumber || j.LastValue(f, name) != j.LastValue(f.With(f.States[0]), name)
 			return !f.Added && f.Final() != nil && hasOtherValue
 		})

@@ -101,7 +101,7 @@ func (j *job) recordsOutcome(c change) bool {
 	}
 	return slices.ContainsFunc(j.refused, func(f *compare.Entity) bool {
 		value := f.Final()[c.name]
-		_, isNumber := compare.Number(value)
+		_, isNumber := history.Number(value)
 		// A version counter also differs after a rejection, but it grows by 1 with each update.
 		isCount := isNumber && f.Delta(c.name)-c.Delta(c.name) == float64(f.ChangeCount(c.name)-c.ChangeCount(c.name))
 		hasThirdValue := value != "" && value != c.to && value != f.States[0][c.name]

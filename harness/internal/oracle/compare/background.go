@@ -51,7 +51,7 @@ type trait struct {
 }
 
 func (f *Entity) target() target {
-	_, isNumber := Number(f.ID)
+	_, isNumber := history.Number(f.ID)
 	mayBeRandom := !isNumber && history.HasDigit(f.ID)
 	if f.Kind != history.RowEffect || mayBeRandom {
 		return target{group: f.Group}
@@ -101,7 +101,7 @@ func (m *Model) withoutNoise(f *Entity, commits func() history.Commits) *Entity 
 		at := field{f.Group, name}
 		isOwn := func(text string) bool { return m.background.own[trait{at, text}] }
 		keepsOwnSteps := m.background.hasOwnSteps[at] && !m.Ignores(f, name)
-		sum, _ := Number(f.States[0][name])
+		sum, _ := history.Number(f.States[0][name])
 		for i := range f.States {
 			result.States[i] = maps.Clone(result.States[i])
 			delete(result.States[i], name)
@@ -120,7 +120,7 @@ func (m *Model) withoutNoise(f *Entity, commits func() history.Commits) *Entity 
 // traitsAt describes the update that gave a numeric field its ith value: the size of the change, and the normalized
 // statements of the transaction.
 func (m *Model) traitsAt(f *Entity, i int, name string, commits func() history.Commits) []string {
-	if f.stepTo(i, name) == 0 || !DateOf(f.States[i][name]).IsZero() {
+	if f.stepTo(i, name) == 0 || !history.DateOf(f.States[i][name]).IsZero() {
 		return nil
 	}
 	traits := []string{NumberText(math.Abs(f.stepTo(i, name)))}
@@ -253,7 +253,7 @@ func (m *Model) learnOwn(baseline map[string][]*Entity, anyway map[trait]bool) {
 	}
 	drift := map[field]float64{} // the sum of the distinct background increments
 	for each := range maps.Clone(anyway) {
-		size, _ := Number(each.text)
+		size, _ := history.Number(each.text)
 		anyway[each.withoutIDs()] = true
 		drift[each.field] += size
 	}
@@ -263,7 +263,7 @@ func (m *Model) learnOwn(baseline map[string][]*Entity, anyway map[trait]bool) {
 		}
 		unsigned := canonical(strings.TrimPrefix(each.text, "-"))
 		isNamed := slices.ContainsFunc(words, func(word string) bool { return canonical(word) == unsigned })
-		size, _ := Number(each.text)
+		size, _ := history.Number(each.text)
 		changesAnyway := func(f *Entity) bool { return m.ChangesWithoutJob(f, each.name) }
 		isMoved := slices.ContainsFunc(baseline[each.group], changesAnyway)
 		isBeyondDrift := isMoved && size > drift[each.field]

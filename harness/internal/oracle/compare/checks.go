@@ -187,7 +187,7 @@ func (m *Model) showsProgress(f *Entity, name string, followsPayment bool) bool 
 	if f.ChangeCount(name) == 0 || m.IsGenerated(f.Group, name) {
 		return false
 	}
-	_, isNumber := Number(f.Final()[name])
+	_, isNumber := history.Number(f.Final()[name])
 	return IsWord(f.Final()[name]) || isNumber && (!f.Added || followsPayment)
 }
 

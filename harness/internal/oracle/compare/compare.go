@@ -58,10 +58,10 @@ func (d Difference) Name() string {
 // IsHigher reports whether the actual value is a greater number or a later date than the expected one.
 func (d Difference) IsHigher() bool {
 	a, b := d.Want.Final()[d.Field], d.Got.Final()[d.Field]
-	want, isNumber := Number(a)
-	got, isAlsoNumber := Number(b)
+	want, isNumber := history.Number(a)
+	got, isAlsoNumber := history.Number(b)
 	isGreater := isNumber && isAlsoNumber && got > want
-	return isGreater || isDate(a) && DateOf(b).After(DateOf(a))
+	return isGreater || isDate(a) && history.DateOf(b).After(history.DateOf(a))
 }
 
 // Compare lists the differences between a run and one valid outcome, and applies the Rules to them.

@@ -1,12 +1,10 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -44,7 +42,7 @@ type State map[string]string
 const (
 	PathField  = "(path)"
 	BodyField  = "(body)"
-	ValueField = "value"
+	ValueField = history.ValueField
 )
 
 // Whole is used in place of a field name to mean the entity itself, such as the existence of a row. For example,
@@ -159,7 +157,7 @@ func Entities(h history.History) []*Entity {
 		case e.Kind == history.CallEffect && op != nil && op.MayChange():
 			sent := map[string]any{PathField: content["path"], BodyField: content["body"]}
 			f := b.add(e, e.Object, fmt.Sprint(len(b.entities)), nil, sent)
-			f.Final().add("", content["fields"])
+			history.Flatten(f.Final(), "", content["fields"])
 			f.Call, f.ID = op, op.Call.ID
 		case e.Kind == history.KeyEffect:
 			b.addKey(e, history.WithoutIDs(e.Object))
@@ -235,35 +233,9 @@ func (b *builder) addKey(e history.Effect, key string) {
 func stateOf(value any) (state State) {
 	if value != nil {
 		state = State{}
-		state.add("", value)
+		history.Flatten(state, "", value)
 	}
 	return state
-}
-
-// add flattens a decoded JSON value into s under name. A string that contains a JSON object or array is flattened too.
-func (s State) add(name string, value any) {
-	inner := func(part string) string { return strings.TrimPrefix(name+"."+part, ".") }
-	if text, _ := value.(string); strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[") {
-		if parsed, err := history.Parse(text); err == nil {
-			value = parsed
-		}
-	}
-	switch value := value.(type) {
-	case nil:
-	case map[string]any:
-		for key, field := range value {
-			s.add(inner(key), field)
-		}
-	case []any:
-		s[inner("length")] = strconv.Itoa(len(value))
-		for i, item := range value {
-			s.add(inner(strconv.Itoa(i)), item)
-		}
-	default:
-		if text := fmt.Sprint(value); text != "" {
-			s[cmp.Or(name, ValueField)] = text
-		}
-	}
 }
 
 // unmatched greedily pairs matching elements of two lists, and returns the unpaired elements of each.

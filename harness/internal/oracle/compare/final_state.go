@@ -72,7 +72,7 @@ func (m *Model) FinalStateOf(h history.History) *FinalState {
 		}
 		if f.Call != nil {
 			f.States = []State{maps.Clone(f.Final())}
-			f.Final().add(IDField, f.ID)
+			history.Flatten(f.Final(), IDField, f.ID)
 			if url := f.Place + f.Call.Object; lastAt[url] == nil || lastAt[url].Call.ID < f.Call.ID {
 				lastAt[url] = f
 			}
@@ -201,6 +201,6 @@ func (f *Entity) HasNetChange() bool {
 		return !f.IsTransient()
 	}
 	return slices.ContainsFunc(keysOf(first, last), func(name string) bool {
-		return first[name] != last[name] && (DateOf(first[name]).IsZero() || DateOf(last[name]).IsZero())
+		return first[name] != last[name] && (history.DateOf(first[name]).IsZero() || history.DateOf(last[name]).IsZero())
 	})
 }

@@ -190,7 +190,7 @@ func (g good) comesAfter(call *Entity) bool {
 // other value may belong to another job, so it only needs to have changed.
 func (g good) holdersIn(e *FinalState) []*Entity {
 	value := g.entity.Final()[g.name]
-	mustBeSame := IsWord(value) || (g.entity.Added || g.isState) && isNumber(value)
+	mustBeSame := IsWord(value) || (g.entity.Added || g.isState) && history.IsNumber(value)
 	return items.Filter(e.Own(), func(f *Entity) bool {
 		switch {
 		case f.Group != g.entity.Group || f.Final() == nil:
@@ -285,10 +285,10 @@ func (c *Comparison) hasForEach(g good, charge *Entity, charges []*Entity) bool 
 	}
 	price := float64(charge.Call.Call.Money().Amount)
 	addsUp := func(name string) bool {
-		usual, _ := Number(g.entity.Final()[name]) // the table may use euros while Stripe uses cents
+		usual, _ := history.Number(g.entity.Final()[name]) // the table may use euros while Stripe uses cents
 		var saved float64
 		for _, f := range holders {
-			amount, _ := Number(f.Final()[name])
+			amount, _ := history.Number(f.Final()[name])
 			saved += amount
 		}
 		return usual*price != 0 && rounded(saved/usual) >= rounded(charged/price)

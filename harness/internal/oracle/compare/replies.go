@@ -70,7 +70,7 @@ func contentOf(op *history.Operation) State {
 	_, location, _ := strings.Cut(head, "\nLocation: ")
 	location, _, _ = strings.Cut(location, "\n")
 	state := stateOf(body)
-	state.add("Location", location)
+	history.Flatten(state, "Location", location)
 	return state
 }
 

@@ -63,7 +63,7 @@ func (c *Comparison) notesAttempt(d Difference) bool {
 	if d.Field == Whole {
 		return len(c.Expected.Groups[d.Got.Group]) == 0 && d.Got.Final()[history.DeadField] == ""
 	}
-	isUnusedText := d.Want.ChangeCount(d.Field) == 0 && !isNumber(d.Want.Final()[d.Field])
+	isUnusedText := d.Want.ChangeCount(d.Field) == 0 && !history.IsNumber(d.Want.Final()[d.Field])
 	return isUnusedText || c.IsGenerated(d.Got.Group, d.Field) && !d.Overshoots()
 }
 

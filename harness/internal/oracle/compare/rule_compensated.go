@@ -47,7 +47,7 @@ func coversAmount(undo, call *Entity) bool {
 		return sum.Amount == call.Call.Call.Money().Amount
 	}
 	return !slices.ContainsFunc(keysOf(undo.Final()), func(name string) bool {
-		return isNumber(call.Final()[name]) && call.Final()[name] != undo.Final()[name]
+		return history.IsNumber(call.Final()[name]) && call.Final()[name] != undo.Final()[name]
 	})
 }
 

@@ -69,7 +69,7 @@ func (m *Model) removedOwner(id string) *Entity {
 		if !isRemovedRow || !isFromBefore {
 			return false
 		}
-		isNamed := !isNumber(f.ID) && slices.ContainsFunc(holders, func(h *Entity) bool { return h.Mentions(f.ID) })
+		isNamed := !history.IsNumber(f.ID) && slices.ContainsFunc(holders, func(h *Entity) bool { return h.Mentions(f.ID) })
 		lastChange := len(f.States) - 2
 		return isNamed || !isAfterStart(f, 0) && isAfterStart(f, lastChange)
 	})
@@ -136,7 +136,7 @@ func (m *Model) notesEnding(h history.History, f *Entity) bool {
 		old, now := before[name], f.Final()[name]
 		// A new updated_at is not meaningful, but cutting paid_until from next month to now is. Both end as the current
 		// time, so a mere timestamp is recognized by an old value in the past.
-		isStamp := f.IsWriteTime(name) && DateOf(old).Before(h.Start.Add(ending.Time))
+		isStamp := f.IsWriteTime(name) && history.DateOf(old).Before(h.Start.Add(ending.Time))
 		isID := m.IsGenerated(f.Group, name) && now != "" && !isDate(now)
 		isReplaced := old != "" && (isStamp || isID)
 		isCounter := f.With(before, f.Final()).shift(name) == 1
@@ -157,7 +157,9 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 			return s[name] == d.Want.Final()[name] || s[name] != "" && m.IsGenerated(group, name)
 		}
 		// A number may accumulate, as credits do with each subscription.
-		hasMoved := func(f *Entity) bool { return !f.Added && isNumber(f.stateAt(mark)[name]) && f.ChangeCount(name) > 0 }
+		hasMoved := func(f *Entity) bool {
+			return !f.Added && history.IsNumber(f.stateAt(mark)[name]) && f.ChangeCount(name) > 0
+		}
 		had := cmp.Or(
 			first(run.Groups[group], func(f *Entity) bool { return has(f.stateAt(mark)) }),
 			first(run.Groups[group], hasMoved),
@@ -216,7 +218,7 @@ func (m *Model) hasLess(want, got *Entity, name string) bool {
 		return true
 	case isDate(wanted):
 		return isLower && !want.IsWriteTime(name)
-	case isNumber(wanted):
+	case history.IsNumber(wanted):
 		return isLower
 	}
 	return !m.IsGenerated(want.Group, name)

@@ -45,45 +45,18 @@ const day = 24 * time.Hour
 // commitSlack is how long before its commit a program may have read the clock. Some stores know that time only roughly.
 const commitSlack = time.Minute
 
-// DateOf parses an ISO 8601 or SQL date, or a Unix time in s, ms, µs or ns. It returns the zero time for other text.
-func DateOf(text string) time.Time {
-	if len(text) < len(time.DateOnly) || text[0] != '1' && text[0] != '2' {
-		return time.Time{}
-	}
-	if seconds, isNumber := Number(text); isNumber {
-		for seconds >= 1e10 {
-			seconds /= 1000
-		}
-		if seconds < 1e9 {
-			return time.Time{}
-		}
-		return time.UnixMilli(int64(math.Round(seconds * 1000))).UTC()
-	}
-	for _, layout := range dateLayouts {
-		if date, err := time.Parse(layout, text); err == nil {
-			return date
-		}
-	}
-	return time.Time{}
-}
-
-var dateLayouts = []string{
-	time.RFC3339, "2006-01-02 15:04:05Z07", "2006-01-02 15:04:05Z07:00", time.DateTime, "2006-01-02T15:04:05",
-	time.DateOnly,
-}
-
-func isDate(text string) bool { return !DateOf(text).IsZero() }
+func isDate(text string) bool { return !history.DateOf(text).IsZero() }
 
 // isTime reports whether value is a formatted date, or a Unix time within a week of the run's start. Other large
 // numbers may be ids or amounts.
 func isTime(run history.History, value string) bool {
-	_, isNumber := Number(value)
-	return isDate(value) && (!isNumber || DateOf(value).Sub(run.Start).Abs() < 7*day)
+	_, isNumber := history.Number(value)
+	return isDate(value) && (!isNumber || history.DateOf(value).Sub(run.Start).Abs() < 7*day)
 }
 
 // IsWriteTime reports whether a field's final value is the time of one of the writes to f, as with updated_at.
 func (f *Entity) IsWriteTime(name string) bool {
-	value := DateOf(f.Final()[name])
+	value := history.DateOf(f.Final()[name])
 	isNear := func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack }
 	return !value.IsZero() && slices.ContainsFunc(f.Dates, isNear)
 }
@@ -95,10 +68,10 @@ type dateChange struct {
 }
 
 func (f *Entity) dateChangeOf(name string) dateChange {
-	at, last := f.LastChange(name), DateOf(f.Final()[name])
-	c := dateChange{whole: span{DateOf(f.States[0][name]), last}, lead: span{f.Dates[at], last}}
+	at, last := f.LastChange(name), history.DateOf(f.Final()[name])
+	c := dateChange{whole: span{history.DateOf(f.States[0][name]), last}, lead: span{f.Dates[at], last}}
 	if at > 0 {
-		c.lastStep = span{DateOf(f.States[at-1][name]), last}
+		c.lastStep = span{history.DateOf(f.States[at-1][name]), last}
 	}
 	return c
 }
@@ -158,7 +131,7 @@ func (v *variation) equalDates(want, got dateChange, more int) bool {
 // prorated amount. It returns 0 for any other difference.
 func (m *Model) DaysLate(d Difference) int {
 	isAboutValue := d.Field != Whole && d.Link == nil
-	if !isAboutValue || !m.DependsOnDate(d.Want.Group, d.Field) || !isNumber(d.Want.Final()[d.Field]) {
+	if !isAboutValue || !m.DependsOnDate(d.Want.Group, d.Field) || !history.IsNumber(d.Want.Final()[d.Field]) {
 		return 0
 	}
 	want, got := d.Want.dateChangeOf(d.Field).lead, d.Got.dateChangeOf(d.Field).lead

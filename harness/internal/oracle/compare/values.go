@@ -189,7 +189,7 @@ func itemsIn(text string) int { return len(strings.Fields(strings.ReplaceAll(tex
 func (m *Model) EqualField(want, got *Entity, name string) bool {
 	a, b, v := want.Final()[name], got.Final()[name], m.generated[field{want.Group, name}]
 	// A natural key, such as a user name, is compared like any other value.
-	mayBeOtherKey := v != nil || isNumber(a) || want.Kind != history.RowEffect
+	mayBeOtherKey := v != nil || history.IsNumber(a) || want.Kind != history.RowEffect
 	switch {
 	case m.isID(want, name) && got.ID != "" && mayBeOtherKey:
 		// If every sample has note 1 for order 1, order_id looks like the primary key. When a rollback makes it note 2,
@@ -230,13 +230,13 @@ func (v *variation) equalValues(want, got *Entity, name string) bool {
 		return want.States[0][name] == a
 	case isDate(a) && isDate(b):
 		return v.equalDates(want.dateChangeOf(name), got.dateChangeOf(name), more)
-	case isNumber(a) && v.byStep:
+	case history.IsNumber(a) && v.byStep:
 		return want.shift(name) == got.shift(name)
-	case isNumber(a) && v.isDated:
+	case history.IsNumber(a) && v.isDated:
 		// The number depends on the date, like a prorated amount or a measured duration. Only a fault-free run on the
 		// same day can show the right value.
 		return false
-	case isNumber(a) && !v.isNumbered: // a random number
+	case history.IsNumber(a) && !v.isNumbered: // a random number
 		further := math.Abs(got.Delta(name)) - math.Abs(want.Delta(name))
 		hasOtherMoves := float64(more)*further > 0
 		return history.HasDigit(b) && !hasOtherMoves
@@ -311,22 +311,6 @@ func (m *Model) equalFields(want, got *Entity, fields State) bool {
 	return true
 }
 
-// isNumber reports whether a text is a decimal number such as -49.00.
-func isNumber(text string) bool {
-	isDigits := func(part string) bool { return part != "" && strings.TrimLeft(part, "0123456789") == "" }
-	whole, fraction, hasPoint := strings.Cut(strings.TrimPrefix(text, "-"), ".")
-	return isDigits(whole) && (!hasPoint || isDigits(fraction))
-}
-
-// Number parses a plain decimal number such as -49.00, and reports whether text is one.
-func Number(text string) (float64, bool) {
-	if !isNumber(text) {
-		return 0, false
-	}
-	value, err := strconv.ParseFloat(text, 64)
-	return value, err == nil
-}
-
 // NumberText formats value, rounded to six decimal places to hide floating-point error.
 func NumberText(value float64) string { return strconv.FormatFloat(rounded(value), 'f', -1, 64) }
 
@@ -334,7 +318,7 @@ func rounded(value float64) float64 { return math.Round(value*1e6) / 1e6 }
 
 // canonical strips trailing fractional zeros from a number, so that 49.00 equals 49.
 func canonical(text string) string {
-	if strings.Contains(text, ".") && isNumber(text) {
+	if strings.Contains(text, ".") && history.IsNumber(text) {
 		return strings.TrimSuffix(strings.TrimRight(text, "0"), ".")
 	}
 	return text
@@ -347,8 +331,8 @@ func IsWord(value string) bool {
 
 // stepTo returns the change of a numeric field from state i-1 to state i, or 0 if either value is not a number.
 func (f *Entity) stepTo(i int, name string) float64 {
-	from, was := Number(f.States[max(0, i-1)][name])
-	if to, is := Number(f.States[i][name]); was && is {
+	from, was := history.Number(f.States[max(0, i-1)][name])
+	if to, is := history.Number(f.States[i][name]); was && is {
 		return rounded(to - from)
 	}
 	return 0
@@ -359,8 +343,8 @@ func (f *Entity) shift(name string) float64 { return f.With(f.States[0], f.Final
 
 // Delta returns the net change of a numeric field. For an entity that the run added, that is its final value.
 func (f *Entity) Delta(name string) float64 {
-	first, _ := Number(f.States[0][name])
-	last, _ := Number(f.Final()[name])
+	first, _ := history.Number(f.States[0][name])
+	last, _ := history.Number(f.Final()[name])
 	if f.Added {
 		return last
 	}

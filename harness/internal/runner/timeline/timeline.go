@@ -99,6 +99,11 @@ type Needs struct {
 	Memory int64
 }
 
+// Max returns the larger of each value.
+func (n Needs) Max(other Needs) Needs {
+	return Needs{max(n.Wait, other.Wait), max(n.Memory, other.Memory)}
+}
+
 // Needs returns the programs' peak resource usage so far.
 func (t *Timeline) Needs() Needs {
 	memory := t.Usage().Memory
@@ -138,7 +143,7 @@ func (t *Timeline) stopwatch(limit time.Duration) func(passed time.Duration) tim
 		}
 		t.mutex.Lock()
 		defer t.mutex.Unlock()
-		t.needs = Needs{max(t.needs.Wait, spent), max(t.needs.Memory, now.Memory)}
+		t.needs = t.needs.Max(Needs{spent, now.Memory})
 		return spent
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -62,7 +63,7 @@ func (c *calibrator) findJob(ctx context.Context, idleRun *idleBehavior) (*runs.
 		return c.runBaseline(ctx, *idleRun)
 	}
 	exits := idleRun.exits()
-	hasWork := len(plan.ChangesOf(idleRun.start, plan.Heartbeats{Shapes: idleRun.restart.Heartbeats()})) > 0
+	hasWork := len(planner.ChangesOf(idleRun.start, planner.Heartbeats{Shapes: idleRun.restart.Heartbeats()})) > 0
 	var problem, noRow error
 	if len(idleRun.embeddedGuesses) > 0 {
 		polled, err := c.findPolled(ctx, idleRun.embeddedGuesses)
@@ -92,7 +93,7 @@ func (c *calibrator) findJob(ctx context.Context, idleRun *idleBehavior) (*runs.
 		}
 		c.job, problem = given, cmp.Or(problem, err)
 	}
-	onlyPolls := problem != nil && !idleRun.start.Any(plan.IsServiceChange)
+	onlyPolls := problem != nil && !idleRun.start.Any(planner.IsServiceChange)
 	if exits {
 		if err := checkBacklog(*idleRun); err != nil {
 			return nil, err
@@ -235,7 +236,7 @@ func (c *calibrator) runJobOnce(ctx context.Context) (*runs.Observation, error) 
 		s.Open(1)
 		if c.job.Requests {
 			s.Steps = append(s.Steps, runs.Probe(func(ctx context.Context, fx *fixture.Fixture) error {
-				return cmp.Or(fx.AwaitQuiescence(ctx, nil, plan.BriefWait), c.endIfJobFailed(ctx, fx))
+				return cmp.Or(fx.AwaitQuiescence(ctx, nil, planner.BriefWait), c.endIfJobFailed(ctx, fx))
 			}).Step())
 		}
 	}, nil)
@@ -255,13 +256,13 @@ func (c *calibrator) commandDoesWork(h history.History) bool {
 	if c.job.Works || own.Any(isRequest) {
 		return false
 	}
-	return own.Any(plan.IsServiceChange) || len(c.options.Jobs.Entries) > 1 && changesAfterRead(own)
+	return own.Any(planner.IsServiceChange) || len(c.options.Jobs.Entries) > 1 && changesAfterRead(own)
 }
 
 // changesAfterRead reports whether h contains a read of a table followed by an UPDATE or DELETE on that table.
 func changesAfterRead(h history.History) bool {
 	return h.Any(func(write *history.Operation) bool {
-		changesRow := plan.IsChange(write) && (write.Verb == "update" || write.Verb == "delete")
+		changesRow := planner.IsChange(write) && (write.Verb == "update" || write.Verb == "delete")
 		return changesRow && h.Any(func(read *history.Operation) bool {
 			return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
 		})
@@ -269,7 +270,7 @@ func changesAfterRead(h history.History) bool {
 }
 
 // heartbeatsIn identifies the periodic background operations in h, a candidate baseline run.
-func (c *calibrator) heartbeatsIn(h history.History, idleRun idleBehavior) plan.Heartbeats {
+func (c *calibrator) heartbeatsIn(h history.History, idleRun idleBehavior) planner.Heartbeats {
 	return c.job.HeartbeatsIn(oracle.CalibrationData{Samples: compare.Samples{
 		Start: idleRun.start, Restart: idleRun.restart, Baseline: h, Job: c.job.TextIn(h),
 	}})
@@ -281,11 +282,11 @@ func (c *calibrator) processedJob(h history.History, idleRun idleBehavior) bool 
 	if c.job.HasPredecessor() { // startup work is already done when this job arrives
 		withoutJob = idleRun.restart
 	}
-	for _, each := range plan.ChangesOf(withoutJob, heartbeats) {
+	for _, each := range planner.ChangesOf(withoutJob, heartbeats) {
 		background[each.Shape]++
 	}
-	changes := plan.ChangesOf(plan.AfterPreparation(c.job.UnderTest(h)), heartbeats)
-	return slices.ContainsFunc(changes, func(each plan.Change) bool {
+	changes := planner.ChangesOf(planner.AfterPreparation(c.job.UnderTest(h)), heartbeats)
+	return slices.ContainsFunc(changes, func(each planner.Change) bool {
 		background[each.Shape]--
 		return background[each.Shape] < 0 || !c.job.IsAdded()
 	})

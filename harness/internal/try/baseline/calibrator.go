@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -166,7 +167,7 @@ func describeWork(points []plan.Point) string {
 	for _, p := range points {
 		part := story.QueryText(p.Operation)
 		switch {
-		case p.PointKind == plan.AtRead:
+		case p.PointKind == planner.AtRead:
 			continue
 		case p.Transactional:
 			for _, table := range p.Writes {

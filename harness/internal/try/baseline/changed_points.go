@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -104,7 +105,7 @@ func SavePoints(s config.Setting, pl *plan.Plan, c PointChanges, v verdict.Verdi
 	_, isSaved := outlines[s.Job.Name]
 	isUntested := func(p plan.Planned) bool {
 		isAtPoint := func(o verdict.Outcome) bool { return o.Fault.Operation == p.ID }
-		isNeeded := p.Round != plan.Extra && slices.Contains(c.Unsaved, p.OperationID())
+		isNeeded := p.Round != planner.Extra && slices.Contains(c.Unsaved, p.OperationID())
 		return isNeeded && !slices.ContainsFunc(v.Outcomes(), isAtPoint)
 	}
 	isNew := len(c.Unsaved) > 0 || !isSaved

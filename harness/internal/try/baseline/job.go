@@ -7,6 +7,7 @@ import (
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/render"
@@ -121,7 +122,7 @@ func (j Job) EstimateDuration(faults []plan.Planned, parallel int) (total time.D
 		if each.HasTwoJobs() {
 			total += run
 		}
-		if each.Family == plan.Crash {
+		if each.Family == planner.Crash {
 			total += start / time.Duration(len(j.Setting.Job.Workers))
 		}
 	}

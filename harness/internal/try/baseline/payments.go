@@ -9,6 +9,7 @@ import (
 
 	"lostreply/fakes/provider"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
@@ -17,7 +18,7 @@ import (
 
 // checkPayments returns a NeedsInput error if the baseline run's webhooks fail, or if the buyer's payment has no
 // effect. It also records which parts of the payment flow are not tested.
-func (c *calibrator) checkPayments(h history.History, heartbeats plan.Heartbeats) error {
+func (c *calibrator) checkPayments(h history.History, heartbeats planner.Heartbeats) error {
 	sendsItsOwn := h.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
 	for _, service := range c.system.Loaded().Services.Entries {
 		if err := c.checkWebhooks(h, service.Name, service.Value, sendsItsOwn); err != nil {
@@ -29,14 +30,14 @@ func (c *calibrator) checkPayments(h history.History, heartbeats plan.Heartbeats
 			c.noteUnusedEndpoint(h, service.Name, service.Value)
 		}
 	}
-	purchase := plan.Purchase(h)
+	purchase := planner.Purchase(h)
 	if purchase == nil {
 		return nil
 	}
 	changesAfterPurchase := func(op *history.Operation) bool {
-		return op.ID > purchase.ID && plan.IsChange(op) && !heartbeats.Has(op)
+		return op.ID > purchase.ID && planner.IsChange(op) && !heartbeats.Has(op)
 	}
-	onlySavesCard := plan.IsFree(purchase) && purchase.Call.Subscription == nil // which needs no record
+	onlySavesCard := planner.IsFree(purchase) && purchase.Call.Subscription == nil // which needs no record
 	if !onlySavesCard && !c.job.UnderTest(h).Any(changesAfterPurchase) {
 		return project.NeedsInputf(
 			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n%s\n"+
@@ -55,7 +56,7 @@ func (c *calibrator) ignoredPurchaseAdvice(h history.History, purchase *history.
 	name, system := purchase.To, c.system.Loaded()
 	service, _ := yaml.Get(system.Services, name)
 	var events []string
-	for _, op := range plan.Deliveries(h) {
+	for _, op := range planner.Deliveries(h) {
 		event := fmt.Sprintf("%s (status %d)", op.Webhook.Type, op.Status)
 		hasArrived := op.Worker == service.DisplayName(name) && op.To != ""
 		if hasArrived && op.ID > purchase.ID && !slices.Contains(events, event) {
@@ -145,7 +146,7 @@ func (c *calibrator) sharedEndpoint() string {
 // message provider that the job calls.
 func (c *calibrator) noteUnusedEndpoint(h history.History, name string, service scenario.Service) {
 	needsName := service.SendsWebhooks() && service.Webhooks.URL.Value == "" && !service.TakesPayments()
-	if needsName && c.sharedEndpoint() != "" && len(h.Calls(name)) > 0 && len(plan.Deliveries(h)) == 0 {
+	if needsName && c.sharedEndpoint() != "" && len(h.Calls(name)) > 0 && len(planner.Deliveries(h)) == 0 {
 		c.notTested(fmt.Sprintf("%s's webhooks (--webhook %s=ADDRESS sends them)", service.DisplayName(name), name))
 	}
 }
@@ -224,25 +225,25 @@ func (c *calibrator) noteMissingAmounts(h history.History, name string, service 
 // webhooks or no buyer pays.
 func (c *calibrator) noteUntestedPayment(h history.History, name string, service scenario.Service) {
 	var offers, pays bool
-	for _, op := range h.Where(plan.IsServiceChange).Calls(name) {
+	for _, op := range h.Where(planner.IsServiceChange).Calls(name) {
 		call, _ := yaml.Get(service.Calls, op.Call.Name)
 		offers = offers || call.Does == scenario.DoesOffer
 		takesMoney := call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
 		pays = pays || takesMoney || op.Call.Subscription != nil
 	}
 	sender := service.DisplayName(name)
-	needsAddress := service.SendsWebhooks() && service.Webhooks.URL.Value == "" && !plan.HasWebhooksFrom(sender, h)
+	needsAddress := service.SendsWebhooks() && service.Webhooks.URL.Value == "" && !planner.HasWebhooksFrom(sender, h)
 	switch {
 	case (offers || pays) && needsAddress && len(c.system.Loaded().EndpointsOf(name)) == 0:
 		c.notTested(sender + "'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
-	case offers && !pays && plan.Purchase(h) == nil:
+	case offers && !pays && planner.Purchase(h) == nil:
 		c.notTested("the buyer's payment (let the job open the payment page, or end with a response that has its URL)")
 	}
 }
 
 // undelivered returns the delivery attempts of the webhook events that never got a 2xx response.
 func undelivered(h history.History) []*history.Operation {
-	deliveries := plan.Deliveries(h)
+	deliveries := planner.Deliveries(h)
 	return slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
 		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
 			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)

@@ -9,8 +9,8 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/historytest"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 )
 
@@ -39,7 +39,7 @@ func TestAnEndpointWithTheWrongSenders(t *testing.T) {
 			})
 		}
 		c := &calibrator{options: options, system: system}
-		var none plan.Heartbeats
+		var none planner.Heartbeats
 		if err := c.checkPayments(h, none); err != nil {
 			c.notTested(err.Error())
 		}
@@ -70,7 +70,7 @@ func checkAcme(t *testing.T, h history.History, webhooks ...string) string {
 		t.Fatal(err)
 	}
 	c := &calibrator{options: options, system: system}
-	var none plan.Heartbeats
+	var none planner.Heartbeats
 	if err := c.checkPayments(h, none); err != nil {
 		c.notTested(err.Error())
 	}

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -67,7 +68,7 @@ func whyNoFollowers(s config.Setting) string {
 	switch {
 	case s.Date.IsZero():
 		return "need the virtual clock"
-	case s.Options.Skips(plan.Stripe):
+	case s.Options.Skips(planner.Stripe):
 		return "--only or --skip leave out"
 	}
 	return ""

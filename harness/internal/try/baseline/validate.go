@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -43,7 +44,7 @@ func (c *calibrator) checkBaseline(r *runs.Observation, idleRun idleBehavior) er
 	mailOps := func(h history.History) int {
 		return len(h.Where(func(op *history.Operation) bool { return op.To == scenario.MailName }).Operations)
 	}
-	sendsMail := func(op *history.Operation) bool { return op.To == scenario.MailName && plan.IsServiceChange(op) }
+	sendsMail := func(op *history.Operation) bool { return op.To == scenario.MailName && planner.IsServiceChange(op) }
 	if mailOps(r.History) > mailOps(idleRun.restart) && !r.History.Any(sendsMail) {
 		return project.NeedsInputf(
 			"your worker talks to the mail server, but sends no email.%s\nlostreply's mail server "+
@@ -59,7 +60,7 @@ func (c *calibrator) checkBaseline(r *runs.Observation, idleRun idleBehavior) er
 		if work := plan.PeriodicChange(idleRun.start, c.system.Knowledge()); work != nil {
 			problem = fmt.Sprintf("your worker does the same with the job as without it.\n"+
 				"Not tested: faults in periodic work, such as %s. If that is the job's work, write a searching "+
-				"scenario (%s).\nOtherwise add a job that your worker handles", plan.LabelOf(work), plan.PeriodicRecipe)
+				"scenario (%s).\nOtherwise add a job that your worker handles", planner.LabelOf(work), plan.PeriodicRecipe)
 		}
 		reason := fmt.Errorf("%s: --job \"insert into …\"%s%s",
 			problem, idleRun.requestAdvice(), c.outputExcerpt(r.History, anyWorker))
@@ -223,11 +224,11 @@ func (c *calibrator) checkRequests(baseline *runs.Observation, idleRun idleBehav
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(w.ErrorLines(), func(line string) bool { return !idleRun.logs(line) })
 	})
-	changes := plan.ChangesOf(c.job.UnderTest(h), c.heartbeatsIn(h, idleRun))
+	changes := planner.ChangesOf(c.job.UnderTest(h), c.heartbeatsIn(h, idleRun))
 	requests := plan.RequestsOf(h)
 	for _, r := range requests {
-		isCaused := func(each plan.Change) bool {
-			cause, _ := plan.CauseOf(each.Operation, requests)
+		isCaused := func(each planner.Change) bool {
+			cause, _ := planner.CauseOf(each.Operation, requests)
 			return cause == r
 		}
 		if r.Sent.IsEvent && logsError && !slices.ContainsFunc(changes, isCaused) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/render"
@@ -30,7 +31,7 @@ type Options struct {
 	// Began returns the start of the time budget. Package try sets it to a function that remembers the time of its
 	// first call, at the first step of the first run.
 	Began func() time.Time `json:"-"`
-	// All also injects the low-priority faults, which rarely reveal a new bug: see plan.Extra.
+	// All also injects the low-priority faults, which rarely reveal a new bug: see planner.Extra.
 	All bool
 	// Base is the base branch or commit of the pull request. If empty, origin/main or a similar default is used.
 	Base string
@@ -76,7 +77,7 @@ type Progress struct {
 func (o Options) Excludes(p plan.Planned) bool {
 	kind := p.Name
 	if p.InvolvesStripe() {
-		kind = plan.Stripe
+		kind = planner.Stripe
 	}
 	return slices.Contains(o.Skip, p.Name) || o.Skips(kind)
 }
@@ -84,7 +85,7 @@ func (o Options) Excludes(p plan.Planned) bool {
 // NeedsAll reports whether a planned fault is left out for lack of --all.
 func (o Options) NeedsAll(p plan.Planned) bool {
 	isNamed := p.IsRare && slices.Contains(o.Only, p.Name)
-	return p.Round == plan.Extra && !o.All && !isNamed
+	return p.Round == planner.Extra && !o.All && !isNamed
 }
 
 // Skips reports whether Only or Skip filters out a kind of fault.

@@ -121,7 +121,7 @@ const Patience = 5 * time.Minute
 
 // ScenarioOf builds a scenario from the steps that write adds, followed by one virtual day for the workers to finish.
 func (s Setting) ScenarioOf(write func(*plan.Script)) *scenario.Scenario {
-	script := &plan.Script{Job: s.Job}
+	script := plan.NewScript(s.Job)
 	if len(s.System.Loaded().Databases.Entries) < 2 {
 		script.Job.Database = ""
 	}

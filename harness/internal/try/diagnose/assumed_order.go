@@ -5,7 +5,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 var assumedOrder = Mistake{
@@ -58,7 +58,7 @@ func (r *analysis) hasSwappedEvents() bool {
 // arrived in the same order as in the baseline.
 func (r *analysis) hasOtherOrder() bool {
 	types := func(h history.History) (all []string) {
-		for _, op := range plan.Deliveries(h) {
+		for _, op := range planner.Deliveries(h) {
 			all = append(all, op.Webhook.Type)
 		}
 		return all
@@ -72,7 +72,7 @@ func (r *analysis) hasOtherOrder() bool {
 // For example, the delivery of "incomplete" fails, and the next event, "active", is committed. Then "incomplete" is
 // redelivered and overwrites it.
 func (r *analysis) endsWithOldEvent() bool {
-	deliveries, relevant := plan.Deliveries(r.History), r.affecting(r.changes)
+	deliveries, relevant := planner.Deliveries(r.History), r.affecting(r.changes)
 	// firstSent returns the index of the first delivery of the event whose handler made the change c.
 	firstSent := func(c *change) (at int, servesEvent bool) {
 		served := r.webhookServedBy(c.firstWrite())

@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 // duplicate describes a call or write that took effect more often than it should.
@@ -85,7 +85,7 @@ func lastPair(changes []*change, match func(earlier, later *change) bool) (earli
 
 // webhookServedBy returns the webhook delivery that the program was handling when it sent op, or nil.
 func (r *analysis) webhookServedBy(op *history.Operation) *history.Operation {
-	return last(plan.Deliveries(r.History), func(d *history.Operation) bool { return history.IsServing(op, d) })
+	return last(planner.Deliveries(r.History), func(d *history.Operation) bool { return history.IsServing(op, d) })
 }
 
 // resentBefore returns the redelivered request or message that led to the duplicate p, or nil.

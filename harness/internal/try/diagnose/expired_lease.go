@@ -5,7 +5,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/runner/step"
 )
 
@@ -79,7 +78,7 @@ func (r *analysis) expires(claim *change) bool {
 			comparesIt := func(op *history.Operation) bool {
 				return op.Mentions(e.Object) && (op.HasConditionOn(column) || op.Observed)
 			}
-			if !compare.DateOf(valueIn(e.After, column)).IsZero() && slices.ContainsFunc(r.meanwhile(), comparesIt) {
+			if !history.DateOf(valueIn(e.After, column)).IsZero() && slices.ContainsFunc(r.meanwhile(), comparesIt) {
 				return true
 			}
 		}

@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 // loss describes work that is missing after a crash or an error.
@@ -213,8 +213,8 @@ func (r *analysis) isOfAttempt(c *change) bool {
 	if r.Seeded || c.TakesJob() || c.Call != nil {
 		return true
 	}
-	atStart := plan.ChangesOf(r.Start, plan.Heartbeats{})
-	return !slices.ContainsFunc(atStart, func(other plan.Change) bool { return other.Shape == c.Shape })
+	atStart := planner.ChangesOf(r.Start, planner.Heartbeats{})
+	return !slices.ContainsFunc(atStart, func(other planner.Change) bool { return other.Shape == c.Shape })
 }
 
 // hasRecovered reports whether a retry of the failed operation succeeded.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 // One helper charges an order and an hourly rent. The order's charge loses its reply, and the run may last for one rent
@@ -13,11 +13,11 @@ func TestATimersCallIsNoRetry(t *testing.T) {
 	t.Parallel()
 	charge := func(id int, key string) *change {
 		op := &history.Operation{ID: id, Kind: history.ServiceCall, Call: &history.Call{Key: key}}
-		return &change{Change: plan.Change{Operation: op, Shape: op.Shape()}, statements: []*history.Operation{op}}
+		return &change{Change: planner.Change{Operation: op, Shape: op.Shape()}, statements: []*history.Operation{op}}
 	}
 	order, lost, rent := charge(1, "order-1"), charge(1, "order-1"), charge(2, "rent-14")
 	lost.Fault = "sever"
-	heartbeats := plan.Heartbeats{Shapes: map[string]bool{rent.Shape: true}, JobValues: []string{"order-1"}}
+	heartbeats := planner.Heartbeats{Shapes: map[string]bool{rent.Shape: true}, JobValues: []string{"order-1"}}
 	for key, want := range map[string]bool{"order-1": true, "rent-15": false} {
 		r := analysis{Run: Run{Point: order.ID, Heartbeats: heartbeats}, target: lost.Operation}
 		r.expected, r.changes = []*change{order, rent}, []*change{lost, rent, charge(3, key)}

@@ -7,7 +7,6 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
-	"lostreply/harness/internal/oracle/compare"
 )
 
 var lostUpdate = Mistake{
@@ -103,7 +102,7 @@ func (c *change) overwrites(theirs history.Effect, field string) bool {
 	column, _, isInDocument := strings.Cut(field, ".")
 	write := c.statement(theirs.Object)
 	sends := func(value string) bool { return strings.Contains(write.Request.Text, value) }
-	_, isNumber := compare.Number(valueIn(theirs.After, column))
+	_, isNumber := history.Number(valueIn(theirs.After, column))
 	own := items.Filter(c.effects, func(e history.Effect) bool { return e.Object == theirs.Object })
 	if len(own) == 0 { // some stores log no effect for a write of the existing value
 		return isNumber && write.Verb != "insert" && c.writes(theirs.Object) && sends(valueIn(theirs.After, column))

@@ -12,7 +12,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 // Run is the input of [Diagnose]: a run with anomalies, and the fault-free runs to compare it with.
@@ -23,7 +23,7 @@ type Run struct {
 	*oracle.CalibrationData
 	// Point is the injection point, as the ID of a baseline operation. It is 0 if the fault targets no operation.
 	Point      int
-	Heartbeats plan.Heartbeats
+	Heartbeats planner.Heartbeats
 	// IsResult reports whether a column holds a result of the job, as opposed to bookkeeping. With compare.Whole, it
 	// does so for any part of the table.
 	IsResult func(group, column string) bool
@@ -150,7 +150,7 @@ func (r *analysis) isRequestToTarget(op *history.Operation) bool {
 
 // change is a durable side effect: a successful call, a store command, or a whole transaction with its COMMIT.
 type change struct {
-	plan.Change
+	planner.Change
 	statements []*history.Operation
 	effects    []history.Effect
 }
@@ -158,7 +158,7 @@ type change struct {
 // changesOf returns the changes in h, in the order in which they became durable.
 func (r *analysis) changesOf(h history.History) (all []*change) {
 	shapes, effects, commits := map[int]string{}, map[int][]history.Effect{}, h.Commits()
-	for _, each := range plan.ChangesOf(h, r.Heartbeats) {
+	for _, each := range planner.ChangesOf(h, r.Heartbeats) {
 		shapes[each.ID] = each.Shape
 	}
 	for _, op := range h.Calls(r.anomaly.Subject) { // even if the program also makes such calls while idle
@@ -181,7 +181,7 @@ func (r *analysis) changesOf(h history.History) (all []*change) {
 		}
 		isDoneCall := e.Call != nil && (e.Call.Accepted || e.Call.Replayed)
 		if shapes[e.ID] != "" && (e.Kind == history.Query || isDoneCall) {
-			made := plan.Change{Operation: e.Operation, Shape: shapes[e.ID]}
+			made := planner.Change{Operation: e.Operation, Shape: shapes[e.ID]}
 			all = append(all, &change{made, open[session], effects[e.ID]})
 		}
 		delete(open, session)

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -92,7 +93,7 @@ func (j *jobState) choose(ctx context.Context) {
 			j.input.Untried++
 		default:
 			f := verdict.FaultOf(j.plan, p)
-			f.AllowsSecondServer = f.AllowsSecondServer && !slices.Contains(s.Options.Skip, plan.SecondWorker)
+			f.AllowsSecondServer = f.AllowsSecondServer && !slices.Contains(s.Options.Skip, planner.SecondWorker)
 			if at := j.earlier.indexOf(p); at >= 0 {
 				f.Order = j.earlier.Faults[at].Order // keeps the examples, whose confirmation runs are cached
 			}
@@ -171,13 +172,13 @@ func (j *jobState) dropUnstarted() {
 // postpones reports whether a calibration run waits for the last round, because it would probably only confirm a pass.
 // Faults at changed code, and those that failed before, are evaluated at once.
 func (j *jobState) postpones(w verdict.RunRequest) bool {
-	isPressing := func(p plan.Planned) bool { return p.Round < plan.FirstRound && slices.Contains(w.Verifies, p.Key()) }
+	isPressing := func(p plan.Planned) bool { return p.Round < planner.FirstRound && slices.Contains(w.Verifies, p.Key()) }
 	return len(w.Verifies) > 0 && !slices.ContainsFunc(j.chosen, isPressing)
 }
 
 // schedule returns the first run of each selected fault, with its priority.
 func (j *jobState) schedule() (all []queuedRun) {
-	counts := map[plan.Round]int{}
+	counts := map[planner.Round]int{}
 	for _, p := range j.chosen {
 		all = append(all, queuedRun{
 			RunRequest: verdict.RunRequest{Key: p.Key(), Fault: p.Key()},
@@ -204,10 +205,10 @@ func (j *jobState) waiting() (all []queuedRun) {
 	for _, w := range slices.DeleteFunc(requests, func(w verdict.RunRequest) bool { return j.started[w.Key] }) {
 		each := ranked[w.Key]
 		if w.CanWait {
-			each.round, each.rank = plan.AtChange, firstFaults
+			each.round, each.rank = planner.AtChange, firstFaults
 		}
 		if j.postpones(w) {
-			w.CanWait, each.round = true, plan.LastRound
+			w.CanWait, each.round = true, planner.LastRound
 		}
 		if w.Confirm != nil {
 			each.severity = w.Confirm.Anomaly.Severity

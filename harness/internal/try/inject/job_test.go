@@ -5,8 +5,8 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/baseline"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/trytest"
 	"lostreply/harness/internal/try/verdict"
 )
@@ -16,15 +16,15 @@ func TestOnlyTheCalibrationOfALikelyPassIsPostponed(t *testing.T) {
 	violating.History.Invariants = []history.Invariant{{Name: "no overdraft", Violations: 1}}
 	for name, c := range map[string]struct {
 		first, second verdict.Observation
-		round         plan.Round
+		round         planner.Round
 		want          bool
 	}{
-		"both runs seem valid":     {valid, valid, plan.FirstRound, true},
-		"the first is suspect":     {twice, valid, plan.FirstRound, false},
-		"the second is suspect":    {valid, twice, plan.FirstRound, false},
-		"an invariant is violated": {valid, violating, plan.FirstRound, false},
-		"the code has changed":     {valid, valid, plan.AtChange, false},
-		"the fault failed before":  {valid, valid, plan.FailedBefore, false},
+		"both runs seem valid":     {valid, valid, planner.FirstRound, true},
+		"the first is suspect":     {twice, valid, planner.FirstRound, false},
+		"the second is suspect":    {valid, twice, planner.FirstRound, false},
+		"an invariant is violated": {valid, violating, planner.FirstRound, false},
+		"the code has changed":     {valid, valid, planner.AtChange, false},
+		"the fault failed before":  {valid, valid, planner.FailedBefore, false},
 	} {
 		j := jobWithInterleavings(t, c.round, c.first, c.second)
 		j.decide(false, false)
@@ -39,7 +39,7 @@ func TestOnlyTheCalibrationOfALikelyPassIsPostponed(t *testing.T) {
 }
 
 // jobWithInterleavings returns a job for which the given interleavings and both serial orders have run.
-func jobWithInterleavings(t *testing.T, round plan.Round, runs ...verdict.Observation) *jobState {
+func jobWithInterleavings(t *testing.T, round planner.Round, runs ...verdict.Observation) *jobState {
 	t.Helper()
 	f := newFixture(t)
 	q := newQueue(f.input())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -63,7 +64,7 @@ type queuedRun struct {
 	verdict.RunRequest
 	job *jobState
 	// rank is the fault's zero-based position among its job's faults in the round. severity breaks ties between jobs.
-	round    plan.Round
+	round    planner.Round
 	rank     int
 	severity classify.Severity
 }
@@ -73,14 +74,14 @@ type queuedRun struct {
 func (w queuedRun) isUrgent() bool { return !w.IsFirstRun() && !w.CanWait && !w.IsLong() }
 
 // isInLaterRound reports whether w injects a fault that comes after the first round.
-func (w queuedRun) isInLaterRound() bool { return w.round > plan.FirstRound }
+func (w queuedRun) isInLaterRound() bool { return w.round > planner.FirstRound }
 
 // hasPriority reports whether a run should start as early as possible: it is urgent, targets changed code, or is one of
 // its job's first faults.
 func (q *queue) hasPriority(w queuedRun) bool {
 	share := max(1, firstFaults/max(1, len(q.jobs)))
-	isAmongFirst := w.round <= plan.FirstRound && w.rank < share
-	return w.isUrgent() || w.round == plan.AtChange || isAmongFirst
+	isAmongFirst := w.round <= planner.FirstRound && w.rank < share
+	return w.isUrgent() || w.round == planner.AtChange || isAmongFirst
 }
 
 // runResult is what an executor goroutine sends back to the queue.

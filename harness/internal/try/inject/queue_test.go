@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/verdict"
 )
 
 // fault is the wish for the first run of a fault, which has some others of its job before it in its round.
-func fault(key string, round plan.Round, rank int) queuedRun {
+func fault(key string, round planner.Round, rank int) queuedRun {
 	return queuedRun{RunRequest: verdict.RunRequest{Key: key, Fault: key}, round: round, rank: rank}
 }
 
@@ -26,12 +26,12 @@ var (
 func TestOrderOfRuns(t *testing.T) {
 	want := []queuedRun{
 		repeat,
-		fault("at a change", plan.AtChange, 3),
-		fault("first charge of job 1", plan.FirstRound, 0),
-		fault("first charge of job 2", plan.FirstRound, 0),
-		fault("second charge of job 1", plan.FirstRound, 1),
+		fault("at a change", planner.AtChange, 3),
+		fault("first charge of job 1", planner.FirstRound, 0),
+		fault("first charge of job 2", planner.FirstRound, 0),
+		fault("second charge of job 1", planner.FirstRound, 1),
 		weeks,
-		fault("a mail", plan.LastRound, 0),
+		fault("a mail", planner.LastRound, 0),
 	}
 	got := []queuedRun{want[6], want[5], want[2], want[4], want[1], want[3], want[0]}
 	slices.SortStableFunc(got, byUrgency)
@@ -43,7 +43,7 @@ func TestOrderOfRuns(t *testing.T) {
 }
 
 func TestWhichRunsWait(t *testing.T) {
-	early, late := fault("early", plan.FirstRound, 0), fault("late", plan.LastRound, 0)
+	early, late := fault("early", planner.FirstRound, 0), fault("late", planner.LastRound, 0)
 	var ofShard config.Options
 	ofShard.Shards = 2
 	for name, c := range map[string]struct {
@@ -59,7 +59,7 @@ func TestWhichRunsWait(t *testing.T) {
 		"a later fault does not slow them":          {&queue{isCalibrating: true, running: 1}, late, true, true},
 		"four jobs share the first faults": {
 			&queue{isCalibrating: true, running: 1, jobs: make([]*jobState, 4)},
-			fault("third", plan.FirstRound, 2), true, true,
+			fault("third", planner.FirstRound, 2), true, true,
 		},
 		"a later fault runs after them": {&queue{running: 1}, late, true, false},
 		"a shard waits for its share":   {&queue{isCalibrating: true, options: ofShard}, early, true, true},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/realtime"
@@ -37,7 +38,7 @@ func (j *jobState) withTimeLimit(pace time.Duration) render.Remarks {
 // leftAtChanges returns the skipped faults whose injection points are new or changed. In a project's first try session,
 // every point is new.
 func (j *jobState) leftAtChanges() []plan.Planned {
-	isUnchanged := func(p plan.Planned) bool { return p.Round != plan.AtChange && !j.changes.IsFirstTry }
+	isUnchanged := func(p plan.Planned) bool { return p.Round != planner.AtChange && !j.changes.IsFirstTry }
 	return slices.DeleteFunc(j.leftByTime(), isUnchanged)
 }
 

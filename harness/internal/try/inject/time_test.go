@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/try/render"
 	"lostreply/harness/internal/try/runs"
 )
@@ -21,7 +22,7 @@ func TestTheRestIsEstimatedAtThePaceOfTheTry(t *testing.T) {
 		"the time has not run out":   {&queue{firstBegan: began, finished: 150}, fromBaseline},
 	} {
 		j := jobState{
-			executor: runs.NewRunner(nil, 2, 2),
+			executor: runs.NewRunner(nil, runner.NewLimiter(2, 2)),
 			remarks:  render.Remarks{Extra: 100, TimeForRest: fromBaseline},
 		}
 		if got := j.withTimeLimit(c.queue.pace()).TimeForRest; got != c.want {

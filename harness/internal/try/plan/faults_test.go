@@ -1,9 +1,12 @@
 package plan
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
+
+	"lostreply/harness/internal/planner"
 )
 
 // Typical applications.
@@ -27,7 +30,7 @@ var (
 func TestWhereFaultsApply(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		fault FaultID
+		fault planner.FaultID
 		job   sample
 		want  string
 	}{
@@ -89,7 +92,7 @@ func TestWhereFaultsApply(t *testing.T) {
 		{"subscription-billed", subscription, ""},
 	} {
 		t.Run(string(c.fault), func(t *testing.T) {
-			if !slices.ContainsFunc(Faults, func(f Fault) bool { return f.FaultID == c.fault }) {
+			if !slices.ContainsFunc(planner.Faults, func(f planner.Fault) bool { return f.FaultID == c.fault }) {
 				t.Fatal("no such fault")
 			}
 			var got []string
@@ -104,7 +107,7 @@ func TestWhereFaultsApply(t *testing.T) {
 func TestStepsOfFaults(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		fault FaultID
+		fault planner.FaultID
 		job   sample
 		want  string
 	}{
@@ -183,23 +186,23 @@ func TestStepsOfFaults(t *testing.T) {
 		},
 	} {
 		t.Run(string(c.fault), func(t *testing.T) {
-			expectList(t, stepsOfFault(t, c.job.plan(), c.fault, RunOptions{}), c.want)
+			expectList(t, stepsOfFault(t, c.job.plan(), c.fault, planner.RunOptions{}), c.want)
 		})
 	}
 }
 
 func TestRunOptions(t *testing.T) {
 	t.Parallel()
-	expectList(t, stepsOfFault(t, poller.plan(), "crash-after-call", RunOptions{Prompt: true}),
+	expectList(t, stepsOfFault(t, poller.plan(), "crash-after-call", planner.RunOptions{Prompt: true}),
 		"sql; start w; breakpoint stripe.pay reply; kill w; start w")
-	expectList(t, stepsOfFault(t, poller.plan(), "race-two-workers", RunOptions{Paused: true}),
+	expectList(t, stepsOfFault(t, poller.plan(), "race-two-workers", planner.RunOptions{Paused: true}),
 		"sql; start w; breakpoint update orders request; stop; sql; start w-2; continue; release")
 }
 
 func TestFaultIDsAreUnique(t *testing.T) {
 	t.Parallel()
-	seen := map[FaultID]bool{"": true}
-	for _, f := range slices.Concat(Faults, []Fault{OneJob.Fault, TwoJobs.Fault, Twins.Fault}) {
+	seen := map[planner.FaultID]bool{"": true}
+	for _, f := range slices.Concat(planner.Faults, []planner.Fault{OneJob.Fault, TwoJobs.Fault, Twins.Fault}) {
 		if seen[f.FaultID] {
 			t.Errorf("%s: the ID %q is empty or already used", f.Description, f.FaultID)
 		}
@@ -211,7 +214,7 @@ func TestFaultIDsAreUnique(t *testing.T) {
 func TestKeysDoNotDependOnDisplayText(t *testing.T) {
 	t.Parallel()
 	pl := sample{work: "POST /pay; insert items; insert items; call sms.send; call push.send; respond"}.plan()
-	for id, want := range map[FaultID]string{
+	for id, want := range map[planner.FaultID]string{
 		"deadlock":          "deadlock w insert items; deadlock w insert items#2",
 		"rate-limit":        "rate-limit w POST /send@sms; rate-limit w POST /send@push",
 		"duplicate-request": "duplicate-request w POST /pay#1",
@@ -222,5 +225,20 @@ func TestKeysDoNotDependOnDisplayText(t *testing.T) {
 			got = append(got, strings.TrimSpace(p.Key()))
 		}
 		expectList(t, got, want)
+	}
+}
+
+func TestEachRowOfTryHasSteps(t *testing.T) {
+	t.Parallel()
+	unused := maps.Clone(policies)
+	for _, f := range planner.Faults {
+		isPlannedApart := f.At&(planner.AtInterleaving|planner.AtOther) != 0
+		if f.IsOfTry() && !isPlannedApart && f.HasActions() == (policies[f.FaultID].inject != nil) {
+			t.Errorf("%s needs either actions in the table, or inject in its policy", f.FaultID)
+		}
+		delete(unused, f.FaultID)
+	}
+	for id := range unused {
+		t.Errorf("the policy %s has no row", id)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/internal/historytest"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/scenario"
@@ -76,7 +77,7 @@ func (s sample) plan() *Plan {
 
 // record returns a fault-free run with the given job numbers. It has the steps that a real run would have.
 func (s sample) record(job Job, numbers ...int) history.History {
-	r, script := &recorder{Builder: historytest.New()}, &Script{Job: job}
+	r, script := &recorder{Builder: historytest.New()}, NewScript(job)
 	script.Open(numbers...)
 	var worker *historytest.Worker
 	for _, each := range script.Steps {
@@ -85,10 +86,10 @@ func (s sample) record(job Job, numbers ...int) history.History {
 			r.Mark(prepared)
 		case start == nil:
 			r.Step(each.Kind, "")
-		case NameOf(start) == "w":
+		case planner.NameOf(start) == "w":
 			worker = r.Start("w")
 		default:
-			r.client = r.StartAs(NameOf(start), start.Program.Value)
+			r.client = r.StartAs(planner.NameOf(start), start.Program.Value)
 			r.run(r.client, s.sender, 1)
 		}
 	}
@@ -185,14 +186,14 @@ func (r *recorder) query(w *historytest.Worker, verb, table string) {
 
 // eventAt returns the event of a point, such as "commit" or "commit#2", or "*" if the point is not an event.
 func eventAt(p Point) string {
-	if p.nth > 1 {
-		return fmt.Sprint(p.Event, "#", p.nth)
+	if p.Nth > 1 {
+		return fmt.Sprint(p.Event, "#", p.Nth)
 	}
 	return cmp.Or(p.Event, "*")
 }
 
 // placed returns the planned faults of one table row, in the order of their operations.
-func placed(pl *Plan, id FaultID) []Planned {
+func placed(pl *Plan, id planner.FaultID) []Planned {
 	faults := slices.DeleteFunc(pl.Applicable(), func(p Planned) bool { return p.FaultID != id })
 	slices.SortStableFunc(faults, func(a, b Planned) int { return a.ID - b.ID })
 	return faults
@@ -200,7 +201,7 @@ func placed(pl *Plan, id FaultID) []Planned {
 
 // stepsOf summarizes the steps that write adds to a script for the job. It omits the waits.
 func stepsOf(job Job, write func(*Script)) (steps []string) {
-	s := &Script{Job: job}
+	s := NewScript(job)
 	write(s)
 	for _, each := range s.Steps {
 		var details []any
@@ -208,7 +209,7 @@ func stepsOf(job Job, write func(*Script)) (steps []string) {
 		case *step.Wait:
 			continue
 		case *step.Start:
-			details = []any{NameOf(a)}
+			details = []any{planner.NameOf(a)}
 		case *step.Breakpoint:
 			details = []any{a.Event.Value, a.Phase, a.Contains}
 		case *step.Kill:
@@ -230,7 +231,7 @@ func stepsOf(job Job, write func(*Script)) (steps []string) {
 }
 
 // stepsOfFault summarizes the steps of a table row at its first injection point.
-func stepsOfFault(t *testing.T, pl *Plan, id FaultID, options RunOptions) []string {
+func stepsOfFault(t *testing.T, pl *Plan, id planner.FaultID, options planner.RunOptions) []string {
 	t.Helper()
 	faults := placed(pl, id)
 	if len(faults) == 0 {

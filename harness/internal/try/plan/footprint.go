@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 )
 
 // footprint is the read set and write set of a job, or of a part of one. Two jobs conflict if one writes a resource
@@ -26,7 +27,7 @@ func resourcesOf(op *history.Operation) (resources []resource) {
 	switch {
 	case op.Call != nil:
 		for _, word := range append(history.WordsOf(op.Object), op.Call.Ref) {
-			if op.Story == "" && PathPattern(word) != word {
+			if op.Story == "" && planner.PathPattern(word) != word {
 				resources = append(resources, resource{op.To, word})
 			}
 		}
@@ -106,7 +107,7 @@ func (pl *Plan) touching(t resource) func(*history.Operation) bool {
 // keysWrittenBy returns the baseline's key-value entries that a command may write. For example, `HSET wallet:7 cents
 // 4900` writes wallet:#. EXEC and scripts need not name their keys, so they may write any key in the store.
 func (pl *Plan) keysWrittenBy(op *history.Operation) (keys []*compare.Entity) {
-	if op.Kind != history.Query || op.Transactional || !IsChange(op) {
+	if op.Kind != history.Query || op.Transactional || !planner.IsChange(op) {
 		return nil
 	}
 	mayWriteAny := op.Item == "" || op.Access == history.Unknown
@@ -186,7 +187,7 @@ func (pl *Plan) holdsFor(shared []resource) (holds []Point) {
 		case p.IsCall():
 			holds = append(holds, p)
 			continue
-		case isCommit(p) && hasRead, !isCommit(p) && mayWrite && isFirstOrAfterRead:
+		case p.IsCommit() && hasRead, !p.IsCommit() && mayWrite && isFirstOrAfterRead:
 			holds, open[session] = append(holds, p), p
 		}
 		if !p.Reply.InTransaction {
@@ -199,7 +200,7 @@ func (pl *Plan) holdsFor(shared []resource) (holds []Point) {
 // canInterleave reports whether p is a write or call of the job that a breakpoint can hold, other than the operation
 // that dequeues the job.
 func (p Point) canInterleave() bool {
-	isChangeForJob := !p.Routine && !p.isRead()
+	isChangeForJob := !p.Routine && !p.IsRead()
 	return isChangeForJob && !p.Observed && !p.TakesJob()
 }
 

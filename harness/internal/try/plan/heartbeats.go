@@ -2,53 +2,20 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 )
 
-// Heartbeats distinguishes periodic background writes and calls from those that the job causes. The zero value
-// attributes everything to the job.
-//
-// The shape of an operation (its text without values) is not always enough. If one function charges both an order and
-// an hourly rent, only a value such as the customer ID cus_P3k1 identifies the order's call.
-type Heartbeats struct {
-	// Shapes is the set of history.Operation.Shape values of the writes and calls in a run without a job.
-	Shapes map[string]bool
-	// JobValues lists the IDs and numbers that occur only with the job. An operation that contains one belongs to the
-	// job, whatever its shape.
-	JobValues []string `json:",omitempty"`
-}
-
-// Has reports whether op is periodic background work rather than part of the job.
-func (b Heartbeats) Has(op *history.Operation) bool {
-	if !b.Shapes[op.Shape()] {
-		return false
-	}
-	isOfJob := func(word string) bool { return slices.Contains(b.JobValues, word) }
-	return len(b.JobValues) == 0 || !slices.ContainsFunc(valuesOf(op), isOfJob)
-}
-
-// valuesOf returns the IDs and numbers in a request. It skips values shorter than three characters, which match by
-// chance too often.
-func valuesOf(op *history.Operation) []string {
-	text, _ := op.Request.Content()
-	if op.Call != nil {
-		text = strings.Join(append(op.CallWords(), op.Call.Key, op.Object), " ")
-	}
-	isNoValue := func(word string) bool { return len(word) < 3 || !history.HasDigit(word) }
-	return slices.DeleteFunc(history.WordsOf(text), isNoValue)
-}
-
 // HeartbeatsIn infers the heartbeats from the fault-free runs. Only the runs without a job are required; the others
 // make the result more precise.
-func (j Job) HeartbeatsIn(e oracle.CalibrationData) Heartbeats {
+func (j Job) HeartbeatsIn(e oracle.CalibrationData) planner.Heartbeats {
 	if !j.IsAdded() && AllExit(e.Start) { // running the program is the job, so nothing is background work
-		return Heartbeats{}
+		return planner.Heartbeats{}
 	}
-	b := Heartbeats{Shapes: e.Restart.Heartbeats()}
+	b := planner.Heartbeats{Shapes: e.Restart.Heartbeats()}
 	if len(b.Shapes) == 0 || !j.IsAdded() {
 		return b
 	}
@@ -56,7 +23,7 @@ func (j Job) HeartbeatsIn(e oracle.CalibrationData) Heartbeats {
 		values := map[string]bool{}
 		for _, op := range h.Operations {
 			if op.MayChange() && b.Shapes[op.Shape()] {
-				for _, value := range valuesOf(op) {
+				for _, value := range planner.ValuesOf(op) {
 					values[value] = true
 				}
 			}

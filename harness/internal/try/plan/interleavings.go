@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 )
 
@@ -15,48 +16,20 @@ import (
 // an injection point, the other runs until it finishes or blocks on a lock, and then the first resumes. All
 // interleavings of a pair belong to the plan of its first job, so that they share their serial runs.
 
-var (
-	jobDuringJob = interleaving(
-		"job-during-job",
-		"job JOB delayed while job OTHER runs",
-		"pays for an order that was just cancelled",
-	)
-	followerDuringTask = interleaving(
-		"follower-during-task",
-		"background work of job JOB delayed while job OTHER runs",
-		"both start the same subscription",
-	)
-	jobDuringTimer = interleaving(
-		"job-during-timer",
-		"timer task of job JOB delayed while job OTHER runs",
-		"a sweep expires an order that was just paid",
-	)
-	timerDuringJob = interleaving(
-		"timer-during-job",
-		"job OTHER delayed while a timer task of job JOB runs",
-		"pays for an order that has just expired",
-	)
+const (
+	jobDuringJob       planner.FaultID = "job-during-job"
+	followerDuringTask planner.FaultID = "follower-during-task"
+	jobDuringTimer     planner.FaultID = "job-during-timer"
+	timerDuringJob     planner.FaultID = "timer-during-job"
 )
 
-// interleaving returns a fault table row that runs two pieces of work concurrently. The plan later supplies the steps,
-// and replaces the placeholders JOB, OTHER and REQUEST in the description.
-func interleaving(id FaultID, text, bug string) Fault {
-	return Fault{
-		FaultID: id, Name: "race", scope: onlyInTry, at: atInterleaving, Phase: request,
-		Description: text, typicalBug: bug,
-	}
-}
-
-// interleavingAt plans f, a race between two pieces of work, at injection point p. The parameter of is the plan that
+// interleavingAt plans a race between two pieces of work at injection point p. The parameter of is the plan that
 // contains p. The serial runs in orders define the valid outcomes, and write generates the scenario steps.
-func interleavingAt(f Fault, of *Plan, p Point, orders []oracle.CalibrationRun, write func(*Script)) Planned {
-	f.end = action{
-		func(s *Script, _ Point) { write(s) },
-		Traits{Family: Race, RunKind: oracle.Interleaving, NeedsClock: p.isLate()},
-	}
-	p = of.weighedAs(p)
-	p.priority.penalty = 0
-	return Planned{Fault: f.withTraits(), Point: p, of: of, orders: orders}
+func interleavingAt(id planner.FaultID, of *Plan, p Point, orders []oracle.CalibrationRun, write func(*Script)) Planned {
+	planned := Planned{Fault: planner.Row(id), Point: of.weighedAs(p), of: of, orders: orders}
+	planned.policy = policy{RunKind: oracle.Interleaving, inject: func(s *Script, _ Point) { write(s) }}
+	planned.NeedsClock, planned.priority.penalty = p.isLate(), 0
+	return planned
 }
 
 // PairSeparator joins the names of two concurrent jobs in Planned.Pair, as in "pay-beside-cancel".
@@ -147,7 +120,7 @@ func (pl *Plan) comesLate(op *history.Operation) bool {
 
 // isLeftForBackground reports whether op belongs to work that continues after the client's last response.
 func (pl *Plan) isLeftForBackground(op *history.Operation) bool {
-	_, isServed := CauseOf(op, pl.Requests)
+	_, isServed := planner.CauseOf(op, pl.Requests)
 	isOfSameWork := func(p Point) bool { return pl.outlastsClient(p) && p.isCloseTo(op) }
 	return !isServed && slices.ContainsFunc(pl.Points, isOfSameWork)
 }
@@ -156,7 +129,7 @@ func (pl *Plan) outlastsClient(p Point) bool { return pl.isTaskOfRequest(p) && !
 
 // isTaskOfRequest reports whether p belongs to a background task that starts right after a client request.
 func (pl *Plan) isTaskOfRequest(p Point) bool {
-	return p.JobRequest != nil && !p.isLate() && pl.isInBackground(p)
+	return p.ClientRequest != nil && !p.isLate() && pl.isInBackground(p)
 }
 
 func (p Point) isCloseTo(op *history.Operation) bool {
@@ -274,12 +247,12 @@ func (pl *Plan) interleavingsWithTimer(follower *Plan, shared []resource) (all [
 	return all
 }
 
-// heldFor plans the race f between the two jobs that order names: the first is blocked at p while the second runs. pair
+// heldFor plans a race between the two jobs that order names: the first is blocked at p while the second runs. pair
 // is the race's name, such as "pay-beside-cancel".
-func (pl *Plan) heldFor(f Fault, order oracle.CalibrationRun, p Point, pair string) Planned {
+func (pl *Plan) heldFor(id planner.FaultID, order oracle.CalibrationRun, p Point, pair string) Planned {
 	held, _ := pl.sides(order)
 	write := func(s *Script) { pl.writeInterleaving(s, order, p, false) }
-	return pl.asPair(interleavingAt(f, held, p, pl.ordersFor(order, p), write), order, pair)
+	return pl.asPair(interleavingAt(id, held, p, pl.ordersFor(order, p), write), order, pair)
 }
 
 // asPair returns a copy of p with the names of the two concurrent jobs filled in.
@@ -367,30 +340,30 @@ func (pl *Plan) deferrals(p Point, order oracle.CalibrationRun, hasSecond bool) 
 
 // isInBackground reports whether p is an operation of the job for which no client, webhook or caller is waiting.
 func (pl *Plan) isInBackground(p Point) bool {
-	const anyOperation = atCall | AtBatch | atPeer | AtRead | AtWrite | inTransaction | atStoreRead
+	const anyOperation = planner.AtCall | planner.AtBatch | planner.AtPeer | planner.AtRead | planner.AtWrite | planner.InTransaction | planner.AtStoreRead
 	if p.Routine || p.Observed {
 		return false
 	}
-	return !p.isAwaited() && p.Worker != JobProgram && p.PointKind&anyOperation != 0
+	return !p.IsAwaited() && p.Worker != JobProgram && p.PointKind&anyOperation != 0
 }
 
 // precedesRequest reports whether p is background work that is followed by a state-changing client request.
 func (pl *Plan) precedesRequest(p Point) bool {
-	isLaterChange := func(r *JobRequest) bool { return r.ID > p.ID && r.changes }
-	return p.JobRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, isLaterChange)
+	isLaterChange := func(r *planner.ClientRequest) bool { return r.ID > p.ID && r.Changes }
+	return p.ClientRequest != nil && pl.isInBackground(p) && slices.ContainsFunc(pl.Requests, isLaterChange)
 }
 
 // startOfTask returns the first read, write or call of the background task that contains p. A task held there has not
 // yet read any data.
 func (pl *Plan) startOfTask(p Point) Point {
-	baseline, first := pl.Baseline(), pl.firstOperationOfTask(p)
-	start := pl.pointAt(baseline, first)
-	start.before, start.pauses, start.JobRequest = p.before, p.pauses, p.JobRequest
+	first := pl.firstOperationOfTask(p)
+	start := pl.pointAt(first)
+	start.before, start.pauses, start.ClientRequest = p.before, p.pauses, p.ClientRequest
 	// Earlier empty polls share the occurrence number, so count from the mark just before the timer fires.
 	if p.isLate() && p.Incarnation == 1 {
-		_, _, counted := eventOf(baseline, first, len(pl.Loaded().Stores()) > 1)
+		_, _, counted := pl.EventOf(first)
 		isOld := func(op *history.Operation) bool { return first.Request.Time-op.Request.Time > time.Second }
-		start.since, start.nth = idled, max(1, len(slices.DeleteFunc(counted, isOld)))
+		start.Since, start.Nth = idled, max(1, len(slices.DeleteFunc(counted, isOld)))
 	}
 	return start
 }
@@ -414,7 +387,7 @@ func (pl *Plan) firstOperationOfTask(p Point) *history.Operation {
 		if op.ID >= p.ID {
 			continue
 		}
-		_, isServed := CauseOf(op, pl.Requests)
+		_, isServed := planner.CauseOf(op, pl.Requests)
 		isTooEarly := op.Reply.Sequence < begins || first.Request.Time-op.Request.Time > 2*step.FirstQuiet
 		if isServed || op.TakesJob() || isTooEarly {
 			break
@@ -473,7 +446,7 @@ func (pl *Plan) openAs(s *Script, order oracle.CalibrationRun, p Point) (Job, Po
 // join adds the steps that submit another job. That job's predecessors must already have run.
 func (s *Script) join(other Job) {
 	if other.IsStripeJob() {
-		s.webhooks(step.SendAll)
+		s.Webhooks(step.SendAll)
 	}
 	s.with(other, func() { s.addSQL(1); s.addSender(1, "start") })
 }
@@ -488,33 +461,33 @@ func (pl *Plan) writeInterleaving(s *Script, order oracle.CalibrationRun, p Poin
 	}
 	other, p := pl.openAs(s, order, p)
 	s.holdAt(p, string(history.Request))
-	s.addAll(s.later)
-	s.later = nil
-	s.Add("wait", &step.Wait{Rest: true, Quiet: BriefWait})
+	s.AddAll(s.Later)
+	s.Later = nil
+	s.Add("wait", &step.Wait{Rest: true, Quiet: planner.BriefWait})
 	stopHeldWorker(s, p)
 	startSecondServer(s, p)
 	s.join(other)
 	if needsSecond {
-		s.drain()
-		startSecond(s, p)
+		s.Drain()
+		s.Workload.StartSecond(p.Origin)
 	}
-	if len(Deliveries(AfterPreparation(running.Baseline()))) > 0 {
-		s.Add("advance", &step.Advance{By: webhookTime})
+	if len(planner.Deliveries(planner.AfterPreparation(running.Baseline()))) > 0 {
+		s.Add("advance", &step.Advance{By: planner.WebhookTime})
 	}
-	s.letOthersRun()
+	s.LetOthersRun()
 	resumeHeldWorker(s, p)
-	release(s, p)
+	s.Release(p.Point)
 }
 
 // holdBoth adds steps that advance time until a timer task is due, and hold the task at its start. They then hold the
 // other job at p, and release the task first.
 func holdBoth(s *Script, task Point, other Job, p Point) {
 	s.holdAt(task, string(history.Request))
-	s.mark(joined)
+	s.Mark(joined)
 	s.join(other)
-	p.since = joined
+	p.Since = joined
 	if p.Worker == other.As { // a newly started worker counts events from its start
-		p.since = ""
+		p.Since = ""
 	}
 	s.breakAt(p, string(history.Request))
 	releaseInTurn(s, task, p)
@@ -537,11 +510,11 @@ func (pl *Plan) WriteOrder(s *Script, order oracle.CalibrationRun) {
 		s.holdAt(request, string(history.Request))
 		s.awaitTimeOf(p)
 		s.AwaitQuiescence()
-		release(s, request)
+		s.Release(request.Point)
 	case order.With == "":
 		s.holdAt(pl.startOfTask(p), string(history.Request))
 		s.AwaitQuiescence()
-		release(s, pl.startOfTask(p))
+		s.Release(pl.startOfTask(p).Point)
 	case order.Deferred:
 		pl.writeInterleaving(s, order, p, order.Alone)
 	default:

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 )
 
 // handler returns the plan of a job that consists of one request.
@@ -13,7 +14,7 @@ func handler(name string, after *Plan, work string) *Plan {
 }
 
 // serialOrders describes the serial executions that define the valid outcomes of a table row's first fault.
-func serialOrders(pl *Plan, id FaultID) (orders []string) {
+func serialOrders(pl *Plan, id planner.FaultID) (orders []string) {
 	for _, order := range pl.RunOf(placed(pl, id)[0]).Orders {
 		orders = append(orders, pl.DescribeOrder(order))
 	}
@@ -73,7 +74,7 @@ func TestInterleavingOfTwoJobs(t *testing.T) {
 	pl := handler("pay", nil, "update orders")
 	pl.Interleave([]*Plan{handler("cancel", nil, "select orders; update orders")})
 	expectList(t, pairTexts(pl), "pay concurrent with cancel, at orders")
-	expectList(t, stepsOfFault(t, pl, "job-during-job", RunOptions{}),
+	expectList(t, stepsOfFault(t, pl, "job-during-job", planner.RunOptions{}),
 		"start w; start job; breakpoint update orders request; start cancel; release")
 	expectList(t, serialOrders(pl, "job-during-job"), "pay, then cancel; cancel, then pay")
 
@@ -111,9 +112,9 @@ func TestRequestIsInterleavedWithAnEarlierTask(t *testing.T) {
 	t.Parallel()
 	const upload, task = "POST /upload; insert files; respond; ", "select files; update files; "
 	pl := sample{work: upload + task + "POST /edit; update files; respond"}.plan()
-	expectList(t, stepsOfFault(t, pl, "request-during-task", RunOptions{}),
+	expectList(t, stepsOfFault(t, pl, "request-during-task", planner.RunOptions{}),
 		"start w; start job; breakpoint w request; breakpoint update files request; release; release")
-	expectList(t, stepsOfFault(t, pl, "task-during-request", RunOptions{}),
+	expectList(t, stepsOfFault(t, pl, "task-during-request", planner.RunOptions{}),
 		"start w; start job; breakpoint select files request; breakpoint update files request; release; release")
 	orders := serialOrders(pl, "request-during-task")[1:] // the first is the baseline
 	expectList(t, orders, "the task, then the request; the request, then the task")

@@ -8,6 +8,7 @@ import (
 
 	"lostreply/fakes/stripe"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/scenario"
@@ -40,9 +41,6 @@ type Job struct {
 	// also runs concurrently with the user's jobs.
 	Acts        []stripe.Act
 	Interleaves bool
-	// steps and workload are set for a searching scenario. The steps replace SQL and Command, and start the workers.
-	steps    []scenario.Step
-	workload *Workload
 
 	Workers []*step.Start // start steps of the workers under test, which are restarted if they exit
 	Servers []string      // programs that listen on a port
@@ -75,9 +73,6 @@ func NewJob(name string, definition scenario.Job, programs []string) Job {
 	}
 	return j
 }
-
-// NameOf returns the name of the worker that a step starts.
-func NameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Value }
 
 func text(value string) yaml.Text { return yaml.Text{Value: value} }
 
@@ -163,7 +158,7 @@ func (j Job) Follower() int {
 // Named returns a copy of the job whose command has its own worker name (Job.As), for runs with several jobs. That is
 // the job's name, such as "pay", or "job-pay" if a worker or a `mark` step already uses it.
 func (j Job) Named() Job {
-	isWorker := slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return NameOf(w) == j.Name })
+	isWorker := slices.ContainsFunc(j.Workers, func(w *step.Start) bool { return planner.NameOf(w) == j.Name })
 	isMark := slices.Contains([]string{prepared, idled, joined, history.NextMark, history.EndingMark}, j.Name)
 	j.As = j.Name
 	if isWorker || isMark {
@@ -195,15 +190,9 @@ func (j Job) Prepares(worker string) bool {
 // moment, as in "the second commit since idled".
 const (
 	prepared = history.PreparedMark
-	counting = "counting" // after a worker's last empty query: see Plan.addressAfterEmptyQueries
-	idled    = "idled"    // just before the clock jumps to a timer
-	joined   = "joined"   // just before the concurrent job is submitted
+	idled    = "idled"  // just before the clock jumps to a timer
+	joined   = "joined" // just before the concurrent job is submitted
 )
 
-// AfterPreparation returns h without the operations that completed before the job's predecessors had finished.
-func AfterPreparation(h history.History) history.History {
-	begins := h.Marked(prepared).After
-	return h.Where(func(op *history.Operation) bool {
-		return begins == 0 || max(op.Request.Sequence, op.Reply.Sequence) > begins
-	})
-}
+// SecondOf returns the name of a worker's second instance, such as "mailer-2" for "mailer".
+func SecondOf(worker string) string { return worker + "-2" }

@@ -5,31 +5,13 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
 
 // This file defines the late-commit faults, in which rows commit out of ID order. If order 2 commits before order 1, a
 // worker that polls only for IDs above the highest one it has seen never finds order 1.
-
-var (
-	// jobCommitsLate applies to a job that is submitted with SQL, or by a command that writes to the database.
-	jobCommitsLate = Fault{
-		FaultID: "late-job-commit", Name: "late-commit", scope: onlyInTry,
-		at: atJob, end: action{commitLate, Traits{RunKind: oracle.Race}},
-		Description: "two jobs that commit in reverse order",
-		typicalBug:  "polls only above the highest ID seen",
-	}
-	// rowCommitsLate applies to a row inserted by a request handler. An autocommit INSERT allocates the ID and commits
-	// with no event in between, so the database server has to block it instead of a breakpoint.
-	rowCommitsLate = Fault{
-		FaultID: "late-row-commit", Name: "late-commit", scope: onlyInTry,
-		at: AtWrite | inTransaction, needs: mayHoldInsert,
-		end:         action{holdInsert, Traits{RunKind: oracle.Race, NeedsClock: true, HoldsInsert: true}},
-		Description: "row committed after one with a higher ID",
-		typicalBug:  "polls only above the highest ID seen",
-	}
-)
 
 // earlySession names the SQL session whose open transaction delays the first job.
 const earlySession = "early"
@@ -42,7 +24,7 @@ func commitLate(s *Script, p Point) {
 	} else {
 		s.Add("start", s.sender(1))
 		s.Add("breakpoint", &step.Breakpoint{
-			Worker: scenario.Names{text(JobProgram)}, Event: text(history.CommitName), Nth: p.nth,
+			Worker: scenario.Names{text(JobProgram)}, Event: text(history.CommitName), Nth: p.Nth,
 			Phase: string(history.Request),
 		})
 		s.Add("start", s.sender(2))
@@ -63,17 +45,17 @@ func holdInsert(s *Script, p Point) {
 	sql := func(session, statements string) scenario.Step {
 		return scenario.Step{Kind: "sql", Action: &step.SQL{Database: text(p.To), Session: session, Run: statements}}
 	}
-	prepare, hold := p.store.HoldInsert(p.Object, p.nth)
+	prepare, hold := p.Store.HoldInsert(p.Object, p.Nth)
 	s.BeforeJob = []scenario.Step{sql("", prepare), sql(earlySession, hold)}
 	s.Open(1)
-	s.waitBriefly()
+	s.WaitBriefly()
 	s.AddJob(2)
-	s.Add("advance", &step.Advance{By: maxClientWait - BriefWait})
+	s.Add("advance", &step.Advance{By: planner.MaxClientWait - planner.BriefWait})
 	s.Steps = append(s.Steps, sql(earlySession, "commit"))
 }
 
 func mayHoldInsert(pl *Plan, p Point) bool {
-	return pl.addsPolledRow(p) && p.store.HoldInsert != nil
+	return pl.addsPolledRow(p) && p.Store.HoldInsert != nil
 }
 
 // addsPolledRow reports whether p is an INSERT by a request handler whose row a polling worker later picks up.
@@ -119,7 +101,7 @@ func (pl *Plan) noteLateCommit() {
 		return // the workers use a queue, and do not depend on ID order
 	}
 	at := slices.IndexFunc(pl.Points, func(p Point) bool { return pl.addsPolledRow(p) && !mayHoldInsert(pl, p) })
-	if at >= 0 && !pl.Points[at].store.Embedded { // SQLite allows only one writer at a time
+	if at >= 0 && !pl.Points[at].Store.Embedded { // SQLite allows only one writer at a time
 		line := "two rows in " + pl.Points[at].Object + " that commit in reverse order (add them with SQL in --job)"
 		pl.Unreachable = append(pl.Unreachable, line)
 	}

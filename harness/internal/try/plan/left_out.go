@@ -10,17 +10,16 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 )
 
 // The reasons why a baseline operation gets no fault.
 const (
 	comesWithoutJob = "your programs also do this without the job"
-	isInLoop        = "it repeats an earlier point, as in a loop"
 	isBehindRead    = "a breakpoint cannot distinguish it from the preceding empty read"
 	changesNothing  = "it changes nothing, or fails even without a fault"
 	onlyPrepares    = "it only prepares a connection, or begins or ends a transaction without a write"
-	isUnseen        = "it does not pass through lostreply"
 	isInEmbedded    = "an embedded database gets faults only at its commits"
 	isInStripeJob   = "jobs that Stripe initiates get only a crash and an error at each write or call"
 	hasNoFault      = "lostreply has no fault for it"
@@ -33,7 +32,7 @@ func (pl *Plan) storeReads(
 	baseline history.History,
 	reads []*history.Operation,
 	without oracle.CalibrationData,
-) (first, further []Change) {
+) (first, further []planner.Change) {
 	anyway, begins := map[string]int{}, pl.clientBegins(baseline)
 	for _, op := range without.Start.Operations {
 		if pl.Job.IsAdded() {
@@ -42,11 +41,11 @@ func (pl *Plan) storeReads(
 	}
 	for _, op := range reads {
 		anyway[op.Shape()]--
-		if !pl.mayFail(op) {
+		if !pl.MayFail(op) {
 			continue
 		}
-		read := Change{op, targetOf(op)}
-		at := slices.IndexFunc(first, func(other Change) bool { return other.Shape == read.Shape })
+		read := planner.Change{Operation: op, Shape: targetOf(op)}
+		at := slices.IndexFunc(first, func(other planner.Change) bool { return other.Shape == read.Shape })
 		occursWithoutJob := anyway[op.Shape()] >= 0 && !pl.readsForRequest(op)
 		switch {
 		case occursWithoutJob || op.Reply.Sequence < begins || pl.isUpkeep(op, without):
@@ -54,23 +53,13 @@ func (pl *Plan) storeReads(
 		case at < 0:
 			first = append(first, read)
 		case first[at].Reply.Idle && !op.Reply.Idle:
-			further = append(further, Change{first[at].Operation, first[at].Operation.Shape()})
+			further = append(further, planner.Change{Operation: first[at].Operation, Shape: first[at].Operation.Shape()})
 			first[at] = read
 		default:
-			further = append(further, Change{op, op.Shape()})
+			further = append(further, planner.Change{Operation: op, Shape: op.Shape()})
 		}
 	}
 	return first, further
-}
-
-// mayFail reports whether an error can be injected into a read.
-func (pl *Plan) mayFail(read *history.Operation) bool {
-	store, _ := pl.Loaded().StoreOf(text(read.To))
-	if read.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" {
-		return false
-	}
-	namesTarget, canBeHeld := read.Object+read.Item != "", !read.Observed && !read.Blocking
-	return namesTarget && canBeHeld && read.Reply.ErrorCode == ""
 }
 
 // targetOf returns a grouping key for what a query reads: its key or its tables. A write that matches no row gets a
@@ -87,11 +76,11 @@ func targetOf(read *history.Operation) string {
 // the event counter, so it shares its occurrence number with the next read.
 func (pl *Plan) dropHiddenReads() {
 	slices.SortStableFunc(pl.reads, func(a, b Point) int {
-		return CompareBools(a.role.readsAgain, b.role.readsAgain)
+		return CompareBools(a.readsAgain, b.readsAgain)
 	})
 	isTaken := map[string]bool{}
 	pl.reads = slices.DeleteFunc(pl.reads, func(p Point) bool {
-		address := fmt.Sprintln(p.WorkerID, p.Event, p.nth)
+		address := fmt.Sprintln(p.WorkerID, p.Event, p.Nth)
 		if isTaken[address] {
 			pl.reasons[p.ID] = isBehindRead
 			return true
@@ -124,7 +113,7 @@ func (pl *Plan) LeftOut() (lines []string) {
 		polls[op.Shape()] = true
 	}
 	labels := map[string]map[string]bool{}
-	for _, op := range AfterPreparation(pl.Job.UnderTest(pl.Baseline())).Operations {
+	for _, op := range planner.AfterPreparation(pl.Job.UnderTest(pl.Baseline())).Operations {
 		if op.Kind == history.Exit || hasFault[op.ID] {
 			continue
 		}
@@ -150,14 +139,14 @@ func (pl *Plan) whyNoPoint(op *history.Operation, isPoll bool) string {
 	commitsNothing := op.Verb == history.CommitName && !op.Has(history.CommitName)
 	switch {
 	case op.BypassesBreakpoints():
-		return isUnseen
+		return planner.IsUnseen
 	case op.Observed && op.Reply.InTransaction:
 		return isInEmbedded
 	case prepares || op.RollsBack || commitsNothing:
 		return onlyPrepares
 	case isPoll:
 		return comesWithoutJob
-	case op.MayChange() && op.Replied() && !IsChange(op):
+	case op.MayChange() && op.Replied() && !planner.IsChange(op):
 		return changesNothing
 	case pl.Job.IsStripeJob():
 		return isInStripeJob
@@ -172,9 +161,9 @@ var joinedTable = regexp.MustCompile(`(?i)\bjoin\s+[\w."` + "`" + `]+`)
 // the recipe for it. They have no fault-free equivalent that `try` could compare with.
 func (pl *Plan) GapsForSearches() (lines []string) {
 	if work := cmp.Or(PeriodicChange(pl.Calibration.Start, pl.Calibration.Known), pl.idleSweep()); work != nil {
-		lines = append(lines, "faults in periodic work, such as "+LabelOf(work)+" ("+PeriodicRecipe+")")
+		lines = append(lines, "faults in periodic work, such as "+planner.LabelOf(work)+" ("+PeriodicRecipe+")")
 	}
-	if slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Family == Decline }) {
+	if slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Family == planner.Decline }) {
 		lines = append(lines, "faults after a declined payment (see docs/guides/SEARCH.md#after-a-decline)")
 	}
 	return lines
@@ -189,7 +178,7 @@ func PeriodicChange(idle history.History, known compare.Knowledge) (first *histo
 	isCompared := func(r resource) bool { return known.Of(r.server, r.name) != compare.Ignore }
 	for _, op := range idle.Operations {
 		switch {
-		case !followsStartup(op) || !IsChange(op):
+		case !followsStartup(op) || !planner.IsChange(op):
 		case op.Call != nil:
 			return op
 		case first == nil && isKnownWrite(op) && slices.ContainsFunc(resourcesOf(op), isCompared):
@@ -206,7 +195,7 @@ func (pl *Plan) idleSweep() *history.Operation {
 	for _, op := range pl.Baseline().Operations {
 		findsWork[op.Shape()] = findsWork[op.Shape()] || !op.Reply.Idle
 	}
-	written := pl.footprintOf(IsChange).writes
+	written := pl.footprintOf(planner.IsChange).writes
 	for _, op := range pl.Calibration.Start.Where(followsStartup).Where(looksForWork).Operations {
 		if !findsWork[op.Shape()] && slices.ContainsFunc(resourcesOf(op), func(r resource) bool { return written[r] }) {
 			return op

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/internal/planner"
 )
 
 // This file assigns faults to injection points, and leaves the unpromising ones to --all.
@@ -49,13 +50,13 @@ func (pl *Plan) allPoints() []Point {
 	begins := pl.Baseline().Marked(prepared).After
 	points = slices.DeleteFunc(points, func(p Point) bool { return p.Replied() && p.Reply.Sequence <= begins })
 	for i, p := range points {
-		if p.PointKind == atCall {
-			points[i].params.word = pl.wordOf(p)
+		if p.PointKind == planner.AtCall {
+			points[i].Params.Word = pl.wordOf(p)
 		}
 	}
 	// If the --job command enqueues before its COMMIT, sender-slow replaces the late-commit fault.
 	queuesEarly := slices.ContainsFunc(points, func(p Point) bool {
-		return p.role.commitsAfterPush && p.PointKind == AtSender
+		return p.Role.CommitsAfterPush && p.PointKind == planner.AtSender
 	})
 	if p, ok := pl.jobPoint(); ok && !queuesEarly {
 		points = append(points, p)
@@ -69,11 +70,13 @@ func (pl *Plan) allPoints() []Point {
 // placeFaults combines each row of the fault table with each point where it applies, and sorts the result by priority.
 func (pl *Plan) placeFaults() (all []Planned) {
 	points, interleaved := pl.weighed(), slices.Concat(pl.interleavings(), pl.taskInterleavings())
-	for row, f := range Faults {
+	for row, fault := range planner.Faults {
 		var own []Planned
+		f := withPolicy(fault)
 		for _, p := range points {
 			if f.appliesAt(pl, p) {
-				own = append(own, Planned{Fault: f, Point: p, of: pl, namesService: isAmbiguous(p, points)})
+				p.NamesService = slices.ContainsFunc(points, func(o Point) bool { return p.IsAmbiguousWith(o.Point) })
+				own = append(own, Planned{Fault: f.Fault, policy: f.policy, Point: p, of: pl})
 			}
 		}
 		for _, p := range interleaved {
@@ -82,14 +85,15 @@ func (pl *Plan) placeFaults() (all []Planned) {
 			}
 		}
 		for i, p := range own {
+			own[i].Point.Point = f.Adjust(&pl.Plan, p.Point.Point)
 			if f.adjust != nil {
-				own[i].Point = f.adjust(pl, p.Point)
+				own[i].Point = f.adjust(pl, own[i].Point)
 			}
 			own[i].row, own[i].Round = row, p.earliestRound()
 			if !f.likely.holdsAt(pl, p.Point) || p.isRedundant(points) || p.isMinor() || pl.isTriedByEarlierJob(p) {
-				own[i].Round = Extra
-			} else if own[i].Round == Extra || f.covered != nil && f.covered(pl, p.Point) {
-				own[i].Round, own[i].IsRare = Extra, true
+				own[i].Round = planner.Extra
+			} else if own[i].Round == planner.Extra || f.covered != nil && f.covered(pl, p.Point) {
+				own[i].Round, own[i].IsRare = planner.Extra, true
 			}
 		}
 		all = append(all, bestFirst(own)...)
@@ -104,13 +108,6 @@ func (pl *Plan) placeFaults() (all []Planned) {
 	return all
 }
 
-// isAmbiguous reports whether a different service receives a call with the same method and path as p.
-func isAmbiguous(p Point, points []Point) bool {
-	return slices.ContainsFunc(points, func(other Point) bool {
-		return other.Kind == history.ServiceCall && other.To != p.To && other.Label() == p.Label()
-	})
-}
-
 // bestFirst sorts the placements of one fault at different injection points, most severe first, and removes duplicates.
 // If one point per store or request is enough, the others are injected only with --all.
 func bestFirst(own []Planned) []Planned {
@@ -120,7 +117,7 @@ func bestFirst(own []Planned) []Planned {
 			cmp.Compare(a.priority.severity, b.priority.severity),
 			cmp.Compare(a.priority.penalty, b.priority.penalty),
 		)
-		if a.Family == DuplicateWork { // keep the earliest point, before a write shuts the duplicate out
+		if a.Family == planner.DuplicateWork { // keep the earliest point, before a write shuts the duplicate out
 			return order
 		}
 		return cmp.Or(order, cmp.Compare(a.priority.ownSeverity, b.priority.ownSeverity))
@@ -131,13 +128,13 @@ func bestFirst(own []Planned) []Planned {
 		seen[p.Key()] = true
 		return isRepeat
 	})
-	servers, requests := map[string]bool{}, map[*JobRequest]bool{}
+	servers, requests := map[string]bool{}, map[*planner.ClientRequest]bool{}
 	for i, p := range own {
-		isInPreparation := p.FaultID == concurrentRequest && !p.JobRequest.repeatable
-		if servers[p.To] && p.isNeededOnce() || requests[p.JobRequest] && isInPreparation {
-			own[i].Round = Extra
+		isInPreparation := p.FaultID == planner.ConcurrentRequest && !p.ClientRequest.Repeatable
+		if servers[p.To] && p.isNeededOnce() || requests[p.ClientRequest] && isInPreparation {
+			own[i].Round = planner.Extra
 		}
-		servers[p.To], requests[p.JobRequest] = true, true
+		servers[p.To], requests[p.ClientRequest] = true, true
 	}
 	return own
 }
@@ -149,8 +146,8 @@ func bestFirst(own []Planned) []Planned {
 // Faults marked oncePerServer are exempt. If a program stores receipts in Redis and ignores errors, only a Redis outage
 // loses a receipt.
 func (p Planned) isMinor() bool {
-	isWrite := p.PointKind&(AtWrite|atRoutine|inTransaction) != 0
-	return isWrite && p.priority.severity == classify.Unknown && p.earliestRound() > secondRound && !p.oncePerServer
+	isWrite := p.PointKind&(planner.AtWrite|planner.AtRoutine|planner.InTransaction) != 0
+	return isWrite && p.priority.severity == classify.Unknown && p.earliestRound() > planner.SecondRound && !p.oncePerServer
 }
 
 // isNeededOnce reports whether injecting the fault at one point of the server is likely to be enough.
@@ -163,16 +160,16 @@ func (p Planned) isNeededOnce() bool {
 // isRedundant reports whether a concurrency fault inside a transaction is likely to be equivalent to the same fault at
 // the transaction's previous write.
 func (p Planned) isRedundant(points []Point) bool {
-	if !p.Family.Overlaps() || p.PointKind != inTransaction || p.at == atInterleaving {
+	if !p.Family.Overlaps() || p.PointKind != planner.InTransaction || p.At == planner.AtInterleaving {
 		return false
 	}
 	// Uncommitted writes are invisible to concurrent work, so two such points differ only if the worker reads between
 	// them.
 	for _, earlier := range slices.Backward(points) {
 		isEarlier := earlier.WorkerID == p.WorkerID && earlier.ID < p.ID
-		isChange := earlier.isOperation() && !earlier.isRead() && !earlier.Routine
+		isChange := earlier.IsOperation() && !earlier.IsRead() && !earlier.Routine
 		if isEarlier && isChange {
-			return earlier.PointKind == inTransaction && len(earlier.Writes) > 0 && !p.past.hasFreshRead
+			return earlier.PointKind == planner.InTransaction && len(earlier.Writes) > 0 && !p.Past.HasFreshRead
 		}
 	}
 	return false
@@ -187,10 +184,10 @@ func (pl *Plan) SetEarlierJobs(earlier []*Plan) { pl.earlier = earlier }
 // two deposits cannot. Nor do faults on the request itself: a unique index on the customer stops a member's duplicate
 // request, but not that of a guest, whose customer is NULL.
 func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
-	if p.Family == Race || !p.isOperation() {
+	if p.Family == planner.Race || !p.IsOperation() {
 		return false
 	}
-	work := pl.works()[p.JobRequest]
+	work := pl.works()[p.ClientRequest]
 	return slices.ContainsFunc(pl.earlier, func(other *Plan) bool {
 		for _, theirs := range other.works() {
 			if theirs == work && other.Job.IsStripeJob() == pl.Job.IsStripeJob() {
@@ -203,15 +200,15 @@ func (pl *Plan) isTriedByEarlierJob(p Planned) bool {
 
 // describeWorks returns a fingerprint for each client request. Requests that cause the same calls and statements have
 // equal fingerprints. The nil key stands for work that no request caused.
-func (pl *Plan) describeWorks() map[*JobRequest]string {
-	pl.weighed()                                      // sets JobRequest.repeatable
-	works := map[*JobRequest]string{nil: pl.Job.Name} // unique, so it never matches another job
+func (pl *Plan) describeWorks() map[*planner.ClientRequest]string {
+	pl.weighed()                                                 // sets ClientRequest.repeatable
+	works := map[*planner.ClientRequest]string{nil: pl.Job.Name} // unique, so it never matches another job
 	for _, r := range pl.Requests {
-		works[r] = fmt.Sprintln(LabelOf(r.Operation), r.Sent.Document, r.repeatable)
+		works[r] = fmt.Sprintln(planner.LabelOf(r.Operation), r.Sent.Document, r.Repeatable)
 	}
 	for _, p := range pl.outlined() {
-		if p.JobRequest != nil {
-			works[p.JobRequest] += pl.describe(p) + "\n"
+		if p.ClientRequest != nil {
+			works[p.ClientRequest] += pl.describe(p) + "\n"
 		}
 	}
 	return works
@@ -223,7 +220,7 @@ func FailedFirst(all []Planned, keys []string) (count int) {
 	isNew := func(p Planned) bool { return !slices.Contains(keys, p.Key()) }
 	slices.SortStableFunc(all, func(a, b Planned) int { return CompareBools(isNew(a), isNew(b)) })
 	for count < len(all) && !isNew(all[count]) {
-		all[count].Round = FailedBefore
+		all[count].Round = planner.FailedBefore
 		count++
 	}
 	return count

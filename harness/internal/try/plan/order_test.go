@@ -6,13 +6,14 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
+	"lostreply/harness/internal/planner"
 )
 
 func TestFailedFaultsComeFirst(t *testing.T) {
 	t.Parallel()
 	var all []Planned
 	for _, name := range []string{"a", "b", "c"} {
-		all = append(all, Planned{Fault: Fault{FaultID: FaultID(name), Name: name, at: atJob}})
+		all = append(all, Planned{Fault: planner.Fault{FaultID: planner.FaultID(name), Name: name, At: planner.AtJob}})
 	}
 	count := FailedFirst(all, []string{all[2].Key(), "a fault that is gone"})
 	if order := all[0].Name + all[1].Name + all[2].Name; count != 1 || order != "cab" {
@@ -23,12 +24,12 @@ func TestFailedFaultsComeFirst(t *testing.T) {
 func TestMoneyIsAtRiskFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 	t.Parallel()
 	var points []Point
-	kinds := []pointKind{AtWrite, atStoreRead, AtWrite, atCall, inTransaction, AtWrite, atStoreRead, AtWrite, atJob}
+	kinds := []planner.PointKind{planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtCall, planner.InTransaction, planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtJob}
 	for i, at := range kinds {
-		points = append(points, Point{Operation: &history.Operation{ID: i + 1}, PointKind: at})
+		points = append(points, Point{Point: planner.Point{Operation: &history.Operation{ID: i + 1}, PointKind: at}})
 	}
 	weigh(points, func(p Point) classify.Severity {
-		if p.PointKind == atCall {
+		if p.PointKind == planner.AtCall {
 			return classify.Money
 		}
 		return classify.Unknown
@@ -47,7 +48,7 @@ func TestRareFaultsThatAProgramNeeds(t *testing.T) {
 	locksAndCharges := sample{work: "begin; lock orders; call stripe.pay; update orders; commit"}
 	for _, c := range []struct {
 		program string
-		fault   FaultID
+		fault   planner.FaultID
 		job     sample
 	}{
 		{"charges the orders that it has locked, but marks all due ones as paid", "race-one-worker", locksAndCharges},
@@ -57,7 +58,7 @@ func TestRareFaultsThatAProgramNeeds(t *testing.T) {
 		{"commits an order, and then enqueues its task", "sender-crash", lateSender},
 		{"polls only above the highest ID seen, as watermill-sql 1.4 did", "late-job-commit", poller},
 	} {
-		if !slices.ContainsFunc(placed(c.job.plan(), c.fault), func(p Planned) bool { return p.Round != Extra }) {
+		if !slices.ContainsFunc(placed(c.job.plan(), c.fault), func(p Planned) bool { return p.Round != planner.Extra }) {
 			t.Errorf("%s needs --all, so try passes a program that %s", c.fault, c.program)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 )
 
 // This file serializes a job's injection points as an outline, and compares that with a previously saved outline.
@@ -26,7 +27,7 @@ func (pl *Plan) Outline() (lines []string) {
 // because the order between workers may vary.
 func (pl *Plan) outlined() []Point {
 	points := slices.Concat(pl.Points, pl.reads, pl.senderPoints())
-	points = slices.DeleteFunc(points, func(p Point) bool { return p.Routine || p.role.readsAgain })
+	points = slices.DeleteFunc(points, func(p Point) bool { return p.Routine || p.readsAgain })
 	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Or(cmp.Compare(a.Worker, b.Worker), a.ID-b.ID) })
 	return points
 }
@@ -53,13 +54,13 @@ func (pl *Plan) describe(p Point) (text string) {
 		text = p.Event + ", with the same key in each run"
 	case p.Call != nil:
 		text = p.Event + ", with another key in each run"
-	case p.store != nil && p.store.SQL && len(p.Writes) > 0:
+	case p.Store != nil && p.Store.SQL && len(p.Writes) > 0:
 		statement, _ := p.Request.Content()
 		text = fmt.Sprintf("%s (%04x)", p.Label(), checksumOf(statement))
 	default:
 		text = p.Event
 	}
-	if p.PointKind == inTransaction {
+	if p.PointKind == planner.InTransaction {
 		text += ", in a transaction"
 	}
 	for _, op := range slices.Backward(pl.Baseline().Of(p.WorkerID).Operations) {
@@ -146,13 +147,13 @@ func changedLines(earlier, lines []string) (changed []int) {
 // fault.
 func (p Planned) hits(ids []int) bool {
 	switch {
-	case len(ids) == 0 || p.Follows != "" || p.Round == Extra:
+	case len(ids) == 0 || p.Follows != "" || p.Round == planner.Extra:
 		return false
-	case p.at&atWholeJob != 0:
+	case p.IsAtWholeJob():
 		return true
-	case p.PointKind == atRequest:
+	case p.PointKind == planner.AtRequest:
 		return slices.ContainsFunc(p.of.outlined(), func(other Point) bool {
-			return other.JobRequest == p.JobRequest && slices.Contains(ids, other.ID)
+			return other.ClientRequest == p.ClientRequest && slices.Contains(ids, other.ID)
 		})
 	}
 	return slices.Contains(ids, p.ID)
@@ -174,7 +175,7 @@ func ChangedFirst(all []Planned) (moved int) {
 			turns[key] = len(all) + 1
 			continue
 		}
-		all[i].Round, moved = AtChange, moved+1
+		all[i].Round, moved = planner.AtChange, moved+1
 	}
 	slices.SortStableFunc(all, func(a, b Planned) int { return turns[a.Key()] - turns[b.Key()] })
 	for i := 0; i < len(all) && moved > 0; i++ {

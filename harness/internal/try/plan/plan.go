@@ -1,19 +1,17 @@
-// Package plan decides which faults to inject into a job, and generates the scenario steps for each. A plan is a pure
-// function of the job's fault-free runs. Start reading at [New] and [Plan.Applicable].
+// Package plan decides which faults to inject into a job of `try`, and generates the scenario steps for each. A plan is
+// a pure function of the job's fault-free runs. The faults are those of package planner, and this package adds what
+// depends on jobs, calibration runs and the oracle. Start reading at [New] and [Plan.Applicable].
 //
-//   - job.go describes how a job is submitted; script.go builds scenario steps.
-//   - point.go defines an injection point. points.go, requests.go, peers.go and payments.go find the points in the
-//     baseline; heartbeats.go and polls.go separate them from background activity.
-//   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
+//   - job.go describes how a job is submitted; script.go builds its steps.
+//   - points.go, requests.go and peers.go select the injection points in the baseline; heartbeats.go separates them from
+//     background activity.
+//   - policy.go adapts the fault table to jobs. actions.go has its steps, and predicates.go its conditions.
 //   - interleavings.go runs two jobs concurrently, and tasks.go a request and a background task. footprint.go finds the
 //     data on which they conflict.
 //   - next_job.go submits a second job after a fault; late_commit.go commits rows out of ID order.
-//   - stripe.go defines the jobs that Stripe initiates, and the subscription checks.
+//   - stripe.go defines the jobs that Stripe initiates.
 //   - severity.go estimates what each point puts at risk; order.go selects the faults, and rounds.go orders them.
 //   - outline.go detects changed points; left_out.go explains why an operation gets no fault.
-//
-// A searching scenario uses the same fault table. Its job is a [Workload], and [NewSearch] finds its points. sides.go
-// has the faults that rearrange its steps.
 package plan
 
 import (
@@ -22,18 +20,17 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/scenario"
 )
 
 // Plan contains the injection points of one job and the faults that apply to them. Create one with [New].
 type Plan struct {
-	Job Job
-	// Loaded returns the current system definition, which grows as `try` discovers services.
-	Loaded        func() *scenario.System
+	planner.Plan
+	Job           Job
 	Calibration   oracle.CalibrationData
-	Heartbeats    Heartbeats // periodic background work, which gets no faults
+	Heartbeats    planner.Heartbeats // periodic background work, which gets no faults
 	baselineSteps []history.Step
-	Requests      []*JobRequest
 	Points        []Point
 	Unreachable   []string       // descriptions of faults that no scenario can inject
 	UntestedPairs []string       // descriptions of conflicting jobs that are not interleaved
@@ -42,7 +39,6 @@ type Plan struct {
 	concurrent    []*Plan        // jobs that are interleaved with this one: see Interleave
 	earlier       []*Plan        // see SetEarlierJobs
 	independent   []string       // names of jobs that could run concurrently, but share no data
-	search        *searchFacts   // nil unless the plan is for a searching scenario
 	reasons       map[int]string // why an operation is not an injection point, by operation ID
 	// Changed lists the operation IDs of the points that differ from the saved outline. Touched lists the points with a
 	// modified source file on their call stack.
@@ -52,7 +48,7 @@ type Plan struct {
 	applicable func() []Planned
 	byKey      func() map[string]Planned
 	weighed    func() []Point
-	works      func() map[*JobRequest]string
+	works      func() map[*planner.ClientRequest]string
 	written    func() map[int][]fieldWrite
 	commits    func() history.Commits
 	model      func() *oracle.Model
@@ -63,7 +59,7 @@ type Plan struct {
 func New(job Job, loaded func() *scenario.System, e oracle.CalibrationData) *Plan {
 	pl := &Plan{
 		Job:         job,
-		Loaded:      loaded,
+		Plan:        planner.Plan{History: e.Baseline, Loaded: loaded},
 		Calibration: e,
 		reasons:     map[int]string{},
 		Heartbeats:  job.HeartbeatsIn(e),
@@ -72,8 +68,8 @@ func New(job Job, loaded func() *scenario.System, e oracle.CalibrationData) *Pla
 	pl.findPoints(e.Baseline, e)
 	pl.Job.TakesOneAtATime, pl.Job.exiting, pl.Job.events = pl.takesOneAtATime(), nil, pl.eventsByAct()
 	for _, worker := range job.Workers {
-		if !job.Once && pl.exitsByItself(history.WorkerID{Worker: NameOf(worker), Incarnation: 1}) {
-			pl.Job.exiting = append(pl.Job.exiting, NameOf(worker))
+		if !job.Once && pl.ExitsByItself(history.WorkerID{Worker: planner.NameOf(worker), Incarnation: 1}) {
+			pl.Job.exiting = append(pl.Job.exiting, planner.NameOf(worker))
 		}
 	}
 	pl.applicable, pl.byKey = sync.OnceValue(pl.placeFaults), sync.OnceValue(pl.indexByKey)
@@ -127,18 +123,18 @@ func (pl *Plan) takesOneAtATime() bool {
 
 // RunOf returns the parameters with which the oracle judges a run of p. The caller adds the run's history.
 func (pl *Plan) RunOf(p Planned) oracle.JudgedRun {
-	run := oracle.JudgedRun{RunKind: p.RunKind, DefiniteError: p.isDefiniteFailure, Orders: p.orders}
+	run := oracle.JudgedRun{RunKind: p.RunKind, DefiniteError: p.IsDefiniteFailure, Orders: p.orders}
 	if p.RunKind == oracle.OneJob && pl.precedesRequest(p.Point) { // the client may overtake the delayed task
 		run.Orders = pl.deferrals(p.Point, oracle.CalibrationRun{}, false)
 	}
-	if p.hasTwoWorkers && pl.Job.Once { // the second worker's execution counts as a second job
+	if p.HasTwoWorkers && pl.Job.Once { // the second worker's execution counts as a second job
 		run.RunKind = oracle.Race
 	}
 	if p.BeforeJob {
 		run.RunKind = oracle.NoJob
 	}
 	if p.RunKind == oracle.Overlap || p.RunKind == oracle.ClientStops {
-		run.Request = p.JobRequest.Sending
+		run.Request = p.ClientRequest.Sending
 	}
 	return run
 }

@@ -5,13 +5,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"lostreply/harness/internal/planner"
 )
 
 func TestInjectionPoints(t *testing.T) {
 	t.Parallel()
-	kinds := map[pointKind]string{
-		atCall: "call", AtBatch: "loop", AtRead: "get",
-		AtWrite: "write", inTransaction: "uncommitted", atStoreRead: "read",
+	kinds := map[planner.PointKind]string{
+		planner.AtCall: "call", planner.AtBatch: "loop", planner.AtRead: "get",
+		planner.AtWrite: "write", planner.InTransaction: "uncommitted", planner.AtStoreRead: "read",
 	}
 	for name, c := range map[string]struct {
 		job  sample
@@ -86,7 +88,7 @@ func TestLongLoopKeepsItsFirstAndLastCalls(t *testing.T) {
 	pl := sample{work: "call sms.send" + strings.Repeat("; call sms.send", 19)}.plan()
 	var got []string
 	for _, p := range pl.Points {
-		got = append(got, fmt.Sprint(p.nth))
+		got = append(got, fmt.Sprint(p.Nth))
 	}
 	expectList(t, got, "1; 2; 3; 4; 5; 6; 7; 8; 19; 20")
 }
@@ -95,7 +97,7 @@ func TestOperationsWithoutFaultsAreExplained(t *testing.T) {
 	t.Parallel()
 	for want, job := range map[string]sample{
 		onlyPrepares + ": begin":             {work: "begin; insert items; commit"},
-		isInLoop + ": insert items":          {work: "insert items; insert items; insert items"},
+		planner.IsInLoop + ": insert items":  {work: "insert items; insert items; insert items"},
 		isBehindRead + ": select items":      {work: "select items?; select items"},
 		comesWithoutJob + ": update workers": {idle: "update workers", work: "update workers; insert items"},
 	} {

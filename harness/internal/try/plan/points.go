@@ -8,90 +8,28 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
 // unrelatedPenalty is added to the penalty of a point that may not belong to the job, so that the point sorts last.
 const unrelatedPenalty = 100
 
-// IsChange reports whether op completed successfully and may have modified data. A write that matched no row is not a
-// change.
-func IsChange(op *history.Operation) bool {
-	if op.Kind == history.Exit || !op.Replied() {
-		return false
-	}
-	return !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
-}
-
-// IsServiceChange reports whether op is a service call that may have had a side effect.
-func IsServiceChange(op *history.Operation) bool {
-	return op.Kind == history.ServiceCall && IsChange(op)
-}
-
 // isKnownWrite reports whether op is evidently a write. It is false for a query that only calls a stored function.
 func isKnownWrite(op *history.Operation) bool {
 	return op.Access == history.Changes || len(op.Writes) > 0
 }
 
-// Change is an operation that may have modified data. Shape is the operation's text without values, and identifies the
-// same change across runs. For a COMMIT, Shape covers the whole transaction.
-type Change struct {
-	*history.Operation
-	Shape string
-}
-
-// ChangesOf returns the service calls and writes in h that may have modified data, in the order of their replies. It
-// omits heartbeats, and the COMMIT of a transaction that contains only heartbeats.
-func ChangesOf(h history.History, heartbeats Heartbeats) (changes []Change) {
-	type transaction struct {
-		shape string
-		beats bool // the transaction contains a heartbeat
-	}
-	open := map[uint32]transaction{} // by session
-	for _, e := range h.Replies() {
-		earlier, shape := open[e.Session], e.Operation.Shape()
-		if !e.InTransaction {
-			delete(open, e.Session)
-		}
-		switch {
-		case !IsChange(e.Operation) || e.Kind == history.PeerCall || e.RollsBack:
-			continue
-		case e.Has(history.CommitName):
-			hasWork := earlier.shape != ""
-			commitsOnlyHeartbeats := !hasWork && (earlier.beats || heartbeats.Has(e.Operation))
-			if !commitsOnlyHeartbeats {
-				changes = append(changes, Change{e.Operation, earlier.shape + shape})
-			}
-		case heartbeats.Has(e.Operation):
-			earlier.beats = true
-		default:
-			changes, earlier.shape = append(changes, Change{e.Operation, shape}), earlier.shape+shape
-		}
-		if e.InTransaction {
-			open[e.Session] = earlier
-		}
-	}
-	return changes
-}
-
-// maxPointsPerShape limits the injection points for a repeated operation. Further iterations rarely reveal new bugs.
-const maxPointsPerShape = 2
-
-// maxCallsInLoop is the limit on injection points for a repeated service call. It is higher than maxPointsPerShape,
-// because calls that differ only in a template ID may come from different lines of code.
-const maxCallsInLoop = 8
-
 // routineOf finds the writes and calls that also occur without the job. It maps the text of each, without values, to
 // its count without the job minus its count with the job. For example, a worker that updates its settings once at
 // startup and once more for the job yields -1.
-func (pl *Plan) routineOf(changes []Change, without oracle.CalibrationData) map[string]int {
+func (pl *Plan) routineOf(changes []planner.Change, without oracle.CalibrationData) map[string]int {
 	anyway, routine := without.Restart, map[string]int{}
 	if pl.Job.IsAdded() {
 		anyway = without.Start
 	}
-	for _, each := range ChangesOf(anyway, pl.Heartbeats) {
+	for _, each := range planner.ChangesOf(anyway, pl.Heartbeats) {
 		routine[each.Shape]++
 	}
 	for _, each := range changes {
@@ -118,7 +56,7 @@ func (pl *Plan) readsOf(baseline history.History, without oracle.CalibrationData
 // query belongs to the job, even if it also runs at startup or on a timer.
 func (pl *Plan) readsForRequest(op *history.Operation) bool {
 	findsData := op.Kind == history.Query && op.Object+op.Item != "" && !op.Reply.Idle
-	return findsData && slices.ContainsFunc(pl.Requests, func(r *JobRequest) bool {
+	return findsData && slices.ContainsFunc(pl.Requests, func(r *planner.ClientRequest) bool {
 		return r.To == op.Worker && history.IsServing(op, r.Operation)
 	})
 }
@@ -157,20 +95,27 @@ func (pl *Plan) findPoints(baseline history.History, without oracle.CalibrationD
 	pl.Requests, pl.baselineSteps = RequestsOf(baseline), baseline.Steps
 	s := pl.surveyOf(baseline, without)
 	all, shapes := pl.candidates(s)
-	relate(all, s.reads, pl.Requests, s.deliveries)
+	var shared []*planner.Point
 	for i := range all {
-		all[i].params.lockLasts = pl.lockLastsAt(all[i], all[:i])
+		shared = append(shared, &all[i].Point)
+	}
+	pl.Relate(shared, s.reads)
+	noteRepeatable(pl.Requests)
+	if pl.Job.IsStripeJob() {
+		for _, p := range shared {
+			p.Role.MayFollowReply = !p.IsServed()
+		}
 	}
 	if slices.ContainsFunc(all, func(p Point) bool { return p.Observed }) {
 		for i := range all { // SQLite reads are invisible, so assume one before every point
-			all[i].past.hasFreshRead = true
+			all[i].Past.HasFreshRead = true
 		}
 	}
 	for _, p := range pl.choose(all, shapes) {
-		if p.PointKind == atStoreRead {
+		if p.PointKind == planner.AtStoreRead {
 			pl.reads = append(pl.reads, p)
 		} else {
-			pl.Points = append(pl.Points, p)
+			pl.Points, pl.Changes = append(pl.Points, p), append(pl.Changes, p.Point)
 		}
 	}
 	pl.dropHiddenReads()
@@ -183,7 +128,7 @@ func (pl *Plan) findPoints(baseline history.History, without oracle.CalibrationD
 type survey struct {
 	baseline history.History
 	// changes lists all candidate operations in order. It includes some reads, among them furtherReads.
-	changes, furtherReads []Change
+	changes, furtherReads []planner.Change
 	reads, deliveries     []*history.Operation
 	routine               map[string]int  // see routineOf
 	polls                 map[string]bool // see pollsOf
@@ -192,27 +137,27 @@ type survey struct {
 
 func (pl *Plan) surveyOf(baseline history.History, without oracle.CalibrationData) survey {
 	workers := pl.Job.UnderTest(baseline)
-	changes, reads := ChangesOf(workers, pl.Heartbeats), pl.readsOf(workers, without)
+	changes, reads := planner.ChangesOf(workers, pl.Heartbeats), pl.readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
-	ofJob := slices.DeleteFunc(slices.Clone(changes), func(each Change) bool {
+	ofJob := slices.DeleteFunc(slices.Clone(changes), func(each planner.Change) bool {
 		excess, occursWithoutJob := routine[each.Shape]
 		return occursWithoutJob && excess >= 0
 	})
 	changes = append(changes, peerCallsOf(workers, without, ofJob)...)
 	for _, op := range reads {
 		if op.Kind == history.ServiceCall && len(op.Names) > 0 && !pl.isUpkeep(op, without) {
-			changes = append(changes, Change{Operation: op})
+			changes = append(changes, planner.Change{Operation: op})
 		}
 	}
 	firstReads, furtherReads := pl.storeReads(baseline, slices.Concat(reads, emptyWritesOf(workers, without)), without)
 	changes = slices.Concat(changes, firstReads, furtherReads)
-	slices.SortStableFunc(changes, func(a, b Change) int { return a.Reply.Sequence - b.Reply.Sequence })
+	slices.SortStableFunc(changes, func(a, b planner.Change) int { return a.Reply.Sequence - b.Reply.Sequence })
 	return survey{
 		baseline:     baseline,
 		changes:      changes,
 		furtherReads: furtherReads,
 		reads:        reads,
-		deliveries:   Deliveries(baseline),
+		deliveries:   planner.Deliveries(baseline),
 		routine:      routine,
 		polls:        pollsOf(without.Restart),
 		begins:       pl.clientBegins(baseline),
@@ -220,7 +165,7 @@ func (pl *Plan) surveyOf(baseline history.History, without oracle.CalibrationDat
 }
 
 // isRoutine reports whether the workers would also make a change without the job.
-func (pl *Plan) isRoutine(s survey, each Change) bool {
+func (pl *Plan) isRoutine(s survey, each planner.Change) bool {
 	excess, occursWithoutJob := s.routine[each.Shape]
 	isServed := func(d *history.Operation) bool { return history.IsServing(each.Operation, d) }
 	// A job that Stripe initiates skips a month, after which every timer fires.
@@ -228,7 +173,7 @@ func (pl *Plan) isRoutine(s survey, each Change) bool {
 	if !isOverdue {
 		return occursWithoutJob && excess >= 0
 	}
-	leavesWork := func(c Change) bool {
+	leavesWork := func(c planner.Change) bool {
 		isWritten := func(table string) bool { return slices.Contains(each.Writes, table) }
 		sharesTable := slices.ContainsFunc(c.Writes, isWritten)
 		return c.ID < each.ID && c.Reply.Sequence >= s.begins && sharesTable
@@ -241,7 +186,7 @@ func (pl *Plan) isRoutine(s survey, each Change) bool {
 // operation of all[i] without its values. Points with equal shapes are treated as iterations of one loop.
 func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 	var pauses []time.Duration
-	seen, last := callShapes{}, s.baseline.Marked(prepared).Time
+	seen, last := planner.CallShapes{}, s.baseline.Marked(prepared).Time
 	for _, each := range s.changes {
 		isEarly := each.Reply.Sequence < s.begins
 		if isEarly && pl.Job.HasPredecessor() {
@@ -261,32 +206,20 @@ func (pl *Plan) candidates(s survey) (all []Point, shapes []string) {
 			pauses = append(slices.Clone(pauses), gap.Truncate(time.Second))
 		}
 		last = each.Request.Time
-		p, shape := pl.pointAt(s.baseline, each.Operation), each.Shape
-		p.pauses, p.Routine, p.BeforeJob, p.role.endsPolling = pauses, isRoutine, beforeJob, s.polls[each.Shape]
-		p.role.readsAgain = slices.Contains(s.furtherReads, each)
+		p, shape := pl.pointAt(each.Operation), each.Shape
+		p.pauses, p.Routine, p.BeforeJob, p.endsPolling = pauses, isRoutine, beforeJob, s.polls[each.Shape]
+		p.readsAgain = slices.Contains(s.furtherReads, each)
 		if p.Kind != history.Query {
-			shape = seen.shapeOf(p)
-		} else if isRoutine && p.PointKind == AtWrite {
-			p.PointKind = atRoutine
+			shape = seen.ShapeOf(p.Point)
+		} else if isRoutine && p.PointKind == planner.AtWrite {
+			p.PointKind = planner.AtRoutine
 		}
-		if delivery, _ := deliveryOf(p.Operation, nil, s.deliveries); delivery != nil && pl.Job.IsStripeJob() {
+		if delivery, _ := planner.DeliveryOf(p.Operation, nil, s.deliveries); delivery != nil && pl.Job.IsStripeJob() {
 			shape += delivery.Webhook.Type // writes for different webhook types are not one loop
 		}
 		all, shapes = append(all, p), append(shapes, shape)
 	}
 	return all, shapes
-}
-
-// callShapes maps a call's name, such as smtp.send, to the distinct requests seen so far, ignoring values such as IDs.
-// It keeps different emails sent through one endpoint from being mistaken for a loop.
-type callShapes map[string][]string
-
-// shapeOf records a call, and returns a key that is equal for all calls of the same loop.
-func (w callShapes) shapeOf(call Point) string {
-	if !slices.Contains(w[call.Event], call.Shape()) && len(w[call.Event]) < maxCallsInLoop {
-		w[call.Event] = append(w[call.Event], call.Shape())
-	}
-	return fmt.Sprint(call.Event, slices.Index(w[call.Event], call.Shape()))
 }
 
 // clientBegins returns the sequence number of the client's first event, or 0 if the job has no client. For a job with
@@ -302,159 +235,24 @@ func (pl *Plan) clientBegins(baseline history.History) int {
 	return baseline.Operations[at].Request.Sequence
 }
 
-func (pl *Plan) pointAt(baseline history.History, op *history.Operation) Point {
-	p := Point{Operation: op, PointKind: AtWrite, Provenance: Provenance{Origin: op.Worker}}
-	var earlier []*history.Operation
-	p.Event, p.nth, earlier = eventOf(baseline, op, len(pl.Loaded().Stores()) > 1)
-	p.unlikePolls = textUnlikePolls(op, pl.Calibration)
-	begins := pl.clientBegins(baseline)
-	followsBeginning := max(op.Request.Sequence, op.Reply.Sequence-1) >= begins
+// pointAt returns the injection point at op. Its number counts from the job's client, or from the end of the job's
+// predecessors, if the worker has had the same event before.
+func (pl *Plan) pointAt(op *history.Operation) Point {
+	p := Point{Point: pl.PointAt(op, pl.Calibration.Restart, pl.Calibration.Later)}
+	begins := pl.clientBegins(pl.Baseline())
+	if begins == 0 || max(op.Request.Sequence, op.Reply.Sequence-1) < begins {
+		return p
+	}
+	_, _, earlier := pl.EventOf(op)
 	for _, other := range earlier {
-		if followsBeginning && other.Replied() && other.Reply.Sequence < begins {
-			p.nth, p.since = p.nth-1, JobProgram
+		if other.Replied() && other.Reply.Sequence < begins {
+			p.Nth, p.Since = p.Nth-1, JobProgram
 			if pl.Job.HasPredecessor() {
-				p.since = prepared
+				p.Since = prepared
 			}
 		}
 	}
-	switch {
-	case op.Kind == history.PeerCall:
-		p.PointKind = kindOfPeerCall(op)
-	case op.Kind == history.ServiceCall && op.MayChange():
-		p.PointKind = atCall
-	case op.Kind == history.ServiceCall:
-		p.PointKind = AtRead
-	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
-		p.PointKind = atStoreRead
-		if op.Reply.Idle { // an empty read is not counted, but its request carries the next number
-			p.nth++
-		}
-	case op.Reply.InTransaction:
-		p.PointKind = inTransaction
-	}
-	if store, found := pl.Loaded().StoreOf(text(op.To)); found && op.Kind == history.Query {
-		p.store = store.Kind
-	}
 	return p
-}
-
-// relate fills in each point's provenance, and what its worker does before and after it. It also records which requests
-// cause changes.
-func relate(points []Point, reads []*history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
-	for i := range points {
-		p := &points[i]
-		if p.Routine {
-			continue
-		}
-		earlier, later := p.ownChanges(points[:i]), p.ownChanges(points[i+1:])
-		p.lookBack(earlier, reads)
-		p.lookAhead(later)
-		p.findCause(originOf(p.Operation, points), requests, deliveries)
-		p.past.mayHaveLock = p.hasCommittedOrLocked(earlier, reads)
-		p.joinRequest()
-		isFirstOfSeveral := !p.past.hasClaimed && p.future.takeoverEvent != ""
-		looksLikeClaim := p.Blocking || p.Handling == history.Receives || isFirstOfSeveral
-		p.role.takesJob = p.PointKind == AtWrite && !p.isAwaited() && looksLikeClaim
-	}
-	noteRepeatable(requests)
-	seen := map[*JobRequest]bool{}
-	for i, p := range slices.Backward(points) {
-		if p.PointKind == AtWrite {
-			points[i].role.lastOfRequest, seen[p.JobRequest] = !seen[p.JobRequest], true
-		}
-	}
-}
-
-// ownChanges filters others down to the writes and calls that p's worker makes for the job.
-func (p Point) ownChanges(others []Point) []Point {
-	return slices.DeleteFunc(slices.Clone(others), func(o Point) bool {
-		return o.WorkerID != p.WorkerID || o.Routine || o.isRead()
-	})
-}
-
-// lookBack sets p.past and p.role.commitsAfterPush from the worker's earlier changes and reads.
-func (p *Point) lookBack(earlier []Point, reads []*history.Operation) {
-	since := 0
-	if len(earlier) > 0 {
-		previous := earlier[len(earlier)-1]
-		since, p.past.endsWithObserved = previous.Reply.Sequence, previous.Observed
-		p.past.endsUnheld = previous.BypassesBreakpoints()
-		p.past.endsWithCommit = previous.PointKind != inTransaction && !p.past.endsUnheld && !previous.OneWay
-	}
-	p.role.commitsAfterPush = isCommit(*p) && queuesBefore(*p, earlier)
-	p.past.hasClaimed = slices.ContainsFunc(earlier, func(o Point) bool { return o.PointKind&(AtWrite|atPeer) != 0 })
-	if at := slices.IndexFunc(earlier, func(o Point) bool { return o.Handling == history.Receives }); at >= 0 {
-		p.past.received = &earlier[at]
-	}
-	p.past.hasFreshRead = slices.ContainsFunc(reads, func(read *history.Operation) bool {
-		return read.WorkerID == p.WorkerID && since < read.Reply.Sequence && read.Reply.Sequence < p.Request.Sequence
-	})
-}
-
-// lookAhead sets p.future and p.role.lastWrite from the worker's later changes.
-func (p *Point) lookAhead(later []Point) {
-	next := slices.IndexFunc(later, func(o Point) bool { return o.Kind == history.Query && o.Session == p.Session })
-	commitsNext := next >= 0 && later[next].Has(history.CommitName)
-	isNoCommit := p.Kind == history.Query && !p.Has(history.CommitName)
-	p.role.lastWrite = isNoCommit && (p.PointKind == AtWrite || commitsNext)
-	switch call := slices.IndexFunc(later, Point.IsCall); {
-	case p.IsCall():
-		p.future.takeoverEvent = p.Event
-	case call >= 0:
-		p.future.takeoverEvent = later[call].Event
-	case len(later) > 0 && !later[len(later)-1].Observed:
-		p.future.takeoverEvent = later[len(later)-1].Event
-	}
-}
-
-// findCause sets p.Provenance to the worker of origin, and the client request or webhook that caused origin.
-func (p *Point) findCause(origin *history.Operation, requests []*JobRequest, deliveries []*history.Operation) {
-	p.Origin = origin.Worker
-	if p.JobRequest, p.InRequest = CauseOf(origin, requests); p.InRequest {
-		return
-	}
-	if p.Delivery, p.inDelivery = deliveryOf(origin, p.JobRequest, deliveries); p.Delivery != nil {
-		p.JobRequest = nil
-	}
-}
-
-// hasCommittedOrLocked reports whether the request or webhook handler containing p has already committed a write or
-// taken a lock.
-func (p Point) hasCommittedOrLocked(earlier []Point, reads []*history.Operation) bool {
-	arrival := p.arrival()
-	if arrival == nil {
-		return false
-	}
-	saves := func(o Point) bool { return o.PointKind == AtWrite && o.ID > arrival.ID }
-	locks := func(read *history.Operation) bool {
-		isBetween := arrival.ID < read.ID && read.ID < p.ID
-		return read.WorkerID == p.WorkerID && read.Access == history.Locks && isBetween
-	}
-	return slices.ContainsFunc(earlier, saves) || slices.ContainsFunc(reads, locks)
-}
-
-// joinRequest notes on the client request that caused p whether that request changes data or calls a service. It also
-// records whether p is the request's first change.
-func (p *Point) joinRequest() {
-	request := p.JobRequest
-	if request != nil && !p.isRead() {
-		p.role.firstOfRequest, request.changes = !request.changes, true
-		request.calls = request.calls || p.IsCall() || p.Handling == history.Publishes
-	}
-}
-
-// queuesBefore reports whether the worker enqueued a message between a transaction's first write and its COMMIT.
-func queuesBefore(commit Point, earlier []Point) (hasQueued bool) {
-	isOpen := false
-	for _, p := range earlier {
-		if p.To == commit.To && p.Session == commit.Session {
-			isOpen = p.PointKind == inTransaction
-		}
-		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
-		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript
-		hasQueued = isOpen && (hasQueued || mayQueue)
-	}
-	return hasQueued
 }
 
 // choose returns the candidates that a breakpoint can reach, keeping only a few iterations of each loop (see
@@ -469,11 +267,11 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		isRoutineQuery := p.Routine && p.Kind == history.Query
 		if why == beforeReady && pl.Job.Requests && isRoutineQuery {
 			why = reachable
-			if p.PointKind != atRoutine {
+			if p.PointKind != planner.AtRoutine {
 				pl.reasons[p.ID] = comesWithoutJob
 				continue
 			}
-			p.PointKind = atStartUp
+			p.PointKind = planner.AtStartUp
 		}
 		seen[shape]++
 		if why != reachable && seen[shape] == 1 && !p.BypassesBreakpoints() {
@@ -483,10 +281,10 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		switch {
 		case p.mayBeUnrelated():
 			p.priority.penalty += unrelatedPenalty
-		case p.isRead():
-			p.priority.penalty += maxPointsPerShape
+		case p.IsRead():
+			p.priority.penalty += planner.MaxPointsPerShape
 		}
-		suitsInterleaving := wanted && !p.Routine && p.PointKind != atStoreRead
+		suitsInterleaving := wanted && !p.Routine && p.PointKind != planner.AtStoreRead
 		if why == inLaterRun && suitsInterleaving {
 			pl.later = append(pl.later, p)
 		}
@@ -494,7 +292,7 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 		case why != reachable:
 			pl.reasons[p.ID] = "faults cannot be injected " + why.describe(p.Worker)
 		case !wanted:
-			pl.reasons[p.ID] = isInLoop
+			pl.reasons[p.ID] = planner.IsInLoop
 		default:
 			points = append(points, p)
 		}
@@ -502,26 +300,25 @@ func (pl *Plan) choose(all []Point, shapes []string) (points []Point) {
 	return points
 }
 
-// rankInLoop sets the penalty of p, the nth of total loop iterations (from 1), and reports whether p gets faults. Of 20
-// identical writes, the first two do. Of 20 identical calls, the first eight and the last two do.
+// rankInLoop sets the penalty of p, the nth of total loop iterations (from 1), and reports whether p gets faults.
 func (p *Point) rankInLoop(nth, total int) (isWanted bool) {
-	if p.PointKind != atCall || total <= maxPointsPerShape || nth == 1 {
+	isWanted = p.KeepInLoop(nth, total)
+	switch {
+	case p.PointKind != planner.AtBatch:
 		p.priority.penalty = nth - 1
-		return nth <= maxPointsPerShape
-	}
-	isAmongLastTwo := nth >= total-1
-	p.PointKind, p.priority.penalty = AtBatch, 2
-	if isAmongLastTwo {
+	case nth >= total-1:
 		p.priority.penalty = 1
+	default:
+		p.priority.penalty = 2
 	}
-	return nth <= maxCallsInLoop || isAmongLastTwo
+	return isWanted
 }
 
 // mayBeUnrelated reports whether p may be incidental to the job, like a migration or a login.
 func (p Point) mayBeUnrelated() bool {
 	isUnknownQuery := p.Kind == history.Query && p.Access == history.Unknown
 	mayOnlyRead := isUnknownQuery && len(p.Writes) == 0 && !p.Has(history.CommitName) // or DDL
-	isOfMinorRequest := p.JobRequest != nil && !p.JobRequest.repeatable && !p.JobRequest.calls
+	isOfMinorRequest := p.ClientRequest != nil && !p.ClientRequest.Repeatable && !p.ClientRequest.Calls
 	return mayOnlyRead || p.Routine || isOfMinorRequest
 }
 
@@ -535,17 +332,17 @@ func (pl *Plan) senderPoints() (points []Point) {
 	begun := map[uint32]int{} // sequence number of the first write in each session's open transaction
 	seen := map[string]bool{}
 	for _, each := range pl.senderChanges() {
-		p := pl.pointAt(pl.Baseline(), each.Operation)
-		if p.PointKind == inTransaction {
+		p := pl.pointAt(each.Operation)
+		if p.PointKind == planner.InTransaction {
 			begun[p.Session] = cmp.Or(begun[p.Session], p.Reply.Sequence)
 			continue
 		}
-		p.PointKind, p.role.commitsAfterPush = AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
+		p.PointKind, p.Role.CommitsAfterPush = planner.AtSender, begun[p.Session] > 0 && begun[p.Session] < lasting
 		if lasting > 0 && !seen[each.Shape] {
 			points, seen[each.Shape] = append(points, p), true
 		}
 		delete(begun, p.Session)
-		if isKnownWrite(p.Operation) || isCommit(p) || !p.Transactional {
+		if isKnownWrite(p.Operation) || p.IsCommit() || !p.Transactional {
 			lasting = p.Reply.Sequence
 		}
 	}
@@ -573,74 +370,55 @@ func (pl *Plan) queuePoints() (points []Point) {
 		takesOtherMessage := first[queue] != content && at >= 0
 		if takesOtherMessage && !hasPoint && pl.Baseline().Any(isSentByJob) {
 			receipt := workers.Operations[at]
-			p := Point{Operation: receipt, PointKind: atQueue, Provenance: Provenance{Origin: receipt.Worker}}
-			points = append(points, p)
+			p := planner.Point{Operation: receipt, PointKind: planner.AtQueue}
+			p.Origin = receipt.Worker
+			points = append(points, Point{Point: p})
 		}
+	}
+	return points
+}
+
+// paymentPoints returns the points of the buyer, of the job's webhooks, and of a subscription.
+func (pl *Plan) paymentPoints() (points []Point) {
+	if purchase, ok := pl.PurchasePoint(); ok {
+		p := Point{Point: purchase}
+		p.reach(pl)
+		if pl.Job.HasPredecessor() {
+			p.Since = prepared
+		}
+		points = append(points, p)
+	}
+	if all := planner.Deliveries(planner.AfterPreparation(pl.Baseline())); len(all) > 0 {
+		p := planner.Point{Operation: all[0], PointKind: planner.AtWebhooks}
+		p.Params.Webhooks = len(all)
+		points = append(points, Point{Point: p})
+	}
+	if len(pl.Baseline().Subscriptions()) > 0 {
+		points = append(points, pl.wholeJobPoint(planner.AtSubscription))
 	}
 	return points
 }
 
 // senderChanges returns the changes of the --job command, except those that only its first execution makes, such as
 // migrations.
-func (pl *Plan) senderChanges() []Change {
-	of := func(h history.History, worker string) []Change {
-		return ChangesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), Heartbeats{})
+func (pl *Plan) senderChanges() []planner.Change {
+	of := func(h history.History, worker string) []planner.Change {
+		return planner.ChangesOf(h.Of(history.WorkerID{Worker: worker, Incarnation: 1}), planner.Heartbeats{})
 	}
-	var again []Change
+	var again []planner.Change
 	if pl.ranTwoJobs() {
 		again = of(pl.Calibration.Two, SecondOf(JobProgram))
 	}
-	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first Change) bool {
-		isSame := func(other Change) bool { return other.Label() == first.Label() }
+	return slices.DeleteFunc(of(pl.Baseline(), JobProgram), func(first planner.Change) bool {
+		isSame := func(other planner.Change) bool { return other.Label() == first.Label() }
 		return len(again) > 0 && first.Kind == history.Query && !slices.ContainsFunc(again, isSame)
 	})
-}
-
-// eventOf returns the event name and occurrence number with which a breakpoint matches op, and the operations up to op
-// that count toward that number. With several stores, a bare verb such as "set" is qualified with the store.
-func eventOf(
-	h history.History,
-	op *history.Operation,
-	hasSeveralStores bool,
-) (name string, nth int, counted []*history.Operation) {
-	if op.Kind == history.PeerCall {
-		name, counted = routeEventOf(h, op)
-		return name, len(counted), counted
-	}
-	replied := func(counts func(*history.Operation) bool) []*history.Operation {
-		return h.Of(op.WorkerID).Where(func(other *history.Operation) bool {
-			hasReplyByThen := other.Replied() && other.Reply.Sequence <= op.Reply.Sequence
-			return hasReplyByThen && !other.Reply.Idle && counts(other)
-		}).Operations
-	}
-	if len(op.Names) > 0 {
-		name = op.Names[0]
-		counted = replied(func(other *history.Operation) bool { return other.Has(name) })
-		if !op.Replied() {
-			return name, op.At(history.Request).Nth(name), counted
-		}
-		return name, op.At(history.Reply).Nth(name), counted
-	}
-	commands := op.Commands()
-	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
-	namesStore := hasSeveralStores && main.Object == ""
-	counted = replied(func(other *history.Operation) bool {
-		return slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To)
-	})
-	if namesStore {
-		return scenario.EventAt(op.To, main.Label()), len(counted), counted
-	}
-	return main.Label(), len(counted), counted
 }
 
 // reach sets the position of p's breakpoint among the job's steps: just before the step during which p occurs. It
 // returns what prevents a breakpoint there, if anything does.
 func (p *Point) reach(pl *Plan) obstacle {
-	if pl.search != nil {
-		pl.search.place(p)
-		return reachable
-	}
-	opening := &Script{Job: pl.Job}
+	opening := NewScript(pl.Job)
 	opening.Open(1)
 	opening.dropLastRest()
 	steps, system := opening.Steps, pl.Loaded()
@@ -656,7 +434,7 @@ func (p *Point) reach(pl *Plan) obstacle {
 	p.before = len(begun) - 1
 	if p.before < len(steps) {
 		p.pauses = nil
-		if start := step.StartOf(steps[p.before].Action); start != nil && NameOf(start) == p.Worker {
+		if start := step.StartOf(steps[p.before].Action); start != nil && planner.NameOf(start) == p.Worker {
 			if program, _ := yaml.Get(system.Programs, start.Program.Value); program.Ready != nil && !start.Early {
 				return beforeReady
 			}

@@ -10,70 +10,6 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// queries returns a run with one session. A statement that ends in "…" leaves a transaction open, and one that ends in
-// "?" finds no row.
-func queries(statements string) (h history.History) {
-	for i, each := range strings.Split(statements, "; ") {
-		verb, object, _ := strings.Cut(strings.TrimRight(each, "…?"), " ")
-		op := &history.Operation{
-			ID:      i + 1,
-			Kind:    history.Query,
-			Command: history.Command{Verb: verb, Object: object},
-			Access:  history.Changes,
-		}
-		op.Request.Sequence = 2*i + 1
-		op.Reply = history.Message{
-			Sequence:      2*i + 2,
-			InTransaction: strings.HasSuffix(each, "…"),
-			Idle:          strings.HasSuffix(each, "?"),
-		}
-		switch verb {
-		case "select":
-			op.Access = history.Reads
-		case history.CommitName:
-			op.Names = []string{history.CommitName}
-		}
-		h.Operations = append(h.Operations, op)
-	}
-	return h
-}
-
-func TestChangesOf(t *testing.T) {
-	heartbeats := Heartbeats{Shapes: queries("update workers").Heartbeats()}
-	for run, want := range map[string]string{
-		"select orders; update orders":            "update orders",
-		"update orders?":                          "",
-		"update workers; update orders":           "update orders",
-		"update orders…; commit":                  "update orders, commit",
-		"update workers…; commit":                 "",
-		"update workers…; insert ledger…; commit": "insert ledger, commit",
-	} {
-		var labels []string
-		for _, each := range ChangesOf(queries(run), heartbeats) {
-			labels = append(labels, each.Label())
-		}
-		if got := strings.Join(labels, ", "); got != want {
-			t.Errorf("%s: the changes are %q, want %q", run, got, want)
-		}
-	}
-}
-
-func TestEventOf(t *testing.T) {
-	for _, row := range []struct {
-		run, name string
-		nth       int
-	}{
-		{"update orders", "update orders", 1},
-		{"update orders; insert ledger; update orders", "update orders", 2},
-		{"update orders?; update orders", "update orders", 1},
-	} {
-		h := queries(row.run)
-		if name, nth, _ := eventOf(h, h.Operations[len(h.Operations)-1], false); name != row.name || nth != row.nth {
-			t.Errorf("%s: the last is %s#%d, want %s#%d", row.run, name, nth, row.name, row.nth)
-		}
-	}
-}
-
 func TestHowAJobIsAdded(t *testing.T) {
 	for _, row := range []struct {
 		job      scenario.Job
@@ -85,7 +21,7 @@ func TestHowAJobIsAdded(t *testing.T) {
 		{scenario.Job{Command: text("./enqueue")}, false, "run start"},
 		{scenario.Job{SQL: "insert into users default values", Command: text("curl localhost")}, true, "sql start wait start"},
 	} {
-		s := Script{Job: NewJob(Unnamed, row.job, []string{"worker"})}
+		s := NewScript(NewJob(Unnamed, row.job, []string{"worker"}))
 		s.Job.Requests = row.requests
 		s.Open(1)
 		var kinds []string
@@ -143,7 +79,9 @@ func TestAQueryTouchesATableThroughViews(t *testing.T) {
 	views := map[string][]string{"entries": {"payouts"}, "balances": {"entries"}, "names": {"users"}}
 	touchesPayouts := (&Plan{Calibration: oracle.CalibrationData{Views: views}}).touching(resource{name: "payouts"})
 	for query, want := range map[string]bool{"select payouts": true, "select balances": true, "select names": false} {
-		if got := touchesPayouts(queries(query).Operations[0]); got != want {
+		verb, table, _ := strings.Cut(query, " ")
+		op := history.Operation{Kind: history.Query, Command: history.Command{Verb: verb, Object: table}}
+		if got := touchesPayouts(&op); got != want {
 			t.Errorf("%s touches payouts: %t, want %t", query, got, want)
 		}
 	}

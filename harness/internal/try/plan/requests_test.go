@@ -1,9 +1,11 @@
 package plan
 
 import (
+	"strings"
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 )
 
 func TestWhichRequestsAreSwapped(t *testing.T) {
@@ -33,15 +35,29 @@ func TestWhichRequestsAreSwapped(t *testing.T) {
 			Sent:    &history.Sent{Body: "do=pay&ref=a7"},
 			Reply:   history.Message{Text: c.reply},
 		}
-		pl := &Plan{
-			Requests: []*JobRequest{
-				{Operation: first, changes: true},
-				{Operation: &history.Operation{Command: route, Sending: 2, Sent: &c.second}},
-			},
+		pl := &Plan{}
+		pl.Requests = []*planner.ClientRequest{
+			{Operation: first, Changes: true},
+			{Operation: &history.Operation{Command: route, Sending: 2, Sent: &c.second}},
 		}
-		p := Point{Operation: first, Provenance: Provenance{JobRequest: pl.Requests[0]}}
+		var p Point
+		p.Operation, p.ClientRequest = first, pl.Requests[0]
 		if got := hasLaterRequest(pl, p); got != c.want {
 			t.Errorf("%s: swapped is %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestACleanupDoesNotLookForWork(t *testing.T) {
+	for text, want := range map[string]bool{
+		"select * from outbox":                             true,
+		"delete from outbox where due < now() RETURNING *": true,
+		"delete from codes where expires < now()":          false,
+	} {
+		op := &history.Operation{Transactional: true, Request: history.Message{Text: text}}
+		op.Verb, op.Reply.Idle = strings.Fields(text)[0], true
+		if looksForWork(op) != want {
+			t.Errorf("%s: want %v", text, want)
 		}
 	}
 }

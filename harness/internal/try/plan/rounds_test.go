@@ -7,37 +7,26 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 )
 
 // firstRound returns the events at which the first round injects the given table rows, in order.
-func firstRound(pl *Plan, ids ...FaultID) (events []string) {
+func firstRound(pl *Plan, ids ...planner.FaultID) (events []string) {
 	for _, p := range pl.Applicable() {
-		if p.Round == FirstRound && slices.Contains(ids, p.FaultID) {
+		if p.Round == planner.FirstRound && slices.Contains(ids, p.FaultID) {
 			events = append(events, eventAt(p.Point))
 		}
 	}
 	return events
 }
 
-func TestEachRowIsInOneRound(t *testing.T) {
-	t.Parallel()
-	for _, f := range Faults {
-		if _, index := f.position(); index < 0 {
-			t.Errorf("add %s to a round", f.FaultID)
-		}
-	}
-	if listed := len(slices.Concat(rounds[:]...)); listed != len(Faults) {
-		t.Errorf("the rounds list %d rows, want %d", listed, len(Faults))
-	}
-}
-
 func TestFirstRound(t *testing.T) {
 	t.Parallel()
-	crashes := []FaultID{"crash-after-call", "crash-after-commit"}
-	errors := []FaultID{"transient-error", "deadlock", "reset-before-commit"}
+	crashes := []planner.FaultID{"crash-after-call", "crash-after-commit"}
+	errors := []planner.FaultID{"transient-error", "deadlock", "reset-before-commit"}
 	for name, c := range map[string]struct {
 		job  sample
-		rows []FaultID
+		rows []planner.FaultID
 		want string
 	}{
 		"a crash at each call and commit": {poller, crashes, "stripe.pay; update orders; commit"},
@@ -46,7 +35,7 @@ func TestFirstRound(t *testing.T) {
 		"no error at a read":              {sample{work: "get rates.latest"}, errors, ""},
 		"a loop counts once":              {sample{work: "insert items; insert items"}, crashes, "insert items"},
 		"a duplicate of each request": {
-			twoRequests, []FaultID{concurrentRequest}, "update orders; insert sessions",
+			twoRequests, []planner.FaultID{planner.ConcurrentRequest}, "update orders; insert sessions",
 		},
 		"a webhook's write precedes an email": {
 			sample{work: "POST /buy; call smtp.send; respond; purchase; webhook paid; update orders; respond"},

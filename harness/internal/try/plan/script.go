@@ -1,26 +1,25 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Script builds the list of steps for a generated scenario.
+// Script builds the list of steps for a run of a job. Create one with [NewScript].
 type Script struct {
+	planner.Script
 	Job      Job
-	Steps    []scenario.Step
-	later    []scenario.Step // the job's remaining steps, to be added after the fault
-	Thorough bool            // passed to step.Settle
-	Until    time.Duration   // passed to step.Settle
-	extra    scenario.Names  // additional workers that the settle step restarts if they exit
+	Thorough bool           // passed to step.Settle
+	Until    time.Duration  // passed to step.Settle
+	extra    scenario.Names // additional workers that the settle step restarts if they exit
 
 	// BeforeJob lists steps to run just before the job is submitted. AfterJob lists steps to run between the submission
 	// and the start of the workers; it is ignored if the workers start first.
@@ -36,33 +35,14 @@ type Script struct {
 	lead     *Job
 	onEvents string // step.Repeat or step.Reverse to apply to the webhooks of Job.Acts, or empty
 
-	window    window // in a search, the steps that Open adds, and where the fault begins; zero for all steps
-	twoAtOnce bool   // two jobs are submitted before the workers start
-	options   RunOptions
-	SlowFor   time.Duration // how long a confirmation run holds a reply: see outliveLease
+	twoAtOnce bool // two jobs are submitted before the workers start
 }
 
-// Add appends a step with a copy of action.
-func (s *Script) Add(kind string, action scenario.Action) {
-	s.Steps = append(s.Steps, scenario.Step{Kind: kind, Action: action}.Clone())
-}
-
-// addAll appends a copy of each step.
-func (s *Script) addAll(steps []scenario.Step) {
-	for _, each := range steps {
-		s.Steps = append(s.Steps, each.Clone())
-	}
-}
-
-// AwaitQuiescence appends a step that waits until the workers are quiescent, unless the last step is already a wait.
-func (s *Script) AwaitQuiescence() {
-	if last := len(s.Steps) - 1; last < 0 || s.Steps[last].Kind != "wait" || !isOfFault(s.Steps[last]) {
-		s.Add("wait", &step.Wait{Rest: true, Quiet: step.FirstQuiet})
-	}
-}
-
-func (s *Script) pause(length time.Duration) {
-	s.Add("advance", &step.Advance{By: length, Pause: true})
+// NewScript returns an empty script for a job.
+func NewScript(job Job) *Script {
+	s := &Script{Job: job}
+	s.Workload = workload{s}
+	return s
 }
 
 // StartWorkers appends a start step for each of the job's workers.
@@ -113,7 +93,7 @@ func (s *Script) openChain(jobs []int) {
 	}
 	if chain[0].Requests {
 		s.StartWorkers()
-		s.Add("wait", &step.Wait{Rest: true, Quiet: BriefWait})
+		s.Add("wait", &step.Wait{Rest: true, Quiet: planner.BriefWait})
 		s.Steps = append(s.Steps, s.BeforeJob...)
 	} else { // submit first, so that a worker with a long poll interval finds the job at startup
 		s.Steps = append(s.Steps, s.BeforeJob...)
@@ -131,7 +111,7 @@ func (s *Script) openChain(jobs []int) {
 		s.addActs(*s.lead, true)
 		s.AwaitQuiescence()
 	}
-	s.mark(prepared)
+	s.Mark(prepared)
 	for i, n := range jobs {
 		if i > 0 {
 			s.AwaitQuiescence()
@@ -168,15 +148,9 @@ func (s *Script) with(other Job, add func()) {
 	s.Job = own
 }
 
-func (s *Script) mark(name string) { s.Add(history.MarkStep, &step.Mark{As: text(name)}) }
-
 func (s *Script) open(jobs []int) {
 	if !s.Job.Requests {
 		s.Steps = append(s.Steps, s.BeforeJob...)
-	}
-	if s.Job.steps != nil {
-		s.openUpTo(cmp.Or(s.window.to, len(s.Job.steps)))
-		return
 	}
 	for _, n := range jobs {
 		s.addSQL(n)
@@ -189,7 +163,7 @@ func (s *Script) open(jobs []int) {
 	}
 	s.StartWorkers()
 	if s.Job.Requests && len(jobs) > 0 { // a ready server may still be opening ports or writing
-		s.Add("wait", &step.Wait{Rest: true, Quiet: BriefWait})
+		s.Add("wait", &step.Wait{Rest: true, Quiet: planner.BriefWait})
 		s.Steps = append(s.Steps, s.BeforeJob...)
 	}
 	for i, n := range jobs {
@@ -236,24 +210,6 @@ func (s *Script) AddJob(n int) {
 	s.addActs(s.Job, false)
 }
 
-// openAfter appends the steps that start the workers and submit one job, with an extra step, such as declining the
-// card, just before the job. That step follows any prerequisite jobs, so that it does not affect their calls.
-func (s *Script) openAfter(kind string, action scenario.Action) {
-	begins := len(s.Steps)
-	s.Open(1)
-	s.insertBeforeJob(begins, kind, action)
-}
-
-// insertBeforeJob inserts a step after the job's predecessors, or at index at if there are none. In a search, it inserts
-// the step at the beginning of the window.
-func (s *Script) insertBeforeJob(at int, kind string, action scenario.Action) {
-	at += s.window.from
-	if s.Job.HasPredecessor() {
-		at = slices.IndexFunc(s.Steps, func(each scenario.Step) bool { return each.Kind == history.MarkStep })
-	}
-	s.Steps = slices.Insert(s.Steps, at, scenario.Step{Kind: kind, Action: action})
-}
-
 // OpenInTurn appends steps that run two instances of the job serially, for comparison with a race. The instance
 // numbered first finishes before the one numbered second is processed.
 func (s *Script) OpenInTurn(first, second int) {
@@ -279,43 +235,22 @@ func (s *Script) OpenTwo() {
 
 // holdAt appends the job's steps up to injection point p, and a breakpoint that holds the worker at the given phase.
 func (s *Script) holdAt(p Point, phase string) {
-	if s.Job.workload != nil {
-		s.holdInWorkload(p, phase)
-		return
-	}
-	plain, whole := &Script{Job: s.Job}, &Script{Job: s.Job, ForTwo: s.ForTwo, lead: s.lead}
+	plain, whole := NewScript(s.Job), NewScript(s.Job)
+	whole.ForTwo, whole.lead = s.ForTwo, s.lead
 	plain.Open(1)
 	whole.Open(1)
 	if s.twoAtOnce {
 		s.Open(1, 2)
 	} else {
 		before := p.before + len(whole.Steps) - len(plain.Steps)
-		s.Steps, s.later = append(s.Steps, whole.Steps[:before]...), whole.Steps[before:]
+		s.Steps, s.Later = append(s.Steps, whole.Steps[:before]...), whole.Steps[before:]
 		s.prepared, s.commands = whole.prepared, whole.commands
 	}
 	if p.BeforeJob {
-		s.later, s.commands = nil, nil
+		s.Later, s.commands = nil, nil
 	}
 	s.awaitTimeOf(p)
 	s.breakAt(p, phase)
-}
-
-// holdInWorkload is holdAt for a search. Its breakpoint interrupts the step during which p comes, so no step has to lead
-// there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
-func (s *Script) holdInWorkload(p Point, phase string) {
-	s.openUpTo(p.before)
-	if p.WorkerID == history.TestClient {
-		return
-	}
-	if p.since == counting {
-		mark := scenario.Step{At: s.Steps[0].At, Kind: history.MarkStep, Action: &step.Mark{As: text(counting)}}
-		s.Steps = slices.Insert(s.Steps, p.markBefore, mark)
-	}
-	s.breakAt(p, phase)
-	breakpoint := s.Steps[len(s.Steps)-1].Action.(*step.Breakpoint)
-	if p.since == "" && breakpoint.Contains == "" && p.Incarnation == 1 && !p.isCalled() {
-		breakpoint.Worker = append(breakpoint.Worker, s.Job.workload.rivalsOf(p.Worker)...)
-	}
 }
 
 // awaitTimeOf appends steps that advance the clock until p is due. If p is in a later execution of a cron-like program,
@@ -323,10 +258,10 @@ func (s *Script) holdInWorkload(p Point, phase string) {
 func (s *Script) awaitTimeOf(p Point) {
 	for i, length := range p.pauses {
 		s.AwaitQuiescence()
-		if i == len(p.pauses)-1 && p.since == idled {
-			s.mark(idled)
+		if i == len(p.pauses)-1 && p.Since == idled {
+			s.Mark(idled)
 		}
-		s.pause(length)
+		s.Pause(length)
 	}
 	if p.Incarnation > 1 {
 		s.Add("wait", &step.Wait{Worker: scenario.Names{text(p.Worker)}})
@@ -335,15 +270,8 @@ func (s *Script) awaitTimeOf(p Point) {
 }
 
 func (s *Script) breakAt(p Point, phase string) {
-	breakpoint := &step.Breakpoint{Worker: scenario.Names{text(p.Worker)}, Event: text(p.Event), Phase: phase}
-	if p.nth > 1 || s.Job.Database != "" && p.Event == history.CommitName { // several databases
-		breakpoint.Nth = p.nth
-	}
-	if phase != string(history.Reply) { // at the reply, an empty poll never matches anyway
-		breakpoint.Contains = p.unlikePolls
-	}
-	breakpoint.Since = text(p.since)
-	if p.since == JobProgram && s.Job.workload == nil {
+	breakpoint := p.Breakpoint(history.Phase(phase), s.Job.Database != "")
+	if p.Since == JobProgram {
 		breakpoint.Since = text(s.Job.worker())
 	}
 	s.Add("breakpoint", breakpoint)
@@ -351,12 +279,8 @@ func (s *Script) breakAt(p Point, phase string) {
 
 // startOf returns the script's start step for the named worker. That step must exist.
 func (s *Script) startOf(worker string) step.Start {
-	if s.Job.workload != nil {
-		started := workersOf(s.Steps)
-		return *started[slices.IndexFunc(started, func(start *step.Start) bool { return NameOf(start) == worker })]
-	}
 	at := slices.IndexFunc(s.Steps, func(each scenario.Step) bool {
-		return each.Kind == "start" && NameOf(each.Action.(*step.Start)) == worker
+		return each.Kind == "start" && planner.NameOf(each.Action.(*step.Start)) == worker
 	})
 	return *s.Steps[at].Action.(*step.Start)
 }
@@ -375,16 +299,11 @@ func (s *Script) Settle() {
 }
 
 func (s *Script) settle(settle *step.Settle) {
-	s.addAll(s.later)
-	s.later = nil
-	if s.Job.workload != nil {
-		settle.Worker, settle.Jobs = supervised(s.Steps)
-		s.Add("settle", settle)
-		return
-	}
+	s.AddAll(s.Later)
+	s.Later = nil
 	s.dropLastRest()
 	for _, worker := range s.Job.Workers {
-		settle.Worker = append(settle.Worker, text(NameOf(worker)))
+		settle.Worker = append(settle.Worker, text(planner.NameOf(worker)))
 	}
 	settle.Once, settle.Worker, settle.Jobs = s.Job.Once, append(settle.Worker, s.extra...), s.commands
 	s.Add("settle", settle)

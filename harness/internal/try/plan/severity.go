@@ -6,6 +6,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 )
 
 // This file estimates what a fault at each injection point puts at risk, using the heuristic of package classify.
@@ -56,7 +57,7 @@ func writesOf(f *compare.Entity, state int) (writes []fieldWrite) {
 func (pl *Plan) ownWrites(p Point) []fieldWrite {
 	return slices.DeleteFunc(slices.Clone(pl.written()[p.ID]), func(w fieldWrite) bool {
 		isNamed := slices.Contains(resourcesOf(p.Operation), resource{w.record.Place, w.record.Table()})
-		return p.PointKind == inTransaction && !isNamed
+		return p.PointKind == planner.InTransaction && !isNamed
 	})
 }
 
@@ -84,15 +85,15 @@ func (pl *Plan) withDeclarations(p Point) classify.Severity {
 func (pl *Plan) severityOf(p Point) classify.Severity {
 	model := pl.model()
 	switch {
-	case p.PointKind&(atBuyer|atWebhooks|atSubscription) != 0, p.IsCall() && movesMoney(pl, p):
+	case p.PointKind&(planner.AtBuyer|planner.AtWebhooks|planner.AtSubscription) != 0, p.IsCall() && movesMoney(pl, p):
 		return classify.Money
 	case p.IsCall():
 		return classify.External
-	case p.Kind != history.Query || p.isRead():
+	case p.Kind != history.Query || p.IsRead():
 		return classify.Unknown
 	}
 	worst := classify.Unknown
-	getsJob := p.role.takesJob || p.role.endsPolling
+	getsJob := p.Role.TakesJob || p.endsPolling
 	movesMessage := p.Handling != "" || p.PushesTo != ""
 	if getsJob || movesMessage || p.LocksFor > 0 {
 		worst = classify.Result // a fault here can lose or duplicate the job itself
@@ -129,7 +130,7 @@ func weigh(points []Point, severityOf func(Point) classify.Severity) {
 		if p.IsCall() {
 			spread(points, i, -1)
 		}
-		if p.IsCall() || p.PointKind == inTransaction {
+		if p.IsCall() || p.PointKind == planner.InTransaction {
 			spread(points, i, +1)
 		}
 	}
@@ -148,13 +149,13 @@ func spread(points []Point, from, direction int) {
 	for at := from + direction; at >= 0 && at < len(points); at += direction {
 		other := &points[at]
 		isAtOtherStore := !p.IsCall() && other.To != p.To
-		if !other.isInSameWork(p) || other.isRead() || isAtOtherStore {
+		if !other.isInSameWork(p) || other.IsRead() || isAtOtherStore {
 			continue
 		}
 		other.priority.severity = min(other.priority.severity, p.priority.ownSeverity)
 		followsCall := p.IsCall() && direction > 0
 		failsRequest := followsCall && p.InRequest && other.InRequest
-		if other.PointKind == AtWrite && !failsRequest {
+		if other.PointKind == planner.AtWrite && !failsRequest {
 			return
 		}
 	}
@@ -164,24 +165,24 @@ func spread(points []Point, from, direction int) {
 // from the changes that follow it, and a whole-job point from all points.
 func (p Point) leadsTo(other Point) bool {
 	switch {
-	case p.isRead():
-		return other.isInSameWork(p) && !other.isRead() && other.ID > p.ID
-	case p.PointKind == atRequest:
-		return other.JobRequest == p.JobRequest
+	case p.IsRead():
+		return other.isInSameWork(p) && !other.IsRead() && other.ID > p.ID
+	case p.PointKind == planner.AtRequest:
+		return other.ClientRequest == p.ClientRequest
 	}
-	return slices.Contains([]pointKind{AtSender, atJob, atQueue}, p.PointKind)
+	return slices.Contains([]planner.PointKind{planner.AtSender, planner.AtJob, planner.AtQueue}, p.PointKind)
 }
 
 func (p Point) isInSameWork(other Point) bool {
-	hasSameCause := p.JobRequest == other.JobRequest && p.Routine == other.Routine
-	return p.isOperation() && p.WorkerID == other.WorkerID && hasSameCause
+	hasSameCause := p.ClientRequest == other.ClientRequest && p.Routine == other.Routine
+	return p.IsOperation() && p.WorkerID == other.WorkerID && hasSameCause
 }
 
 // weighedAs returns a copy of p with the severities that the plan has computed for the same operation. They default to
 // classify.Result.
 func (pl *Plan) weighedAs(p Point) Point {
 	p.priority.severity, p.priority.ownSeverity = classify.Result, classify.Result // default for Plan.later
-	isSame := func(other Point) bool { return other.ID == p.ID && other.isOperation() }
+	isSame := func(other Point) bool { return other.ID == p.ID && other.IsOperation() }
 	if at := slices.IndexFunc(pl.weighed(), isSame); at >= 0 {
 		known := pl.weighed()[at].priority
 		p.priority.severity, p.priority.ownSeverity = known.severity, known.ownSeverity

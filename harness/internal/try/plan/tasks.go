@@ -6,6 +6,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 )
 
@@ -13,22 +14,14 @@ import (
 // and then edits its description, while a background task analyzes the file. The task can run before, after or during
 // the edit, just like a concurrent job: see interleavings.go.
 
-var (
-	requestDuringTask = interleaving(
-		"request-during-task",
-		"background task delayed while REQUEST runs",
-		"a task and an edit both write the whole row",
-	)
-	taskDuringRequest = interleaving(
-		"task-during-request",
-		"REQUEST delayed while an earlier request's background task runs",
-		"an edit overwrites the task's result",
-	)
+const (
+	requestDuringTask planner.FaultID = "request-during-task"
+	taskDuringRequest planner.FaultID = "task-during-request"
 )
 
 // taskInterleavings returns the faults that run a request concurrently with an earlier request's background task.
 func (pl *Plan) taskInterleavings() (all []Planned) {
-	changing := slices.DeleteFunc(slices.Clone(pl.Requests), func(r *JobRequest) bool { return !r.changes })
+	changing := slices.DeleteFunc(slices.Clone(pl.Requests), func(r *planner.ClientRequest) bool { return !r.Changes })
 	for _, r := range changing[min(1, len(changing)):] {
 		all = append(all, pl.interleavingsWithTasks(r)...)
 	}
@@ -37,29 +30,29 @@ func (pl *Plan) taskInterleavings() (all []Planned) {
 
 // interleavingsWithTasks returns interleavings in both directions: each conflicting task is held while request r runs,
 // and r is held while the first such task runs.
-func (pl *Plan) interleavingsWithTasks(r *JobRequest) (all []Planned) {
-	holds := pl.holdsFor(pl.footprintOf(r.spans).sharedWith(pl.footprintOf(pl.mayBeOfTask)))
+func (pl *Plan) interleavingsWithTasks(r *planner.ClientRequest) (all []Planned) {
+	holds := pl.holdsFor(pl.footprintOf(r.Spans).sharedWith(pl.footprintOf(pl.mayBeOfTask)))
 	tasks := slices.DeleteFunc(slices.Clone(holds), func(p Point) bool {
 		return !pl.isTaskOfRequest(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p)
 	})
 	if len(tasks) == 0 {
 		return nil
 	}
-	add := func(f Fault, p, task Point, steps func(*Script)) {
-		f.Description = strings.Replace(f.Description, "REQUEST", LabelOf(r.Operation), 1)
+	add := func(id planner.FaultID, p, task Point, steps func(*Script)) {
 		orders := slices.Concat(
 			[]oracle.CalibrationRun{{}, {At: task.ID, Waits: r.Sending}},
 			pl.deferrals(task, oracle.CalibrationRun{}, false),
 		)
-		planned := interleavingAt(f, pl, p, orders, steps)
-		planned.participants = LabelOf(r.Operation)
+		planned := interleavingAt(id, pl, p, orders, steps)
+		planned.Description = strings.Replace(planned.Description, "REQUEST", planner.LabelOf(r.Operation), 1)
+		planned.participants = planner.LabelOf(r.Operation)
 		all = append(all, planned)
 	}
 	for _, task := range tasks {
 		add(requestDuringTask, task, task, func(s *Script) { holdTwo(s, pl.RequestPoint(r), pl.before(r, task)) })
 	}
 	for _, p := range holds {
-		if !p.InRequest || p.JobRequest != r {
+		if !p.InRequest || p.ClientRequest != r {
 			continue
 		}
 		if start := pl.startOfTask(tasks[0]); start.Worker != p.Worker || start.Event != p.Event {
@@ -72,14 +65,14 @@ func (pl *Plan) interleavingsWithTasks(r *JobRequest) (all []Planned) {
 
 // mayBeOfTask reports whether op runs outside any request handler, in a worker that executes background tasks.
 func (pl *Plan) mayBeOfTask(op *history.Operation) bool {
-	_, isServed := CauseOf(op, pl.Requests)
+	_, isServed := planner.CauseOf(op, pl.Requests)
 	isTaskOfWorker := func(p Point) bool { return pl.isTaskOfRequest(p) && p.WorkerID == op.WorkerID }
 	return !isServed && slices.ContainsFunc(pl.Points, isTaskOfWorker)
 }
 
 // isQueuedBy reports whether task follows request r, and nothing was enqueued before r. The task then cannot already be
 // running when r arrives.
-func (pl *Plan) isQueuedBy(r *JobRequest, task Point) bool {
+func (pl *Plan) isQueuedBy(r *planner.ClientRequest, task Point) bool {
 	at := slices.IndexFunc(pl.Baseline().Operations, func(op *history.Operation) bool {
 		return op.ID > pl.Requests[0].ID && (op.PushesTo != "" || op.Handling == history.Publishes)
 	})
@@ -88,9 +81,9 @@ func (pl *Plan) isQueuedBy(r *JobRequest, task Point) bool {
 
 // before adjusts the breakpoint of task, an operation of a background task, for a run in which it executes before
 // request r. For example, the worker's third commit becomes its second if r made one of the earlier two.
-func (pl *Plan) before(r *JobRequest, task Point) Point {
+func (pl *Plan) before(r *planner.ClientRequest, task Point) Point {
 	return pl.renumbered(task, func(op *history.Operation) bool {
-		_, isServed := CauseOf(op, pl.Requests)
+		_, isServed := planner.CauseOf(op, pl.Requests)
 		return isServed && op.ID > r.ID
 	})
 }
@@ -99,19 +92,9 @@ func (pl *Plan) before(r *JobRequest, task Point) Point {
 // not started. For example, the worker's third commit becomes its second if the task made one of the earlier two.
 func (pl *Plan) without(p, task Point) Point {
 	return pl.renumbered(p, func(op *history.Operation) bool {
-		_, isServed := CauseOf(op, pl.Requests)
+		_, isServed := planner.CauseOf(op, pl.Requests)
 		return !isServed && op.ID >= task.ID
 	})
-}
-
-func (pl *Plan) renumbered(p Point, isLater func(*history.Operation) bool) Point {
-	_, _, counted := eventOf(pl.Baseline(), p.Operation, len(pl.Loaded().Stores()) > 1)
-	for _, op := range counted {
-		if op.ID != p.ID && isLater(op) {
-			p.nth--
-		}
-	}
-	return p
 }
 
 // holdTwo adds steps that hold both points, release the first, wait for quiescence, and then release the second.
@@ -124,7 +107,7 @@ func holdTwo(s *Script, first, second Point) {
 
 func releaseInTurn(s *Script, points ...Point) {
 	for _, p := range points {
-		s.Add("release", &step.Release{HeldEvent: step.HeldEvent{Target: target(p), Event: text(p.Event)}})
-		s.Add("wait", &step.Wait{Rest: true, Quiet: 4 * BriefWait})
+		s.Add("release", &step.Release{HeldEvent: step.HeldEvent{Target: p.Target(), Event: text(p.Event)}})
+		s.Add("wait", &step.Wait{Rest: true, Quiet: 4 * planner.BriefWait})
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -18,7 +18,7 @@ import (
 // be a bug.
 //
 // Runs can't show whether a constant segment is an ID, since both jobs may use the same account. For such segments, and
-// for values that a program generates, the heuristic in plan.PathPattern applies.
+// for values that a program generates, the heuristic in planner.PathPattern applies.
 
 // LearnIDs compares the calls of the baseline run with those of other runs, and merges paths that differ only in IDs
 // into one call. It reports whether anything changed, in which case existing histories use outdated call
@@ -94,7 +94,7 @@ func (s *System) needsCall(p pair, baseline history.History) bool {
 		return false
 	case first != second:
 		return true
-	case p.pattern == plan.PathPattern(p.first.Object): // the heuristic was right
+	case p.pattern == planner.PathPattern(p.first.Object): // the heuristic was right
 		return false
 	}
 	var joined scenario.Call
@@ -159,9 +159,9 @@ func patternOf(first, second string, inFirst, inSecond inputWords) (pattern stri
 	if len(ones) != len(others) {
 		return "", 0
 	}
-	isGuessed := func(text string) bool { return plan.PathPattern(text) != text }
+	isGuessed := func(text string) bool { return planner.PathPattern(text) != text }
 	// Avoid {id}, which a fake treats as the ID of the object that the call creates.
-	parts, name := strings.Split(plan.PathPattern(first), "/"), "path_id"
+	parts, name := strings.Split(planner.PathPattern(first), "/"), "path_id"
 	for i, one := range ones {
 		if one == others[i] {
 			continue

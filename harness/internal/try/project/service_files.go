@@ -12,7 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/input"
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -68,7 +68,7 @@ func (s *System) isInServiceFile(op *history.Operation) bool {
 // one of them.
 func (s *System) checkStray(op *history.Operation) error {
 	var generated scenario.Call
-	generated.SetMethod(op.Verb, scenario.Strings{plan.PathPattern(op.Object)})
+	generated.SetMethod(op.Verb, scenario.Strings{planner.PathPattern(op.Object)})
 	for _, file := range s.files.services.Entries {
 		if name := file.Value.Overlapping(generated); file.Name == op.To && name != "" {
 			return NeedsInputf(

@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
@@ -203,7 +204,7 @@ func (s *System) addOpenAPIService(argument string) error {
 // stubKeyFor returns the key of the --answer stub that matches request, or "". An exact match wins, then the longest
 // pattern.
 func (s *System) stubKeyFor(request history.Command) (best string) {
-	label, pattern := request.Label(), request.Verb+" "+plan.PathPattern(request.Object)
+	label, pattern := request.Label(), request.Verb+" "+planner.PathPattern(request.Object)
 	for _, key := range sortedSet(yaml.Names(s.described.Try.Answers)) {
 		fits := compare.Matches(key, label) || compare.Matches(key, pattern)
 		isBetter := key == label || best != label && len(key) > len(best)
@@ -295,7 +296,7 @@ func (s *System) restub(name string, nth int, request history.Command) {
 
 // addCall defines a call for request in the named service, unless one already matches.
 func (s *System) addCall(name string, request history.Command) {
-	path := plan.PathPattern(request.Object)
+	path := planner.PathPattern(request.Object)
 	if s.secrets.Redact(request.Object) != request.Object {
 		path = request.Object // keep the secret intact, so that it is replaced by a placeholder
 	}
@@ -348,7 +349,7 @@ func (s *System) inheritedCalls(service string) []string {
 func findCall(service scenario.Service, request history.Command) int {
 	return slices.IndexFunc(service.Calls.Entries, func(each yaml.Entry[scenario.Call]) bool {
 		method, paths := each.Value.Method()
-		hasSamePattern := method == request.Verb && plan.PathPattern(paths[0]) == plan.PathPattern(request.Object)
+		hasSamePattern := method == request.Verb && planner.PathPattern(paths[0]) == planner.PathPattern(request.Object)
 		return hasSamePattern || matchesCall(each.Value, request)
 	})
 }

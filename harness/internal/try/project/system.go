@@ -25,6 +25,7 @@ import (
 	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/try/plan"
@@ -182,7 +183,7 @@ func ignoreUnknownKeys(system *scenario.System) {
 // Label returns a call's method and path pattern for display. Secrets are redacted first, because replacing IDs could
 // split them.
 func (s *System) Label(op *history.Operation) string {
-	return op.Verb + " " + plan.PathPattern(s.Conceal(op.Object))
+	return op.Verb + " " + planner.PathPattern(s.Conceal(op.Object))
 }
 
 // AddRedis speculatively adds a Redis store, and reports whether the system changed. It does nothing if the user would

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/verdict"
@@ -59,7 +60,7 @@ func checksFor(job plan.Job, baseline history.History, repro verdict.Reproductio
 	case anomaly.Kind == oracle.WontStart || anomaly.Shape == oracle.Hangs:
 		checks = append([]scenario.Step{endingCheck(baseline, anomaly.Subject)}, checks...)
 	case len(checks) == 0:
-		checks = []scenario.Step{endingCheck(baseline, plan.NameOf(job.Workers[0]))}
+		checks = []scenario.Step{endingCheck(baseline, planner.NameOf(job.Workers[0]))}
 	}
 	if len(repro.Run.Serial) > 0 {
 		return []scenario.Step{anyOrder(repro.Run.Serial, checks)}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -59,7 +60,7 @@ func (j Job) describe(f verdict.Finding) scenario.Finding {
 	body := scenario.Finding{
 		Job: j.Plan.Job.Prefix(""), Pair: f.Run.Fault.Pair, Request: j.requestOf(f.Run),
 		ExactlyOnce: j.Setting.Options.ExactlyOnce,
-		OneInstance: slices.Contains(j.Setting.Options.Skip, plan.SecondWorker),
+		OneInstance: slices.Contains(j.Setting.Options.Skip, planner.SecondWorker),
 		Inferred:    len(j.Setting.Options.Jobs.Entries) == 0,
 		Baseline:    requiredResults(j.Verdict.Model(), f.Anomalies(), hide),
 	}
@@ -97,7 +98,7 @@ func (j Job) requestOf(o verdict.Outcome) string {
 	if p.Pair != "" || j.Plan.RouteOf(p.Point) == "" {
 		return ""
 	}
-	return j.Setting.System.Label(p.JobRequest.Operation)
+	return j.Setting.System.Label(p.ClientRequest.Operation)
 }
 
 // concurrentJobOf returns the name of the other job in an interleaving, or "" for any other run.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
@@ -51,9 +52,9 @@ func Selects(test *scenario.Finding, pl *plan.Plan, p plan.Planned) bool {
 	case !slices.Contains(test.Faults, p.Name) || p.Pair != test.Pair:
 		return false
 	}
-	isItsRequest := func(r *plan.JobRequest) bool { return plan.LabelOf(r.Operation) == test.Request }
+	isItsRequest := func(r *planner.ClientRequest) bool { return planner.LabelOf(r.Operation) == test.Request }
 	from := slices.IndexFunc(pl.Requests, isItsRequest)
-	return from < 0 || p.JobRequest == nil || !slices.Contains(pl.Requests[:from], p.JobRequest)
+	return from < 0 || p.ClientRequest == nil || !slices.Contains(pl.Requests[:from], p.ClientRequest)
 }
 
 // ClassesOf returns the anomalies that a saved test lists.

@@ -4,15 +4,16 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
 func TestSelects(t *testing.T) {
-	pl, requests := &plan.Plan{}, map[string]*plan.JobRequest{}
+	pl, requests := &plan.Plan{}, map[string]*planner.ClientRequest{}
 	for _, path := range []string{"/cart", "/pay", "/thanks"} {
-		requests[path] = &plan.JobRequest{
+		requests[path] = &planner.ClientRequest{
 			Operation: &history.Operation{Command: history.Command{Verb: "POST", Object: path}},
 		}
 		pl.Requests = append(pl.Requests, requests[path])
@@ -30,8 +31,8 @@ func TestSelects(t *testing.T) {
 		{"its request was renamed", "POST /charge", "killed", "/cart", true},
 	} {
 		test := &scenario.Finding{Request: c.from, Faults: []string{"killed"}}
-		p := plan.Planned{Fault: plan.Fault{Name: c.kind}}
-		p.JobRequest = requests[c.at]
+		p := plan.Planned{Fault: planner.Fault{Name: c.kind}}
+		p.ClientRequest = requests[c.at]
 		if got := Selects(test, pl, p); got != c.want {
 			t.Errorf("%s: selected is %t, want %t", c.why, got, c.want)
 		}

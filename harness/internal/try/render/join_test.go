@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/verdict"
 )
@@ -13,9 +14,9 @@ import (
 func TestShardsTryEachFaultOnceInWhateverOrderTheySawTheEvents(t *testing.T) {
 	t.Parallel()
 	var all []plan.Planned
-	for _, f := range plan.Faults[:4] {
+	for _, f := range planner.Faults[:4] {
 		for _, event := range []string{"update jobs", "insert orders"} {
-			point := plan.Point{Operation: &history.Operation{}, Address: plan.Address{Event: event}}
+			point := plan.Point{Point: planner.Point{Operation: &history.Operation{}, Address: planner.Address{Event: event}}}
 			all = append(all, plan.Planned{Fault: f, Point: point})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/try/plan"
@@ -49,17 +50,17 @@ func (r *renderer) forStory(o *outcome, anomalies []oracle.Anomaly) report.Resul
 // workIn returns the set of IDs of the operations that do work for the job, as opposed to background activity.
 func (r *renderer) workIn(h history.History, o *outcome, anomalies []oracle.Anomaly) map[int]bool {
 	work, ofWorkers := map[int]bool{}, r.Job.UnderTest(h)
-	for _, each := range plan.ChangesOf(ofWorkers, r.Heartbeats) {
+	for _, each := range planner.ChangesOf(ofWorkers, r.Heartbeats) {
 		work[each.ID] = each.Incarnation <= 2 // after further restarts, show only new operations
 	}
-	ofEachStart := plan.Heartbeats{Shapes: r.Model.Restart.Heartbeats(), JobValues: r.Heartbeats.JobValues}
-	for _, each := range plan.ChangesOf(ofWorkers, ofEachStart) {
+	ofEachStart := planner.Heartbeats{Shapes: r.Model.Restart.Heartbeats(), JobValues: r.Heartbeats.JobValues}
+	for _, each := range planner.ChangesOf(ofWorkers, ofEachStart) {
 		work[each.ID] = true
 	}
 	hasQueue, savesNothing := h.Any(func(op *history.Operation) bool { return op.Pops }), noOpWrites(h)
 	for _, op := range h.Operations {
 		isOutside := op.Call != nil && (op.Call.ByBuyer || op.Call.ByService || op.Call.Rejected)
-		isOfHeldSender := op.Worker == plan.JobProgram && o.PointKind == plan.AtSender
+		isOfHeldSender := op.Worker == plan.JobProgram && o.PointKind == planner.AtSender
 		switch {
 		case op.Shown, op.Pops && op.Blocking && op.TakesJob(), isAboutAny(op, anomalies):
 			work[op.ID] = true
@@ -126,7 +127,7 @@ func (r *renderer) isNoise(op *history.Operation, h history.History, work map[in
 	case op.Access == history.Reads && len(op.Writes) > 0: // a write that matched no row
 		return true
 	}
-	return plan.IsChange(op) && !work[op.ID]
+	return planner.IsChange(op) && !work[op.ID]
 }
 
 // handles reports whether the receiver of a webhook of the given type ever reacts with an operation of its own.
@@ -274,7 +275,7 @@ func (r *renderer) weightOf(op *history.Operation, h history.History, o *outcome
 	}
 	isRejected := op.Call != nil && op.Call.Rejected
 	isHit := op.Fault != "" && op.Fault != history.OutageFault || isRejected
-	isHitRequest := op.Sending > 0 && o.JobRequest != nil && (op.Sending == o.JobRequest.Sending || len(op.Names) == 0)
+	isHitRequest := op.Sending > 0 && o.ClientRequest != nil && (op.Sending == o.ClientRequest.Sending || len(op.Names) == 0)
 	takesMoney := isAccepted && slices.ContainsFunc(r.Model.Known.Charging, op.Has)
 	switch {
 	case isHit, op.Shown, slices.Contains(o.Diagnosis.Operations, op.ID), len(anomalies) > 0 && shows(anomalies[0]):

@@ -5,12 +5,13 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"runtime"
 	"slices"
 	"sync"
 
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
@@ -41,8 +42,8 @@ type session struct {
 	background sync.WaitGroup
 }
 
-func newSession(ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario, parallel int) *session {
-	s := &session{shared: shared, runner: runs.NewRunner(shared, parallel, runtime.GOMAXPROCS(0))}
+func newSession(ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario, limiter *runner.Limiter) *session {
+	s := &session{shared: shared, runner: runs.NewRunner(shared, limiter)}
 	s.prepare = sync.OnceValue(func() error { return s.recordBaselines(ctx, tests) })
 	return s
 }
@@ -106,7 +107,7 @@ func optionsFor(subject project.Subject, tests []*scenario.Scenario) config.Opti
 	// so all jobs must run in that case.
 	if !slices.ContainsFunc(needed, func(name string) bool { return !slices.Contains(declared, name) }) {
 		o.Selected = slices.DeleteFunc(declared, func(name string) bool { return !slices.Contains(needed, name) })
-		o.Skip = []string{plan.Stripe}
+		o.Skip = []string{planner.Stripe}
 	}
 	return o
 }

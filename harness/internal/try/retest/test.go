@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -318,7 +319,7 @@ func (t *testRun) ask(o verdict.Outcome, anomaly oracle.Anomaly) {
 	if o.Fault.Kind != "" {
 		command += " --only " + strings.Join(t.test.Finding.Faults, ",")
 	}
-	if t.job.plan.WithKey(o.Fault.Key).Round == plan.Extra {
+	if t.job.plan.WithKey(o.Fault.Key).Round == planner.Extra {
 		command += " --all"
 	}
 	t.add(report.Entry{

@@ -10,6 +10,7 @@ import (
 	"lostreply/fakes"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/config"
@@ -75,7 +76,7 @@ func withholdsWholeJob(pl *plan.Plan, e oracle.CalibrationRun) bool {
 	if len(e.Withheld) == 0 || e.Jobs != nil {
 		return false
 	}
-	arrives := func(r *plan.JobRequest) bool {
+	arrives := func(r *planner.ClientRequest) bool {
 		return !slices.Contains(e.Withheld, oracle.Request{Worker: r.Worker, Nth: r.Sending})
 	}
 	return pl.Job.Requests && !pl.Job.HasSQL() && !slices.ContainsFunc(pl.Requests, arrives)

@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/config"
 	"lostreply/harness/internal/try/plan"
@@ -131,7 +132,7 @@ func (r *Observation) usesOnlyKnownStores() bool {
 }
 
 func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.Scenario) *Observation {
-	defer t.meter.acquire()()
+	defer t.meter.limiter.Acquire()()
 	return t.observe(ctx, s, built)
 }
 
@@ -140,7 +141,7 @@ func (t *Runner) runOnce(ctx context.Context, s config.Setting, built *scenario.
 func InventedReads(s config.Setting, h history.History, pl *plan.Plan, rival string) (guesses []verdict.InventedRead) {
 	baseline := pl.Baseline()
 	usual := slices.Concat(baseline.Operations, pl.Calibration.Rivals[rival].Solo.Baseline.Operations)
-	calls := slices.Concat(h.Where(plan.IsServiceChange).Operations, baseline.Where(plan.IsServiceChange).Operations)
+	calls := slices.Concat(h.Where(planner.IsServiceChange).Operations, baseline.Where(planner.IsServiceChange).Operations)
 	for _, read := range s.Job.UnderTest(h).Where(s.System.IsInventedRead).Operations {
 		guess := verdict.InventedRead{Server: read.Server, Label: s.System.Label(read)}
 		if read.Call.Kind != history.ReadCall {
@@ -148,7 +149,7 @@ func InventedReads(s config.Setting, h history.History, pl *plan.Plan, rival str
 			continue
 		}
 		guess.IsNew = !slices.ContainsFunc(usual, func(op *history.Operation) bool {
-			return op.To == read.To && plan.LabelOf(op) == plan.LabelOf(read)
+			return op.To == read.To && planner.LabelOf(op) == planner.LabelOf(read)
 		})
 		for _, call := range calls {
 			if call.Call != nil && call.To == read.To && project.IsAbout(read, call) {

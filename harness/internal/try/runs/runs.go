@@ -6,7 +6,7 @@
 //   - calibration.go writes the steps of the fault-free calibration runs that the oracle requests
 //   - locate.go executes instrumented runs that find source lines
 //   - cache.go stores runs on disk, so that they can be evaluated again
-//   - limits.go limits concurrency and duration, and waits.go reports what runs are waiting for
+//   - limits.go limits their duration, and waits.go reports what runs are waiting for
 //   - timing.go records where the time goes
 package runs
 
@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/route"
@@ -103,10 +104,9 @@ type Runner struct {
 	preloaded sync.Map // the set of programs in Measurements.Locatable
 }
 
-// NewRunner returns a runner for a machine with the given number of cores. parallel limits the concurrent runs; 0
-// derives the limit from the cores and the memory.
-func NewRunner(shared *prepare.Shared, parallel, cores int) *Runner {
-	return &Runner{Timing: &Timing{}, shared: shared, meter: newMeter(parallel, cores)}
+// NewRunner returns a runner whose runs use the given servers and builds.
+func NewRunner(shared *prepare.Shared, limiter *runner.Limiter) *Runner {
+	return &Runner{Timing: &Timing{}, shared: shared, meter: &meter{limiter: limiter}}
 }
 
 // Measured implements [Executor].
@@ -115,8 +115,8 @@ func (t *Runner) Measured() Measurements {
 	return Measurements{
 		Needs:     m.measured(),
 		Deadline:  m.deadline(),
-		Parallel:  m.parallel(),
-		Cores:     m.cores,
+		Parallel:  m.limiter.Parallel(),
+		Cores:     m.limiter.Cores(),
 		Locatable: t.locatable(),
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync"
 
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 )
 
@@ -46,7 +46,7 @@ func (w *waits) begin(hasSetup bool, tell func(what string)) (atStep func(scenar
 func awaited(s scenario.Step) string {
 	switch action := s.Action.(type) {
 	case *step.Start:
-		return plan.NameOf(action) + " to start"
+		return planner.NameOf(action) + " to start"
 	case *step.Run:
 		return action.Program.Value + " to end"
 	case *step.Breakpoint:

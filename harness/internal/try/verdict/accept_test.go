@@ -3,13 +3,13 @@ package verdict
 import (
 	"testing"
 
-	"lostreply/harness/internal/try/plan"
+	"lostreply/harness/internal/planner"
 )
 
 // Both faults have the step kill, but only one of them ends a program under test.
 func TestACrashDoesNotCoverAHangUp(t *testing.T) {
 	want := map[string]string{"killed": "crash at main", "client-disconnect": "client-disconnect at main"}
-	for _, row := range plan.Faults {
+	for _, row := range planner.Faults {
 		o := Outcome{Fault: Fault{Kind: row.Name, Traits: row.Traits, To: "main"}}
 		if got := o.trigger(); want[row.Name] != "" && got != want[row.Name] {
 			t.Errorf("the fault %q is accepted as %q, want %q", row.Description, got, want[row.Name])
@@ -25,16 +25,16 @@ func TestAcceptCoversOnlyWhatWasSeen(t *testing.T) {
 	twiceAndLogged := shopRun(charge, crash, logRetry, charge, markPaid)
 	for name, c := range map[string]struct {
 		accepted, run Observation
-		family        plan.Family
+		family        planner.Family
 		at            string
 		want          Status
 	}{
-		"the same finding":         {chargedTwice, chargedTwice, plan.Crash, "bank", Passed},
-		"the same question":        {extraRow, extraRow, plan.Crash, "bank", Passed},
-		"another class of fault":   {chargedTwice, chargedTwice, plan.Error, "bank", Failed},
-		"a fault elsewhere":        {chargedTwice, chargedTwice, plan.Crash, "main", Failed},
-		"another anomaly":          {chargedTwice, neverDone, plan.Crash, "bank", Failed},
-		"an additional difference": {chargedTwice, twiceAndLogged, plan.Crash, "bank", Unsure},
+		"the same finding":         {chargedTwice, chargedTwice, planner.Crash, "bank", Passed},
+		"the same question":        {extraRow, extraRow, planner.Crash, "bank", Passed},
+		"another class of fault":   {chargedTwice, chargedTwice, planner.Error, "bank", Failed},
+		"a fault elsewhere":        {chargedTwice, chargedTwice, planner.Crash, "main", Failed},
+		"another anomaly":          {chargedTwice, neverDone, planner.Crash, "bank", Failed},
+		"an additional difference": {chargedTwice, twiceAndLogged, planner.Crash, "bank", Unsure},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := shopInput(c.run)

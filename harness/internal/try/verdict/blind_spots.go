@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 )
 
@@ -67,7 +68,7 @@ func (g InventedRead) nameIn(h history.History) string {
 		if op.Call == nil || op.Server != g.Server {
 			continue
 		}
-		if service = op.To; plan.LabelOf(op) == g.Label {
+		if service = op.To; planner.LabelOf(op) == g.Label {
 			name = op.Call.Name
 			break
 		}

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/diagnose"
 	"lostreply/harness/internal/try/plan"
 )
@@ -184,7 +185,7 @@ func (o Outcome) hasCause(c Cause) bool {
 func (d *decider) nameOf(c Cause, anomaly oracle.Anomaly) string {
 	subject := anomaly.Subject
 	if c.IsInterleaving { // omit the subject, which depends on which of the two jobs was paused
-		return d.unacceptedName(plan.NameFrom(c.Route+cmp.Or(c.Mistake, string(plan.Race)), "-"))
+		return d.unacceptedName(plan.NameFrom(c.Route+cmp.Or(c.Mistake, string(planner.Race)), "-"))
 	}
 	if _, object, _ := strings.Cut(subject, "."); anomaly.Call == nil && anomaly.Table != "" {
 		column, _, _ := strings.Cut(anomaly.Field, ".")

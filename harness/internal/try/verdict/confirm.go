@@ -10,8 +10,8 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/plan"
 )
 
 // Confirmation records how reliably a finding reproduced when its failing run was executed again.
@@ -241,7 +241,7 @@ func withoutCleanup(h history.History, d oracle.Anomaly) history.History {
 
 // noteOnDelay returns the note that tells the user that work was delayed but eventually completed.
 func (d *decider) noteOnDelay(o Outcome) string {
-	changes := plan.ChangesOf(o.History, d.Job.Heartbeats)
+	changes := planner.ChangesOf(o.History, d.Job.Heartbeats)
 	if len(changes) > 0 && changes[len(changes)-1].Reply.Time > endOfDay(o.History) {
 		return fmt.Sprintf("after some faults, work on the %s ends only a day or more later", d.Calibration.Noun)
 	}
@@ -274,7 +274,7 @@ func (d *decider) differsByTime(longer, shorter Outcome) bool {
 			}
 		}
 		before = map[string]bool{}
-		for _, each := range plan.ChangesOf(h, d.Job.Heartbeats) {
+		for _, each := range planner.ChangesOf(h, d.Job.Heartbeats) {
 			if each.Reply.Time < firstJump {
 				before[each.Shape] = true
 			} else {

@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/try/plan"
 )
@@ -69,7 +70,7 @@ func (d *decider) whyNoOtherOrder(o Outcome) string {
 		return ""
 	}
 	if !o.History.Any(func(op *history.Operation) bool { return op.Sending == first.Sending && op != first }) {
-		return "two " + plan.LabelOf(first) + " in the other order, as the job needs the first response"
+		return "two " + planner.LabelOf(first) + " in the other order, as the job needs the first response"
 	}
 	return ""
 }
@@ -129,7 +130,7 @@ func (o Outcome) whyNoSecondJob() string {
 		return "two jobs with equal amounts, which can't be added"
 	case test == oracle.Race && o.Fault.Event == "" && !hasStarted:
 		return "two jobs that commit in reverse order, which can't be added"
-	case o.Fault.Family == plan.Race && o.WasHeld && o.stoppedAt() == "sql":
+	case o.Fault.Family == planner.Race && o.WasHeld && o.stoppedAt() == "sql":
 		return "a race with a second job, which can't be added while the first is in progress"
 	}
 	return ""
@@ -138,7 +139,7 @@ func (o Outcome) whyNoSecondJob() string {
 // whyStopped returns the "not tested" message if the step at which the run stopped shows that the fault cannot occur.
 func (d *decider) whyStopped(o Outcome) string {
 	f, steps, stoppedAt := o.Fault, o.History.Steps, o.stoppedAt()
-	withholdsWebhooks := f.Family == plan.DuplicateWork && f.Judged.RunKind == oracle.AnyOrder && o.hasStep("webhooks")
+	withholdsWebhooks := f.Family == planner.DuplicateWork && f.Judged.RunKind == oracle.AnyOrder && o.hasStep("webhooks")
 	missesTransaction := stoppedAt == "breakpoint" || stoppedAt == "webhooks" && f.NeedsClock
 	startsSecond := o.WasHeld && stoppedAt == "start"
 	switch {

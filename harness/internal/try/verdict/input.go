@@ -3,6 +3,7 @@ package verdict
 import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario/yaml"
 )
@@ -33,7 +34,7 @@ type Input struct {
 // Job contains the properties of the job under test that the verdict needs, copied from its plan.
 type Job struct {
 	Requests   int // number of client requests in the baseline run
-	Heartbeats plan.Heartbeats
+	Heartbeats planner.Heartbeats
 	// calls without an idempotency key, to services with and without a service file
 	Keyless, WithoutKey []string `json:",omitempty"`
 	Name                string   `json:",omitempty"` // empty for an unnamed job
@@ -57,7 +58,7 @@ func JobOf(pl *plan.Plan) Job {
 type Fault struct {
 	Key  string
 	Kind string // such as "killed"; empty for a fault-free run that is evaluated too
-	plan.Traits
+	planner.Traits
 	Title string // for the user: where the fault is injected, and what happens
 	// Route is the prefix of the names of the fault's findings: the job's name, and the request if the job sends
 	// several.
@@ -106,14 +107,14 @@ func FaultOf(pl *plan.Plan, p plan.Planned) Fault {
 	if p.Family.Overlaps() {
 		f.Order += last
 	}
-	if p.Family == plan.DuplicateWork && p.NeedsClock || p.Family == plan.Race {
+	if p.Family == planner.DuplicateWork && p.NeedsClock || p.Family == planner.Race {
 		f.Order += last
 	}
 	if p.Operation != nil {
 		f.Operation, f.To = p.OperationID(), p.To
 	}
-	if p.JobRequest != nil && p.JobRequest.Next != nil {
-		f.NextRequest = plan.LabelOf(p.JobRequest.Next.Operation)
+	if p.ClientRequest != nil && p.ClientRequest.Next != nil {
+		f.NextRequest = planner.LabelOf(p.ClientRequest.Next.Operation)
 	}
 	return f
 }
@@ -152,7 +153,7 @@ type RunRequest struct {
 	Confirm     *Reproduction
 	// Fault is the key of the fault to inject, if neither of the two fields above is set.
 	Fault string
-	plan.RunOptions
+	planner.RunOptions
 	// CanWait is true for a low-priority run, which is needed only to evaluate another fault-free run.
 	CanWait bool
 	// Verifies lists the keys of the faults that await this calibration run, if all of them are likely to pass. They

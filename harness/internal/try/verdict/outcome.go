@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 )
 
@@ -28,7 +29,7 @@ type Outcome struct {
 	// Violations lists the invariants that any run with this fault violated. They are separate from the oracle's
 	// anomalies.
 	Violations []oracle.Anomaly
-	plan.RunOptions
+	planner.RunOptions
 	// IsImpossible is true if the run shows that the program rules out its fault. NotTested then says how.
 	IsImpossible bool
 	// HadMoreTime is true if this is a longer rerun that replaces the original run.
@@ -90,7 +91,7 @@ func (d *decider) outcomesOf(f Fault) []Outcome {
 	if !o.HasExpiredRetry {
 		return []Outcome{o}
 	}
-	again := RunRequest{Key: "prompt " + f.Key, Fault: f.Key, RunOptions: plan.RunOptions{Prompt: true}}
+	again := RunRequest{Key: "prompt " + f.Key, Fault: f.Key, RunOptions: planner.RunOptions{Prompt: true}}
 	prompt, isFinal := d.finalOutcome(f, again)
 	if !isFinal {
 		return []Outcome{o}
@@ -218,7 +219,7 @@ func (d *decider) secondFailed(o Outcome) bool {
 	hasCrashed := func(w history.Worker) bool { return w.WorkerID == second && w.Crashed() }
 	isWork := func(op *history.Operation) bool {
 		writes := op.Access == history.Changes || len(op.Writes) > 0
-		return plan.IsChange(op) && writes && !d.Job.Heartbeats.Has(op)
+		return planner.IsChange(op) && writes && !d.Job.Heartbeats.Has(op)
 	}
 	return slices.ContainsFunc(o.History.Workers, hasCrashed) && !o.History.Of(second).Any(isWork)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 )
 
@@ -14,10 +15,10 @@ import (
 
 // isHoldAmbiguous reports whether thread scheduling may have decided which operation a race test blocked. That happens
 // if one worker sent two similar operations at once, such as "update accounts" from two threads.
-func (o Outcome) isHoldAmbiguous(heartbeats plan.Heartbeats) bool {
+func (o Outcome) isHoldAmbiguous(heartbeats planner.Heartbeats) bool {
 	ops, steps := o.History.Operations, o.History.Steps
 	at := slices.IndexFunc(ops, func(op *history.Operation) bool { return op.ID == o.Held })
-	if o.Fault.Family != plan.Race || at < 0 {
+	if o.Fault.Family != planner.Race || at < 0 {
 		return false
 	}
 	for i, s := range slices.Backward(steps) {
@@ -33,7 +34,7 @@ func (o Outcome) isHoldAmbiguous(heartbeats plan.Heartbeats) bool {
 		if !isBeforeNextStep || !hasSameEnds {
 			return false
 		}
-		return plan.LabelOf(op) == plan.LabelOf(held) && !op.Reply.Idle && !heartbeats.Has(op)
+		return planner.LabelOf(op) == planner.LabelOf(held) && !op.Reply.Idle && !heartbeats.Has(op)
 	})
 }
 
@@ -54,7 +55,7 @@ func (d *decider) firstThatFails(o Outcome) (_ Outcome, isFinal bool) {
 // prefetching. The second worker then stayed idle, and an in-process mutex may have hidden the race. It returns false
 // for a worker that serves requests, since that worker cannot be paused.
 func (d *decider) hasTakenBoth(o Outcome) bool {
-	if o.Fault.Family != plan.Race || o.NotTested != "" {
+	if o.Fault.Family != planner.Race || o.NotTested != "" {
 		return false
 	}
 	h := o.History
@@ -71,7 +72,7 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 	}
 	held, release := o.HeldFor()
 	work := h.Where(func(op *history.Operation) bool {
-		isEarlyChange := op.Request.Sequence <= release.After && plan.IsChange(op)
+		isEarlyChange := op.Request.Sequence <= release.After && planner.IsChange(op)
 		return isEarlyChange && !op.Has(history.CommitName) && !inBackground[op.Shape()]
 	})
 	return len(work.Of(second).Operations) == 0 && work.Of(first).Any(func(op *history.Operation) bool {
@@ -85,7 +86,7 @@ func (d *decider) hasTakenBoth(o Outcome) bool {
 // withPause reruns a race with the first worker paused, so that the second worker must take the other job. It returns o
 // if that run passes too.
 func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
-	w := RunRequest{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: plan.RunOptions{Paused: true}}
+	w := RunRequest{Key: "paused " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: planner.RunOptions{Paused: true}}
 	again, isFinal := d.outcomeOf(o.Fault, w)
 	if !isFinal || !again.Passes {
 		return again, isFinal
@@ -124,7 +125,7 @@ func (o Outcome) mayBeDecidedInProcess() bool {
 
 // withSecondServer reruns a race with the concurrent request routed to a second instance of the server.
 func (d *decider) withSecondServer(o Outcome) (_ Outcome, isFinal bool) {
-	options := plan.RunOptions{SecondServer: true}
+	options := planner.RunOptions{SecondServer: true}
 	w := RunRequest{Key: "second server " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: options}
 	again, isFinal := d.outcomeOf(o.Fault, w)
 	if isFinal && again.Inconclusive != "" && again.WasHeld && again.stoppedAt() == "start" {
@@ -144,7 +145,7 @@ func (o Outcome) timedOutDuringHold() bool {
 // withBriefHold reruns a race in which the blocked worker timed out, and blocks it for less time. If the worker still
 // times out, the race is marked as not tested.
 func (d *decider) withBriefHold(o Outcome) (_ Outcome, isFinal bool) {
-	w := RunRequest{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: plan.RunOptions{Brief: true}}
+	w := RunRequest{Key: "brief " + o.Fault.Key, Fault: o.Fault.Key, RunOptions: planner.RunOptions{Brief: true}}
 	again, isFinal := d.outcomeOf(o.Fault, w)
 	if isFinal && again.Passes && again.timedOutDuringHold() {
 		const why = "your program times out before the concurrent work is done"

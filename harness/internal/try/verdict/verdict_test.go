@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/historytest"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 )
 
@@ -64,7 +65,7 @@ func shopInput(runs ...Observation) Input {
 	for i, run := range runs {
 		key := string(rune('a' + i))
 		f := Fault{Key: key, Title: key, Kind: "killed", Order: i, Origin: "worker", To: "bank", Operation: 2}
-		f.Family = plan.Crash
+		f.Family = planner.Crash
 		in.Faults, in.Runs[key] = append(in.Faults, f), run
 	}
 	return in
@@ -231,7 +232,7 @@ func TestImpossibleFaultsAreNotTested(t *testing.T) {
 	secondCrashes := func(s *shop) { s.b.StartAs(plan.SecondOf("worker"), "worker").Exit(1) }
 	emptyQueue := stoppedAt("broker", true)
 	emptyQueue.LackedMessages = true
-	race := Fault{Traits: plan.Traits{Family: plan.Race}}
+	race := Fault{Traits: planner.Traits{Family: planner.Race}}
 	pair := Fault{Pair: "pay" + plan.PairSeparator + "cancel", Judged: oracle.JudgedRun{RunKind: oracle.Interleaving}}
 	for name, c := range map[string]struct {
 		fault Fault
@@ -287,7 +288,7 @@ func TestARaceThatMayHavePassedByLuckIsRerun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := shopInput(c.first)
-			in.Faults[0].Family = plan.Race
+			in.Faults[0].Family = planner.Race
 			wantStatus(t, finalVerdict(t, in, c.reruns...), c.want)
 		})
 	}

@@ -1,11 +1,9 @@
-package plan
+package planner
 
 import (
-	"strings"
 	"testing"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle"
 )
 
 func TestTextUnlikePolls(t *testing.T) {
@@ -29,24 +27,8 @@ func TestTextUnlikePolls(t *testing.T) {
 	} {
 		idle := query(poll)
 		idle.Reply.Idle = true
-		var e oracle.CalibrationData
-		e.Restart, e.Later = runWith(idle), runWith(query(c.later))
-		if got := textUnlikePolls(query(c.text), e); got != c.want {
+		if got := textUnlikePolls(query(c.text), runWith(idle), runWith(query(c.later))); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
-		}
-	}
-}
-
-func TestACleanupDoesNotLookForWork(t *testing.T) {
-	for text, want := range map[string]bool{
-		"select * from outbox":                             true,
-		"delete from outbox where due < now() RETURNING *": true,
-		"delete from codes where expires < now()":          false,
-	} {
-		op := &history.Operation{Transactional: true, Request: history.Message{Text: text}}
-		op.Verb, op.Reply.Idle = strings.Fields(text)[0], true
-		if looksForWork(op) != want {
-			t.Errorf("%s: want %v", text, want)
 		}
 	}
 }

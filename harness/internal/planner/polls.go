@@ -1,4 +1,4 @@
-package plan
+package planner
 
 import (
 	"regexp"
@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle"
 )
 
 // This file keeps breakpoints from matching polls. Suppose that one thread polls with "update orders set state =
@@ -22,7 +21,7 @@ var (
 
 // textUnlikePolls returns the shortest stable fragment of a query, such as "paid", that distinguishes it from the
 // worker's polls with the same event name. It returns "" if there are no such polls, or no such fragment.
-func textUnlikePolls(op *history.Operation, e oracle.CalibrationData) string {
+func textUnlikePolls(op *history.Operation, idle, later history.History) string {
 	const mostWords = 4
 	if !op.Transactional || op.Reply.Idle || op.Has(history.CommitName) {
 		return ""
@@ -30,7 +29,7 @@ func textUnlikePolls(op *history.Operation, e oracle.CalibrationData) string {
 	hasSameName := func(other *history.Operation) bool {
 		return other.Worker == op.Worker && other.To == op.To && other.Command == op.Command
 	}
-	polls := e.Restart.Where(func(other *history.Operation) bool {
+	polls := idle.Where(func(other *history.Operation) bool {
 		return hasSameName(other) && other.Reply.Idle && other.Shape() != op.Shape()
 	})
 	if len(polls.Operations) == 0 {
@@ -38,7 +37,7 @@ func textUnlikePolls(op *history.Operation, e oracle.CalibrationData) string {
 	}
 	query, _ := op.Request.Content()
 	query, _, _ = strings.Cut(query, "\n$1 = ") // drop the bound parameters
-	words, again := strings.Fields(sqlData.ReplaceAllString(query, " ' ")), e.Later.Where(hasSameName)
+	words, again := strings.Fields(sqlData.ReplaceAllString(query, " ' ")), later.Where(hasSameName)
 	for length := 1; length <= mostWords; length++ {
 		for from := 0; from+length <= len(words); from++ {
 			part := words[from : from+length]

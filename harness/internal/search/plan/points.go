@@ -1,0 +1,464 @@
+// Package plan turns a searching scenario into ordinary ones: a run without a fault, and then one for each fault of
+// package planner at each injection point of that run.
+//
+//   - workload.go makes the scenario's steps repeatable, and points.go finds the injection points in their history.
+//   - faults.go combines them with the fault table. sides.go has the faults that rearrange the steps.
+//   - script.go writes the steps of a run.
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file finds the injection points of a searching scenario. Unlike `try`, a search has no run without the job, and
+// needs none: everything that the programs do is a point, apart from idle polls.
+
+// The further reasons why an operation gets no fault in a search.
+const (
+	precedesFault      = "it precedes a fault that a step places"
+	isOfStartUp        = "a server gets only a crash after each write until it is ready for the first time"
+	onlySubmits        = "it only submits a job: to test its command too, give the job `works: true`"
+	isNearHorizon      = "it comes in the second half of the horizon, which leaves little time to recover"
+	isLateWebhook      = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
+	isWebhookInAdvance = "it is not delayed, as it comes during a long `advance` step: split that step after it"
+	blocksOtherSide    = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
+)
+
+// Plan has the injection points of a workload. Create one with [New].
+type Plan struct {
+	planner.Plan
+	*Workload
+	points []Point
+	// polls has the operations of the baseline that found nothing.
+	polls history.History
+	// hidden has the IDs of the operations whose request a breakpoint can't tell from that of an earlier, empty query.
+	hidden map[int]bool
+	// reasons says why an operation gets no fault, by its ID.
+	reasons map[int]string
+}
+
+// Point is an injection point, and its place among the steps of the workload.
+type Point struct {
+	planner.Point
+	before     int    // the number of steps that precede the breakpoint
+	window     window // the steps around the point
+	uncounted  int    // the number of events that precede Since
+	markBefore int    // if Since is counting: the index of the step that the mark precedes
+
+	comesEarly bool  // one of the point's webhooks comes hours before the window ends
+	otherSend  int   // the index of the `send` step that is reordered with the point's request
+	laterSends []int // the indexes of the steps that a client leaves out
+	// otherSideLasts is the quiet period after which the other side of a race has finished or blocks.
+	otherSideLasts time.Duration
+}
+
+// identity is equal for two points at which a fault has the same steps.
+func (p Point) identity() string {
+	key := ""
+	if p.PointKind&planner.AtWholeJob == 0 {
+		key = p.Key()
+	}
+	return fmt.Sprintln(key, p.Incarnation, p.Address, p.before, p.window, p.uncounted, p.markBefore)
+}
+
+// Site describes the operation at p without its worker, such as "POST /charges (occurrence 2)".
+func (p Point) Site() string {
+	p.Nth += p.uncounted
+	if p.Incarnation > 1 && p.PointKind != planner.AtRequest {
+		return fmt.Sprintf("%s in its start %d", p.Point.Site(), p.Incarnation)
+	}
+	return p.Point.Site()
+}
+
+// New returns the plan for a workload, given the history of its run without a fault.
+func New(w *Workload, baseline history.History) *Plan {
+	baseline = baseline.WithKnownReads()
+	pl := &Plan{
+		Plan:     planner.Plan{History: baseline, Loaded: func() *scenario.System { return w.scenario.System }},
+		Workload: w,
+		polls:    baseline.Where(func(op *history.Operation) bool { return op.Reply.Idle }),
+		hidden:   map[int]bool{},
+		reasons:  map[int]string{},
+	}
+	pl.Requests = pl.searchedRequests()
+	pl.points = slices.Concat(pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.paymentPoints())
+	for i, p := range pl.points {
+		isAmbiguous := func(other Point) bool { return p.IsAmbiguousWith(other.Point) }
+		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
+	}
+	return pl
+}
+
+// stepOf returns the index of the workload's step during which an event comes. It is len(pl.steps) for an event after
+// the last step.
+func (pl *Plan) stepOf(sequence int) int {
+	begun := slices.IndexFunc(pl.History.Steps, func(s history.Step) bool { return s.After >= sequence })
+	if begun < 0 {
+		begun = len(pl.History.Steps)
+	}
+	return min(max(begun-1, 0), len(pl.steps))
+}
+
+// beginOf returns the sequence number from which op is part of the workload. A consumer's request may wait long before
+// its message exists.
+func beginOf(op *history.Operation) int {
+	if op.Replied() && (op.Blocking || op.Handling == history.Receives) {
+		return op.Reply.Sequence
+	}
+	return op.Request.Sequence
+}
+
+// windowAt returns the steps around the one at index between which no hours are skipped.
+func (pl *Plan) windowAt(index int) window {
+	w := window{pl.begins, len(pl.steps)}
+	for i, each := range pl.steps {
+		switch {
+		case !skipsHours(each):
+		case i <= index:
+			w.from = max(w.from, i)
+		default:
+			w.to = min(w.to, i)
+		}
+	}
+	return w
+}
+
+// operationPoints returns the points at writes, calls and reads, and sets pl.Changes.
+func (pl *Plan) operationPoints() (points []Point) {
+	var all []*planner.Point
+	var loops []string
+	calls, total := planner.CallShapes{}, map[string]int{}
+	for _, each := range pl.withoutLongLoops(pl.searchedOperations()) {
+		p, shape := pl.PointAt(each.Operation, pl.polls, history.History{}), each.Shape
+		if p.Kind != history.Query {
+			shape = calls.ShapeOf(p)
+		}
+		if pl.isStartingUp(p.Operation) {
+			if p.PointKind != planner.AtWrite {
+				pl.reasons[p.ID] = isOfStartUp
+				continue
+			}
+			p.PointKind, p.Routine = planner.AtStartUp, true
+		}
+		loop := p.Worker + shape + pl.loopOf(p.Operation)
+		all, loops = append(all, &p), append(loops, loop)
+		total[loop]++
+	}
+	findsData := func(op *history.Operation) bool { return isStoreRead(op) && !op.Reply.Idle }
+	pl.Relate(all, pl.History.Where(findsData).Operations)
+	for _, r := range pl.Requests {
+		r.Repeatable = r.Changes
+	}
+	seen := map[string]int{}
+	for i, each := range all {
+		p := Point{Point: *each}
+		if seen[loops[i]]++; !p.KeepInLoop(seen[loops[i]], total[loops[i]]) {
+			pl.reasons[p.ID] = planner.IsInLoop
+			continue
+		}
+		pl.place(&p)
+		pl.addressAfterEmptyQueries(&p)
+		if points = append(points, p); p.PointKind != planner.AtStoreRead {
+			pl.Changes = append(pl.Changes, p.Point)
+		}
+	}
+	slices.SortStableFunc(points, func(a, b Point) int { return a.ID - b.ID })
+	return points
+}
+
+func isStoreRead(op *history.Operation) bool {
+	return op.Kind == history.Query && op.Replied() && (op.Access == history.Reads || op.Access == history.Locks)
+}
+
+// searchedRequests returns the requests of `send` steps and of clients, without their retries and duplicates.
+func (pl *Plan) searchedRequests() (requests []*planner.ClientRequest) {
+	for _, attempts := range pl.History.ClientRequests(func(history.WorkerID) bool { return true }) {
+		if op := attempts[0]; op.Sending > 0 && op.Sent != nil && op.Replied() {
+			requests = planner.AddRequest(requests, op, pl.History)
+		}
+	}
+	return requests
+}
+
+// searchedOperations returns the writes, calls and reads that get faults, apart from the limits for loops.
+func (pl *Plan) searchedOperations() (all []planner.Change) {
+	baseline := pl.History
+	all = slices.DeleteFunc(planner.ChangesOf(baseline, planner.Heartbeats{}), func(c planner.Change) bool { return c.Kind != history.Query })
+	idle := map[string]int{}
+	for _, op := range pl.polls.Operations {
+		idle[op.Shape()]++
+	}
+	for _, op := range baseline.Operations {
+		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
+		isOfProgram := op.Sending == 0 && !isOfService
+		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
+		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.MayFail(op)
+		isPoll := op.Reply.Idle && idle[op.Shape()] > 1 && !pl.isInHandler(op)
+		if isCall || isRead && !isPoll {
+			all = append(all, planner.Change{Operation: op, Shape: op.Shape()})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b planner.Change) int {
+		return max(a.Request.Sequence, a.Reply.Sequence) - max(b.Request.Sequence, b.Reply.Sequence)
+	})
+	lastSearched := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
+	isSearched := map[string]bool{}
+	return slices.DeleteFunc(all, func(c planner.Change) bool {
+		switch {
+		case !slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return planner.NameOf(w) == c.Worker }):
+		case pl.isOfClientJob(c.Worker):
+			pl.reasons[c.ID] = onlySubmits
+		case pl.stepOf(beginOf(c.Operation)) < pl.begins:
+			if pl.steps[pl.begins-1].Kind != history.MarkStep { // the user knows what `since` leaves out
+				pl.reasons[c.ID] = precedesFault
+			}
+		case c.Request.Time > lastSearched && isSearched[c.Shape]:
+			pl.reasons[c.ID] = planner.IsInLoop
+		case c.Request.Time > lastSearched:
+			pl.reasons[c.ID] = isNearHorizon
+		case c.BypassesBreakpoints():
+			pl.reasons[c.ID] = planner.IsUnseen
+		default:
+			isSearched[c.Shape] = true
+			return false
+		}
+		return true
+	})
+}
+
+// isOfClientJob reports whether a worker runs the command of a job that only submits work. After a crash, running that
+// command again would submit a second job.
+func (pl *Plan) isOfClientJob(worker string) bool {
+	for _, each := range pl.Loaded().Jobs.Entries {
+		runsIt := func(w *step.Start) bool {
+			return planner.NameOf(w) == worker && w.Program.Value == scenario.ProgramOfJob(each.Name)
+		}
+		if !each.Value.Works && slices.ContainsFunc(workersOf(pl.steps), runsIt) {
+			return true
+		}
+	}
+	return false
+}
+
+// isInHandler reports whether op's worker is handling a client's request.
+func (pl *Plan) isInHandler(op *history.Operation) bool {
+	_, inRequest := planner.CauseOf(op, pl.Requests)
+	return inRequest
+}
+
+// loopOf distinguishes operations of one shape that are no loop, because the scenario has a step for each: two `send`
+// steps to one route, or two runs of a command.
+func (pl *Plan) loopOf(op *history.Operation) string {
+	at := pl.stepOf(beginOf(op))
+	if at < len(pl.steps) {
+		run, isRun := pl.steps[at].Action.(*step.Run)
+		if isRun && slices.Contains(run.As.Or(run.Program).Values(), op.Worker) || pl.isInHandler(op) {
+			return fmt.Sprint(" in step ", at)
+		}
+	}
+	return ""
+}
+
+// withoutLongLoops drops the operations in the middle of a loop, which KeepInLoop would drop later. A day of timer
+// work can have too many to look at each.
+func (pl *Plan) withoutLongLoops(all []planner.Change) []planner.Change {
+	total, seen := map[string]int{}, map[string]int{}
+	loopOf := func(c planner.Change) string { return fmt.Sprintln(c.Worker, c.To, c.Shape, pl.loopOf(c.Operation)) }
+	for _, each := range all {
+		total[loopOf(each)]++
+	}
+	return slices.DeleteFunc(all, func(c planner.Change) bool {
+		loop := loopOf(c)
+		seen[loop]++
+		if seen[loop] <= planner.MaxCallsInLoop || seen[loop] >= total[loop]-1 {
+			return false
+		}
+		pl.reasons[c.ID] = planner.IsInLoop
+		return true
+	})
+}
+
+// isStartingUp reports whether op is a query of a server that is not ready yet, before any step has given it work.
+func (pl *Plan) isStartingUp(op *history.Operation) bool {
+	at := pl.stepOf(beginOf(op))
+	if at == len(pl.steps) || op.Kind != history.Query {
+		return false
+	}
+	start, isStart := pl.steps[at].Action.(*step.Start)
+	if !isStart || start.Early || !slices.Contains(start.As.Or(start.Program).Values(), op.Worker) {
+		return false
+	}
+	program, _ := yaml.Get(pl.scenario.System.Programs, start.Program.Value)
+	isInput := func(each scenario.Step) bool { return slices.Contains(inputSteps, each.Kind) }
+	return program.Ready != nil && !slices.ContainsFunc(pl.steps[:at], isInput)
+}
+
+// place sets the position of p's fault among the workload's steps: right after the step that it interrupts.
+func (pl *Plan) place(p *Point) {
+	at := pl.stepOf(beginOf(p.Operation))
+	p.before, p.window = min(at+1, len(pl.steps)), pl.windowAt(at)
+	if since := pl.scenario.Faults.Since.Value; since != "" && p.IsOperation() {
+		pl.countFrom(p, slices.IndexFunc(pl.History.Steps, func(s history.Step) bool {
+			return s.Kind == history.MarkStep && s.Text == since
+		}))
+		p.Since = since
+	}
+}
+
+// countFrom makes p's occurrence number count from the beginning of the step at index.
+func (pl *Plan) countFrom(p *Point, index int) {
+	_, _, counted := pl.EventOf(p.Operation)
+	earlier := slices.DeleteFunc(counted, func(op *history.Operation) bool {
+		return !op.Replied() || op.Reply.Sequence > pl.History.Steps[index].After
+	})
+	p.Nth, p.uncounted = p.Nth+p.uncounted-len(earlier), len(earlier)
+}
+
+// addressAfterEmptyQueries keeps a breakpoint at p's request from holding an earlier query instead. A query that finds
+// nothing is not counted, so its request has the same number as the next one. If a step begins between the two, the
+// breakpoint counts from there. Otherwise p is hidden.
+func (pl *Plan) addressAfterEmptyQueries(p *Point) {
+	var emptyIn []int // the indexes of their steps
+	for _, op := range pl.History.Of(p.WorkerID).Operations {
+		hasSameEvent := op.Has(p.Event) || len(p.Names) == 0 && op.Command == p.Command
+		switch {
+		case op.ID >= p.ID || !hasSameEvent || op.Request.Idle || !op.Contains(p.UnlikePolls):
+		case op.Reply.Idle:
+			emptyIn = append(emptyIn, pl.stepOf(op.Request.Sequence))
+		default:
+			emptyIn = nil
+		}
+	}
+	at := pl.stepOf(p.Request.Sequence)
+	pl.hidden[p.ID] = slices.Contains(emptyIn, at)
+	if len(emptyIn) > 0 && emptyIn[0] < at {
+		p.markBefore, p.Since = min(slices.Max(emptyIn)+1, at), counting
+		pl.countFrom(p, p.markBefore)
+	}
+}
+
+// canHold reports whether a breakpoint can hold p at a phase.
+func (pl *Plan) canHold(p Point, phase history.Phase) bool {
+	if phase == history.Request {
+		isOfEarlierStep := pl.stepOf(p.Request.Sequence) < pl.begins
+		return !pl.hidden[p.ID] && !isOfEarlierStep
+	}
+	return p.Replied() && !p.Reply.Idle && !p.Reply.AwaitsSync
+}
+
+// requestPoints returns a point for each `send` step, and for the first requests of a client to each route.
+func (pl *Plan) requestPoints() (points []Point) {
+	seen := map[string]int{}
+	for _, r := range pl.Requests {
+		p := Point{Point: r.Point()}
+		pl.place(&p)
+		at := pl.stepOf(r.Request.Sequence)
+		loop := fmt.Sprintln(at, planner.LabelOf(r.Operation), r.Sent.Document)
+		seen[loop]++
+		if at >= pl.begins && (seen[loop] == 1 || r.WorkerID != history.TestClient && seen[loop] <= planner.MaxPointsPerShape) {
+			points = append(points, p)
+		}
+	}
+	return points
+}
+
+// queuePoints returns a point for each broker in which several messages wait when their consumer starts.
+func (pl *Plan) queuePoints() (points []Point) {
+	seen := map[string]bool{}
+	for _, op := range pl.History.Operations {
+		if op.Handling != history.Receives || op.Reply.Idle || seen[op.To] {
+			continue
+		}
+		seen[op.To] = true
+		at := slices.IndexFunc(pl.steps, func(each scenario.Step) bool {
+			start := step.StartOf(each.Action)
+			return start != nil && slices.Contains(start.As.Or(start.Program).Values(), op.Worker)
+		})
+		isWaiting := func(other *history.Operation) bool {
+			return other.To == op.To && other.Handling == history.Publishes && pl.stepOf(other.Request.Sequence) < at
+		}
+		if at >= pl.begins && pl.History.Any(isWaiting) {
+			points = append(points, Point{Point: planner.Point{Operation: op, PointKind: planner.AtQueue}, before: at})
+		}
+	}
+	return points
+}
+
+// briefSettling is less than the time that `settle: {briefly: true}` lets pass.
+const briefSettling = 6 * time.Minute
+
+// paymentPoints returns the points of the buyer and of a subscription, and one for the webhooks of each window.
+func (pl *Plan) paymentPoints() (points []Point) {
+	whole := window{pl.begins, len(pl.steps)}
+	if purchase, ok := pl.PurchasePoint(); ok && pl.stepOf(purchase.Request.Sequence) >= pl.begins {
+		p := Point{Point: purchase}
+		pl.place(&p)
+		p.window = whole
+		points = append(points, p)
+	}
+	if len(pl.History.Subscriptions()) > 0 {
+		p := planner.WholeJobPoint(planner.AtSubscription, planner.NameOf(workersOf(pl.steps)[0]))
+		points = append(points, Point{Point: p, window: whole})
+	}
+	for _, op := range planner.Deliveries(pl.History) {
+		at := pl.stepOf(op.Request.Sequence)
+		p := Point{Point: planner.Point{Operation: op, PointKind: planner.AtWebhooks}, window: pl.windowAt(at)}
+		early := pl.History.Steps[p.window.to].Time - op.Request.Time // before the fault would end
+		switch {
+		case at < pl.begins:
+			continue
+		case early < -briefSettling:
+			pl.reasons[op.ID] = isLateWebhook
+			continue
+		case early > time.Hour:
+			pl.reasons[op.ID] = isWebhookInAdvance
+		}
+		last := len(points) - 1
+		if last < 0 || points[last].PointKind != planner.AtWebhooks || points[last].window != p.window {
+			points = append(points, p)
+		}
+		own := &points[len(points)-1]
+		own.Params.Webhooks++
+		own.Params.ComesLate = early < -step.FirstQuiet/2
+		own.comesEarly = own.comesEarly || early > time.Hour
+	}
+	return points
+}
+
+// Omitted lists the writes, calls and reads that get no fault in a search, or not all. It returns one line per reason,
+// in the form "operation, operation: reason". Call Faults first, which notes further reasons.
+func (pl *Plan) Omitted() (lines []string) {
+	const shown = 5
+	labels := map[string]map[string]bool{}
+	for _, op := range pl.History.Operations {
+		why := pl.reasons[op.ID]
+		if pl.hidden[op.ID] {
+			why = "only its reply gets faults, as a breakpoint can't tell its request from an empty query before it"
+		}
+		if why == "" {
+			continue
+		}
+		if labels[why] == nil {
+			labels[why] = map[string]bool{}
+		}
+		labels[why][history.WithoutIDs(op.Label())] = true
+	}
+	for _, why := range slices.Sorted(maps.Keys(labels)) {
+		names := slices.Sorted(maps.Keys(labels[why]))
+		if len(names) > shown+1 {
+			names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
+		}
+		lines = append(lines, strings.Join(names, ", ")+": "+why)
+	}
+	return lines
+}

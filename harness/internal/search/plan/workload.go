@@ -1,0 +1,261 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Workload is the steps of a searching scenario, in the form in which all its runs execute them.
+type Workload struct {
+	scenario *scenario.Scenario
+	steps    []scenario.Step
+	races    []race
+	// begins is the index of the first step that gets faults.
+	begins int
+	// isReversed is true if the sides of its only race are in the opposite order from the file.
+	isReversed bool
+}
+
+// race is a `concurrently` step. Each side is the index of its step, which a wait for quiescence follows.
+type race struct {
+	at            yaml.Position
+	first, second int
+	isSymmetric   bool // the sides are equal, so their order makes no difference
+}
+
+// exactSteps are the steps that place a fault by hand. They rely on the exact state of a worker, which an earlier fault
+// would change.
+var exactSteps = []string{
+	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "postpone", "refuse", "release", "schedule",
+	"sever", "signal", "stop", "takeover", "terminate",
+}
+
+// inputSteps are the steps that give the programs work.
+var inputSteps = []string{"concurrently", "run", "send", "sql", history.StripeStep}
+
+// WorkloadOf returns the workload of a valid searching scenario.
+func WorkloadOf(s *scenario.Scenario) *Workload {
+	w := &Workload{scenario: s}
+	isSince := func(each scenario.Step) bool {
+		mark, isMark := each.Action.(*step.Mark)
+		return isMark && mark.As.Value == s.Faults.Since.Value
+	}
+	firstSearched := 0
+	for i, each := range s.Steps {
+		if slices.Contains(exactSteps, each.Kind) || isSince(each) {
+			firstSearched = i + 1
+		}
+	}
+	for i, each := range s.Steps {
+		// Otherwise the step races with what the programs still do, such as the first poll after their start, and the
+		// numbers of their events differ from run to run.
+		mayRace := slices.Contains(inputSteps, each.Kind) || each.Kind == "start" || each.Kind == history.MarkStep
+		if mayRace && !skipsHours(each) && i >= firstSearched || isSince(each) {
+			w.addWait(&step.Wait{Rest: true, Quiet: step.BriefQuiet}, each.At)
+		}
+		if skipsHours(each) && i >= firstSearched { // lets the pending webhooks arrive
+			w.addWait(&step.Wait{Rest: true, Quiet: step.FirstQuiet}, each.At)
+		}
+		if i == step.FinalChecksStart(s.Steps) {
+			w.addWait(&step.Wait{Rest: true}, each.At)
+		}
+		if both, isRace := each.Action.(*step.Concurrently); isRace {
+			w.addRace(both)
+		} else {
+			w.add(each)
+		}
+		if i < firstSearched {
+			w.begins = len(w.steps)
+		}
+	}
+	return w
+}
+
+func (w *Workload) add(s scenario.Step) {
+	s.IsOfWorkload = true
+	w.steps = append(w.steps, s)
+}
+
+// waitStep returns a step of the workload that the file does not have. It is attributed to the given position.
+func waitStep(at yaml.Position, wait *step.Wait) scenario.Step {
+	return scenario.Step{At: at, Kind: "wait", Action: wait, IsOfWorkload: true}
+}
+
+// skipsHours reports whether a step moves the clock so far that a fault before it must have ended.
+func skipsHours(s scenario.Step) bool {
+	advance, isAdvance := s.Action.(*step.Advance)
+	return s.Kind == history.StripeStep || isAdvance && advance.By > time.Hour
+}
+
+// addWait appends a wait for quiescence, unless nothing runs yet or the last step is such a wait.
+func (w *Workload) addWait(wait *step.Wait, at yaml.Position) {
+	if !slices.ContainsFunc(w.steps, func(each scenario.Step) bool { return each.Kind == "start" }) {
+		return
+	}
+	if last, isWait := w.steps[len(w.steps)-1].Action.(*step.Wait); isWait && last.Rest && len(last.Worker) == 0 {
+		if last.Quiet == 0 || wait.Quiet > 0 && last.Quiet >= wait.Quiet {
+			return
+		}
+	}
+	wait.At = at
+	w.add(waitStep(at, wait))
+}
+
+// addRace appends the sides of a `concurrently` step one after the other.
+func (w *Workload) addRace(both *step.Concurrently) {
+	first, second := both.Sides[0], both.Sides[1]
+	r := race{at: both.At, first: len(w.steps), second: len(w.steps) + 2}
+	r.isSymmetric = yaml.Print(yaml.Encode(first)) == yaml.Print(yaml.Encode(second))
+	if run, isRun := second.Action.(*step.Run); isRun && first.Kind == second.Kind {
+		if name := planner.NameOf(step.StartOf(run)); name == planner.NameOf(step.StartOf(first.Action)) {
+			renamed := *run
+			renamed.As = scenario.Names{text(w.unusedName(name))}
+			second.Action = &renamed
+		}
+	}
+	for _, side := range []scenario.Step{first, second} {
+		wait := &step.Wait{At: side.At, Rest: true, Quiet: w.quietOfSides()}
+		w.add(side)
+		w.add(waitStep(side.At, wait))
+	}
+	w.races = append(w.races, r)
+}
+
+// quietOfSides returns the quiet period after which the background work of a side counts as finished.
+func (w *Workload) quietOfSides() time.Duration { return cmp.Or(w.scenario.Quiet, step.FirstQuiet) }
+
+// unusedName returns a name for a further instance of a worker, such as "mailer-2".
+func (w *Workload) unusedName(worker string) string {
+	var taken []string
+	for _, id := range w.scenario.WorkerIDs() {
+		taken = append(taken, id.Worker)
+	}
+	for _, start := range workersOf(w.steps) {
+		taken = append(taken, planner.NameOf(start))
+	}
+	for n := 2; ; n++ {
+		if name := fmt.Sprint(worker, "-", n); !slices.Contains(taken, name) {
+			return name
+		}
+	}
+}
+
+// Reversals returns a copy of the workload for each `concurrently` step, with its sides in the opposite order. Only
+// such a run shows what the second side does when it comes first.
+func (w *Workload) Reversals() (all []*Workload) {
+	for _, r := range w.races {
+		if r.isSymmetric || r.first < w.begins {
+			continue
+		}
+		reversed := *w
+		reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
+		reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
+		all = append(all, &reversed)
+	}
+	return all
+}
+
+// workersOf returns a start step for each worker that the steps start or run.
+func workersOf(steps []scenario.Step) (workers []*step.Start) {
+	for _, each := range steps {
+		start := step.StartOf(each.Action)
+		if start == nil {
+			continue
+		}
+		for _, name := range start.As.Or(start.Program) {
+			workers = slices.DeleteFunc(workers, func(other *step.Start) bool { return planner.NameOf(other) == name.Value })
+			workers = append(workers, &step.Start{Program: start.Program, As: scenario.Names{name}, Args: start.Args})
+		}
+	}
+	return workers
+}
+
+// supervised returns the workers to restart after the given steps of a workload. A daemon is restarted whenever it has
+// exited. A job, whose end a step waits for, is restarted only if it has failed.
+func supervised(steps []scenario.Step) (daemons, jobs scenario.Names) {
+	move := func(names scenario.Names, to *scenario.Names) {
+		for _, name := range names {
+			isSame := func(other yaml.Text) bool { return other.Value == name.Value }
+			daemons, jobs = slices.DeleteFunc(daemons, isSame), slices.DeleteFunc(jobs, isSame)
+			*to = append(*to, text(name.Value))
+		}
+	}
+	for _, each := range steps {
+		if !each.IsOfWorkload {
+			continue
+		}
+		switch action := each.Action.(type) {
+		case *step.Start:
+			move(action.As.Or(action.Program), &daemons)
+		case *step.Run:
+			move(action.As.Or(action.Program), &jobs)
+		case *step.Wait:
+			if action.WaitsForEnd() {
+				move(action.Worker, &jobs)
+			}
+		case *step.Kill:
+			if action.Final {
+				move(scenario.Names{action.Worker}, new(scenario.Names))
+			}
+		}
+	}
+	return daemons, jobs
+}
+
+// rivalsOf returns the workers that compete with the named one for work, so that chance decides which of them gets to
+// an injection point. They come from one `start` step, and no other step tells them apart.
+func (w *Workload) rivalsOf(worker string) scenario.Names {
+	var names scenario.Names
+	for _, each := range w.steps {
+		if start, isStart := each.Action.(*step.Start); isStart && slices.Contains(start.As.Values(), worker) {
+			if names != nil {
+				return nil
+			}
+			names = start.As
+		}
+	}
+	tellsApart := func(each scenario.Step) bool {
+		action, hasWorker := each.Action.(step.WithWorker)
+		return slices.Contains(exactSteps, each.Kind) ||
+			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
+	}
+	if slices.ContainsFunc(w.steps, tellsApart) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name yaml.Text) bool { return name.Value == worker })
+}
+
+// Baseline returns the steps of the run without a fault.
+func (w *Workload) Baseline() []scenario.Step {
+	s := newScript(w, window{to: len(w.steps)})
+	s.Open()
+	return s.toHorizon()
+}
+
+// Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has no
+// row in the fault table, as its run is the baseline for the faults of the second side.
+func (w *Workload) Reversal() Planned {
+	return Planned{
+		Fault: planner.Fault{
+			FaultID: "reversed-sides", Name: scenario.RaceKind, At: planner.AtJob,
+			Description: "sides in the opposite order",
+		},
+		Point:    Point{Point: planner.WholeJobPoint(planner.AtJob, "")},
+		inject:   reverseSides,
+		workload: w,
+	}
+}
+
+// WithoutInjection returns the history of a run of Reversal, as if the file had the sides in that order.
+func (w *Workload) WithoutInjection(h history.History) history.History {
+	h.Steps = slices.DeleteFunc(slices.Clone(h.Steps), func(s history.Step) bool { return s.Kind == "inject" })
+	return h
+}
