@@ -2,8 +2,8 @@
 version: "2"
 linters:
   default: none
-  enable: [depguard, forbidigo, funlen, gochecknoinits, gocognit, gocyclo, govet, misspell, nestif, nolintlint, revive,
-           staticcheck, unused]
+  enable: [depguard, forbidigo, funlen, gochecknoinits, gocognit, gocyclo, govet, lll, misspell, nestif, nolintlint,
+           revive, staticcheck, unused]
   settings:
     depguard: # Imports go down the layers. Within a layer, Go's ban on cycles keeps the order.
       rules:
@@ -56,6 +56,7 @@ linters:
     gocognit: {min-complexity: 30}
     gocyclo: {min-complexity: 30}
     nestif: {min-complexity: 6}
+    lll: {line-length: 130, tab-width: 4} # the aim is 120
     nolintlint: {require-explanation: true, require-specific: true}
     misspell: {ignore-rules: [wrok]} # a deliberate typo
     revive:
@@ -68,9 +69,9 @@ linters:
   exclusions:
     rules:
       - {linters: [forbidigo], path: ^(harness/realtime|harness/selftest/generated/shop|dispatcher|examples)/}
+      - {linters: [lll], source: '"[^"]{40,}"|`|https?://'} # a message that is split can't be searched for
+      - {linters: [lll], path: _test\.go$, source: '["{]'} # a row of a table stays on one line
       - {linters: [depguard, funlen, revive], path: _test\.go$} # a table of cases may be long
 formatters:
-  enable: [gofmt, golines] # .ci/lint fmt runs them
-  settings:
-    golines: {max-len: 120, tab-len: 4, reformat-tags: false}
+  enable: [gofmt] # .ci/lint fmt runs it
 issues: {max-issues-per-linter: 0, max-same-issues: 0}

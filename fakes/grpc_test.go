@@ -122,8 +122,8 @@ func TestAGRPCMessageThatIsTooLongIsRefused(t *testing.T) {
 		err = conn.Invoke(t.Context(), "/shop.Payments/Charge", message, &emptypb.Empty{}, options...)
 		_ = conn.Close()
 		s.settle()
-		if got := s.Journal(); err == nil || len(got) != 1 ||
-			!strings.Contains(got[0].Call.Violation, "is longer than") {
+		got := s.Journal()
+		if err == nil || len(got) != 1 || !strings.Contains(got[0].Call.Violation, "is longer than") {
 			t.Errorf("compressed: %t: the client got %v, and the journal has %+v", options != nil, err, s.Counts())
 		}
 	}

@@ -81,9 +81,7 @@ func (f *frames) read(data []byte, note func(http2.FrameHeader)) {
 			return
 		}
 		f.last = &http2.FrameHeader{
-			Type: http2.FrameType(
-				f.header[3],
-			),
+			Type:     http2.FrameType(f.header[3]),
 			Flags:    http2.Flags(f.header[4]),
 			StreamID: binary.BigEndian.Uint32(f.header[5:]),
 		}

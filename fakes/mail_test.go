@@ -67,8 +67,8 @@ func TestAnyCommandOfAMailCanBeRefused(t *testing.T) {
 		"to: [{request: 1, answer: reset}]":                               "EOF",
 		"to: [{ref: eve@example.com, request: 1, answer: {status: 550}}]": "sent",
 	} {
-		if got := newMailService(t, script, nil).mail("ann@example.com"); !strings.HasPrefix(got, want) &&
-			!(want == "EOF" && strings.Contains(got, "reset")) {
+		got := newMailService(t, script, nil).mail("ann@example.com")
+		if !strings.HasPrefix(got, want) && !(want == "EOF" && strings.Contains(got, "reset")) {
 			t.Errorf("with %s: %s, want %s", script, got, want)
 		}
 	}

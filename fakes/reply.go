@@ -215,11 +215,9 @@ func (s *Service) placeholdersFor(call call, accepted acceptance) placeholders {
 	return placeholders{
 		texts: map[string]string{"id": accepted.id, "ref": call.Ref},
 		json: map[string]string{
-			"replayed": strconv.FormatBool(
-				accepted.replayed,
-			),
-			"count": strconv.Itoa(len(ids)),
-			"ids":   string(mustMarshal(ids)),
+			"replayed": strconv.FormatBool(accepted.replayed),
+			"count":    strconv.Itoa(len(ids)),
+			"ids":      string(mustMarshal(ids)),
 		},
 		fields: call.Fields,
 	}

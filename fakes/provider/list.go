@@ -41,10 +41,9 @@ func (e *execution) list() (items []any, isGuess bool) {
 }
 
 func (e *execution) passesFilters(o *object) bool {
-	return !slices.ContainsFunc(
-		e.Call.Lists.Where.Entries,
-		func(filter yaml.Entry[string]) bool { return e.excludes(filter, o) },
-	)
+	return !slices.ContainsFunc(e.Call.Lists.Where.Entries, func(filter yaml.Entry[string]) bool {
+		return e.excludes(filter, o)
+	})
 }
 
 // excludes reports whether the request has the filter, and the object has none of its values.

@@ -67,9 +67,7 @@ func (a *Account) addLines(session, params object) {
 	for _, item := range items {
 		price, quantity := a.priceIn(item, isSubscription), max(1, item.number("quantity"))
 		all = append(all, object{
-			"id": a.newID(
-				"item",
-			),
+			"id":              a.newID("item"),
 			"object":          "item",
 			"price":           price.clone(),
 			"quantity":        quantity,
@@ -93,7 +91,8 @@ func (a *Account) addLines(session, params object) {
 		subtotal += amount
 	}
 	discount := discountOf(a.couponIn(params), subtotal)
-	session.set(object{"currency": all[0]["currency"], "amount_subtotal": subtotal, "amount_total": subtotal - discount}).child("total_details")["amount_discount"] = discount
+	session.set(object{"currency": all[0]["currency"], "amount_subtotal": subtotal, "amount_total": subtotal - discount})
+	session.child("total_details")["amount_discount"] = discount
 }
 
 // itemsFor splits a session's line items into subscription items and one-time items for the first invoice.

@@ -214,9 +214,8 @@ func (a *Account) saveCard(setup, card object) {
 	}
 	a.emit("setup_intent.succeeded", setup.set(object{"status": "succeeded", "payment_method": card.id()}))
 	for _, subscription := range a.all("subscription", "pending_setup_intent", setup.id()) {
-		a.change(
-			subscription,
-			func() { subscription.set(object{"pending_setup_intent": nil, "default_payment_method": card.id()}) },
-		)
+		a.change(subscription, func() {
+			subscription.set(object{"pending_setup_intent": nil, "default_payment_method": card.id()})
+		})
 	}
 }

@@ -126,10 +126,9 @@ func (a *Account) sortEvents(from int) {
 		if e.Type == "customer.subscription.deleted" {
 			return math.MaxInt8
 		}
-		return slices.IndexFunc(
-			[]string{"checkout.", "customer.subscription.", "invoice"},
-			func(prefix string) bool { return strings.HasPrefix(e.Type, prefix) },
-		)
+		return slices.IndexFunc([]string{"checkout.", "customer.subscription.", "invoice"}, func(prefix string) bool {
+			return strings.HasPrefix(e.Type, prefix)
+		})
 	}
 	slices.SortStableFunc(a.events[from:], func(x, y Event) int { return rank(x) - rank(y) })
 }

@@ -27,17 +27,13 @@ func (a *Account) newLine(price object, quantity int64) object {
 		line["plan"] = planOf(price)
 	}
 	return line.set(object{
-		"amount":   price.number("unit_amount") * quantity,
-		"currency": price["currency"],
-		"quantity": quantity,
-		"price":    price.clone(),
-		"type":     "invoiceitem",
-		"description": fmt.Sprintf(
-			"%d × %s",
-			quantity,
-			a.get("product", price.text("product")).text("name"),
-		),
-		"period": object{"start": a.now, "end": a.now},
+		"amount":      price.number("unit_amount") * quantity,
+		"currency":    price["currency"],
+		"quantity":    quantity,
+		"price":       price.clone(),
+		"type":        "invoiceitem",
+		"description": fmt.Sprintf("%d × %s", quantity, a.get("product", price.text("product")).text("name")),
+		"period":      object{"start": a.now, "end": a.now},
 		"pricing": object{
 			"type":                "price_details",
 			"price_details":       object{"price": price.id(), "product": price["product"]},
@@ -147,9 +143,7 @@ func (a *Account) addUp(invoice object, all []object) {
 	}
 	total := subtotal - discountOf(a.find(invoice.text(couponUsed)), subtotal)
 	invoice.set(object{
-		lines: listOf(
-			all,
-		),
+		lines:                    listOf(all),
 		"subtotal":               subtotal,
 		"subtotal_excluding_tax": subtotal,
 		"total":                  total,
@@ -183,12 +177,11 @@ func (a *Account) invoicePeriod(subscription object, reason string) object {
 	}
 	coupon := a.find(subscription.text(couponUsed))
 	own := a.linesOf(subscription, a.now, subscription.number("current_period_end"), subscription.isIn("trialing"))
-	invoice := a.takePending(
-		subscription.text("customer"),
-		func(pending []object) object { return a.newInvoice(params, append(pending, own...), coupon) },
-	)
-	if subscription["latest_invoice"] = invoice.id(); coupon.text("duration") == "once" &&
-		invoice.number("subtotal") > 0 {
+	invoice := a.takePending(subscription.text("customer"), func(pending []object) object {
+		return a.newInvoice(params, append(pending, own...), coupon)
+	})
+	subscription["latest_invoice"] = invoice.id()
+	if coupon.text("duration") == "once" && invoice.number("subtotal") > 0 {
 		subscription.set(object{couponUsed: nil, "discount": nil, "discounts": []any{}})
 	}
 	return invoice
@@ -260,9 +253,11 @@ func (a *Account) listLines(c call) (object, *Error) {
 func (a *Account) finalize(invoice object) {
 	customer := a.get("customer", cmp.Or(invoice.text("customer"), "cus_"+invoice.id()))
 	invoice.set(object{
-		"status": "open", "effective_at": a.now, "ending_balance": 0, "automatically_finalizes_at": nil, "webhooks_delivered_at": a.now,
+		"status": "open", "effective_at": a.now, "ending_balance": 0,
+		"automatically_finalizes_at": nil, "webhooks_delivered_at": a.now,
 		"number":             fmt.Sprintf("%s-%04d", strings.ToUpper(strings.ReplaceAll(customer.id(), "_", "")), customer.number("next_invoice_sequence")),
-		"hosted_invoice_url": "https://invoice.stripe.com/i/" + invoice.id(), "invoice_pdf": "https://pay.stripe.com/invoice/" + invoice.id() + "/pdf",
+		"hosted_invoice_url": "https://invoice.stripe.com/i/" + invoice.id(),
+		"invoice_pdf":        "https://pay.stripe.com/invoice/" + invoice.id() + "/pdf",
 	}).child("status_transitions")["finalized_at"] = a.now
 	customer.set(
 		object{"next_invoice_sequence": customer.number("next_invoice_sequence") + 1, "currency": invoice["currency"]},
@@ -308,12 +303,14 @@ func (a *Account) collect(invoice object, fails bool) bool {
 func (a *Account) markPaid(invoice, card object) {
 	a.change(invoice, func() {
 		invoice.set(object{
-			"status": "paid", "paid": true, "attempted": true, "auto_advance": false, "next_payment_attempt": nil, "amount_paid": invoice["amount_due"],
+			"status": "paid", "paid": true, "attempted": true, "auto_advance": false,
+			"next_payment_attempt": nil, "amount_paid": invoice["amount_due"],
 			"amount_remaining": 0, "attempt_count": invoice.number("attempt_count") + min(1, invoice.number("amount_due")),
 		}).child("status_transitions")["paid_at"] = a.now
 	})
 	for _, payment := range a.all("invoice_payment", "invoice", invoice.id()) {
-		payment.set(object{"status": "paid", "amount_paid": invoice["amount_due"]}).child("status_transitions")["paid_at"] = a.now
+		payment.set(object{"status": "paid", "amount_paid": invoice["amount_due"]})
+		payment.child("status_transitions")["paid_at"] = a.now
 	}
 	if subscription := a.find(invoice.text("subscription")); subscription != nil {
 		a.change(subscription, func() {
@@ -423,6 +420,7 @@ func (a *Account) voidInvoice(c call) (object, *Error) {
 
 func (a *Account) void(invoice object) {
 	a.abandon(a.find(invoice.text("payment_intent")), "void_invoice")
-	invoice.set(object{"status": "void", "auto_advance": false, "next_payment_attempt": nil}).child("status_transitions")["voided_at"] = a.now
+	invoice.set(object{"status": "void", "auto_advance": false, "next_payment_attempt": nil})
+	invoice.child("status_transitions")["voided_at"] = a.now
 	a.emit("invoice.voided", invoice)
 }

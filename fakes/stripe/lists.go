@@ -71,10 +71,8 @@ func (a *Account) seedCatalog(c call) bool {
 		prices = nil
 	}
 	for _, key := range keys {
-		prices = append(
-			prices,
-			a.get("price", "price_"+key).set(c.params.pick("product")).set(object{"lookup_key": key}),
-		)
+		prices = append(prices,
+			a.get("price", "price_"+key).set(c.params.pick("product")).set(object{"lookup_key": key}))
 	}
 	for _, price := range prices {
 		price.set(c.params.pick("currency", "type")).merge(c.params.pick("recurring"))
@@ -137,15 +135,11 @@ func filterOf(parameters object) filter {
 		case slices.Contains([]string{"limit", "starting_after", "ending_before", "expand"}, name):
 		case name == "status" && value == "all":
 		case name == "status" && value == "ended":
-			f.conditions = append(
-				f.conditions,
-				condition{field: name, operator: "in", value: "canceled\nincomplete_expired"},
-			)
+			f.conditions = append(f.conditions,
+				condition{field: name, operator: "in", value: "canceled\nincomplete_expired"})
 		case len(parameters.texts(name)) > 0:
-			f.conditions = append(
-				f.conditions,
-				condition{field: name, operator: "in", value: strings.Join(parameters.texts(name), "\n")},
-			)
+			f.conditions = append(f.conditions,
+				condition{field: name, operator: "in", value: strings.Join(parameters.texts(name), "\n")})
 		case value == nil:
 		case !nested:
 			f.conditions = append(f.conditions, condition{field: name, operator: "=", value: fmt.Sprint(value)})

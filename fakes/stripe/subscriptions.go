@@ -127,10 +127,8 @@ func (a *Account) announce(subscription object) {
 	if subscription.is(isNew) {
 		delete(subscription, isNew)
 		a.emit("customer.subscription.created", subscription)
-		a.begun = append(
-			a.begun,
-			Subscription{subscription.id(), subscription.text("customer"), subscription.isIn("trialing")},
-		)
+		a.begun = append(a.begun,
+			Subscription{subscription.id(), subscription.text("customer"), subscription.isIn("trialing")})
 	}
 }
 
@@ -213,12 +211,14 @@ func (a *Account) applyDiscount(subscription, params object) {
 // planEnd schedules the subscription's cancellation if params requests one.
 func (a *Account) planEnd(subscription, params object) {
 	switch {
-	case params.is("cancel_at_period_end") || params["cancel_at"] != nil && params.number("cancel_at") == 0: // such as max_period_end
+	case params.is("cancel_at_period_end") || params["cancel_at"] != nil && params.number("cancel_at") == 0:
+		// A cancel_at that is no number is a word, such as max_period_end.
 		subscription["cancel_at"] = subscription["current_period_end"]
 	case params["cancel_at"] != nil:
 		subscription["cancel_at_period_end"] = false
 	case params.has("cancel_at_period_end") || params.has("cancel_at"):
-		subscription.set(object{"cancel_at": nil, "cancel_at_period_end": false, "canceled_at": nil}).child("cancellation_details")["reason"] = nil
+		subscription.set(object{"cancel_at": nil, "cancel_at_period_end": false, "canceled_at": nil})
+		subscription.child("cancellation_details")["reason"] = nil
 		return
 	default:
 		return
@@ -252,9 +252,12 @@ func (a *Account) changeSubscription(subscription, params object) {
 		a.changeItems(subscription, items)
 		a.applyDiscount(subscription, params)
 		endsTrial := subscription.isIn("trialing") && params.text("trial_end") == "now"
+		restartsPeriod := func() bool {
+			return params.text("billing_cycle_anchor") == "now" || interval != endOfPeriod(0, a.priceOf(subscription), 1)
+		}
 		if end := params.number("trial_end"); end > a.now && end != subscription.number("trial_end") {
 			a.beginTrial(subscription, end)
-		} else if endsTrial || subscription.isIn("active") && (params.text("billing_cycle_anchor") == "now" || interval != endOfPeriod(0, a.priceOf(subscription), 1)) {
+		} else if endsTrial || subscription.isIn("active") && restartsPeriod() {
 			if endsTrial {
 				subscription.set(object{"status": "active", "trial_end": a.now})
 			}

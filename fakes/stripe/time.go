@@ -25,7 +25,8 @@ func (a *Account) task(o object) (at int64, do func(object)) {
 	case kind == "invoice" && o.isIn("draft", "open") && o.is("auto_advance") && o["next_payment_attempt"] != nil:
 		return o.number("next_payment_attempt"), a.bill
 	case kind != "subscription" || !o.isIn("trialing", "active", "past_due"):
-	case !o.is(isReminded) && end-3*day > o.number("current_period_start") && (o["cancel_at"] == nil || o.number("cancel_at") >= end):
+	case !o.is(isReminded) && end-3*day > o.number("current_period_start") &&
+		(o["cancel_at"] == nil || o.number("cancel_at") >= end):
 		return end - 3*day, a.remind
 	case o["cancel_at"] != nil && o.number("cancel_at") <= end:
 		return o.number("cancel_at"), func(o object) { a.end(o, "cancellation_requested") }

@@ -64,8 +64,8 @@ type Line struct {
 	Actual   string `json:"actual,omitempty"`
 	// Why says why the check is inconclusive, or how the expectation was probably meant.
 	Why string `json:"why,omitempty"`
-	// Columns are the columns that differ, such as "state: expected SENT, was NEW". They are given only if the number of
-	// rows is right.
+	// Columns are the columns that differ, such as "state: expected SENT, was NEW". They are given only if the number
+	// of rows is right.
 	Columns []string `json:"columns,omitempty"`
 	// Difference lists the differences between the expected list or table and the actual one.
 	Difference []string `json:"difference,omitempty"`

@@ -168,13 +168,8 @@ func lastLines(lines []string) []string {
 // CompareStatus checks the HTTP status with which a worker replied to a request, such as POST /webhooks. If allowed is
 // empty, any 2xx passes. The actual status 0 means that no reply came.
 func CompareStatus(worker, request string, allowed []int, actual int, body string) Line {
-	expectedText, actualText := strings.ReplaceAll(
-		strings.Trim(fmt.Sprint(allowed), "[]"),
-		" ",
-		" or ",
-	), fmt.Sprint(
-		actual,
-	)
+	expectedText := strings.ReplaceAll(strings.Trim(fmt.Sprint(allowed), "[]"), " ", " or ")
+	actualText := fmt.Sprint(actual)
 	if len(allowed) == 0 {
 		expectedText = "2xx"
 	}

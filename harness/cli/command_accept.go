@@ -53,15 +53,10 @@ func (c *acceptCommand) printSaved(result saved.Acceptance) {
 	for i, name := range accepted {
 		accepted[i] = strings.Join(append([]string{name}, result.Covers[name]...), "\n      ")
 	}
-	fmt.Printf(
-		"Saved in %s as known bugs, with the anomalies that each covers:\n   %s\n",
-		result.File,
-		strings.Join(accepted, "\n   "),
-	)
+	fmt.Printf("Saved in %s as known bugs, with the anomalies that each covers:\n   %s\n",
+		result.File, strings.Join(accepted, "\n   "))
 	if untried > 0 {
-		fmt.Printf(
-			"The last session skipped %s. An existing bug that only those trigger will be reported as new.\n",
-			render.Faults(untried),
-		)
+		fmt.Printf("The last session skipped %s. An existing bug that only those trigger will be reported as new.\n",
+			render.Faults(untried))
 	}
 }

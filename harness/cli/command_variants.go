@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/variant/build"
@@ -126,8 +127,8 @@ func (c *variantsCommand) plan() (*variantsPlan, error) {
 	}
 	plan := &variantsPlan{excuses: map[string][]scenario.Excuse{}, complete: c.Match == "" && len(namedFiles) == 0}
 	picked := c.pickScenarios(chosen.scenarios, namedFiles)
-	plan.notChosen = slices.DeleteFunc(slices.Clone(chosen.scenarios), func(s *scenario.Scenario) bool {
-		return slices.Contains(picked, s) || len(s.MustFail) > 0
+	plan.notChosen = items.Filter(chosen.scenarios, func(s *scenario.Scenario) bool {
+		return !slices.Contains(picked, s) && len(s.MustFail) == 0
 	})
 	var problems yaml.Problems
 	var applyErrs []error
@@ -208,7 +209,7 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 	for _, s := range all {
 		hasQuick[s.System] = hasQuick[s.System] || !s.IsSlow()
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(s *scenario.Scenario) bool {
+	return items.Without(all, func(s *scenario.Scenario) bool {
 		switch {
 		case s.Finding != nil: // a saved test has no steps, and no fixed checks to cover
 			return true

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/term"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
@@ -54,7 +55,7 @@ func (f *runFlags) runScenarios(
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
 	isSaved := func(s *scenario.Scenario) bool { return s.Finding != nil } // saved tests are prepared lazily
-	if err := shared.Prepare(ctx, slices.DeleteFunc(slices.Clone(chosen.scenarios), isSaved)); err != nil {
+	if err := shared.Prepare(ctx, items.Without(chosen.scenarios, isSaved)); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}

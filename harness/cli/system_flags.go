@@ -51,7 +51,8 @@ type systemFlags struct {
 	dirFlag   `embed:""`
 }
 
-// options returns the options of a session as far as these flags set them. asJSON says that standard output is reserved.
+// options returns the options of a session as far as these flags set them. asJSON says that standard output is
+// reserved.
 func (c systemFlags) options(asJSON bool) (o try.Options, err error) {
 	o.Folder, o.Fresh = c.dir(), c.Fresh
 	f := &o.Flags

@@ -112,7 +112,8 @@ func (r *variantsRun) addVariant(v mutation.Variant, b *batch) error {
 func startBatches(ctx context.Context, shared *prepare.Shared, batches []*batch, parallel int) {
 	building := make(chan struct{}, runtime.NumCPU())
 	slots := make(chan struct{}, scenariosAtOnce(parallel))
-	scenarios := search.NewRunner(shared, runner.NewLimiter(parallel, runtime.GOMAXPROCS(0)), search.Options{OnlyVerdicts: true})
+	limiter := runner.NewLimiter(parallel, runtime.GOMAXPROCS(0))
+	scenarios := search.NewRunner(shared, limiter, search.Options{OnlyVerdicts: true})
 	for _, b := range batches {
 		building <- struct{}{}
 		started := realtime.Now()

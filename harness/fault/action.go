@@ -7,8 +7,8 @@ import "fmt"
 type Target interface {
 	// Release forwards the request or reply unchanged.
 	Release()
-	// Fail drops a request, and sends the worker an error. An open transaction fails, as after a real error. The code is
-	// the protocol's own: an SQLSTATE, or an HTTP status. Only a call can fail at its reply.
+	// Fail drops a request, and sends the worker an error. An open transaction fails, as after a real error. The code
+	// is the protocol's own: an SQLSTATE, or an HTTP status. Only a call can fail at its reply.
 	Fail(code string)
 	Connection
 }

@@ -30,15 +30,15 @@ import (
 // Policy chooses the events that are held. There are two: BreakpointSet for `breakpoint` steps, and Scheduler for
 // `schedule` steps.
 type Policy interface {
-	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls it
-	// for one event after the other, in the order of their arrival, under its lock. So it must not block.
+	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls
+	// it for one event after the other, in the order of their arrival, under its lock. So it must not block.
 	Decide(e history.Event) *Breakpoint
 }
 
 // Gate puts the requests and replies of a run in a total order, records them, and blocks those that reach a breakpoint.
 type Gate struct {
-	// Now gives events their Time. BeforeRequest is called before each request is recorded, and may delay it. Both may be
-	// nil. Set them before the first event.
+	// Now gives events their Time. BeforeRequest is called before each request is recorded, and may delay it. Both may
+	// be nil. Set them before the first event.
 	Now           func() time.Duration
 	BeforeRequest func(*history.Operation)
 	// BeforeEvent is an optional hook that runs before each event is recorded, after BeforeRequest. It may call

@@ -131,8 +131,7 @@ func (s *Scheduler) MarkReleased(status WorkerStatus) {
 	defer s.mutex.Unlock()
 	worker := s.incarnations[status.WorkerID]
 	worker.latest = status.Event
-	worker.held = slices.DeleteFunc(
-		worker.held,
-		func(each heldEvent) bool { return each.breakpoint == status.Breakpoint },
-	)
+	worker.held = slices.DeleteFunc(worker.held, func(each heldEvent) bool {
+		return each.breakpoint == status.Breakpoint
+	})
 }

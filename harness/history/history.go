@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"lostreply/harness/internal/items"
 )
 
 // History is what happened in one run. Histories share their operations, so never change one in place: use Edit.
@@ -166,7 +168,7 @@ func (h History) Any(match func(*Operation) bool) bool {
 
 // Where returns a copy of the history that contains only the matching operations. It does not renumber them.
 func (h History) Where(match func(*Operation) bool) History {
-	h.Operations = slices.DeleteFunc(slices.Clone(h.Operations), func(op *Operation) bool { return !match(op) })
+	h.Operations = items.Filter(h.Operations, match)
 	return h
 }
 

@@ -172,8 +172,8 @@ const (
 
 // The built-in names of operations.
 const (
-	// ExitName is the name of a worker's exit. A breakpoint can hold it: the worker's processes are gone, but steps such
-	// as `wait` don't see its end until it is released.
+	// ExitName is the name of a worker's exit. A breakpoint can hold it: the worker's processes are gone, but steps
+	// such as `wait` don't see its end until it is released.
 	ExitName = "exit"
 	// CommitName is the name of a COMMIT statement. `commit#1` should be the first COMMIT that writes something, so
 	// there are three cases:
@@ -336,8 +336,8 @@ type Message struct {
 	// message is not counted.
 	Numbers []int `json:"numbers,omitzero"`
 
-	// Idle means that a query found or changed nothing, like a poll that finds no job. Usually only the reply is idle, as
-	// the request can't show it. These are idle:
+	// Idle means that a query found or changed nothing, like a poll that finds no job. Usually only the reply is idle,
+	// as the request can't show it. These are idle:
 	//
 	//   - a reply in which a database reports 0 rows;
 	//   - the reply to a command that takes a job, such as LPOP, if it got none;

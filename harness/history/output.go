@@ -9,7 +9,8 @@ import (
 var (
 	// Colour matches an ANSI colour sequence, as escaped by process.Line.Printable.
 	Colour = regexp.MustCompile(`\\x1b\[[\d;]*[A-Za-z]`)
-	// statedError matches a line that states an error: the level in a log, or the name of an exception before its message.
+	// statedError matches a line that states an error: the level in a log, or the name of an exception before its
+	// message.
 	statedError = regexp.MustCompile(
 		`\b(ERROR|FATAL|CRITICAL|SEVERE|PANIC)\b|(?i:\b(error|fatal|panic)(:|\]|"[,}]|=| -))|` +
 			`(?i:level=(error|fatal))|"level":[56]0|\w(Error|Exception)\b( \[\w+\])?(:|$)|\(\S+Error\)$|^\S+ \[[EF]\] |(?i:^error\b)`,

@@ -55,10 +55,9 @@ func (op *Operation) Shape() string {
 		text = ""
 	}
 	if op.Call != nil && op.MayChange() {
-		words := slices.DeleteFunc(
-			WordsOf(fmt.Sprint(op.Call.Fields)),
-			func(word string) bool { return HasDigit(word) || strings.Contains(word, "@") },
-		)
+		words := slices.DeleteFunc(WordsOf(fmt.Sprint(op.Call.Fields)), func(word string) bool {
+			return HasDigit(word) || strings.Contains(word, "@")
+		})
 		text = strings.Join(slices.Compact(slices.Sorted(slices.Values(words))), " ")
 	}
 	for _, command := range op.Commands() {

@@ -1,6 +1,6 @@
-// Package realtime waits in real time until a condition is true. If a deadline passes first, the wait returns an error, and the
-// scenario is inconclusive: the condition might still have become true later. No other package of lostreply may sleep
-// or use a timer.
+// Package realtime waits in real time until a condition is true. If a deadline passes first, the wait returns an error,
+// and the scenario is inconclusive: the condition might still have become true later. No other package of lostreply may
+// sleep or use a timer.
 //
 // All its times are real. The virtual clock of a run is in package virtual, and may move only while there is no Work.
 package realtime

@@ -86,10 +86,9 @@ func (w *Work) Watch(file syscall.Conn, events func() int16) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if len(w.watched) == cap(w.watched) { // a run may open many connections before the clock is needed
-		w.watched = slices.DeleteFunc(
-			w.watched,
-			func(each *watch) bool { return each.file.Control(func(uintptr) {}) != nil },
-		)
+		w.watched = slices.DeleteFunc(w.watched, func(each *watch) bool {
+			return each.file.Control(func(uintptr) {}) != nil
+		})
 	}
 	w.watched = append(w.watched, &watch{raw, events})
 }
@@ -107,7 +106,8 @@ func (w *Work) Idle() (stamp uint64, idle bool) {
 	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	// A file may be closed before the poll. Its number then shows an error or another file, which at worst looks like work.
+	// A file may be closed before the poll. Its number then shows an error or another file, which at worst looks like
+	// work.
 	files := make([]unix.PollFd, 0, len(w.watched))
 	w.watched = slices.DeleteFunc(w.watched, func(each *watch) (closed bool) {
 		events := each.events()

@@ -157,11 +157,8 @@ func validateSubject(p *Plan, at yaml.Position, subject *Subject) {
 		p.ValidateFact(subject.Fact)
 	}
 	if subject.Journal.Value != "" {
-		p.problems.mustBeOneOf(
-			"service",
-			subject.Journal,
-			slices.Concat(yaml.Names(p.System.Services), p.System.CallNames()),
-		)
+		p.problems.mustBeOneOf("service",
+			subject.Journal, slices.Concat(yaml.Names(p.System.Services), p.System.CallNames()))
 	}
 	if subject.Requests.Value != "" {
 		p.startedWorker(subject.Requests)

@@ -90,11 +90,8 @@ func (s *System) validateEventName(name string) error {
 		return nil
 	case place != "" && !isStore:
 		if !route.MatchString(label) {
-			return fmt.Errorf(
-				"a request to %s is named by its method and its path, such as %s",
-				place,
-				EventAt(place, "POST /orders/*/pay"),
-			)
+			return fmt.Errorf("a request to %s is named by its method and its path, such as %s",
+				place, EventAt(place, "POST /orders/*/pay"))
 		}
 		return nil
 	case place != "" && store.Kind.SQL && label == history.CommitName:

@@ -7,8 +7,8 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Print serializes a scenario or a system as YAML, with placeholders instead of secrets. Loading the text gives the same
-// values.
+// Print serializes a scenario or a system as YAML, with placeholders instead of secrets. Loading the text gives the
+// same values.
 func Print(value any, secrets *secret.Set) string {
 	node := yaml.Encode(value)
 	refer(node, secrets)

@@ -233,10 +233,9 @@ func (s *System) RequirementsOf(program *Program, variant string) Requirements {
 // installs reports whether lostreply installs packages for the program, at least with one variant.
 func (s *System) installs(program *Program) bool {
 	return s.Install != nil || program.Install != nil ||
-		slices.ContainsFunc(
-			s.Variants.Entries,
-			func(entry yaml.Entry[Variant]) bool { return entry.Value.Install != nil },
-		)
+		slices.ContainsFunc(s.Variants.Entries, func(entry yaml.Entry[Variant]) bool {
+			return entry.Value.Install != nil
+		})
 }
 
 // The names of npm packages are those that the documentation of package.json allows. Versions are exact ones of

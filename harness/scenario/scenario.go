@@ -113,8 +113,8 @@ type Action interface {
 	Plan(p *Plan)
 }
 
-// Clone returns the step with a shallow copy of its action. Planning a scenario changes its steps, so scenarios must not
-// share them.
+// Clone returns the step with a shallow copy of its action. Planning a scenario changes its steps, so scenarios must
+// not share them.
 func (s Step) Clone() Step {
 	copied := reflect.New(reflect.TypeOf(s.Action).Elem())
 	copied.Elem().Set(reflect.ValueOf(s.Action).Elem())
@@ -174,8 +174,8 @@ var proseKeys = map[string]bool{"title": true, "tags": true, "limits": true}
 var definitionKeys = []string{"facts", "events", "services", "jobs"}
 
 // versionOf returns a hash of what a scenario does and checks. Two results can be compared if their hashes are
-// equal. The hash includes the facts, events, services and jobs that the scenario uses, but no layout, comments or prose.
-// Each case of a matrix has its own hash.
+// equal. The hash includes the facts, events, services and jobs that the scenario uses, but no layout, comments or
+// prose. Each case of a matrix has its own hash.
 func versionOf(root, system *yaml.Node) string {
 	sum := sha256.New()
 	names := map[string]bool{}

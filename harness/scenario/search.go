@@ -119,10 +119,8 @@ func (p *Plan) validateSearch() {
 			"this scenario under `fails` of the variant")
 	}
 	if s.Ends != "" {
-		p.Problemf(
-			s.At,
-			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed",
-		)
+		p.Problemf(s.At,
+			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed")
 	}
 	if len(s.System.Invariants.Entries) > 0 {
 		p.planStep(s.Faults.invariants)

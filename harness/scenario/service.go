@@ -486,10 +486,8 @@ func (s *Service) addMethods() {
 		index := slices.Index(yaml.Names(calls), name)
 		if index < 0 {
 			index = len(calls.Entries)
-			calls.Entries = append(
-				calls.Entries,
-				yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}},
-			)
+			calls.Entries = append(calls.Entries,
+				yaml.Entry[Call]{At: s.Proto.At, Name: name, Value: Call{At: s.Proto.At}})
 		}
 		call := &calls.Entries[index].Value
 		call.Post = append(call.Post, path)
@@ -780,11 +778,8 @@ func (p *problemList) validateHeaders(answer *Answer, names []string) {
 		case !httpguts.ValidHeaderFieldName(header.Name):
 			p.addf(header.At, "answer: %q is not a valid header name", header.Name)
 		case canonical == "Content-Length" || canonical == "Transfer-Encoding":
-			p.addf(
-				header.At,
-				"answer: header %s is set by the fake; to cut the body short, use truncate or stall",
-				canonical,
-			)
+			p.addf(header.At,
+				"answer: header %s is set by the fake; to cut the body short, use truncate or stall", canonical)
 		case strings.ContainsAny(header.Value, "\r\n\x00"):
 			p.addf(header.At, "answer: header %s contains a line break", header.Name)
 		}

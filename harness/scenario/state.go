@@ -11,8 +11,8 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// StateFile is the file next to system.yaml in which `try` keeps what it must remember, as it never changes system.yaml.
-// Scenarios don't read it.
+// StateFile is the file next to system.yaml in which `try` keeps what it must remember, as it never changes
+// system.yaml. Scenarios don't read it.
 const StateFile = "try-state.yaml"
 
 // TryState is the content of a StateFile. Each field is as in a System, and an entry in system.yaml takes precedence.

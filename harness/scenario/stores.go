@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -33,7 +34,8 @@ type StoreKind struct {
 	ReadOnly, Deadlock string
 	// ReadFails is the error code of an aborted read, as after a timeout. It is empty if the store has no reads.
 	ReadFails string
-	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for none.
+	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for
+	// none.
 	LockTimeout string
 	// HoldInsert returns SQL that blocks the nth subsequent insert into table (from 1) after its ID is allocated. The
 	// statement prepare autocommits. The statement hold opens a transaction, and the insert resumes when that ends.
@@ -147,8 +149,8 @@ func (s *System) AddServer(key string) bool {
 	return true
 }
 
-// Routing returns a non-empty fingerprint of the stores, addresses and stubs that programs can reach. If it changes, a failed
-// setup is worth retrying.
+// Routing returns a non-empty fingerprint of the stores, addresses and stubs that programs can reach. If it changes, a
+// failed setup is worth retrying.
 func (s *System) Routing() string {
 	text := fmt.Sprint(s.Unidentified)
 	for _, store := range s.Stores() {
@@ -169,7 +171,7 @@ func (all Stores) DefaultOf(kind string) string {
 		func(Places) bool { return true },
 	} {
 		isOther := func(store Store) bool { return store.Kind.Name != kind || !isCandidate(store.Places) }
-		if stores := slices.DeleteFunc(slices.Clone(all), isOther); len(stores) == 1 {
+		if stores := items.Without(all, isOther); len(stores) == 1 {
 			return stores[0].Name
 		}
 	}
@@ -213,8 +215,8 @@ func (p *Plan) Broker(at yaml.Position, name yaml.Text) Store {
 }
 
 func (all Stores) broker(problems *problemList, at yaml.Position, name yaml.Text) Store {
-	brokers := slices.DeleteFunc(slices.Clone(all), func(each Store) bool {
-		return !each.Kind.Broker || name.Value != "" && each.Name != name.Value
+	brokers := items.Filter(all, func(each Store) bool {
+		return each.Kind.Broker && (name.Value == "" || each.Name == name.Value)
 	})
 	switch len(brokers) {
 	case 0:

@@ -397,8 +397,7 @@ func (s *System) validateDatabaseName(problems *problemList, at yaml.Position, n
 
 // quotedOrComment matches the parts of a query in which a semicolon does not end a statement: strings, quoted names and
 // comments.
-var quotedOrComment = regexp.MustCompile(
-	`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
+var quotedOrComment = regexp.MustCompile(`(?is)\be'(\\.|[^'\\])*'|'[^']*'|"[^"]*"|--[^\n]*|/\*.*?\*/|\$\w*\$.*?\$\w*\$`)
 
 // validateFact reports a fact that can't be read, or that does not have exactly one query. Messages call it noun.
 func validateFact(s *System, problems *problemList, noun string, entry yaml.Entry[Fact]) {
@@ -415,12 +414,8 @@ func validateFact(s *System, problems *problemList, noun string, entry yaml.Entr
 			problems.addf(fact.At, "%s %s is read from Redis: leave database out", noun, entry.Name)
 		}
 		if s.Servers[RedisName] == nil {
-			problems.addf(
-				fact.At,
-				"%s %s is read from Redis, but the system has none: add redis: {} to it",
-				noun,
-				entry.Name,
-			)
+			problems.addf(fact.At,
+				"%s %s is read from Redis, but the system has none: add redis: {} to it", noun, entry.Name)
 		}
 		return
 	}

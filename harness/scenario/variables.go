@@ -101,10 +101,8 @@ func (v *Variables) AddCompose(files []string) (err error) {
 				if mount.Bind != "" {
 					content, _ = input.ReadFile(mount.Bind)
 				}
-				v.all = append(
-					v.all,
-					secret.Variable{Source: source, Name: name, Value: strings.TrimSpace(string(content))},
-				)
+				v.all = append(v.all,
+					secret.Variable{Source: source, Name: name, Value: strings.TrimSpace(string(content))})
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/testinput"
 	"lostreply/harness/internal/try/plan"
@@ -57,11 +58,9 @@ func TestBenchmark(t *testing.T) {
 			testinput.Need(t, "curl", "psql", "python3-psycopg")
 			for _, fixed := range c.Programs() {
 				t.Run(c.Program(fixed), func(t *testing.T) {
-					recorded.Expect(
-						t,
-						c.Miss("TestBenchmark", fixed),
-						func(t testing.TB) { c.copyFor(t, fixed).try(t) },
-					)
+					recorded.Expect(t, c.Miss("TestBenchmark", fixed), func(t testing.TB) {
+						c.copyFor(t, fixed).try(t)
+					})
 				})
 			}
 		})
@@ -211,8 +210,8 @@ var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
 // checkVerdict compares what try has printed, and its exit status, with the file `case`.
 func (c benchCopy) checkVerdict(output string, status int) error {
 	finds, headlines := c.Finds(c.fixed), headline.FindAllString(output, -1)
-	findings := slices.DeleteFunc(slices.Clone(headlines), func(each string) bool {
-		return strings.HasPrefix(each, "UNSURE")
+	findings := items.Filter(headlines, func(each string) bool {
+		return !strings.HasPrefix(each, "UNSURE")
 	})
 	least, most := 1, len(findings)
 	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
@@ -283,8 +282,8 @@ func (c benchCopy) checkSavedTests(t testing.TB, hasRace bool) {
 	output, status := c.lostreply(t, savedTests)
 	asksAboutOwnSubject := status == 3 &&
 		strings.Count(output, "  INCONCLUSIVE ") == strings.Count(output, "INCONCLUSIVE only you")
-	if mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""; status != 0 &&
-		!(asksAboutOwnSubject && mayStayOpen) {
+	mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""
+	if status != 0 && !(asksAboutOwnSubject && mayStayOpen) {
 		t.Errorf("with the correct program, the saved tests end with exit status %d", status)
 	}
 }

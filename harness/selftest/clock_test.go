@@ -149,11 +149,8 @@ func BenchmarkStart(b *testing.B) {
 func BenchmarkQuery(b *testing.B) {
 	b.Run("direct", func(b *testing.B) {
 		client := exec.Command("rounds", "query", fmt.Sprint(b.N))
-		client.Env = append(
-			os.Environ(),
-			"BENCHMARK=1",
-			"DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"),
-		)
+		client.Env = append(os.Environ(),
+			"BENCHMARK=1", "DATABASE_URL="+postgrestest.StartDedicated(b).ConnString("postgres"))
 		b.ResetTimer()
 		if output, err := client.CombinedOutput(); err != nil {
 			b.Fatalf("%v: %s", err, output)

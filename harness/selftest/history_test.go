@@ -57,10 +57,8 @@ func TestASavedHistoryTellsTheSameWithoutAServer(t *testing.T) {
 	}
 	for _, effect := range read.History.Effects {
 		if effect.Kind == history.CallEffect {
-			got = append(
-				got,
-				fmt.Sprintf("operation %d: %s %s %v", effect.Operation, effect.Place, effect.Object, effect.After),
-			)
+			got = append(got,
+				fmt.Sprintf("operation %d: %s %s %v", effect.Operation, effect.Place, effect.Object, effect.After))
 		}
 	}
 	want := []string{

@@ -35,8 +35,8 @@ func startRegistry(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Setenv("REGISTRY", strings.TrimPrefix(server.URL, "http://"))
 }
 
-// addHostileLayer is the command `hostile IMAGE FOLDER`. It adds a layer that tries to change a folder of the machine. No
-// engine would build that.
+// addHostileLayer is the command `hostile IMAGE FOLDER`. It adds a layer that tries to change a folder of the machine.
+// No engine would build that.
 func addHostileLayer(ts *testscript.TestScript, _ bool, arguments []string) {
 	folder := arguments[1]
 	var layer bytes.Buffer

@@ -101,10 +101,8 @@ func TestNothingOutsideChanges(t *testing.T) {
 		defer must(net.Listen("unix", path)).Close()
 	}
 	defer must(net.ListenPacket("unixgram", project+"/datagrams")).Close()
-	if err := errors.Join(
-		os.Rename(project+"/old name", project+"/renamed"),
-		unix.Mkfifo(project+"/fifo", 0o600),
-	); err != nil {
+	renamed := os.Rename(project+"/old name", project+"/renamed")
+	if err := errors.Join(renamed, unix.Mkfifo(project+"/fifo", 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	defer must(os.OpenFile(project+"/fifo", os.O_RDWR, 0)).Close()

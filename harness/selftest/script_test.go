@@ -31,7 +31,8 @@ import (
 //	registry, hostile            see images_test.go
 //	needs PACKAGES               skips the script unless they are installed. Until then they are hidden: see testinput.Machine
 //
-// The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each `cmp`.
+// The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each
+// `cmp`.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	if err := lookAtSources(); err != nil {
@@ -129,10 +130,8 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	after := usersFiles(ts, arguments)
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after))) {
 		if before[name] != after[name] {
-			ts.Fatalf(
-				"lostreply has changed %s, which is not in --out. If that is meant, declare it with `writes`",
-				name,
-			)
+			ts.Fatalf("lostreply has changed %s, which is not in --out. If that is meant, declare it with `writes`",
+				name)
 		}
 	}
 }

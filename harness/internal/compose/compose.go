@@ -113,10 +113,9 @@ func Load(files []string) (*Project, error) {
 		service := serviceOf(loaded, config)
 		service.Env, service.Err = env, cmp.Or(variables.missingIn(config, service.Mounts), err)
 		// A placeholder value would mean nothing to the user.
-		service.Unsupported = slices.DeleteFunc(
-			service.Unsupported,
-			func(what string) bool { return variables.missingIn(what) != nil },
-		)
+		service.Unsupported = slices.DeleteFunc(service.Unsupported, func(what string) bool {
+			return variables.missingIn(what) != nil
+		})
 		p.Services = append(p.Services, service)
 	}
 	for _, name := range loaded.ServiceNames() {

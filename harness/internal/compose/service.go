@@ -124,15 +124,12 @@ func serviceOf(project *types.Project, c types.ServiceConfig) *Service {
 	}
 	// A fresh tmpfs on every start would hide the mounts below it, so such a directory persists for the whole run.
 	s.Tmpfs = slices.DeleteFunc(s.Tmpfs, func(folder string) bool {
-		hasMounts := slices.ContainsFunc(
-			s.Mounts,
-			func(m Mount) bool { return strings.HasPrefix(m.Target, folder+"/") },
-		)
+		hasMounts := slices.ContainsFunc(s.Mounts, func(m Mount) bool {
+			return strings.HasPrefix(m.Target, folder+"/")
+		})
 		if hasMounts {
-			s.Mounts = append(
-				s.Mounts,
-				Mount{Target: folder, Volume: c.Name + "@" + strings.ReplaceAll(folder, "/", "-")},
-			)
+			s.Mounts = append(s.Mounts,
+				Mount{Target: folder, Volume: c.Name + "@" + strings.ReplaceAll(folder, "/", "-")})
 		}
 		return hasMounts
 	})

@@ -20,11 +20,8 @@ func listenProblem() string {
 	for _, each := range [][2]string{{"tcp", "127.0.0.1:0"}, {"unix", ""}} { // the kernel chooses the port and the name
 		listener, err := net.Listen(each[0], each[1])
 		if isForbidden(err) {
-			return fmt.Sprintf(
-				"a sandbox forbids listen, so no database or fake can start (%v). %s",
-				err,
-				sandboxAdvice,
-			)
+			return fmt.Sprintf("a sandbox forbids listen, so no database or fake can start (%v). %s",
+				err, sandboxAdvice)
 		} else if err == nil {
 			_ = listener.Close()
 		}

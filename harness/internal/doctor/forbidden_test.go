@@ -71,12 +71,8 @@ func forbid(t *testing.T, calls []uint32) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, errno := unix.Syscall(
-		unix.SYS_SECCOMP,
-		unix.SECCOMP_SET_MODE_FILTER,
-		0,
-		uintptr(unsafe.Pointer(&program)),
-	); errno != 0 {
+	address := unsafe.Pointer(&program)
+	if _, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(address)); errno != 0 {
 		t.Skipf("this machine allows no seccomp filter: %v", errno)
 	}
 }

@@ -21,7 +21,8 @@ type Anomaly struct {
 	// IsNoRepeat is true for an extra effect that repeats no work. Two jobs each made it, although one should have been
 	// rejected, or should have had other values.
 	IsNoRepeat bool `json:",omitempty"`
-	// IsInternal is true for a key of a job queue library. It says little to the user, so any other anomaly comes first.
+	// IsInternal is true for a key of a job queue library. It says little to the user, so any other anomaly comes
+	// first.
 	IsInternal bool `json:",omitempty"`
 	// Subject is the affected group, such as main.orders, or a program. Field is the differing field, or compare.Whole.
 	Subject, Field string

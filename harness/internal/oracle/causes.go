@@ -148,7 +148,8 @@ func (c *comparison) unearnedCharge() (int, func(entry) bool) {
 }
 
 // markSecondWinner handles a race in which both clients get a success, although each serial order rejects one. That is
-// the headline, as it is wrong whatever the other differences mean. Only a charge comes before it, and then says so too.
+// the headline, as it is wrong whatever the other differences mean. Only a charge comes before it, and then says so
+// too.
 func (c *comparison) markSecondWinner() {
 	isRefused := func(reply *compare.Entity) bool { return c.ClientOutcome(reply) == history.Refused }
 	refusal := firstOf(c.Expected.Replies, isRefused)

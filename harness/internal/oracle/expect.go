@@ -269,10 +269,8 @@ func (b *Model) bookingsAbout(subject string) (all []booking) {
 		for _, sent := range b.AmountFields(call) {
 			for _, group := range groups {
 				for _, column := range b.amountColumns(group) {
-					all = append(
-						all,
-						booking{call: call, row: b.BaselineState.Groups[group][0], sent: sent, column: column},
-					)
+					all = append(all,
+						booking{call: call, row: b.BaselineState.Groups[group][0], sent: sent, column: column})
 				}
 			}
 		}

@@ -41,9 +41,8 @@ func (b *Model) Inventory() (listed []Item) {
 	}
 	own := b.BaselineState.Own()
 	for _, f := range own {
-		count := len(
-			items.Filter(own, func(other *compare.Entity) bool { return other.Group == f.Group && other.Added }),
-		)
+		isAddedToGroup := func(other *compare.Entity) bool { return other.Group == f.Group && other.Added }
+		count := len(items.Filter(own, isAddedToGroup))
 		switch {
 		case f.Call != nil:
 			add(f, "", describeCalls(f.Call, count))

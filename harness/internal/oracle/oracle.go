@@ -219,10 +219,9 @@ type Judgement struct {
 
 // Findings returns the anomalies that are definitely bugs, without those that another anomaly explains.
 func (j Judgement) Findings() []Anomaly {
-	return items.Filter(
-		j.Anomalies,
-		func(h Anomaly) bool { return h.Rule == "" && !h.IsConsequence && !h.IsQuestion() },
-	)
+	return items.Filter(j.Anomalies, func(h Anomaly) bool {
+		return h.Rule == "" && !h.IsConsequence && !h.IsQuestion()
+	})
 }
 
 // Questions returns the anomalies that the user must decide on, without those that another anomaly explains.

@@ -819,9 +819,8 @@ func TestWhileAKeyKeepsAnErrorTheJobMayWaitButNotFail(t *testing.T) {
 		due + claim + charge + failure:                         "LOST: 1 call arrived at stripe (POST /charge), and orders.status is failed",
 		due + claim + charge + charge + paid:                   "DONE TWICE: 1 order, 2 calls to stripe (POST /charge)",
 	} {
-		if got := verdict(
-			b.Judge(JudgedRun{History: historyOf(t, "2026-05-05", run), RunKind: StoredError}),
-		); got != want {
+		judged := b.Judge(JudgedRun{History: historyOf(t, "2026-05-05", run), RunKind: StoredError})
+		if got := verdict(judged); got != want {
 			t.Errorf("%s: got %q, want %q", run, got, want)
 		}
 	}

@@ -28,10 +28,9 @@ func (b *Model) follows(call *compare.Entity) func(*compare.Entity) bool {
 
 // purchase returns the baseline's call in which the buyer pays on the provider's payment page, or nil.
 func (b *Model) purchase() *compare.Entity {
-	return firstOf(
-		b.OfJob(b.BaselineState),
-		func(r *compare.Entity) bool { return isByBuyer(r.Call) && !b.HasVaryingCount(r.Group) },
-	)
+	return firstOf(b.OfJob(b.BaselineState), func(r *compare.Entity) bool {
+		return isByBuyer(r.Call) && !b.HasVaryingCount(r.Group)
+	})
 }
 
 // isByBuyer reports whether op is a call by the simulated buyer. It returns false if op is nil.

@@ -39,10 +39,9 @@ func askInstead(j Judgement, name string, topic Topic, request string) Judgement
 // for the first response, so anomalies are questions until the user has answered.
 func (b *Model) judgeSwap(run JudgedRun, end *compare.FinalState) Judgement {
 	requests := b.requestsOf(run.History)
-	at := slices.IndexFunc(
-		requests,
-		func(s clientRequest) bool { return s.attempts[0].Fault == history.PostponedFault },
-	)
+	at := slices.IndexFunc(requests, func(s clientRequest) bool {
+		return s.attempts[0].Fault == history.PostponedFault
+	})
 	if run.RunKind = AnyOrder; at < 0 {
 		return b.judgeByOutcomes(run, end)
 	}

@@ -32,14 +32,8 @@ func fates(j Judgement) string {
 func entries(all ...string) (script string) {
 	for i, each := range all {
 		words := append(strings.Fields(each), "null")
-		script += fmt.Sprintf(
-			`ledger %d {"account": %s, "kind": %q, "cents": %s, "after": %s};`,
-			i+1,
-			words[0],
-			words[1],
-			words[2],
-			words[3],
-		)
+		script += fmt.Sprintf(`ledger %d {"account": %s, "kind": %q, "cents": %s, "after": %s};`,
+			i+1, words[0], words[1], words[2], words[3])
 	}
 	return script
 }

@@ -30,9 +30,8 @@ func TestResponseFields(t *testing.T) {
 	} {
 		model := trial{baseline: baseline, roles: compare.Roles{"/book:response": each.answer}}.learn(t)
 		retry := "; again 200 POST /book => " + strings.Replace(body, each.old, each.new, 1)
-		if got := verdict(
-			model.Judge(JudgedRun{History: historyOf(t, "2026-01-01", baseline+retry)}),
-		); got != each.want {
+		judged := model.Judge(JudgedRun{History: historyOf(t, "2026-01-01", baseline+retry)})
+		if got := verdict(judged); got != each.want {
 			t.Errorf("%+v: got %q", each, got)
 		}
 	}

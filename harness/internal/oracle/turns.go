@@ -9,8 +9,8 @@ import (
 	"lostreply/harness/internal/oracle/compare"
 )
 
-// This file lets two batches take turns. Suppose that each job creates two invoices, and a lock protects the counter for
-// their numbers. One job then gets 1 and 3, and the other 2 and 4, which no serial order of the whole jobs gives.
+// This file lets two batches take turns. Suppose that each job creates two invoices, and a lock protects the counter
+// for their numbers. One job then gets 1 and 3, and the other 2 and 4, which no serial order of the whole jobs gives.
 
 // column identifies a column of a group, such as main.invoices.
 type column struct{ group, name string }

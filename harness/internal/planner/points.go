@@ -134,8 +134,9 @@ func (pl *Plan) Relate(points []*Point, reads []*history.Operation) {
 	}
 }
 
-// KeepInLoop reports whether p, the nth of total loop iterations (from 1), gets faults. Of 20 identical writes, the first
-// two do. Of 20 identical calls, the first eight and the last two do, and all but the first become points of AtBatch.
+// KeepInLoop reports whether p, the nth of total loop iterations (from 1), gets faults. Of 20 identical writes, the
+// first two do. Of 20 identical calls, the first eight and the last two do, and all but the first become points of
+// AtBatch.
 func (p *Point) KeepInLoop(nth, total int) bool {
 	if p.PointKind != AtCall || total <= MaxPointsPerShape || nth == 1 {
 		return nth <= MaxPointsPerShape

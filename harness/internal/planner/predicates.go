@@ -7,8 +7,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file defines the predicates of the fault table. If one is false, the fault is impossible at that point. Those for
-// requests and payments are in requests.go and payments.go.
+// This file defines the predicates of the fault table. If one is false, the fault is impossible at that point. Those
+// for requests and payments are in requests.go and payments.go.
 
 func speaksHTTP(_ *Plan, p Point) bool { return p.To != scenario.MailName && !p.Opaque }
 

@@ -74,17 +74,15 @@ func (q Query) validateNames(system *scenario.System) error {
 	return nil
 }
 
-// validateValues returns an error if the run's data shows that a comparison of the query can't be true. db must have the
-// tables that the query mentions.
+// validateValues returns an error if the run's data shows that a comparison of the query can't be true. db must have
+// the tables that the query mentions.
 func (r Run) validateValues(db *sqlite3.Conn, q Query) error {
 	for _, fact := range r.Facts {
 		for i, column := range fact.Columns {
 			isBoolean := slices.ContainsFunc(fact.Rows, func(row []any) bool { _, is := row[i].(bool); return is })
 			if isBoolean && len(q.textsComparedWith(column)) > 0 {
-				return fmt.Errorf(
-					"%s is a boolean, which never equals a text: write true or false without quotes",
-					column,
-				)
+				return fmt.Errorf("%s is a boolean, which never equals a text: write true or false without quotes",
+					column)
 			}
 		}
 	}
@@ -108,10 +106,8 @@ func validateField(db *sqlite3.Conn, q Query, column, field, literals string) er
 	if !q.Mentions(table) {
 		return nil
 	}
-	found, err := rowsOf(
-		db,
-		Query("select distinct key, type from ("+source+"), json_each(iif(json_valid(document), document, '{}'))"),
-	)
+	found, err := rowsOf(db,
+		Query("select distinct key, type from ("+source+"), json_each(iif(json_valid(document), document, '{}'))"))
 	if err != nil {
 		return err
 	}

@@ -1,5 +1,6 @@
-// Package property evaluates SQL queries over one run: its calls, its requests, its committed changes, its fault and the
-// results of the system's facts. An in-memory SQLite database does the work, so a query is the same for every store.
+// Package property evaluates SQL queries over one run: its calls, its requests, its committed changes, its fault and
+// the results of the system's facts. An in-memory SQLite database does the work, so a query is the same for every
+// store.
 //
 // tables.go defines the tables, and mistakes.go rejects queries that can find nothing.
 // docs/reference/LANGUAGE.md describes them for users.
@@ -104,10 +105,8 @@ func (r Run) Violations(ctx context.Context, never, required Query) (check.Table
 		return violations, fmt.Errorf("of: %w", err)
 	}
 	if len(existing.Rows) == 0 {
-		return violations, fmt.Errorf(
-			"`%s` has no rows, so the check proves nothing",
-			strings.TrimSpace(string(required)),
-		)
+		return violations, fmt.Errorf("`%s` has no rows, so the check proves nothing",
+			strings.TrimSpace(string(required)))
 	}
 	return violations, r.validateValues(db, never)
 }
@@ -185,10 +184,8 @@ func prepare(db *sqlite3.Conn, q Query, facts []string) (*sqlite3.Stmt, error) {
 				yaml.Unknown("table", name, append(TableNames(), facts...)))
 		}
 		if strings.Contains(string(q), "::") {
-			return nil, fmt.Errorf(
-				"%w (the query is SQLite's: write cast(x as integer) for x::int)",
-				withoutPrefix(err),
-			)
+			return nil, fmt.Errorf("%w (the query is SQLite's: write cast(x as integer) for x::int)",
+				withoutPrefix(err))
 		}
 		return nil, fmt.Errorf("%w (the query is SQLite's, over the run%s)", withoutPrefix(err), q.columnHint())
 	}

@@ -178,11 +178,8 @@ var changes = table{
 				action = "delete"
 			}
 			// A NULL would make each comparison false. Without better knowledge, it is the store's previous time.
-			if commit := commits.Of(
-				e.Place,
-				e.Transaction,
-			); commit.Operation != nil &&
-				(e.Roughly || e.Committed.IsZero()) {
+			commit := commits.Of(e.Place, e.Transaction)
+			if commit.Operation != nil && (e.Roughly || e.Committed.IsZero()) {
 				times[e.Place] = commit.Reply.Time
 			} else if !e.Committed.IsZero() {
 				times[e.Place] = e.Committed.Sub(r.History.Start)

@@ -40,16 +40,8 @@ func TestTheFirstTextIsTheLabel(t *testing.T) {
 			want = "shop"
 		}
 		if err != nil || size != len(each.sent) || asked.Verb != want || asked.Detail != onOneLine {
-			t.Errorf(
-				"%s: %q with %q, %d bytes, %v; want %q with %q",
-				each.name,
-				asked.Verb,
-				asked.Detail,
-				size,
-				err,
-				want,
-				onOneLine,
-			)
+			t.Errorf("%s: %q with %q, %d bytes, %v; want %q with %q",
+				each.name, asked.Verb, asked.Detail, size, err, want, onOneLine)
 		}
 	}
 }

@@ -264,8 +264,8 @@ func TestUnparsableBytesPassThrough(t *testing.T) {
 	}
 	w.hears("+*x done", "+hello there done")
 	w.got("*x,hello there")
-	if errs := w.listener.Errors(); len(errs) != 1 ||
-		!strings.Contains(errs[0].Error(), "is not a valid length") {
+	errs := w.listener.Errors()
+	if len(errs) != 1 || !strings.Contains(errs[0].Error(), "is not a valid length") {
 		t.Errorf("its errs are %v", errs)
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"lostreply/harness/internal/report/trace"
 )
 
-// Pages are uploaded as CI artifacts. The values of variables are concealed by name, but a key that a program reads from
-// a configuration file is known only by its format, or by the header that carries it.
+// Pages are uploaded as CI artifacts. The values of variables are concealed by name, but a key that a program reads
+// from a configuration file is known only by its format, or by the header that carries it.
 
 // keyFormats matches well-known API key formats. The capture group is the prefix that identifies the kind of key.
 var keyFormats = regexp.MustCompile(`\b(` + strings.Join([]string{

@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // outcome is one reported line of a scenario's result: a check, or a reason why the scenario is inconclusive.
@@ -242,7 +243,7 @@ func earlierEvents(earlier []history.Event) []string {
 			foundNothing[e.WorkerID] = append(foundNothing[e.WorkerID], e.Label())
 		}
 	}
-	events := slices.DeleteFunc(slices.Clone(earlier), func(e history.Event) bool { return repeated[e.Operation] })
+	events := items.Filter(earlier, func(e history.Event) bool { return !repeated[e.Operation] })
 	byWorker := map[string][]string{}
 	for _, e := range events[max(0, len(events)-maxEarlierEvents):] {
 		byWorker[e.WorkerID.String()] = append(byWorker[e.WorkerID.String()], briefEvent(e))

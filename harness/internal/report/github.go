@@ -65,10 +65,8 @@ func (a *annotations) commands(r Result) []string {
 	}
 	var lines []string
 	if r.IsGone {
-		lines = append(
-			lines,
-			workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text),
-		)
+		lines = append(lines,
+			workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text))
 	}
 	for _, o := range notPassed(r) {
 		run := story.Text(r.Story())

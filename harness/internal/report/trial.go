@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report/picture"
 	"lostreply/harness/internal/report/story"
 )
@@ -118,8 +119,8 @@ func (t Trial) At(point, kind string) (places []int) {
 
 // Write writes the page. It omits the columns without a fault.
 func (t Trial) Write(out io.Writer) error {
-	t.Kinds = slices.DeleteFunc(slices.Clone(t.Kinds), func(kind string) bool {
-		return !slices.ContainsFunc(t.Faults, func(f TrialFault) bool { return f.Kind == kind })
+	t.Kinds = items.Filter(t.Kinds, func(kind string) bool {
+		return slices.ContainsFunc(t.Faults, func(f TrialFault) bool { return f.Kind == kind })
 	})
 	err := writePage(out, "trial", struct {
 		Trial

@@ -94,8 +94,8 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 }
 
 // executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure,
-// and so may a failed store or a full disk. In these cases the failures are removed, the result is inconclusive, and the
-// error says why.
+// and so may a failed store or a full disk. In these cases the failures are removed, the result is inconclusive, and
+// the error says why.
 func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) error {
 	if hooks.Begin != nil {
 		hooks.Begin(fx)

@@ -8,8 +8,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// RunScenarios calls run for each scenario, and returns how many results it reported. The parameter parallel limits how many run at
-// once.
+// RunScenarios calls run for each scenario, and returns how many results it reported. The parameter parallel limits how
+// many run at once.
 //
 // It reports a result by calling onResult, in the order of the scenarios. It calls onProgress from any goroutine: with
 // nil when a scenario begins, and with the result when the scenario ends.

@@ -101,10 +101,9 @@ func (b *viewBuilder) mountContainer(c Container) error {
 	for path, content := range c.Files {
 		errs = append(errs, added.file(path, content))
 	}
-	mounts := slices.SortedFunc(
-		slices.Values(c.Mounts),
-		func(x, y Mount) int { return strings.Compare(x.Target, y.Target) },
-	)
+	mounts := slices.SortedFunc(slices.Values(c.Mounts), func(x, y Mount) int {
+		return strings.Compare(x.Target, y.Target)
+	})
 	for i, m := range mounts {
 		source := b.root + volumesFolder + m.Volume
 		if m.Bind != "" {

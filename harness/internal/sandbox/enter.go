@@ -146,10 +146,7 @@ func (e entry) enter() error {
 		errs = append(
 			errs,
 			write("setgroups", "deny"),
-			write(
-				"uid_map",
-				fmt.Sprint(e.User.UID, e.OwnUID, 1),
-			),
+			write("uid_map", fmt.Sprint(e.User.UID, e.OwnUID, 1)),
 			write("gid_map", fmt.Sprint(e.User.GID, e.OwnGID, 1)),
 		)
 	}

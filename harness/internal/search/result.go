@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/step"
@@ -87,10 +88,7 @@ func (x *search) addNotes(result *report.Result, notes ...string) {
 
 // with returns the trials that have one of the outcomes.
 func (x *search) with(outcomes ...report.FaultOutcome) []*trial {
-	return slices.DeleteFunc(
-		slices.Clone(x.trials),
-		func(t *trial) bool { return !slices.Contains(outcomes, t.outcome) },
-	)
+	return items.Filter(x.trials, func(t *trial) bool { return slices.Contains(outcomes, t.outcome) })
 }
 
 // addFailures replaces the entry of each check that a fault makes fail by its entry in the first such run. It returns
@@ -108,15 +106,8 @@ func (x *search) addFailures(result *report.Result) map[int]*trial {
 				continue
 			}
 			if at < 0 {
-				at, ids, result.Entries = len(
-					ids,
-				), append(
-					ids,
-					id,
-				), append(
-					result.Entries,
-					entry,
-				) // another part of `any`
+				at = len(ids) // another part of `any`
+				ids, result.Entries = append(ids, id), append(result.Entries, entry)
 			}
 			entry.Cause = causeOf(slices.DeleteFunc(x.with(report.FaultFailed), func(other *trial) bool {
 				_, failsToo := other.failures[id]
@@ -199,7 +190,7 @@ func (x *search) gaps() (entries []report.Entry) {
 		return entries
 	}
 	for _, kind := range scenario.FaultKinds() {
-		own := slices.DeleteFunc(slices.Clone(x.trials), func(t *trial) bool { return t.Name != kind })
+		own := items.Filter(x.trials, func(t *trial) bool { return t.Name == kind })
 		isInjected := func(t *trial) bool { return t.outcome != report.FaultNotInjected }
 		switch {
 		case len(own) == 0 && faults.Names(kind):
@@ -263,10 +254,8 @@ func (x *search) notes() []string {
 	const shown = 5
 	notes := crashesIn(x.baseline.History)
 	if lines := linesWithChecks(x.scenario.Steps); len(lines) > 0 {
-		notes = append(
-			notes,
-			"what the steps check (line "+strings.Join(lines, ", ")+") judges only the run without a fault",
-		)
+		notes = append(notes,
+			"what the steps check (line "+strings.Join(lines, ", ")+") judges only the run without a fault")
 	}
 	missed := x.with(report.FaultNotInjected)
 	for _, t := range missed[:min(shown, len(missed))] {

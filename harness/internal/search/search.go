@@ -130,9 +130,7 @@ func (x *search) injectAll(ctx context.Context, workload *plan.Workload) {
 		x.run(ctx, t)
 		release()
 		if t.outcome == report.FaultPassed || t.outcome == report.FaultFailed {
-			faults = append(
-				faults,
-				plan.New(reversed, reversed.WithoutInjection(t.result.History)).Faults()...)
+			faults = append(faults, plan.New(reversed, reversed.WithoutInjection(t.result.History)).Faults()...)
 		}
 	}
 	done := len(x.trials)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // Lines maps operation IDs to the source lines that sent them. Ambiguous operations are omitted.
@@ -38,8 +39,8 @@ type Run struct {
 	Minified string
 }
 
-// StackOf returns the project's files that are on the stack when a request like op is sent. The paths are as in history.Location.
-// It is empty if that is not known.
+// StackOf returns the project's files that are on the stack when a request like op is sent. The paths are as in
+// history.Location. It is empty if that is not known.
 func (r Run) StackOf(op *history.Operation) (files []string) {
 	shape := shapeOf(op)
 	for _, each := range r.Operations {
@@ -62,8 +63,8 @@ func (r Run) Match(h history.History, wanted []*history.Operation) (lines Lines,
 			hasAll = false
 			continue
 		}
-		equal := slices.DeleteFunc(slices.Clone(located), func(each *history.Operation) bool {
-			return each.Request.Text != judged[nth].Request.Text || each.Item != judged[nth].Item
+		equal := items.Filter(located, func(each *history.Operation) bool {
+			return each.Request.Text == judged[nth].Request.Text && each.Item == judged[nth].Item
 		})
 		// Several lines may send such a request. Then its values tell which, or else its place in the order.
 		source := r.Lines.Of(located...)

@@ -35,10 +35,9 @@ var languages = []language{
 
 // Supports reports whether the executable is a runtime that can be instrumented: Node.js, Python or Ruby.
 func Supports(executable string) bool {
-	return slices.ContainsFunc(
-		languages,
-		func(l language) bool { return l.programs.MatchString(path.Base(executable)) },
-	)
+	return slices.ContainsFunc(languages, func(l language) bool {
+		return l.programs.MatchString(path.Base(executable))
+	})
 }
 
 // code matches the source file extensions of common languages, including those that can't be instrumented.

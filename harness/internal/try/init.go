@@ -12,8 +12,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Initialized lists the paths of the files that [Init] has written, and of those that existed. Unchecked lists the written
-// scenarios that have no check yet.
+// Initialized lists the paths of the files that [Init] has written, and of those that existed. Unchecked lists the
+// written scenarios that have no check yet.
 type Initialized struct{ Written, Kept, Unchecked []string }
 
 // Init runs each job once without faults, and writes system.yaml and a searching scenario for each job. It keeps every

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report/story"
@@ -36,7 +37,7 @@ func previewJobs(jobs []baseline.Job, parallel int) (previews []render.Preview) 
 	}
 	if last := len(jobs) - 1; jobs[last].Setting.Options.HasAllJobs() {
 		isWritten := func(table string) bool { return slices.Contains(written, table) }
-		previews[last].Unwritten = slices.DeleteFunc(slices.Clone(jobs[last].Calibration.FirstRun.Tables), isWritten)
+		previews[last].Unwritten = items.Without(jobs[last].Calibration.FirstRun.Tables, isWritten)
 	}
 	last := &previews[len(jobs)-1]
 	last.NotTested = append(last.NotTested, jobs[0].Setting.System.UntestedServices()...)
@@ -92,7 +93,7 @@ func summarizeActions(job baseline.Job, pl *plan.Plan) (does []string) {
 		}
 	}
 	tables := map[string]bool{}
-	for _, p := range slices.DeleteFunc(slices.Clone(pl.Points), func(p plan.Point) bool { return p.Routine }) {
+	for _, p := range items.Filter(pl.Points, func(p plan.Point) bool { return !p.Routine }) {
 		switch {
 		case p.Call != nil && p.IsCall() && p.Call.Does != "":
 			text := story.WithMoney(p.Call.Does, p.Call)
@@ -136,7 +137,7 @@ func estimate(job baseline.Job, parallel int, p *render.Preview, pl *plan.Plan) 
 	const calibrationRuns = 8 // approximate number of calibration and control runs
 	all := slices.DeleteFunc(pl.Applicable(), job.Setting.Options.Excludes)
 	needsAll := job.Setting.Options.NeedsAll
-	chosen := slices.DeleteFunc(slices.Clone(all), needsAll)
+	chosen := items.Without(all, needsAll)
 	if limit := job.Setting.Options.MaxFaults; limit > 0 {
 		chosen = chosen[:min(limit, len(chosen))]
 	}

@@ -140,10 +140,8 @@ func (s *session) reportUnused(jobs []*saved.Job, parts []render.Part, isCutShor
 	unused, err := saved.UnusedRoles(jobs, index.Input.Calibration.Known.Declared)
 	for _, name := range unused {
 		if hasTriedDefault && !hasMore {
-			mistakes = append(
-				mistakes,
-				"the role of "+name+" in "+fileOf(system.Loaded().Roles, name)+": "+saved.MatchesNothing,
-			)
+			mistakes = append(mistakes,
+				"the role of "+name+" in "+fileOf(system.Loaded().Roles, name)+": "+saved.MatchesNothing)
 		} else if options.HasAllJobs() { // the role may match in a fault that was skipped
 			notes = append(notes, "the role of "+name+" matches nothing in the faults that were tried")
 		}

@@ -59,10 +59,8 @@ func layoutOf(t reflect.Type) layout {
 			l.embed(layoutOf(f.Type), i)
 		case f.Type.Implements(reflect.TypeFor[Inline]()):
 			for _, key := range reflect.Zero(f.Type).Interface().(Inline).Keys() {
-				l.fields = append(
-					l.fields,
-					field{index: f.Index, key: key.Name, doc: key.Value, inMap: true, rules: rules{name: key.Name}},
-				)
+				l.fields = append(l.fields,
+					field{index: f.Index, key: key.Name, doc: key.Value, inMap: true, rules: rules{name: key.Name}})
 			}
 		case tagged && tag != "-":
 			l.fields = append(l.fields, fieldOf(f, tag))

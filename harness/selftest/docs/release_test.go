@@ -64,7 +64,8 @@ func TestRecipes(t *testing.T) {
 	scripts(t, "recipes", files, "VERDICT="+verdict)
 }
 
-// scripts runs the scripts in a folder of testdata. Each gets these files, and these variables on top of the test's own.
+// scripts runs the scripts in a folder of testdata. Each gets these files, and these variables on top of the test's
+// own.
 func scripts(t *testing.T, folder string, files map[string]string, variables ...string) {
 	testscript.Run(t, testscript.Params{Dir: filepath.Join("testdata", folder), Setup: func(env *testscript.Env) error {
 		for name, text := range files {

@@ -57,10 +57,8 @@ func TestSchema(t *testing.T) {
 		t.Errorf("only %d files were judged", count)
 	}
 	bad := t.TempDir()
-	if err := txtar.Write(
-		txtar.Parse([]byte(read(t, "harness/selftest/testdata/invalid-files.txtar"))),
-		bad,
-	); err != nil {
+	invalid := txtar.Parse([]byte(read(t, "harness/selftest/testdata/invalid-files.txtar")))
+	if err := txtar.Write(invalid, bad); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{

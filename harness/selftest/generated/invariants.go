@@ -25,7 +25,8 @@ var invariants = []struct{ name, needs, sql string }{
 	},
 }
 
-// invariantsText returns the lines that the program's user would add to system.yaml, or "" if it declares no invariants.
+// invariantsText returns the lines that the program's user would add to system.yaml, or "" if it declares no
+// invariants.
 func (p Program) invariantsText() string {
 	if !slices.Contains(p.Habits, declaresInvariants) {
 		return ""

@@ -16,13 +16,14 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/verdict"
 )
 
-// damage is the baseline of a correct program with one effect doubled or dropped. This file knows nothing of how the judge
-// tells the job from the background, so it can find a gap there.
+// damage is the baseline of a correct program with one effect doubled or dropped. This file knows nothing of how the
+// judge tells the job from the background, so it can find a gap there.
 type damage struct {
 	what   string
 	run    history.History
@@ -72,10 +73,9 @@ func TestNoDamagePasses(t *testing.T) {
 				fate = "have the role ignore"
 			case v.Outcomes()[0].Passes:
 				excused := v.Outcomes()[0].Anomalies
-				at := slices.IndexFunc(
-					excused,
-					func(d oracle.Anomaly) bool { return slices.Contains(mayCover, d.Rule) },
-				)
+				at := slices.IndexFunc(excused, func(d oracle.Anomaly) bool {
+					return slices.Contains(mayCover, d.Rule)
+				})
 				if at < 0 {
 					t.Errorf("it passes with %s", each.what)
 					continue
@@ -111,9 +111,9 @@ func damagesOf(e oracle.CalibrationData) []damage {
 	for i, effect := range e.Baseline.Effects {
 		own := effectsFrom(e.Baseline, i)
 		last := e.Baseline.Effects[own[len(own)-1]]
-		isRead := e.Baseline.Any(
-			func(op *history.Operation) bool { return op.ID == effect.Operation && !op.MayChange() },
-		)
+		isRead := e.Baseline.Any(func(op *history.Operation) bool {
+			return op.ID == effect.Operation && !op.MayChange()
+		})
 		if last.After == nil || isRead {
 			continue // nothing is left of it
 		}
@@ -144,7 +144,7 @@ func (d *damager) add(what string, effect history.Effect, effects []history.Effe
 }
 
 func countEffects(h history.History, match func(history.Effect) bool) int {
-	return len(h.Effects) - len(slices.DeleteFunc(slices.Clone(h.Effects), match))
+	return len(h.Effects) - len(items.Without(h.Effects, match))
 }
 
 // effectsFrom returns the index of an effect, and those of the later ones on its target.
@@ -163,10 +163,9 @@ func effectsFrom(h history.History, i int) []int {
 // are the same at another date.
 func (d *damager) isOfJob(added history.Effect) bool {
 	alikeIn := func(h history.History) int {
-		return countEffects(
-			h,
-			func(e history.Effect) bool { return e.Before == nil && outlineOf(e) == outlineOf(added) },
-		)
+		return countEffects(h, func(e history.Effect) bool {
+			return e.Before == nil && outlineOf(e) == outlineOf(added)
+		})
 	}
 	if alikeIn(d.without)+alikeIn(d.Restart) == 0 {
 		return true
@@ -203,7 +202,7 @@ func (d *damager) leaveAsItWas(i int, last history.Effect) {
 	unchanged.After = unchanged.Before
 	isFirst := slices.IndexFunc(effects, isOnTarget) == i
 	if isFirst && countEffects(d.without, isOnTarget) == 0 && outlineOf(unchanged) != outlineOf(last) {
-		d.add("left as it was", effects[i], slices.DeleteFunc(slices.Clone(effects), isOnTarget))
+		d.add("left as it was", effects[i], items.Without(effects, isOnTarget))
 	}
 }
 
@@ -252,8 +251,8 @@ func withField(value any, name string, field any) any {
 	return fields
 }
 
-// moveOf returns a function that moves a value as an effect has moved a number or a date, forwards or back. It returns nil
-// if the field has not moved, or has got the time of its commit.
+// moveOf returns a function that moves a value as an effect has moved a number or a date, forwards or back. It returns
+// nil if the field has not moved, or has got the time of its commit.
 func moveOf(e history.Effect, name string) func(value any, times int) string {
 	before, after := fmt.Sprint(fieldsIn(e.Before)[name]), fmt.Sprint(fieldsIn(e.After)[name])
 	if before == after {
@@ -313,10 +312,8 @@ func TestShufflingChangesNoVerdict(t *testing.T) {
 		after := verdict.Decide(all, nil)
 		fates := func(v verdict.Verdict) (each []string) {
 			for _, o := range v.Outcomes() {
-				each = append(
-					each,
-					fmt.Sprint(o.Fault.Title, ": harm ", len(o.Proven()) > 0, ", open ", len(o.Open()) > 0),
-				)
+				each = append(each,
+					fmt.Sprint(o.Fault.Title, ": harm ", len(o.Proven()) > 0, ", open ", len(o.Open()) > 0))
 			}
 			return each
 		}
@@ -336,8 +333,9 @@ func isIgnored(model *oracle.Model, e history.Effect) bool {
 
 const swapped = "another id in "
 
-// swapsOf returns the baseline with an id replaced in one of its places: a reply, a call such as a mail, or a foreign key. The ids are the keys
-// of new rows that are other ones in the renumbered run. A place counts if it has that row's key in both runs.
+// swapsOf returns the baseline with an id replaced in one of its places: a reply, a call such as a mail, or a foreign
+// key. The ids are the keys of new rows that are other ones in the renumbered run. A place counts if it has that row's
+// key in both runs.
 func swapsOf(e oracle.CalibrationData) (all []damage) {
 	h, again := e.Baseline, e.Renumbered
 	if len(h.Effects) != len(again.Effects) {

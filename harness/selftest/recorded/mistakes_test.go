@@ -31,14 +31,10 @@ func TestMistakes(t *testing.T) {
 			}
 		}
 		for _, o := range told {
-			if got := o.Cause.Mistake; got != "" && got != want &&
-				!slices.Contains(strings.Fields(c.Keys["also"]), got) {
-				t.Errorf(
-					"%s is no mistake of this case, but is named for %s: %s",
-					got,
-					o.Fault.Title,
-					o.Caused[0].Text(),
-				)
+			got := o.Cause.Mistake
+			if got != "" && got != want && !slices.Contains(strings.Fields(c.Keys["also"]), got) {
+				t.Errorf("%s is no mistake of this case, but is named for %s: %s",
+					got, o.Fault.Title, o.Caused[0].Text())
 			}
 		}
 		isNamed := slices.ContainsFunc(told, func(o verdict.Outcome) bool { return o.Cause.Mistake == want })
@@ -81,8 +77,8 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// After `accept --all`, nothing is left. After accepting one finding, that is gone. Each other one stays, unless it has the same
-// differences after the same faults.
+// After `accept --all`, nothing is left. After accepting one finding, that is gone. Each other one stays, unless it has
+// the same differences after the same faults.
 func TestAccept(t *testing.T) {
 	t.Parallel()
 	forEach(t, func(t testing.TB, _ Case, finds string, all verdict.Input, before verdict.Verdict) {
@@ -112,7 +108,8 @@ func TestAccept(t *testing.T) {
 	})
 }
 
-// TestWithoutWeeks takes the runs of 32 days from each try, as --time may. What they had to decide must then be a question.
+// TestWithoutWeeks takes the runs of 32 days from each try, as --time may. What they had to decide must then be a
+// question.
 func TestWithoutWeeks(t *testing.T) {
 	t.Parallel()
 	forEach(t, func(t testing.TB, _ Case, _ string, all verdict.Input, before verdict.Verdict) {
@@ -130,8 +127,12 @@ func TestWithoutWeeks(t *testing.T) {
 			t.Errorf("it still wishes for weeks:\n%s", describe(v))
 		case v.Status() < verdict.Unsure:
 			t.Errorf("unfinished work raises no question:\n%s\nWith 32 days:\n%s", describe(v), describe(before))
-		case slices.ContainsFunc(v.Findings(), func(f verdict.Finding) bool { return verdict.IsUnfinished(f.Anomaly) && !f.Run.Fault.OutlivesLease }):
+		case slices.ContainsFunc(v.Findings(), lacksWork):
 			t.Errorf("work that has had only a day is a finding:\n%s", describe(v))
 		}
 	})
+}
+
+func lacksWork(f verdict.Finding) bool {
+	return verdict.IsUnfinished(f.Anomaly) && !f.Run.Fault.OutlivesLease
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/verdict"
@@ -94,7 +95,7 @@ func TestDefaultPlans(t *testing.T) {
 func describePlan(pl *plan.Plan) string {
 	var text strings.Builder
 	all := pl.Applicable()
-	byDefault := slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return p.Round == planner.Extra })
+	byDefault := items.Filter(all, func(p plan.Planned) bool { return p.Round != planner.Extra })
 	fmt.Fprintf(&text, "JOB %s: %d of %d faults\n", pl.Job.Name, len(byDefault), len(all))
 	for _, p := range pl.FaultFreeRuns() {
 		fmt.Fprintf(&text, "%-18s %s\n", "(none)", p)

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/internal/try/saved"
 	"lostreply/harness/internal/try/verdict"
@@ -177,10 +178,7 @@ func edit(all *verdict.Input, change func(history.History) history.History) {
 func trimmed(h history.History, withReads bool) history.History {
 	h.Workers = slices.Clone(h.Workers)
 	last := map[history.WorkerID]history.Command{}
-	h.Effects = slices.DeleteFunc(
-		slices.Clone(h.Effects),
-		func(e history.Effect) bool { return e.Kind == history.FileEffect },
-	)
+	h.Effects = items.Filter(h.Effects, func(e history.Effect) bool { return e.Kind != history.FileEffect })
 	for i := range h.Workers {
 		h.Workers[i].Command, h.Workers[i].LastLines, h.Workers[i].Output = nil, nil, nil
 		h.Workers[i].OutputAfter = nil

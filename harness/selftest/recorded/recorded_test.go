@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/try/diagnose"
@@ -93,10 +94,8 @@ func describe(v verdict.Verdict) string {
 	}
 	for _, q := range v.Questions() {
 		for _, d := range q.Subjects {
-			lines = append(
-				lines,
-				fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.AnswerKey(), d.Text(), q.Run.Fault.Title),
-			)
+			lines = append(lines,
+				fmt.Sprintf("question %s   %s   %s   [%s]", q.Name, d.AnswerKey(), d.Text(), q.Run.Fault.Title))
 		}
 	}
 	for _, w := range v.RunRequests() {
@@ -123,12 +122,8 @@ func TestVerdicts(t *testing.T) {
 		}
 		for _, o := range v.Outcomes() {
 			if o.Inconclusive+o.NotTested == "" && o.Passes != (len(o.Open()) == 0) {
-				t.Errorf(
-					"%s: the comparison says %t, but %d anomalies are reported",
-					o.Fault.Title,
-					o.Passes,
-					len(o.Open()),
-				)
+				t.Errorf("%s: the comparison says %t, but %d anomalies are reported",
+					o.Fault.Title, o.Passes, len(o.Open()))
 			}
 		}
 	})
@@ -141,10 +136,11 @@ func TestAnswers(t *testing.T) {
 		if asked.Status() != verdict.Unsure {
 			return // there is nothing to answer
 		}
-		// A new job follows only a fault that has passed. One that passes only with the answer has no such run in the recording.
-		all.Faults = slices.DeleteFunc(slices.Clone(all.Faults), func(f verdict.Fault) bool {
+		// A new job follows only a fault that has passed. One that passes only with the answer has no such run in the
+		// recording.
+		all.Faults = items.Filter(all.Faults, func(f verdict.Fault) bool {
 			_, isRecorded := all.Runs[f.Key]
-			return f.Follows != "" && !isRecorded
+			return f.Follows == "" || isRecorded
 		})
 		for _, isBug := range []bool{true, false} {
 			all.Calibration.Known.Declared = compare.Roles{}
@@ -244,9 +240,10 @@ func (r renamer) history(h history.History) history.History {
 	for i := range h.Effects {
 		switch e := &h.Effects[i]; e.Kind {
 		case history.CallEffect:
-			if h.Any(
-				func(op *history.Operation) bool { return op.ID == e.Operation && op.Call != nil && op.Call.ByService },
-			) {
+			isByService := func(op *history.Operation) bool {
+				return op.ID == e.Operation && op.Call != nil && op.Call.ByService
+			}
+			if h.Any(isByService) {
 				continue // the fake names the fields of its own bill, and no program does
 			}
 			call := e.After.(map[string]any)
@@ -281,10 +278,9 @@ func TestNamesHideNothing(t *testing.T) {
 			edit(&all, r.history)
 			known := &all.Calibration.Known
 			hasRoles := len(known.Declared) > 0 ||
-				slices.ContainsFunc(
-					before.Model().Excluded(),
-					func(line string) bool { return strings.Contains(line, "role") },
-				)
+				slices.ContainsFunc(before.Model().Excluded(), func(line string) bool {
+					return strings.Contains(line, "role")
+				})
 			if seed == 1 { // as if each path were that of a search
 				known.MayRead = known.UnknownKeys
 			}
@@ -305,11 +301,8 @@ func TestRules(t *testing.T) {
 	for _, rule := range compare.Rules {
 		at := slices.IndexFunc(cases, func(c Case) bool { return c.Name() == rule.Broken })
 		if err != nil || at < 0 || cases[at].Keys["finds"] == "NOTHING" || len(cases[at].Misses()) > 0 {
-			t.Errorf(
-				"the rule %s needs a broken program in the benchmark, which TestVerdicts then judges (%v)",
-				rule.Name,
-				err,
-			)
+			t.Errorf("the rule %s needs a broken program in the benchmark, which TestVerdicts then judges (%v)",
+				rule.Name, err)
 		}
 	}
 }
@@ -343,10 +336,9 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys := slices.DeleteFunc(
-		slices.Collect(maps.Keys(all.Runs)),
-		func(key string) bool { return !strings.HasPrefix(key, "run 5 of race") },
-	)
+	keys := slices.DeleteFunc(slices.Collect(maps.Keys(all.Runs)), func(key string) bool {
+		return !strings.HasPrefix(key, "run 5 of race")
+	})
 	if len(keys) == 0 {
 		t.Fatalf("no race has run five times: %q", slices.Sorted(maps.Keys(all.Runs)))
 	}
@@ -358,10 +350,8 @@ func TestRaceOfThreadsRunsAgain(t *testing.T) {
 		all.Runs[v.RunRequests()[0].Key] = verdict.Observation{History: all.Calibration.Two, Complete: true}
 		v = verdict.Decide(all, nil)
 	}
-	if !slices.ContainsFunc(
-		v.Outcomes(),
-		func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 },
-	) {
+	isOpen := func(o verdict.Outcome) bool { return o.Key == keys[0] && len(o.Open()) > 0 }
+	if !slices.ContainsFunc(v.Outcomes(), isOpen) {
 		t.Errorf("the fifth run has lost a write, but does not count:\n%s", describe(v))
 	}
 }

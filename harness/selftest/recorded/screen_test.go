@@ -79,11 +79,8 @@ func expectPicturesFit(t *testing.T, file string) {
 	shown, err := exec.CommandContext(t.Context(), *chromium, "--headless", "--no-sandbox", "--user-data-dir="+t.TempDir(),
 		"--window-size=1100,900", "--dump-dom", "file://"+file).
 		Output()
-	if _, result, _ := strings.Cut(
-		string(shown),
-		`<output id="hidden">`,
-	); err != nil ||
-		!strings.HasPrefix(result, "0<") {
+	_, result, _ := strings.Cut(string(shown), `<output id="hidden">`)
+	if err != nil || !strings.HasPrefix(result, "0<") {
 		t.Errorf("Chromium (%v) can't show this many pictures, lanes or texts of %s: %.20s", err, file, result)
 	}
 }

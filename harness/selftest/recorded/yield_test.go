@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/verdict"
 )
@@ -48,10 +49,9 @@ func TestYield(t *testing.T) {
 	}
 	const prior = 10 // fruitless runs added to each row, so that one case written for a row does not put it first
 	yield := func(f planner.Fault) float64 { return 100 * bugs[f.FaultID] / float64(runs[f.FaultID]+prior) }
-	rows := slices.DeleteFunc(
-		slices.Clone(planner.Faults),
-		func(f planner.Fault) bool { return f.FaultID.IsInFirstRound() || !f.IsOfTry() },
-	)
+	rows := items.Filter(planner.Faults, func(f planner.Fault) bool {
+		return !f.FaultID.IsInFirstRound() && f.IsOfTry()
+	})
 	slices.SortStableFunc(rows, func(a, b planner.Fault) int {
 		return cmp.Or(cmp.Compare(yield(b), yield(a)), runs[a.FaultID]-runs[b.FaultID])
 	})

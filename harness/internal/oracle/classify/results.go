@@ -250,16 +250,17 @@ func (j *job) ratePurpose() {
 	}
 	var largest []change
 	for _, c := range items.Filter(things, func(c change) bool { return c.commit.Operation != nil }) {
-		together := items.Filter(
-			things,
-			func(other change) bool { return other.commit.Operation == c.commit.Operation },
-		)
+		together := items.Filter(things, func(other change) bool {
+			return other.commit.Operation == c.commit.Operation
+		})
 		if len(together) > max(1, len(largest)) {
 			largest = together
 		}
 	}
 	j.rateAll(largest, "is in the job's largest commit, and it has no other result")
-	hasClientsWords := func(c change) bool { return c.name == compare.Whole && slices.ContainsFunc(j.jobWords, c.Mentions) }
+	hasClientsWords := func(c change) bool {
+		return c.name == compare.Whole && slices.ContainsFunc(j.jobWords, c.Mentions)
+	}
 	if filled := items.Filter(things, hasClientsWords); len(largest) == 0 && len(filled) == 1 {
 		j.rateAll(filled, "is the only record that contains the job's input")
 	}

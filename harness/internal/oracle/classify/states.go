@@ -162,10 +162,9 @@ func (j *job) completionMarkers() (all []change) {
 		if f.Call != nil || !j.IsJobSource(f.Group) || j.hasState(f) {
 			continue
 		}
-		last := items.Filter(
-			j.updates(),
-			func(c change) bool { return c.Entity == f && f.LastChange(c.name) == len(f.States)-1 },
-		)
+		last := items.Filter(j.updates(), func(c change) bool {
+			return c.Entity == f && f.LastChange(c.name) == len(f.States)-1
+		})
 		if filled := items.Filter(last, func(c change) bool { return c.from == "" }); len(filled) > 0 {
 			last = filled
 		}

@@ -276,8 +276,8 @@ func (m *Model) learnOwn(baseline map[string][]*Entity, anyway map[trait]bool) {
 
 func (t trait) withoutIDs() trait { return trait{t.field, history.WithoutIDs(t.text)} }
 
-// countOf counts the updates to the named field of entities, if the programs also update that field without a job. If name
-// is Whole, it counts such inserts and deletes instead.
+// countOf counts the updates to the named field of entities, if the programs also update that field without a job. If
+// name is Whole, it counts such inserts and deletes instead.
 func (m *Model) countOf(entities []*Entity, name string) (count int) {
 	for _, f := range entities {
 		switch {

@@ -182,7 +182,8 @@ func (m *Model) leadsUpTo(payment, f *Entity) bool {
 }
 
 // showsProgress reports whether a field was updated to a state name such as "paid", or to a number, such as a
-// balance or the value of an enum. A number that a new record gets before the payment, such as a total, only prepares it.
+// balance or the value of an enum. A number that a new record gets before the payment, such as a total, only prepares
+// it.
 func (m *Model) showsProgress(f *Entity, name string, followsPayment bool) bool {
 	if f.ChangeCount(name) == 0 || m.IsGenerated(f.Group, name) {
 		return false

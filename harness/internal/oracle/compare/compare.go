@@ -98,10 +98,9 @@ func (m *Model) Compare(run Run, allowed *FinalState) *Comparison {
 
 // CopyOf returns an expected entity that equals got, or nil.
 func (c *Comparison) CopyOf(got *Entity) *Entity {
-	return first(
-		c.Expected.Groups[got.Group],
-		func(want *Entity) bool { return c.Equal(withoutFlags(want), withoutFlags(got)) },
-	)
+	return first(c.Expected.Groups[got.Group], func(want *Entity) bool {
+		return c.Equal(withoutFlags(want), withoutFlags(got))
+	})
 }
 
 // withoutFlags returns the call f without the synthetic fields that mark it as the last write to its URL or as undone.
@@ -140,10 +139,9 @@ func (c *Comparison) nearest(want *Entity, others []*Entity) *Entity {
 	if len(others) == 0 {
 		return nil
 	}
-	return slices.MinFunc(
-		others,
-		func(a, b *Entity) int { return len(c.Differing(want, a)) - len(c.Differing(want, b)) },
-	)
+	return slices.MinFunc(others, func(a, b *Entity) int {
+		return len(c.Differing(want, a)) - len(c.Differing(want, b))
+	})
 }
 
 // differences compares an expected entity with its counterpart, field by field.

@@ -92,7 +92,7 @@ func (m *Model) purchasesByJob(reversed *Model) (all []purchase) {
 			comesAfterNext := next >= 0 && g.savedBy != nil && !g.isSavedBefore(begins[next])
 			return comesAfterNext && (!isOfPair || reversed.firstJobSaves(g))
 		}
-		each.goods = slices.DeleteFunc(slices.Clone(each.goods), isOfNextJob)
+		each.goods = items.Without(each.goods, isOfNextJob)
 		all = append(all, each)
 	}
 	return all
@@ -244,10 +244,9 @@ func (c *Comparison) checkCharges(known []Difference) []Difference {
 
 // hasRefusal reports whether any non-GET request of a client was rejected.
 func (c *Comparison) hasRefusal() bool {
-	return slices.ContainsFunc(
-		c.Replies,
-		func(f *Entity) bool { return !f.IsRead() && c.ClientOutcome(f) == history.Refused },
-	)
+	return slices.ContainsFunc(c.Replies, func(f *Entity) bool {
+		return !f.IsRead() && c.ClientOutcome(f) == history.Refused
+	})
 }
 
 // isEarned reports whether the customer got something for charge. One of goods, the writes that a charge pays for, must
@@ -310,7 +309,7 @@ func (c *Comparison) goodsFor(charge *Entity) []good {
 	}
 	all = items.Filter(all, func(g good) bool { return !c.HasVaryingCount(g.entity.Group) })
 	isField := func(g good) bool { return g.name != Whole }
-	all = slices.Concat(slices.DeleteFunc(slices.Clone(all), isField), items.Filter(all, isField)) // inserts first
+	all = slices.Concat(items.Without(all, isField), items.Filter(all, isField)) // inserts first
 	results := items.Filter(all, func(g good) bool { return c.Results.IsResult(g.entity, g.name) })
 	if len(results) > 0 || !charge.Call.Call.ByBuyer {
 		return results

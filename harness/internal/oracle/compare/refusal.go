@@ -194,12 +194,8 @@ func (c *Comparison) statesAfter(call *Entity) []good {
 		saved[i].isState = !c.IsGenerated(g.entity.Group, g.name)
 	}
 	slices.SortStableFunc(saved, func(a, b good) int { return a.savedBy.ID - b.savedBy.ID })
-	if known := items.Filter(
-		saved,
-		func(g good) bool { return c.Results.IsState(g.entity.Group, g.name) },
-	); len(
-		known,
-	) > 0 {
+	isState := func(g good) bool { return c.Results.IsState(g.entity.Group, g.name) }
+	if known := items.Filter(saved, isState); len(known) > 0 {
 		return known
 	}
 	return saved

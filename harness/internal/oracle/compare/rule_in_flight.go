@@ -32,10 +32,9 @@ var inFlight = Rule{
 // flight. Each fault accounts for at most one duplicate.
 func (c *Comparison) WasInFlight(got *Entity) bool {
 	copies := items.Filter(c.Groups[got.Group], func(f *Entity) bool { return c.Equal(got, f) })
-	extra := items.Filter(
-		c.Differences,
-		func(d Difference) bool { return d.Want == nil && slices.Contains(copies, d.Got) },
-	)
+	extra := items.Filter(c.Differences, func(d Difference) bool {
+		return d.Want == nil && slices.Contains(copies, d.Got)
+	})
 	faults := items.Filter(c.History.Faults(), func(fault *history.Operation) bool {
 		call := callInFlight(c.History, fault, c.heartbeats())
 		return slices.ContainsFunc(copies, func(f *Entity) bool { return f.Call == call })

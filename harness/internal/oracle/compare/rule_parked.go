@@ -61,10 +61,9 @@ func (c *Comparison) parkedRows(stops []Difference) (rows, parked []*Entity) {
 				values = slices.Delete(values, at, at+1)
 			}
 			ids := digits.FindAllString(strings.Join(values, " "), -1)
-			found = items.Filter(
-				c.Expected.All,
-				func(f *Entity) bool { return isWork(f) && slices.Contains(append(ids, values...), f.ID) },
-			)
+			found = items.Filter(c.Expected.All, func(f *Entity) bool {
+				return isWork(f) && slices.Contains(append(ids, values...), f.ID)
+			})
 		}
 		if len(found) != 1 {
 			return nil, nil

@@ -24,10 +24,8 @@ func (m *Model) CheckBills(run Run) *Comparison {
 				all = append(all, Difference{Want: gone, Got: bill, Check: Deleted})
 			}
 		}
-		if slices.ContainsFunc(
-			bills[:i],
-			func(other *Entity) bool { return content.Duplicates(other.Call.Call.Bill()) },
-		) {
+		isSameBill := func(other *Entity) bool { return content.Duplicates(other.Call.Call.Bill()) }
+		if slices.ContainsFunc(bills[:i], isSameBill) {
 			all = append(all, Difference{Got: bill, Check: Equal})
 		}
 	}
@@ -69,7 +67,9 @@ func (m *Model) removedOwner(id string) *Entity {
 		if !isRemovedRow || !isFromBefore {
 			return false
 		}
-		isNamed := !history.IsNumber(f.ID) && slices.ContainsFunc(holders, func(h *Entity) bool { return h.Mentions(f.ID) })
+		isNamed := !history.IsNumber(f.ID) && slices.ContainsFunc(holders, func(h *Entity) bool {
+			return h.Mentions(f.ID)
+		})
 		lastChange := len(f.States) - 2
 		return isNamed || !isAfterStart(f, 0) && isAfterStart(f, lastChange)
 	})

@@ -159,10 +159,9 @@ func (m *Model) pair(allowed, run *FinalState) *pairing {
 		}
 	}
 	p.pairReplies(allowed, run)
-	equals, left := map[*Entity][]*Entity{}, items.Filter(
-		allowed.Entities(),
-		func(f *Entity) bool { return !f.IsTransient() },
-	)
+	equals, left := map[*Entity][]*Entity{}, items.Filter(allowed.Entities(), func(f *Entity) bool {
+		return !f.IsTransient()
+	})
 	for _, want := range left {
 		equals[want] = m.equalsOf(want, run)
 	}
@@ -269,9 +268,9 @@ func (p *pairing) conflicts(known []Difference) (all []Difference) {
 	slices.SortStableFunc(all, func(a, b Difference) int {
 		return cmp.Compare(a.Entity().Group+a.Field, b.Entity().Group+b.Field)
 	})
-	return slices.DeleteFunc(slices.Clone(all), func(d Difference) bool {
+	return items.Filter(all, func(d Difference) bool {
 		refersToIt := func(other Difference) bool { return other.Got == d.Link && authorityOf(other) < authorityOf(d) }
-		return slices.ContainsFunc(all, refersToIt)
+		return !slices.ContainsFunc(all, refersToIt)
 	})
 }
 

@@ -281,10 +281,9 @@ func flagNotID(group []*Entity) {
 
 // Differing returns the sorted names of the fields for which EqualField is false.
 func (m *Model) Differing(want, got *Entity) []string {
-	return items.Filter(
-		keysOf(want.Final(), got.Final()),
-		func(name string) bool { return !m.EqualField(want, got, name) },
-	)
+	return items.Filter(keysOf(want.Final(), got.Final()), func(name string) bool {
+		return !m.EqualField(want, got, name)
+	})
 }
 
 // Equal reports whether two entities have equivalent final states, allowing for generated values.

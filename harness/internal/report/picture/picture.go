@@ -25,8 +25,8 @@ type Picture struct {
 	// Starts gives the order of the workers' lanes; later starts come right after the first. If it is empty,
 	// they are in order of appearance.
 	Starts []history.WorkerID
-	// ComparedWith is the story of another run, such as the one without a fault. Lines that only this run has are highlighted.
-	// If ComparedWith is nil, nothing is highlighted.
+	// ComparedWith is the story of another run, such as the one without a fault. Lines that only this run has are
+	// highlighted. If ComparedWith is nil, nothing is highlighted.
 	ComparedWith []story.Line
 	// Failed are the checks that failed, such as "stripe.pay effects: expected 1, was 2". They are drawn in red, below
 	// the diagram.
@@ -153,7 +153,8 @@ func missingFrom(other, lines []story.Line) []bool {
 
 // signature returns the text by which lines of two runs are compared.
 func signature(l story.Line) string {
-	// A story shortens a long idempotency key to "…2fde". Such a key is usually random, so it must not count as a change.
+	// A story shortens a long idempotency key to "…2fde". Such a key is usually random, so it must not count as a
+	// change.
 	if strings.HasPrefix(l.Key, "…") {
 		l.Key = "…"
 	}

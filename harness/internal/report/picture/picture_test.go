@@ -91,12 +91,7 @@ func TestTextThatFitsIsWhole(t *testing.T) {
 			},
 		)
 	}
-	if drawn := (picture.Picture{Lines: lines}).SVG(); strings.Count(
-		drawn,
-		"while others run</tspan>",
-	) != len(
-		lines,
-	)/2 {
+	if drawn := (picture.Picture{Lines: lines}).SVG(); strings.Count(drawn, "while others run</tspan>") != len(lines)/2 {
 		t.Errorf("a text is cut, although it fits:\n%s", drawn)
 	}
 }

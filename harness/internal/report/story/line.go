@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // Line is one entry in the timeline of a run: a request, an injected fault, or the passing of time.
@@ -221,7 +222,7 @@ func (l Line) String() string {
 // without the other dropped lines.
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
-	lines = slices.CompactFunc(folded(slices.DeleteFunc(slices.Clone(all), isSQL)), func(a, b Line) bool {
+	lines = slices.CompactFunc(folded(items.Without(all, isSQL)), func(a, b Line) bool {
 		mayBeFinding := a.Main && !a.Database && a.Done != "" // if such a call is made twice
 		return sameText(a, b) && !mayBeFinding
 	})

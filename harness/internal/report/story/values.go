@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 const (
@@ -23,9 +24,9 @@ func addValues(lines []Line, h history.History) {
 		sequences[op.ID] = op.Reply.Sequence
 	}
 	for i, line := range lines {
-		effects := slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+		effects := items.Filter(h.Effects, func(e history.Effect) bool {
 			isOfLine := e.Operation != 0 && slices.Contains(line.Events, sequences[e.Operation])
-			return e.Kind == history.CallEffect || !isOfLine
+			return e.Kind != history.CallEffect && isOfLine
 		})
 		if len(effects) == 0 || line.Done == "" {
 			continue

@@ -143,8 +143,8 @@ func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) strin
 	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
 }
 
-// stubbedResponses returns the distinct responses that system.yaml or --answer stubs, each with its method and path. The
-// result stays the same when `try` discovers the call of an --answer.
+// stubbedResponses returns the distinct responses that system.yaml or --answer stubs, each with its method and path.
+// The result stays the same when `try` discovers the call of an --answer.
 func stubbedResponses(system *scenario.System) (responses []string) {
 	for _, each := range system.Try.Answers.Entries {
 		responses = append(responses, each.Name+" "+each.Value)

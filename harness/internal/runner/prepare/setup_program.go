@@ -248,8 +248,8 @@ func runToCompletion(ctx context.Context, spec process.Spec, t *timeline.Timelin
 		printed.LastLines = append(printed.LastLines, line.Printable())
 	}
 	heading, lines := "its last lines", printed.LastLines
-	if _, stated := printed.FailureLog(); len(printed.ErrorLines()) > 0 &&
-		!strings.Contains(strings.Join(lines, "\n"), stated[0]) {
+	_, stated := printed.FailureLog()
+	if len(printed.ErrorLines()) > 0 && !strings.Contains(strings.Join(lines, "\n"), stated[0]) {
 		heading, lines = "it has logged", stated
 	}
 	return fmt.Errorf("it ended with %s; %s:\n  %s", ending, heading, strings.Join(lines, "\n  "))

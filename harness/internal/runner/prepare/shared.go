@@ -23,6 +23,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/internal/cache"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/timeline"
 	"lostreply/harness/internal/sandbox"
 	"lostreply/harness/internal/sandbox/process"
@@ -337,7 +338,7 @@ func (shared *Shared) whyNeedsPrivateNetwork(ctx context.Context, system *scenar
 		}
 	}
 	for _, program := range system.Programs.Entries {
-		addresses[program.Name] = slices.DeleteFunc(slices.Clone(program.Value.Host), scenario.Place.IsLocal)
+		addresses[program.Name] = items.Without(program.Value.Host, scenario.Place.IsLocal)
 	}
 	for _, name := range slices.Sorted(maps.Keys(addresses)) {
 		places := addresses[name]

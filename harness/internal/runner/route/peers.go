@@ -102,9 +102,7 @@ func (p *Peers) updateOthers(changed *Router) {
 	var updates sync.WaitGroup
 	for i, other := range p.running {
 		if other != changed {
-			updates.Go(
-				func() { failures[i] = other.Network.(*netns.Private).RedirectPorts(p.redirectedPorts(other)) },
-			)
+			updates.Go(func() { failures[i] = other.Network.(*netns.Private).RedirectPorts(p.redirectedPorts(other)) })
 		}
 	}
 	updates.Wait()
@@ -147,8 +145,8 @@ func (p *Peers) redirectedPorts(r *Router) []uint16 {
 	return slices.Compact(ports)
 }
 
-// listeningAt returns the running workers that may listen on an address that a worker calls, and the port as they know it.
-// The result inSystem is true if the address belongs to any program of the system, even one that is not running.
+// listeningAt returns the running workers that may listen on an address that a worker calls, and the port as they know
+// it. The result inSystem is true if the address belongs to any program of the system, even one that is not running.
 func (p *Peers) listeningAt(caller *Router, host string, port uint16) (found []*Router, theirs uint16, inSystem bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

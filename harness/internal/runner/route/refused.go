@@ -14,6 +14,7 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/sandbox/netns"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/all"
@@ -30,13 +31,14 @@ type RefusedConnection struct {
 	Key     string          // the name of the header with an idempotency key; empty if there was none
 	GRPC    bool
 	Near    string // a host in system.yaml that is spelled almost like this one; empty if there is none
-	// Store is the kind of store that the worker wanted, or nil. Database is the name that it asked for, if that mattered.
+	// Store is the kind of store that the worker wanted, or nil. Database is the name that it asked for, if that
+	// mattered.
 	Store    *store.Kind
 	Database string
 	// Distrust is why the worker refused the fake's certificate; empty if it did not.
 	Distrust string
-	// IsUnread is true if the connection was refused for its port alone. IsEmpty is true if the worker closed it without
-	// sending anything, as a port check does. In both cases, its protocol is unknown.
+	// IsUnread is true if the connection was refused for its port alone. IsEmpty is true if the worker closed it
+	// without sending anything, as a port check does. In both cases, its protocol is unknown.
 	IsUnread, IsEmpty bool
 }
 
@@ -186,7 +188,7 @@ func (r *Router) RefusedConnections() []RefusedConnection {
 	defer r.mutex.Unlock()
 	// A port check must not abort the run, as the real connection may follow.
 	isPending := func(c RefusedConnection) bool { return c.IsEmpty && !realtime.IsClosed(r.Gone) }
-	return slices.DeleteFunc(slices.Clone(r.refused), isPending)
+	return items.Without(r.refused, isPending)
 }
 
 // RefusedStores returns the refused connections so far that were meant for a store. Unlike RefusedConnections, it does
@@ -194,18 +196,15 @@ func (r *Router) RefusedConnections() []RefusedConnection {
 func (r *Router) RefusedStores() (refused []RefusedConnection) {
 	for _, port := range r.RefusedPorts() {
 		if !r.System.Ignore.Match("localhost", port) {
-			refused = append(
-				refused,
-				RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port), IsUnread: true},
-			)
+			refused = append(refused,
+				RefusedConnection{Host: "localhost", Port: port, Store: kindAt(port), IsUnread: true})
 		}
 	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	return slices.DeleteFunc(
-		append(refused, r.refused...),
-		func(c RefusedConnection) bool { return c.Store == nil || c.IsEmpty },
-	)
+	return slices.DeleteFunc(append(refused, r.refused...), func(c RefusedConnection) bool {
+		return c.Store == nil || c.IsEmpty
+	})
 }
 
 // RefusedPorts returns the localhost ports on which nobody listened when the worker connected, even ignored ones.

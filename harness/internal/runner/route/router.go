@@ -199,7 +199,8 @@ func (r *Router) refuseUnknown(conn *network.Connection) bool {
 }
 
 // toProgram handles connections to another program of the system: to its host name, or to the localhost port on which
-// it listens. Each request over HTTP or gRPC is an event. In other protocols, everything sent before a reply is one request.
+// it listens. Each request over HTTP or gRPC is an event. In other protocols, everything sent before a reply is one
+// request.
 func (r *Router) toProgram(conn *network.Connection) bool {
 	callees, _, inSystem := r.Peers.listeningAt(r, conn.Host, conn.Port)
 	if !inSystem {

@@ -40,7 +40,8 @@ func TestADownloadNamesItsCommand(t *testing.T) {
 	}
 }
 
-// A port of localhost leads to lostreply if a store or another program is there. A client also waits for one that is down.
+// A port of localhost leads to lostreply if a store or another program is there. A client also waits for one that is
+// down.
 func TestRedirectedPorts(t *testing.T) {
 	system := &scenario.System{Servers: scenario.Servers{"redis": {}}}
 	yaml.Set(&system.Programs, "client", scenario.Program{Resends: new(3)})

@@ -57,10 +57,9 @@ func (r *Router) StoreEnvironment() map[string]string {
 	}
 	for _, kind := range all.Kinds {
 		only := r.StoreURLs[r.System.Stores().DefaultOf(kind.Name)]
-		open := slices.DeleteFunc(
-			r.storesOf(kind),
-			func(each scenario.Store) bool { return r.StoreURLs[each.Name] == nil },
-		)
+		open := slices.DeleteFunc(r.storesOf(kind), func(each scenario.Store) bool {
+			return r.StoreURLs[each.Name] == nil
+		})
 		if len(open) == 1 { // a setup program may have only the one that it prepares
 			only = r.StoreURLs[open[0].Name]
 		}
@@ -175,10 +174,9 @@ func (r *Router) UsesStores() bool {
 			return true
 		}
 	}
-	return slices.ContainsFunc(
-		r.System.Programs.Entries,
-		func(p yaml.Entry[scenario.Program]) bool { return p.Value.Sidecar },
-	)
+	return slices.ContainsFunc(r.System.Programs.Entries, func(p yaml.Entry[scenario.Program]) bool {
+		return p.Value.Sidecar
+	})
 }
 
 // Problems returns the errors on the worker's store connections, and on its non-HTTP connections to other programs.

@@ -41,11 +41,8 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 		p.MustNotBeScheduled(name)
 		worker, afterSettle := p.Worker(name.Value), bool(*scenario.State[hasSettled](p))
 		if worker != nil && worker.Incarnation > 1 && afterSettle {
-			p.Problemf(
-				name.At,
-				"settle may have started worker %s any number of times: start it under a new name",
-				name.Value,
-			)
+			p.Problemf(name.At,
+				"settle may have started worker %s any number of times: start it under a new name", name.Value)
 		}
 	}
 	p.ValidateEvent(s.Event)

@@ -222,7 +222,8 @@ func readSubject(ctx context.Context, fx *fixture.Fixture, subject *scenario.Sub
 		return readEffects(ctx, fx, wantedEffects(subject))
 	case subject.Requests.Value != "":
 		table := check.Table{Columns: []string{"request", "outcome", "errors"}}
-		for _, s := range fx.History().ClientRequests(func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }) {
+		isClient := func(id history.WorkerID) bool { return id.Worker == subject.Requests.Value }
+		for _, s := range fx.History().ClientRequests(isClient) {
 			if len(subject.With.Entries) == 0 || compare.HasResponse(s, wantedEffects(subject).With) {
 				table.Rows = append(table.Rows, []any{s[0].Label(), s.Outcome(), int64(s.ServerErrors())})
 			}

@@ -58,11 +58,8 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 		return
 	}
 	if program, _ := yaml.Get(p.System.Programs, worker.Program); program.Resends == nil {
-		p.Problemf(
-			name.At,
-			"program %s is not a client: give it `resends` in system.yaml, such as resends: 0",
-			worker.Program,
-		)
+		p.Problemf(name.At,
+			"program %s is not a client: give it `resends` in system.yaml, such as resends: 0", worker.Program)
 	}
 }
 

@@ -155,8 +155,8 @@ func (s *Send) lint(p *scenario.Plan) {
 	if next == len(steps) || s.As.Value != "" {
 		return
 	}
-	if breakpoint, ok := steps[next].Action.(*Breakpoint); ok &&
-		slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
+	breakpoint, ok := steps[next].Action.(*Breakpoint)
+	if ok && slices.Contains(breakpoint.Worker.Values(), s.To.Value) {
 		p.Warnf(s.At, "the next step holds worker %s, which may not have replied by then: %s", s.To.Value, useAsHint)
 	}
 }

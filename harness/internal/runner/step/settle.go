@@ -31,8 +31,8 @@ type Settle struct {
 	Until    time.Duration  `key:"until" doc:"With thorough: continue until the run has lasted this long, whatever the checks say."`
 	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End when the run has lasted this long, apart from its advance steps, as each run of a search does."`
 
-	// HasFailed reports whether an earlier run of a search has already failed this line of the check at a position. The step then
-	// spends no extra real time on it. It may be nil.
+	// HasFailed reports whether an earlier run of a search has already failed this line of the check at a position. The
+	// step then spends no extra real time on it. It may be nil.
 	HasFailed func(at yaml.Position, title string) bool `key:"-"`
 }
 
@@ -119,9 +119,9 @@ var pauses = []struct {
 // lastDay is the length of a thorough run in days.
 const lastDay = 32
 
-// laterStop returns how long after start the workers run again, for n from 0 to lastDay. The first stop is just before a
-// 24-hour idempotency key expires. The others are on consecutive dates, so that a daily timer fires on each. Until they
-// reach midnight, each is an hour later than the one before, because a poller may retry only at a certain hour.
+// laterStop returns how long after start the workers run again, for n from 0 to lastDay. The first stop is just before
+// a 24-hour idempotency key expires. The others are on consecutive dates, so that a daily timer fires on each. Until
+// they reach midnight, each is an hour later than the one before, because a poller may retry only at a certain hour.
 func laterStop(start time.Time, n int) time.Duration {
 	switch n {
 	case 0:
@@ -338,10 +338,9 @@ func (s settling) outlastOutages(ctx context.Context) error {
 	for i, length := 1, 5*time.Second; s.fx.Outages.Left() > 0; i, length = i+1, 2*length {
 		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
 		if err == nil {
-			_, err = s.restart(
-				ctx,
-				func(w history.Worker) bool { return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0 },
-			)
+			_, err = s.restart(ctx, func(w history.Worker) bool {
+				return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0
+			})
 		}
 		if err == nil {
 			err = s.runUntilQuiet(ctx, laterQuiet)

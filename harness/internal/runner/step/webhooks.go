@@ -33,7 +33,9 @@ func (*Webhooks) Doc() string {
 // StoryText says what happens to the events.
 func (s *Webhooks) StoryText() string {
 	return map[string]string{
-		SendAll: "the webhooks come only now", Reverse: "the webhooks come in reverse order", Repeat: "each webhook comes once more",
+		SendAll: "the webhooks come only now",
+		Reverse: "the webhooks come in reverse order",
+		Repeat:  "each webhook comes once more",
 	}[s.Action]
 }
 

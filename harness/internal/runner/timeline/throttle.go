@@ -42,7 +42,8 @@ func (th *Throttle) Observe(e history.Event, countsReads bool) {
 		th.workers = map[history.WorkerID]*burst{}
 	}
 	b := th.workers[e.WorkerID]
-	// A poll that blocks is a pause. But the time that a server takes to refuse is none: MongoDB needs a millisecond or more.
+	// A poll that blocks is a pause. But the time that a server takes to refuse is none: MongoDB needs a millisecond or
+	// more.
 	resumed := e.Time
 	if e.ErrorCode != "" {
 		resumed = e.Request.Time

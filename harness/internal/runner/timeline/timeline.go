@@ -198,10 +198,9 @@ func (t *Timeline) Until(ctx context.Context, condition func(context.Context) (b
 
 // Await waits until one of the channels is closed: see Until.
 func (t *Timeline) Await(ctx context.Context, channels ...<-chan struct{}) error {
-	return t.Until(
-		ctx,
-		func(context.Context) (bool, error) { return slices.ContainsFunc(channels, realtime.IsClosed), nil },
-	)
+	return t.Until(ctx, func(context.Context) (bool, error) {
+		return slices.ContainsFunc(channels, realtime.IsClosed), nil
+	})
 }
 
 // Poll is like Until, for a condition that is slow to check or depends on the time. A nonzero limit overrides MaxWait.

@@ -91,12 +91,8 @@ func fill(ctx context.Context, entry string, found source, progress func(string)
 	}
 	if file.OS != "linux" || file.Architecture != runtime.GOARCH {
 		return Unavailable{
-			fmt.Errorf(
-				"it is for %s/%s: pull or build it with --platform linux/%s",
-				file.OS,
-				file.Architecture,
-				runtime.GOARCH,
-			),
+			fmt.Errorf("it is for %s/%s: pull or build it with --platform linux/%s",
+				file.OS, file.Architecture, runtime.GOARCH),
 		}
 	}
 	root := filepath.Join(partial, "root")

@@ -49,11 +49,8 @@ func find(ctx context.Context, wanted Wanted) (source, error) {
 	const orArchive = "or give the file from `docker save` with --images"
 	if wanted.IsBuilt {
 		return source{}, Unavailable{
-			fmt.Errorf(
-				"neither Docker nor podman has the image %s: run `docker compose build` or `pull`, %s",
-				wanted.Names[0],
-				orArchive,
-			),
+			fmt.Errorf("neither Docker nor podman has the image %s: run `docker compose build` or `pull`, %s",
+				wanted.Names[0], orArchive),
 		}
 	}
 	found, err := inRegistry(ctx, wanted.Names[0])

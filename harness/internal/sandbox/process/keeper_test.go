@@ -37,11 +37,9 @@ func playHarness(directory string) {
 				Marker: process.Marker(filepath.Base(directory), "w", number)})
 		}
 		for count := 0; count < 2 && err == nil; { // print pids as they arrive
-			err = worker.WaitLine(
-				context.Background(),
-				realtime.Until,
-				func(process.Line) bool { return len(worker.Lines()) > count },
-			)
+			err = worker.WaitLine(context.Background(), realtime.Until, func(process.Line) bool {
+				return len(worker.Lines()) > count
+			})
 			if err == nil {
 				fmt.Println(worker.Lines()[count].Text)
 			}

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/realtime"
 )
 
@@ -277,7 +278,7 @@ var (
 // withoutTraces removes blank lines and most lines of stack traces, so that an error message stands out. Of a
 // trace, it keeps the causes and a few frames in the program's own code.
 func withoutTraces(lines []Line) []Line {
-	lines = slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return strings.TrimSpace(l.Text) == "" })
+	lines = items.Filter(lines, func(l Line) bool { return strings.TrimSpace(l.Text) != "" })
 	var kept []Line
 	for len(lines) > 0 {
 		end := max(

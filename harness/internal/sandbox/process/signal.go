@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/realtime"
 )
 
@@ -65,10 +66,10 @@ func (g *Group) AwaitSleep(ctx context.Context) error {
 	err := realtime.Until(ctx, func(context.Context) (bool, error) {
 		pids, err := g.members()
 		scan := func() (sleeps int) {
-			running = slices.DeleteFunc(slices.Clone(pids), func(pid int) bool {
+			running = items.Filter(pids, func(pid int) bool {
 				asleep, count := sleeping(pid)
 				sleeps += count
-				return asleep
+				return !asleep
 			})
 			return sleeps
 		}
@@ -97,11 +98,8 @@ func (g *Group) AwaitSignal(ctx context.Context, until realtime.Waiter) error {
 		return err
 	}
 	if err := until(ctx, func(context.Context) (bool, error) { return g.LeaderHasEnded(), nil }); err != nil {
-		return fmt.Errorf(
-			"%s does not end, though the signal ended one of its intermediate processes: %w",
-			g.spec.Name,
-			err,
-		)
+		return fmt.Errorf("%s does not end, though the signal ended one of its intermediate processes: %w",
+			g.spec.Name, err)
 	}
 	return nil
 }
@@ -178,7 +176,7 @@ func (g *Group) Stop(ctx context.Context) error {
 		if !g.continueVforked(pids, running) {
 			g.signal(pids, unix.SIGSTOP)
 		}
-		running = slices.DeleteFunc(slices.Clone(pids), g.hasStopped)
+		running = items.Without(pids, g.hasStopped)
 		if len(running) > 0 || err != nil {
 			return false, err
 		}

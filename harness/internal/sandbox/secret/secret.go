@@ -20,6 +20,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"lostreply/harness/internal/items"
 )
 
 // Variable is a named value that may be passed to a program. Its placeholder is ${SOURCE.NAME}.
@@ -210,8 +212,8 @@ func newSet(forms []form) *Set {
 
 // Except returns a copy of the set without the values that occur in public, such as a file that the user wrote.
 func (s *Set) Except(public string) *Set {
-	return newSet(slices.DeleteFunc(slices.Clone(s.forms), func(f form) bool {
-		return strings.Contains(public, f.secret)
+	return newSet(items.Filter(s.forms, func(f form) bool {
+		return !strings.Contains(public, f.secret)
 	}))
 }
 

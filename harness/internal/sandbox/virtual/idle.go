@@ -117,7 +117,8 @@ func (tr *tracer) wakeNext(l *idleCheck) {
 		l.woke, l.woken, l.pause = true, first.setBy, shortestPause
 		// Wake a server's threads together: their order is irrelevant, and checking a hundred threads each time is
 		// slow.
-		for next := tr.firstTimer(); first.owner.role == Server && next != nil && next.owner == first.owner && next.deadline <= now; next = tr.firstTimer() {
+		isAlsoDue := func(next *timer) bool { return next != nil && next.owner == first.owner && next.deadline <= now }
+		for next := tr.firstTimer(); first.owner.role == Server && isAlsoDue(next); next = tr.firstTimer() {
 			next.expire(now)
 		}
 	}

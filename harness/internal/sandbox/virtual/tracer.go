@@ -425,8 +425,8 @@ func (t *thread) borrow(fd uint64) int {
 		t.reportUnsupported("has a timeout on a descriptor, and pidfd_getfd is not allowed here")
 	}
 	// If the whole process is exiting, this thread was woken before the first one ended.
-	if first := t.threads[t.pid]; err != nil && first != nil && first.state() == 'Z' &&
-		(t.state() == 't' || t.state() == 'S') {
+	first := t.threads[t.pid]
+	if err != nil && first != nil && first.state() == 'Z' && (t.state() == 't' || t.state() == 'S') {
 		t.reportUnsupported("has a timeout on a descriptor, and its first thread has ended")
 	}
 	if err != nil {

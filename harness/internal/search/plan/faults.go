@@ -114,7 +114,8 @@ func followsChange(pl *Plan, p Point) bool {
 // mayBeWithheld is false if the steps would withhold a webhook for many hours.
 func mayBeWithheld(_ *Plan, p Point) bool { return !p.comesEarly }
 
-// takesMoney selects a call that charges or authorizes a payment. If it is unknown what a call does, an amount suffices.
+// takesMoney selects a call that charges or authorizes a payment. If it is unknown what a call does, an amount
+// suffices.
 func takesMoney(pl *Plan, p Point) bool {
 	call, _ := pl.Loaded().Call(p.Event)
 	if call.IsBuiltIn || call.Does != "" {

@@ -193,7 +193,9 @@ func (pl *Plan) searchedRequests() (requests []*planner.ClientRequest) {
 // searchedOperations returns the writes, calls and reads that get faults, apart from the limits for loops.
 func (pl *Plan) searchedOperations() (all []planner.Change) {
 	baseline := pl.History
-	all = slices.DeleteFunc(planner.ChangesOf(baseline, planner.Heartbeats{}), func(c planner.Change) bool { return c.Kind != history.Query })
+	all = slices.DeleteFunc(planner.ChangesOf(baseline, planner.Heartbeats{}), func(c planner.Change) bool {
+		return c.Kind != history.Query
+	})
 	idle := map[string]int{}
 	for _, op := range pl.polls.Operations {
 		idle[op.Shape()]++

@@ -63,13 +63,15 @@ func (s *script) SecondOf(worker string) scenario.Names {
 
 func (s *script) StartSecond(worker string) {
 	started := workersOf(s.Steps)
-	second := *started[slices.IndexFunc(started, func(start *step.Start) bool { return planner.NameOf(start) == worker })]
+	second := *started[slices.IndexFunc(started, func(start *step.Start) bool {
+		return planner.NameOf(start) == worker
+	})]
 	second.As = s.SecondOf(worker)
 	s.Add("start", &second)
 }
 
-// holdAt appends the workload's steps up to p, and a breakpoint. That interrupts the step during which p comes, so no step
-// has to lead there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
+// holdAt appends the workload's steps up to p, and a breakpoint. That interrupts the step during which p comes, so no
+// step has to lead there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
 func (s *script) holdAt(p Point, phase history.Phase) {
 	s.openUpTo(p.before)
 	if p.WorkerID == history.TestClient {

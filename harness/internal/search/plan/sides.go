@@ -32,8 +32,8 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	return isInRace && !p.BlocksReads
 }
 
-// briefRace is how long the other side of a race may be blocked. It is shorter than the 5 s after which SQLite's drivers
-// stop waiting for a lock, which would hide the race.
+// briefRace is how long the other side of a race may be blocked. It is shorter than the 5 s after which SQLite's
+// drivers stop waiting for a lock, which would hide the race.
 const briefRace = 2 * time.Second
 
 // waitsForOtherSide adjusts p, so that it is held longer if the other side has delayed background work.

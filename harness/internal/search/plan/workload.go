@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -171,7 +172,9 @@ func workersOf(steps []scenario.Step) (workers []*step.Start) {
 			continue
 		}
 		for _, name := range start.As.Or(start.Program) {
-			workers = slices.DeleteFunc(workers, func(other *step.Start) bool { return planner.NameOf(other) == name.Value })
+			workers = slices.DeleteFunc(workers, func(other *step.Start) bool {
+				return planner.NameOf(other) == name.Value
+			})
 			workers = append(workers, &step.Start{Program: start.Program, As: scenario.Names{name}, Args: start.Args})
 		}
 	}
@@ -230,7 +233,7 @@ func (w *Workload) rivalsOf(worker string) scenario.Names {
 	if slices.ContainsFunc(w.steps, tellsApart) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(names), func(name yaml.Text) bool { return name.Value == worker })
+	return items.Filter(names, func(name yaml.Text) bool { return name.Value != worker })
 }
 
 // Baseline returns the steps of the run without a fault.
@@ -240,8 +243,8 @@ func (w *Workload) Baseline() []scenario.Step {
 	return s.toHorizon()
 }
 
-// Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has no
-// row in the fault table, as its run is the baseline for the faults of the second side.
+// Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has
+// no row in the fault table, as its run is the baseline for the faults of the second side.
 func (w *Workload) Reversal() Planned {
 	return Planned{
 		Fault: planner.Fault{
@@ -256,6 +259,6 @@ func (w *Workload) Reversal() Planned {
 
 // WithoutInjection returns the history of a run of Reversal, as if the file had the sides in that order.
 func (w *Workload) WithoutInjection(h history.History) history.History {
-	h.Steps = slices.DeleteFunc(slices.Clone(h.Steps), func(s history.Step) bool { return s.Kind == "inject" })
+	h.Steps = items.Filter(h.Steps, func(s history.Step) bool { return s.Kind != "inject" })
 	return h
 }

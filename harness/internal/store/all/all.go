@@ -57,10 +57,9 @@ func ProtocolOf(program string) proxy.Protocol {
 // Hides reports whether a program must not inherit the user's environment variable name, because it could conflict with
 // the variables in given. For example, setting PGHOST hides PGSERVICE. See store.Kind.Hides.
 func Hides(given map[string]string, name string) bool {
-	return slices.ContainsFunc(
-		Kinds,
-		func(kind *store.Kind) bool { return kind.Hides != nil && kind.Hides(given, name) },
-	)
+	return slices.ContainsFunc(Kinds, func(kind *store.Kind) bool {
+		return kind.Hides != nil && kind.Hides(given, name)
+	})
 }
 
 // ALPN returns the names by which clients ask for the stores' protocols in a TLS handshake.

@@ -265,8 +265,8 @@ var promises = map[string]func(bench){
 		if events := worker.Gate.Recorded(); events != 2 {
 			b.Errorf("%d events, want a request and a reply", events)
 		}
-		if a := worker.Activity(); a.Connections == 0 || a.Connections > 1 && !b.connectsOften || len(a.Sessions) > 0 ||
-			a.Lingers {
+		a := worker.Activity()
+		if a.Connections == 0 || a.Connections > 1 && !b.connectsOften || len(a.Sessions) > 0 || a.Lingers {
 			b.Errorf("after its end, the worker's activity is %+v", a)
 		}
 		if problems := worker.Problems(); !reflect.DeepEqual(problems, store.Problems{}) {

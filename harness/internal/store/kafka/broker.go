@@ -132,10 +132,9 @@ func (b *broker) syncEffects(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(
-		metadata.Topics,
-		func(x, y kmsg.MetadataResponseTopic) int { return strings.Compare(*x.Topic, *y.Topic) },
-	)
+	slices.SortFunc(metadata.Topics, func(x, y kmsg.MetadataResponseTopic) int {
+		return strings.Compare(*x.Topic, *y.Topic)
+	})
 	for _, topic := range metadata.Topics {
 		if topic.IsInternal {
 			continue
@@ -152,10 +151,9 @@ func (b *broker) syncEffects(ctx context.Context) error {
 			}
 			for _, r := range b.records[p] {
 				isGone := len(groups) > 0 &&
-					!slices.ContainsFunc(
-						groups,
-						func(offsets map[partition]int64) bool { return offsets[p] <= r.offset },
-					)
+					!slices.ContainsFunc(groups, func(offsets map[partition]int64) bool {
+						return offsets[p] <= r.offset
+					})
 				if isGone && r.effect != 0 {
 					b.log.Remove(r.effect)
 					r.effect = 0
@@ -238,10 +236,8 @@ func (b *broker) evict(ctx context.Context, group string) (bool, error) {
 			Members: []kmsg.LeaveGroupRequestMember{{MemberID: member.MemberID, InstanceID: member.InstanceID}}})
 	}
 	for _, member := range newer.Groups[0].Members { // of KIP-848
-		requests = append(
-			requests,
-			&kmsg.ConsumerGroupHeartbeatRequest{Group: group, MemberID: member.MemberID, MemberEpoch: -1},
-		)
+		requests = append(requests,
+			&kmsg.ConsumerGroupHeartbeatRequest{Group: group, MemberID: member.MemberID, MemberEpoch: -1})
 	}
 	for _, request := range requests {
 		_, leaveErr := call[kmsg.Response](ctx, b.server, request)

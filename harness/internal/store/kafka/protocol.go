@@ -97,7 +97,8 @@ func (p *protocol) Request(data []byte) (proxy.Request, int, error) {
 			Story:   "aborts its transaction in Kafka",
 		}
 		if request.Commit {
-			described.Verb, described.Access, described.Story = "commit-transaction", history.Changes, "commits its transaction in Kafka"
+			described.Verb, described.Access = "commit-transaction", history.Changes
+			described.Story = "commits its transaction in Kafka"
 		}
 	}
 	if a.answer != nil && described.NoEvent {
@@ -340,10 +341,8 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 		for _, topic := range p.last.Request.(*kmsg.ProduceRequest).Topics {
 			failed := kmsg.ProduceResponseTopic{Topic: topic.Topic}
 			for _, each := range topic.Partitions {
-				failed.Partitions = append(
-					failed.Partitions,
-					kmsg.ProduceResponseTopicPartition{Partition: each.Partition, ErrorCode: code, BaseOffset: -1},
-				)
+				failed.Partitions = append(failed.Partitions,
+					kmsg.ProduceResponseTopicPartition{Partition: each.Partition, ErrorCode: code, BaseOffset: -1})
 			}
 			r.Topics = append(r.Topics, failed)
 		}
@@ -351,10 +350,8 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 		for _, topic := range p.last.Request.(*kmsg.OffsetCommitRequest).Topics {
 			failed := kmsg.OffsetCommitResponseTopic{Topic: topic.Topic}
 			for _, each := range topic.Partitions {
-				failed.Partitions = append(
-					failed.Partitions,
-					kmsg.OffsetCommitResponseTopicPartition{Partition: each.Partition, ErrorCode: code},
-				)
+				failed.Partitions = append(failed.Partitions,
+					kmsg.OffsetCommitResponseTopicPartition{Partition: each.Partition, ErrorCode: code})
 			}
 			r.Topics = append(r.Topics, failed)
 		}

@@ -84,11 +84,9 @@ func (s *server) Restart(ctx context.Context) error {
 	}
 	ctx, cancel := realtime.WithDeadline(ctx, 5*time.Minute)
 	defer cancel()
-	err = s.WaitLine(
-		ctx,
-		realtime.Until,
-		func(line process.Line) bool { return strings.Contains(line.Text, readyLine) },
-	)
+	err = s.WaitLine(ctx, realtime.Until, func(line process.Line) bool {
+		return strings.Contains(line.Text, readyLine)
+	})
 	if ended := s.Err(); ended != nil {
 		return ended
 	}

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // oplog tails the server's oplog. Updates are logged as diffs, so it also keeps a copy of every document.
@@ -47,7 +48,7 @@ func (s *server) Effects(ctx context.Context, after int) ([]history.Effect, erro
 		s.apply(entry, model)
 	}
 	isEarlier := func(e history.Effect) bool { return e.Transaction <= after }
-	return slices.DeleteFunc(slices.Clone(s.effects), isEarlier), err
+	return items.Without(s.effects, isEarlier), err
 }
 
 // apply records the document changes of an oplog entry as history.Effect values. model supplies their common fields,
@@ -57,10 +58,9 @@ func (o *oplog) apply(entry bson.Raw, model history.Effect) {
 	database, _, _ := strings.Cut(namespace, ".")
 	content, _ := entry.Lookup("o").DocumentOK()
 	each := func(isMeant func(namespace string) bool, do func(documentID)) {
-		ids := slices.DeleteFunc(
-			slices.Collect(maps.Keys(o.documents)),
-			func(id documentID) bool { return !isMeant(id.namespace) },
-		)
+		ids := slices.DeleteFunc(slices.Collect(maps.Keys(o.documents)), func(id documentID) bool {
+			return !isMeant(id.namespace)
+		})
 		slices.SortFunc(ids, func(a, b documentID) int { return strings.Compare(a.namespace+a.id, b.namespace+b.id) })
 		for _, id := range ids {
 			do(id)

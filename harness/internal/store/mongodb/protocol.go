@@ -77,10 +77,9 @@ var (
 
 func isRead(command bson.Raw) bool {
 	return slices.Contains(reads, verbOf(command)) &&
-		!slices.ContainsFunc(
-			documentsAt(command, "pipeline"),
-			func(stage bson.Raw) bool { return has(stage, "$out") || has(stage, "$merge") },
-		)
+		!slices.ContainsFunc(documentsAt(command, "pipeline"), func(stage bson.Raw) bool {
+			return has(stage, "$out") || has(stage, "$merge")
+		})
 }
 
 func isInTransaction(command bson.Raw) bool { return has(command, "autocommit") }
@@ -178,7 +177,10 @@ type text struct{ message }
 
 func (t text) String() string {
 	fields := plainDocument(t.body)
-	for _, key := range []string{"$clusterTime", "$db", "$readPreference", "electionId", "lsid", "opTime", "operationTime", "readConcern", "txnNumber"} {
+	for _, key := range []string{
+		"$clusterTime", "$db", "$readPreference", "electionId", "lsid",
+		"opTime", "operationTime", "readConcern", "txnNumber",
+	} {
 		delete(fields, key)
 	}
 	all := []any{fields}

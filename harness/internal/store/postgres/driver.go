@@ -135,8 +135,8 @@ func (d *driver) template(ctx context.Context, spec store.Spec) (*version, strin
 	if v.err != nil {
 		return nil, "", v.err
 	}
-	if actual := v.origin.Describe(); system.Postgres != 0 &&
-		!strings.HasPrefix(actual, fmt.Sprintf("PostgreSQL %d", system.Postgres)) {
+	actual := v.origin.Describe()
+	if system.Postgres != 0 && !strings.HasPrefix(actual, fmt.Sprintf("PostgreSQL %d", system.Postgres)) {
 		d.host.Log(fmt.Sprintf("%s asks for PostgreSQL %d, but this run uses %s", system.File, system.Postgres, actual))
 	}
 	key := keyOf(spec)

@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/store"
 )
 
@@ -112,7 +113,7 @@ func (b *broker) syncEffects() error {
 		return errDown
 	}
 	for _, q := range b.lasting() {
-		waiting := slices.DeleteFunc(slices.Clone(q.entries), func(e *entry) bool { return e.holder != nil })
+		waiting := items.Filter(q.entries, func(e *entry) bool { return e.holder == nil })
 		count, err := b.server.admin.count(q.name)
 		var found []message
 		if err == nil && count == len(waiting) {

@@ -10,8 +10,9 @@ import (
 type method uint32
 
 const (
-	connectionStartOK, connectionTuneOK, connectionOpen, connectionOpenOK method = 10<<16 | 11, 10<<16 | 31, 10<<16 | 40, 10<<16 | 41
-	connectionClose, connectionCloseOK                                    method = 10<<16 | 50, 10<<16 | 51
+	connectionStartOK, connectionTuneOK method = 10<<16 | 11, 10<<16 | 31
+	connectionOpen, connectionOpenOK    method = 10<<16 | 40, 10<<16 | 41
+	connectionClose, connectionCloseOK  method = 10<<16 | 50, 10<<16 | 51
 
 	channelOpen, channelFlow, channelFlowOK method = 20<<16 | 10, 20<<16 | 20, 20<<16 | 21
 	channelClose, channelCloseOK            method = 20<<16 | 40, 20<<16 | 41
@@ -23,7 +24,8 @@ const (
 	basicDeliver, basicGet, basicGetOK, basicGetEmpty       method = 60<<16 | 60, 60<<16 | 70, 60<<16 | 71, 60<<16 | 72
 	basicAck, basicReject, basicRecover, basicNack          method = 60<<16 | 80, 60<<16 | 90, 60<<16 | 110, 60<<16 | 120
 
-	confirmSelect, txSelect, txCommit, txCommitOK, txRollback method = 85<<16 | 10, 90<<16 | 10, 90<<16 | 20, 90<<16 | 21, 90<<16 | 30
+	confirmSelect                              method = 85<<16 | 10
+	txSelect, txCommit, txCommitOK, txRollback method = 90<<16 | 10, 90<<16 | 20, 90<<16 | 21, 90<<16 | 30
 )
 
 // Flags of queue.declare and exchange.declare.

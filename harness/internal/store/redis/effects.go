@@ -17,6 +17,7 @@ import (
 	"unicode/utf8"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // replay reconstructs the changes to Redis keys from the append-only file, which Redis writes before replying. The file
@@ -39,7 +40,7 @@ func (s *Store) Effects(ctx context.Context, after int) ([]history.Effect, error
 		r.err = r.catchUp(ctx, s)
 	}
 	isEarlier := func(e history.Effect) bool { return e.Transaction <= after }
-	return slices.DeleteFunc(slices.Clone(r.effects), isEarlier), r.err
+	return items.Without(r.effects, isEarlier), r.err
 }
 
 // catchUp replays the transactions added to the append-only file since the previous call.

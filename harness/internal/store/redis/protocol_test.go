@@ -77,12 +77,7 @@ var dialogue = []struct{ name, sent, said, want string }{
 	{
 		"BullMQ's scripts, by their hash too",
 		command("EVAL", "--[[\n  Move next job to be processed to active, lock it", "1", "k") +
-			command(
-				"EVALSHA",
-				"8faccb8fa2abd46c8be2c8a37a5c2fe7a7f4f6d2",
-				"1",
-				"k",
-			),
+			command("EVALSHA", "8faccb8fa2abd46c8be2c8a37a5c2fe7a7f4f6d2", "1", "k"),
 		"*4\r\n:0\r\n:0\r\n:0\r\n:0\r\n-NOSCRIPT no\r\n",
 		"moveToActive k, empty; evalsha k, empty",
 	},

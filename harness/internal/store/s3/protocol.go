@@ -132,6 +132,8 @@ func (p *protocol) Reply(data []byte, _ *proxy.Request) (reply proxy.Reply, size
 
 // Failure returns an error such as SlowDown, with the status that Amazon gives it.
 func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitute []byte) {
-	status := map[string]int{"AccessDenied": 403, "NoSuchKey": 404, "InternalError": 500, "ServiceUnavailable": 503, "SlowDown": 503}[code]
+	status := map[string]int{
+		"AccessDenied": 403, "NoSuchKey": 404, "InternalError": 500, "ServiceUnavailable": 503, "SlowDown": 503,
+	}[code]
 	return p.last.refusal(cmp.Or(status, http.StatusBadRequest), code), []byte(continueMethod + " / HTTP/1.1\r\n\r\n")
 }

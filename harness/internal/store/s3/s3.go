@@ -189,10 +189,7 @@ func (s *server) note(bucket string, keys ...string) {
 		delete(s.objects, name)
 		if content, err := s.read(bucket, key); err == nil {
 			after = map[string]any{
-				"key": strings.ToValidUTF8(
-					key,
-					"\uFFFD",
-				),
+				"key":    strings.ToValidUTF8(key, "\uFFFD"),
 				"size":   json.Number(fmt.Sprint(len(content))),
 				"sha256": fmt.Sprintf("%x", sha256.Sum256(content)),
 			}
@@ -225,7 +222,8 @@ func (s *server) Query(_ context.Context, query ...string) (check.Table, error) 
 		return table, errDown
 	}
 	bucket, prefix, _ := strings.Cut(query[0], "/")
-	for _, name := range slices.SortedFunc(maps.Keys(s.objects), func(a, b [2]string) int { return strings.Compare(a[1], b[1]) }) {
+	byKey := func(a, b [2]string) int { return strings.Compare(a[1], b[1]) }
+	for _, name := range slices.SortedFunc(maps.Keys(s.objects), byKey) {
 		if name[0] == bucket && strings.HasPrefix(name[1], prefix) {
 			content, _ := s.read(bucket, name[1]) // it exists
 			table.Rows = append(table.Rows, []any{name[1], textOf(content)})

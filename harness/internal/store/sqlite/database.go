@@ -227,15 +227,13 @@ func (d *database) SkipIDs(ctx context.Context, count int) error {
 	var schema, counters string
 	for _, row := range tables.Rows {
 		name, definition := fmt.Sprint(row[0]), fmt.Sprint(row[1])
-		schema += fmt.Sprintf(
-			"update sqlite_schema set sql = %s where name = %s;",
-			literal(withCounter(definition)),
-			literal(name),
-		)
+		schema += fmt.Sprintf("update sqlite_schema set sql = %s where name = %s;",
+			literal(withCounter(definition)), literal(name))
 		counters += fmt.Sprintf(`insert into sqlite_sequence select %s, (select coalesce(max(rowid), 0) from %s)
 			where %[1]s not in (select name from sqlite_sequence);`, literal(name), quoted(name))
 	}
-	// The temporary table makes SQLite create sqlite_sequence. Dropping it makes other connections read the schema again.
+	// The temporary table makes SQLite create sqlite_sequence. Dropping it makes other connections read the schema
+	// again.
 	_, err = d.Exec(ctx, "", "create table lostreply_counter (id integer primary key autoincrement);"+counters+
 		"update sqlite_sequence set seq = seq + rowid * "+strconv.Itoa(count)+";"+
 		"pragma writable_schema = on;"+schema+"pragma writable_schema = reset; drop table lostreply_counter")
@@ -245,8 +243,8 @@ func (d *database) SkipIDs(ctx context.Context, count int) error {
 // primaryKey matches a primary key of one column, as a table constraint or as a column constraint.
 var primaryKey = regexp.MustCompile(`(?i)primary\s+key(\s*\([^)]*|(\s+(asc|desc))?(\s+on\s+conflict\s+\w+)?)`)
 
-// withCounter adds AUTOINCREMENT to a table's definition. Without it, a new rowid is the highest one plus 1, and can't be
-// advanced. The file's format is the same: https://sqlite.org/autoinc.html.
+// withCounter adds AUTOINCREMENT to a table's definition. Without it, a new rowid is the highest one plus 1, and can't
+// be advanced. The file's format is the same: https://sqlite.org/autoinc.html.
 func withCounter(definition string) string {
 	keys := primaryKey.FindAllString(definition, -1)
 	if len(keys) != 1 || strings.Contains(strings.ToLower(definition), "autoincrement") ||

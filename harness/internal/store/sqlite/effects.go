@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/realtime"
 )
@@ -22,7 +23,7 @@ func (d *database) Effects(ctx context.Context, after int) ([]history.Effect, er
 	defer d.mutex.Unlock()
 	err := d.catchUp(ctx)
 	isEarlier := func(e history.Effect) bool { return e.Transaction <= after }
-	return slices.DeleteFunc(slices.Clone(d.effects), isEarlier), err
+	return items.Without(d.effects, isEarlier), err
 }
 
 // Writes scans the file, and returns the writes since the previous call: see store.Embedded.
@@ -197,13 +198,7 @@ func (d *database) compare(tables []table) {
 				Writes:        []string{e.Object},
 				Observed:      true,
 				Request: history.Message{Raw: history.RawText(history.Truncate(
-					fmt.Sprintf(
-						"%s %s (%s) %s",
-						verb,
-						e.Object,
-						e.ID,
-						strings.Join(values, ", "),
-					),
+					fmt.Sprintf("%s %s (%s) %s", verb, e.Object, e.ID, strings.Join(values, ", ")),
 					history.MaxShownBytes,
 				))},
 			})

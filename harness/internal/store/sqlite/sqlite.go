@@ -67,13 +67,8 @@ func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
 	}
 	for _, program := range spec.Setup {
 		if err := spec.RunSetup(ctx, program.Value, &database{}); err != nil {
-			err = fmt.Errorf(
-				"database %s of system %s: program %s: %w",
-				spec.Name,
-				system.Name.Value,
-				program.Value,
-				err,
-			)
+			err = fmt.Errorf("database %s of system %s: program %s: %w",
+				spec.Name, system.Name.Value, program.Value, err)
 			if ctx.Err() == nil {
 				d.setups[failed] = err
 			}

@@ -51,10 +51,8 @@ func (s *server) do(req *request) (fields, *refusal) {
 	for _, each := range req.Entries {
 		result, refused := action(s, s.queueOf(req), each)
 		if refused != nil {
-			failed = append(
-				failed,
-				fields{"Id": each.ID, "SenderFault": true, "Code": refused.code, "Message": refused.text},
-			)
+			failed = append(failed,
+				fields{"Id": each.ID, "SenderFault": true, "Code": refused.code, "Message": refused.text})
 			continue
 		}
 		result["Id"], successful = each.ID, append(successful, result)
@@ -83,9 +81,7 @@ func (s *server) manage(req *request) (fields, *refusal) {
 		q := s.queueOf(req)
 		waiting, inFlight, delayed := q.count(s.now())
 		all := map[string]string{
-			"ApproximateNumberOfMessages": strconv.Itoa(
-				waiting,
-			),
+			"ApproximateNumberOfMessages":           strconv.Itoa(waiting),
 			"ApproximateNumberOfMessagesDelayed":    strconv.Itoa(delayed),
 			"ApproximateNumberOfMessagesNotVisible": strconv.Itoa(inFlight),
 		}

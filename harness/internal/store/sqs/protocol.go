@@ -108,10 +108,8 @@ func (p *protocol) Failure(code string, _ *proxy.Request) (errorReply, substitut
 		var refused *refusal
 		p.server.change(func() { result, refused = p.server.do(&others) })
 		if failed, ok := result["Failed"].([]fields); ok {
-			result["Failed"] = append(
-				failed,
-				fields{"Id": p.last.Entries[last].ID, "SenderFault": false, "Code": "InternalError"},
-			)
+			result["Failed"] = append(failed,
+				fields{"Id": p.last.Entries[last].ID, "SenderFault": false, "Code": "InternalError"})
 		}
 		return p.last.reply(result, refused, http.StatusBadRequest), substitute
 	}

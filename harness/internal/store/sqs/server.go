@@ -120,10 +120,9 @@ func (s *server) answerPolls() {
 		}
 	}
 	if s.stopAlarm = nil; len(changes) > 0 {
-		s.stopAlarm = s.spec.Time.After(
-			slices.MinFunc(changes, time.Time.Compare).Sub(now),
-			func() { s.change(func() {}) },
-		)
+		s.stopAlarm = s.spec.Time.After(slices.MinFunc(changes, time.Time.Compare).Sub(now), func() {
+			s.change(func() {})
+		})
 	}
 }
 

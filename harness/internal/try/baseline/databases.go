@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/store"
@@ -79,8 +80,8 @@ func (c *calibrator) findPolled(ctx context.Context, jobs []plan.Job) ([]plan.Jo
 			return row.Place == e.Place && row.Object == e.Object && row.ID == e.ID
 		})
 	}
-	jobs = slices.DeleteFunc(slices.Clone(jobs), func(j plan.Job) bool {
-		return !slices.ContainsFunc(after.Effects, func(e history.Effect) bool {
+	jobs = items.Filter(jobs, func(j plan.Job) bool {
+		return slices.ContainsFunc(after.Effects, func(e history.Effect) bool {
 			return e.Place == j.Database && e.Object == j.Guessed && isOfAddedRow(e)
 		})
 	})

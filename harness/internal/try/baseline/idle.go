@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/try/plan"
@@ -38,8 +39,8 @@ func (i idleBehavior) exits() bool { return plan.AllExit(i.start) }
 
 // unusedServers returns the programs that listen on a port but receive no request in h.
 func (i idleBehavior) unusedServers(h history.History) []string {
-	return slices.DeleteFunc(slices.Clone(i.listening), func(program string) bool {
-		return h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == program })
+	return items.Filter(i.listening, func(program string) bool {
+		return !h.Any(func(op *history.Operation) bool { return op.Kind == history.PeerCall && op.To == program })
 	})
 }
 

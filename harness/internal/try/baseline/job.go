@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -91,8 +92,8 @@ func Plans(jobs []Job) (plans []*plan.Plan) {
 	}
 	for i, pl := range calibrated {
 		pl.SetEarlierJobs(calibrated[:i])
-		pl.Interleave(slices.DeleteFunc(slices.Clone(calibrated), func(other *plan.Plan) bool {
-			return slices.Index(calibrated, other) <= i && other.Job.Predecessor() != pl.Job.Name
+		pl.Interleave(items.Filter(calibrated, func(other *plan.Plan) bool {
+			return slices.Index(calibrated, other) > i || other.Job.Predecessor() == pl.Job.Name
 		}))
 	}
 	return plans

@@ -9,6 +9,7 @@ import (
 
 	"lostreply/fakes/provider"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
@@ -244,8 +245,8 @@ func (c *calibrator) noteUntestedPayment(h history.History, name string, service
 // undelivered returns the delivery attempts of the webhook events that never got a 2xx response.
 func undelivered(h history.History) []*history.Operation {
 	deliveries := planner.Deliveries(h)
-	return slices.DeleteFunc(slices.Clone(deliveries), func(op *history.Operation) bool {
-		return slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
+	return items.Filter(deliveries, func(op *history.Operation) bool {
+		return !slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
 			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
 		})
 	})

@@ -69,9 +69,9 @@ func (c *calibrator) checkBaseline(r *runs.Observation, idleRun idleBehavior) er
 	return nil
 }
 
-// doubtUnknownObjects makes the verdict inconclusive if the job fetches an object that no call has created, and then changes
-// nothing at that service. Its faults would then test only the handling of that error. A program that creates the
-// object after such a lookup is fine.
+// doubtUnknownObjects makes the verdict inconclusive if the job fetches an object that no call has created, and then
+// changes nothing at that service. Its faults would then test only the handling of that error. A program that creates
+// the object after such a lookup is fine.
 func (c *calibrator) doubtUnknownObjects(h history.History) {
 	for _, read := range h.Operations {
 		if read.Call == nil || !read.Call.Recalled || read.Call.Status != http.StatusNotFound {
@@ -103,11 +103,8 @@ func (c *calibrator) explainRefusal(address scenario.Place, h history.History, i
 			c.outputExcerpt(h, anyWorker),
 		)
 	case c.namesLocalPort(address):
-		return project.NeedsInputf(
-			"the job calls %s, but your programs listen on port %s: change the port in --job",
-			address,
-			strings.Join(idleRun.ports, " and "),
-		)
+		return project.NeedsInputf("the job calls %s, but your programs listen on port %s: change the port in --job",
+			address, strings.Join(idleRun.ports, " and "))
 	}
 	return project.NeedsInputf("the job causes a connection to %[1]s, for which lostreply has no fake.%[2]s\n"+
 		"If the job does not need it, add:  --ignore %[1]s", address, c.outputExcerpt(h, anyWorker))
@@ -142,8 +139,8 @@ func (c *calibrator) checkRun(r *runs.Observation) error {
 	return nil
 }
 
-// setupAdvice suggests --setup if there is none, and a table is missing according to a program's output or error page, a
-// failed query or the text of a problem. Otherwise it returns "".
+// setupAdvice suggests --setup if there is none, and a table is missing according to a program's output or error page,
+// a failed query or the text of a problem. Otherwise it returns "".
 func (c *calibrator) setupAdvice(h history.History, problem string) string {
 	texts := []string{problem}
 	for _, w := range h.Workers {
@@ -171,10 +168,8 @@ func (c *calibrator) setupAdvice(h history.History, problem string) string {
 func (c *calibrator) jobAdvice(h history.History) (advice string) {
 	advice = c.answerAdvice(h)
 	if c.job.Guessed != "" {
-		advice += fmt.Sprintf(
-			"\nlostreply generated this job. Give a real one:\n  --job %s",
-			inDoubleQuotes(c.job.SQL[0]),
-		)
+		advice += fmt.Sprintf("\nlostreply generated this job. Give a real one:\n  --job %s",
+			inDoubleQuotes(c.job.SQL[0]))
 	}
 	return advice
 }
@@ -215,11 +210,7 @@ func (c *calibrator) checkRequests(baseline *runs.Observation, idleRun idleBehav
 	}
 	if c.hasFailedJob(h) {
 		printed := c.outputExcerpt(h, func(w history.Worker) bool { return c.isJob(w) || len(w.ErrorLines()) > 0 })
-		return project.NeedsInputf(
-			"the job's command fails, although there was no fault.%s%s",
-			printed,
-			advice,
-		)
+		return project.NeedsInputf("the job's command fails, although there was no fault.%s%s", printed, advice)
 	}
 	logsError := slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		return isWorker(w) && slices.ContainsFunc(w.ErrorLines(), func(line string) bool { return !idleRun.logs(line) })

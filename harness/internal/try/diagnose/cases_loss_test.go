@@ -50,11 +50,7 @@ var lossCases = []testCase{
 				setKey("reserved", "job"),
 				email,
 				setKey("reserved", nil),
-			}, either(
-				positive,
-				1,
-				2,
-			)
+			}, either(positive, 1, 2)
 			f.baseline(point, job...)
 			f.crashAfter(job[:point]...)
 		},

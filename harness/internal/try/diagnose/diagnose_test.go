@@ -12,8 +12,8 @@ import (
 	"lostreply/harness/internal/try/render"
 )
 
-// testCase tests one pattern with two runs that differ in one respect. The positive run must be diagnosed as mistake. In
-// the near miss, which unless describes, the diagnosis must be then, or none.
+// testCase tests one pattern with two runs that differ in one respect. The positive run must be diagnosed as mistake.
+// In the near miss, which unless describes, the diagnosis must be then, or none.
 type testCase struct {
 	mistake, unless, then string
 	build                 func(f *fixture, positive bool)
@@ -36,14 +36,8 @@ func forEachRun(t *testing.T, with noise) {
 				why, _ := render.Why(d, "order")
 				fix := render.Fix(d, "order")
 				if want := either(positive, c.mistake, c.then); d.Mistake != want || strings.Contains(why+fix, "$") {
-					t.Errorf(
-						"%s: got %q, want %q\nWhy: %s\nFix: %s",
-						either(positive, "positive case", "near miss"),
-						d.Mistake,
-						want,
-						why,
-						fix,
-					)
+					t.Errorf("%s: got %q, want %q\nWhy: %s\nFix: %s",
+						either(positive, "positive case", "near miss"), d.Mistake, want, why, fix)
 				}
 				for _, op := range []*history.Operation{d.Subject, d.Other} {
 					if op != nil && !slices.Contains(f.run.History.Operations, op) {

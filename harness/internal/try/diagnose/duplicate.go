@@ -271,10 +271,7 @@ func (r *analysis) doneMarker() *change {
 			return isBeforeRepeat && op.Verb != "insert" && slices.ContainsFunc(c.firstWrite().Writes, looksAt)
 		})
 	}
-	return cmp.Or(
-		last(later, isLookedAt),
-		last(later, func(c *change) bool { return c.firstWrite().Verb != "insert" }),
-	)
+	return cmp.Or(last(later, isLookedAt), last(later, func(c *change) bool { return c.firstWrite().Verb != "insert" }))
 }
 
 // retriesCommit reports whether the program lost the reply to a write, and retried without first reading whether the

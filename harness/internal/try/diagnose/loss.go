@@ -141,13 +141,14 @@ func (c *change) sharesWrite(other *change) bool {
 	})
 }
 
-// isMadeBy reports whether other makes the step c of the baseline, such as marking the job as sent. It compares states, not the SQL
-// or other columns: after an ignored error, the id from the response is missing.
+// isMadeBy reports whether other makes the step c of the baseline, such as marking the job as sent. It compares states,
+// not the SQL or other columns: after an ignored error, the id from the response is missing.
 func (c *change) isMadeBy(other *change) bool {
 	agrees := c.sharesWrite(other)
 	for _, own := range other.effects {
 		for _, usual := range items.Filter(c.effects, func(e history.Effect) bool { return isSameRow(e, own) }) {
-			for _, column := range items.Filter(changedColumns(usual), func(column string) bool { return isState(usual, column) }) {
+			states := items.Filter(changedColumns(usual), func(column string) bool { return isState(usual, column) })
+			for _, column := range states {
 				if valueIn(own.After, column) != valueIn(usual.After, column) {
 					return false
 				}
@@ -271,7 +272,8 @@ func (r *analysis) reactionToError(remaining []*change) (reaction, *history.Oper
 		return handles, next.Operation // a queue library's script looks the same whether it completes or fails the job
 	case request == nil && next != nil:
 		return continues, next.firstWrite()
-	case unusual != nil && slices.ContainsFunc(items.Filter(remaining, r.isProgress), unusual.updatesRowOf): // it has noticed the error
+	case unusual != nil && slices.ContainsFunc(items.Filter(remaining, r.isProgress), unusual.updatesRowOf):
+		// It has noticed the error.
 		return handles, unusual.firstWrite()
 	}
 	return stops, nil

@@ -2,8 +2,8 @@
 // run has an anomaly; [Diagnose] then examines the run's operations, without knowing which kind of fault was planned.
 // The result is a [Diagnosis], a plain value that package render turns into text.
 //
-// Each [Mistake] has its own file with one pattern, one Why, one Fix, and its `lostreply explain` page. The patterns share
-// the analysis in run.go, duplicate.go (duplicated work), loss.go (missing work) and race.go (concurrent work).
+// Each [Mistake] has its own file with one pattern, one Why, one Fix, and its `lostreply explain` page. The patterns
+// share the analysis in run.go, duplicate.go (duplicated work), loss.go (missing work) and race.go (concurrent work).
 package diagnose
 
 import (
@@ -72,8 +72,9 @@ var All = []Mistake{
 	uncheckedSubscription, orphanedSubscription,
 }
 
-// precedence decides which mistake is reported if several patterns match one anomaly. For example, two workers both find
-// an order unpaid, and charge it without an idempotency key. That is also check-then-act, but a key fixes more cases.
+// precedence decides which mistake is reported if several patterns match one anomaly. For example, two workers both
+// find an order unpaid, and charge it without an idempotency key. That is also check-then-act, but a key fixes more
+// cases.
 var precedence = []struct{ winners, losers []Mistake }{
 	{ // a stable key makes a duplicate call harmless, whatever caused it
 		winners: []Mistake{noIdempotencyKey, newKeyPerAttempt},

@@ -16,10 +16,9 @@ var orphanedSubscription = Mistake{
 	LosesOrDuplicates: true,
 	// The program drops a subscription or creates a second one, and Stripe then bills the first.
 	pattern: func(r *analysis) *Diagnosis {
-		bill := last(
-			r.History.Operations,
-			func(op *history.Operation) bool { return op.Call != nil && op.Call.ByService },
-		)
+		bill := last(r.History.Operations, func(op *history.Operation) bool {
+			return op.Call != nil && op.Call.ByService
+		})
 		if r.RunKind != oracle.Billed || bill == nil {
 			return nil
 		}

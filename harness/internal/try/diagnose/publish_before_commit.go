@@ -85,8 +85,8 @@ func (r *analysis) earlyAnnouncement() *Diagnosis {
 	return nil
 }
 
-// receiverOf returns the worker that has consumed what c announces, and the sequence number from which it knew of it. The
-// announcement is a message, a call that triggers a webhook, or a new row that is changed during the hold.
+// receiverOf returns the worker that has consumed what c announces, and the sequence number from which it knew of it.
+// The announcement is a message, a call that triggers a webhook, or a new row that is changed during the hold.
 func (r *analysis) receiverOf(c *change) (worker string, since int) {
 	mayTriggerWebhook := c.Call != nil && r.RunKind == oracle.AnyOrder
 	for _, op := range r.History.Operations {

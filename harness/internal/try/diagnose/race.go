@@ -109,12 +109,8 @@ func (r *analysis) staleRead() (best *race) {
 	for _, c := range items.Filter(r.changes, func(c *change) bool { return !r.precedesFault(c) }) {
 		for _, write := range c.statements {
 			for _, read := range r.readsOf(write) {
-				if each := r.raceOf(
-					read,
-					write,
-					c,
-				); each != nil &&
-					(best == nil || slices.Compare(rank(each), rank(best)) > 0) {
+				each := r.raceOf(read, write, c)
+				if each != nil && (best == nil || slices.Compare(rank(each), rank(best)) > 0) {
 					best = each
 				}
 			}

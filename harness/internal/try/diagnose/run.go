@@ -108,7 +108,7 @@ func (r *analysis) withoutLogs(all []*change) (changes, logs []*change) {
 			!r.History.Any(usesIt)
 	}
 	for _, c := range all {
-		work := slices.DeleteFunc(slices.Clone(c.statements), isLog)
+		work := items.Without(c.statements, isLog)
 		if len(work) < len(c.statements) && !slices.ContainsFunc(work, isNoCommit) {
 			logs = append(logs, c)
 			continue

@@ -72,10 +72,8 @@ func (j Job) callChecks() (lines []string) {
 		}
 		lines = append(lines, j.check(name, fmt.Sprintf("journal: %s, count: {effects: %s}", name, count), comment))
 		if refs := countRefs(j.Run, name); mayRepeat && refs > 1 {
-			lines = append(
-				lines,
-				j.check(name, fmt.Sprintf(reachesAll, name, refs), "a duplicate must not hide a loss"),
-			)
+			lines = append(lines,
+				j.check(name, fmt.Sprintf(reachesAll, name, refs), "a duplicate must not hide a loss"))
 		}
 	}
 	return lines
@@ -147,14 +145,14 @@ type record struct {
 	isSubmitted bool // the job's own SQL or command has added it
 }
 
-// recordsOf folds the effects on one table or key. It leaves out what the run has deleted, and keys with several values.
+// recordsOf folds the effects on one table or key. It leaves out what the run has deleted, and keys with several
+// values.
 func (j Job) recordsOf(effects []history.Effect) (records []*record) {
 	for _, e := range effects {
 		before, after := columnsOf(e, e.Before), columnsOf(e, e.After)
-		at := slices.IndexFunc(
-			records,
-			func(r *record) bool { return before != nil && reflect.DeepEqual(r.last, before) },
-		)
+		at := slices.IndexFunc(records, func(r *record) bool {
+			return before != nil && reflect.DeepEqual(r.last, before)
+		})
 		switch {
 		case at >= 0:
 			records[at].last = after
@@ -245,10 +243,8 @@ func (j Job) dataChecks() (lines []string) {
 		subject := "effects: " + quote(j.Parameterize(name))
 		for _, state := range slices.Sorted(maps.Keys(counts)) {
 			if state != "" {
-				lines = append(
-					lines,
-					j.check(name, fmt.Sprintf("%s, with: {%s}, count: %d", subject, state, counts[state]), ""),
-				)
+				lines = append(lines,
+					j.check(name, fmt.Sprintf("%s, with: {%s}, count: %d", subject, state, counts[state]), ""))
 			}
 		}
 		for _, state := range slices.Sorted(maps.Keys(doubts)) {

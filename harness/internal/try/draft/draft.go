@@ -61,11 +61,8 @@ func Scenario(j Job, name string) (text string, hasCheck bool) {
 	if hasCheck {
 		lines = append(lines, "expect:")
 	} else {
-		lines = append(
-			lines,
-			"# This run has no call or row that a draft is sure of. Say what must hold, such as:",
-			"# expect:",
-		)
+		lines = append(lines,
+			"# This run has no call or row that a draft is sure of. Say what must hold, such as:", "# expect:")
 	}
 	if len(checks) == 0 {
 		checks = []string{"# - check: {file: out.txt, count: 1}"}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/render"
@@ -18,7 +19,7 @@ func (j *jobState) chooseFaults() (lines []string) {
 	remarks.NotTested = slices.Concat(remarks.NotTested, pl.UntestedPairs)
 	all := s.Options.InShard(pl.Applicable())
 	take := func(matches func(plan.Planned) bool) (taken []plan.Planned) {
-		taken = slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool { return !matches(p) })
+		taken = items.Filter(all, matches)
 		all = slices.DeleteFunc(all, matches)
 		return taken
 	}
@@ -89,7 +90,7 @@ func countKinds(all []plan.Planned) string {
 	var parts []string
 	for _, name := range plan.Kinds() {
 		others := func(p plan.Planned) bool { return p.Name != name }
-		if count := len(slices.DeleteFunc(slices.Clone(all), others)); count > 0 {
+		if count := len(items.Without(all, others)); count > 0 {
 			parts = append(parts, fmt.Sprint(count, " ", name))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/baseline"
@@ -151,7 +152,7 @@ func (j *jobState) decide(isTimeUp, hasNoWeeks bool) {
 // verdict. It does the same for faults that can't be evaluated without a postponed run.
 func (j *jobState) dropUnstarted() {
 	requests, before := j.verdict.RunRequests(), len(j.outOfTime)
-	j.input.Faults = slices.DeleteFunc(slices.Clone(j.input.Faults), func(f verdict.Fault) bool {
+	j.input.Faults = items.Filter(j.input.Faults, func(f verdict.Fault) bool {
 		lacksRun := slices.ContainsFunc(requests, func(w verdict.RunRequest) bool {
 			injects := w.Fault == f.Key && w.IsFirstRun()
 			verifies := slices.Contains(w.Verifies, f.Key) && j.postpones(w)
@@ -162,7 +163,7 @@ func (j *jobState) dropUnstarted() {
 		if isLeft {
 			j.outOfTime = append(j.outOfTime, f.Key)
 		}
-		return isLeft
+		return !isLeft
 	})
 	if len(j.outOfTime) > before {
 		j.verdict = verdict.Decide(j.input, j.cache)
@@ -172,7 +173,9 @@ func (j *jobState) dropUnstarted() {
 // postpones reports whether a calibration run waits for the last round, because it would probably only confirm a pass.
 // Faults at changed code, and those that failed before, are evaluated at once.
 func (j *jobState) postpones(w verdict.RunRequest) bool {
-	isPressing := func(p plan.Planned) bool { return p.Round < planner.FirstRound && slices.Contains(w.Verifies, p.Key()) }
+	isPressing := func(p plan.Planned) bool {
+		return p.Round < planner.FirstRound && slices.Contains(w.Verifies, p.Key())
+	}
 	return len(w.Verifies) > 0 && !slices.ContainsFunc(j.chosen, isPressing)
 }
 

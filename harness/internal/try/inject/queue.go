@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/baseline"
@@ -291,5 +292,5 @@ func (q *queue) begin(ctx context.Context, w queuedRun) {
 // complete returns the jobs whose calibration has finished.
 func (q *queue) complete() []*jobState {
 	isIncomplete := func(j *jobState) bool { return j.learned.Stage != baseline.Complete }
-	return slices.DeleteFunc(slices.Clone(q.jobs), isIncomplete)
+	return items.Without(q.jobs, isIncomplete)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/render"
@@ -17,7 +18,7 @@ import (
 // leftByTime returns the faults skipped because --time expired, in schedule order.
 func (j *jobState) leftByTime() []plan.Planned {
 	wasBegun := func(p plan.Planned) bool { return !slices.Contains(j.outOfTime, p.Key()) }
-	return slices.DeleteFunc(slices.Clone(j.chosen), wasBegun)
+	return items.Without(j.chosen, wasBegun)
 }
 
 // withTimeLimit returns the job's remarks, extended by the faults skipped because --time expired. pace is the measured

@@ -25,7 +25,9 @@ const (
 
 // interleavingAt plans a race between two pieces of work at injection point p. The parameter of is the plan that
 // contains p. The serial runs in orders define the valid outcomes, and write generates the scenario steps.
-func interleavingAt(id planner.FaultID, of *Plan, p Point, orders []oracle.CalibrationRun, write func(*Script)) Planned {
+func interleavingAt(
+	id planner.FaultID, of *Plan, p Point, orders []oracle.CalibrationRun, write func(*Script),
+) Planned {
 	planned := Planned{Fault: planner.Row(id), Point: of.weighedAs(p), of: of, orders: orders}
 	planned.policy = policy{RunKind: oracle.Interleaving, inject: func(s *Script, _ Point) { write(s) }}
 	planned.NeedsClock, planned.priority.penalty = p.isLate(), 0
@@ -200,10 +202,8 @@ func (pl *Plan) interleavingsInOrder(order oracle.CalibrationRun, shared []resou
 		case !p.isLate():
 			all = append(all, pl.heldFor(jobDuringJob, order, p, pl.Job.Name+PairSeparator+order.With))
 		case !held.Job.IsStripeJob() && !running.Job.IsStripeJob() && held.startOfTask(p).ID != p.ID:
-			all = append(
-				all,
-				pl.heldFor(jobDuringTimer, order, p, running.Job.Name+PairSeparator+timerAfter+held.Job.Name),
-			)
+			all = append(all,
+				pl.heldFor(jobDuringTimer, order, p, running.Job.Name+PairSeparator+timerAfter+held.Job.Name))
 		}
 	}
 	return all
@@ -270,7 +270,9 @@ func (pl *Plan) asPair(p Planned, order oracle.CalibrationRun, pair string) Plan
 
 // sides returns the plans of the two jobs that a serial run executes, such as pay and then cancel, in that order.
 func (pl *Plan) sides(order oracle.CalibrationRun) (first, second *Plan) {
-	partner := pl.concurrent[slices.IndexFunc(pl.concurrent, func(each *Plan) bool { return each.Job.Name == order.With })]
+	partner := pl.concurrent[slices.IndexFunc(pl.concurrent, func(each *Plan) bool {
+		return each.Job.Name == order.With
+	})]
 	if order.RivalFirst {
 		return partner, pl
 	}
@@ -340,7 +342,8 @@ func (pl *Plan) deferrals(p Point, order oracle.CalibrationRun, hasSecond bool) 
 
 // isInBackground reports whether p is an operation of the job for which no client, webhook or caller is waiting.
 func (pl *Plan) isInBackground(p Point) bool {
-	const anyOperation = planner.AtCall | planner.AtBatch | planner.AtPeer | planner.AtRead | planner.AtWrite | planner.InTransaction | planner.AtStoreRead
+	const anyOperation = planner.AtCall | planner.AtBatch | planner.AtPeer | planner.AtRead |
+		planner.AtWrite | planner.InTransaction | planner.AtStoreRead
 	if p.Routine || p.Observed {
 		return false
 	}

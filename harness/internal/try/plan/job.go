@@ -139,8 +139,8 @@ func (j Job) Prefix(separator string) string {
 	return j.Name + separator
 }
 
-// MainDatabase is the name of the first database of a new system.yaml. Its server type is assumed at first, and replaced if
-// the programs turn out to use a different one.
+// MainDatabase is the name of the first database of a new system.yaml. Its server type is assumed at first, and
+// replaced if the programs turn out to use a different one.
 const MainDatabase = "main"
 
 // hasTwin reports whether a third job can be submitted that has the same amounts as the first.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
@@ -46,10 +47,10 @@ func (pl *Plan) withNextJob(all []Planned) (chosen []Planned) {
 	if !pl.hasNextJob() {
 		return nil
 	}
-	all = slices.DeleteFunc(slices.Clone(all), func(p Planned) bool {
+	all = items.Filter(all, func(p Planned) bool {
 		interruptsJob := p.RunKind == oracle.OneJob && p.HoldsPoint() && !p.Family.Overlaps()
 		isInFirstWork := !p.Routine && p.PointKind != planner.AtRequest && !p.isLate()
-		return !interruptsJob || !isInFirstWork
+		return interruptsJob && isInFirstWork
 	})
 	// Prefer outages, which force a reconnect. Crashes come last, because a restart clears any bad in-memory state.
 	slices.SortStableFunc(all, func(a, b Planned) int {

@@ -24,7 +24,10 @@ func TestFailedFaultsComeFirst(t *testing.T) {
 func TestMoneyIsAtRiskFromTheWriteBeforeItToTheCommitAfterIt(t *testing.T) {
 	t.Parallel()
 	var points []Point
-	kinds := []planner.PointKind{planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtCall, planner.InTransaction, planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtJob}
+	kinds := []planner.PointKind{
+		planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtCall,
+		planner.InTransaction, planner.AtWrite, planner.AtStoreRead, planner.AtWrite, planner.AtJob,
+	}
 	for i, at := range kinds {
 		points = append(points, Point{Point: planner.Point{Operation: &history.Operation{ID: i + 1}, PointKind: at}})
 	}

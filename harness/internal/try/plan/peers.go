@@ -13,7 +13,9 @@ import (
 
 // peerCallsOf returns the calls between the user's programs that belong to the job. A call that also occurs without a
 // job, such as a poll, counts only if the callee makes one of the changes in work while handling it.
-func peerCallsOf(workers history.History, without oracle.CalibrationData, work []planner.Change) (calls []planner.Change) {
+func peerCallsOf(
+	workers history.History, without oracle.CalibrationData, work []planner.Change,
+) (calls []planner.Change) {
 	polls := map[string]bool{}
 	for _, op := range slices.Concat(without.Start.Operations, without.Restart.Operations) {
 		polls[op.Shape()] = true

@@ -3,8 +3,8 @@
 // depends on jobs, calibration runs and the oracle. Start reading at [New] and [Plan.Applicable].
 //
 //   - job.go describes how a job is submitted; script.go builds its steps.
-//   - points.go, requests.go and peers.go select the injection points in the baseline; heartbeats.go separates them from
-//     background activity.
+//   - points.go, requests.go and peers.go select the injection points in the baseline; heartbeats.go separates them
+//     from background activity.
 //   - policy.go adapts the fault table to jobs. actions.go has its steps, and predicates.go its conditions.
 //   - interleavings.go runs two jobs concurrently, and tasks.go a request and a background task. footprint.go finds the
 //     data on which they conflict.

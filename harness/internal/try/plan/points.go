@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
@@ -139,9 +140,9 @@ func (pl *Plan) surveyOf(baseline history.History, without oracle.CalibrationDat
 	workers := pl.Job.UnderTest(baseline)
 	changes, reads := planner.ChangesOf(workers, pl.Heartbeats), pl.readsOf(workers, without)
 	routine := pl.routineOf(changes, without)
-	ofJob := slices.DeleteFunc(slices.Clone(changes), func(each planner.Change) bool {
+	ofJob := items.Filter(changes, func(each planner.Change) bool {
 		excess, occursWithoutJob := routine[each.Shape]
-		return occursWithoutJob && excess >= 0
+		return !occursWithoutJob || excess < 0
 	})
 	changes = append(changes, peerCallsOf(workers, without, ofJob)...)
 	for _, op := range reads {
@@ -430,7 +431,7 @@ func (p *Point) reach(pl *Plan) obstacle {
 	if p.Blocking || p.Handling == history.Receives { // the request was sent before the job existed
 		comes = p.Reply.Sequence
 	}
-	begun := slices.DeleteFunc(slices.Clone(pl.baselineSteps), func(s history.Step) bool { return s.After >= comes })
+	begun := items.Filter(pl.baselineSteps, func(s history.Step) bool { return s.After < comes })
 	p.before = len(begun) - 1
 	if p.before < len(steps) {
 		p.pauses = nil

@@ -176,5 +176,7 @@ func Table() string {
 // EndsWithFix reports whether fixing the bug removes the injection point for a fault kind. For example, once a program
 // publishes its message after COMMIT, the COMMIT can no longer be delayed until the message is consumed.
 func EndsWithFix(kind string) bool {
-	return slices.ContainsFunc(planner.Faults, func(f planner.Fault) bool { return f.Name == kind && policies[f.FaultID].endsWithFix })
+	return slices.ContainsFunc(planner.Faults, func(f planner.Fault) bool {
+		return f.Name == kind && policies[f.FaultID].endsWithFix
+	})
 }

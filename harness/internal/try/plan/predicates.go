@@ -184,7 +184,8 @@ func isLongRunning(pl *Plan, _ Point) bool { return !pl.Job.Once }
 // as a job, that takes a fault-free run with two jobs.
 func hasOutcomeForSecond(pl *Plan, _ Point) bool { return !pl.Job.Once || pl.ranTwoJobs() }
 
-// takesMoney selects a call that charges or authorizes a payment. If it is unknown what a call does, an amount suffices.
+// takesMoney selects a call that charges or authorizes a payment. If it is unknown what a call does, an amount
+// suffices.
 func takesMoney(pl *Plan, p Point) bool {
 	// A PUT or PATCH that the second job sends to the same URL only sets a value, such as a limit.
 	same := pl.Calibration.Two.Where(func(op *history.Operation) bool { return op.Command == p.Command })

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
@@ -55,9 +56,9 @@ func writesOf(f *compare.Entity, state int) (writes []fieldWrite) {
 
 // ownWrites returns what p changes: the whole transaction for a commit, and its own tables for a statement in one.
 func (pl *Plan) ownWrites(p Point) []fieldWrite {
-	return slices.DeleteFunc(slices.Clone(pl.written()[p.ID]), func(w fieldWrite) bool {
+	return items.Filter(pl.written()[p.ID], func(w fieldWrite) bool {
 		isNamed := slices.Contains(resourcesOf(p.Operation), resource{w.record.Place, w.record.Table()})
-		return p.PointKind == planner.InTransaction && !isNamed
+		return p.PointKind != planner.InTransaction || isNamed
 	})
 }
 

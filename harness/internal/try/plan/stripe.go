@@ -7,6 +7,7 @@ import (
 
 	"lostreply/fakes/stripe"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
@@ -107,7 +108,7 @@ func (s *Script) OpenUnpaid() {
 // excludes the steps of prerequisite jobs.
 func (pl *Plan) ownActs() []history.Step {
 	isNoAct := func(s history.Step) bool { return s.Kind != history.StripeStep }
-	all := slices.DeleteFunc(slices.Clone(pl.Baseline().Steps), isNoAct)
+	all := items.Without(pl.Baseline().Steps, isNoAct)
 	return all[max(0, len(all)-len(pl.Job.Acts)):]
 }
 
@@ -117,7 +118,7 @@ func (pl *Plan) eventsByAct() []int {
 	counts, acts := make([]int, len(pl.Job.Acts)), pl.ownActs()
 	for _, op := range planner.Deliveries(pl.Baseline()) {
 		isLater := func(s history.Step) bool { return s.After >= op.Request.Sequence }
-		if before := len(slices.DeleteFunc(slices.Clone(acts), isLater)); before > 0 {
+		if before := len(items.Without(acts, isLater)); before > 0 {
 			counts[before-1]++
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
@@ -21,7 +22,7 @@ const (
 
 // taskInterleavings returns the faults that run a request concurrently with an earlier request's background task.
 func (pl *Plan) taskInterleavings() (all []Planned) {
-	changing := slices.DeleteFunc(slices.Clone(pl.Requests), func(r *planner.ClientRequest) bool { return !r.Changes })
+	changing := items.Filter(pl.Requests, func(r *planner.ClientRequest) bool { return r.Changes })
 	for _, r := range changing[min(1, len(changing)):] {
 		all = append(all, pl.interleavingsWithTasks(r)...)
 	}
@@ -32,8 +33,8 @@ func (pl *Plan) taskInterleavings() (all []Planned) {
 // and r is held while the first such task runs.
 func (pl *Plan) interleavingsWithTasks(r *planner.ClientRequest) (all []Planned) {
 	holds := pl.holdsFor(pl.footprintOf(r.Spans).sharedWith(pl.footprintOf(pl.mayBeOfTask)))
-	tasks := slices.DeleteFunc(slices.Clone(holds), func(p Point) bool {
-		return !pl.isTaskOfRequest(p) || pl.startOfTask(p).ID == p.ID || pl.isQueuedBy(r, p)
+	tasks := items.Filter(holds, func(p Point) bool {
+		return pl.isTaskOfRequest(p) && pl.startOfTask(p).ID != p.ID && !pl.isQueuedBy(r, p)
 	})
 	if len(tasks) == 0 {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/compose"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/try/plan"
@@ -193,10 +194,10 @@ func kindOf(service *compose.Service) (_ *store.Kind, isHelper bool) {
 
 // serversOf returns the enabled services that run a store of the given kind.
 func (c Compose) serversOf(project *compose.Project, kind *store.Kind) []*compose.Service {
-	return slices.DeleteFunc(slices.Clone(project.Services), func(service *compose.Service) bool {
+	return items.Filter(project.Services, func(service *compose.Service) bool {
 		its, isHelper := kindOf(service)
 		isServer := its == kind && !isHelper
-		return !isServer || c.whyDisabled(project, service) != "" || c.isSetup(project, service)
+		return isServer && c.whyDisabled(project, service) == "" && !c.isSetup(project, service)
 	})
 }
 

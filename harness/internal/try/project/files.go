@@ -145,8 +145,7 @@ func (f *Dir) HasNone(prefix string) bool {
 }
 
 // signature matches the checksum line of a saved test, which reveals edits by the user.
-var signature = regexp.MustCompile(
-	"(?m)^# `lostreply try` may add to this file, unless you change it: ([0-9a-f]{8})\n")
+var signature = regexp.MustCompile("(?m)^# `lostreply try` may add to this file, unless you change it: ([0-9a-f]{8})\n")
 
 // signed returns the content of a saved test's file: comment, a checksum line, and text.
 func signed(comment, text string) string {

@@ -23,8 +23,8 @@ type Flags struct {
 	// Setup is the command that creates the schema, such as 'npm run migrate'.
 	Setup     string
 	Superuser bool
-	// Jobs is the result of ParseJobs. Selected names further jobs, from the files. If either is not empty, no other job
-	// is tested.
+	// Jobs is the result of ParseJobs. Selected names further jobs, from the files. If either is not empty, no other
+	// job is tested.
 	Jobs     yaml.Map[scenario.Job]
 	Selected []string
 	// Failures lists the values of --expect-failure.
@@ -49,7 +49,8 @@ type Program struct {
 }
 
 var (
-	// namedJob matches a value that starts with "NAME: " or "NAME after NAME: ". No shell command or SQL starts that way.
+	// namedJob matches a value that starts with "NAME: " or "NAME after NAME: ". No shell command or SQL starts that
+	// way.
 	namedJob = regexp.MustCompile(`(?s)^([a-z][a-z0-9_-]*)(?: +after +([a-z][a-z0-9_-]*))?:\s+(.*)`)
 	// jobSQL matches a --job value that is SQL rather than a shell command.
 	jobSQL = regexp.MustCompile(`(?is)^\s*(insert|replace|select|update|with|call|copy|do|notify)\s`)
@@ -127,11 +128,8 @@ func (s *System) applyPrograms(given []Program, declared []string, workDir strin
 	names := make([]string, len(given))
 	for i, each := range given {
 		for _, name := range declared {
-			if program, _ := yaml.Get(
-				s.described.Programs,
-				name,
-			); runs(program, each) &&
-				!slices.Contains(names, name) {
+			program, _ := yaml.Get(s.described.Programs, name)
+			if runs(program, each) && !slices.Contains(names, name) {
 				names[i] = name
 				break
 			}
@@ -243,12 +241,8 @@ func (s *System) applyJobs(f Flags, workDir string) error {
 	}
 	for _, each := range f.Jobs.Entries {
 		if before := each.Value.After.Value; before != "" && !slices.Contains(yaml.Names(*jobs), before) {
-			return NeedsInputf(
-				"--job '%s after %s: …': %s",
-				each.Name,
-				before,
-				yaml.Unknown("job", before, yaml.Names(*jobs)),
-			)
+			return NeedsInputf("--job '%s after %s: …': %s",
+				each.Name, before, yaml.Unknown("job", before, yaml.Names(*jobs)))
 		}
 		if cycle := scenario.CycleOf(*jobs, each.Name); cycle != "" {
 			return NeedsInputf("%s", cycle)
@@ -261,11 +255,8 @@ func (s *System) applyJobs(f Flags, workDir string) error {
 		}
 		job, isDefined := yaml.Get(*jobs, name)
 		if !isDefined {
-			return NeedsInputf(
-				"--expect-failure '%s': %s. Define it with --job",
-				each,
-				yaml.Unknown("job", name, yaml.Names(*jobs)),
-			)
+			return NeedsInputf("--expect-failure '%s': %s. Define it with --job",
+				each, yaml.Unknown("job", name, yaml.Names(*jobs)))
 		}
 		job.ExpectFailure = union(job.ExpectFailure, []string{state})
 		yaml.Set(jobs, name, job)

@@ -1,7 +1,6 @@
 package project
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,12 +10,8 @@ func TestTouch(t *testing.T) {
 	top := realPath(t.TempDir())
 	onStack := filepath.Join(top, "worker.py")
 	between := filepath.Join(top, "common", "__init__.py")
-	if err := errors.Join(
-		os.Mkdir(filepath.Dir(between), 0o755),
-		os.WriteFile(between, []byte("from .errors import *"), 0o644),
-	); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(filepath.Dir(between), 0o755))
+	must(t, os.WriteFile(between, []byte("from .errors import *"), 0o644))
 	for _, c := range []struct {
 		name, text, changed string
 		want                bool

@@ -31,17 +31,13 @@ func TestRunsShowTheIDsInPaths(t *testing.T) {
 		s := &System{secrets: secret.Of(nil)}
 		run := func(paths string, day int) history.History {
 			h := history.History{Start: time.Date(2024, 1, day, 0, 0, 0, 0, time.UTC)}
-			h.Operations = append(
-				h.Operations,
-				&history.Operation{Kind: history.Query, Reply: history.Message{Text: row.read}},
-			)
+			h.Operations = append(h.Operations,
+				&history.Operation{Kind: history.Query, Reply: history.Message{Text: row.read}})
 			for _, path := range strings.Fields(paths) {
 				request := history.Command{Verb: "POST", Object: path}
 				s.addCall("shop", request)
-				h.Operations = append(
-					h.Operations,
-					&history.Operation{To: "shop", Command: request, Call: &history.Call{Kind: history.RequestCall}},
-				)
+				h.Operations = append(h.Operations,
+					&history.Operation{To: "shop", Command: request, Call: &history.Call{Kind: history.RequestCall}})
 			}
 			return h
 		}

@@ -77,19 +77,8 @@ func (s *System) CanSaveTests() bool {
 	used, tested := s.inUse(), s.ofSavedTests()
 	addMissing(&tested, stateOf(used))
 	d := differences(tested, used)
-	if len(
-		d.Programs.Entries,
-	)+len(
-		d.Jobs.Entries,
-	)+len(
-		d.Try.Answers.Entries,
-	)+len(
-		d.Try.Programs,
-	)+len(
-		d.Compose,
-	)+len(
-		d.Webhooks,
-	) > 0 {
+	definitions := len(d.Programs.Entries) + len(d.Jobs.Entries) + len(d.Compose) + len(d.Webhooks)
+	if definitions+len(d.Try.Answers.Entries)+len(d.Try.Programs) > 0 {
 		return false
 	}
 	// A test discovers stores and calls by itself, but not their setups and responses.
@@ -112,7 +101,8 @@ func (s *System) CanSaveTests() bool {
 	return true
 }
 
-// SaveNeedsOfTests adds the jobs and services that system.yaml lacks to the state file, if the session has saved a test.
+// SaveNeedsOfTests adds the jobs and services that system.yaml lacks to the state file, if the session has saved a
+// test.
 func (s *System) SaveNeedsOfTests() error {
 	if !s.Dir.hasSavedTest {
 		return nil

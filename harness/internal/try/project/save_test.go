@@ -108,16 +108,7 @@ func TestTheUsersFileWins(t *testing.T) {
 		t.Errorf("an answer that would have no effect gives: %v", err)
 	}
 	must(t, s.SaveRoles(compare.Roles{"log": compare.Result}))
-	if got, _ := os.ReadFile(
-		s.Dir.StateFile(),
-	); string(
-		got,
-	) != strings.Replace(
-		state,
-		"log: ignore",
-		"log: result",
-		1,
-	) {
+	if got, _ := os.ReadFile(s.Dir.StateFile()); string(got) != strings.Replace(state, "log: ignore", "log: result", 1) {
 		t.Errorf("the state file is now:\n%s", got)
 	}
 }

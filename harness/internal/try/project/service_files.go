@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -84,11 +85,11 @@ func (s *System) checkStray(op *history.Operation) error {
 
 // unknownServices returns the services that `try` knows only from their requests. The caller holds the mutex.
 func (s *System) unknownServices() []serviceEntry {
-	return slices.DeleteFunc(slices.Clone(s.current.Services.Entries), func(each serviceEntry) bool {
+	return items.Filter(s.current.Services.Entries, func(each serviceEntry) bool {
 		hasKnownKey := slices.ContainsFunc(each.Value.Calls.Entries, func(call yaml.Entry[scenario.Call]) bool {
 			return call.Value.Key != nil && call.Value.Key.Header != scenario.AnyKey // written by the user
 		})
-		return each.Value.IsDescribed || each.Value.OpenAPI.Value != "" || len(each.Value.Host) == 0 || hasKnownKey
+		return !each.Value.IsDescribed && each.Value.OpenAPI.Value == "" && len(each.Value.Host) != 0 && !hasKnownKey
 	})
 }
 

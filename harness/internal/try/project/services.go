@@ -22,9 +22,9 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// AddCalls adds to the description the stores, services and calls that a run used and that are not listed yet. hasTables
-// means that the setup created tables in the main database, which confirms its kind. isDiscovering is true during a
-// job's first fault-free runs.
+// AddCalls adds to the description the stores, services and calls that a run used and that are not listed yet.
+// hasTables means that the setup created tables in the main database, which confirms its kind. isDiscovering is true
+// during a job's first fault-free runs.
 func (s *System) AddCalls(
 	h history.History,
 	refused []route.RefusedConnection,
@@ -281,8 +281,8 @@ func (s *System) overrideResponse(op *history.Operation) {
 	s.restub(op.To, slices.Index(yaml.Names(service.Calls), op.Call.Name), op.Command)
 }
 
-// restub gives the nth call of a service the --answer stub that matches request, if any. Only a flag replaces a response
-// that the call has, and only once, since the requests of one call may match different stubs.
+// restub gives the nth call of a service the --answer stub that matches request, if any. Only a flag replaces a
+// response that the call has, and only once, since the requests of one call may match different stubs.
 func (s *System) restub(name string, nth int, request history.Command) {
 	service, _ := yaml.Get(s.described.Services, name)
 	call, key := &service.Calls.Entries[nth], s.stubKeyFor(request)

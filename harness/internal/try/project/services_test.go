@@ -34,10 +34,8 @@ func TestEachPathHasItsOwnCall(t *testing.T) {
 		s.addCall("shop", history.Command{Verb: "POST", Object: path})
 	}
 	service, _ := yaml.Get(s.described.Services, "shop")
-	if got := strings.Join(
-		yaml.Names(service.Calls),
-		" ",
-	); got != "payment_intents shipping_labels shipping_labels_2 a" {
+	got := strings.Join(yaml.Names(service.Calls), " ")
+	if got != "payment_intents shipping_labels shipping_labels_2 a" {
 		t.Errorf("the calls are %s", got)
 	}
 }

@@ -25,11 +25,8 @@ func ParseRoles(arguments []string) (compare.Roles, error) {
 	for _, each := range arguments {
 		at := strings.LastIndex(each, "=")
 		if at < 1 || !slices.Contains(scenario.RoleNames(), each[at+1:]) {
-			return nil, NeedsInputf(
-				"--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s",
-				each,
-				strings.Join(scenario.RoleNames(), ", "),
-			)
+			return nil, NeedsInputf("--role %s: expected NAME=ROLE, such as accounts.credits=result. The roles are %s",
+				each, strings.Join(scenario.RoleNames(), ", "))
 		}
 		roles[each[:at]] = compare.Role(each[at+1:])
 	}
@@ -58,11 +55,8 @@ func (s *System) SaveAccepted(all map[string]scenario.Acceptance) error {
 // overridden returns the entries of wanted that would have no effect in the state file, because of system.yaml.
 func overridden[T any](current, wanted yaml.Map[T], dir *Dir) (entries yaml.Map[T]) {
 	for _, each := range current.Entries {
-		if value, has := yaml.Get(
-			wanted,
-			each.Name,
-		); has && each.At.File != dir.StateFile() &&
-			!isSame(value, each.Value) {
+		value, has := yaml.Get(wanted, each.Name)
+		if has && each.At.File != dir.StateFile() && !isSame(value, each.Value) {
 			yaml.Set(&entries, each.Name, value)
 		}
 	}
@@ -87,11 +81,8 @@ func (f *Dir) addToState(addition string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		old, err = []byte(stateHeader), nil
 	}
-	if err = cmp.Or(
-		err,
-		plainyaml.Unmarshal(old, &document),
-		plainyaml.Unmarshal([]byte(addition), &added),
-	); err != nil {
+	err = cmp.Or(err, plainyaml.Unmarshal(old, &document), plainyaml.Unmarshal([]byte(addition), &added))
+	if err != nil {
 		return fmt.Errorf("%s: %w", f.StateFile(), err)
 	}
 	if len(added.Content[0].Content) == 0 {

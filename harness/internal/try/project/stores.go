@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/try/plan"
@@ -75,7 +76,7 @@ func (s *System) AddFiles(files []fixture.StoreFile) (inDoubt bool, _ error) {
 // others. An empty connection proves nothing then: the run was aborted because of another connection, perhaps just
 // before the real client connected.
 func withoutPortChecks(refused []route.RefusedConnection) []route.RefusedConnection {
-	others := slices.DeleteFunc(slices.Clone(refused), func(call route.RefusedConnection) bool { return call.IsEmpty })
+	others := items.Filter(refused, func(call route.RefusedConnection) bool { return !call.IsEmpty })
 	if len(others) == 0 {
 		return refused
 	}

@@ -3,6 +3,7 @@ package project
 import (
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -105,10 +106,10 @@ func (o Subject) HasAllJobs() bool { return len(o.JobNames()) >= len(o.Jobs.Entr
 
 // JobsWithout returns the selected jobs that neither are the named job nor depend on it.
 func (o Subject) JobsWithout(job string) []string {
-	return slices.DeleteFunc(slices.Clone(o.JobNames()), func(name string) bool {
+	return items.Filter(o.JobNames(), func(name string) bool {
 		for name != "" && name != job {
 			name = o.Predecessor(name)
 		}
-		return name != ""
+		return name == ""
 	})
 }

@@ -25,6 +25,7 @@ import (
 	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/store/all"
@@ -119,8 +120,8 @@ func (s *System) change(edit func() error) error {
 // reload updates current, if the description has changed. The caller holds the mutex.
 func (s *System) reload() error {
 	s.described.DropSuperseded(s.files.services)
-	s.unidentified = slices.DeleteFunc(slices.Clone(s.unidentified), func(place scenario.Place) bool {
-		return s.isTaken(place) || s.hasStoreAt(place)
+	s.unidentified = items.Filter(s.unidentified, func(place scenario.Place) bool {
+		return !s.isTaken(place) && !s.hasStoreAt(place)
 	})
 	bare := s.described
 	copyOracleKeys(&bare, &scenario.System{})

@@ -19,10 +19,9 @@ func Results(m *oracle.Model) map[string]int {
 	counts := map[string]int{}
 	entities := m.BaselineState.Own()
 	for i, f := range entities {
-		isDuplicate := slices.ContainsFunc(
-			entities[:i],
-			func(earlier *compare.Entity) bool { return m.Equal(earlier, f) },
-		)
+		isDuplicate := slices.ContainsFunc(entities[:i], func(earlier *compare.Entity) bool {
+			return m.Equal(earlier, f)
+		})
 		if isDuplicate || f.IsTransient() {
 			continue
 		}

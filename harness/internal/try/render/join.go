@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/try/diagnose"
@@ -51,8 +52,8 @@ func (o Output) InShard(all []plan.Planned) []plan.Planned {
 		keys = append(keys, keyOf(p))
 	}
 	keys = slices.Compact(slices.Sorted(slices.Values(keys)))
-	return slices.DeleteFunc(slices.Clone(all), func(p plan.Planned) bool {
-		return slices.Index(keys, keyOf(p))%o.Shards != o.Shard-1
+	return items.Filter(all, func(p plan.Planned) bool {
+		return slices.Index(keys, keyOf(p))%o.Shards == o.Shard-1
 	})
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/report"
@@ -75,7 +76,7 @@ func (f Finding) stateLines(most int) (lines [][2]string) {
 	for _, each := range f.Differences {
 		if each.IsDeclared && !each.IsHeadline {
 			declared = append(declared, [2]string{"Also", each.Text})
-			f.Also = slices.DeleteFunc(slices.Clone(f.Also), func(text string) bool { return text == each.Text })
+			f.Also = items.Filter(f.Also, func(text string) bool { return text != each.Text })
 		}
 	}
 	most -= len(declared)

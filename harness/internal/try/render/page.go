@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/trace"
@@ -49,7 +50,7 @@ func listed(all []oracle.Anomaly) (texts []string) {
 		if slices.ContainsFunc(all[:i], isSame) || slices.Contains(texts, text) {
 			continue
 		}
-		if more := len(all[i+1:]) - len(slices.DeleteFunc(slices.Clone(all[i+1:]), isSame)); more > 0 {
+		if more := len(all[i+1:]) - len(items.Without(all[i+1:], isSame)); more > 0 {
 			text += fmt.Sprintf(" (and %d more in that document)", more)
 		}
 		if d.Rule != "" {

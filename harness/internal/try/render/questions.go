@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -132,7 +133,7 @@ func joinQuestions(asked []Question, q Question) []Question {
 		}
 		if slices.ContainsFunc(q.Subjects, isAsked) {
 			asked[i].Faults += q.Faults
-			q.Subjects = slices.DeleteFunc(slices.Clone(q.Subjects), isAsked)
+			q.Subjects = items.Without(q.Subjects, isAsked)
 		}
 	}
 	if len(q.Subjects) == 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 )
 
@@ -28,7 +29,7 @@ func tableOf(questions []Question, command string) string {
 		lines = append(lines, q.rows()...)
 	}
 	needsTime := func(q Question) bool { return q.NeedsTime }
-	switch open := slices.DeleteFunc(slices.Clone(questions), needsTime); {
+	switch open := items.Without(questions, needsTime); {
 	case len(open) == 1 && len(open[0].Subjects) == 1:
 		lines = append(lines, fmt.Sprintf("   To answer:  %s --yes %d   or --no %[2]d", command, open[0].Number))
 	case len(open) > 0:

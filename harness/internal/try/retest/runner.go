@@ -10,9 +10,9 @@ package retest
 import (
 	"context"
 	"path/filepath"
-	"slices"
 	"sync"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
@@ -93,8 +93,8 @@ func (r *Runner) sessionOf(test *scenario.Scenario) *session {
 
 // sharingWith returns the saved tests in all that use the same system, jobs and oracle options as test.
 func sharingWith(test *scenario.Scenario, all []*scenario.Scenario) []*scenario.Scenario {
-	return slices.DeleteFunc(slices.Clone(all), func(other *scenario.Scenario) bool {
-		return other.Finding == nil || keyOf(other) != keyOf(test)
+	return items.Filter(all, func(other *scenario.Scenario) bool {
+		return other.Finding != nil && keyOf(other) == keyOf(test)
 	})
 }
 

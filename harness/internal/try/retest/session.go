@@ -42,7 +42,9 @@ type session struct {
 	background sync.WaitGroup
 }
 
-func newSession(ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario, limiter *runner.Limiter) *session {
+func newSession(
+	ctx context.Context, shared *prepare.Shared, tests []*scenario.Scenario, limiter *runner.Limiter,
+) *session {
 	s := &session{shared: shared, runner: runs.NewRunner(shared, limiter)}
 	s.prepare = sync.OnceValue(func() error { return s.recordBaselines(ctx, tests) })
 	return s

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/source"
@@ -87,8 +88,8 @@ func LocatedBaseline() LocateRequest {
 func Lines(ctx context.Context, executor Executor, s config.Setting, cached *Cache, pl *plan.Plan) render.Locate {
 	return func(o verdict.Outcome, wanted []*history.Operation) (source.Lines, string) {
 		locatable := executor.Measured().Locatable
-		wanted = slices.DeleteFunc(slices.Clone(wanted), func(op *history.Operation) bool {
-			return !source.CanLocate(op) || !slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool {
+		wanted = items.Filter(wanted, func(op *history.Operation) bool {
+			return source.CanLocate(op) && slices.ContainsFunc(o.History.Workers, func(w history.Worker) bool {
 				return w.WorkerID == op.WorkerID && slices.Contains(locatable, w.Program)
 			})
 		})

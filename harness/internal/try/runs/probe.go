@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -68,13 +69,13 @@ func (c *Cut) Split(h history.History) (before, after history.History) {
 			isBefore := max(op.Request.Sequence, op.Reply.Sequence) <= c.events
 			return isBefore == first
 		})
-		p.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+		p.Effects = items.Filter(h.Effects, func(e history.Effect) bool {
 			isBefore := e.Transaction <= c.Transactions[e.Place]
-			return isBefore != first
+			return isBefore == first
 		})
-		p.Workers = slices.DeleteFunc(slices.Clone(h.Workers), func(w history.Worker) bool {
+		p.Workers = items.Filter(h.Workers, func(w history.Worker) bool {
 			isBefore := w.After < c.events // every worker has at least one event, its exit
-			return isBefore != first
+			return isBefore == first
 		})
 		return p
 	}

@@ -27,8 +27,8 @@ func (l *Session) Answer(yes, no []string) (compare.Roles, error) {
 	return roles, nil
 }
 
-// Declare saves roles in the state file, and returns its path. If a role matches nothing in the saved runs, it saves none and returns a
-// NeedsInput error.
+// Declare saves roles in the state file, and returns its path. If a role matches nothing in the saved runs, it saves
+// none and returns a NeedsInput error.
 func (l *Session) Declare(roles compare.Roles) (file string, _ error) {
 	if len(roles) == 0 {
 		return "", nil

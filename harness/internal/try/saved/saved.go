@@ -134,10 +134,8 @@ func (l *Session) RestoreJobs(base config.Setting, runner *runs.Runner) (jobs []
 		if s.IsRejudging { // faults skipped by --time still make the verdict inconclusive
 			calibration.Doubts = index.Input.Doubts
 		}
-		jobs = append(
-			jobs,
-			baseline.Job{Setting: s, Calibration: calibration, Stage: baseline.Complete, Cache: each.Cache},
-		)
+		jobs = append(jobs,
+			baseline.Job{Setting: s, Calibration: calibration, Stage: baseline.Complete, Cache: each.Cache})
 	}
 	return jobs, nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -129,8 +130,8 @@ func (d *decider) attribute(o Outcome, anomalies []oracle.Anomaly) (attributions
 		Keyless:         slices.Concat(d.Job.Keyless, d.Calibration.Known.Keyless),
 		WithoutKey:      d.Job.WithoutKey,
 		// Accepted anomalies stay in the input, so that accepting one does not rename the remaining findings.
-		Anomalies: slices.DeleteFunc(slices.Clone(o.Anomalies), func(each oracle.Anomaly) bool {
-			return each.Rule != "" && each.Rule != compare.Accepted
+		Anomalies: items.Filter(o.Anomalies, func(each oracle.Anomaly) bool {
+			return each.Rule == "" || each.Rule == compare.Accepted
 		}),
 	}
 	leading := Leading(anomalies)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
@@ -72,7 +73,7 @@ func (d *decider) replace(all []Outcome, run, instead Outcome) {
 	case at < 0: // already replaced on behalf of another finding
 	case instead.Inconclusive != "" && len(all[at].Attributions) > 1:
 		isInDoubt := func(b Attribution) bool { return b.Cause == run.Cause }
-		all[at].Attributions = slices.DeleteFunc(slices.Clone(all[at].Attributions), isInDoubt)
+		all[at].Attributions = items.Without(all[at].Attributions, isInDoubt)
 		d.unconfirmed = append(d.unconfirmed, InconclusiveResult{run.Fault.Title, instead.Inconclusive})
 	default:
 		all[at] = instead
@@ -208,10 +209,9 @@ func (d *decider) judgeConfirmation(first, again Outcome, anomaly oracle.Anomaly
 	kept.History = withoutCleanup(again.History, anomaly)
 	kept = d.judged(kept, 0)
 	isAbout := func(o Outcome) bool {
-		return slices.ContainsFunc(
-			o.Open(),
-			func(other oracle.Anomaly) bool { return other.Subject == anomaly.Subject },
-		)
+		return slices.ContainsFunc(o.Open(), func(other oracle.Anomaly) bool {
+			return other.Subject == anomaly.Subject
+		})
 	}
 	hadMoreTime := IsUnfinished(anomaly) || first.HadMoreTime
 	if !hadMoreTime || kept.shows(anomaly) || len(kept.Open()) == 0 {
@@ -231,9 +231,9 @@ func (d *decider) judgeConfirmation(first, again Outcome, anomaly oracle.Anomaly
 // Otherwise a row that is written late and purged after 30 days would still appear lost.
 func withoutCleanup(h history.History, d oracle.Anomaly) history.History {
 	if d.Kind == oracle.Lost && d.Field == compare.Whole {
-		h.Effects = slices.DeleteFunc(slices.Clone(h.Effects), func(e history.Effect) bool {
+		h.Effects = items.Filter(h.Effects, func(e history.Effect) bool {
 			deletesRow := e.Kind == history.RowEffect && e.After == nil && oracle.GroupOf(e) == d.Subject
-			return deletesRow && d.Expectation.Count > 0 && e.Committed.After(h.Start.Add(endOfDay(h)))
+			return !deletesRow || d.Expectation.Count == 0 || !e.Committed.After(h.Start.Add(endOfDay(h)))
 		})
 	}
 	return h

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/try/diagnose"
 	"lostreply/harness/internal/try/plan"
@@ -107,7 +108,7 @@ func (d *decider) reproductionOf(o Outcome, anomaly oracle.Anomaly) Reproduction
 
 // findingsOf groups the failing runs by cause. In each finding, the run with the most severe anomaly comes first.
 func (d *decider) findingsOf(all []Outcome) (found []Finding) {
-	for _, o := range slices.DeleteFunc(slices.Clone(all), func(o Outcome) bool { return o.Inconclusive != "" }) {
+	for _, o := range items.Filter(all, func(o Outcome) bool { return o.Inconclusive == "" }) {
 		for _, o.Attribution = range o.Attributions {
 			joined := Finding{Runs: []Outcome{o}}
 			for _, anomaly := range o.Caused {
@@ -143,12 +144,12 @@ func (d *decider) findingsOf(all []Outcome) (found []Finding) {
 	return found
 }
 
-// nameApart appends a suffix to findings that have the same name: the program if that differs, and "race" if only one of them is
-// a race.
+// nameApart appends a suffix to findings that have the same name: the program if that differs, and "race" if only one
+// of them is a race.
 func (d *decider) nameApart(found []Finding) {
 	before := slices.Clone(found)
 	for i, f := range before {
-		namesakes := slices.DeleteFunc(slices.Clone(before), func(other Finding) bool { return other.Name != f.Name })
+		namesakes := items.Filter(before, func(other Finding) bool { return other.Name == f.Name })
 		own, name := f.Run.Cause, f.Name
 		if slices.ContainsFunc(namesakes, func(other Finding) bool { return own.IsInOtherProgram(other.Run.Cause) }) {
 			name += "-in-" + plan.NameFrom(own.Program, "-")
@@ -171,9 +172,10 @@ func (f Finding) isIncludedIn(other Finding) bool {
 
 // Includes reports whether the finding second is redundant given the finding first.
 //
-// The second must affect nothing more, and have a diagnosis that the first one's fix also resolves. Without a diagnosis,
-// it must follow the same classes of faults, so that a bug does not hide behind another just because no pattern matches
-// it. If it survives that fix, the next `try` reports it. Callers must still report a second that is more severe.
+// The second must affect nothing more, and have a diagnosis that the first one's fix also resolves. Without a
+// diagnosis, it must follow the same classes of faults, so that a bug does not hide behind another just because no
+// pattern matches it. If it survives that fix, the next `try` reports it. Callers must still report a second that is
+// more severe.
 func Includes(first, second Extent) bool {
 	a, b := first.Cause, second.Cause
 	if a.Route != b.Route || a.IsInOtherProgram(b) {

@@ -70,8 +70,8 @@ func TestLosingADiagnosisMergesNoFindings(t *testing.T) {
 	if Includes(dualWrite, lost("", "error", false)) || Includes(lost("early-ack", "crash", false), race) {
 		t.Error("a finding includes one that follows another class of fault")
 	}
-	if plain := (Cause{Kind: oracle.Lost}); IsSameFinding(plain, plain, []string{"email"}, []string{"pay"}) ||
-		IsSameFinding(Cause{}, race.Cause, race.Subjects, race.Subjects) {
+	plain := (Cause{Kind: oracle.Lost})
+	if IsSameFinding(plain, plain, []string{"email"}, []string{"pay"}) || IsSameFinding(Cause{}, race.Cause, race.Subjects, race.Subjects) {
 		t.Error("two findings without a diagnosis are merged, although they have other subjects, or one is a race")
 	}
 }

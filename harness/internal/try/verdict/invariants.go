@@ -42,10 +42,8 @@ func (d *decider) breaksInvariant(w RunRequest) bool {
 }
 
 func (v *Verdict) markInvariantInconclusive(o Outcome, name, why string) {
-	v.inconclusive = append(
-		v.inconclusive,
-		InconclusiveResult{o.Fault.Title, fmt.Sprintf("the invariant %q %s", name, why)},
-	)
+	v.inconclusive = append(v.inconclusive,
+		InconclusiveResult{o.Fault.Title, fmt.Sprintf("the invariant %q %s", name, why)})
 }
 
 // addViolation adds a run to the finding for the invariant that it violates, unless the violation is accepted or

@@ -178,8 +178,9 @@ func (d *decider) judged(o Outcome, lasted time.Duration) Outcome {
 	return o
 }
 
-// id identifies a run and one of its causes in the Cache. It includes the number of findings, because a confirmation can
-// downgrade some of them to questions. The rest must not get that cached confirmation again, or confirmAll never ends.
+// id identifies a run and one of its causes in the Cache. It includes the number of findings, because a confirmation
+// can downgrade some of them to questions. The rest must not get that cached confirmation again, or confirmAll never
+// ends.
 func (o Outcome) id() string {
 	return fmt.Sprint(o.Key, o.Cause.Mistake, o.Cause.Program, " ", len(o.Findings()))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -50,10 +51,7 @@ func questionKey(h oracle.Anomaly) string { return fmt.Sprint(h.AnswerKey(), nee
 // questionsOf returns the questions that the runs raise, the most severe first. A run with a finding raises none,
 // because its other differences may be consequences. The finding lists them instead.
 func (d *decider) questionsOf(all []Outcome) (asked []Question) {
-	all = slices.DeleteFunc(
-		slices.Clone(all),
-		func(o Outcome) bool { return o.Inconclusive != "" || len(o.Findings()) > 0 },
-	)
+	all = items.Filter(all, func(o Outcome) bool { return o.Inconclusive == "" && len(o.Findings()) == 0 })
 	slices.SortStableFunc(all, func(a, b Outcome) int { return a.Fault.Order - b.Fault.Order })
 	asked = groupQuestions(all)
 	uses := map[string]int{}
@@ -76,18 +74,14 @@ func (d *decider) splitQuestions(found []Finding) (runs []Outcome) {
 	for _, f := range found {
 		for i, o := range f.Runs {
 			isSeparate := func(h oracle.Anomaly) bool {
-				isInExample := slices.ContainsFunc(
-					f.Run.Anomalies,
-					func(own oracle.Anomaly) bool { return own.Class == h.Class },
-				)
+				isInExample := slices.ContainsFunc(f.Run.Anomalies, func(own oracle.Anomaly) bool {
+					return own.Class == h.Class
+				})
 				isOpen := h.Rule == "" && h.IsQuestion() && !h.IsConsequence
 				return isOpen && !isInExample && f.Run.Cause.IsInOtherProgram(Cause{Program: writerOf(o.History, h)})
 			}
-			f.Runs[i].Anomalies = slices.DeleteFunc(slices.Clone(o.Anomalies), isSeparate)
-			o.Anomalies = slices.DeleteFunc(
-				slices.Clone(o.Anomalies),
-				func(h oracle.Anomaly) bool { return !isSeparate(h) },
-			)
+			f.Runs[i].Anomalies = items.Without(o.Anomalies, isSeparate)
+			o.Anomalies = items.Filter(o.Anomalies, isSeparate)
 			runs = append(runs, o)
 		}
 	}
@@ -131,7 +125,7 @@ func groupQuestions(all []Outcome) (asked []Question) {
 				comeTogether := slices.Equal(runs, runsWith[questionKey(first)])
 				if q.NeedsTime() {
 					isUnfinished := func(run int) bool { return slices.ContainsFunc(all[run].Questions(), needsTime) }
-					return q.Run.Key == o.Key && len(slices.DeleteFunc(slices.Clone(runs), isUnfinished)) == 0
+					return q.Run.Key == o.Key && len(items.Without(runs, isUnfinished)) == 0
 				}
 				return comeTogether && mayShareQuestion(first, h)
 			})

@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/try/plan"
 )
@@ -162,7 +163,7 @@ func Decide(input Input, cache *Cache) Verdict {
 	d.nameApart(v.findings)
 	v.allQuestions = d.questionsOf(slices.Concat(v.outcomes, d.splitQuestions(v.findings)))
 	isCovered := func(q Question) bool { return slices.ContainsFunc(v.findings, q.isCoveredBy) }
-	v.questions = slices.DeleteFunc(slices.Clone(v.allQuestions), isCovered)
+	v.questions = items.Without(v.allQuestions, isCovered)
 	d.addViolations(&v)
 	d.addInventedReads(&v)
 	v.inconclusive = append(v.inconclusive, d.blindSpots(v.outcomes)...)
@@ -184,10 +185,7 @@ func Decide(input Input, cache *Cache) Verdict {
 	}
 	v.requests = d.requests
 	slices.SortStableFunc(v.requests, func(a, b RunRequest) int {
-		return cmp.Or(
-			plan.CompareBools(a.IsLong(), b.IsLong()),
-			plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()),
-		)
+		return cmp.Or(plan.CompareBools(a.IsLong(), b.IsLong()), plan.CompareBools(a.IsFirstRun(), b.IsFirstRun()))
 	})
 
 	switch {

@@ -78,13 +78,8 @@ func (c *carrier) add(name string, edited map[string][]byte) bool {
 func (c *carrier) files() (map[string][]byte, error) {
 	files := maps.Clone(c.added)
 	for folder, name := range c.packages {
-		files[filepath.Join(folder, "lostreply_mutation.go")] = fmt.Appendf(
-			nil,
-			selector,
-			name,
-			len(c.names[0]),
-			strings.Join(c.names, " "),
-		)
+		files[filepath.Join(folder, "lostreply_mutation.go")] = fmt.Appendf(nil,
+			selector, name, len(c.names[0]), strings.Join(c.names, " "))
 	}
 	for path, jumps := range c.jumps {
 		content, err := os.ReadFile(path)

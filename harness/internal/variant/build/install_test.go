@@ -80,8 +80,7 @@ func archive(t *testing.T, version string) []byte {
 	var content bytes.Buffer
 	compressed := gzip.NewWriter(&content)
 	files := tar.NewWriter(compressed)
-	manifest := fmt.Sprintf(
-		`{"name": "tiny", "version": %q, "scripts": {"install": "touch script-was-run"}}`, version)
+	manifest := fmt.Sprintf(`{"name": "tiny", "version": %q, "scripts": {"install": "touch script-was-run"}}`, version)
 	err := errors.Join(
 		files.WriteHeader(&tar.Header{
 			Name: "package/package.json", Mode: 0o644, Size: int64(len(manifest)),

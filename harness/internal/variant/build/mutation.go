@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -437,9 +438,9 @@ func (f parsedFile) usesAny(names []string) bool {
 
 // declarations returns all but the imports.
 func (f parsedFile) declarations() []ast.Decl {
-	return slices.DeleteFunc(slices.Clone(f.file.Decls), func(each ast.Decl) bool {
+	return items.Filter(f.file.Decls, func(each ast.Decl) bool {
 		general, ok := each.(*ast.GenDecl)
-		return ok && general.Tok == token.IMPORT
+		return !ok || general.Tok != token.IMPORT
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
 
@@ -75,8 +76,8 @@ func appendUnique(list []string, text string) []string {
 
 // neverFailed returns the scenario's parameter combinations (matrix cases) in which the check never failed.
 func (o *outcomes) neverFailed() []string {
-	return slices.DeleteFunc(slices.Clone(o.cases), func(matrixCase string) bool {
-		return slices.Contains(o.failed, matrixCase)
+	return items.Filter(o.cases, func(matrixCase string) bool {
+		return !slices.Contains(o.failed, matrixCase)
 	})
 }
 

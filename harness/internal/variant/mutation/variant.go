@@ -3,6 +3,7 @@ package mutation
 import (
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -33,8 +34,8 @@ func (v Variant) isLinkedTo(s *scenario.Scenario) bool {
 
 // RestrictTo returns a copy of the variant whose Fails refer only to the given scenarios.
 func (v Variant) RestrictTo(scenarios []*scenario.Scenario) Variant {
-	v.Fails = slices.DeleteFunc(slices.Clone(v.Fails), func(f scenario.Failure) bool {
-		return !slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
+	v.Fails = items.Filter(v.Fails, func(f scenario.Failure) bool {
+		return slices.ContainsFunc(scenarios, func(s *scenario.Scenario) bool {
 			return s.System == v.System && isNamed(f.Scenario, s)
 		})
 	})

@@ -50,10 +50,8 @@ func baseFolder() (string, error) {
 		base := filepath.Join(parent, fmt.Sprintf("lostreply-%d", os.Geteuid()))
 		longest := filepath.Join(base, serverDirPrefix+"4294967295", "s", socketName)
 		if len(longest) > socketPathLimit {
-			errs = append(
-				errs,
-				fmt.Errorf("%s: a socket's path there would have more than %d bytes", base, socketPathLimit),
-			)
+			errs = append(errs,
+				fmt.Errorf("%s: a socket's path there would have more than %d bytes", base, socketPathLimit))
 			continue
 		}
 		// Other users may enter the directory, but not list it: PostgreSQL may run as one of them (see identity).
