@@ -88,6 +88,7 @@ func (p *Peers) noteListening(r *Router, port uint16) {
 	if !realtime.IsClosed(r.Listening) {
 		close(r.Listening)
 	}
+	r.hasUnseenPorts = r.hasUnseenPorts || port == 0
 	if port != 0 && !r.listensAt.Match("localhost", port) {
 		server := scenario.Place{Host: "localhost", Port: port}
 		r.listensAt, p.addresses = append(r.listensAt, server), append(p.addresses, server)
@@ -126,6 +127,13 @@ func (p *Peers) listeningPorts(r *Router) []uint16 {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	return r.listensAt.LocalPorts()
+}
+
+// mayListenOn implements Router.MayListenOn for a private network.
+func (p *Peers) mayListenOn(r *Router, port uint16) bool {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return realtime.IsClosed(r.Listening) && (r.hasUnseenPorts || r.listensAt.Match("localhost", port))
 }
 
 // redirectedPorts returns the localhost ports that lostreply intercepts in a worker's network namespace, unless the

@@ -72,6 +72,8 @@ type Router struct {
 	Services  map[string]*fakes.Server  // by service, OtherPrograms or anyHost
 	OnRefused chan<- struct{}           // gets a value after a refusal, unless it is full or nil
 
+	hasUnseenPorts bool // the worker may listen on ports that are not in listensAt; the peers' mutex guards it
+
 	inContainer bool                               // its localhost is not that of the machine, so it has no published ports
 	fakeAt      func(scenario.Place) *fakes.Server // see FakeAll
 
@@ -128,6 +130,13 @@ func Connect(config Config) (*Router, error) {
 
 // Ports returns the known ports on which the worker listens, or has listened.
 func (r *Router) Ports() []uint16 { return r.Peers.listeningPorts(r) }
+
+// MayListenOn reports whether a connection to a port of the worker can succeed. It is false only if lostreply sees
+// each of the worker's calls to listen(2), and none was for that port.
+func (r *Router) MayListenOn(port string) bool {
+	number, err := strconv.ParseUint(port, 10, 16)
+	return err != nil || !r.IsPrivate() || r.Peers.mayListenOn(r, uint16(number))
+}
 
 // Disconnect removes the network. The worker must have ended.
 func (r *Router) Disconnect() {
