@@ -91,9 +91,7 @@ func TestAnotherModule(t *testing.T) {
 // TestTheCacheNoticesChangedWorkers changes a file that a shell worker reads. The next go test must run the
 // scenarios again, and not answer from its cache.
 func TestTheCacheNoticesChangedWorkers(t *testing.T) {
-	if !testinput.CI() {
-		t.Skip("it takes LOSTREPLY_TEST=ci")
-	}
+	testinput.OnlyInCI(t)
 	root, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

@@ -35,7 +35,7 @@ func TestBenchmark(t *testing.T) {
 		t.Skip("it takes LOSTREPLY_TEST=ci, or long for all cases")
 	}
 	t.Parallel()
-	if err := lookAtSources(); err != nil {
+	if err := errors.Join(lookAtSources(), testinput.Track(benchmark)); err != nil {
 		t.Fatal(err)
 	}
 	cases, err := recorded.Cases(benchmark)

@@ -2,6 +2,7 @@ package selftest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -28,6 +29,9 @@ type rounds struct {
 
 func openRounds(t testing.TB) rounds {
 	testinput.Need(t, "redis-server")
+	if err := errors.Join(lookAtSources(), testinput.Track("testdata/rounds")); err != nil {
+		t.Fatal(err)
+	}
 	suite, err := scenario.Load(step.All(), "testdata/rounds")
 	if err != nil {
 		t.Fatal(err)

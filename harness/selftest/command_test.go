@@ -35,8 +35,9 @@ const callersDatabase = "DATABASE_URL=postgres://caller:secret@203.0.113.1:1/rea
 // calledBy tells lostreply that run.sh started it.
 const calledBy = "LOSTREPLY_COMMAND=./run.sh"
 
-// lookAtSources makes Go's test cache depend on lostreply's sources and input files.
-var lookAtSources = sync.OnceValue(func() error { return testinput.Track("../..") })
+// lookAtSources makes Go's test cache depend on the sources of the programs. A test must track any other file that only
+// a child process reads: see testinput.Track.
+var lookAtSources = sync.OnceValue(func() error { return testinput.TrackBuild(programs...) })
 
 // command prepares lostreply with the environment of a user who has a real database, and no optional program.
 func command(ctx context.Context, arguments ...string) *exec.Cmd {

@@ -22,6 +22,18 @@ var update = flag.Bool("update", false, "write the golden files")
 // binary is the path of lostreply, set by TestMain.
 var binary string
 
+// programs are the packages that TestMain builds: lostreply, and the workers of the scripts.
+var programs = []string{
+	"lostreply/cmd/lostreply",
+	"./testdata/programs/probe",
+	"./testdata/programs/poller",
+	"./testdata/programs/hooks",
+	"./testdata/programs/listener",
+	"./testdata/programs/vandal",
+	"./testdata/programs/timers",
+	"./testdata/programs/rounds",
+}
+
 // installed hides the optional programs that a test has not declared. TestMain sets it.
 var installed *testinput.Machine
 
@@ -49,21 +61,7 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	}
 	defer os.RemoveAll(folder)
 	binary = filepath.Join(folder, "lostreply")
-	build := exec.Command(
-		"go",
-		"build",
-		"-ldflags=-w",
-		"-o",
-		folder+"/",
-		"lostreply/cmd/lostreply",
-		"./testdata/programs/probe",
-		"./testdata/programs/poller",
-		"./testdata/programs/hooks",
-		"./testdata/programs/listener",
-		"./testdata/programs/vandal",
-		"./testdata/programs/timers",
-		"./testdata/programs/rounds",
-	)
+	build := exec.Command("go", append([]string{"build", "-ldflags=-w", "-o", folder + "/"}, programs...)...)
 	output, err := build.CombinedOutput()
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)

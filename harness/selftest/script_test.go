@@ -28,6 +28,7 @@ import (
 //	says TEXT                    the last command must have printed TEXT
 //	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
 //	writes PATHS                 from now on, lostreply may change these. Otherwise it may change only the folder of --out
+//	reads PATHS                  declares files or directories below $REPOSITORY that it reads, for Go's test cache
 //	registry, hostile            see images_test.go
 //	needs PACKAGES               skips the script unless they are installed. Until then they are hidden: see testinput.Machine
 //
@@ -77,6 +78,11 @@ func TestScripts(t *testing.T) {
 			"hostile":  addHostileLayer,
 			"ignores":  ignores,
 			"needs":    needs,
+			"reads": func(ts *testscript.TestScript, _ bool, paths []string) {
+				for _, each := range paths {
+					ts.Check(testinput.Track(filepath.Join(repository, each)))
+				}
+			},
 			"writes": func(ts *testscript.TestScript, _ bool, paths []string) {
 				for _, each := range paths {
 					test := ts.Value(testKey{}).(*scriptTest)

@@ -20,6 +20,9 @@ const secret = "sk_live-51H8xAbCdEfGh"
 // private opens the shared fixture and loads an archive's only scenario. Workers inherit this test's environment.
 func private(t *testing.T, archive, file string) (*prepare.Shared, *scenario.Scenario) {
 	t.Helper()
+	if err := lookAtSources(); err != nil {
+		t.Fatal(err)
+	}
 	t.Setenv("STRIPE_SECRET_KEY", secret)
 	suite, err := scenario.Load(step.All(), filepath.Join(unpack(t, archive), file))
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/testinput"
 	"lostreply/harness/scenario"
 )
 
@@ -23,6 +24,9 @@ var faults = []string{
 func TestEveryScenarioSeesItsFault(t *testing.T) {
 	if os.Getenv("LOSTREPLY_TEST") != "long" {
 		t.Skip("it takes LOSTREPLY_TEST=long")
+	}
+	if err := testinput.Track("../.."); err != nil { // it builds lostreply, and the programs of all scenarios
+		t.Fatal(err)
 	}
 	suite, err := scenario.Load(step.All(), "../../scenarios")
 	if err != nil {

@@ -44,6 +44,32 @@ func Track(folder string) error {
 	return nil
 }
 
+// TrackBuild is like Track, for the files from which `go build` makes the given packages: their sources and embedded
+// files, those of their imports in this module, and go.mod.
+func TrackBuild(packages ...string) error {
+	const format = `{{if and .Module .Module.Main}}{{println .Module.GoMod}}{{range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}` +
+		`{{range .SFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`
+	list := exec.Command("go", append([]string{"list", "-deps", "-f", format}, packages...)...)
+	list.Stderr = os.Stderr
+	files, err := list.Output()
+	if err != nil {
+		return fmt.Errorf("list the files of %s: %w", strings.Join(packages, ", "), err)
+	}
+	for line := range strings.Lines(string(files)) {
+		file := strings.TrimSuffix(line, "\n")
+		if file == "" {
+			continue
+		}
+		// The cache only needs to see the access, and then compares sizes and times.
+		_, _ = os.Stat(file)
+		if filepath.Base(file) != "go.mod" {
+			// A directory's time shows a new file. Opening the directory would also track its README.
+			_, _ = os.Stat(filepath.Dir(file))
+		}
+	}
+	return nil
+}
+
 func isSkipped(folder string) bool {
 	return strings.HasPrefix(folder, ".") || folder == "node_modules"
 }
@@ -54,6 +80,13 @@ func Long() bool { return os.Getenv("LOSTREPLY_TEST") == "long" }
 // CI reports whether the slower tests that each change must pass are enabled: LOSTREPLY_TEST=ci, as in .ci/run, or
 // long.
 func CI() bool { return os.Getenv("LOSTREPLY_TEST") == "ci" || Long() }
+
+// OnlyInCI skips a slow test unless CI is true.
+func OnlyInCI(t Test) {
+	if !CI() {
+		t.Skip("it takes LOSTREPLY_TEST=ci")
+	}
+}
 
 // Rounds returns long if Long is true, and usual otherwise.
 func Rounds(usual, long int) int {

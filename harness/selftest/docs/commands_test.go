@@ -43,11 +43,28 @@ func command(t *testing.T) string {
 		if out, err := toolchain.CombinedOutput(); err != nil {
 			t.Fatalf("build the harness: %v\n%s", err, out)
 		}
-		if err := testinput.Track(moduleRoot(t)); err != nil {
+		if err := testinput.TrackBuild("lostreply/cmd/lostreply"); err != nil {
 			t.Fatal(err)
 		}
 	})
 	return binary
+}
+
+// live begins a test that runs scenarios, which only CI has time for. For its arguments, see track.
+func live(t *testing.T, folders ...string) {
+	t.Helper()
+	testinput.OnlyInCI(t)
+	track(t, folders...)
+}
+
+// track tells Go's test cache which directories of the repository a test's child processes read.
+func track(t *testing.T, folders ...string) {
+	t.Helper()
+	for _, each := range folders {
+		if err := testinput.Track(filepath.Join(moduleRoot(t), each)); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 var longFlag = regexp.MustCompile(`(?m)^\s+(?:-\w, +)?--([a-z-]+)`)
@@ -215,6 +232,7 @@ func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 
 // TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
 func TestWorkflows(t *testing.T) {
+	testinput.OnlyInCI(t)
 	own := read(t, ".github/workflows/ci.yml")
 	workflows := map[string]string{"ci.yml": own, "recipes.yml": read(t, ".github/workflows/recipes.yml")}
 	for _, page := range pages(t) {

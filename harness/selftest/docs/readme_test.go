@@ -34,6 +34,7 @@ func expectSample(t *testing.T, section, actual string) {
 
 // TestReadmeExample runs the README's try command in a matching project, and compares the output.
 func TestReadmeExample(t *testing.T) {
+	live(t, "examples/recipes/charge")
 	section := readmeSection(t, "Find bugs automatically with `try`")
 	project := filepath.Join(t.TempDir(), "shop")
 	write(t, filepath.Join(project, "package.json"), "{}")
@@ -65,6 +66,7 @@ func TestReadmeFirstScreen(t *testing.T) {
 
 // TestReadmeScenario runs the README's search, and compares the output.
 func TestReadmeScenario(t *testing.T) {
+	live(t, "examples/recipes/charge")
 	const file = "examples/recipes/charge/charged-once.yaml"
 	section := readmeSection(t, "State what must hold")
 	shown := blocksOf(t, "README.md", section, "yaml "+file)[0].text
@@ -83,6 +85,7 @@ func TestReadmeScenario(t *testing.T) {
 }
 
 func TestReadmeDiff(t *testing.T) {
+	track(t, "evidence")
 	section := readmeSection(t, "Compare the evidence before and after a fix")
 	out, _ := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
 	expectSample(t, section, out)
@@ -110,6 +113,7 @@ func sameEachTime(text string) string {
 
 // TestPicture redraws the README's picture with the documented command.
 func TestPicture(t *testing.T) {
+	live(t, "examples/recipes/charge")
 	drawn := filepath.Join(t.TempDir(), "drawn.svg")
 	run := exec.Command(command(t), "show", "examples/recipes/charge/charged-twice.yaml", "--out", drawn)
 	run.Dir = moduleRoot(t)
@@ -140,6 +144,7 @@ func standIn(t *testing.T, name, program string) {
 
 // TestGuide runs the guide's scenarios with a fake npm.
 func TestGuide(t *testing.T) {
+	live(t, "harness/selftest/docs/testdata/npm", "evidence")
 	const page = "docs/guides/SCENARIOS.md"
 	guide, project := read(t, page), t.TempDir()
 	folder := filepath.Join(project, "scenarios")

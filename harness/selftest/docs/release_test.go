@@ -15,6 +15,7 @@ import (
 
 // TestRelease builds the release, and uses each part as a user would. It needs root.
 func TestRelease(t *testing.T) {
+	track(t, ".")
 	// podman stands in for Docker, with images of its own. Their base is made here, so no registry is asked.
 	tools := t.TempDir()
 	script(t, filepath.Join(tools, "docker"), "exec podman --root "+tools+"/images --runroot "+tools+`/run "$@"`)
@@ -51,6 +52,7 @@ const dockerSeccomp = "github.com/moby/profiles/seccomp@v0.3.0"
 
 // TestRecipes runs each recipe for several machines. Its four shards together must find what one run finds.
 func TestRecipes(t *testing.T) {
+	track(t, ".")
 	standIn(t, "npm", "examples/recipes/charge")
 	t.Setenv("PATH", filepath.Dir(command(t))+":"+os.Getenv("PATH"))
 	const unsharded = `lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0`

@@ -13,6 +13,7 @@ import (
 
 // TestSearchGuide runs the guide's searches on a correct program, and on one with a bug for each of them.
 func TestSearchGuide(t *testing.T) {
+	live(t, "harness/selftest/docs/testdata/store")
 	const page = "docs/guides/SEARCH.md"
 	guide, project := read(t, page), t.TempDir()
 	write(t, filepath.Join(project, "system.yaml"), blocksOf(t, page, guide, "yaml system")[0].text)

@@ -11,6 +11,7 @@ import (
 )
 
 func TestTutorial(t *testing.T) {
+	track(t, ".")
 	beside := t.TempDir()
 	if err := os.Mkdir(filepath.Join(beside, "lostreply"), 0o755); err != nil {
 		t.Fatal(err)
