@@ -35,6 +35,7 @@ type search struct {
 	baseline report.Result
 	// canLocate is true if a program has a runtime whose source lines package source can find.
 	canLocate atomic.Bool
+	warmUp    runner.WarmUp
 
 	mutex   sync.Mutex
 	trials  []*trial // in the order of the plan
@@ -66,13 +67,13 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	x := &search{Runner: r, scenario: s, secrets: s.Secrets()}
 	x.start = r.shared.StartOf(s)
 	workload := plan.WorkloadOf(s)
-	x.baseline = r.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{
+	x.baseline = r.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
 			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
 			return nil
 		},
-	})
+	}))
 	var result report.Result
 	if x.baseline.Verdict == check.Pass {
 		x.injectAll(ctx, workload)
@@ -123,6 +124,9 @@ func (x *search) injectAll(ctx context.Context, workload *plan.Workload) {
 	pl := plan.NewSearch(workload, x.baseline.History)
 	faults := pl.Applicable()
 	x.omitted = pl.Omitted()
+	x.warmUp.Run(ctx, len(faults), func(ctx context.Context, hooks runner.Hooks) {
+		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
+	})
 	for _, reversed := range workload.Reversals() {
 		t := &trial{Planned: reversed.Reversal()}
 		x.trials = append(x.trials, t)

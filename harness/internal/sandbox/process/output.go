@@ -51,9 +51,10 @@ func (l Line) String() string { return string(l.Stream) + ": " + l.Text }
 type output struct {
 	sources  []*source
 	work     *realtime.Work
-	onLine   func(Line)    // see Spec
-	position func() int    // see Spec
-	drained  chan struct{} // closed when both streams have been read to EOF
+	editLine func(string) (string, bool) // see Spec
+	onLine   func(Line)                  // see Spec
+	position func() int                  // see Spec
+	drained  chan struct{}               // closed when both streams have been read to EOF
 
 	mutex   sync.Mutex // guards the fields below
 	lines   []Line
@@ -73,11 +74,14 @@ type source struct {
 }
 
 // drain starts one goroutine per source, which collects its lines in the returned output until EOF.
-func drain(sources []*source, work *realtime.Work, onLine func(Line), position func() int) *output {
-	o := &output{sources: sources, work: work, onLine: onLine, position: position, drained: make(chan struct{})}
+func drain(sources []*source, spec Spec) *output {
+	o := &output{
+		sources: sources, work: spec.Work, editLine: spec.EditLine, onLine: spec.OnLine, position: spec.Position,
+		drained: make(chan struct{}),
+	}
 	var readers sync.WaitGroup
 	for _, src := range sources {
-		work.Watch(src.file, realtime.Readable) // a worker blocks if the pipe is full
+		o.work.Watch(src.file, realtime.Readable) // a worker blocks if the pipe is full
 		readers.Go(func() { o.read(src) })
 	}
 	go func() {
@@ -157,6 +161,12 @@ func (o *output) readOnce(src *source, fd int) (count int, err error) {
 
 func (o *output) addLine(stream Stream, text []byte) {
 	line := Line{Stream: stream, Text: strings.ToValidUTF8(string(bytes.TrimSuffix(text, []byte{'\r'})), "\uFFFD")}
+	if o.editLine != nil {
+		var keep bool
+		if line.Text, keep = o.editLine(line.Text); !keep {
+			return
+		}
+	}
 	if o.position != nil {
 		line.Position = o.position()
 	}

@@ -47,6 +47,8 @@ type Spec struct {
 	Owns func(pid int) bool
 	// Work, if not nil, holds up the virtual clock while the worker's output is being read.
 	Work *realtime.Work
+	// EditLine, if not nil, replaces the text of each line of output, or drops the line if keep is false.
+	EditLine func(text string) (edited string, keep bool)
 	// OnLine, if not nil, is called sequentially with each line of output.
 	OnLine func(Line)
 	// Position gives each line its Line.Position when it is read. It may be nil.
@@ -151,7 +153,7 @@ func (g *Group) fork() error {
 		}
 		return explain(g.spec, program, err)
 	}
-	g.output = drain(sources, g.spec.Work, g.spec.OnLine, g.spec.Position)
+	g.output = drain(sources, g.spec)
 	return nil
 }
 

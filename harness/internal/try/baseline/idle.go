@@ -29,7 +29,7 @@ type idleBehavior struct {
 	guesses         []plan.Job          // candidate jobs for the polled tables, most likely first
 	embeddedGuesses []plan.Job          // candidate jobs for embedded databases: see findPolled
 	startCost       time.Duration
-	lacksArchive    bool // a JVM has no class data archive yet
+	lacksCache      bool // see fixture.Fixture.LacksStartupCache
 	ignored         int  // number of addresses to which connections were refused
 }
 
@@ -86,7 +86,7 @@ func (c *calibrator) learnIdle(ctx context.Context, earlier *idleBehavior) (idle
 	if errors.As(err, new(project.NeedsInput)) && hasStarted && c.system.AddRedis() {
 		idleRun, err = c.runIdle(ctx)
 	}
-	if err == nil && idleRun.lacksArchive {
+	if err == nil && idleRun.lacksCache {
 		_, err = c.runStartup(ctx)
 	}
 	return idleRun, err
@@ -169,7 +169,7 @@ func (c *calibrator) runIdle(ctx context.Context) (idleRun idleBehavior, err err
 // noteStart records the programs' startup CPU time and listening ports.
 func (c *calibrator) noteStart(fx *fixture.Fixture, idleRun *idleBehavior) {
 	idleRun.listening, idleRun.ports, idleRun.addresses = nil, nil, map[string][]uint16{}
-	idleRun.lacksArchive, idleRun.startCost = fx.LacksClassArchive(), fx.Usage().CPU
+	idleRun.lacksCache, idleRun.startCost = fx.LacksStartupCache(), fx.Usage().CPU
 	for _, worker := range fx.Workers() {
 		if len(worker.Ports()) > 0 {
 			idleRun.listening = append(idleRun.listening, worker.Program)
@@ -193,14 +193,14 @@ func endIfCrashed(fx *fixture.Fixture, matters func(history.Worker) bool) error 
 	return nil
 }
 
-// runStartup only starts the programs, and lets the JVMs write their class data archives. It returns what noteStart
+// runStartup only starts the programs, and lets them write their startup caches. It returns what noteStart
 // observed, or nil if a program failed to start.
 func (c *calibrator) runStartup(ctx context.Context) (startup *idleBehavior, _ error) {
 	c.options.Stage("starting the programs")
 	_, err := c.run(ctx, func(s *plan.Script) {
 		startup = nil // the run starts over whenever a fake is added
 		s.Steps = append(s.Steps, runs.Probe(func(_ context.Context, fx *fixture.Fixture) error {
-			fx.WritesClassArchives = true
+			fx.WritesStartupCaches = true
 			return nil
 		}).Step())
 		s.StartWorkers()
@@ -211,7 +211,8 @@ func (c *calibrator) runStartup(ctx context.Context) (startup *idleBehavior, _ e
 			}
 			startup = &idleBehavior{}
 			c.noteStart(fx, startup)
-			return cmp.Or(fx.EndJava(ctx), runs.ErrDecided)
+			fx.SaveStartupCaches(ctx)
+			return runs.ErrDecided
 		}).Step())
 	}, nil)
 	return startup, err
