@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
 
@@ -23,10 +24,12 @@ const summaryFile = "SUMMARY.md"
 // evidenceCommand runs scenarios and compares their results with the committed golden files (evidence), or writes those
 // files.
 type evidenceCommand struct {
-	selection `embed:""`
-	runFlags  `embed:""`
-	Write     bool   `help:"Save the results as the new evidence, instead of comparing them."`
-	Into      string `help:"Use this directory instead of each system's evidence directory." placeholder:"DIR" type:"path"`
+	selection   `embed:""`
+	runFlags    `embed:""`
+	outputFlags `embed:""`
+	NoSkips     bool   `help:"Exit with status 3 if a scenario is skipped."`
+	Write       bool   `help:"Save the results as the new evidence, instead of comparing them."`
+	Into        string `help:"Use this directory instead of each system's evidence directory." placeholder:"DIR" type:"path"`
 }
 
 // evidenceRun collects the results of `lostreply evidence`, which checks or updates the scenarios' golden files.
@@ -34,6 +37,7 @@ type evidenceRun struct {
 	command *evidenceCommand
 	dirs    map[string]string             // the evidence directory of each scenario file
 	preFix  map[string]*scenario.Scenario // see evidenceCommand.addPreFixRuns
+	reports *reports                      // nil without --out
 	results []report.Result
 	equal   int
 	differ  int
@@ -55,7 +59,19 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		}
 	}
 	run := &evidenceRun{command: c, dirs: c.dirs(chosen.loaded), preFix: c.addPreFixRuns(&chosen)}
+	if run.reports, err = c.openReports(); err != nil {
+		return err
+	}
+	total, started := len(chosen.scenarios)-len(run.preFix), realtime.Now()
+	c.saveResults, c.outDir = c.Out != "", c.Out
 	reported, err := c.runScenarios(ctx, chosen, run.addResult)
+	if run.reports != nil {
+		end := report.End{NotRun: total - len(run.results), Took: realtime.Since(started)}
+		if err != nil {
+			end.Error = err.Error()
+		}
+		run.errs = append(run.errs, run.reports.close(end))
+	}
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
@@ -72,6 +88,18 @@ func (c *evidenceCommand) Run(ctx context.Context) error {
 		return err
 	}
 	return run.finish(reported)
+}
+
+// openReports makes the reporters that `run` would use, so that one run yields both the verdicts and the evidence. It
+// returns nil without --out.
+func (c *evidenceCommand) openReports() (*reports, error) {
+	switch {
+	case c.Out != "":
+		return c.open(report.Options{Rerun: c.rerun()})
+	case len(c.Format) > 0:
+		return nil, usageError{errors.New("--format: evidence prints its own results, so add --out DIR for the file")}
+	}
+	return nil, nil
 }
 
 // dirs maps each scenario's file to its evidence directory. System names are not unique, so they can't be the key.
@@ -114,6 +142,10 @@ func resultKey(file, name, variant string) string { return file + "\x00" + name 
 func (e *evidenceRun) addResult(r report.Result) {
 	preFix := e.preFix[resultKey(r.File, r.Scenario, r.Variant)]
 	path := filepath.Join(e.dirs[r.File], report.FileName(r.Scenario)+".txt")
+	isReported := preFix == nil && e.reports != nil // a pre-fix run must fail, and is no result of its scenario
+	if isReported {
+		e.reports.addResult(r)
+	}
 	if preFix == nil {
 		e.results = append(e.results, r)
 	} else {
@@ -125,7 +157,7 @@ func (e *evidenceRun) addResult(r report.Result) {
 		return
 	}
 	failing := r.Verdict == check.Fail && preFix == nil && e.command.Into == ""
-	if r.Verdict == check.Inconclusive || failing {
+	if (r.Verdict == check.Inconclusive || failing) && !isReported {
 		rerun := e.command.rerun()
 		if preFix != nil {
 			rerun.Variant = r.Variant
@@ -233,6 +265,9 @@ func (e *evidenceRun) finish(reported int) error {
 	}
 	if e.skipped == reported {
 		fmt.Println(allSkipped)
+		return status(exitInconclusive)
+	}
+	if e.command.NoSkips && e.skipped > 0 {
 		return status(exitInconclusive)
 	}
 	return nil
