@@ -47,8 +47,10 @@ func Track(folder string) error {
 // TrackBuild is like Track, for the files from which `go build` makes the given packages: their sources and embedded
 // files, those of their imports in this module, and go.mod.
 func TrackBuild(packages ...string) error {
-	const format = `{{if and .Module .Module.Main}}{{println .Module.GoMod}}{{range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}` +
-		`{{range .SFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`
+	const format = `{{if and .Module .Module.Main}}{{println .Module.GoMod}}` +
+		`{{range .GoFiles}}{{$.Dir}}/{{println .}}{{end}}` +
+		`{{range .SFiles}}{{$.Dir}}/{{println .}}{{end}}` +
+		`{{range .EmbedFiles}}{{$.Dir}}/{{println .}}{{end}}{{end}}`
 	list := exec.Command("go", append([]string{"list", "-deps", "-f", format}, packages...)...)
 	list.Stderr = os.Stderr
 	files, err := list.Output()
