@@ -43,7 +43,7 @@ linters:
                  pkg: lostreply/harness/internal/store, pkg: lostreply/harness/internal/proxy, pkg: lostreply/harness/internal/variant]
         the-comparison: # decides every pass, so a reader must be able to check it in isolation
           files: ["${config-path}/harness/internal/oracle/compare/**"]
-          allow: [$gostd, lostreply/harness/history, lostreply/harness/internal/items]
+          allow: [$gostd, lostreply/harness/history, lostreply/harness/internal/entity, lostreply/harness/internal/items]
         the-history:
           files: ["${config-path}/harness/{history,fault}/**"]
           deny: [pkg: lostreply/harness/internal/report, pkg: lostreply/harness/check, pkg: lostreply/harness/scenario]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -35,26 +36,16 @@ type Expectation struct {
 
 // SumOf returns the total of the column Summed over the matching entities.
 func (e Expectation) SumOf(records []*compare.Entity) string {
-	total := 0.0
-	for _, r := range e.Matching(records) {
-		value, _ := history.Number(r.Final()[e.Summed])
-		total = total + value
-	}
-	return compare.NumberText(total)
+	return e.selection().Sum(records, e.Summed)
+}
+
+func (e Expectation) selection() entity.Selection {
+	return entity.Selection{Group: e.Group, With: e.With, Expired: e.Expired}
 }
 
 // Matching returns the entities that belong to e.Group, still exist, and have the values in e.With.
-func (e Expectation) Matching(entities []*compare.Entity) (matching []*compare.Entity) {
-	for _, f := range entities {
-		if f.Group == e.Group && e.Expired && f.HasExpired() {
-			f = f.With(f.States[:len(f.States)-1]...)
-		}
-		differs := func(name string) bool { return !compare.Matches(e.With[name], f.Final()[name]) }
-		if f.Group == e.Group && f.Final() != nil && !slices.ContainsFunc(keysOf(e.With), differs) {
-			matching = append(matching, f)
-		}
-	}
-	return matching
+func (e Expectation) Matching(entities []*compare.Entity) []*compare.Entity {
+	return e.selection().In(entities)
 }
 
 func fieldsIn(entities []*compare.Entity) []string {
@@ -83,9 +74,9 @@ func (b *Model) isRepeatable(r *compare.Entity, name string) bool {
 // holds reports whether a run meets the expectation.
 func (e Expectation) holds(h history.History) bool {
 	if e.Summed != "" {
-		return e.SumOf(compare.Entities(h)) == e.Sum
+		return e.SumOf(entity.AllIn(h)) == e.Sum
 	}
-	count := len(e.Matching(compare.Entities(h)))
+	count := len(e.Matching(entity.AllIn(h)))
 	if e.Replays {
 		count = len(items.Filter(h.Calls(e.Group), func(op *history.Operation) bool { return op.Call.Accepted }))
 	}
@@ -174,7 +165,7 @@ func (b *Model) Expectations(run JudgedRun, finding Anomaly) (all []Expectation)
 	if run.RunKind == Race {
 		allowed = b.Two
 	}
-	baseline, records := compare.Entities(allowed), compare.Entities(run.History)
+	baseline, records := entity.AllIn(allowed), entity.AllIn(run.History)
 	var others []Expectation
 	for _, group := range keysOf(b.BaselineState.Groups) {
 		r := b.BaselineState.Groups[group][len(b.BaselineState.Groups[group])-1]

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -56,7 +57,7 @@ func (e CalibrationData) IsPurged(i history.Invariant, shorter, longer history.H
 	remaining := func(h history.History) map[string]bool {
 		h.Effects = e.effectsOn(i, h)
 		groups := map[string]bool{}
-		for _, f := range compare.Entities(h) {
+		for _, f := range entity.AllIn(h) {
 			groups[f.Group] = groups[f.Group] || f.Final() != nil
 		}
 		return groups

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -107,8 +108,8 @@ func (b *Model) Compared() []string {
 // Excluded lists the data that the oracle does not compare, as one display line per reason.
 func (b *Model) Excluded() []string {
 	var anyway, generated, ignored, files []string
-	idle := slices.Concat(b.IdleState.All, compare.Entities(b.Restart))
-	for _, r := range slices.Concat(compare.Entities(b.Restart), b.BaselineState.All) {
+	idle := slices.Concat(b.IdleState.All, entity.AllIn(b.Restart))
+	for _, r := range slices.Concat(entity.AllIn(b.Restart), b.BaselineState.All) {
 		switch {
 		case r.Kind == history.FileEffect:
 			isSameFile := func(other *compare.Entity) bool { return other.Group == r.Group }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -138,8 +139,8 @@ func isRunningBalance(wanted, got []*compare.Entity, column, amount string) bool
 	ends := func(rows []*compare.Entity, sign float64) map[string]int {
 		open := map[string]int{}
 		for _, f := range rows {
-			open[compare.NumberText(f.Delta(column))]++
-			open[compare.NumberText(f.Delta(column)+sign*f.Delta(amount))]--
+			open[entity.NumberText(f.Delta(column))]++
+			open[entity.NumberText(f.Delta(column)+sign*f.Delta(amount))]--
 		}
 		maps.DeleteFunc(open, func(_ string, count int) bool { return count == 0 })
 		return open

@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/oracle/compare"
@@ -19,9 +20,9 @@ func (c *comparison) classifyResponse(e *entry) classify.Severity {
 	d, request := e.d, e.d.Got.Last()
 	wanted, value := d.Want.Final()[d.Field], d.Got.Final()[d.Field]
 	e.Subject, e.Field, e.Table = request.To, "", ""
-	e.Response = &WrongResponse{Client: d.Got.ID, With: compare.State{compare.RouteField: d.Got.Group, d.Field: value}}
+	e.Response = &WrongResponse{Client: d.Got.ID, With: compare.State{entity.RouteField: d.Got.Group, d.Field: value}}
 	e.Response.Allowed = len(items.Filter(c.Expected.Replies, func(f *compare.Entity) bool {
-		return f.ID == d.Got.ID && compare.HasResponse(f.Copies, e.Response.With)
+		return f.ID == d.Got.ID && entity.HasResponse(f.Copies, e.Response.With)
 	}))
 	body := wrongBody{request: d.Got.Group, field: d.Field, got: differingExcerpt(value, wanted)}
 	if d.Stored != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -19,7 +20,7 @@ func UnusedRoles(roles compare.Roles, runs ...history.History) []string {
 		for _, op := range h.Where(func(op *history.Operation) bool { return op.Call != nil }).Operations {
 			names[op.To+".*"+InventedAspect] = true // reads produce no entity, and may be unnamed in system.yaml
 		}
-		for _, f := range compare.Entities(h) {
+		for _, f := range entity.AllIn(h) {
 			for _, field := range append(f.Fields(), compare.Whole) {
 				for _, name := range f.Names(field) {
 					names[name], names[f.Place+"."+name] = true, true
@@ -35,8 +36,8 @@ func UnusedRoles(roles compare.Roles, runs ...history.History) []string {
 		stem := pattern[:max(0, strings.LastIndex(pattern, ":"))]
 		return !slices.ContainsFunc(known, func(name string) bool {
 			isFieldOfRoute := strings.HasPrefix(name, "/") && strings.HasPrefix(pattern, name+".")
-			isRead := strings.HasSuffix(name, InventedAspect) && compare.Matches(name, pattern)
-			return compare.Matches(pattern, name) || compare.Matches(stem, name) || isFieldOfRoute || isRead
+			isRead := strings.HasSuffix(name, InventedAspect) && entity.Matches(name, pattern)
+			return entity.Matches(pattern, name) || entity.Matches(stem, name) || isFieldOfRoute || isRead
 		})
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -75,7 +76,7 @@ func insertedValues(h history.History) map[column][]string {
 			}
 		}
 	}
-	for _, f := range compare.Entities(h) {
+	for _, f := range entity.AllIn(h) {
 		for _, name := range f.Changed() {
 			delete(values, column{f.Group, name})
 		}

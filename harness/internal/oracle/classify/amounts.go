@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/oracle/compare"
 )
@@ -33,7 +34,7 @@ func amountsOf(m *compare.Model) Amounts {
 			}
 			firstTables[value] = cmp.Or(firstTables[value], f.Table())
 			isInTwoTables := firstTables[value] != f.Table()
-			if f.Call != nil || isInTwoTables || slices.Contains(words, compare.NumberText(value)) {
+			if f.Call != nil || isInTwoTables || slices.Contains(words, entity.NumberText(value)) {
 				a.values[value] = true
 			}
 		}
@@ -98,7 +99,7 @@ func (a Amounts) IsAmountField(f *compare.Entity, name string) bool {
 		return false
 	}
 	amount := a.AmountIn(f, name)
-	return amount != 0 && a.IsAmount(compare.NumberText(amount))
+	return amount != 0 && a.IsAmount(entity.NumberText(amount))
 }
 
 // AmountFields returns the sorted names of the fields of f that satisfy IsAmountField.

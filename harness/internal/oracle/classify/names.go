@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/compare"
 )
 
@@ -114,7 +115,7 @@ func Failures(run, withoutJob history.History, builtIn compare.Roles) []Failure 
 }
 
 func failuresIn(h history.History, builtIn compare.Roles) (all []Failure) {
-	for _, r := range compare.Entities(h) {
+	for _, r := range entity.AllIn(h) {
 		if r.Call != nil || r.Kind == history.FileEffect || r.Final() == nil {
 			continue
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -50,7 +51,7 @@ type trait struct {
 	text string
 }
 
-func (f *Entity) target() target {
+func rowTargetOf(f *Entity) target {
 	_, isNumber := history.Number(f.ID)
 	mayBeRandom := !isNumber && history.HasDigit(f.ID)
 	if f.Kind != history.RowEffect || mayBeRandom {
@@ -61,7 +62,7 @@ func (f *Entity) target() target {
 
 // ChangesWithoutJob reports whether the programs update this field of f even when they have no job.
 func (m *Model) ChangesWithoutJob(f *Entity, name string) bool {
-	return slices.ContainsFunc(m.background.moved[change{f.target(), name}], f.hasHad)
+	return hasHadAny(f, m.background.moved[change{rowTargetOf(f), name}])
 }
 
 // IsBackground reports whether the programs insert or delete entities like f even when they have no job.
@@ -69,19 +70,21 @@ func (m *Model) IsBackground(f *Entity) bool {
 	if f.Added {
 		return m.background.adds(f)
 	}
-	return f.Final() == nil && slices.ContainsFunc(m.background.removed[f.target()], f.hasHad)
+	return f.Final() == nil && hasHadAny(f, m.background.removed[rowTargetOf(f)])
 }
 
-// hasHad reports whether f held each of the given field values at some time.
-func (f *Entity) hasHad(values State) bool {
-	return every(keysOf(values), func(name string) bool { return valuesOf(name, f)[values[name]] })
+// hasHadAny reports whether f has held, each at some time, all field values of one of the states.
+func hasHadAny(f *Entity, states []State) bool {
+	return slices.ContainsFunc(states, func(values State) bool {
+		return every(items.Keys(values), func(name string) bool { return valuesOf(name, f)[values[name]] })
+	})
 }
 
 // adds reports whether the new entity f looks like a background insert. Only its initial state is checked, because a
 // fault may affect later ones.
 func (b background) adds(f *Entity) bool {
 	fields := b.added[f.Group]
-	return fields != nil && every(keysOf(f.States[0]), func(name string) bool {
+	return fields != nil && every(items.Keys(f.States[0]), func(name string) bool {
 		value := f.States[0][name]
 		values, isKnown := fields[name]
 		isAllowed := values == nil || values[value]
@@ -109,9 +112,9 @@ func (m *Model) withoutNoise(f *Entity, commits func() history.Commits) *Entity 
 				continue
 			}
 			if slices.ContainsFunc(m.traitsAt(f, i, name, commits), isOwn) {
-				sum += f.stepTo(i, name)
+				sum += f.StepTo(i, name)
 			}
-			result.States[i][name] = NumberText(sum)
+			result.States[i][name] = entity.NumberText(sum)
 		}
 	}
 	return result
@@ -120,10 +123,10 @@ func (m *Model) withoutNoise(f *Entity, commits func() history.Commits) *Entity 
 // traitsAt describes the update that gave a numeric field its ith value: the size of the change, and the normalized
 // statements of the transaction.
 func (m *Model) traitsAt(f *Entity, i int, name string, commits func() history.Commits) []string {
-	if f.stepTo(i, name) == 0 || !history.DateOf(f.States[i][name]).IsZero() {
+	if f.StepTo(i, name) == 0 || !history.DateOf(f.States[i][name]).IsZero() {
 		return nil
 	}
-	traits := []string{NumberText(math.Abs(f.stepTo(i, name)))}
+	traits := []string{entity.NumberText(math.Abs(f.StepTo(i, name)))}
 	for _, op := range commits().Of(f.Place, f.Transactions[i]).Statements {
 		if slices.Contains(op.Writes, f.Object) || len(op.Writes) == 0 && !op.Has(history.CommitName) {
 			traits = append(traits, op.Shape())
@@ -137,7 +140,7 @@ func (m *Model) traitsIn(runs ...history.History) map[trait]bool {
 	traits := map[trait]bool{}
 	for _, h := range runs {
 		commits := sync.OnceValue(h.Commits)
-		for _, f := range Entities(h) {
+		for _, f := range entity.AllIn(h) {
 			for _, name := range f.Fields() {
 				value := f.States[0][name]
 				isTelling := value != "" && value != f.ID
@@ -166,8 +169,8 @@ func (m *Model) learnBackground() {
 		hasOwnSteps: map[field]bool{},
 		counted:     map[field]*Entity{},
 	}
-	start, baseline := groupsOf(Entities(m.Start)), groupsOf(Entities(m.Baseline))
-	for group, entities := range groupsOf(Entities(m.Restart)) {
+	start, baseline := groupsOf(entity.AllIn(m.Start)), groupsOf(entity.AllIn(m.Baseline))
+	for group, entities := range groupsOf(entity.AllIn(m.Restart)) {
 		for _, f := range items.Filter(entities, func(f *Entity) bool { return !f.Added }) {
 			m.background.learnChanges(f)
 		}
@@ -188,11 +191,11 @@ func (b background) learnChanges(f *Entity) {
 	words := maps.Clone(f.States[0])
 	maps.DeleteFunc(words, func(name, value string) bool { return !IsWord(value) || f.ChangeCount(name) > 0 })
 	for _, name := range f.Changed() {
-		at := change{f.target(), name}
+		at := change{rowTargetOf(f), name}
 		b.moved[at] = append(b.moved[at], words)
 	}
 	if f.Final() == nil {
-		b.removed[f.target()] = append(b.removed[f.target()], words)
+		b.removed[rowTargetOf(f)] = append(b.removed[rowTargetOf(f)], words)
 	}
 }
 
@@ -209,7 +212,7 @@ func steadyValues(added, start, baseline []*Entity) map[string]map[string]bool {
 			isInAllRuns := before[value] && beside[value]
 			return value == "" || isInAllRuns && !mayCount
 		}
-		if !every(keysOf(values), isSteady) {
+		if !every(items.Keys(values), isSteady) {
 			values = nil
 		}
 		fields[name] = values
@@ -221,7 +224,7 @@ func steadyValues(added, start, baseline []*Entity) map[string]map[string]bool {
 // each startup and each job increments. If the number of writes grows with each job, or the user declared the data a
 // result, that number is compared between runs.
 func (m *Model) learnCounted(start, baseline map[string][]*Entity) {
-	later, two := groupsOf(Entities(m.Later)), groupsOf(Entities(m.Two))
+	later, two := groupsOf(entity.AllIn(m.Later)), groupsOf(entity.AllIn(m.Two))
 	for group, entities := range baseline {
 		for _, name := range append(fieldsOf(entities), Whole) {
 			count, f := m.countOf(entities, name), entities[0]
@@ -319,7 +322,7 @@ func fieldsOf(entities []*Entity) []string {
 	for _, f := range entities {
 		states = append(states, f.States...)
 	}
-	return keysOf(states...)
+	return items.Keys(states...)
 }
 
 // valuesOf returns all values that a field has had. That includes the empty one.

@@ -91,13 +91,13 @@ func (m *Model) CheckBatch(run Run, like *FinalState) *Comparison {
 	var all []Difference
 	isCountable := func(f *Entity) bool { return f.Added && !f.IsTransient() && !m.HasVaryingCount(f.Group) }
 	own := groupsOf(items.Filter(m.beyond(m.BaselineState, m.StartState), isCountable))
-	for _, group := range keysOf(own) {
+	for _, group := range items.Keys(own) {
 		one, got := own[group], run.Remaining(group)
 		f, count, wanted := one[len(one)-1], len(got), len(m.BaselineState.Remaining(group))+len(one)
 		if like != nil {
 			wanted = len(like.Remaining(group))
 		}
-		missing, _ := unmatched(one, got, m.Equal)
+		missing, _ := items.Unmatched(one, got, m.Equal)
 		isFirstOnly := count <= wanted-len(one) && len(missing) == 0
 		namesFirstJob := slices.ContainsFunc(one, m.NamesFirstJob)
 		comesAnyway := len(m.StartState.Remaining(group)) >= count && !m.Seeded && !namesFirstJob // e.g. telemetry
@@ -116,12 +116,6 @@ func (m *Model) CheckBatch(run Run, like *FinalState) *Comparison {
 // NamesFirstJob reports whether f contains a word that is unique to the first job's input, such as its order number.
 func (m *Model) NamesFirstJob(f *Entity) bool {
 	return slices.ContainsFunc(m.OwnWords, f.Mentions)
-}
-
-// Mentions reports whether the final value of any field of f contains word.
-func (f *Entity) Mentions(word string) bool {
-	hasWord := func(name string) bool { return slices.Contains(history.WordsOf(f.Final()[name]), word) }
-	return slices.ContainsFunc(keysOf(f.Final()), hasWord)
 }
 
 // CheckAmounts compares the amounts of a fault-free two-job run with apart, the final state of the same jobs with a
@@ -150,7 +144,7 @@ func (m *Model) sameAsPaid(run *FinalState, payment *Entity) []Difference {
 		}
 		isWrittenOnce := len(want.States) == 1
 		hasAsMany := len(run.Groups[want.Group]) >= len(m.BaselineState.Groups[want.Group])
-		for _, got := range items.Filter(run.Groups[want.Group], want.hasSameLifecycle) {
+		for _, got := range items.Filter(run.Groups[want.Group], want.HasSameLifecycle) {
 			differing := items.Filter(m.Differing(want, got), func(name string) bool {
 				return !Difference{Want: want, Got: got, Field: name}.OnlyLacksReplyOf(payment)
 			})

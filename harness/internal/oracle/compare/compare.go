@@ -68,7 +68,7 @@ func (d Difference) IsHigher() bool {
 func (m *Model) Compare(run Run, allowed *FinalState) *Comparison {
 	c, p := Comparison{Model: m, Run: run, Expected: allowed}, m.pair(allowed, run.FinalState)
 	var all []Difference
-	for _, group := range keysOf(allowed.Groups, run.Groups) {
+	for _, group := range items.Keys(allowed.Groups, run.Groups) {
 		wanted := items.Filter(allowed.Remaining(group), func(f *Entity) bool { return p.partners[f] == nil })
 		got := items.Filter(run.Remaining(group), func(f *Entity) bool { return !p.taken[f] })
 		for _, want := range wanted {
@@ -184,7 +184,7 @@ func (m *Model) GoesThrough(want, got *Entity, name string) bool {
 // equalsEarlier is EqualField for an intermediate state. What the samples show about a date concerns its final value,
 // so its tolerances don't apply.
 func (m *Model) equalsEarlier(earlier, got *Entity, name string) bool {
-	want, change := earlier.dateChangeOf(name), got.dateChangeOf(name)
+	want, change := dateChangeOf(earlier, name), dateChangeOf(got, name)
 	if !isDate(earlier.Final()[name]) || !change.lead.isKnown() {
 		return m.EqualField(earlier, got, name)
 	}

@@ -171,7 +171,7 @@ func (m *Model) which(f *Entity) string {
 		return ""
 	}
 	calls := m.BaselineState.Groups[f.Group]
-	for _, name := range slices.Concat([]string{"subject"}, keysOf(f.Final())) {
+	for _, name := range slices.Concat([]string{"subject"}, items.Keys(f.Final())) {
 		words := m.plainWords(f, name)
 		differs := slices.ContainsFunc(calls, func(other *Entity) bool {
 			return m.plainWords(other, name) != m.plainWords(calls[0], name)

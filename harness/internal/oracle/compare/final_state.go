@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -35,7 +36,7 @@ func (e *FinalState) CommitOf(f *Entity, state int) history.Commit {
 func (e *FinalState) Own() (own []*Entity) {
 	prepared := e.History.Marked(history.PreparedMark)
 	for _, f := range e.Entities() {
-		if rest := f.since(prepared); rest != nil {
+		if rest := f.Since(prepared); rest != nil {
 			own = append(own, rest)
 		}
 	}
@@ -53,7 +54,7 @@ const (
 
 // FinalStateOf computes the final state of a run from its history.
 func (m *Model) FinalStateOf(h history.History) *FinalState {
-	e := &FinalState{History: h, All: Entities(h), Groups: map[string][]*Entity{}, commits: sync.OnceValue(h.Commits)}
+	e := &FinalState{History: h, All: entity.AllIn(h), Groups: map[string][]*Entity{}, commits: sync.OnceValue(h.Commits)}
 	lastAt := map[string]*Entity{}
 	for _, f := range e.All {
 		isPlainFile := f.Kind == history.FileEffect && m.Declared(f, Whole) != Result
@@ -117,7 +118,7 @@ func (e *FinalState) Remaining(group string) []*Entity {
 
 // Entities returns the entities of all groups, sorted by group name.
 func (e *FinalState) Entities() (all []*Entity) {
-	for _, group := range keysOf(e.Groups) {
+	for _, group := range items.Keys(e.Groups) {
 		all = append(all, e.Groups[group]...)
 	}
 	return all
@@ -144,7 +145,7 @@ func (m *Model) learnJobGroups() {
 }
 
 func (m *Model) beyond(e, without *FinalState) []*Entity {
-	own, _ := unmatched(e.Entities(), without.Entities(), func(a, b *Entity) bool { return !m.Seeded && m.Equal(a, b) })
+	own, _ := items.Unmatched(e.Entities(), without.Entities(), func(a, b *Entity) bool { return !m.Seeded && m.Equal(a, b) })
 	return own
 }
 
@@ -157,19 +158,6 @@ func (e *FinalState) with(other *FinalState) *FinalState {
 		slices.Concat(e.Replies, other.Replies),
 		e.commits,
 	}
-}
-
-// shortestLife is how long a row must be left unchanged before its deletion counts as an expiry. It is longer than a
-// job's own cleanup takes, and shorter than any retention period.
-const shortestLife = time.Minute
-
-// HasExpired reports whether f is a row that the run inserted, and deleted at least a minute after its last write.
-func (f *Entity) HasExpired() bool {
-	if f.Kind != history.RowEffect || !f.IsTransient() || len(f.Dates) < 2 {
-		return false
-	}
-	written, removed := f.Dates[len(f.Dates)-2], f.Dates[len(f.Dates)-1]
-	return !written.IsZero() && removed.Sub(written) >= shortestLife
 }
 
 // Expires reports whether the program purges old rows of a group. Such rows are compared with their last values.
@@ -190,17 +178,6 @@ func (m *Model) learnExpiring() {
 	}
 	m.expiring = map[string]bool{}
 	for _, f := range items.Filter(entities, (*Entity).HasExpired) {
-		m.expiring[f.Group] = m.expiring[f.Group] || f.Dates[len(f.Dates)-1].Sub(lastEffect) >= shortestLife
+		m.expiring[f.Group] = m.expiring[f.Group] || f.Dates[len(f.Dates)-1].Sub(lastEffect) >= entity.ShortestLife
 	}
-}
-
-// HasNetChange reports whether the final state of f differs from its initial one, ignoring changed timestamps.
-func (f *Entity) HasNetChange() bool {
-	first, last := f.States[0], f.Final()
-	if f.Added || last == nil {
-		return !f.IsTransient()
-	}
-	return slices.ContainsFunc(keysOf(first, last), func(name string) bool {
-		return first[name] != last[name] && (history.DateOf(first[name]).IsZero() || history.DateOf(last[name]).IsZero())
-	})
 }

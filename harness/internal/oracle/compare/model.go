@@ -20,6 +20,7 @@ import (
 	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 )
 
 // Samples contains the fault-free runs from which Learn infers what may vary between correct runs.
@@ -124,7 +125,7 @@ func Learn(s Samples) *Model {
 	if s.Solos != nil {
 		baseline, later, m.renumbered = m.soloStates()
 	}
-	for _, f := range slices.Concat(m.BaselineState.All, m.renumbered.All, Entities(s.Two)) {
+	for _, f := range slices.Concat(m.BaselineState.All, m.renumbered.All, entity.AllIn(s.Two)) {
 		for name, value := range f.Final() {
 			m.notID[field{f.Group, name}] = m.notID[field{f.Group, name}] || value != f.ID
 		}

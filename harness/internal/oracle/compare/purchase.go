@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -290,7 +291,7 @@ func (c *Comparison) hasForEach(g good, charge *Entity, charges []*Entity) bool 
 			amount, _ := history.Number(f.Final()[name])
 			saved += amount
 		}
-		return usual*price != 0 && rounded(saved/usual) >= rounded(charged/price)
+		return usual*price != 0 && entity.Rounded(saved/usual) >= entity.Rounded(charged/price)
 	}
 	return g.isPerCharge && slices.ContainsFunc(g.entity.Fields(), func(name string) bool {
 		return c.Results.HoldsAmounts(g.entity.Group, name) && addsUp(name)

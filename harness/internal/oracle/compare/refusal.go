@@ -37,7 +37,7 @@ func (c *Comparison) checkSecondJob(two *FinalState) (all []Difference) {
 			if len(both[at]) <= len(one[at]) { // needed only once, like an account that the first job opens
 				done = slices.Concat(done, early[at])
 			} else if countRecords(both[at]) > countRecords(one[at]) { // a late retry of the first job does not count
-				done = items.Filter(done, func(f *Entity) bool { return !f.Added || !f.isBefore(0, next) })
+				done = items.Filter(done, func(f *Entity) bool { return !f.Added || !f.IsBefore(0, next) })
 			}
 			if len(done) == 0 || c.lacksCall(want, done) {
 				isReported[at] = true
@@ -64,11 +64,11 @@ func countRecords(changes []*Entity) int { return len(slices.Compact(slices.Clon
 func (c *Comparison) checkAmounts(want *Entity, two *FinalState) (all []Difference) {
 	var late []*Entity
 	for _, f := range c.Remaining(want.Group) {
-		if rest := f.since(c.History.Marked(history.NextMark)); rest != nil {
+		if rest := f.Since(c.History.Marked(history.NextMark)); rest != nil {
 			late = append(late, rest)
 		}
 	}
-	for _, name := range keysOf(want.Final()) {
+	for _, name := range items.Keys(want.Final()) {
 		if len(late) == 0 || !c.Results.HoldsAmounts(want.Group, name) || want.Delta(name) == 0 {
 			continue
 		}
@@ -76,23 +76,13 @@ func (c *Comparison) checkAmounts(want *Entity, two *FinalState) (all []Differen
 			isTotal := slices.ContainsFunc(two.Groups[want.Group], func(f *Entity) bool {
 				return f.Call == nil && f.Final()[name] == got.Final()[name] && got.Final()[name] != ""
 			})
-			return got.Delta(name) == want.Delta(name) || got.hasStep(name, want.Delta(name)) || isTotal
+			return got.Delta(name) == want.Delta(name) || got.HasStep(name, want.Delta(name)) || isTotal
 		}
 		if !slices.ContainsFunc(late, isRight) {
 			all = append(all, Difference{Want: want, Got: late[len(late)-1], Field: name, Check: Next})
 		}
 	}
 	return all
-}
-
-// hasStep reports whether a single update changed the numeric field by distance.
-func (f *Entity) hasStep(name string, distance float64) bool {
-	for i := range f.States {
-		if f.stepTo(i, name) == distance {
-			return true
-		}
-	}
-	return false
 }
 
 // changeTo returns the map key for a change to a field. For a state name, the key includes the new value, so that
@@ -112,7 +102,7 @@ func changesIn(e *FinalState, since history.Step) map[field][]*Entity {
 		add := func(at field) { changes[at] = append(changes[at], f) }
 		for i, state := range f.States {
 			isOfSQLStep := i == 0 && f.Kind == history.RowEffect && e.CommitOf(f, i).Operation == nil
-			isFromBefore := i == 0 && !f.Added || f.isBefore(i, since)
+			isFromBefore := i == 0 && !f.Added || f.IsBefore(i, since)
 			if isOfSQLStep || isFromBefore {
 				continue
 			}

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -31,7 +31,7 @@ func (m *Model) repliesOf(h history.History) (all []*Entity) {
 	}
 	for _, copies := range h.ClientRequests(isSender) {
 		original, route := copies[0], history.WithoutIDs(copies[0].Object)
-		state := contentOf(effectiveAttempt(copies))
+		state := entity.ContentOf(effectiveAttempt(copies))
 		f := &Entity{
 			Kind:   ReplyKind,
 			Group:  original.Verb + " " + route,
@@ -56,29 +56,9 @@ func (m *Model) repliesOf(h history.History) (all []*Entity) {
 // Suppose that a checkout fails with 500, an injected duplicate gets the payment page cs_1, and the client's retry gets
 // cs_2. The client pays on cs_2, so the order must refer to that page.
 func effectiveAttempt(copies history.ClientRequest) *history.Operation {
-	isOwnSuccess := func(op *history.Operation) bool { return isSuccess(op) && !op.Injected }
-	return cmp.Or(first(copies, isOwnSuccess), first(copies, isSuccess), copies[0])
+	isOwnSuccess := func(op *history.Operation) bool { return entity.IsSuccess(op) && !op.Injected }
+	return cmp.Or(first(copies, isOwnSuccess), first(copies, entity.IsSuccess), copies[0])
 }
-
-func isSuccess(op *history.Operation) bool {
-	return op.Status > 0 && op.EffectiveStatus() < http.StatusBadRequest
-}
-
-func contentOf(op *history.Operation) State {
-	text, _ := op.Reply.Content()
-	head, body, _ := strings.Cut(strings.ReplaceAll(text, "\r", ""), "\n\n")
-	_, location, _ := strings.Cut(head, "\nLocation: ")
-	location, _, _ = strings.Cut(location, "\n")
-	state := stateOf(body)
-	history.Flatten(state, "Location", location)
-	return state
-}
-
-// IsRead reports whether f is the response to a GET. It requires an entity of ReplyKind.
-func (f *Entity) IsRead() bool { return f.Copies[0].Verb == http.MethodGet }
-
-// Last returns the last attempt of a request. It requires an entity of ReplyKind.
-func (f *Entity) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
 
 // ClientOutcome returns a request's outcome as its client sees it: history.Acknowledged, Refused or Unanswered. A 409
 // or 429 on a retry says nothing about the first attempt: the server either has the request already (RFC 9110,
@@ -126,8 +106,8 @@ func (c *Comparison) compareReplies(p *pairing) (all []Difference) {
 			}
 			continue
 		}
-		for _, op := range items.Filter(got.Copies, isSuccess) { // every successful attempt must return ids that exist
-			name, other := c.DanglingSymbol(got.With(contentOf(op)))
+		for _, op := range items.Filter(got.Copies, entity.IsSuccess) { // every successful attempt must return ids that exist
+			name, other := c.DanglingSymbol(got.With(entity.ContentOf(op)))
 			if other != nil && op != effectiveAttempt(got.Copies) {
 				all = append(all, Difference{Want: want, Got: got, Field: name, Link: other})
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -19,9 +20,9 @@ func (c *Comparison) compareResponses(p *pairing, want, got *Entity) (all []Diff
 	if c.Results == nil || !isSampled || c.ClientOutcome(want) != history.Acknowledged {
 		return nil
 	}
-	for _, op := range items.Filter(got.Copies, isSuccess) {
-		response := got.With(contentOf(op))
-		for _, name := range keysOf(want.Final()) {
+	for _, op := range items.Filter(got.Copies, entity.IsSuccess) {
+		response := got.With(entity.ContentOf(op))
+		for _, name := range items.Keys(want.Final()) {
 			d, differs := c.compareResponseField(p, want, response, name)
 			isKnown := func(other Difference) bool { return other.Name() == d.Name() }
 			if differs && !slices.ContainsFunc(all, isKnown) {
@@ -41,7 +42,7 @@ func (c *Comparison) compareResponseField(p *pairing, want, got *Entity, name st
 	wasStored := false
 	for _, record := range items.Filter(c.Expected.Entities(), (*Entity).IsRecord) {
 		stored := p.partners[record]
-		for _, column := range keysOf(record.Final()) {
+		for _, column := range items.Keys(record.Final()) {
 			if stored == nil || value == "" || canonical(record.Final()[column]) != wanted {
 				continue
 			}
@@ -49,7 +50,7 @@ func (c *Comparison) compareResponseField(p *pairing, want, got *Entity, name st
 			case canonical(stored.Final()[column]) == value: // accurate; the record is compared separately
 				return d, false
 			case !c.reportsColumn(d, field{record.Group, column}):
-			case stored.hasHeld(column, value):
+			case hasHeld(stored, column, value):
 				wasStored = true
 			case d.Stored == nil && stored.Final()[column] != "":
 				d.Stored, d.Column = stored, column
@@ -62,7 +63,7 @@ func (c *Comparison) compareResponseField(p *pairing, want, got *Entity, name st
 	return d, true
 }
 
-func (f *Entity) hasHeld(column, value string) bool {
+func hasHeld(f *Entity, column, value string) bool {
 	return slices.ContainsFunc(f.States, func(s State) bool { return canonical(s[column]) == canonical(value) })
 }
 
@@ -71,7 +72,7 @@ func (f *Entity) hasHeld(column, value string) bool {
 // column: "already paid" or 0 credits may only mean that this request did nothing.
 func (c *Comparison) reportsColumn(d Difference, column field) bool {
 	isHeld := func(value string) bool {
-		holds := func(f *Entity) bool { return f.Group == column.group && f.hasHeld(column.name, value) }
+		holds := func(f *Entity) bool { return f.Group == column.group && hasHeld(f, column.name, value) }
 		return slices.ContainsFunc(c.BaselineState.All, holds) || slices.ContainsFunc(c.two().All, holds)
 	}
 	value := d.Got.Final()[d.Field]
@@ -79,24 +80,11 @@ func (c *Comparison) reportsColumn(d Difference, column field) bool {
 		haveDigits := history.HasDigit(d.Want.Final()[d.Field]) && history.HasDigit(value)
 		return isHeld(value) || haveDigits && canonical(value) != "0"
 	}
-	ofTwoJobs := keysOf(valuesOf(d.Field, groupsOf(c.two().Replies)[d.Want.Group]...))
+	ofTwoJobs := items.Keys(valuesOf(d.Field, groupsOf(c.two().Replies)[d.Want.Group]...))
 	return len(ofTwoJobs) > 1 && every(ofTwoJobs, isHeld) && isHeld(value)
 }
 
 // plainName normalizes a field name, so that booking.seatName and seat_name are equal.
 func plainName(name string) string {
 	return strings.ToLower(strings.ReplaceAll(name[strings.LastIndex(name, ".")+1:], "_", ""))
-}
-
-// RouteField selects a request by its method and path in HasResponse, as in "POST /orders/#/pay".
-const RouteField = "(route)"
-
-// HasResponse reports whether any attempt of a request got a successful response whose fields match the patterns in
-// with: see Matches.
-func HasResponse(copies history.ClientRequest, with State) bool {
-	return slices.ContainsFunc(items.Filter(copies, isSuccess), func(op *history.Operation) bool {
-		fields := contentOf(op)
-		fields[RouteField] = op.Verb + " " + history.WithoutIDs(op.Object)
-		return every(keysOf(with), func(name string) bool { return Matches(with[name], fields[name]) })
-	})
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"lostreply/harness/internal/entity"
 )
 
 // Role declares how differences in a call, table, key or column are treated. The empty Role means undeclared.
@@ -100,37 +102,12 @@ func matchesIn(place, pattern, name string) bool {
 		!strings.HasPrefix(cmp.Or(place, "."), pattern[:1]) {
 		return false // a fast path: this runs for every role and every field
 	}
-	return Matches(pattern, name) || Matches(pattern, place+"."+name)
-}
-
-// Matches reports whether text matches pattern, in which * matches any text.
-func Matches(pattern, text string) bool {
-	before, after, hasStar := strings.Cut(pattern, "*")
-	rest, begins := strings.CutPrefix(text, before)
-	for i := 0; begins && hasStar && i <= len(rest); i++ {
-		if Matches(after, rest[i:]) {
-			return true
-		}
-	}
-	return pattern == text
+	return entity.Matches(pattern, name) || entity.Matches(pattern, place+"."+name)
 }
 
 // Of returns the user's role for the first matching name, or else the built-in role: see Roles.Of.
 func (k Knowledge) Of(place string, names ...string) Role {
 	return cmp.Or(k.Declared.Of(place, names...), k.BuiltIn.Of(place, names...))
-}
-
-// Names returns the role keys that can apply to a field of f, most specific first, such as orders.meta.tag and
-// orders.meta.
-func (f *Entity) Names(field string) []string {
-	names := []string{f.Name(field)}
-	if table, _, _ := strings.Cut(names[0], "["); names[0] == f.Name(Whole) {
-		return append(names, table)
-	}
-	for at := strings.LastIndex(field, "."); at > 0; at = strings.LastIndex(field[:at], ".") {
-		names = append(names, f.Name(field[:at]))
-	}
-	return names
 }
 
 // Role returns the declared or built-in role of a field of f, or of f itself for Whole.

@@ -35,6 +35,6 @@ func (d Difference) Overshoots() bool {
 	excess := d.Got.Delta(d.Field) - d.Want.Delta(d.Field)
 	// If an order takes the stock from 10 to 9 and its cancellation restores 10, the net change is 0. The last update
 	// then gives the direction, so 11 overshoots.
-	way := cmp.Or(d.Want.Delta(d.Field), d.Want.stepTo(d.Want.LastChange(d.Field), d.Field))
+	way := cmp.Or(d.Want.Delta(d.Field), d.Want.StepTo(d.Want.LastChange(d.Field), d.Field))
 	return way*excess > 0 || isDate(d.Want.Final()[d.Field]) && d.IsHigher()
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
 )
 
@@ -46,7 +47,7 @@ func coversAmount(undo, call *Entity) bool {
 	if sum := undo.Call.Call.Sum; sum != (history.Money{}) {
 		return sum.Amount == call.Call.Call.Money().Amount
 	}
-	return !slices.ContainsFunc(keysOf(undo.Final()), func(name string) bool {
+	return !slices.ContainsFunc(items.Keys(undo.Final()), func(name string) bool {
 		return history.IsNumber(call.Final()[name]) && call.Final()[name] != undo.Final()[name]
 	})
 }
@@ -66,7 +67,7 @@ func targetOf(undo *Entity, calls []*Entity) *Entity {
 	if len(undo.Call.Call.Parents) > 0 {
 		return relativeOf(undo.Call.Call, calls)
 	}
-	reply := undo.With(stateOf(undo.Call.Call.Reply)) // the response to a refund of ch_1 names its intent pi_1
+	reply := undo.With(entity.StateOf(undo.Call.Call.Reply)) // the response to a refund of ch_1 names its intent pi_1
 	isNamed := func(f *Entity) bool { return undo.Mentions(f.ID) }
 	isNamedInReply := func(f *Entity) bool { return reply.Mentions(f.ID) }
 	hasSameAmount := func(f *Entity) bool {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // SameMessage is the name of the rule that tolerates a duplicate message for an external consumer.
@@ -28,7 +29,7 @@ var sameMessage = Rule{
 // hasSameContent reports whether a and b are distinct entities with identical values, ignoring timestamps and the ids
 // that a service assigned.
 func (e *FinalState) hasSameContent(a, b *Entity) bool {
-	return a != b && every(keysOf(a.Final(), b.Final()), func(name string) bool {
+	return a != b && every(items.Keys(a.Final(), b.Final()), func(name string) bool {
 		one, other := a.Final()[name], b.Final()[name]
 		if one == other || name == IDField {
 			return true

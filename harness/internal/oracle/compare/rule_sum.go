@@ -1,6 +1,11 @@
 package compare
 
-import "slices"
+import (
+	"slices"
+
+	"lostreply/harness/internal/entity"
+	"lostreply/harness/internal/items"
+)
 
 var sameSum = Rule{
 	Name: "sum",
@@ -29,7 +34,7 @@ func (c *Comparison) hasRightSum(row *Entity) bool {
 
 // SummedIn returns the column of the inserted row f that has the role Sum, or "".
 func (m *Model) SummedIn(f *Entity) string {
-	return first(keysOf(f.Final()), func(name string) bool { return f.Added && m.Role(f, name) == Sum })
+	return first(items.Keys(f.Final()), func(name string) bool { return f.Added && m.Role(f, name) == Sum })
 }
 
 // SumOf sums a column over the inserted rows of e that belong to the same account as like, meaning that all their other
@@ -40,5 +45,5 @@ func (m *Model) SumOf(e *FinalState, like *Entity, column string) (sum float64) 
 			sum += f.Delta(column)
 		}
 	}
-	return rounded(sum)
+	return entity.Rounded(sum)
 }

@@ -35,7 +35,7 @@ func (m *Model) CheckBills(run Run) *Comparison {
 // forgotten returns a record that contained id before the job and no longer does, or nil.
 func (m *Model) forgotten(id string) *Entity {
 	isLike := func(a, b *Entity) bool { return a.Group == b.Group }
-	if gone, _ := unmatched(Holding(m.IdleState, id), Holding(m.BaselineState, id), isLike); len(gone) > 0 {
+	if gone, _ := items.Unmatched(Holding(m.IdleState, id), Holding(m.BaselineState, id), isLike); len(gone) > 0 {
 		return gone[0]
 	}
 	return nil
@@ -61,7 +61,7 @@ func (m *Model) removedOwner(id string) *Entity {
 	}
 	prepared := m.Baseline.Marked(history.PreparedMark)
 	return first(m.BaselineState.Entities(), func(f *Entity) bool {
-		own := f.since(prepared)
+		own := f.Since(prepared)
 		isRemovedRow := f.Kind == history.RowEffect && f.Final() == nil
 		isFromBefore := own != nil && !own.Added
 		if !isRemovedRow || !isFromBefore {
@@ -82,16 +82,6 @@ func Holding(e *FinalState, id string) []*Entity {
 	})
 }
 
-// stateAt returns the state of f at the step mark, or nil if f did not exist then.
-func (f *Entity) stateAt(mark history.Step) (state State) {
-	for i := range f.States {
-		if f.isBefore(i, mark) {
-			state = f.States[i]
-		}
-	}
-	return state
-}
-
 // plans returns the values that the subscribing job wrote, except timestamps. Any of them may be what grants the
 // customer the plan.
 func (m *Model) plans() (all []Difference) {
@@ -99,7 +89,7 @@ func (m *Model) plans() (all []Difference) {
 		if f.Call != nil || f.Kind == history.MessageEffect {
 			continue
 		}
-		for _, name := range keysOf(f.Final()) {
+		for _, name := range items.Keys(f.Final()) {
 			isNew := f.Added || f.Final()[name] != f.States[0][name]
 			if isNew && !f.IsWriteTime(name) {
 				all = append(all, Difference{Want: f, Got: f, Field: name})
@@ -125,21 +115,21 @@ func (m *Model) CheckEnded(run Run) *Comparison {
 // notesEnding reports whether f existed before the subscription ended, and was then deleted or meaningfully updated.
 func (m *Model) notesEnding(h history.History, f *Entity) bool {
 	ending := h.Marked(history.EndingMark)
-	before := f.stateAt(ending)
+	before := f.StateAt(ending)
 	if before == nil {
 		return false
 	}
 	if f.Final() == nil {
 		return !m.Expires(f.Group) && len(m.BaselineState.Remaining(f.Group)) > 0
 	}
-	return slices.ContainsFunc(keysOf(before, f.Final()), func(name string) bool {
+	return slices.ContainsFunc(items.Keys(before, f.Final()), func(name string) bool {
 		old, now := before[name], f.Final()[name]
 		// A new updated_at is not meaningful, but cutting paid_until from next month to now is. Both end as the current
 		// time, so a mere timestamp is recognized by an old value in the past.
 		isStamp := f.IsWriteTime(name) && history.DateOf(old).Before(h.Start.Add(ending.Time))
 		isID := m.IsGenerated(f.Group, name) && now != "" && !isDate(now)
 		isReplaced := old != "" && (isStamp || isID)
-		isCounter := f.With(before, f.Final()).shift(name) == 1
+		isCounter := f.With(before, f.Final()).Shift(name) == 1
 		return old != now && !isReplaced && !isCounter
 	})
 }
@@ -158,16 +148,16 @@ func (m *Model) CheckResubscribed(run Run) *Comparison {
 		}
 		// A number may accumulate, as credits do with each subscription.
 		hasMoved := func(f *Entity) bool {
-			return !f.Added && history.IsNumber(f.stateAt(mark)[name]) && f.ChangeCount(name) > 0
+			return !f.Added && history.IsNumber(f.StateAt(mark)[name]) && f.ChangeCount(name) > 0
 		}
 		had := cmp.Or(
-			first(run.Groups[group], func(f *Entity) bool { return has(f.stateAt(mark)) }),
+			first(run.Groups[group], func(f *Entity) bool { return has(f.StateAt(mark)) }),
 			first(run.Groups[group], hasMoved),
 		)
 		if had == nil {
 			continue
 		}
-		before := had.With(had.States[0], had.stateAt(mark))
+		before := had.With(had.States[0], had.StateAt(mark))
 		keeps := func(f *Entity) bool {
 			// Each subscription may add its seats to a sum, and take them away when it ends.
 			hasOnePlan := hasMoved(f) && !m.IsGenerated(group, name) && !m.hasLess(d.Want, f, name)
@@ -198,7 +188,7 @@ func (m *Model) CheckRecovered(run Run, punctual *FinalState) *Comparison {
 		isMissing := d.Field == Whole && (count(run.FinalState) < count(punctual) || keepsOldRecord)
 		hasLess := d.Field != Whole && m.hasLess(d.Want, d.Got, d.Field)
 		// A row inserted after the failure may only log another event.
-		isLess := hasLess && (d.Got.stateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
+		isLess := hasLess && (d.Got.StateAt(mark) != nil || run.Results.IsResult(d.Want, d.Field))
 		if isMissing || isLess {
 			all = append(all, Difference{Want: d.Want, Got: d.Got, Field: d.Field, Check: Recovered})
 		}

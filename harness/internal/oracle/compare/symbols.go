@@ -31,7 +31,7 @@ type position struct {
 // symbolsOf returns the generated ids and codes in f, by position.
 func (m *Model) symbolsOf(f *Entity) map[position]string {
 	symbols, sort := map[position]string{}, ""
-	for _, name := range keysOf(f.States[0]) {
+	for _, name := range items.Keys(f.States[0]) {
 		value := f.States[0][name]
 		isConstant := f.ChangeCount(name) == 0 && !m.IsGenerated(f.Group, name)
 		if f.Kind == history.RowEffect && IsWord(value) && isConstant {
@@ -214,7 +214,7 @@ func (m *Model) isEqualRow(want, got *Entity) bool {
 
 // keyOf returns the column that contains the id of the row f, or "".
 func keyOf(f *Entity) string {
-	return first(keysOf(f.States[0]), func(name string) bool { return f.States[0][name] == f.ID })
+	return first(items.Keys(f.States[0]), func(name string) bool { return f.States[0][name] == f.ID })
 }
 
 // forLinks calls do for each generated id in want, once per expected entity that has an id in a related field: for

@@ -2,10 +2,10 @@ package compare
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 )
 
 // span is the interval between two dates. Either may be zero, meaning unknown.
@@ -42,9 +42,6 @@ func (s span) isLike(other span, slack time.Duration) bool {
 
 const day = 24 * time.Hour
 
-// commitSlack is how long before its commit a program may have read the clock. Some stores know that time only roughly.
-const commitSlack = time.Minute
-
 func isDate(text string) bool { return !history.DateOf(text).IsZero() }
 
 // isTime reports whether value is a formatted date, or a Unix time within a week of the run's start. Other large
@@ -54,20 +51,13 @@ func isTime(run history.History, value string) bool {
 	return isDate(value) && (!isNumber || history.DateOf(value).Sub(run.Start).Abs() < 7*day)
 }
 
-// IsWriteTime reports whether a field's final value is the time of one of the writes to f, as with updated_at.
-func (f *Entity) IsWriteTime(name string) bool {
-	value := history.DateOf(f.Final()[name])
-	isNear := func(date time.Time) bool { return value.Sub(date).Abs() < commitSlack }
-	return !value.IsZero() && slices.ContainsFunc(f.Dates, isNear)
-}
-
 // dateChange describes how a date field reached its final value. All three spans end at that value.
 type dateChange struct {
 	whole, lastStep span // from the initial value, and from the previous value
 	lead            span // from the time of the last write
 }
 
-func (f *Entity) dateChangeOf(name string) dateChange {
+func dateChangeOf(f *Entity, name string) dateChange {
 	at, last := f.LastChange(name), history.DateOf(f.Final()[name])
 	c := dateChange{whole: span{history.DateOf(f.States[0][name]), last}, lead: span{f.Dates[at], last}}
 	if at > 0 {
@@ -86,7 +76,7 @@ func (c dateChange) hasLeadOf(other dateChange) bool {
 	if !c.lead.isKnown() || !other.lead.isKnown() {
 		return false
 	}
-	return c.lead.isLike(other.lead, commitSlack) || c.lead.to.Sub(other.lead.to) == c.daysAfter(other)
+	return c.lead.isLike(other.lead, entity.CommitSlack) || c.lead.to.Sub(other.lead.to) == c.daysAfter(other)
 }
 
 // hasStepOf reports whether both dates have moved, and equally far, as with expires_at + 30 days.
@@ -104,8 +94,8 @@ func (v *variation) equalDates(want, got dateChange, more int) bool {
 	// renewal counts from the old value, and gives May 10. So the last step of c may match either the last step of
 	// once, or its lead over the time of the write.
 	isRenewed := func(c, once dateChange) bool {
-		liesAhead := once.lead.length() > 2*commitSlack
-		return c.lastStep.isLike(once.lastStep, 0) || liesAhead && c.lastStep.isLike(once.lead, commitSlack)
+		liesAhead := once.lead.length() > 2*entity.CommitSlack
+		return c.lastStep.isLike(once.lastStep, 0) || liesAhead && c.lastStep.isLike(once.lead, entity.CommitSlack)
 	}
 	// A date derived from the clock can be later only by as much as its write was delayed.
 	isWithinDelay := later.Abs() <= delay.Abs()+day
@@ -134,7 +124,7 @@ func (m *Model) DaysLate(d Difference) int {
 	if !isAboutValue || !m.DependsOnDate(d.Want.Group, d.Field) || !history.IsNumber(d.Want.Final()[d.Field]) {
 		return 0
 	}
-	want, got := d.Want.dateChangeOf(d.Field).lead, d.Got.dateChangeOf(d.Field).lead
+	want, got := dateChangeOf(d.Want, d.Field).lead, dateChangeOf(d.Got, d.Field).lead
 	if want.from.IsZero() || got.from.IsZero() || !want.to.IsZero() { // want.to is set for a Unix time
 		return 0
 	}

@@ -5,7 +5,6 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"lostreply/harness/history"
@@ -77,7 +76,7 @@ func beginnings(entities []*Entity) (first []*Entity) {
 
 func (m *Model) learnValues(usual, again, renumbered *FinalState) {
 	isIntact := m.statesIn(renumbered) == m.statesIn(usual)
-	for _, group := range keysOf(groupsOf(slices.Concat(usual.Entities(), usual.Replies))) {
+	for _, group := range items.Keys(groupsOf(slices.Concat(usual.Entities(), usual.Replies))) {
 		in := func(e *FinalState) []*Entity {
 			return append(slices.Clone(e.Groups[group]), groupsOf(e.Replies)[group]...)
 		}
@@ -100,7 +99,7 @@ func (m *Model) learnValues(usual, again, renumbered *FinalState) {
 			for _, f := range entities {
 				for _, later := range laters {
 					v.isNearClock = v.isNearClock ||
-						f.dateChangeOf(name).lead.isLike(later.dateChangeOf(name).lead, day)
+						dateChangeOf(f, name).lead.isLike(dateChangeOf(later, name).lead, day)
 					v.byStep = v.byStep || byDate && haveSameStep(name, f, later)
 				}
 			}
@@ -114,10 +113,10 @@ func haveSameStep(name string, f, later *Entity) bool {
 	if f.States[0][name] == "" || f.IsWriteTime(name) {
 		return false
 	}
-	if dates := f.dateChangeOf(name).whole; dates.isKnown() {
-		return dates.length() != 0 && dates.isLike(later.dateChangeOf(name).whole, 0)
+	if dates := dateChangeOf(f, name).whole; dates.isKnown() {
+		return dates.length() != 0 && dates.isLike(dateChangeOf(later, name).whole, 0)
 	}
-	return f.shift(name) != 0 && f.shift(name) == later.shift(name)
+	return f.Shift(name) != 0 && f.Shift(name) == later.Shift(name)
 }
 
 // differ reports whether a field took different values in two runs. Skipping an intermediate value does not count.
@@ -130,14 +129,14 @@ func differ(name string, first, second []*Entity) bool {
 		return values
 	}
 	one, other := valuesOf(name, first...), valuesOf(name, second...)
-	return len(keysOf(one, other)) > max(len(one), len(other)) || !maps.Equal(last(first), last(second))
+	return len(items.Keys(one, other)) > max(len(one), len(other)) || !maps.Equal(last(first), last(second))
 }
 
 func (v *variation) learnWords(name string, samples ...[]*Entity) {
 	counts := map[string]int{}
 	samples = items.Filter(samples, func(entities []*Entity) bool { return slices.Contains(fieldsOf(entities), name) })
 	for _, entities := range samples {
-		values := keysOf(valuesOf(name, entities...))
+		values := items.Keys(valuesOf(name, entities...))
 		for _, word := range slices.Compact(slices.Sorted(slices.Values(wordsOf(strings.Join(values, " "))))) {
 			counts[word]++
 		}
@@ -151,7 +150,7 @@ func (v *variation) learnWords(name string, samples ...[]*Entity) {
 		v.anyWord = v.anyWord || !v.fixed[word] && !history.HasDigit(word)
 	}
 	v.mayBeBare = slices.ContainsFunc(samples, func(entities []*Entity) bool {
-		return !slices.ContainsFunc(keysOf(valuesOf(name, entities...)), v.hasGenerated)
+		return !slices.ContainsFunc(items.Keys(valuesOf(name, entities...)), v.hasGenerated)
 	})
 }
 
@@ -194,7 +193,7 @@ func (m *Model) EqualField(want, got *Entity, name string) bool {
 	case m.isID(want, name) && got.ID != "" && mayBeOtherKey:
 		// If every sample has note 1 for order 1, order_id looks like the primary key. When a rollback makes it note 2,
 		// the run shows that order_id is not the key. It is then a literal, and must stay 1.
-		if v == nil && got.notID[name] {
+		if v == nil && got.NotID[name] {
 			return a == b
 		}
 		return m.isID(got, name)
@@ -229,9 +228,9 @@ func (v *variation) equalValues(want, got *Entity, name string) bool {
 	case !want.Added && got.ChangeCount(name) == 0:
 		return want.States[0][name] == a
 	case isDate(a) && isDate(b):
-		return v.equalDates(want.dateChangeOf(name), got.dateChangeOf(name), more)
+		return v.equalDates(dateChangeOf(want, name), dateChangeOf(got, name), more)
 	case history.IsNumber(a) && v.byStep:
-		return want.shift(name) == got.shift(name)
+		return want.Shift(name) == got.Shift(name)
 	case history.IsNumber(a) && v.isDated:
 		// The number depends on the date, like a prorated amount or a measured duration. Only a fault-free run on the
 		// same day can show the right value.
@@ -272,7 +271,7 @@ func (m *Model) isID(f *Entity, name string) bool {
 func flagNotID(group []*Entity) {
 	notID := map[string]bool{}
 	for _, f := range items.Filter(group, func(f *Entity) bool { return f.Added && f.Kind == history.RowEffect }) {
-		f.notID = notID
+		f.NotID = notID
 		for name, value := range f.Final() {
 			notID[name] = notID[name] || value != f.ID
 		}
@@ -281,23 +280,17 @@ func flagNotID(group []*Entity) {
 
 // Differing returns the sorted names of the fields for which EqualField is false.
 func (m *Model) Differing(want, got *Entity) []string {
-	return items.Filter(keysOf(want.Final(), got.Final()), func(name string) bool {
+	return items.Filter(items.Keys(want.Final(), got.Final()), func(name string) bool {
 		return !m.EqualField(want, got, name)
 	})
 }
 
 // Equal reports whether two entities have equivalent final states, allowing for generated values.
 func (m *Model) Equal(want, got *Entity) bool {
-	if want.Group != got.Group || !want.hasSameLifecycle(got) {
+	if want.Group != got.Group || !want.HasSameLifecycle(got) {
 		return false
 	}
 	return m.equalFields(want, got, want.Final()) && m.equalFields(want, got, got.Final())
-}
-
-// hasSameLifecycle reports whether two entities agree on whether the run created them, and whether it deleted them.
-func (f *Entity) hasSameLifecycle(other *Entity) bool {
-	isRemoved, isAlsoRemoved := f.Final() == nil, other.Final() == nil
-	return f.Added == other.Added && isRemoved == isAlsoRemoved
 }
 
 // equalFields reports whether EqualField is true for every field name in fields.
@@ -310,11 +303,6 @@ func (m *Model) equalFields(want, got *Entity, fields State) bool {
 	return true
 }
 
-// NumberText formats value, rounded to six decimal places to hide floating-point error.
-func NumberText(value float64) string { return strconv.FormatFloat(rounded(value), 'f', -1, 64) }
-
-func rounded(value float64) float64 { return math.Round(value*1e6) / 1e6 }
-
 // canonical strips trailing fractional zeros from a number, so that 49.00 equals 49.
 func canonical(text string) string {
 	if strings.Contains(text, ".") && history.IsNumber(text) {
@@ -326,26 +314,4 @@ func canonical(text string) string {
 // IsWord reports whether value could be an enum value such as "paid": a nonempty line without digits.
 func IsWord(value string) bool {
 	return value != "" && !history.HasDigit(value) && !strings.Contains(value, "\n")
-}
-
-// stepTo returns the change of a numeric field from state i-1 to state i, or 0 if either value is not a number.
-func (f *Entity) stepTo(i int, name string) float64 {
-	from, was := history.Number(f.States[max(0, i-1)][name])
-	if to, is := history.Number(f.States[i][name]); was && is {
-		return rounded(to - from)
-	}
-	return 0
-}
-
-// shift returns a field's final value minus its initial one, or 0 if either is not a number.
-func (f *Entity) shift(name string) float64 { return f.With(f.States[0], f.Final()).stepTo(1, name) }
-
-// Delta returns the net change of a numeric field. For an entity that the run added, that is its final value.
-func (f *Entity) Delta(name string) float64 {
-	first, _ := history.Number(f.States[0][name])
-	last, _ := history.Number(f.Final()[name])
-	if f.Added {
-		return last
-	}
-	return rounded(last - first)
 }

@@ -11,7 +11,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
@@ -70,7 +70,7 @@ func (p setupPolicy) Decide(e history.Event) *fault.Breakpoint {
 		return nil
 	}
 	isAnswered := slices.ContainsFunc(yaml.Names(system.Try.Answers), func(key string) bool {
-		return compare.Matches(idPlaceholder.ReplaceAllString(key, "*"), e.Label())
+		return entity.Matches(idPlaceholder.ReplaceAllString(key, "*"), e.Label())
 	})
 	if place, isKnown := p.placeOf(e.To); isAnswered && isKnown {
 		p.stop(lacks{route.RefusedConnection{Host: place.Host, Port: place.Port, Request: e.Command}})

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -382,7 +382,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 	}
 	if known != nil && len(s.fx.Workers()) > starts {
 		since, _ := s.effects(ctx, known)
-		progressed = progressed || slices.ContainsFunc(compare.Entities(since), (*compare.Entity).HasNetChange)
+		progressed = progressed || slices.ContainsFunc(entity.AllIn(since), (*entity.Entity).HasNetChange)
 	}
 	return progressed, err
 }

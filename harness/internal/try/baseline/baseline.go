@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
@@ -100,7 +101,7 @@ func (c *calibrator) findJob(ctx context.Context, idleRun *idleBehavior) (*runs.
 		}
 		c.job.Noun = "run"
 		isCall := func(f *compare.Entity) bool { return f.Call != nil }
-		calls := slices.ContainsFunc(compare.Entities(idleRun.restart), isCall)
+		calls := slices.ContainsFunc(entity.AllIn(idleRun.restart), isCall)
 		c.job.Once = calls || !hasWork
 		if c.job.Once { // the work done on each start is the job itself, not background activity
 			*idleRun = idleBehavior{ignored: idleRun.ignored}

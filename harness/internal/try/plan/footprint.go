@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
 )
@@ -148,7 +149,7 @@ func everything(*history.Operation) bool { return true }
 
 // Writes returns the names of the tables and keys that the baseline run writes. Names may repeat.
 func (pl *Plan) Writes() (names []string) {
-	for _, f := range compare.Entities(pl.Baseline()) {
+	for _, f := range entity.AllIn(pl.Baseline()) {
 		names = append(names, f.Object)
 	}
 	return names

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/classify"
-	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
 )
 
@@ -147,7 +147,7 @@ func (pl *Plan) jobPoint() (p Point, ok bool) {
 	if !hasTransaction || pl.Job.HasPredecessor() || !pl.ranTwoJobs() {
 		return p, false
 	}
-	return p, len(compare.Entities(pl.Calibration.Two)) > len(compare.Entities(pl.Baseline()))
+	return p, len(entity.AllIn(pl.Calibration.Two)) > len(entity.AllIn(pl.Baseline()))
 }
 
 func mayMissConcurrentWrite(pl *Plan, p Point) bool { return mayBeStale(pl, p) || p.IsCall() }

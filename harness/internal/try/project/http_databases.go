@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -84,7 +84,7 @@ func checkHTTPDatabase(place scenario.Place, path, request string) error {
 	matches := func(patterns []string, texts ...string) bool {
 		return slices.ContainsFunc(texts, func(text string) bool {
 			text = strings.ToLower(text)
-			return slices.ContainsFunc(patterns, func(p string) bool { return compare.Matches(p, text) })
+			return slices.ContainsFunc(patterns, func(p string) bool { return entity.Matches(p, text) })
 		})
 	}
 	for _, each := range httpDatabases {

@@ -13,8 +13,8 @@ import (
 
 	"lostreply/fakes"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/oracle/classify"
-	"lostreply/harness/internal/oracle/compare"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/try/plan"
@@ -206,7 +206,7 @@ func (s *System) addOpenAPIService(argument string) error {
 func (s *System) stubKeyFor(request history.Command) (best string) {
 	label, pattern := request.Label(), request.Verb+" "+planner.PathPattern(request.Object)
 	for _, key := range sortedSet(yaml.Names(s.described.Try.Answers)) {
-		fits := compare.Matches(key, label) || compare.Matches(key, pattern)
+		fits := entity.Matches(key, label) || entity.Matches(key, pattern)
 		isBetter := key == label || best != label && len(key) > len(best)
 		if fits && isBetter {
 			best = key

@@ -1,10 +1,10 @@
-package compare
+// Package entity folds the effects of a run into entities: each row, key, message, call or file with its successive
+// states. The checks of a scenario read them, and so does the oracle of `try`.
+package entity
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -30,19 +30,18 @@ type Entity struct {
 	Call         *history.Operation    // set only for a service call
 	Copies       history.ClientRequest // set only for a response: every attempt of the request
 
-	// for a new row: the fields that differ from the primary key in some new row of the same table
-	notID map[string]bool
+	// NotID has the fields that differ from the primary key in some new row of the same table. The oracle sets it.
+	NotID map[string]bool
 }
 
 // State maps an entity's field names to their values as text. Nested fields are named a.b, and null or empty values are
 // omitted. A nil State means that the entity was deleted.
 type State map[string]string
 
-// Pseudo-fields for the path and body of a call, and for a scalar value such as a Redis string.
+// Pseudo-fields for the path and body of a call.
 const (
-	PathField  = "(path)"
-	BodyField  = "(body)"
-	ValueField = history.ValueField
+	PathField = "(path)"
+	BodyField = "(body)"
 )
 
 // Whole is used in place of a field name to mean the entity itself, such as the existence of a row. For example,
@@ -65,7 +64,7 @@ func (f *Entity) Name(field string) string {
 	if f.Call != nil {
 		name = f.Group
 	}
-	if field == Whole || field == ValueField && f.Kind == history.KeyEffect {
+	if field == Whole || field == history.ValueField && f.Kind == history.KeyEffect {
 		return name
 	}
 	return name + "." + field
@@ -86,7 +85,7 @@ func (f *Entity) IsRecord() bool {
 func (f *Entity) IsTransient() bool { return f.Added && f.Final() == nil }
 
 // Fields returns the sorted names of the fields in all states of f.
-func (f *Entity) Fields() []string { return keysOf(f.States...) }
+func (f *Entity) Fields() []string { return items.Keys(f.States...) }
 
 // ChangeCount returns how many times the value of a field changed.
 func (f *Entity) ChangeCount(field string) (count int) {
@@ -107,14 +106,14 @@ func (f *Entity) LastChange(field string) int {
 	return at
 }
 
-// since returns f as if the run had started at the step mark, or nil if f did not change afterwards. An order inserted
+// Since returns f as if the run had started at the step mark, or nil if f did not change afterwards. An order inserted
 // before the mark and paid after it becomes a pre-existing row. The zero mark returns f itself.
-func (f *Entity) since(mark history.Step) *Entity {
+func (f *Entity) Since(mark history.Step) *Entity {
 	if mark.Kind == "" {
 		return f
 	}
 	before := 0 // the number of states before the mark
-	for before < len(f.States) && f.isBefore(before, mark) {
+	for before < len(f.States) && f.IsBefore(before, mark) {
 		before++
 	}
 	if before == len(f.States) {
@@ -128,8 +127,8 @@ func (f *Entity) since(mark history.Step) *Entity {
 	return &rest
 }
 
-// isBefore reports whether f.States[i] was written before the step mark.
-func (f *Entity) isBefore(i int, mark history.Step) bool {
+// IsBefore reports whether f.States[i] was written before the step mark.
+func (f *Entity) IsBefore(i int, mark history.Step) bool {
 	if f.Call != nil {
 		return f.Call.Reply.Sequence <= mark.After
 	}
@@ -141,9 +140,9 @@ func (f *Entity) Changed() []string {
 	return items.Filter(f.Fields(), func(name string) bool { return f.ChangeCount(name) > 0 })
 }
 
-// Entities folds the effects in a history into one Entity per row, key, message, call or file. Read-only calls are
+// AllIn folds the effects in a history into one Entity per row, key, message, call or file. Read-only calls are
 // omitted.
-func Entities(h history.History) []*Entity {
+func AllIn(h history.History) []*Entity {
 	b, calls := builder{open: map[string][]*Entity{}}, map[int]*history.Operation{}
 	for _, op := range h.Operations {
 		calls[op.ID] = op
@@ -195,10 +194,10 @@ func (b *builder) add(e history.Effect, object, id string, before, after any) (f
 			Added:  before == nil,
 		}
 		if b.entities = append(b.entities, f); before != nil {
-			f.States, f.Dates, f.Transactions = []State{stateOf(before)}, []time.Time{{}}, []int{0}
+			f.States, f.Dates, f.Transactions = []State{StateOf(before)}, []time.Time{{}}, []int{0}
 		}
 	}
-	f.States = append(f.States, stateOf(after))
+	f.States = append(f.States, StateOf(after))
 	f.Dates = append(f.Dates, e.Committed)
 	f.Transactions = append(f.Transactions, e.Transaction)
 	b.open[keyOf(after)] = append(b.open[keyOf(after)], f)
@@ -211,12 +210,12 @@ func (b *builder) addKey(e history.Effect, key string) {
 	newFields, _ := e.After.(map[string]any)
 	oldItems, _ := e.Before.([]any)
 	newItems, _ := e.After.([]any)
-	for _, name := range keysOf(oldFields, newFields) {
+	for _, name := range items.Keys(oldFields, newFields) {
 		if !reflect.DeepEqual(oldFields[name], newFields[name]) {
 			b.add(e, key+"["+history.WithoutIDs(name)+"]", e.Object+" "+name, oldFields[name], newFields[name])
 		}
 	}
-	gone, come := unmatched(oldItems, newItems, func(a, b any) bool { return reflect.DeepEqual(a, b) })
+	gone, come := items.Unmatched(oldItems, newItems, func(a, b any) bool { return reflect.DeepEqual(a, b) })
 	for _, item := range gone {
 		b.add(e, key, "", item, nil)
 	}
@@ -230,45 +229,11 @@ func (b *builder) addKey(e history.Effect, key string) {
 	}
 }
 
-func stateOf(value any) (state State) {
+// StateOf flattens a decoded JSON value. It returns nil for nil.
+func StateOf(value any) (state State) {
 	if value != nil {
 		state = State{}
 		history.Flatten(state, "", value)
 	}
 	return state
-}
-
-// unmatched greedily pairs matching elements of two lists, and returns the unpaired elements of each.
-func unmatched[T any](one, other []T, match func(a, b T) bool) (oneLeft, otherLeft []T) {
-	otherLeft = slices.Clone(other)
-	for _, a := range one {
-		if at := slices.IndexFunc(otherLeft, func(b T) bool { return match(a, b) }); at >= 0 {
-			otherLeft = slices.Delete(otherLeft, at, at+1)
-		} else {
-			oneLeft = append(oneLeft, a)
-		}
-	}
-	return oneLeft, otherLeft
-}
-
-// keysOf returns the keys of all the maps, sorted.
-func keysOf[M ~map[string]V, V any](all ...M) (keys []string) {
-	for _, each := range all {
-		keys = slices.AppendSeq(keys, maps.Keys(each))
-	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
-}
-
-// first returns the first item that matches, or the zero value.
-func first[T any](items []T, match func(T) bool) (none T) {
-	if at := slices.IndexFunc(items, match); at >= 0 {
-		return items[at]
-	}
-	return none
-}
-
-// every reports whether all items match. That is true of an empty list.
-func every[T any](items []T, match func(T) bool) bool {
-	return !slices.ContainsFunc(items, func(item T) bool { return !match(item) })
 }
