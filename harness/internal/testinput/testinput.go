@@ -78,12 +78,16 @@ func Skip(t Test, why string) {
 }
 
 // Need calls Skip unless all named dependencies are installed. Each is a command, or the Debian name of a module for
-// the system Python, such as python3-psycopg. A [Machine] hides undeclared ones.
+// the system Python, such as python3-psycopg, or a package in NODE_PATH, such as node-pg. A [Machine] hides undeclared
+// commands and Python modules.
 func Need(t Test, names ...string) {
 	for _, name := range names {
 		_, err := find(name)
 		if module, isPython := strings.CutPrefix(name, "python3-"); isPython {
 			err = exec.Command("/usr/bin/python3", "-c", "import "+module).Run()
+		}
+		if module, isNode := strings.CutPrefix(name, "node-"); isNode {
+			err = exec.Command("node", "-e", "require.resolve('"+module+"')").Run()
 		}
 		if err != nil {
 			Skip(t, name+" is not installed")
