@@ -117,6 +117,7 @@ func mergeLines(subject string, lines []Line, exposes string) Line {
 	merged.Verdict = Worst(verdicts...)
 	merged.Expected = "{" + strings.Join(expected, ", ") + "}"
 	merged.Actual = "{" + strings.Join(actual, ", ") + "}"
+	merged.Value = merged.Actual
 	merged.Why = strings.Join(reasons, "; ")
 	return merged
 }
@@ -337,5 +338,6 @@ func CompareViolations(title string, violations Table) Line {
 		Expected:   "holds",
 		Actual:     "violated",
 		Difference: violations.Listing(shown),
+		Value:      bracketed(rowTexts(violations.namedRows())), HasViolations: true,
 	}
 }

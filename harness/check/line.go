@@ -74,16 +74,23 @@ type Line struct {
 	// AboutOutput marks a check of a worker's output or HTTP response, which shows only what the worker claims to have
 	// done.
 	AboutOutput bool `json:"about_output,omitempty"`
+	// Known is the reason why a failure is set aside. Such a line has the verdict Pass.
+	Known string `json:"known,omitempty"`
+	// Value is Actual in full. If HasViolations, it is the rows that violate a property, in no particular order.
+	Value         string `json:"-"`
+	HasViolations bool   `json:"-"`
 	// IsFinal marks a failure that no later event can repair: a journal, which only grows, has too many calls.
 	IsFinal bool `json:"-"`
 }
 
-// Word returns the word that a line begins with: ok, FAIL or INCONCLUSIVE.
+// Word returns the word that a line begins with: ok, known, FAIL or INCONCLUSIVE.
 func (l Line) Word() string {
-	switch l.Verdict {
-	case Pass:
+	switch {
+	case l.Known != "":
+		return "known"
+	case l.Verdict == Pass:
 		return "ok"
-	case Fail:
+	case l.Verdict == Fail:
 		return "FAIL"
 	default:
 		return "INCONCLUSIVE"
@@ -130,7 +137,7 @@ func newLine(title string, passed bool, expected, actual string) Line {
 	if passed {
 		line.Verdict = Pass
 	} else {
-		line.Difference = firstDifference(expected, actual)
+		line.Difference, line.Value = firstDifference(expected, actual), actual
 	}
 	return line
 }
@@ -150,6 +157,8 @@ type Summary struct {
 	Failed       int `json:"failed"`
 	Inconclusive int `json:"inconclusive"`
 	Skipped      int `json:"skipped"`
+	// Known counts the failures that are set aside. They are neither Passed nor Failed.
+	Known int `json:"known"`
 	// NotRun counts the chosen scenarios without a result, because the run was interrupted or could not begin.
 	NotRun int `json:"not_run"`
 }
@@ -166,6 +175,15 @@ func (s *Summary) Add(verdict Verdict) {
 	}
 }
 
+// AddLine counts one more line.
+func (s *Summary) AddLine(line Line) {
+	if line.Known != "" {
+		s.Known++
+	} else {
+		s.Add(line.Verdict)
+	}
+}
+
 // Plus returns the sum of two summaries.
 func (s Summary) Plus(other Summary) Summary {
 	return Summary{
@@ -173,6 +191,7 @@ func (s Summary) Plus(other Summary) Summary {
 		Failed:       s.Failed + other.Failed,
 		Inconclusive: s.Inconclusive + other.Inconclusive,
 		Skipped:      s.Skipped + other.Skipped,
+		Known:        s.Known + other.Known,
 		NotRun:       s.NotRun + other.NotRun,
 	}
 }
@@ -182,7 +201,7 @@ func (s Summary) Verdict() Verdict {
 	switch {
 	case s.Failed > 0:
 		return Fail
-	case s.Inconclusive > 0, s.NotRun > 0, s.Passed == 0:
+	case s.Inconclusive > 0, s.NotRun > 0, s.Passed+s.Known == 0:
 		return Inconclusive
 	}
 	return Pass
@@ -192,6 +211,9 @@ func (s Summary) Verdict() Verdict {
 // not 0.
 func (s Summary) String() string {
 	text := fmt.Sprintf("SUMMARY passed=%d failed=%d", s.Passed, s.Failed)
+	if s.Known > 0 {
+		text += fmt.Sprintf(" known=%d", s.Known)
+	}
 	if s.Inconclusive > 0 {
 		text += fmt.Sprintf(" inconclusive=%d", s.Inconclusive)
 	}

@@ -31,7 +31,7 @@ type commands struct {
 	Explain    explainCommand    `cmd:"" group:"try" help:"Explain a mistake (a named bug pattern) reported by try, with broken and fixed code."`
 	Judge      judgeCommand      `cmd:"" group:"try" help:"Answer the questions from the last try session, and re-evaluate its saved runs."`
 	Accept     acceptCommand     `cmd:"" group:"try" help:"Record findings of the last try session as known bugs, so that only new ones fail."`
-	Join       joinCommand       `cmd:"" group:"try" help:"Merge the results of try --shard into one verdict and one report."`
+	Join       joinCommand       `cmd:"" group:"try" help:"Merge the results of try --shard or run --shard into one verdict and one report."`
 	Services   servicesCommand   `cmd:"" group:"try" help:"List the built-in fakes of external services, or the calls of one."`
 	Run        runCommand        `cmd:"" group:"run" default:"withargs" help:"Run scenarios. This is the default command."`
 	List       listCommand       `cmd:"" group:"run" help:"List scenarios without running them."`

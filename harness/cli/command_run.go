@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
@@ -25,16 +26,26 @@ type runCommand struct {
 	Repeat      int  `help:"Run each scenario N times. Fail if the runs differ in a check's verdict, or in their named events." default:"1" placeholder:"N"`
 	FailFast    bool `help:"Stop at the first failure. A search then injects no further fault."`
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
-	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines."`
+	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines. For a search, list every fault."`
+
+	Only     []string      `help:"Inject only the faults of a search that have one of these kinds, and are at one of these points, programs, tables, keys or services." placeholder:"NAME"`
+	Skip     []string      `help:"Like --only, but the faults to leave out." placeholder:"NAME"`
+	Time     time.Duration `help:"Begin no fault of a search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
+	Continue bool          `help:"Resume the last search with the same --variant, --only, --skip and --shard. It is refused if a file has changed."`
+	DryRun   bool          `help:"List the injection points and the kinds of each search, and estimate its time."`
 }
 
 func (c *runCommand) Run(ctx context.Context) error {
-	if c.Repeat < 1 {
-		return usageError{fmt.Errorf("--repeat %d: expected 1 or more", c.Repeat)}
-	}
+	c.splitsSearches = true
 	chosen, err := c.choose(c.selection)
+	if err == nil {
+		err = c.setSearchOptions(chosen)
+	}
 	if err != nil {
 		return err
+	}
+	if c.DryRun {
+		return c.dryRun(ctx, chosen)
 	}
 	chosen.scenarios = repeatEach(chosen.scenarios, c.Repeat)
 	rerun := c.rerun()
@@ -43,16 +54,25 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	shard, err := c.openShard(chosen)
+	if err != nil {
+		return err
+	}
 	var summary check.Summary
 	runs := &repeats{times: c.Repeat, show: func(r report.Result) {
 		summary = summary.Plus(report.Count(r))
 		progress.above(func() { reporters.addResult(r) })
+		if shard != nil {
+			shard.addResult(r)
+		}
 	}}
 	started := realtime.Now()
-	c.saveResults, c.outDir, c.failFast = c.Out != "" || c.Verbose, c.Out, c.FailFast
+	c.saveResults, c.outDir = c.Out != "" || c.Verbose, c.Out
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
-	if errors.Is(err, context.Canceled) {
+	if errors.Is(err, search.ErrChanged) {
+		return errors.Join(err, reporters.closeFiles())
+	} else if errors.Is(err, context.Canceled) {
 		err = nil
 	}
 	notRun := (len(chosen.scenarios) - reported) / c.Repeat
@@ -62,14 +82,81 @@ func (c *runCommand) Run(ctx context.Context) error {
 		end.Error = err.Error()
 		printError(err)
 	}
-	if closeErr := reporters.close(end); closeErr != nil {
+	closeErr := reporters.close(end)
+	if shard != nil {
+		closeErr = errors.Join(closeErr, shard.save(c.Out, end))
+	}
+	if closeErr != nil {
 		fmt.Fprintln(os.Stderr, closeErr)
 		err = errors.Join(err, closeErr)
 	}
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
-	return c.exitStatus(summary, err)
+	return exitStatusOf(summary, err, c.NoSkips)
+}
+
+// setSearchOptions validates the flags that the selection does not, and passes those for searches on.
+func (c *runCommand) setSearchOptions(chosen selected) error {
+	index, count, _ := parseShard(c.Shard) // the selection has validated it
+	c.searches = search.Options{
+		FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
+		Shard: search.Shard{Index: index, Count: count},
+	}
+	if c.Time > 0 {
+		c.searches.Deadline = realtime.Now().Add(c.Time)
+	}
+	isForSearch := c.DryRun || c.Continue || c.Time > 0 || len(c.Only)+len(c.Skip) > 0
+	switch {
+	case c.Repeat < 1:
+		return usageError{fmt.Errorf("--repeat %d: expected 1 or more", c.Repeat)}
+	case c.Time < 0:
+		return usageError{fmt.Errorf("--time %s: expected a positive duration, such as 10m", c.Time)}
+	case isForSearch && !slices.ContainsFunc(chosen.scenarios, isSearch):
+		return usageError{errors.New("--only, --skip, --time, --continue and --dry-run are for scenarios with the key " +
+			"`faults`, and none is selected: to select scenarios, use --run or --tag")}
+	case c.Repeat > 1 && (c.Continue || c.Time > 0 || count > 0 && c.Out != ""):
+		return usageError{errors.New("--repeat compares whole runs: leave out --continue, --time or --shard")}
+	case c.DryRun && (c.Continue || c.Out != "" || len(c.Format) > 0):
+		return usageError{errors.New("--dry-run has no results: leave out --continue, --out and --format")}
+	}
+	return nil
+}
+
+// openShard returns where the results for `join` are collected, or nil if nobody can join them.
+func (c *runCommand) openShard(chosen selected) (*shardResults, error) {
+	if c.searches.Shard.Count == 0 || c.Out == "" {
+		return nil, nil
+	}
+	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, sessionVersion()))
+	shard, err := newShardResults(c.Out, c.searches.Shard, hex.EncodeToString(subject[:8]), chosen.ofAllShards)
+	if err == nil {
+		shard.Variant, c.searches.OnState = c.Variant, shard.addState
+	}
+	return shard, err
+}
+
+// dryRun prints the plan of each search.
+func (c *runCommand) dryRun(ctx context.Context, chosen selected) error {
+	chosen.keep(isSearch)
+	var stopped check.Summary // of the searches that have no plan
+	text := report.NewText(os.Stdout, report.Options{Rerun: c.rerun()})
+	_, err := c.runScenarios(ctx, chosen, func(r report.Result) {
+		progress.above(func() {
+			if !r.HasSearched() {
+				stopped = stopped.Plus(report.Count(r))
+				text.Result(r)
+				return
+			}
+			fmt.Printf("CASE %s :: %s\n  %s\n", r.Scenario, r.Title, strings.Join(report.DryRun(r), "\n  "))
+		})
+	})
+	if ctx.Err() != nil {
+		return status(exitInterrupted)
+	} else if err != nil || stopped == (check.Summary{}) {
+		return err
+	}
+	return exitStatusOf(stopped, nil, c.NoSkips)
 }
 
 // allSkipped is the message printed when every selected scenario was skipped.
@@ -92,11 +179,11 @@ func (c *runCommand) notes(chosen selected, notRun int, summary check.Summary) [
 	return notes
 }
 
-func (c *runCommand) exitStatus(summary check.Summary, runErr error) error {
+func exitStatusOf(summary check.Summary, runErr error, noSkips bool) error {
 	switch {
 	case summary.Failed > 0:
 		return status(exitFailed)
-	case runErr != nil, summary.Verdict() == check.Inconclusive, c.NoSkips && summary.Skipped > 0:
+	case runErr != nil, summary.Verdict() == check.Inconclusive, noSkips && summary.Skipped > 0:
 		return status(exitInconclusive)
 	default:
 		return nil

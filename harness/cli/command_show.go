@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/trace"
+	"lostreply/harness/internal/search"
 )
 
 // showCommand runs one scenario or saved test, and prints or draws what happened.
@@ -19,6 +20,7 @@ type showCommand struct {
 	runFlags  `embed:""`
 	Out       string `help:"Write a diagram of the run to this file, instead of printing the trace." placeholder:"FILE.svg" type:"path" xor:"form"`
 	Scenario  bool   `help:"Print the first failing run of a search or a saved test as an ordinary scenario, with its exact injection point." xor:"form"`
+	Fault     string `help:"Show the run of this fault of a search, whatever its outcome is. A failure prints its ID, and run -v lists all." placeholder:"ID"`
 }
 
 // Run exits with status 0 even if the scenario fails.
@@ -26,7 +28,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 	if c.Out != "" && !strings.EqualFold(filepath.Ext(c.Out), ".svg") {
 		return usageError{fmt.Errorf("--out %s: expected FILE.svg. To save the text, redirect it", relative(c.Out))}
 	}
-	c.saveResults, c.failFast = true, true
+	c.saveResults, c.searches = true, search.Options{FailFast: true, Fault: c.Fault}
 	c.resolveNames()
 	chosen, err := c.choose(c.selection)
 	if err != nil {
@@ -41,11 +43,17 @@ func (c *showCommand) Run(ctx context.Context) error {
 			fmt.Errorf("--scenario is for a search or a saved test, and %s is an ordinary scenario already", s.File),
 		}
 	}
+	if s := chosen.scenarios[0]; c.Fault != "" && s.Faults == nil {
+		return usageError{fmt.Errorf("--fault is for a search, and %s has no key `faults`", s.File)}
+	}
 	var result report.Result
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
 		return err
 	}
-	if result.Skipped != "" {
+	if result.Skipped == search.NothingSelected {
+		return usageError{fmt.Errorf("%s has no fault %s, or the program has changed there: `run -v` lists the faults",
+			result.Scenario, c.Fault)}
+	} else if result.Skipped != "" {
 		return fmt.Errorf("there is nothing to show: %s was skipped: %s", result.Scenario, result.Skipped)
 	}
 	if ctx.Err() != nil {

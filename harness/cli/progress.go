@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
@@ -68,8 +69,8 @@ type overview struct {
 	total, ended int
 	running      []string
 	failure      string
-	// searches has the progress of each running search, such as "12 of 63 faults", by the scenario's name.
-	searches map[string]string
+	// searches has the progress of each running search by the scenario's name.
+	searches map[string]search.Progress
 	// logged is when a log last got a line about a search, or when the first search began.
 	logged time.Time
 }
@@ -77,21 +78,38 @@ type overview struct {
 // logInterval is the least time between two lines about a search in a log, where no line can change in place.
 const logInterval = 30 * time.Second
 
-// updateSearch is called whenever a search or a saved test has made a further run.
-func (o *overview) updateSearch(s *scenario.Scenario, done, total int) {
+// updateSearch is called when a search or a saved test begins, and whenever it has made a further run.
+func (o *overview) updateSearch(s *scenario.Scenario, now search.Progress) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	if o.searches == nil {
-		o.searches, o.logged = map[string]string{}, realtime.Now()
+	isFirst := o.searches == nil
+	if isFirst {
+		o.searches, o.logged = map[string]search.Progress{}, realtime.Now()
 	}
-	if o.searches[s.Name()] = fmt.Sprintf("%d of %d faults", done, total); total == 0 {
-		o.searches[s.Name()] = "runs without a fault"
-	}
+	before := o.searches[s.Name()]
+	o.searches[s.Name()] = now
 	progress.show(o.String())
-	if progress.width() == 0 && realtime.Since(o.logged) >= logInterval {
+	hasNews := before.Total == 0 && now.Total > 0 || before.Failed == 0 && now.Failed > 0
+	isDue := isFirst && isSearch(s) || hasNews && now.Left >= logInterval || realtime.Since(o.logged) >= logInterval
+	if progress.width() == 0 && isDue {
 		o.logged = realtime.Now()
-		logToStderr("running " + s.Name() + ": " + o.searches[s.Name()])
+		logToStderr("running " + s.Name() + ": " + describeProgress(now))
 	}
+}
+
+// describeProgress returns a text such as "12 of 63 faults, 2 failed, about 3m left".
+func describeProgress(p search.Progress) string {
+	if p.Total == 0 {
+		return "without a fault"
+	}
+	text := fmt.Sprintf("%d of %d faults", p.Done, p.Total)
+	if p.Failed > 0 {
+		text += fmt.Sprintf(", %d failed", p.Failed)
+	}
+	if p.Left > 0 {
+		text += ", about " + report.RoughDuration(p.Left) + " left"
+	}
+	return text
 }
 
 // update is called with a nil result when a scenario starts, and with its result when it ends.
@@ -119,8 +137,8 @@ func (o *overview) String() string {
 	}
 	running := slices.Clone(o.running)
 	for i, name := range running {
-		if faults := o.searches[name]; faults != "" {
-			running[i] += " (" + faults + ")"
+		if now, isSearch := o.searches[name]; isSearch {
+			running[i] += " (" + describeProgress(now) + ")"
 		}
 	}
 	if len(running) > 0 {

@@ -27,13 +27,13 @@ import (
 
 // runFlags are the flags of every command that runs scenarios.
 type runFlags struct {
-	Parallel    int    `help:"Run N scenarios, or faults of a search, concurrently. Default: by cores and memory." placeholder:"N"`
-	Variant     string `help:"Use this variant of the system: one from system.yaml, or from the mutations directory." placeholder:"NAME"`
-	Keep        bool   `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
-	Fresh       bool   `help:"Repeat the setup instead of using its cached result."`
-	failFast    bool   // see runCommand.FailFast
-	outDir      string // see prepare.Options.Out
-	saveResults bool   // --out saves the results, so they need each worker's whole output
+	Parallel    int            `help:"Run N scenarios, or faults of a search, concurrently. Default: by cores and memory." placeholder:"N"`
+	Variant     string         `help:"Use this variant of the system: one from system.yaml, or from the mutations directory." placeholder:"NAME"`
+	Keep        bool           `help:"Keep the databases running until Ctrl-C, and print how to connect. Works only in a terminal."`
+	Fresh       bool           `help:"Repeat the setup instead of using its cached result."`
+	searches    search.Options // without Progress
+	outDir      string         // see prepare.Options.Out
+	saveResults bool           // --out saves the results, so they need each worker's whole output
 }
 
 // rerun describes the command that runs a scenario again with these flags.
@@ -64,12 +64,18 @@ func (f *runFlags) runScenarios(
 	view := &overview{total: len(chosen.scenarios)}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	tests := suite.New(running, shared, chosen.scenarios, suite.Options{
-		Parallel: f.Parallel, Options: search.Options{FailFast: f.failFast, Progress: view.updateSearch},
-	})
+	options := suite.Options{Parallel: f.Parallel, Options: f.searches}
+	options.Progress = view.updateSearch
+	tests := suite.New(running, shared, chosen.scenarios, options)
+	if f.searches.Continue {
+		if err := checkContinue(tests, chosen.scenarios); err != nil {
+			tests.Close()
+			return 0, err
+		}
+	}
 	onProgress := func(s *scenario.Scenario, result *report.Result) {
 		view.update(s, result)
-		if f.failFast && result != nil && result.Verdict == check.Fail {
+		if f.searches.FailFast && result != nil && result.Verdict == check.Fail {
 			stop()
 		}
 	}
@@ -81,6 +87,20 @@ func (f *runFlags) runScenarios(
 	}
 	return reported, nil
 }
+
+// checkContinue refuses to continue a search whose files have changed.
+func checkContinue(tests *suite.Suite, scenarios []*scenario.Scenario) error {
+	for _, s := range items.Filter(scenarios, isSearch) {
+		if hasBegun, err := tests.CanContinue(s); err != nil {
+			return usageError{err}
+		} else if !hasBegun {
+			logToStderr("--continue: " + s.Name() + " has not run with these flags yet, so it starts from the beginning")
+		}
+	}
+	return nil
+}
+
+func isSearch(s *scenario.Scenario) bool { return s.Faults != nil }
 
 func setupCache(fresh bool) prepare.SetupCache {
 	if fresh {
@@ -164,6 +184,7 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 		return usageError{fmt.Errorf("system %s has no variant %s: %s", s.System.Name.Value, f.Variant, hint)}
 	}
 	chosen.keep(func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
+	chosen.ofAllShards = items.Filter(chosen.ofAllShards, func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
 	return nil
 }
 

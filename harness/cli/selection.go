@@ -22,17 +22,20 @@ type selection struct {
 	Paths []string `arg:"" optional:"" help:"Scenario files, directories, or names of systems. Default: the directories 'scenarios' and 'lostreply-tests'." type:"path"`
 	Match string   `name:"run" help:"Only scenarios whose name matches this regular expression." placeholder:"REGEX"`
 	Tag   []string `help:"Only scenarios with one of these tags." placeholder:"TAG"`
-	Shard string   `help:"Split the scenarios into N shards, and select only shard I, such as 1/3." placeholder:"I/N"`
+	Shard string   `help:"Split the scenarios into N shards, and select only shard I, such as 1/3. run also splits the faults of each search: see join." placeholder:"I/N"`
+
+	splitsSearches bool // every shard gets every search
 }
 
 // selected holds the scenarios and systems that match a selection.
 type selected struct {
-	scenarios []*scenario.Scenario
-	loaded    []*scenario.Scenario // all scenarios in the paths, before filtering by flags
-	complete  []*scenario.System   // systems whose scenarios are all in the paths
-	systems   []*scenario.System
-	leftOut   []string // names of scenarios that are tagged slow, and were not named
-	tags      []string // all tags of the loaded scenarios
+	scenarios   []*scenario.Scenario
+	ofAllShards []*scenario.Scenario // scenarios, before --shard
+	loaded      []*scenario.Scenario // all scenarios in the paths, before filtering by flags
+	complete    []*scenario.System   // systems whose scenarios are all in the paths
+	systems     []*scenario.System
+	leftOut     []string // names of scenarios that are tagged slow, and were not named
+	tags        []string // all tags of the loaded scenarios
 }
 
 // paths returns the given paths, or the default directories.
@@ -193,7 +196,11 @@ func (s selection) shard(chosen *selected) error {
 		return err
 	}
 	index := -1
-	chosen.keep(func(*scenario.Scenario) bool {
+	chosen.ofAllShards = slices.Clone(chosen.scenarios)
+	chosen.keep(func(each *scenario.Scenario) bool {
+		if s.splitsSearches && each.Faults != nil {
+			return true
+		}
 		index++
 		return index%n == i-1
 	})

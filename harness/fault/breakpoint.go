@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -27,11 +28,19 @@ type Address struct {
 	// Contains is an optional substring of the request. The breakpoint then holds the first matching event from Nth on,
 	// so that a poll with the same name can't trigger it: see counters.
 	Contains string
+	// Step optionally gives the number of a step, from 1: see Gate.BeginStep. Nth then counts from that step on, over all
+	// rivals, and only the events that have the Statement and Contains.
+	Step int
+	// Statement optionally is the history.Fingerprint of the query, or of the writes of a commit. It needs a Step.
+	Statement string
 }
 
 // String writes an address as it appears in output: "a.1 stripe.pay#2 reply".
 func (a Address) String() string {
 	switch {
+	case a.Step > 0:
+		return fmt.Sprintf("%s %s#%d %s (%s)", a.WorkerID, a.Event, a.Nth, a.Phase,
+			strings.Join(strings.Fields(fmt.Sprint("from step ", a.Step, " ", a.Statement, " ", a.Contains)), " "))
 	case a.Since != "":
 		return fmt.Sprintf("%s %s#%d %s (since %s)", a.WorkerID, a.Event, a.Nth, a.Phase, a.Since)
 	case a.Nth > 0:
@@ -141,6 +150,9 @@ type BreakpointSet struct {
 
 	unnumbered map[string][]Address // by Address.Since, until that worker has its first event
 	replies    map[Address]int      // replies so far, by worker and event name
+
+	selectors    []*selector // the breakpoints with an Address.Step that have not been reached yet
+	transactions history.Transactions
 }
 
 // NewBreakpointSet returns an empty set.
@@ -156,6 +168,14 @@ func NewBreakpointSet() *BreakpointSet {
 //
 // With rivals, the breakpoint is a race (see race). For `worker: [a, b]`, address is a's event, and rivals has b's.
 func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
+	if address.Step > 0 {
+		s := &selector{address: address, workers: []history.WorkerID{address.WorkerID}, breakpoint: NewBreakpoint()}
+		for _, rival := range rivals {
+			s.workers = append(s.workers, rival.WorkerID)
+		}
+		b.selectors = append(b.selectors, s)
+		return s.breakpoint, nil
+	}
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
@@ -175,6 +195,23 @@ func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, er
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds
 // the event, and the other breakpoints have missed it.
 func (b *BreakpointSet) Decide(e history.Event) *Breakpoint {
+	var reached []*selector
+	if len(b.selectors) > 0 {
+		reached = b.selectorsAt(e)
+	}
+	first := b.decideByNumber(e)
+	for _, s := range reached {
+		if first == nil {
+			first = b.hold(s, e)
+		} else {
+			close(s.breakpoint.missed)
+		}
+	}
+	return first
+}
+
+// decideByNumber is Decide for the addresses without a Step.
+func (b *BreakpointSet) decideByNumber(e history.Event) *Breakpoint {
 	if len(b.unnumbered) > 0 {
 		b.number(e)
 	}
@@ -248,13 +285,19 @@ func (b *BreakpointSet) beginCounting(since string) {
 func (g *Gate) Mark(name string) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
+	if set := g.breakpointSet(); set != nil {
+		set.beginCounting(name)
+	}
+}
+
+// breakpointSet returns the policy of the `breakpoint` steps, or nil if the gate has none.
+func (g *Gate) breakpointSet() *BreakpointSet {
 	policy := g.policy
 	if scheduler, isScheduler := policy.(*Scheduler); isScheduler {
 		policy = scheduler.fallback
 	}
-	if set, hasBreakpoints := policy.(*BreakpointSet); hasBreakpoints {
-		set.beginCounting(name)
-	}
+	set, _ := policy.(*BreakpointSet)
+	return set
 }
 
 // race is a breakpoint for several identical workers, such as `breakpoint: {worker: [a, b], …}`. It has one address for

@@ -14,7 +14,7 @@
 //  3. Await returns a Decision. The protocol calls Decision.ApplyTo, and then Decision.ReportApplied.
 //  4. That closes Breakpoint.Done, and the scenario goes on.
 //
-// Read this file first, then action.go and breakpoint.go. scheduler.go is only for the step `schedule`.
+// Read this file first, then action.go, breakpoint.go and selector.go. scheduler.go is only for the step `schedule`.
 package fault
 
 import (

@@ -213,7 +213,7 @@ func collectNames(names map[string]bool, node *yaml.Node) {
 			names[name] = true
 		}
 	}
-	for _, inner := range node.Content {
+	for _, inner := range withoutKnown(node) {
 		collectNames(names, inner)
 	}
 }
@@ -221,7 +221,7 @@ func collectNames(names map[string]bool, node *yaml.Node) {
 // digest writes a node to the hash.
 func digest(sum io.Writer, node *yaml.Node) {
 	fmt.Fprintf(sum, "%d %s %q [", node.Kind, node.ShortTag(), node.Value) // writing to a hash can't fail
-	for _, inner := range node.Content {
+	for _, inner := range withoutKnown(node) {
 		digest(sum, inner)
 	}
 	fmt.Fprint(sum, "]")

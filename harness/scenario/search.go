@@ -36,10 +36,12 @@ var (
 
 // Search selects the faults that a searching scenario injects. A file may give just the value of Only.
 type Search struct {
-	At    yaml.Position `key:"-"`
-	Only  Names         `key:"only" doc:"The kinds of fault to inject, which may include transient. Default: transient."`
-	Skip  Names         `key:"skip" doc:"The kinds to leave out."`
-	Since yaml.Text     `key:"since" doc:"A mark among the steps. What comes before it, such as a login, gets no fault."`
+	At     yaml.Position `key:"-"`
+	Only   Names         `key:"only" doc:"The kinds of fault to inject, which may include transient. Default: transient."`
+	Skip   Names         `key:"skip" doc:"The kinds to leave out."`
+	Since  yaml.Text     `key:"since" doc:"A mark among the steps. What comes before it, such as a login, gets no fault."`
+	Points Names         `key:"at" doc:"Only the points with one of these names, programs, tables, keys or services. * stands for any text."`
+	NotAt  Names         `key:"not_at" doc:"Like at, but the points to leave out. A commit that also writes another table stays in."`
 
 	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
 	invariants Step
@@ -105,6 +107,11 @@ func (p *Plan) validateSearch() {
 		p.ValidateFaultKind(kind)
 		if s.Faults.Names(kind.Value) {
 			p.Problemf(kind.At, "%s is under both only and skip: keep one", kind.Value)
+		}
+	}
+	for _, place := range slices.Concat(s.Faults.Points, s.Faults.NotAt) {
+		if slices.Contains(FaultKinds(), place.Value) || place.Value == Transient {
+			p.Problemf(place.At, "%s is a kind of fault: put it under only or skip", place.Value)
 		}
 	}
 	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {

@@ -175,6 +175,7 @@ func mayPrecedeWebhook(pl *Plan, p Point) bool {
 // the third commit becomes the second if a webhook handler made one of the earlier two.
 func withoutWebhooks(pl *Plan, p Point) Point {
 	if p.InDelivery { // the request handler makes this write instead of the webhook handler
+		p.IsMadeElsewhere = true
 		return p
 	}
 	deliveries := Deliveries(AfterPreparation(pl.History))

@@ -69,6 +69,11 @@ type Point struct {
 	Future FutureWork
 	Role   PointRole
 	Params FaultParams
+
+	// Postponed has the IDs of the operations that come only after the point in a run with its fault.
+	Postponed []int `json:"-"`
+	// IsMadeElsewhere is true if another handler makes the write in a run with the fault, perhaps in another step.
+	IsMadeElsewhere bool `json:"-"`
 }
 
 // Address tells a generated scenario where to set the breakpoint for an injection point.

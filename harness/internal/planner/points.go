@@ -89,8 +89,7 @@ func (pl *Plan) EventOf(op *history.Operation) (name string, nth int, counted []
 		}
 		return name, op.At(history.Reply).Nth(name), counted
 	}
-	commands := op.Commands()
-	main := commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
+	main := MainCommandOf(op)
 	namesStore := len(pl.Loaded().Stores()) > 1 && main.Object == ""
 	counted = replied(func(other *history.Operation) bool {
 		return slices.Contains(other.Commands(), main) && (!namesStore || other.To == op.To)
@@ -263,9 +262,32 @@ func (pl *Plan) Renumbered(p Point, isLater func(*history.Operation) bool) Point
 	for _, op := range counted {
 		if op.ID != p.ID && isLater(op) {
 			p.Nth--
+			p.Postponed = append(p.Postponed, op.ID)
 		}
 	}
 	return p
+}
+
+// MatcherOf returns a function that reports whether an operation has p's event name, once a scenario uses that name.
+func (pl *Plan) MatcherOf(p Point) func(*history.Operation) bool {
+	switch {
+	case p.Kind == history.PeerCall:
+		return func(op *history.Operation) bool {
+			return op.Kind == history.PeerCall && len(scenario.RouteEvents([]string{p.Event}, op.To, op.Command)) > 0
+		}
+	case len(p.Names) > 0:
+		return func(op *history.Operation) bool { return op.Has(p.Event) }
+	}
+	main := MainCommandOf(p.Operation)
+	return func(op *history.Operation) bool {
+		return (op.Command == main || slices.Contains(op.Then, main)) && (p.Event == main.Label() || op.To == p.To)
+	}
+}
+
+// MainCommandOf returns the first statement of a request that has a table or another object, or else its first.
+func MainCommandOf(op *history.Operation) history.Command {
+	commands := op.Commands()
+	return commands[max(0, slices.IndexFunc(commands, func(c history.Command) bool { return c.Object != "" }))]
 }
 
 // IsAmbiguousWith reports whether other is a call with the same method and path as p to a different service.

@@ -13,8 +13,6 @@ import (
 // reply reveals an empty poll. A breakpoint on the second statement's request therefore also needs a text filter.
 
 var (
-	// sqlData matches a string literal or a comment in SQL.
-	sqlData = regexp.MustCompile(`(?s)'[^']*('|$)|/\*.*?(\*/|$)|--[^\n]*`)
 	// steadyWord matches an SQL token that is likely to be stable across runs: a name, an operator, or a placeholder.
 	steadyWord = regexp.MustCompile("^([A-Za-z_.,()=<>*?`]|\"[A-Za-z_]+\"|\\$\\d+)+$")
 )
@@ -36,8 +34,7 @@ func textUnlikePolls(op *history.Operation, idle, later history.History) string 
 		return ""
 	}
 	query, _ := op.Request.Content()
-	query, _, _ = strings.Cut(query, "\n$1 = ") // drop the bound parameters
-	words, again := strings.Fields(sqlData.ReplaceAllString(query, " ' ")), later.Where(hasSameName)
+	words, again := strings.Fields(history.WithoutSQLData(query)), later.Where(hasSameName)
 	for length := 1; length <= mostWords; length++ {
 		for from := 0; from+length <= len(words); from++ {
 			part := words[from : from+length]

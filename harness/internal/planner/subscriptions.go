@@ -84,7 +84,7 @@ func (s *Script) OpenAndAct(acts ...stripe.Act) {
 	}
 }
 
-// end appends history.EndingMark, followed by the Stripe actions that may end the subscription.
+// EndSubscription appends history.EndingMark, followed by the Stripe actions that may end the subscription.
 func (s *Script) EndSubscription(acts ...stripe.Act) {
 	s.AwaitQuiescence()
 	s.Mark(history.EndingMark)

@@ -34,7 +34,7 @@ func Evidence(r Result) []byte {
 		switch entry.Kind {
 		case Check, Inconclusive:
 			line("  %s", outcomeOf(entry).statement())
-			if entry.Cause != nil {
+			if entry.Cause != nil && entry.Line.Known == "" {
 				line("    first under the kind %s", entry.Cause.Kind)
 			}
 		case Held, Sent:
@@ -157,11 +157,11 @@ func SummaryPage(results []Result) []byte {
 		}
 		var summary check.Summary
 		for _, line := range r.Lines() {
-			summary.Add(line.Verdict)
+			summary.AddLine(line)
 		}
 		total = total.Plus(summary)
 		fmt.Fprintf(&text, "| %s | %s | %d | %s |\n", r.Scenario, escapeCell(r.Title),
-			summary.Passed+summary.Failed+summary.Inconclusive, verdictCell(r))
+			len(r.Lines()), verdictCell(r))
 	}
 	writeLimits(&text, results)
 	fmt.Fprintf(&text, "\n`%s`\n", total)

@@ -39,7 +39,21 @@ func outcomeOf(entry Entry) outcome {
 }
 
 // word returns the verdict, padded to line up: "ok  ", "FAIL" or "INCONCLUSIVE".
-func (o outcome) word() string { return fmt.Sprintf("%-4s", check.Line{Verdict: o.verdict}.Word()) }
+func (o outcome) word() string {
+	return fmt.Sprintf("%-4s", check.Line{Verdict: o.verdict, Known: o.entry.Line.Known}.Word())
+}
+
+// passed returns the line of a check that has passed, or whose failure is known.
+func (o outcome) passed() string {
+	text := o.word() + " " + o.entry.Line.Statement()
+	if o.entry.Line.Known != "" {
+		text += ": " + o.entry.Line.Known
+	}
+	if o.entry.Cause != nil && o.entry.Line.Known != "" {
+		text += fmt.Sprintf("; %s, such as fault %s", o.entry.Cause.summary(), o.entry.Cause.ID)
+	}
+	return text
+}
 
 // statement returns the outcome as written in evidence: "FAIL task state (expected=UNKNOWN, actual=FAILED)".
 func (o outcome) statement() string {
@@ -125,7 +139,7 @@ func explanation(r Result, entry Entry, rerun Rerun) []string {
 // output. It omits what was already shown for the previous failed check.
 func details(r Result, entry Entry) []string {
 	if entry.Cause != nil { // r.History may be that of another fault
-		return slices.Concat(check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context)
+		return slices.Concat(check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context, entry.Proposal)
 	}
 	if entry.Kind != Check {
 		return entry.Context
@@ -146,7 +160,7 @@ func details(r Result, entry Entry) []string {
 	if len(entry.Context) == 0 && previous == nil {
 		lines = append(lines, lastLines(r.History.Workers, earlier)...)
 	}
-	return lines
+	return append(lines, entry.Proposal...)
 }
 
 func factLines(entry Entry) (lines []string) {

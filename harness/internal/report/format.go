@@ -95,7 +95,7 @@ func Count(r Result) check.Summary {
 	}
 	var summary check.Summary
 	for _, o := range outcomes(r) {
-		summary.Add(o.verdict)
+		summary.AddLine(check.Line{Verdict: o.verdict, Known: o.entry.Line.Known})
 	}
 	return summary
 }
@@ -105,8 +105,8 @@ func timingNote(r Result) string {
 	return fmt.Sprintf("took %s, attempts=%d", r.Duration.Round(time.Millisecond), r.Attempts)
 }
 
-// verdictWord returns the verdict as one word, or "skipped". The test of an accepted bug is "known" while the bug
-// reproduces, and "gone" once it is fixed.
+// verdictWord returns the verdict as one word, or "skipped". A pass with a known failure is "known". The test of an
+// accepted bug is "gone" once it is fixed.
 func verdictWord(r Result) string {
 	if r.Skipped != "" {
 		return "skipped"
@@ -115,6 +115,9 @@ func verdictWord(r Result) string {
 		if r.IsGone {
 			return "gone"
 		}
+		return "known"
+	}
+	if r.Verdict == check.Pass && Count(r).Known > 0 {
 		return "known"
 	}
 	return r.Verdict.String()
@@ -143,10 +146,10 @@ func (c Rerun) CommandFor(r Result) string {
 	return c.command("run", nil, r)
 }
 
-// showCommandFor returns the command that prints the first failing run of a search as a scenario.
-func (c Rerun) showCommandFor(r Result) string {
+// showCommandFor returns the command that prints the run of one fault of a search.
+func (c Rerun) showCommandFor(r Result, fault string) string {
 	c.Repeat = 0
-	return c.command("show", []string{"--scenario"}, r)
+	return c.command("show", []string{"--fault " + fault}, r)
 }
 
 // command returns a command line for one scenario. It leaves out the name of the command if it has no flags.
@@ -191,7 +194,7 @@ func ShellWord(text string) string {
 }
 
 // jsonVersion is the version of the format. It changes if programs that read the document would break.
-const jsonVersion = "lostreply-report/5"
+const jsonVersion = "lostreply-report/6"
 
 //go:embed report.schema.json
 var jsonSchema []byte

@@ -68,12 +68,17 @@ func (a *annotations) commands(r Result) []string {
 		lines = append(lines,
 			workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text))
 	}
+	for _, o := range outcomes(r) {
+		if file, line := splitPosition(o.entry.At); o.entry.Line.Known != "" {
+			lines = append(lines, workflowCommand("notice", a.file(file), line, "A known failure", o.passed()))
+		}
+	}
 	for _, o := range notPassed(r) {
 		run := story.Text(r.Story())
 		if o.entry.Cause != nil {
 			run = o.entry.Cause.lines(nil)
 		}
-		text := slices.Concat([]string{o.describe()}, o.reasons(), run)
+		text := slices.Concat([]string{o.describe()}, o.reasons(), run, o.entry.Proposal)
 		text = append(text, "run it again: "+a.options.Rerun.CommandFor(r))
 		file, line := splitPosition(o.entry.At)
 		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)

@@ -104,6 +104,9 @@ func htmlEntryOf(r Result, entry Entry) htmlEntry {
 	case Check:
 		item.Word, item.Text = entry.Line.Word(), entry.Line.Statement()
 		item.Class, item.Open = entry.Line.Verdict.String(), entry.Line.Verdict != check.Pass
+		if entry.Line.Known != "" {
+			item.Text = strings.TrimPrefix(outcomeOf(entry).passed(), item.Word+" ")
+		}
 	case Inconclusive:
 		item.Word, item.Class, item.Open = "INCONCLUSIVE", check.Inconclusive.String(), true
 	}
@@ -171,6 +174,6 @@ func writePage(out io.Writer, name string, data any) error {
 // rankOf returns the place of a result on the page: the failed ones come first.
 func rankOf(r htmlResult) int {
 	return slices.Index([]string{
-		check.Fail.String(), check.Inconclusive.String(), "skipped", check.Pass.String(),
+		check.Fail.String(), check.Inconclusive.String(), "skipped", "gone", "known", check.Pass.String(),
 	}, r.Verdict)
 }

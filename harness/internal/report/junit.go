@@ -73,7 +73,9 @@ func (j *junitXML) problem(r Result, verdict check.Verdict) *junit.Result {
 func statements(r Result) []string {
 	var lines []string
 	for _, o := range outcomes(r) {
-		lines = append(lines, o.statement())
+		if lines = append(lines, o.statement()); o.entry.Line.Known != "" {
+			lines[len(lines)-1] = o.passed()
+		}
 	}
 	return append(lines, coverageLines(r)...)
 }

@@ -53,6 +53,8 @@ type Entry struct {
 	Context []string `json:"context,omitempty"`
 	// Hint says why the scenario itself may have caused a failed check.
 	Hint string `json:"hint,omitempty"`
+	// Proposal has the lines that say how to mark a failed check as known.
+	Proposal []string `json:"proposal,omitempty"`
 	// Cause is set if the entry comes from a run of a search with a fault.
 	Cause *Cause `json:"cause,omitempty"`
 	// Err is the error behind an inconclusive entry, for errors.Is. It may contain secrets: print Text instead.
@@ -125,16 +127,8 @@ func (r *Result) Conceal(hide func(string) string) {
 		}
 		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)
 		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
-		entry.Line.Columns = hideAll(entry.Line.Columns)
+		entry.Line.Columns, entry.Line.Value = hideAll(entry.Line.Columns), hide(entry.Line.Value)
 		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
-		if cause := entry.Cause; cause != nil {
-			cause.Text, cause.Notes = hide(cause.Text), hideAll(cause.Notes)
-		}
-	}
-	if r.Search != nil {
-		for i, f := range r.Search.Faults {
-			r.Search.Faults[i].Text, r.Search.Faults[i].Why = hide(f.Text), hide(f.Why)
-		}
 	}
 	r.History = r.History.Final(hide)
 }
@@ -182,6 +176,14 @@ func ShortReport(r Result) []string {
 		}
 		if o.entry.Hint != "" {
 			lines = append(lines, "     "+o.entry.Hint)
+		}
+		if r.Search != nil {
+			lines = append(lines, indented(o.entry.Proposal)...)
+		}
+	}
+	for _, o := range outcomes(r) {
+		if o.entry.Line.Known != "" {
+			lines = append(lines, o.passed())
 		}
 	}
 	if passed := Count(r).Passed; passed > 0 {

@@ -10,14 +10,17 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/report/story"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Search lists the faults of a searching scenario.
 type Search struct {
 	// Horizon is how long each run lasted, apart from the time that its steps skipped.
 	Horizon time.Duration `json:"horizon_ns"`
-	// Faults is in the order of injection. It is empty if the run without a fault did not pass.
+	// Faults is in the order of the fault table. It is empty if the run without a fault did not pass.
 	Faults []SearchedFault `json:"faults"`
+	// Estimate is how long all faults may take, judging by the run without one.
+	Estimate time.Duration `json:"-"`
 }
 
 // HasSearched reports whether r is that of a search that has planned faults.
@@ -25,15 +28,27 @@ func (r Result) HasSearched() bool { return r.Search != nil && len(r.Search.Faul
 
 // SearchedFault is one fault of a search at one injection point.
 type SearchedFault struct {
+	// ID identifies the fault, for `show --fault` and --only.
+	ID string `json:"id"`
+	// Point is the name of the injection point, for the key `at`. Site also tells it from others with that name.
+	Point string `json:"point"`
+	Site  string `json:"-"`
 	// Kind is a value of the scenario's key `faults`, such as "killed".
 	Kind string `json:"kind"`
 	// Text names the injection point and the fault, such as "worker, at POST /charges: lost reply".
-	Text    string       `json:"text"`
-	Outcome FaultOutcome `json:"outcome"`
-	// Failed has the titles of the checks that failed.
-	Failed []string `json:"failed,omitempty"`
+	Text    string        `json:"text"`
+	Outcome FaultOutcome  `json:"outcome"`
+	Failed  []FailedCheck `json:"failed,omitempty"`
 	// Why says why the fault was not injected, or why its run is inconclusive.
 	Why string `json:"why,omitempty"`
+}
+
+// FailedCheck is a check that has failed under a fault.
+type FailedCheck struct {
+	Title string `json:"title"`
+	// Value is the actual value, or the rows that violate a property, without times and generated IDs.
+	Value   string `json:"value"`
+	IsKnown bool   `json:"known,omitempty"`
 }
 
 // FaultOutcome is what became of one fault of a search.
@@ -43,6 +58,7 @@ type FaultOutcome string
 const (
 	FaultPassed       FaultOutcome = "passed"
 	FaultFailed       FaultOutcome = "failed"
+	FaultKnown        FaultOutcome = "known" // all its failures are set aside
 	FaultInconclusive FaultOutcome = "inconclusive"
 	FaultNotInjected  FaultOutcome = "not injected" // its run did not reach the injection point, for example
 	FaultNotRun       FaultOutcome = "not run"      // the search ended early
@@ -50,15 +66,20 @@ const (
 
 // Cause describes the faults of a search under which an entry does not pass.
 type Cause struct {
-	// Kind and Text are those of the first such fault. The entry comes from its run.
+	// ID, Kind and Text are those of the first such fault. The entry comes from its run.
+	ID   string `json:"id"`
 	Kind string `json:"kind"`
 	Text string `json:"text"`
-	// Count is the number of all such faults, and Kinds lists their kinds.
-	Count int      `json:"count"`
-	Kinds []string `json:"kinds"`
-	// IsPartial is true if the search ended early, so that further faults may fail.
+	// Count is the number of all such faults, and Kinds and Points list their kinds and injection points.
+	Count  int      `json:"count"`
+	Kinds  []string `json:"kinds"`
+	Points []string `json:"points"`
+	// Value is the FailedCheck.Value that all of them have. It is empty for an inconclusive entry.
+	Value string `json:"value,omitempty"`
+	// IsPartial is true if the search is not complete, so that further faults may fail.
 	IsPartial bool `json:"-"`
-	// Story is the timeline of the first fault's run. Notes are the warnings that only this run has.
+	// Story is the timeline of the first fault's run, and empty after a check's first few values. Notes are the warnings
+	// that only this run has.
 	Story []string `json:"story"`
 	Notes []string `json:"notes,omitempty"`
 }
@@ -79,24 +100,43 @@ func (c *Cause) SetStory(lines []story.Line) {
 	c.Story = append([]string{}, story.Text(lines)...)
 }
 
-// lines explains the cause of an entry. It leaves out a story that was shown for the earlier entry, which may be nil.
-func (c *Cause) lines(earlier *Cause) []string {
-	const shown = 6
-	kinds := strings.Join(c.Kinds[:min(shown, len(c.Kinds))], ", ")
-	if len(c.Kinds) > shown {
-		kinds += ", …"
-	}
-	heading := fmt.Sprintf("under %d faults (%s). The first:", c.Count, kinds)
+// summary counts the faults, as in "under 3 faults (killed, lost-reply) at pay.charge".
+func (c *Cause) summary() string {
+	count := fmt.Sprint(c.Count, " faults")
 	if c.Count == 1 {
-		heading = fmt.Sprintf("under 1 fault (%s):", kinds)
+		count = "1 fault"
 	}
 	if c.IsPartial {
-		heading = strings.Replace(heading, "under", "under at least", 1)
+		count = "at least " + count
 	}
-	if earlier != nil && earlier.Text == c.Text && slices.Equal(earlier.Story, c.Story) {
-		return []string{heading + " the run above"}
+	text := fmt.Sprintf("under %s (%s)", count, firstOf(c.Kinds))
+	if c.Count > 1 {
+		text += " at " + firstOf(c.Points)
 	}
-	lines := []string{heading, c.Text}
+	return text
+}
+
+func firstOf(names []string) string {
+	const shown = 6
+	if len(names) > shown {
+		names = append(names[:shown:shown], "…")
+	}
+	return strings.Join(names, ", ")
+}
+
+// lines explains the cause of an entry. It leaves out the story of a fault in told, and adds its own fault to that. told
+// may be nil.
+func (c *Cause) lines(told map[string]bool) []string {
+	lines := []string{c.summary() + ". The first:", fmt.Sprintf("%s   (fault %s)", c.Text, c.ID)}
+	if c.Count == 1 {
+		lines[0] = c.summary() + ":"
+	}
+	if told[c.ID] {
+		return []string{lines[0] + " the run of fault " + c.ID + " above"}
+	}
+	if told != nil {
+		told[c.ID] = len(c.Story) > 0
+	}
 	for _, line := range c.Story {
 		lines = append(lines, "  "+line)
 	}
@@ -106,32 +146,88 @@ func (c *Cause) lines(earlier *Cause) []string {
 	return lines
 }
 
-// searchReport is the ShortReport of a search that has injected faults: a line for each check, and the first failing
-// run below each that did not pass.
+// searchReport is the ShortReport of a search that has injected faults: a line for each check that holds and for each
+// value with which one fails, and the first failing run below that.
 func searchReport(r Result) (lines []string) {
-	var earlier *Cause
+	told := map[string]bool{}
 	for _, o := range outcomes(r) {
 		if o.verdict == check.Pass {
-			lines = append(lines, o.word()+" "+o.entry.Line.Statement())
+			lines = append(lines, o.passed())
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("%s %s   %s", o.word(), o.describe(), o.entry.At))
-		explained := o.reasons()
+		lines = append(lines, indented(o.reasons())...)
 		if cause := o.entry.Cause; cause != nil {
-			explained, earlier = slices.Concat(explained, cause.lines(earlier)), cause
+			lines = append(lines, indented(cause.lines(told))...)
 		}
-		for _, line := range explained {
-			lines = append(lines, "     "+line)
-		}
+		lines = append(lines, indented(o.entry.Proposal)...)
 	}
 	return append(lines, coverageLines(r)...)
+}
+
+// indented aligns lines with the text after a verdict.
+func indented(lines []string) (all []string) {
+	for _, line := range lines {
+		all = append(all, "     "+line)
+	}
+	return all
+}
+
+// firstFault returns the ID of the first fault under which an entry does not pass, or "" if there is none.
+func firstFault(r Result) string {
+	for _, o := range notPassed(r) {
+		if o.entry.Cause != nil {
+			return o.entry.Cause.ID
+		}
+	}
+	return ""
+}
+
+// DryRun lists the injection points and the kinds of a search that has only planned its faults.
+func DryRun(r Result) (lines []string) {
+	for _, list := range []struct {
+		word string
+		key  func(SearchedFault) string
+	}{
+		{"point", func(f SearchedFault) string { return f.Site }}, {"kind", func(f SearchedFault) string { return f.Kind }},
+	} {
+		var keys []string
+		counts := map[string]int{}
+		for _, f := range r.Search.Faults {
+			if counts[list.key(f)]++; counts[list.key(f)] == 1 {
+				keys = append(keys, list.key(f))
+			}
+		}
+		for _, key := range keys {
+			lines = append(lines, fmt.Sprintf("%-5s %4d  %s", list.word, counts[key], key))
+		}
+	}
+	for _, entry := range r.Entries {
+		if entry.Kind == Note {
+			lines = append(lines, "note "+entry.Text)
+		}
+	}
+	return append(lines, fmt.Sprintf("faults %d, which take about %s if none fails", len(r.Search.Faults),
+		RoughDuration(r.Search.Estimate)))
+}
+
+// RoughDuration formats an estimate, such as "40s" or "12m".
+func RoughDuration(d time.Duration) string {
+	if d >= 100*time.Second {
+		return yaml.DurationText(d.Round(time.Minute))
+	}
+	return fmt.Sprint(int(max(d.Round(time.Second), time.Second).Seconds()), "s")
 }
 
 // faultLines lists every fault of a search with its outcome.
 func faultLines(search *Search) (lines []string) {
 	for _, f := range search.Faults {
-		line := fmt.Sprintf("fault %-12s %s: %s", f.Outcome, f.Kind, f.Text)
-		if why := cmp.Or(f.Why, strings.Join(f.Failed, "; ")); why != "" {
+		line := fmt.Sprintf("fault %s %-12s %s: %s", f.ID, f.Outcome, f.Kind, f.Text)
+		var values []string
+		for _, failed := range f.Failed {
+			values = append(values, failed.Title+" was "+failed.Value)
+		}
+		if why := cmp.Or(f.Why, strings.Join(values, "; ")); why != "" {
 			line += " (" + why + ")"
 		}
 		lines = append(lines, line)

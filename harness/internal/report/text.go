@@ -42,8 +42,9 @@ func (t *textReport) Result(r Result) {
 	}
 	if r.Verdict != check.Pass && !t.options.Verbose {
 		t.printLines(ShortReport(r)...)
-		if r.HasSearched() && r.Reproduction != nil && t.options.Rerun.GoTest == "" {
-			fmt.Fprintf(t.out, "       the first run as a scenario: %s\n", t.options.Rerun.showCommandFor(r))
+		if fault := firstFault(r); fault != "" && t.options.Rerun.GoTest == "" {
+			fmt.Fprintf(t.out, "       a fault's run in full: %s   (add --scenario to save it)\n",
+				t.options.Rerun.showCommandFor(r, fault))
 		}
 		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
 		return
@@ -62,6 +63,8 @@ func (t *textReport) Result(r Result) {
 	}
 	if t.options.Verbose {
 		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))
+	}
+	if t.options.Verbose && !r.HasSearched() {
 		t.printLines(trace.Lines(r.History)...)
 	}
 }
@@ -75,6 +78,7 @@ func (t *textReport) printLines(lines ...string) {
 // wordColours are the colours of the words that begin a line.
 var wordColours = map[string]*color.Color{
 	"ok":                          color.New(color.FgGreen),
+	"known":                       color.New(color.FgYellow),
 	"FAIL":                        color.New(color.FgRed, color.Bold),
 	strings.TrimSpace(story.Mark): color.New(color.FgRed, color.Bold),
 	"INCONCLUSIVE":                color.New(color.FgYellow, color.Bold),
@@ -109,7 +113,7 @@ func (t *textReport) printEntry(r Result, entry Entry) {
 	}
 	o := outcomeOf(entry)
 	if o.verdict == check.Pass {
-		t.printLines(o.word() + " " + entry.Line.Statement())
+		t.printLines(o.passed())
 		return
 	}
 	t.printLines(o.word() + " " + o.describe())

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/prepare"
@@ -88,7 +89,8 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	}
 	r.Conceal(secrets.Redact)
 	r.Duration = realtime.Since(started)
-	InvertExpectedFailures(&r, s)
+	known.Apply(&r, s)
+	ExpectedFailuresOf(s).Invert(&r)
 	r.Judge()
 	return r
 }
@@ -124,6 +126,7 @@ type execution struct {
 	hooks  Hooks
 
 	armed      []*step.Inject // the faults that wait for their event
+	begun      int            // the number of the scenario's own steps that have begun, apart from `inject`
 	hasStopped bool           // a step has failed, and the result says why
 }
 
@@ -267,6 +270,10 @@ func (e *execution) runStep(ctx context.Context, s scenario.Step, role role) err
 		e.hooks.Step(s)
 	}
 	r.History.Steps = append(r.History.Steps, describeStep(ctx, fx, s, r))
+	if role != injecting && s.Kind != "inject" {
+		e.begun++
+		fx.Faults.BeginStep(e.begun)
+	}
 	if inject, ok := s.Action.(*step.Inject); ok && inject.Trigger() == nil {
 		return fx.Time.Uninterrupted(func() error { return e.inject(ctx, inject) })
 	}

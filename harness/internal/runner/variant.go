@@ -11,31 +11,45 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// InvertExpectedFailures swaps pass and fail for each check in s.MustFail, which is expected to fail against a
-// deliberately buggy variant of the system. If such a check never ran, the result is inconclusive.
-func InvertExpectedFailures(r *report.Result, s *scenario.Scenario) {
-	judged := map[string]bool{}
+// ExpectedFailures has the checks that must fail against a deliberately buggy variant of the system.
+type ExpectedFailures struct {
+	// Titles are those of the checks. At is where the scenario names the Variant, as file:line.
+	Titles      []string
+	Variant, At string
+}
+
+// ExpectedFailuresOf returns those of s.MustFail.
+func ExpectedFailuresOf(s *scenario.Scenario) ExpectedFailures {
+	return ExpectedFailures{Titles: s.MustFail, Variant: s.Variant.Value, At: fileAndLine(s.Variant.At)}
+}
+
+// Invert swaps pass and fail for each of the checks. A known failure does not count as the expected one. If such a check
+// never ran, the result is inconclusive.
+func (f ExpectedFailures) Invert(r *report.Result) {
+	judged, hasFailed := map[string]bool{}, map[string]bool{}
+	for _, line := range r.Lines() {
+		hasFailed[line.Title] = hasFailed[line.Title] || line.Verdict == check.Fail
+	}
 	for i, entry := range r.Entries {
 		line := &r.Entries[i].Line
-		if entry.Kind != report.Check || !slices.Contains(s.MustFail, line.Title) {
+		if entry.Kind != report.Check || !slices.Contains(f.Titles, line.Title) || line.Known != "" && hasFailed[line.Title] {
 			continue
 		}
 		judged[line.Title] = true
-		line.Exposes = report.FailsAt(s.Variant.Value, line.Title)
+		line.Exposes, r.Entries[i].Proposal = report.FailsAt(f.Variant, line.Title), nil
 		switch line.Verdict {
 		case check.Fail:
 			line.Verdict = check.Pass
 		case check.Pass:
-			line.Verdict = check.Fail
+			line.Verdict, line.Known = check.Fail, ""
 			line.Why = "the variant says that this check must fail, but it passed"
 		}
 	}
-	for _, name := range s.MustFail {
+	for _, name := range f.Titles {
 		if !judged[name] && !isInconclusive(r) {
 			r.Entries = append(r.Entries, report.Entry{
-				Kind: report.Inconclusive, At: fileAndLine(s.Variant.At),
-				Text: fmt.Sprintf("variant %s must fail at check %q, but the scenario has no such check",
-					s.Variant.Value, name),
+				Kind: report.Inconclusive, At: f.At,
+				Text: fmt.Sprintf("variant %s must fail at check %q, but the scenario has no such check", f.Variant, name),
 			})
 		}
 	}

@@ -2,12 +2,15 @@
 // and then once for each fault that package plan finds in that run. Only the scenario's own checks judge the runs.
 //
 //   - runner.go runs any scenario, and search.go executes the runs of one search.
-//   - result.go merges their results into one, and story.go explains a failing run.
+//   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
+//   - state.go has the outcomes of its runs. result.go and groups.go judge them, and run nothing.
+//   - explain.go and story.go explain a failing run.
 //   - later.go finds out whether an ordinary scenario has only checked too early.
 package search
 
 import (
 	"context"
+	"time"
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -21,9 +24,31 @@ type Options struct {
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
 	OnlyVerdicts bool
-	// Progress is called from any goroutine when a search or a saved test has planned its faults, and after each of
-	// them. A total of 0 means that the runs without a fault are in progress. It may be nil.
-	Progress func(s *scenario.Scenario, done, total int)
+	// DryRun only plans the faults of a search.
+	DryRun bool
+	// Only and Skip select the faults of a search by kind, ID, point, program, table, key or service.
+	Only, Skip []string
+	// Fault is the ID of the only fault to inject. The result then shows its run, whatever the outcome is.
+	Fault string
+	// Shard is the part of each search to run.
+	Shard Shard
+	// Deadline is the real time after which a search begins no fault but its first. The zero value is no limit.
+	Deadline time.Time
+	// Continue leaves out the faults that the last search with these options has run. Call Runner.CanContinue first.
+	Continue bool
+
+	// Progress is called from any goroutine when a search or a saved test begins, when it has planned its faults, and
+	// after each of them. It may be nil.
+	Progress func(*scenario.Scenario, Progress)
+	// OnState is called from any goroutine with the final state of each search. It may be nil.
+	OnState func(*State)
+}
+
+// Progress counts the faults of a search. Total is 0 while the runs without a fault are in progress.
+type Progress struct {
+	Done, Total, Failed int
+	// Left estimates the real time until the end. It is 0 if that is unknown.
+	Left time.Duration
 }
 
 // Runner runs scenarios. It is safe for concurrent use.
@@ -35,7 +60,17 @@ type Runner struct {
 
 // NewRunner returns a runner whose runs use the given servers and builds.
 func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options) *Runner {
+	if options.Fault != "" {
+		options.Only = []string{options.Fault}
+	}
 	return &Runner{shared: shared, limiter: limiter, options: options}
+}
+
+// CanContinue reports whether an earlier search of a scenario has left a checkpoint. The error wraps ErrChanged if
+// something that its outcomes depend on has changed since.
+func (r *Runner) CanContinue(ctx context.Context, s *scenario.Scenario) (bool, error) {
+	saved, err := r.newSearch(s).readCheckpoint(ctx)
+	return saved.Runs != nil, err
 }
 
 // Run executes a scenario that has steps, and returns its result. If ctx ends, a search reports the failures that it

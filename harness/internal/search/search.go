@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
@@ -26,7 +28,7 @@ import (
 // scenario's author has ever seen it.
 const minDeadline = 2 * time.Minute
 
-// search is the state of one execution of a searching scenario.
+// search is one execution of a searching scenario.
 type search struct {
 	*Runner
 	scenario *scenario.Scenario
@@ -36,61 +38,114 @@ type search struct {
 	// canLocate is true if a program has a runtime whose source lines package source can find.
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
+	planned   map[*Trial]plan.Planned
 
-	mutex   sync.Mutex
-	trials  []*trial // in the order of the plan
-	omitted []string // see plan.Plan.Omitted
+	mutex sync.Mutex
+	state *State
+	// runs has the runs of the trials that the result may show, with their secrets.
+	runs       map[*Trial]faultRun
+	checkpoint checkpoint
+	savedAt    time.Time
 }
 
-// trial is the run of one fault.
-type trial struct {
+// faultRun is the run of a fault.
+type faultRun struct {
 	plan.Planned
-	outcome report.FaultOutcome
-	// problem says why the fault was not injected, or why its run is inconclusive.
-	problem report.Entry
-	// failures has the failed checks.
-	failures map[checkID]report.Entry
-	// isImpossible is true if the run has shown that the fault does not apply.
-	isImpossible bool
-	// result is kept only as long as the report may need it: see search.forget.
-	result *report.Result
+	report.Result
+}
+
+func (r *Runner) newSearch(s *scenario.Scenario) *search {
+	x := &search{Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{}}
+	movesClock := func(each scenario.Step) bool { return each.Kind == "advance" || each.Kind == history.StripeStep }
+	x.state = &State{
+		Header: runner.NewResult(r.shared, s), At: positionOf(s.Faults.At), Horizon: s.HorizonOf(),
+		SkipsTime: slices.ContainsFunc(s.Steps, movesClock), MustFail: runner.ExpectedFailuresOf(s),
+		NamedKinds: s.Faults.Only.Values(), Shard: r.options.Shard,
+		Checks:        known.ChecksOf(s, slices.Concat(s.Steps, x.expectations())),
+		FirstExpected: len(known.ChecksOf(s, s.Steps)),
+		FirstImplied:  len(known.ChecksOf(s, slices.Concat(s.Steps, s.Expect))),
+	}
+	for _, race := range plan.WorkloadOf(s).Races() {
+		x.state.Races = append(x.state.Races, positionOf(race))
+	}
+	return x
 }
 
 func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result {
-	if reason, _ := r.shared.WhySkipped(ctx, s); reason != "" { // the first run reports an error
-		result := runner.NewResult(r.shared, s)
-		result.Skipped = reason
-		result.Judge()
-		return result
+	x, began := r.newSearch(s), realtime.Now()
+	if x.state.Header.Skipped, _ = r.shared.WhySkipped(ctx, s); x.state.Header.Skipped == "" { // a run reports an error
+		x.execute(ctx)
 	}
-	began := realtime.Now()
-	x := &search{Runner: r, scenario: s, secrets: s.Secrets()}
-	x.start = r.shared.StartOf(s)
-	workload := plan.WorkloadOf(s)
-	x.baseline = r.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
-		KeepSecrets: true, Begin: x.watchLanguages,
+	first := x.explainShown(ctx)
+	x.state.Header.Duration = realtime.Since(began)
+	if len(x.state.Trials) > 0 && !r.options.DryRun {
+		x.saveCheckpoint()
+		x.rememberFailures()
+	}
+	if r.options.OnState != nil {
+		r.options.OnState(x.state)
+	}
+	result := x.state.Result()
+	result.History, result.Reproduction = first.History.Final(x.secrets.Redact), first.Reproduction
+	if result.Search != nil {
+		result.Search.Estimate = x.timeFor(len(x.state.Trials))
+	}
+	return result
+}
+
+// execute runs the steps without a fault, and then with each fault.
+func (x *search) execute(ctx context.Context) {
+	x.report(Progress{})
+	if x.options.Continue {
+		x.checkpoint, _ = x.readCheckpoint(ctx) // see Runner.CanContinue
+	}
+	if x.checkpoint.Runs == nil {
+		x.checkpoint = x.newCheckpoint()
+		x.checkpoint.Stamp = x.shared.StampOf(ctx, x.scenario.System)
+	}
+	workload := plan.WorkloadOf(x.scenario)
+	x.runBaseline(ctx, workload)
+	if !x.state.passesWithoutFault() {
+		return
+	}
+	pending := x.plan(ctx, workload)
+	if x.options.DryRun {
+		return
+	}
+	x.warmUp.Run(ctx, len(pending), func(ctx context.Context, hooks runner.Hooks) {
+		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
+	})
+	x.runAll(ctx, x.failuresFirst(pending))
+}
+
+func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
+	x.start = x.shared.StartOf(x.scenario)
+	x.baseline = x.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
+		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
 			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
 			return nil
 		},
 	}))
-	var result report.Result
-	if x.baseline.Verdict == check.Pass {
-		x.injectAll(ctx, workload)
-		result = x.result(ctx)
-	} else {
-		result = x.resultOfBaseline()
+	x.state.Header.Entries, x.state.Header.Skipped = x.concealed(x.baseline.Entries), x.baseline.Skipped
+	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0)
+	if x.state.Baseline.Outcome == report.FaultPassed && x.baseline.Verdict != check.Pass { // nothing was checked
+		x.state.Baseline.Outcome = report.FaultInconclusive
 	}
-	result.Conceal(x.secrets.Redact)
-	result.Duration = realtime.Since(began)
-	runner.InvertExpectedFailures(&result, s)
-	result.Judge()
-	return result
+	x.state.Notes = crashesIn(x.baseline.History)
 }
 
-// scenarioOf returns the ordinary scenario that executes one run of the search.
+// concealed returns a copy of some entries without secrets.
+func (x *search) concealed(entries []report.Entry) []report.Entry {
+	result := report.Result{Entries: slices.Clone(entries)}
+	result.Conceal(x.secrets.Redact)
+	return result.Entries
+}
+
+// scenarioOf returns the ordinary scenario that executes one run of the search. It has no known entries, because they
+// depend on the fault.
 func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
-	s := x.scenario.WithSteps(steps, x.expectations())
+	s := x.scenario.WithSteps(step.WithoutKnown(steps), step.WithoutKnown(x.expectations()))
 	s.Clock.Start, s.Deadline = x.start, max(s.StepTimeout(), minDeadline)
 	return s
 }
@@ -119,182 +174,195 @@ func isCheckOf(invariant string, s scenario.Step) bool {
 	return isCheck && (c.Invariants.Value == scenario.AllInvariants || c.Invariants.Value == invariant)
 }
 
-// injectAll plans the faults, and runs them.
-func (x *search) injectAll(ctx context.Context, workload *plan.Workload) {
+// plan adds the selected faults to the state, and returns those that have yet to run, breadth first.
+func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*Trial) {
 	pl := plan.New(workload, x.baseline.History)
 	faults := pl.Faults()
-	x.omitted = pl.Omitted()
-	x.warmUp.Run(ctx, len(faults), func(ctx context.Context, hooks runner.Hooks) {
-		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
-	})
-	for _, reversed := range workload.Reversals() {
-		t := &trial{Planned: reversed.Reversal()}
-		x.trials = append(x.trials, t)
-		release := x.limiter.Acquire()
-		x.run(ctx, t)
-		release()
-		if t.outcome == report.FaultPassed || t.outcome == report.FaultFailed {
-			faults = append(faults, plan.New(reversed, reversed.WithoutInjection(t.result.History)).Faults()...)
+	if lines := linesWithChecks(x.scenario.Steps); len(lines) > 0 {
+		x.state.Notes = append(x.state.Notes,
+			"what the steps check (line "+strings.Join(lines, ", ")+") judges only the run without a fault")
+	}
+	for _, line := range pl.Omitted() {
+		x.state.Notes = append(x.state.Notes, "omitted: "+x.secrets.Redact(line))
+	}
+	reversals, runs := x.runReversals(ctx, workload)
+	for _, each := range reversals {
+		faults = append(faults, runs[each.ID()].further...)
+	}
+	all, order := append(reversals, plan.InTableOrder(faults)...), map[string]int{}
+	for i, f := range all {
+		order[f.ID()] = i
+	}
+	selected := x.selectFrom(all)
+	for _, f := range selected {
+		t := &Trial{
+			ID: f.ID(), Group: f.Group(), Order: order[f.ID()], Kind: f.Name, Run: Run{Outcome: report.FaultNotRun},
+			Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
+		}
+		for _, name := range f.Place.Names {
+			t.Names = append(t.Names, x.secrets.Redact(name))
+		}
+		if race := f.Race(); race != (yaml.Position{}) {
+			t.Race = positionOf(race)
+		}
+		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
+			t.Run, x.runs[t] = run.outcome, run.faultRun
+		} else if saved, hasRun := x.checkpoint.Runs[t.ID]; hasRun && saved.Outcome != report.FaultInconclusive {
+			t.Run = saved
+		}
+		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
+	}
+	for _, i := range plan.BreadthFirst(selected) {
+		if t := x.state.Trials[i]; t.Outcome == report.FaultNotRun {
+			pending = append(pending, t)
 		}
 	}
-	done := len(x.trials)
-	for _, each := range plan.InOrder(faults) {
-		x.trials = append(x.trials, &trial{Planned: each, outcome: report.FaultNotRun})
-	}
-	x.runFrom(ctx, done)
+	return pending
 }
 
-// runFrom runs the trials from the given index on. It begins them in order, so the first failing fault is the same
-// however many run at once.
-func (x *search) runFrom(ctx context.Context, first int) {
-	var running sync.WaitGroup
-	done := first
-	progress := func() {
-		if x.options.Progress != nil {
-			x.options.Progress(x.scenario, done, len(x.trials))
+// reversalRun is the run in which the sides of a race are in the opposite order, and the faults that it shows.
+type reversalRun struct {
+	faultRun
+	outcome Run
+	further []plan.Planned
+}
+
+// runReversals runs each of plan.Workload.Reversals. It returns their faults, and their runs by the fault's ID.
+func (x *search) runReversals(ctx context.Context, workload *plan.Workload) (faults []plan.Planned, _ map[string]reversalRun) {
+	runs := map[string]reversalRun{}
+	if !x.options.flags().maySelect(scenario.RaceKind) {
+		return nil, runs
+	}
+	for _, reversed := range workload.Reversals() {
+		var run reversalRun
+		release := x.limiter.Acquire()
+		run.faultRun, run.outcome = x.run(ctx, reversed.Reversal())
+		release()
+		if run.outcome.Outcome == report.FaultPassed || run.outcome.Outcome == report.FaultFailed {
+			run.further = plan.New(reversed, reversed.WithoutInjection(run.History)).Faults()
 		}
+		faults, runs[run.ID()] = append(faults, run.Planned), run
+	}
+	return faults, runs
+}
+
+// runAll begins the trials in the given order, until the search is cut short.
+func (x *search) runAll(ctx context.Context, pending []*Trial) {
+	var running sync.WaitGroup
+	began, done := realtime.Now(), 0
+	progress := func() {
+		total, left := len(x.state.Trials), len(pending)-done
+		now := Progress{Done: total - left, Total: total, Failed: len(x.state.with(report.FaultFailed)), Left: x.timeFor(left)}
+		if done >= 2*x.limiter.Parallel() {
+			now.Left = realtime.Since(began) / time.Duration(done) * time.Duration(left)
+		}
+		x.report(now)
 	}
 	progress()
-	for _, t := range x.trials[first:] {
+	for i, t := range pending {
 		release := x.limiter.Acquire()
-		if ctx.Err() != nil || x.options.FailFast && x.hasFailure() {
+		isLate := i > 0 && !x.options.Deadline.IsZero() && realtime.Now().After(x.options.Deadline)
+		if ctx.Err() != nil || isLate || x.options.FailFast && x.hasFailure() {
 			release()
 			break
 		}
 		running.Go(func() {
 			defer release()
-			x.run(ctx, t)
+			run, outcome := x.run(ctx, x.planned[t])
 			x.mutex.Lock()
 			defer x.mutex.Unlock()
 			done++
-			x.forget()
+			x.record(t, run, outcome)
 			progress()
 		})
 	}
 	running.Wait()
 }
 
+// timeFor estimates how long some runs with a fault take.
+func (x *search) timeFor(runs int) time.Duration {
+	return x.baseline.Duration * time.Duration(runs) / time.Duration(x.limiter.Parallel())
+}
+
+func (x *search) report(progress Progress) {
+	if x.options.Progress != nil {
+		x.options.Progress(x.scenario, progress)
+	}
+}
+
 func (x *search) hasFailure() bool {
 	x.mutex.Lock()
 	defer x.mutex.Unlock()
-	return slices.ContainsFunc(x.trials, func(t *trial) bool { return t.outcome == report.FaultFailed })
+	return len(x.state.with(report.FaultFailed)) > 0
 }
 
-// forget drops the results that the report won't show. It shows the first run that fails each check, and the first
-// that is inconclusive.
-func (x *search) forget() {
-	seen, hasInconclusive := map[checkID]bool{}, false
-	for _, t := range x.trials {
-		isShown := t.outcome == report.FaultInconclusive && !hasInconclusive
-		hasInconclusive = hasInconclusive || isShown
-		for id := range t.failures {
-			isShown, seen[id] = isShown || !seen[id], true
+// record notes the outcome of a trial, and drops the runs that the result won't show. It needs x.mutex.
+func (x *search) record(t *Trial, run faultRun, outcome Run) {
+	t.Run, x.runs[t] = outcome, run
+	shown := x.shown()
+	for each := range x.runs {
+		if !slices.Contains(shown, each) {
+			delete(x.runs, each)
 		}
-		if !isShown {
-			t.result = nil
-		}
+	}
+	if realtime.Since(x.savedAt) > checkpointInterval {
+		x.saveCheckpoint()
 	}
 }
 
-// run injects one fault, and records the outcome in t. The caller must have acquired a slot.
-func (x *search) run(ctx context.Context, t *trial) {
-	judged := x.judge(ctx, t.Planned, t)
-	if judged.outcome == report.FaultFailed {
-		if exact, isNeeded := t.WithExactTimers(judged.result.History); isNeeded {
-			if judged = x.judge(ctx, exact, t); judged.outcome == report.FaultNotInjected {
-				judged.outcome = report.FaultInconclusive // the failure is neither confirmed nor refuted
+// run injects one fault. The caller must have acquired a slot.
+func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
+	once := func(fault plan.Planned) (faultRun, Run) {
+		hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
+		result := runner.RunScenario(ctx, x.shared, x.scenarioOf(fault.Steps()), hooks)
+		if ctx.Err() != nil {
+			return faultRun{fault, result}, Run{Outcome: report.FaultNotRun}
+		}
+		return faultRun{fault, result}, x.outcomeOf(result, x.state.FirstExpected)
+	}
+	run, outcome := once(fault)
+	if outcome.Outcome == report.FaultFailed {
+		if exact, isNeeded := fault.WithExactTimers(run.History); isNeeded {
+			if run, outcome = once(exact); outcome.Outcome == report.FaultNotInjected {
+				outcome.Outcome = report.FaultInconclusive // the failure is neither confirmed nor refuted
 			}
 		}
 	}
-	x.mutex.Lock()
-	defer x.mutex.Unlock()
-	*t = judged
+	return run, outcome
 }
 
-// hasFailedBefore reports whether a trial that precedes own in the plan has failed a line of a check. So the
-// first run that fails a check always gets all the time of its horizon.
-func (x *search) hasFailedBefore(own *trial, at yaml.Position, title string) bool {
-	x.mutex.Lock()
-	defer x.mutex.Unlock()
-	for _, t := range x.trials[:slices.Index(x.trials, own)] {
-		for id := range t.failures {
-			if id.at == positionOf(at) && id.title == title {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// judge executes the run of a fault, for the trial own.
-func (x *search) judge(ctx context.Context, fault plan.Planned, own *trial) trial {
-	s := x.scenarioOf(fault.Steps())
-	settleOf(s).HasFailed = func(at yaml.Position, title string) bool { return x.hasFailedBefore(own, at, title) }
-	result := runner.RunScenario(ctx, x.shared, s, runner.Hooks{KeepSecrets: true})
-	t := trial{Planned: fault, result: &result, outcome: report.FaultPassed}
-	if ctx.Err() != nil {
-		t.outcome = report.FaultNotRun
-		return t
-	}
+// outcomeOf judges a run by the checks from the given index on.
+func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	if result.Skipped != "" {
-		t.outcome, t.problem = report.FaultNotInjected, report.Entry{Text: result.Skipped}
-		return t
+		return Run{Outcome: report.FaultNotInjected, Problem: report.Entry{Kind: report.Note, Text: result.Skipped}}
 	}
-	t.failures = map[checkID]report.Entry{}
+	run, entries := Run{Outcome: report.FaultPassed}, x.concealed(result.Entries)
 	var problems []report.Entry
-	ids := checkIDs(result.Entries)
-	for i, entry := range result.Entries {
-		switch {
-		case entry.Kind == report.Check && entry.Line.Verdict == check.Pass:
-		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && isOfAny(entry, s.Expect):
-			t.outcome, t.failures[ids[i]] = report.FaultFailed, entry
+	for i, id := range x.state.lineIDs(entries) {
+		switch entry := entries[i]; {
+		case isPassed(entry):
+		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
+			run.Outcome, run.Failures = report.FaultFailed, append(run.Failures, Failure{id, known.ValueOf(entry.Line), entry})
 		case entry.Kind == report.Check, entry.Kind == report.Inconclusive:
 			problems = append(problems, entry)
 		}
 	}
 	// For example, a call without a fake is refused, which may have caused every failure.
 	if len(problems) > 0 {
-		t.outcome, t.problem, t.failures = report.FaultInconclusive, problems[0], nil
+		run = Run{Outcome: report.FaultInconclusive, Problem: problems[0]}
 	}
 	for _, each := range problems {
 		if errors.Is(each.Err, runner.ErrNotInjected) || errors.Is(each.Err, step.ErrPastHorizon) {
-			t.outcome, t.problem = report.FaultNotInjected, each
-			t.isImpossible = errors.Is(each.Err, step.ErrNoSuchMessages)
+			run.Outcome, run.Problem = report.FaultNotInjected, each
+			run.IsImpossible = errors.Is(each.Err, step.ErrNoSuchMessages)
 		}
 	}
-	return t
-}
-
-// checkID identifies the line of a check in all runs of a scenario.
-type checkID struct {
-	at, title string
-	nth       int // among the lines with the same position and title
-}
-
-// checkIDs returns an ID for each entry. It is zero for an entry that is no check.
-func checkIDs(entries []report.Entry) []checkID {
-	ids, seen := make([]checkID, len(entries)), map[checkID]int{}
-	for i, entry := range entries {
-		if entry.Kind == report.Check {
-			id := checkID{at: entry.At, title: entry.Line.Title}
-			seen[id]++
-			ids[i] = checkID{id.at, id.title, seen[id]}
-		}
-	}
-	return ids
+	return run
 }
 
 // isOfAny reports whether an entry is the line of one of the checks among the steps.
 func isOfAny(entry report.Entry, steps []scenario.Step) bool {
-	return slices.ContainsFunc(steps, func(each scenario.Step) bool {
-		switch action := each.Action.(type) {
-		case *step.Check:
-			return entry.At == positionOf(action.At)
-		case *step.Any:
-			return entry.At == positionOf(action.At)
-		}
-		return false
-	})
+	return slices.ContainsFunc(step.ChecksIn(steps), func(c *step.Check) bool { return entry.At == positionOf(c.At) })
 }
 
 // positionOf returns a position in the form of report.Entry.At.
@@ -312,4 +380,27 @@ func crashesIn(h history.History) (notes []string) {
 		}
 	}
 	return notes
+}
+
+// linesWithChecks returns the line numbers of the steps that state an expectation.
+func linesWithChecks(steps []scenario.Step) (lines []string) {
+	for _, each := range steps {
+		expects := false
+		switch action := each.Action.(type) {
+		case *step.Check, *step.Any:
+			expects = true
+		case *step.Run:
+			expects = len(action.Prints) > 0 || action.Exit != 0
+		case *step.Wait:
+			expects = action.Exit != 0
+		case *step.Send:
+			expects = len(action.Replies)+len(action.Status) > 0
+		case *step.Concurrently:
+			lines = append(lines, linesWithChecks(action.Sides)...)
+		}
+		if expects {
+			lines = append(lines, fmt.Sprint(each.At.Line))
+		}
+	}
+	return slices.Compact(lines)
 }

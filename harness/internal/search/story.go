@@ -42,12 +42,12 @@ func (x *search) watchLanguages(fx *fixture.Fixture) {
 
 // sourceLines repeats a run with instrumented programs, and returns the source lines of its operations. That run judges
 // nothing, as the instrumentation may change how a program behaves.
-func (x *search) sourceLines(ctx context.Context, t *trial) source.Lines {
+func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
 	if !x.canLocate.Load() || x.options.OnlyVerdicts || ctx.Err() != nil {
 		return nil
 	}
-	locator, s := &source.Locator{}, x.scenarioOf(t.Steps())
-	settleOf(s).HasFailed = func(yaml.Position, string) bool { return true }
+	locator, s := &source.Locator{}, x.scenarioOf(run.Steps())
+	settleOf(s).IgnoresChecks = true
 	again := x.runOnce(ctx, s, runner.Hooks{
 		KeepSecrets: true,
 		Begin: func(fx *fixture.Fixture) {
@@ -55,7 +55,7 @@ func (x *search) sourceLines(ctx context.Context, t *trial) source.Lines {
 			fx.OnRequest(locator.Locate)
 		},
 	})
-	h := t.result.History
+	h := run.History
 	lines, _ := locator.Result(again.History).Match(h, h.Where(func(op *history.Operation) bool {
 		return source.CanLocate(op) && !op.Reply.Idle
 	}).Operations)

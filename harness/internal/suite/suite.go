@@ -38,14 +38,21 @@ type Suite struct {
 // New returns a suite for the scenarios that are going to run. Call Close before closing shared.
 func New(ctx context.Context, shared *prepare.Shared, selected []*scenario.Scenario, options Options) *Suite {
 	if options.Progress == nil {
-		options.Progress = func(*scenario.Scenario, int, int) {}
+		options.Progress = func(*scenario.Scenario, search.Progress) {}
 	}
 	limiter := runner.NewLimiter(options.Parallel, runtime.GOMAXPROCS(0))
 	return &Suite{
 		ctx:       ctx,
 		scenarios: search.NewRunner(shared, limiter, options.Options),
-		saved:     retest.NewRunner(ctx, shared, limiter, selected, options.Progress),
+		saved: retest.NewRunner(ctx, shared, limiter, selected, func(s *scenario.Scenario, done, total int) {
+			options.Progress(s, search.Progress{Done: done, Total: total})
+		}),
 	}
+}
+
+// CanContinue is search.Runner.CanContinue.
+func (s *Suite) CanContinue(test *scenario.Scenario) (bool, error) {
+	return s.scenarios.CanContinue(s.ctx, test)
 }
 
 // Run executes one of the selected scenarios and returns its result. It does not modify the project's files.

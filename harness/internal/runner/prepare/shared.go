@@ -160,6 +160,9 @@ func deduplicated(log func(string)) func(string) {
 	}
 }
 
+// CacheDir returns the directory of lostreply's cache. It removes the entries of its subdirectories when they are old.
+func (shared *Shared) CacheDir() string { return shared.cache }
+
 // SavesResults returns Options.SaveResults.
 func (shared *Shared) SavesResults() bool { return shared.options.SaveResults }
 

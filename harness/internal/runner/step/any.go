@@ -45,3 +45,33 @@ func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) (failed []report.Entr
 	}
 	return failed, nil
 }
+
+// ChecksIn returns the checks among some steps, with the alternatives of `any`.
+func ChecksIn(steps []scenario.Step) (checks []*Check) {
+	for _, each := range steps {
+		switch action := each.Action.(type) {
+		case *Check:
+			checks = append(checks, action)
+		case *Any:
+			for i := range action.Of {
+				checks = append(checks, &action.Of[i])
+			}
+		}
+	}
+	return checks
+}
+
+// WithoutKnown returns a copy of some steps whose checks have no known failures.
+func WithoutKnown(steps []scenario.Step) (copies []scenario.Step) {
+	for _, each := range steps {
+		each = each.Clone()
+		if alternatives, isAny := each.Action.(*Any); isAny {
+			alternatives.Of = slices.Clone(alternatives.Of)
+		}
+		copies = append(copies, each)
+	}
+	for _, c := range ChecksIn(copies) {
+		c.Known = nil
+	}
+	return copies
+}

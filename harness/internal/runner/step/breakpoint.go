@@ -16,15 +16,17 @@ import (
 // Breakpoint holds one event of a worker at a phase. The breakpoint is set before the worker starts. The step waits
 // until the event comes.
 type Breakpoint struct {
-	At       yaml.Position  `key:"-"`
-	Worker   scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
-	Event    yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
-	Nth      int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Since    yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
-	Phase    string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response."`
-	Contains string         `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
-	Empty    bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
-	Fails    string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
+	At        yaml.Position  `key:"-"`
+	Worker    scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
+	Event     yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
+	Nth       int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
+	Since     yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
+	Step      int            `key:"step" min:"1" doc:"Count only from this step on (from 1, without inject steps), over all listed workers, and only events that match statement and contains."`
+	Statement string         `key:"statement" doc:"With step: the checksum of a statement without its values, or of what a commit writes. A search prints it: see show --scenario."`
+	Phase     string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response."`
+	Contains  string         `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
+	Empty     bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
+	Fails     string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
 
 	breakpoint *scenario.Breakpoint
 }
@@ -63,7 +65,7 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	if exit {
 		phase = history.Reply
 	}
-	if s.Event.Value == history.CommitName && s.Nth == 0 && !s.Empty {
+	if s.Event.Value == history.CommitName && s.Nth == 0 && !s.Empty && s.Step == 0 {
 		s.planCommit(p)
 	}
 	nth := max(s.Nth, 1)
@@ -74,11 +76,13 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	if s.Since.Value != "" {
 		s.planSince(p)
 	}
-	if s.Contains != "" && (len(s.Worker) > 1 || s.Empty) {
+	s.planStep(p)
+	if s.Contains != "" && s.Step == 0 && (len(s.Worker) > 1 || s.Empty) {
 		p.Problemf(s.At, "contains is for the numbered events of one worker: leave it out")
 	}
 	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
 		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty, Since: s.Since.Value, Contains: s.Contains,
+		Step: s.Step, Statement: s.Statement,
 	})
 	p.ValidateReachable(s.Worker[0], s.Event)
 }
@@ -95,6 +99,18 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 			strings.Join(databases, ", "),
 			databases[0],
 		)
+	}
+}
+
+// planStep reports wrong uses of `step` and `statement`.
+func (s *Breakpoint) planStep(p *scenario.Plan) {
+	switch {
+	case s.Step == 0 && s.Statement != "":
+		p.Problemf(s.At, "statement needs step: add `step: 1` to count from the beginning")
+	case s.Step > 0 && (s.Empty || s.Since.Value != ""):
+		p.Problemf(s.At, "step can't be combined with since or empty: keep one")
+	case s.Step > len(p.Scenario.Steps):
+		p.Problemf(s.At, "there is no step %d: the scenario has %d", s.Step, len(p.Scenario.Steps))
 	}
 }
 

@@ -120,22 +120,12 @@ func (h *horizon) passMinutesWhile(ctx context.Context, isNeeded func() bool) er
 	return nil
 }
 
-// hasFailingCheck reports whether a check under `expect` would not pass now, but may pass later. It leaves out those
-// for which s.HasFailed.
+// hasFailingCheck reports whether a check under `expect` would not pass now, but may pass later.
 func (s *Settle) hasFailingCheck(ctx context.Context, fx *fixture.Fixture) bool {
-	return slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) (needsTime bool) {
-		var alternatives []Check
-		var at yaml.Position
-		switch expected := each.Action.(type) {
-		case *Check:
-			alternatives, at = []Check{*expected}, expected.At
-		case *Any:
-			alternatives, at = expected.Of, expected.At
-		}
-		mayPassLater := func(line check.Line) bool {
-			return line.Verdict != check.Pass && !line.IsFinal && (s.HasFailed == nil || !s.HasFailed(at, line.Title))
-		}
-		for _, expected := range alternatives {
+	mayPassLater := func(line check.Line) bool { return line.Verdict != check.Pass && !line.IsFinal }
+	return !s.IgnoresChecks && slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) (needsTime bool) {
+		for _, alternative := range ChecksIn([]scenario.Step{each}) {
+			expected := *alternative
 			expected.As, expected.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
 			lines, err := evaluate(ctx, fx, &expected)
 			if err == nil && allPass(lines) {

@@ -18,7 +18,8 @@ import (
 func Invariants(ctx context.Context, fx *fixture.Fixture) (results []history.Invariant) {
 	for _, entry := range fx.System().Invariants.Entries {
 		limited, cancel := fx.Time.WithDeadline(ctx, fx.Scenario().StepTimeout())
-		results = append(results, evaluateInvariant(limited, fx, entry, false))
+		result, _ := evaluateInvariant(limited, fx, entry, false)
+		results = append(results, result)
 		cancel()
 	}
 	return results
@@ -27,8 +28,8 @@ func Invariants(ctx context.Context, fx *fixture.Fixture) (results []history.Inv
 func (s *Check) planInvariants(p *scenario.Plan) {
 	p.ValidateInvariants(s.Invariants)
 	planNevers(p)
-	if !reflect.DeepEqual(*s, Check{At: s.At, Within: s.Within, Invariants: s.Invariants}) {
-		p.Problemf(s.At, "each invariant has its own name and comparison: leave out all other keys but within")
+	if !reflect.DeepEqual(*s, Check{At: s.At, Within: s.Within, Invariants: s.Invariants, Known: s.Known}) {
+		p.Problemf(s.At, "each invariant has its own name and comparison: leave out all other keys but within and known")
 	}
 }
 
@@ -48,12 +49,13 @@ func checkInvariants(ctx context.Context, fx *fixture.Fixture, s *Check) (lines 
 			continue
 		}
 		line := check.Line{Verdict: check.Pass, Title: entry.Name, Expected: "holds", Actual: "holds"}
-		switch result := evaluateInvariant(ctx, fx, entry, s.fresh()); {
+		switch result, failed := evaluateInvariant(ctx, fx, entry, s.fresh()); {
 		case result.Problem != "":
 			line.Verdict, line.Actual = check.Inconclusive, "unknown"
 			line.Why = fileAndLine(entry.Value.At) + ": " + result.Problem
 		case result.Violations > 0:
 			line.Verdict, line.Actual, line.Difference = check.Fail, "violated", result.Rows
+			line.Value, line.HasViolations = failed.Value, failed.HasViolations
 			fx.Violated = append(fx.Violated, entry.Name)
 		}
 		lines = append(lines, line)
@@ -61,17 +63,19 @@ func checkInvariants(ctx context.Context, fx *fixture.Fixture, s *Check) (lines 
 	return lines
 }
 
+// evaluateInvariant also returns a line with the value of a violation.
 func evaluateInvariant(
 	ctx context.Context, fx *fixture.Fixture, entry yaml.Entry[scenario.Invariant], fresh bool,
-) history.Invariant {
+) (_ history.Invariant, failed check.Line) {
 	i := entry.Value
 	result := history.Invariant{Name: entry.Name, Definition: fx.System().DefinitionOf(i)}
 	result.Place, result.Identifiers = sourceOf(fx.System(), i)
 	table, lines, err := compareInvariant(ctx, fx, i, fresh)
 	if err != nil {
 		result.Problem = cmp.Or(context.Cause(ctx), err).Error()
-		return result
+		return result, failed
 	}
+	var values []string
 	for _, line := range lines {
 		switch line.Verdict {
 		case check.Inconclusive:
@@ -80,6 +84,7 @@ func evaluateInvariant(
 			result.Violations = max(1, len(table.Rows))
 			if i.HasComparison() {
 				result.Rows = append(result.Rows, line.Statement())
+				values = append(values, line.Value)
 			}
 		}
 	}
@@ -87,7 +92,10 @@ func evaluateInvariant(
 		result.Rows = append(result.Rows, table.Listing(maxRows)...)
 	}
 	result.Recovered = allPass(lines) && slices.Contains(fx.Violated, entry.Name)
-	return result
+	if len(values) > 0 {
+		return result, check.Line{Value: strings.Join(values, "; ")}
+	}
+	return result, check.CompareViolations("", table)
 }
 
 func compareInvariant(

@@ -31,9 +31,8 @@ type Settle struct {
 	Until    time.Duration  `key:"until" doc:"With thorough: continue until the run has lasted this long, whatever the checks say."`
 	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End when the run has lasted this long, apart from its advance steps, as each run of a search does."`
 
-	// HasFailed reports whether an earlier run of a search has already failed this line of the check at a position. The
-	// step then spends no extra real time on it. It may be nil.
-	HasFailed func(at yaml.Position, title string) bool `key:"-"`
+	// IgnoresChecks is for a run that judges nothing, so that a failing check costs no extra real time.
+	IgnoresChecks bool `key:"-"`
 }
 
 // Supervised names the workers that a step restarts when they exit.

@@ -2,6 +2,9 @@ package plan
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -27,8 +30,46 @@ func (p Planned) String() string {
 	if p.IsAtWholeJob() {
 		return p.Description
 	}
-	return p.Program() + ", at " + p.Site() + ": " + p.Description
+	return p.Site() + ": " + p.Description
 }
+
+// Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
+func (p Planned) Site() string {
+	if p.IsAtWholeJob() {
+		return p.Place.Names[0]
+	}
+	return p.Place.Program + ", at " + p.Place.label
+}
+
+// ID identifies the fault in all searches of its scenario, as long as the program has the same statement in that step.
+func (p Planned) ID() string {
+	a := p.address
+	return checksum(p.Group(), a.Statement, a.Contains, a.Nth, p.Incarnation)
+}
+
+// Group is equal for the faults of one row at the events of one name in one step. Even if chance changes how often a
+// statement runs, or which state it writes, each search puts a fault in the same group.
+func (p Planned) Group() string {
+	where := fmt.Sprint(p.address.Step, p.Event)
+	if p.IsAtWholeJob() {
+		where = fmt.Sprintln(p.before, p.window, p.Event)
+	} else if p.address.Step == 0 {
+		where = fmt.Sprintln(p.before, p.window, p.To, p.Sending, p.Event, p.Nth, p.Params.Word)
+	}
+	reversed := -1
+	if p.workload.isReversed {
+		reversed = p.workload.races[0].first
+	}
+	return checksum(p.FaultID, p.Place.Program, where, reversed)
+}
+
+func checksum(parts ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
+	return hex.EncodeToString(sum[:5])
+}
+
+// crashAtStartUp is the row whose refinement holds a reply, although the row has no phase.
+const crashAtStartUp planner.FaultID = "crash-at-startup"
 
 // refinement adapts a row of the fault table to the steps of a scenario. Each field may be nil.
 type refinement struct {
@@ -49,7 +90,7 @@ var refinements = map[planner.FaultID]refinement{
 	"reversed-webhooks":         {needs: mayBeWithheld},
 	"late-webhooks":             {needs: mayBeWithheld},
 	"reversed-messages":         {inject: reverseMessages},
-	"crash-at-startup":          {inject: killStartUp},
+	crashAtStartUp:              {inject: killStartUp},
 	"declined-call":             {needs: takesMoney},
 	"permanent-error":           {adjust: rejectsOneCall},
 }
@@ -71,20 +112,17 @@ func (pl *Plan) Faults() (all []Planned) {
 			if own.adjust != nil {
 				p = own.adjust(pl, p)
 			}
-			if key := p.identity(); !seen[key] {
-				seen[key] = true
-				all = append(all, Planned{Fault: fault, Point: p, inject: own.inject, workload: pl.Workload})
+			if !pl.locate(&p, fault) {
+				continue
+			}
+			planned := Planned{Fault: fault, Point: p.asFirstInstance(), inject: own.inject, workload: pl.Workload}
+			if id := planned.ID(); !seen[id] {
+				seen[id] = true
+				all = append(all, planned)
 			}
 		}
 	}
 	return all
-}
-
-// InOrder sorts the faults of a search, so that those which find most bugs come first.
-func InOrder(all []Planned) []Planned {
-	return slices.SortedStableFunc(slices.Values(all), func(a, b Planned) int {
-		return planner.ByPosition(a.Fault, b.Fault)
-	})
 }
 
 // canInject reports whether the steps of a search can reach p, and do there what the fault needs.
@@ -93,17 +131,20 @@ func (pl *Plan) canInject(f planner.Fault, p Point) bool {
 	if f.HasTwoWorkers && !slices.Contains(daemons.Values(), p.Origin) {
 		return false // a second run of a command is another job: `concurrently` races those
 	}
-	if f.FaultID == planner.SideDuringSide && pl.hidden[p.ID] {
-		return true // holding the empty query before it lets the other side run just as well
-	}
 	isLaterRequest := func(r *planner.ClientRequest) bool {
 		return p.InRequest && r.WorkerID == p.ClientRequest.WorkerID && p.ClientRequest.ID < r.ID && r.ID < p.ID
 	}
-	if f.ActsOnRequest && slices.ContainsFunc(pl.Requests, isLaterRequest) {
-		return false
+	return !f.ActsOnRequest || !slices.ContainsFunc(pl.Requests, isLaterRequest)
+}
+
+// asFirstInstance attributes p to the first of its rivals, whose name the held worker takes.
+func (p Point) asFirstInstance() Point {
+	if len(p.instances) > 1 {
+		op := *p.Operation
+		op.Worker = p.instances[0]
+		p.Operation, p.Origin = &op, op.Worker
 	}
-	isHeld := f.HoldsPoint() && p.WorkerID != history.TestClient && p.PointKind != planner.AtBuyer
-	return !isHeld || pl.canHold(p, f.Phase)
+	return p
 }
 
 // followsChange selects a request after one that has changed something, and may have left work pending.
@@ -144,7 +185,7 @@ func (pl *Plan) hasAmount(call history.Effect) bool {
 func repeatWebhooks(s *script, p Planned) {
 	p.writeActions(s)
 	if s.window.from > 0 {
-		s.InsertFirst(history.MarkStep, &step.Mark{As: text(counting)})
+		s.InsertFirst(history.MarkStep, &step.Mark{As: text("counting")})
 	}
 }
 

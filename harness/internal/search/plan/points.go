@@ -2,8 +2,9 @@
 // package planner at each injection point of that run.
 //
 //   - workload.go makes the scenario's steps repeatable, and points.go finds the injection points in their history.
+//   - address.go says where a breakpoint finds a point again, and place.go what users call it.
 //   - faults.go combines them with the fault table. sides.go has the faults that rearrange the steps.
-//   - script.go writes the steps of a run.
+//   - script.go writes the steps of a run, and order.go decides which runs come first.
 package plan
 
 import (
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
@@ -31,6 +33,7 @@ const (
 	isNearHorizon      = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook      = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance = "it is not delayed, as it comes during a long `advance` step: split that step after it"
+	followsEmptyQuery  = "only its reply gets faults, as a breakpoint can't tell its request from an empty query before it"
 	blocksOtherSide    = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
 )
 
@@ -41,8 +44,9 @@ type Plan struct {
 	points []Point
 	// polls has the operations of the baseline that found nothing.
 	polls history.History
-	// hidden has the IDs of the operations whose request a breakpoint can't tell from that of an earlier, empty query.
-	hidden map[int]bool
+	book  *addressBook
+	// commits has the transaction of each write, by the operation's ID.
+	commits map[int]*commitOf
 	// reasons says why an operation gets no fault, by its ID.
 	reasons map[int]string
 }
@@ -50,10 +54,16 @@ type Plan struct {
 // Point is an injection point, and its place among the steps of the workload.
 type Point struct {
 	planner.Point
-	before     int    // the number of steps that precede the breakpoint
-	window     window // the steps around the point
-	uncounted  int    // the number of events that precede Since
-	markBefore int    // if Since is counting: the index of the step that the mark precedes
+	before    int    // the number of steps that precede the breakpoint
+	window    window // the steps around the point
+	line      int    // of the user's step during or after which the point comes
+	iteration int    // which execution of its statement it is in a loop, from 1
+
+	// Place has the names of the point.
+	Place          Place
+	address        fault.Address // where a fault holds the operation; zero if it holds none
+	instances      []string      // see Plan.instancesOf
+	isHousekeeping bool
 
 	comesEarly bool  // one of the point's webhooks comes hours before the window ends
 	otherSend  int   // the index of the `send` step that is reordered with the point's request
@@ -62,32 +72,16 @@ type Point struct {
 	otherSideLasts time.Duration
 }
 
-// identity is equal for two points at which a fault has the same steps.
-func (p Point) identity() string {
-	key := ""
-	if p.PointKind&planner.AtWholeJob == 0 {
-		key = p.Key()
-	}
-	return fmt.Sprintln(key, p.Incarnation, p.Address, p.before, p.window, p.uncounted, p.markBefore)
-}
-
-// Site describes the operation at p without its worker, such as "POST /charges (occurrence 2)".
-func (p Point) Site() string {
-	p.Nth += p.uncounted
-	if p.Incarnation > 1 && p.PointKind != planner.AtRequest {
-		return fmt.Sprintf("%s in its start %d", p.Point.Site(), p.Incarnation)
-	}
-	return p.Point.Site()
-}
-
 // New returns the plan for a workload, given the history of its run without a fault.
 func New(w *Workload, baseline history.History) *Plan {
+	book := newAddressBook(baseline)
 	baseline = baseline.WithKnownReads()
 	pl := &Plan{
 		Plan:     planner.Plan{History: baseline, Loaded: func() *scenario.System { return w.scenario.System }},
 		Workload: w,
 		polls:    baseline.Where(func(op *history.Operation) bool { return op.Reply.Idle }),
-		hidden:   map[int]bool{},
+		book:     book,
+		commits:  commitsByOperation(baseline),
 		reasons:  map[int]string{},
 	}
 	pl.Requests = pl.searchedRequests()
@@ -95,7 +89,11 @@ func New(w *Workload, baseline history.History) *Plan {
 	for i, p := range pl.points {
 		isAmbiguous := func(other Point) bool { return p.IsAmbiguousWith(other.Point) }
 		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
+		pl.points[i].Place = pl.placeOf(p.Point)
 	}
+	pl.labelPlaces(pl.points)
+	qualifyPlaces(pl.points)
+	pl.markHousekeeping(pl.points)
 	return pl
 }
 
@@ -138,7 +136,8 @@ func (pl *Plan) operationPoints() (points []Point) {
 	var all []*planner.Point
 	var loops []string
 	calls, total := planner.CallShapes{}, map[string]int{}
-	for _, each := range pl.withoutLongLoops(pl.searchedOperations()) {
+	operations, iterations := pl.withoutLongLoops(pl.searchedOperations())
+	for _, each := range operations {
 		p, shape := pl.PointAt(each.Operation, pl.polls, history.History{}), each.Shape
 		if p.Kind != history.Query {
 			shape = calls.ShapeOf(p)
@@ -150,7 +149,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 			}
 			p.PointKind, p.Routine = planner.AtStartUp, true
 		}
-		loop := p.Worker + shape + pl.loopOf(p.Operation)
+		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
 		all, loops = append(all, &p), append(loops, loop)
 		total[loop]++
 	}
@@ -167,7 +166,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 			continue
 		}
 		pl.place(&p)
-		pl.addressAfterEmptyQueries(&p)
+		p.iteration = iterations[p.ID]
 		if points = append(points, p); p.PointKind != planner.AtStoreRead {
 			pl.Changes = append(pl.Changes, p.Point)
 		}
@@ -272,22 +271,25 @@ func (pl *Plan) loopOf(op *history.Operation) string {
 }
 
 // withoutLongLoops drops the operations in the middle of a loop, which KeepInLoop would drop later. A day of timer
-// work can have too many to look at each.
-func (pl *Plan) withoutLongLoops(all []planner.Change) []planner.Change {
-	total, seen := map[string]int{}, map[string]int{}
-	loopOf := func(c planner.Change) string { return fmt.Sprintln(c.Worker, c.To, c.Shape, pl.loopOf(c.Operation)) }
+// work can have too many to look at each. It also returns the iteration of each operation, by its ID.
+func (pl *Plan) withoutLongLoops(all []planner.Change) (_ []planner.Change, iterations map[int]int) {
+	total, iterations := map[string]int{}, map[int]int{}
+	loopOf := func(c planner.Change) string {
+		worker := append(pl.rivalsOf(c.Worker), c.Worker)[0]
+		return fmt.Sprintln(worker, c.To, c.Shape, pl.loopOf(c.Operation))
+	}
 	for _, each := range all {
-		total[loopOf(each)]++
+		loop := loopOf(each)
+		total[loop]++
+		iterations[each.ID] = total[loop]
 	}
 	return slices.DeleteFunc(all, func(c planner.Change) bool {
-		loop := loopOf(c)
-		seen[loop]++
-		if seen[loop] <= planner.MaxCallsInLoop || seen[loop] >= total[loop]-1 {
+		if nth := iterations[c.ID]; nth <= planner.MaxCallsInLoop || nth >= total[loopOf(c)]-1 {
 			return false
 		}
 		pl.reasons[c.ID] = planner.IsInLoop
 		return true
-	})
+	}), iterations
 }
 
 // isStartingUp reports whether op is a query of a server that is not ready yet, before any step has given it work.
@@ -309,53 +311,7 @@ func (pl *Plan) isStartingUp(op *history.Operation) bool {
 func (pl *Plan) place(p *Point) {
 	at := pl.stepOf(beginOf(p.Operation))
 	p.before, p.window = min(at+1, len(pl.steps)), pl.windowAt(at)
-	if since := pl.scenario.Faults.Since.Value; since != "" && p.IsOperation() {
-		pl.countFrom(p, slices.IndexFunc(pl.History.Steps, func(s history.Step) bool {
-			return s.Kind == history.MarkStep && s.Text == since
-		}))
-		p.Since = since
-	}
-}
-
-// countFrom makes p's occurrence number count from the beginning of the step at index.
-func (pl *Plan) countFrom(p *Point, index int) {
-	_, _, counted := pl.EventOf(p.Operation)
-	earlier := slices.DeleteFunc(counted, func(op *history.Operation) bool {
-		return !op.Replied() || op.Reply.Sequence > pl.History.Steps[index].After
-	})
-	p.Nth, p.uncounted = p.Nth+p.uncounted-len(earlier), len(earlier)
-}
-
-// addressAfterEmptyQueries keeps a breakpoint at p's request from holding an earlier query instead. A query that finds
-// nothing is not counted, so its request has the same number as the next one. If a step begins between the two, the
-// breakpoint counts from there. Otherwise p is hidden.
-func (pl *Plan) addressAfterEmptyQueries(p *Point) {
-	var emptyIn []int // the indexes of their steps
-	for _, op := range pl.History.Of(p.WorkerID).Operations {
-		hasSameEvent := op.Has(p.Event) || len(p.Names) == 0 && op.Command == p.Command
-		switch {
-		case op.ID >= p.ID || !hasSameEvent || op.Request.Idle || !op.Contains(p.UnlikePolls):
-		case op.Reply.Idle:
-			emptyIn = append(emptyIn, pl.stepOf(op.Request.Sequence))
-		default:
-			emptyIn = nil
-		}
-	}
-	at := pl.stepOf(p.Request.Sequence)
-	pl.hidden[p.ID] = slices.Contains(emptyIn, at)
-	if len(emptyIn) > 0 && emptyIn[0] < at {
-		p.markBefore, p.Since = min(slices.Max(emptyIn)+1, at), counting
-		pl.countFrom(p, p.markBefore)
-	}
-}
-
-// canHold reports whether a breakpoint can hold p at a phase.
-func (pl *Plan) canHold(p Point, phase history.Phase) bool {
-	if phase == history.Request {
-		isOfEarlierStep := pl.stepOf(p.Request.Sequence) < pl.begins
-		return !pl.hidden[p.ID] && !isOfEarlierStep
-	}
-	return p.Replied() && !p.Reply.Idle && !p.Reply.AwaitsSync
+	p.line = pl.lineOf(at)
 }
 
 // requestPoints returns a point for each `send` step, and for the first requests of a client to each route.
@@ -444,16 +400,13 @@ func (pl *Plan) Omitted() (lines []string) {
 	labels := map[string]map[string]bool{}
 	for _, op := range pl.History.Operations {
 		why := pl.reasons[op.ID]
-		if pl.hidden[op.ID] {
-			why = "only its reply gets faults, as a breakpoint can't tell its request from an empty query before it"
-		}
 		if why == "" {
 			continue
 		}
 		if labels[why] == nil {
 			labels[why] = map[string]bool{}
 		}
-		labels[why][history.WithoutIDs(op.Label())] = true
+		labels[why][labelOf(op)] = true
 	}
 	for _, why := range slices.Sorted(maps.Keys(labels)) {
 		names := slices.Sorted(maps.Keys(labels[why]))
@@ -463,4 +416,12 @@ func (pl *Plan) Omitted() (lines []string) {
 		lines = append(lines, strings.Join(names, ", ")+": "+why)
 	}
 	return lines
+}
+
+// labelOf describes an operation without the IDs in a path.
+func labelOf(op *history.Operation) string {
+	if op.Kind == history.Query {
+		return op.Label()
+	}
+	return history.WithoutIDs(op.Label())
 }

@@ -74,24 +74,10 @@ func (s *script) StartSecond(worker string) {
 // step has to lead there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
 func (s *script) holdAt(p Point, phase history.Phase) {
 	s.openUpTo(p.before)
-	if p.WorkerID == history.TestClient {
-		return
+	if p.WorkerID != history.TestClient {
+		s.Add("breakpoint", p.breakpoint(phase, len(s.of.scenario.System.Databases.Entries) > 1))
 	}
-	if p.Since == counting {
-		mark := scenario.Step{
-			At: s.Steps[0].At, Kind: history.MarkStep, Action: &step.Mark{As: text(counting)}, IsOfWorkload: true,
-		}
-		s.Steps = slices.Insert(s.Steps, p.markBefore, mark)
-	}
-	breakpoint := p.Breakpoint(phase, len(s.of.scenario.System.Databases.Entries) > 1)
-	if p.Since == "" && breakpoint.Contains == "" && p.Incarnation == 1 && !p.IsCalled() {
-		breakpoint.Worker = append(breakpoint.Worker, s.of.rivalsOf(p.Worker)...)
-	}
-	s.Add("breakpoint", breakpoint)
 }
-
-// counting names the mark after a worker's last empty query: see Plan.addressAfterEmptyQueries.
-const counting = "counting"
 
 // Steps returns the steps of the run that injects this fault.
 func (p Planned) Steps() []scenario.Step {

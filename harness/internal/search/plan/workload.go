@@ -213,9 +213,9 @@ func supervised(steps []scenario.Step) (daemons, jobs scenario.Names) {
 	return daemons, jobs
 }
 
-// rivalsOf returns the workers that compete with the named one for work, so that chance decides which of them gets to
-// an injection point. They come from one `start` step, and no other step tells them apart.
-func (w *Workload) rivalsOf(worker string) scenario.Names {
+// rivalsOf returns the named worker and those that compete with it for work, or nil if there are none. They come from
+// one `start` step, and no other step tells them apart.
+func (w *Workload) rivalsOf(worker string) []string {
 	var names scenario.Names
 	for _, each := range w.steps {
 		if start, isStart := each.Action.(*step.Start); isStart && slices.Contains(start.As.Values(), worker) {
@@ -230,10 +230,10 @@ func (w *Workload) rivalsOf(worker string) scenario.Names {
 		return slices.Contains(exactSteps, each.Kind) ||
 			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
 	}
-	if slices.ContainsFunc(w.steps, tellsApart) {
+	if len(names) < 2 || slices.ContainsFunc(w.steps, tellsApart) {
 		return nil
 	}
-	return items.Filter(names, func(name yaml.Text) bool { return name.Value != worker })
+	return names.Values()
 }
 
 // Baseline returns the steps of the run without a fault.
@@ -251,7 +251,9 @@ func (w *Workload) Reversal() Planned {
 			FaultID: "reversed-sides", Name: scenario.RaceKind, At: planner.AtJob,
 			Description: "sides in the opposite order",
 		},
-		Point:    Point{Point: planner.WholeJobPoint(planner.AtJob, "")},
+		Point: Point{
+			Point: planner.WholeJobPoint(planner.AtJob, ""), Place: Place{Names: []string{wholeJobNames[planner.AtJob]}},
+		},
 		inject:   reverseSides,
 		workload: w,
 	}

@@ -1,0 +1,77 @@
+package search
+
+import (
+	"context"
+	"slices"
+
+	"lostreply/harness/internal/report"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file explains the runs that a result shows.
+
+// shown returns the trials whose runs the result needs.
+func (x *search) shown() []*Trial {
+	if x.options.Fault != "" {
+		return x.state.Trials
+	}
+	return x.state.shown()
+}
+
+// explainShown sets the explanation of each shown trial. It returns the run that stands for the whole search, with
+// secrets in its history.
+func (x *search) explainShown(ctx context.Context) report.Result {
+	first := x.baseline
+	if x.state.Header.Skipped != "" || x.options.DryRun && x.state.passesWithoutFault() {
+		return first
+	}
+	if !x.state.passesWithoutFault() {
+		first.Reproduction = &report.Reproduction{
+			Story: x.storyOf(x.baseline, nil), Scenario: x.print(x.baselineSteps(), "no fault"),
+		}
+		return first
+	}
+	for _, t := range x.shown() {
+		run, isAtHand := x.runs[t]
+		if !isAtHand && t.Explanation == nil && ctx.Err() == nil { // it ran before --continue
+			release := x.limiter.Acquire()
+			again, outcome := x.run(ctx, x.planned[t])
+			release()
+			hasSameValue := func(a, b Failure) bool { return a.Line == b.Line && a.Value == b.Value }
+			run, isAtHand = again, outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameValue)
+		}
+		if !isAtHand {
+			continue
+		}
+		run.Reproduction = &report.Reproduction{
+			Story: x.storyOf(run.Result, x.sourceLines(ctx, run)), Scenario: x.print(run.Steps(), t.Text),
+		}
+		var cause report.Cause
+		cause.SetStory(run.Reproduction.Story)
+		t.Explanation = &Explanation{Story: cause.Story}
+		for _, entry := range run.Entries {
+			if entry.Kind == report.Note && !slices.ContainsFunc(x.baseline.Entries, entry.HasSameText) {
+				t.Explanation.Notes = append(t.Explanation.Notes, x.secrets.Redact(entry.Text))
+			}
+		}
+		if first.Reproduction == nil {
+			first = run.Result
+		}
+	}
+	return first
+}
+
+// print returns the text of an ordinary scenario with the given steps.
+func (x *search) print(steps []scenario.Step, fault string) string {
+	s := x.scenarioOf(steps)
+	s.ID.Value += "-exact"
+	s.Title += " (" + fault + ")"
+	s.Variant, s.Matrix, s.Tags = yaml.Text{}, yaml.Map[[]yaml.Value]{}, nil
+	return printedHeader + scenario.Print(s, x.secrets)
+}
+
+// printedHeader explains the steps that a search adds to those of the user.
+const printedHeader = `# One run of a search. An inject step that begins with a breakpoint interrupts whichever step is running when its event
+# comes, usually the one above it. The short waits keep the order of events the same in each run.
+`

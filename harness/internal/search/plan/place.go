@@ -1,0 +1,233 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
+)
+
+// This file names injection points for users. A name says what the operation does, and has no number, so that it
+// stays the same when the program gets another query.
+
+// Place has the names by which users refer to an injection point.
+type Place struct {
+	// Names are sorted from the most specific one, such as "commit of orders.status → paid", "commit of orders", "commit".
+	Names []string
+	// Program is the worker that the point belongs to. It is empty if a fault affects the whole workload.
+	Program string
+	// Data has the tables, keys or queues of a query, or the service of a call.
+	Data []string
+
+	state string // the word that the operation writes in place of another, if any
+	label string // tells the point from the others of its program, for display
+}
+
+// The names of the points that are no single operation.
+var wholeJobNames = map[planner.PointKind]string{
+	planner.AtJob: "concurrently", planner.AtQueue: "messages", planner.AtBuyer: "buyer",
+	planner.AtWebhooks: "webhooks", planner.AtSubscription: "subscription",
+}
+
+// transition is a change of a column to a value that reads like a state.
+type transition struct {
+	table, column, value string
+	isWord               bool // as opposed to a Boolean
+}
+
+func (t transition) String() string { return t.table + "." + t.column + " → " + t.value }
+
+// commitOf describes a transaction of the baseline.
+type commitOf struct {
+	tables      []string
+	transitions []transition
+}
+
+// commitsByOperation returns the transaction of each write and commit, by the operation's ID.
+func commitsByOperation(h history.History) map[int]*commitOf {
+	all, commits := map[int]*commitOf{}, h.Commits()
+	for _, e := range h.Effects {
+		commit := commits.Of(e.Place, e.Transaction)
+		if e.Kind != history.RowEffect || commit.Operation == nil {
+			continue
+		}
+		if all[commit.ID] == nil {
+			all[commit.ID] = &commitOf{}
+		}
+		own := all[commit.ID]
+		for _, op := range commit.Statements {
+			all[op.ID] = own
+		}
+		if !slices.Contains(own.tables, e.Object) {
+			own.tables = append(own.tables, e.Object)
+		}
+		for _, each := range transitionsIn(e) {
+			if !slices.Contains(own.transitions, each) {
+				own.transitions = append(own.transitions, each)
+			}
+		}
+	}
+	return all
+}
+
+// transitionsIn returns the transitions in the update of a row, words before Booleans.
+func transitionsIn(e history.Effect) []transition {
+	before, _ := e.Before.(map[string]any)
+	after, _ := e.After.(map[string]any)
+	var words, flags []transition
+	for _, column := range slices.Sorted(maps.Keys(after)) {
+		own := transition{table: e.Object, column: column, value: fmt.Sprint(after[column])}
+		switch old := before[column].(type) {
+		case string:
+			if word, isText := after[column].(string); isText && word != old && history.IsPlainWord(word) && history.IsPlainWord(old) {
+				own.isWord = true
+				words = append(words, own)
+			}
+		case bool:
+			if flag, isFlag := after[column].(bool); isFlag && flag != old {
+				flags = append(flags, own)
+			}
+		}
+	}
+	return append(words, flags...)
+}
+
+// placeOf returns the names of p.
+func (pl *Plan) placeOf(p planner.Point) Place {
+	if name, isWholeJob := wholeJobNames[p.PointKind]; isWholeJob {
+		return Place{Names: []string{name}}
+	}
+	place := Place{Program: pl.instancesOf(p)[0]}
+	switch {
+	case p.PointKind == planner.AtRequest:
+		place.Program, place.Names = p.To, []string{"request " + planner.LabelOf(p.Operation), planner.LabelOf(p.Operation)}
+	case p.Kind == history.PeerCall:
+		place.Names, place.Data = []string{planner.LabelOf(p.Operation)}, []string{p.To}
+	case p.Kind == history.ServiceCall:
+		place.Names, place.Data = []string{p.Event, planner.LabelOf(p.Operation)}, []string{p.To}
+		if _, isDeclared := pl.Loaded().Call(p.Event); !isDeclared {
+			slices.Reverse(place.Names) // the name stands for several routes
+		}
+	case p.Has(history.CommitName):
+		pl.nameCommit(&place, p)
+	default:
+		pl.nameQuery(&place, p)
+	}
+	return place
+}
+
+func (pl *Plan) nameCommit(place *Place, p planner.Point) {
+	commit := cmp.Or(pl.commits[p.ID], &commitOf{})
+	place.Data = slices.Clone(commit.tables)
+	for _, op := range pl.book.statementsOf(p.At(history.Reply)) { // the change log may be unknown
+		if len(commit.tables) == 0 {
+			place.Data = append(place.Data, op.Writes...)
+		}
+	}
+	for _, each := range commit.transitions {
+		place.add("commit of ", each)
+	}
+	for _, table := range place.Data {
+		place.Names = append(place.Names, "commit of "+table)
+	}
+	place.Names = append(place.Names, p.Names...)
+}
+
+func (pl *Plan) nameQuery(place *Place, p planner.Point) {
+	main := planner.MainCommandOf(p.Operation)
+	place.Data = slices.Clone(p.Writes)
+	if target := cmp.Or(main.Object, history.KeyPattern(p.Item)); target != "" {
+		main.Object = target
+		if !slices.Contains(place.Data, target) {
+			place.Data = append(place.Data, target)
+		}
+	}
+	if commit := pl.commits[p.ID]; commit != nil && p.MayChange() {
+		for _, each := range commit.transitions {
+			isNamed := each.table == main.Object && p.Mentions(each.column) && (!each.isWord || p.Contains(each.value))
+			isOnlyWrite := !p.Reply.InTransaction || len(p.Writes) == 0 && each.isWord && p.Contains(each.value)
+			if isNamed {
+				place.add(main.Verb+" ", each)
+			} else if isOnlyWrite { // a function or a trigger makes the change
+				place.add(main.Label()+" of ", each)
+			}
+		}
+	}
+	place.Names = slices.Concat(place.Names, []string{main.Label()}, p.Names)
+}
+
+// add appends the name for a transition.
+func (p *Place) add(prefix string, t transition) {
+	if len(p.Names) == 0 && t.isWord {
+		p.state = t.value
+	}
+	p.Names = append(p.Names, prefix+t.String())
+}
+
+// qualifyPlaces adds the program to the names of each point. That form comes first if two programs have the same name.
+func qualifyPlaces(points []Point) {
+	programs := map[string]map[string]bool{}
+	for _, p := range points {
+		if programs[p.Place.Names[0]] == nil {
+			programs[p.Place.Names[0]] = map[string]bool{}
+		}
+		programs[p.Place.Names[0]][p.Place.Program] = true
+	}
+	for i, p := range points {
+		if p.Place.Program == "" {
+			continue
+		}
+		var qualified []string
+		for _, name := range p.Place.Names {
+			qualified = append(qualified, name+" in "+p.Place.Program)
+		}
+		if points[i].Place.Names = slices.Concat(p.Place.Names, qualified); len(programs[p.Place.Names[0]]) > 1 {
+			points[i].Place.Names = slices.Concat(qualified, p.Place.Names)
+		}
+	}
+}
+
+// labelPlaces describes each point, and adds a line and a number only to those that would look alike.
+func (pl *Plan) labelPlaces(points []Point) {
+	lines, seen := map[string]map[int]bool{}, map[string]int{}
+	for i, p := range points {
+		label := p.Place.Names[0]
+		if p.PointKind == planner.AtRequest {
+			label = p.Site()
+		} else if p.Kind != history.Query {
+			p.Nth = 0
+			label = p.Site()
+		}
+		if p.Incarnation > 1 && p.PointKind != planner.AtRequest {
+			label += fmt.Sprint(" in its start ", p.Incarnation)
+		}
+		key := p.Place.Program + label
+		if points[i].Place.label = label; lines[key] == nil {
+			lines[key] = map[int]bool{}
+		}
+		lines[key][p.line] = true
+	}
+	for i, p := range points {
+		key, own := p.Place.Program+p.Place.label, &points[i].Place
+		nth := fmt.Sprint(key, p.line)
+		if seen[nth]++; seen[nth] > 1 {
+			own.label += fmt.Sprint(" #", max(seen[nth], p.iteration))
+		}
+		if len(lines[key]) > 1 {
+			own.label += fmt.Sprintf(" (line %d)", p.line)
+		}
+	}
+}
+
+// lineOf returns the line of the user's last step up to the one at index.
+func (pl *Plan) lineOf(index int) int {
+	for _, each := range slices.Backward(pl.steps[:min(index+1, len(pl.steps))]) {
+		if each.Kind != "wait" && each.Kind != history.MarkStep {
+			return each.At.Line
+		}
+	}
+	return 0
+}

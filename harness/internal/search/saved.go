@@ -1,0 +1,157 @@
+package search
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/prepare"
+	"lostreply/harness/realtime"
+)
+
+// This file keeps two things in the cache from one search to the next. The checkpoint has its outcomes, which only
+// --continue reads. The memory has the faults that failed, and only changes the order of runs.
+
+// checkpoint is what --continue needs.
+type checkpoint struct {
+	Stamp prepare.Stamp
+	// Version and System are checksums of the scenario and of system.yaml, which the stamp leaves out.
+	Version, System string
+	Runs            map[string]Run // by Trial.ID
+}
+
+// ErrChanged is wrapped by the error of [Runner.CanContinue].
+var ErrChanged = errors.New("can't continue")
+
+// checkpointInterval limits how much work is lost if lostreply itself is killed.
+const checkpointInterval = 5 * time.Second
+
+// fileFor returns the path of a file in the cache for this scenario and some further keys.
+func (x *search) fileFor(keys ...any) string {
+	file, _ := filepath.Abs(x.scenario.File)
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", file, x.scenario.Name(), fmt.Sprint(keys...)))
+	return filepath.Join(x.shared.CacheDir(), "searches", fmt.Sprintf("%x.json", sum[:12]))
+}
+
+func (x *search) checkpointFile() string {
+	return x.fileFor(x.shared.VariantOf(x.scenario), x.options.Only, x.options.Skip, x.options.Shard)
+}
+
+// newCheckpoint returns an empty checkpoint for the files as they are now, without a stamp.
+func (x *search) newCheckpoint() checkpoint {
+	system, _ := input.ReadFile(x.scenario.System.File) // it has just been loaded
+	return checkpoint{
+		Version: fmt.Sprint(x.scenario.Version, len(x.state.Checks)), System: fmt.Sprintf("%x", sha256.Sum256(system)),
+		Runs: map[string]Run{},
+	}
+}
+
+// readCheckpoint returns the checkpoint of the last search with these options, or one without Runs if there is none.
+func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
+	var saved checkpoint
+	if !readJSON(x.checkpointFile(), &saved) {
+		return checkpoint{}, nil
+	}
+	now, changed := x.newCheckpoint(), x.shared.WhatChanged(ctx, saved.Stamp, x.scenario.System)
+	if saved.System != now.System {
+		changed = "the file " + x.scenario.System.File
+	} else if saved.Version != now.Version {
+		changed = "the file " + x.scenario.File
+	}
+	if changed != "" {
+		return checkpoint{}, fmt.Errorf("%w %s, because %s has changed: run it without --continue", ErrChanged,
+			x.scenario.Name(), changed)
+	}
+	return saved, nil
+}
+
+// saveCheckpoint needs x.mutex while runs are in progress.
+func (x *search) saveCheckpoint() {
+	if x.options.OnlyVerdicts || x.options.Fault != "" {
+		return
+	}
+	for _, t := range x.state.Trials {
+		if t.Outcome != report.FaultNotRun {
+			x.checkpoint.Runs[t.ID] = t.Run
+		}
+	}
+	x.savedAt = realtime.Now()
+	writeJSON(x.checkpointFile(), x.checkpoint)
+}
+
+// remembered is a fault that has failed.
+type remembered struct{ ID, Group string }
+
+// failuresFirst moves the faults that failed last time to the front of an order. After a fix, a statement often has
+// another address, so the faults of the same group follow.
+func (x *search) failuresFirst(order []*Trial) []*Trial {
+	var memory []remembered
+	readJSON(x.fileFor("failures"), &memory)
+	rank := func(t *Trial) int {
+		if at := slices.IndexFunc(memory, func(r remembered) bool { return r.ID == t.ID }); at >= 0 {
+			return at
+		}
+		at := slices.IndexFunc(memory, func(r remembered) bool { return r.Group == t.Group })
+		isGone := at >= 0 && !slices.ContainsFunc(order, func(other *Trial) bool { return other.ID == memory[at].ID })
+		if isGone {
+			return at
+		}
+		return len(memory)
+	}
+	ranks := map[*Trial]int{}
+	for _, t := range order {
+		ranks[t] = rank(t)
+	}
+	return slices.SortedStableFunc(slices.Values(order), func(a, b *Trial) int { return ranks[a] - ranks[b] })
+}
+
+// rememberFailures saves the faults that have failed, beginning with one of each group of failures. It keeps the earlier
+// ones that have not run this time.
+func (x *search) rememberFailures() {
+	var earlier, first, others []remembered
+	for _, g := range x.state.groups() {
+		if g.known != nil {
+			continue
+		}
+		first = append(first, remembered{g.trials[0].ID, g.trials[0].Group})
+		for _, t := range g.trials[1:] {
+			others = append(others, remembered{t.ID, t.Group})
+		}
+	}
+	readJSON(x.fileFor("failures"), &earlier)
+	earlier = slices.DeleteFunc(earlier, func(r remembered) bool {
+		hasRun := func(t *Trial) bool { return t.ID == r.ID && t.Outcome != report.FaultNotRun }
+		return x.state.isComplete() || slices.ContainsFunc(x.state.Trials, hasRun)
+	})
+	writeJSON(x.fileFor("failures"), slices.Concat(first, earlier, others))
+}
+
+// readJSON reports whether it could read a file.
+func readJSON(path string, into any) bool {
+	data, err := os.ReadFile(path)
+	return err == nil && json.Unmarshal(data, into) == nil
+}
+
+// writeJSON replaces a file atomically. It ignores errors, because a search without these files only takes longer.
+func writeJSON(path string, value any) {
+	data, err := json.Marshal(value)
+	if err != nil || os.MkdirAll(filepath.Dir(path), 0o700) != nil {
+		return
+	}
+	file, err := os.CreateTemp(filepath.Dir(path), "partial")
+	if err != nil {
+		return
+	}
+	defer os.Remove(file.Name())
+	if _, err := file.Write(data); errors.Join(err, file.Close()) == nil {
+		_ = os.Rename(file.Name(), path)
+	}
+}

@@ -1,0 +1,169 @@
+package search
+
+import (
+	"fmt"
+	"hash/crc32"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/search/plan"
+	"lostreply/harness/scenario"
+)
+
+// This file selects among the planned faults: by the scenario's `at` and `not_at`, by --only and --skip, and by shard.
+
+// pattern is a word with which a user selects faults. In it, * stands for any text.
+type pattern struct {
+	text  string
+	match func(string) bool
+}
+
+func patternsOf(words []string) (all []pattern) {
+	for _, word := range words {
+		expression := strings.ReplaceAll(regexp.QuoteMeta(known.PointName(word)), `\*`, ".*")
+		all = append(all, pattern{word, regexp.MustCompile("^" + expression + "$").MatchString})
+	}
+	return all
+}
+
+func (p pattern) isKind() bool {
+	return p.text == scenario.Transient || slices.Contains(scenario.FaultKinds(), p.text)
+}
+
+// names reports whether the pattern is the fault's kind or ID, or the name or the program of its point.
+func (p pattern) names(f plan.Planned) bool {
+	if p.isKind() {
+		return p.text == f.Name || p.text == scenario.Transient && slices.Contains(scenario.TransientKinds, f.Name)
+	}
+	return p.text == f.ID() || f.Place.Program != "" && p.match(f.Place.Program) || slices.ContainsFunc(f.Place.Names, p.match)
+}
+
+func (p pattern) touches(f plan.Planned) bool {
+	return p.names(f) || !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match)
+}
+
+// filter is a pair of lists that select and exclude faults.
+type filter struct {
+	only, skip []pattern
+	// onlyKey and skipKey are what the user calls the lists.
+	onlyKey, skipKey string
+}
+
+// selects reports whether a fault has one of the listed kinds, and is at one of the listed places.
+func (l filter) selects(f plan.Planned) bool {
+	touches := func(p pattern) bool { return p.touches(f) }
+	kinds, places := items.Filter(l.only, pattern.isKind), items.Without(l.only, pattern.isKind)
+	return (len(kinds) == 0 || slices.ContainsFunc(kinds, touches)) && (len(places) == 0 || slices.ContainsFunc(places, touches))
+}
+
+// skips reports whether a fault is excluded. A commit that also writes another table than the skipped ones is not.
+func (l filter) skips(f plan.Planned) bool {
+	isNeeded := func(data string) bool {
+		return !slices.ContainsFunc(l.skip, func(p pattern) bool { return !p.isKind() && p.match(data) })
+	}
+	hasOnlySkippedData := len(f.Place.Data) > 0 && !slices.ContainsFunc(f.Place.Data, isNeeded)
+	return hasOnlySkippedData || slices.ContainsFunc(l.skip, func(p pattern) bool {
+		isOfSomeData := !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match) // as *orders matches "commit of orders"
+		return p.names(f) && !isOfSomeData
+	})
+}
+
+// apply returns the faults that the filter keeps, and notes that say what it has excluded.
+func (l filter) apply(all []plan.Planned) (kept []plan.Planned, notes []string) {
+	selected := items.Filter(all, l.selects)
+	for _, each := range []struct {
+		key      string
+		excluded []plan.Planned
+	}{{l.onlyKey, items.Without(all, l.selects)}, {l.skipKey, items.Filter(selected, l.skips)}} {
+		if len(each.excluded) > 0 {
+			notes = append(notes, fmt.Sprintf("excluded by %s: %d of %d faults, at %s", each.key, len(each.excluded), len(all),
+				pointsOf(each.excluded)))
+		}
+	}
+	for _, word := range unmatched(l.skip, all) {
+		notes = append(notes, fmt.Sprintf("%s %s matches no fault", l.skipKey, word))
+	}
+	return items.Without(selected, l.skips), notes
+}
+
+// unmatched returns the patterns that match none of the faults.
+func unmatched(patterns []pattern, all []plan.Planned) (words []string) {
+	for _, p := range patterns {
+		if !slices.ContainsFunc(all, p.touches) {
+			words = append(words, p.text)
+		}
+	}
+	return words
+}
+
+func pointsOf(faults []plan.Planned) string {
+	const shown = 5
+	var names []string
+	for _, f := range faults {
+		if !slices.Contains(names, f.Place.Names[0]) {
+			names = append(names, f.Place.Names[0])
+		}
+	}
+	if len(names) > shown+1 {
+		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
+	}
+	return strings.Join(names, ", ")
+}
+
+// flags returns the filter of the command line.
+func (o Options) flags() filter {
+	return filter{patternsOf(o.Only), patternsOf(o.Skip), "--only", "--skip"}
+}
+
+// maySelect reports whether the filter may keep a fault of a kind.
+func (l filter) maySelect(kind string) bool {
+	isOwn := func(p pattern) bool { return p.text == kind || p.text == scenario.Transient }
+	kinds := items.Filter(l.only, pattern.isKind)
+	return !slices.ContainsFunc(l.skip, isOwn) && (len(kinds) == 0 || slices.ContainsFunc(kinds, isOwn))
+}
+
+// NothingSelected is why a search is skipped if Options select none of its faults.
+const NothingSelected = "--only and --skip select none of its faults: --dry-run lists them"
+
+// selectFrom returns the faults that this search injects, and notes in the state what it leaves out.
+func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
+	faults, state := x.scenario.Faults, x.state
+	own := filter{patternsOf(faults.Points.Values()), patternsOf(faults.NotAt.Values()), "at", "not_at"}
+	for _, word := range unmatched(own.only, all) {
+		state.Problems = append(state.Problems, report.Entry{
+			Kind: report.Inconclusive, At: state.At, Text: "no injection point is at " + word,
+			Context: []string{"`lostreply run --dry-run` without `at` lists the points"},
+		})
+	}
+	wanted, notes := own.apply(all)
+	if len(wanted) == 0 && len(all) > 0 && len(state.Problems) == 0 {
+		state.Problems = []report.Entry{{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"}}
+	}
+	flags := x.options.flags()
+	kept, further := flags.apply(wanted)
+	for _, word := range unmatched(flags.only, wanted) {
+		further = append(further, fmt.Sprintf("--only %s matches no fault", word))
+	}
+	state.IsNarrowed = len(kept) < len(wanted) || !flags.maySelect(scenario.RaceKind) && len(state.Races) > 0
+	if x.options.Fault != "" {
+		kept = items.Filter(kept, func(f plan.Planned) bool { return f.ID() == x.options.Fault })
+		further = nil
+	}
+	if len(kept) == 0 && len(wanted) > 0 {
+		state.Header.Skipped = NothingSelected
+	}
+	for _, note := range slices.Concat(notes, further) {
+		state.Notes = append(state.Notes, x.secrets.Redact(note))
+	}
+	return items.Filter(kept, x.options.Shard.has)
+}
+
+// has reports whether a fault belongs to the shard. The shards plan separately, so that must not depend on the other
+// faults.
+func (s Shard) has(f plan.Planned) bool {
+	return s.Count == 0 || int(crc32.ChecksumIEEE([]byte(f.Group()))%uint32(s.Count)) == s.Index-1
+}

@@ -1,0 +1,191 @@
+package search
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner"
+)
+
+// State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can be
+// continued or joined from shards. [State.Result] judges it, and needs neither the scenario nor the programs.
+type State struct {
+	// Header names the scenario, and has the entries of its run without a fault.
+	Header report.Result
+	// At is the position of the key `faults`.
+	At      string
+	Horizon time.Duration
+	// SkipsTime is true if the steps make a run longer than its horizon.
+	SkipsTime bool
+	// Checks has the scenario's checks. Those from FirstExpected on judge the runs with a fault, and those from
+	// FirstImplied on are the invariants that no step checks.
+	Checks                      []known.Check
+	FirstExpected, FirstImplied int
+	MustFail                    runner.ExpectedFailures
+
+	// NamedKinds has the kinds of fault that the scenario asks for by name, and Races the position of each `concurrently`
+	// step that gets faults. A complete search must have tested them all.
+	NamedKinds, Races []string
+	// Notes say what the plan leaves out, and Problems why it is not what the scenario asks for.
+	Notes    []string
+	Problems []report.Entry
+	// IsNarrowed is true if the command line has excluded faults.
+	IsNarrowed bool
+	// Shard is the part of the faults that this state has.
+	Shard Shard
+
+	Baseline Trial
+	// Trials has the faults. It is empty if the run without a fault did not pass.
+	Trials []*Trial
+}
+
+// Shard is the part Index of Count parts, from 1. The zero value is the whole.
+type Shard struct{ Index, Count int }
+
+// Trial is one fault of a search, and the outcome of its run.
+type Trial struct {
+	// ID and Group are those of plan.Planned. Order is the fault's index in plan.InTableOrder.
+	ID, Group string
+	Order     int
+	// Kind and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
+	Kind, Text, Site string
+	// Names are those of plan.Place. Race is the position of the `concurrently` step of which the fault holds a side.
+	Names []string
+	Race  string
+
+	Run
+}
+
+// Run is the outcome of a trial. Known failures count as failures here, because the entries may change meanwhile.
+type Run struct {
+	Outcome  report.FaultOutcome
+	Failures []Failure `json:",omitempty"`
+	// Problem says why the fault was not injected, or why its run is inconclusive.
+	Problem report.Entry `json:",omitzero"`
+	// IsImpossible is true if the run has shown that the fault does not apply.
+	IsImpossible bool `json:",omitempty"`
+	// Explanation is set only for the runs that the result shows.
+	Explanation *Explanation `json:",omitempty"`
+}
+
+// Explanation is what a result shows of a run: see report.Cause.
+type Explanation struct{ Story, Notes []string }
+
+// Failure is a line of a check that has failed in a run.
+type Failure struct {
+	Line LineID
+	// Value is in the form of known.ValueOf.
+	Value string
+	Entry report.Entry
+}
+
+// LineID identifies the line of a check in all runs of a scenario.
+type LineID struct {
+	// Check is the index in State.Checks, or -1 for an entry that belongs to no check of the scenario.
+	Check int
+	Title string
+	Nth   int // among the lines of the check with that title
+}
+
+// lineIDs returns an ID for each entry of a run.
+func (s *State) lineIDs(entries []report.Entry) []LineID {
+	ids, seen := make([]LineID, len(entries)), map[LineID]int{}
+	for i, entry := range entries {
+		id := LineID{Check: -1}
+		if entry.Kind == report.Check {
+			id.Check = slices.IndexFunc(s.Checks, func(c known.Check) bool { return c.At == entry.At })
+			id.Title = entry.Line.Title
+		}
+		seen[id]++
+		ids[i] = LineID{id.Check, id.Title, seen[id]}
+	}
+	return ids
+}
+
+// entriesFor returns the known entries that cover a failure of a trial or of the baseline.
+func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
+	isOfBaseline := slices.ContainsFunc(s.Baseline.Failures, func(other Failure) bool {
+		return other.Line == f.Line && other.Value == f.Value
+	})
+	entries := s.Checks[f.Line.Check].Entries
+	for i, e := range entries {
+		if e.HasValue(f.Line.Title, f.Value) && (e.HasFault(t.Kind, t.Names) || len(e.Points) == 0 && isOfBaseline) {
+			covering = append(covering, &entries[i])
+		}
+	}
+	return covering
+}
+
+// outcomeOf returns the outcome of a trial, given the known entries.
+func (s *State) outcomeOf(t *Trial) report.FaultOutcome {
+	isNew := func(f Failure) bool { return len(s.entriesFor(t, f)) == 0 }
+	if t.Outcome == report.FaultFailed && !slices.ContainsFunc(t.Failures, isNew) {
+		return report.FaultKnown
+	}
+	return t.Outcome
+}
+
+// with returns the trials that have one of the outcomes.
+func (s *State) with(outcomes ...report.FaultOutcome) (trials []*Trial) {
+	for _, t := range s.Trials {
+		if !t.IsImpossible && slices.Contains(outcomes, s.outcomeOf(t)) {
+			trials = append(trials, t)
+		}
+	}
+	return trials
+}
+
+// passesWithoutFault reports whether the run without a fault allows a search.
+func (s *State) passesWithoutFault() bool {
+	outcome := s.outcomeOf(&s.Baseline)
+	return outcome == report.FaultPassed || outcome == report.FaultKnown
+}
+
+// ErrShards is wrapped by the errors of [Merge].
+var ErrShards = errors.New("the shards don't fit together")
+
+// Merge returns the state of a whole search, given that of each of its shards.
+func Merge(shards []*State) (*State, error) {
+	shards = slices.SortedFunc(slices.Values(shards), func(a, b *State) int { return a.Shard.Index - b.Shard.Index })
+	merged := *shards[0]
+	merged.Shard, merged.Trials = Shard{}, nil
+	for i, each := range shards {
+		name := merged.Header.Scenario
+		switch {
+		case each.Shard != Shard{i + 1, len(shards)}:
+			return nil, fmt.Errorf("%w: %s has %d of %d shards", ErrShards, name, len(shards), each.Shard.Count)
+		case each.Header.Version != merged.Header.Version || each.Header.Variant != merged.Header.Variant:
+			return nil, fmt.Errorf("%w: shards 1 and %d ran different versions of %s", ErrShards, i+1, name)
+		}
+		merged.Trials = append(merged.Trials, each.Trials...)
+		merged.IsNarrowed = merged.IsNarrowed || each.IsNarrowed
+		merged.Header.Duration = max(merged.Header.Duration, each.Header.Duration)
+	}
+	if at := slices.IndexFunc(shards, func(s *State) bool { return !s.passesWithoutFault() }); at >= 0 {
+		failed := *shards[at]
+		failed.Shard = Shard{}
+		return &failed, nil
+	}
+	slices.SortStableFunc(merged.Trials, inOrder)
+	return &merged, nil
+}
+
+func inOrder(a, b *Trial) int { return cmp.Or(a.Order-b.Order, cmp.Compare(a.ID, b.ID)) }
+
+// reason says why a fault was not injected, or why its run is inconclusive. It is empty for other outcomes.
+func (r Run) reason() string {
+	if r.Problem.Kind == report.Check {
+		return r.Problem.Line.Title
+	}
+	return r.Problem.Text
+}
+
+func isPassed(e report.Entry) bool {
+	return e.Kind == report.Check && e.Line.Verdict == check.Pass && e.Line.Known == ""
+}
