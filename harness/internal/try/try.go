@@ -170,13 +170,12 @@ func (s *session) currentStamp(ctx context.Context) saved.Stamp {
 // changeSince explains why the runs of an earlier session can't be reused, such as "system.yaml has changed". The
 // parameter then is the fingerprint of that session's inputs. It returns "" if they can be reused.
 func (s *session) changeSince(ctx context.Context, then saved.Stamp) string {
-	switch {
-	case then.Commands == "":
+	if then.Commands == "" {
 		return "its calibration was not saved"
-	case then.Project.Checksum != s.stamp.Project.Checksum:
-		return "an environment variable, an image or lostreply has changed"
-	case !s.shared.IsUnchanged(ctx, then.Project, s.setting.System.Loaded()):
-		return "a file in the project or its libraries has changed"
+	}
+	switch changed := s.shared.WhatChanged(ctx, then.Project, s.setting.System.Loaded()); {
+	case changed != "":
+		return changed + " has changed"
 	case then.Commands != s.stamp.Commands:
 		return "the commands, the selected jobs or the date have changed"
 	case then.ServiceFiles != s.stamp.ServiceFiles:

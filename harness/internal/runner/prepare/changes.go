@@ -12,33 +12,37 @@ import (
 	"syscall"
 	"time"
 
-	"lostreply/harness/internal/input"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// projectChanged reports whether a file was changed, added or removed below one of the system's sourcesOf. It follows
-// symlinks, as `npm link` creates them. In the system's own directory, it omits lostreply's own files.
-func (shared *Shared) projectChanged(system *scenario.System, since files) bool {
+// changedFile names a file that was changed or added below one of the system's sourcesOf, such as "the file
+// app/tasks.py", or else the directory from which one was removed. It returns "" if there is none. It follows symlinks,
+// as `npm link` creates them, and omits lostreply's own files.
+func (shared *Shared) changedFile(system *scenario.System, since files) string {
 	w := &changeWalk{
-		since: since.Began, pending: sourcesOf(system), hasSameNames: map[string]bool{},
-		skipped: map[string]bool{}, own: resolved(filepath.Dir(system.File)),
+		since: since, pending: sourcesOf(system), own: shared.ownPathsOf(system), visited: map[string]bool{},
 	}
-	if shared.options.Out != "" {
-		w.skipped[resolved(shared.options.Out)] = true
-	}
-	for _, source := range w.pending { // the output directory may be the project itself
-		delete(w.skipped, resolved(source))
-	}
-	for dir, names := range shared.listingsAbove(system) {
-		w.hasSameNames[resolved(dir)] = names == since.Listings[dir]
-	}
-	for ; len(w.pending) > 0; w.pending = w.pending[1:] {
-		if root := resolved(w.pending[0]); root != "" && filepath.WalkDir(root, w.visit) != nil {
-			return true
+	for ; len(w.pending) > 0 && w.file == ""; w.pending = w.pending[1:] {
+		if root := resolved(w.pending[0]); root != "" {
+			_ = filepath.WalkDir(root, w.visit) // visit treats an error as a change
 		}
 	}
-	return false
+	switch {
+	case w.file != "":
+		return "the file " + displayed(w.file)
+	case w.dir != "":
+		return "the directory " + displayed(w.dir)
+	}
+	return ""
+}
+
+// displayed shortens an absolute path that is below the current directory.
+func displayed(path string) string {
+	if relative, err := filepath.Rel(resolved("."), path); err == nil && filepath.IsLocal(relative) && relative != "." {
+		return relative
+	}
+	return path
 }
 
 // resolved returns the absolute path without symlinks, or "" if there is no such file.
@@ -48,58 +52,50 @@ func resolved(path string) string {
 	return path
 }
 
-// changeWalk is the state of projectChanged. The keys of its maps are resolved paths of directories.
+// changeWalk is the state of changedFile. Its paths are resolved, except for those in pending.
 type changeWalk struct {
-	since        time.Time
-	pending      []string
-	own          string          // the directory of system.yaml
-	skipped      map[string]bool // output directories, and those already visited
-	hasSameNames map[string]bool // see listingsAbove
+	since   files
+	pending []string
+	own     ownPaths
+	visited map[string]bool
+	// file and dir are the first changes. The walk goes on after a directory, as a new file in it says more.
+	file, dir string
 }
 
-// visit is a fs.WalkDirFunc that returns an error at the first change.
+// visit is a fs.WalkDirFunc that ends the walk at the first changed file.
 func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 	switch {
-	case errors.Is(err, fs.ErrPermission), err == nil && entry.IsDir() && (w.skipped[path] || entry.Name() == ".git"):
+	case errors.Is(err, fs.ErrPermission):
 		return fs.SkipDir
 	case err != nil:
-		return err
-	case filepath.Dir(path) == w.own && isOwnFile(path):
-		return nil
+		w.file = path
+		return fs.SkipAll
+	case entry.IsDir() && (w.visited[path] || w.own.isReserved(path) || entry.Name() == ".git"):
+		return fs.SkipDir
 	case entry.IsDir():
-		w.skipped[path] = true
+		w.visited[path] = true
 	case entry.Type() == fs.ModeSymlink:
 		w.pending = append(w.pending, path)
 	case !entry.Type().IsRegular(): // such as a log that links to /dev/stdout
 		return nil
 	}
-	info, err := entry.Info()
 	// Unlike the time of modification, that of the last change can't be set, as tar and rsync do.
-	if err == nil && !w.hasSameNames[path] && time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(w.since) {
-		return fs.ErrExist
+	info, err := entry.Info()
+	if err == nil && !time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(w.since.Began) {
+		return nil
 	}
-	return err
+	if w.own.has(path, entry) {
+		return nil
+	}
+	if !entry.IsDir() {
+		w.file = path
+		return fs.SkipAll
+	}
+	if w.dir == "" && w.since.Listings[path] != w.own.listing(path) {
+		w.dir = path
+	}
+	return nil
 }
-
-// ownFiles matches the names of lostreply's files next to system.yaml, apart from scenarios and saved tests.
-var ownFiles = regexp.MustCompile(
-	`^(system\.yaml|try-state\.yaml|report\.html|points\.txt|\.gitignore|shard-\d+-of-\d+\.json)$`)
-
-// isOwnFile reports whether a file in the directory of system.yaml is one that only lostreply reads or writes. A user
-// may keep others there, such as a seed file for the setup.
-func isOwnFile(path string) bool {
-	if ownFiles.MatchString(filepath.Base(path)) {
-		return true
-	}
-	if filepath.Ext(path) != ".yaml" {
-		return false
-	}
-	text, _ := input.ReadFile(path) // an unreadable file counts as the user's
-	return scenarioKey.Match(text)
-}
-
-// scenarioKey matches the key that every scenario and saved test has.
-var scenarioKey = regexp.MustCompile(`(?m)^scenario:`)
 
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)
 

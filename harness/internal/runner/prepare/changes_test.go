@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-func TestProjectChanged(t *testing.T) {
+func TestChangedFile(t *testing.T) {
 	root := t.TempDir()
 	t.Chdir(root)
 	t.Setenv("ROOT", root)
@@ -29,14 +30,7 @@ func TestProjectChanged(t *testing.T) {
 		"shop/tests/seed.sql": true, "shop/tests/data/seed.yaml": true, "shop/tests/system.yaml": false,
 		"shop/tests/report.html": false, "other/app.py": false, "try.log": false,
 	}
-	write := func(file string) (changed time.Time) {
-		var stat syscall.Stat_t
-		err := os.MkdirAll(filepath.Dir(file), 0o700)
-		if err = errors.Join(err, os.WriteFile(file, []byte("x"), 0o600), syscall.Stat(file, &stat)); err != nil {
-			t.Fatal(err)
-		}
-		return time.Unix(stat.Ctim.Unix())
-	}
+	write := func(file string) time.Time { return writeFile(t, file, "x") }
 	for file := range counts {
 		write(file)
 	}
@@ -58,12 +52,68 @@ func TestProjectChanged(t *testing.T) {
 	yaml.Set(&second.Env, "NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
 	yaml.Set(&system.Programs, "second", second)
 	for file, want := range counts {
-		since := files{write("try.log"), shared.listingsAbove(system)}
+		since := files{write("try.log"), shared.ownPathsOf(system).listings()}
 		for changed := since.Began; !changed.After(since.Began); { // file times are coarse
 			changed = write(file)
 		}
-		if got := shared.projectChanged(system, since); got != want {
-			t.Errorf("after a write to %s: changed is %v", file, got)
+		if got := shared.changedFile(system, since); want && got != "the file "+file || !want && got != "" {
+			t.Errorf("after a write to %s: got %q", file, got)
 		}
+	}
+}
+
+func writeFile(t *testing.T, file, text string) (changed time.Time) {
+	t.Helper()
+	var stat syscall.Stat_t
+	err := os.MkdirAll(filepath.Dir(file), 0o700)
+	if err = errors.Join(err, os.WriteFile(file, []byte(text), 0o600), syscall.Stat(file, &stat)); err != nil {
+		t.Fatal(err)
+	}
+	return time.Unix(stat.Ctim.Unix())
+}
+
+func TestWhatChanged(t *testing.T) {
+	const result = "{\n  \"scenario\": \"a\",\n  \"title\": \"\",\n  \"system\": \"shop\"\n}"
+	for name, c := range map[string]struct{ out, written, text, removed, debug, want string }{
+		"nothing":               {},
+		"a variable":            {debug: "hunter2", want: "the variable DEBUG"},
+		"a new file":            {written: "app/new.json", text: "{}", want: "the file app/new.json"},
+		"a removed file":        {removed: "app/tasks.py", want: "the directory app"},
+		"the cache":             {written: "app/.cache/lostreply/setup/a"},
+		"a nested output":       {out: "app/build/out", written: "app/build/out/junit.xml"},
+		"output to the project": {out: ".", written: "shop/a.json", text: result},
+		"code among the output": {out: ".", written: "app/tasks.py", want: "the file app/tasks.py"},
+		"an earlier output":     {out: "second", written: "first/shop/a.json", text: result},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clock := filepath.Join(t.TempDir(), "clock")
+			t.Chdir(t.TempDir())
+			t.Setenv("DEBUG", "")
+			writeFile(t, "app/tasks.py", "")
+			writeFile(t, "app/models.py", "")
+			writeFile(t, "tests/system.yaml", "")
+			shared := &Shared{cache: "app/.cache/lostreply", options: Options{Out: c.out}}
+			system := &scenario.System{File: "tests/system.yaml", Folder: "tests"}
+			yaml.Set(&system.Programs, "worker", scenario.Program{Folder: yaml.Text{Value: ".."}})
+			stamp := shared.StampOf(t.Context(), system)
+			for !writeFile(t, clock, "x").After(stamp.Began) { // file times are coarse
+			}
+			t.Setenv("DEBUG", c.debug)
+			if c.written != "" {
+				writeFile(t, c.written, c.text)
+			}
+			if c.removed != "" {
+				if err := os.Remove(c.removed); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if got := shared.WhatChanged(t.Context(), stamp, system); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+			saved, err := os.ReadFile(shared.digestsFile(shared.StampOf(t.Context(), system).Checksum))
+			if err != nil || strings.Contains(string(saved), "hunter2") {
+				t.Errorf("the cache has %s (%v)", saved, err)
+			}
+		})
 	}
 }

@@ -2,7 +2,6 @@ package prepare
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -51,6 +50,7 @@ type savedSetup struct {
 	Took  time.Duration // see Shared.setupTime
 
 	folder  string
+	inputs  inputs
 	isSaved bool // the directory has a result that is still valid
 	isTaken bool // that result is used, and the programs have not run
 }
@@ -68,14 +68,13 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	if !isWanted || shared.WhyRealClock(ctx) != "" || slices.ContainsFunc(stores, cannotSave) {
 		return nil, nil
 	}
-	folder := filepath.Join(shared.cache, "setup", shared.setupName(ctx, s))
+	in := shared.setupInputs(ctx, s)
+	folder := shared.setupFolder(in)
 	if known, found := shared.savedSetups.Load(folder); found {
 		return known.(*savedSetup), nil
 	}
-	entry := &savedSetup{folder: folder}
-	text, err := os.ReadFile(filepath.Join(folder, "setup.json"))
-	if err != nil || shared.options.SetupCache == RefreshSetupCache || json.Unmarshal(text, entry) != nil ||
-		os.Getenv(setupKeyVariable) == "" && shared.projectChanged(s.System, entry.files) {
+	entry := &savedSetup{folder: folder, inputs: in}
+	if !shared.readSetup(s, entry) {
 		entry.files = shared.filesNow(s.System)
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
@@ -88,6 +87,7 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 		shared.setupFiles.Store(shared.setupKey(s, each.Name), layers)
 	}
 	entry.isSaved, entry.isTaken = cache.Touch(folder), true
+	shared.remember(shared.setupOwner(s), in)
 	shared.savedSetups.Store(folder, entry)
 	shared.clocks.NoteSetupEnd(s.ClockOf().Start, entry.Ended)
 	shared.addSetupTime(s.ClockOf().Start, entry.Took)
@@ -104,7 +104,7 @@ func (shared *Shared) savedStore(ctx context.Context, s *scenario.Scenario, defi
 	if shared.options.SetupCache == NoSetupCache || len(definition.Setup) == 0 {
 		return ""
 	}
-	entry, found := shared.savedSetups.Load(filepath.Join(shared.cache, "setup", shared.setupName(ctx, s)))
+	entry, found := shared.savedSetups.Load(shared.setupFolder(shared.setupInputs(ctx, s)))
 	if !found || !entry.(*savedSetup).isTaken {
 		return ""
 	}
@@ -115,32 +115,63 @@ func storesWithSetup(s *scenario.Scenario) []scenario.Store {
 	return slices.DeleteFunc(s.System.Stores(), func(each scenario.Store) bool { return len(each.Setup) == 0 })
 }
 
-// setupName returns a hash of the setup's inputs, except for the project's files.
-func (shared *Shared) setupName(ctx context.Context, s *scenario.Scenario) string {
-	hash := sha256.New()
-	file, _ := filepath.Abs(s.System.File)
-	fmt.Fprintln(hash, file, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.System.Postgres)
+// setupInputs returns the setup's inputs, except for the project's files.
+func (shared *Shared) setupInputs(ctx context.Context, s *scenario.Scenario) inputs {
+	in := inputs{}
+	var definition strings.Builder
+	fmt.Fprintln(&definition, shared.setupOwner(s), s.System.Postgres)
 	for _, each := range storesWithSetup(s) {
-		fmt.Fprintln(hash, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
+		fmt.Fprintln(&definition, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
 		for _, name := range each.Setup {
-			fmt.Fprintln(hash, yaml.Print(yaml.Encode(shared.programOf(s, name.Value))))
-			shared.writeContainer(ctx, hash, s.System, name.Value)
+			fmt.Fprintln(&definition, yaml.Print(yaml.Encode(shared.programOf(s, name.Value))))
+			shared.addContainer(ctx, in, s.System, name.Value)
 		}
 	}
 	for _, each := range s.System.Programs.Entries {
 		if each.Value.Sidecar {
-			fmt.Fprintln(hash, yaml.Print(yaml.Encode(each.Value)))
+			fmt.Fprintln(&definition, yaml.Print(yaml.Encode(each.Value)))
 		}
 	}
 	variant, _ := yaml.Get(s.System.Variants, shared.VariantOf(s))
-	fmt.Fprintln(hash, yaml.Print(yaml.Encode(s.System.Install)), yaml.Print(yaml.Encode(variant.Install)))
-	fmt.Fprintln(hash, stubbedResponses(s.System))
+	fmt.Fprintln(&definition, yaml.Print(yaml.Encode(s.System.Install)), yaml.Print(yaml.Encode(variant.Install)))
+	in["its definition in system.yaml"] = definition.String()
+	in["a stubbed response"] = fmt.Sprintln(stubbedResponses(s.System))
+	in["the start date"] = s.ClockOf().Start.UTC().String()
 	if key := os.Getenv(setupKeyVariable); key != "" {
-		fmt.Fprintln(hash, key)
-		return fmt.Sprintf("%x", hash.Sum(nil)[:12])
+		in["the variable "+setupKeyVariable] = key
+	} else {
+		in.addEnvironment()
 	}
-	writeEnvironment(hash)
-	return fmt.Sprintf("%x", hash.Sum(nil)[:12])
+	return in
+}
+
+// setupOwner identifies a setup while its inputs change.
+func (shared *Shared) setupOwner(s *scenario.Scenario) string {
+	file, _ := filepath.Abs(s.System.File)
+	return file + " " + shared.VariantOf(s)
+}
+
+func (shared *Shared) setupFolder(in inputs) string {
+	return filepath.Join(shared.cache, "setup", in.checksum())
+}
+
+// readSetup fills an entry from its directory, and reports whether that result is valid. If an earlier result can't be
+// used, it logs why: the user is about to wait for a slow setup.
+func (shared *Shared) readSetup(s *scenario.Scenario, entry *savedSetup) (isValid bool) {
+	if shared.options.SetupCache == RefreshSetupCache {
+		return false
+	}
+	var changed string
+	text, err := os.ReadFile(filepath.Join(entry.folder, "setup.json"))
+	if isValid = err == nil && json.Unmarshal(text, entry) == nil; !isValid {
+		changed = shared.changedInput(shared.setupOwner(s), entry.inputs)
+	} else if os.Getenv(setupKeyVariable) == "" {
+		changed = shared.changedFile(s.System, entry.files)
+	}
+	if changed != "" {
+		shared.options.Log("the setup runs again, as " + changed + " has changed")
+	}
+	return isValid && changed == ""
 }
 
 // stubbedResponses returns the distinct responses that system.yaml or --answer stubs, each with its method and path.
@@ -167,30 +198,6 @@ func stubbedResponses(system *scenario.System) (responses []string) {
 	return slices.Compact(responses)
 }
 
-// listingsAbove maps system.yaml's directory and each of its ancestors to a hash of its entry names, without those of
-// lostreply's output. Timestamps can't show whether these directories changed, because `try` writes there. It even
-// removes its directory after a failure, and later recreates it.
-func (shared *Shared) listingsAbove(system *scenario.System) map[string]string {
-	listings := map[string]string{}
-	own, _ := filepath.Abs(filepath.Dir(system.File))
-	for folder := own; listings[folder] == ""; folder = filepath.Dir(folder) {
-		entries, _ := os.ReadDir(folder) // an unreadable directory counts as empty
-		hash := sha256.New()
-		for _, each := range entries {
-			if path := filepath.Join(folder, each.Name()); !shared.isOut(path) && (folder != own || !isOwnFile(path)) {
-				fmt.Fprint(hash, each.Name(), "/")
-			}
-		}
-		listings[folder] = fmt.Sprintf("%x", hash.Sum(nil))
-	}
-	return listings
-}
-
-func (shared *Shared) isOut(path string) bool {
-	out, _ := filepath.Abs(shared.options.Out) // after an error, it matches nothing
-	return shared.options.Out != "" && path == out
-}
-
 // saveSetup fills an entry after the setup programs have run. If that fails, the next command just runs them again.
 func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry *savedSetup, t *timeline.Timeline) {
 	if entry == nil || entry.isSaved {
@@ -199,8 +206,10 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	entry.isSaved, entry.Ended, entry.Took = true, t.Now(), shared.setupTime(s.ClockOf().Start)
 	if realtime.Since(entry.Began) < worthSaving {
 		_ = os.Remove(filepath.Join(entry.folder, "setup.json")) // an older result must not come back
+		_ = os.Remove(shared.digestsFile(shared.setupOwner(s)))  // a fast setup needs no explanation
 		return
 	}
+	shared.remember(shared.setupOwner(s), entry.inputs)
 	partial := entry.folder + "-" + shared.runID
 	err := os.MkdirAll(filepath.Join(partial, "stores"), 0o700)
 	for _, each := range storesWithSetup(s) {

@@ -1,11 +1,13 @@
 package prepare
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"debug/elf"
+	"encoding/json"
 	"fmt"
-	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,50 +27,110 @@ type Stamp struct {
 	Checksum string // of all but the files
 }
 
-// files contains the data that projectChanged needs to detect a change to the project's files.
+// files contains the data that changedFile needs to detect a change to the project's files.
 type files struct {
 	Began    time.Time         // in real time
-	Listings map[string]string // see listingsAbove
+	Listings map[string]string // see ownPaths.listings
 }
 
 func (shared *Shared) filesNow(system *scenario.System) files {
-	return files{realtime.Now(), shared.listingsAbove(system)}
+	return files{realtime.Now(), shared.ownPathsOf(system).listings()}
 }
 
 // StampOf returns the current fingerprint of the system's project.
 func (shared *Shared) StampOf(ctx context.Context, system *scenario.System) Stamp {
-	hash := sha256.New()
+	in := shared.inputsOf(ctx, system)
+	shared.remember(in.checksum(), in)
+	return Stamp{shared.filesNow(system), in.checksum()}
+}
+
+// WhatChanged names what has changed since stamp was taken, such as "the file app/tasks.py", "the variable DEBUG" or
+// "lostreply itself". It returns "" if nothing has. It does not compare system.yaml and the scenarios next to it. It
+// stats every file, which takes about a second per 100,000.
+func (shared *Shared) WhatChanged(ctx context.Context, stamp Stamp, system *scenario.System) string {
+	if in := shared.inputsOf(ctx, system); in.checksum() != stamp.Checksum {
+		return cmp.Or(shared.changedInput(stamp.Checksum, in), "a variable, an image or lostreply itself")
+	}
+	return shared.changedFile(system, stamp.files)
+}
+
+// inputs holds what a result depends on, apart from the project's files. A key is a description, such as "the variable
+// DEBUG". The values may be secrets.
+type inputs map[string]string
+
+func (shared *Shared) inputsOf(ctx context.Context, system *scenario.System) inputs {
+	in := inputs{}
 	for _, name := range yaml.Names(system.Programs) {
-		shared.writeContainer(ctx, hash, system, name)
+		shared.addContainer(ctx, in, system, name)
 	}
-	writeEnvironment(hash)
-	return Stamp{shared.filesNow(system), fmt.Sprintf("%x", hash.Sum(nil))}
+	in.addEnvironment()
+	return in
 }
 
-// IsUnchanged reports whether the project still matches stamp. It stats every file, which takes about a second per
-// 100,000.
-func (shared *Shared) IsUnchanged(ctx context.Context, stamp Stamp, system *scenario.System) bool {
-	return stamp.Checksum == shared.StampOf(ctx, system).Checksum && !shared.projectChanged(system, stamp.files)
-}
-
-// writeContainer writes a program's image and container settings to the writer, for hashing. It writes nothing for a
-// program without a container.
-func (shared *Shared) writeContainer(ctx context.Context, to io.Writer, system *scenario.System, program string) {
+// addContainer adds a program's image and container settings, if it has any.
+func (shared *Shared) addContainer(ctx context.Context, in inputs, system *scenario.System, program string) {
 	if c, _ := shared.containerOf(ctx, system, program); c != nil { // running it reports an error
-		fmt.Fprintln(to, c.root.Image, c.root.Mounts, c.user, c.command, c.env)
+		in["the container of "+program] = fmt.Sprintln(c.root.Image, c.root.Mounts, c.user, c.command, c.env)
 	}
 }
 
-// writeEnvironment writes lostreply's build ID and environment variables, for hashing.
-func writeEnvironment(to io.Writer) {
-	fmt.Fprintln(to, ownBuild())
-	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
-		name, _, _ := strings.Cut(variable, "=")
+// addEnvironment adds lostreply's build ID and environment variables.
+func (in inputs) addEnvironment() {
+	in["lostreply itself"] = ownBuild()
+	for _, variable := range os.Environ() {
+		name, value, _ := strings.Cut(variable, "=")
 		isSetByShell := name == "_" || name == "OLDPWD" || name == "SHLVL"
 		if !isSetByShell {
-			fmt.Fprintln(to, variable)
+			in["the variable "+name] = value
 		}
 	}
+}
+
+func (in inputs) checksum() string { return hashOf(map[string]string(in)) }
+
+func hashOf(values ...any) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", values))
+	return fmt.Sprintf("%x", sum[:12])
+}
+
+// digests returns 16 bits for each input: enough to name the one that differs, and too few to identify a secret. Only
+// the checksum decides whether something has changed.
+func (in inputs) digests() map[string]string {
+	digests := map[string]string{}
+	for name, value := range in {
+		digests[name] = hashOf(name, value)[:4]
+	}
+	return digests
+}
+
+// remember saves the digests of the inputs under a key, for changedInput. They stay in the private cache, because a
+// Stamp may be published. If that fails, a later message is only less specific.
+func (shared *Shared) remember(key string, in inputs) {
+	text, _ := json.Marshal(in.digests())
+	if path := shared.digestsFile(key); os.MkdirAll(filepath.Dir(path), 0o700) == nil {
+		_ = os.WriteFile(path, text, 0o600)
+	}
+}
+
+func (shared *Shared) digestsFile(key string) string {
+	return filepath.Join(shared.cache, "inputs", hashOf(key))
+}
+
+// changedInput names the first input that differs from those remembered under a key. It returns "" if it knows of none.
+func (shared *Shared) changedInput(key string, in inputs) string {
+	var then map[string]string
+	if text, err := os.ReadFile(shared.digestsFile(key)); err != nil || json.Unmarshal(text, &then) != nil {
+		return ""
+	}
+	now := in.digests()
+	names := slices.AppendSeq(slices.Collect(maps.Keys(then)), maps.Keys(now))
+	slices.Sort(names)
+	for _, name := range names {
+		if then[name] != now[name] {
+			return name
+		}
+	}
+	return ""
 }
 
 // ownBuild returns the build ID of this binary. The modification time won't do: run.sh calls `go build` each time,
