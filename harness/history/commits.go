@@ -48,21 +48,33 @@ func (h History) Commits() Commits {
 			released[s.Event] = s.Time
 		}
 	}
+	latest := map[string]int{} // by place: the request of the last commit that was matched by its command
 	for _, e := range h.Effects {
 		transaction := fmt.Sprint(e.Place, " ", e.Transaction)
-		at := slices.IndexFunc(commits[e.Place], func(c Commit) bool {
+		mayHaveCaused := func(c Commit) bool {
 			if at := e.Committed.Sub(h.Start); !e.Committed.IsZero() && !e.Roughly && !h.RealTime {
 				return at > max(c.Request.Time, released[c.Request.Sequence])-time.Microsecond && at <= c.Reply.Time
 			}
 			return slices.ContainsFunc(c.Statements, func(op *Operation) bool {
+				if e.Verb != "" && len(op.Edits) > 0 {
+					return slices.Contains(op.Edits, Command{e.Verb, e.Object})
+				}
 				mayAdd := slices.ContainsFunc(op.Commands(), func(c Command) bool {
 					return c.Object != "" && c.Verb != "update" && c.Verb != "delete"
 				})
 				return op.Item == e.Object || slices.Contains(op.Writes, e.Object) && (e.Before != nil || mayAdd)
 			})
+		}
+		// Redis runs one command at a time. So one that had ended before the last match began has changed nothing.
+		at := slices.IndexFunc(commits[e.Place], func(c Commit) bool {
+			return c.Reply.Sequence > latest[e.Place] && mayHaveCaused(c)
 		})
 		if found[transaction].Operation == nil && at >= 0 && e.Kind != CallEffect {
 			found[transaction] = commits[e.Place][at]
+			// An expiry is logged as a del too, and may match a much later command. So may a script.
+			if e.Verb != "" && e.Verb != "del" && len(found[transaction].Edits) > 0 {
+				latest[e.Place] = found[transaction].Request.Sequence
+			}
 			commits[e.Place] = slices.Delete(commits[e.Place], at, at+1)
 		}
 	}

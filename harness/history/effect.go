@@ -22,6 +22,8 @@ type Effect struct {
 	Object string `json:"object"`
 	// ID identifies the changed item within Object: a row's primary key, or a call's idempotency key. It may be empty.
 	ID string `json:"id,omitempty"`
+	// Verb is the command that changed a key, as the server has logged it, such as "lpop" for BLPOP. It may be empty.
+	Verb string `json:"verb,omitempty"`
 	// Before is nil if the target did not exist, and After is nil if it was removed.
 	Before any `json:"before,omitempty"`
 	After  any `json:"after,omitempty"`

@@ -214,13 +214,14 @@ func (h History) Final(hide func(string) string) History {
 		h.Incomplete[store] = text(why)
 	}
 	h.Effects = mapped(h.Effects, func(e Effect) Effect {
-		texts(&e.Object, &e.ID)
+		texts(&e.Object, &e.ID, &e.Verb)
 		e.Before, e.After = mappedTexts(e.Before, text), mappedTexts(e.After, text)
 		return e
 	})
 	return h.Edit(func(op *Operation) {
 		texts(&op.Server, &op.Verb, &op.Object, &op.HTTP.Verb, &op.HTTP.Object, &op.Item, &op.PushesTo, &op.Story)
-		op.Then = mapped(op.Then, func(c Command) Command { return Command{text(c.Verb), text(c.Object)} })
+		command := func(c Command) Command { return Command{text(c.Verb), text(c.Object)} }
+		op.Then, op.Edits = mapped(op.Then, command), mapped(op.Edits, command)
 		op.Writes = mapped(op.Writes, text)
 		for _, m := range []*Message{&op.Request, &op.Reply} {
 			content, _ := m.Content()

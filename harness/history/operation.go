@@ -32,6 +32,9 @@ type Operation struct {
 	HTTP Command `json:"http,omitzero"`
 	// Item is the first key or channel in the request. It may differ between runs, so Label omits it.
 	Item string `json:"item,omitempty"`
+	// Edits lists the commands of a request to Redis that may write, each with its first key. Their verbs are as in
+	// Effect.Verb. It is empty if they are unknown, as for a script.
+	Edits []Command `json:"edits,omitzero"`
 	// Story is an optional description that replaces Label in reports, such as "queues a job in Redis".
 	Story string `json:"story,omitempty"`
 	// Names lists the event names by which steps can refer to the operation, such as "stripe.pay", "commit" or "update

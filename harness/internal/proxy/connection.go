@@ -294,6 +294,7 @@ func (c *connection) operation(req *Request) history.Operation {
 		Connection: c.session,
 		Command:    req.Command,
 		Item:       req.Item,
+		Edits:      req.Edits,
 		PushesTo:   req.PushesTo,
 		Pops:       req.Pops,
 		LocksFor:   req.LocksFor,

@@ -46,6 +46,8 @@ type Request struct {
 	history.Command
 	// Item is the first key or channel in the request.
 	Item string
+	// Edits is copied to the history.Operation.
+	Edits []history.Command
 	// Story describes the request in reports, such as "queues a job in Redis". It is empty if the label is enough.
 	Story string
 	// PushesTo, Pops and LocksFor are copied to the history.Operation.

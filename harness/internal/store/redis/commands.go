@@ -1,6 +1,12 @@
 package redis
 
-import "strings"
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
 
 // commandKind is what a command does. Commands without a kind count as writes.
 type commandKind int
@@ -44,4 +50,23 @@ func indexByCommand(lists map[commandKind]string) map[string]commandKind {
 		}
 	}
 	return all
+}
+
+// loggedAs maps a command to the one with the same effect that Redis may write to its append-only file instead.
+var loggedAs = map[string]string{
+	"setex": "set", "psetex": "set", "setnx": "set", "getset": "set", "incrbyfloat": "set", "hincrbyfloat": "hset",
+	"getdel": "del", "unlink": "del", "spop": "srem", "blpop": "lpop", "brpop": "rpop", "bzpopmin": "zpopmin",
+	"bzpopmax": "zpopmax", "blmove": "lmove", "brpoplpush": "lmove", "rpoplpush": "lmove",
+}
+
+// loggedVerb returns the same name for a command and for its entry in the append-only file.
+func loggedVerb(name string) string { return cmp.Or(loggedAs[name], name) }
+
+// editsOf returns history.Operation.Edits for a command. rest has the arguments after the first.
+func editsOf(name string, first []byte, rest wordReader) (edits []history.Command) {
+	takesAnyKey := slices.Contains([]string{"del", "unlink", "blpop", "brpop", "bzpopmin", "bzpopmax"}, name)
+	for key := first; key != nil && (edits == nil || takesAnyKey); key = rest.next() {
+		edits = append(edits, history.Command{Verb: loggedVerb(name), Object: printable(string(key))})
+	}
+	return edits
 }

@@ -2,6 +2,7 @@ package redis
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -126,7 +127,7 @@ func nextTransaction(data []byte) (commands [][]string, size int, err error) {
 // run executes one transaction on the replay server, and records each changed key as a history.Effect of the store
 // named place.
 func (r *replay) run(ctx context.Context, place string, commands [][]string) error {
-	touched := map[string]bool{}
+	touched := map[string]string{} // the first command for each key
 	for _, command := range commands {
 		if command[0] == "select" {
 			r.other = command[1] != "0"
@@ -141,7 +142,7 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 		keys, err := r.server.Do(ctx, append([]string{"COMMAND", "GETKEYS"}, words...)...)
 		if errors.As(err, new(errorReply)) { // it has no keys, such as FLUSHALL
 			for key := range r.values {
-				touched[key] = true
+				touched[key] = cmp.Or(touched[key], command[0])
 			}
 			continue
 		}
@@ -149,7 +150,7 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 			return err
 		}
 		for _, key := range keys.([]any) {
-			touched[key.(string)] = true
+			touched[key.(string)] = cmp.Or(touched[key.(string)], command[0])
 		}
 	}
 	transaction := 1
@@ -163,7 +164,7 @@ func (r *replay) run(ctx context.Context, place string, commands [][]string) err
 		}
 		if !reflect.DeepEqual(value, r.values[key]) {
 			r.effects = append(r.effects, history.Effect{Place: place, Kind: history.KeyEffect, Object: printable(key),
-				Before: r.values[key], After: value, Transaction: transaction})
+				Verb: loggedVerb(touched[key]), Before: r.values[key], After: value, Transaction: transaction})
 			r.values[key] = value
 		}
 	}

@@ -108,6 +108,7 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Polls = !req.Blocking
 	}
 	req.Item = string(first[:min(len(first), proxy.MaxDetail)])
+	afterFirst := arguments
 	switch {
 	case kind == noEvent:
 		req.NoEvent = true
@@ -131,7 +132,11 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Polls = !req.Blocking
 	}
 	req.Pops = req.Story == takesJob || kind == blocks || name == "xreadgroup"
+	if req.Access != history.Reads && kind != noEvent && kind != runsScript && first != nil {
+		req.Edits = editsOf(name, first, afterFirst)
+	}
 	if r.transaction != nil && kind != noEvent {
+		r.transaction.Edits = append(r.transaction.Edits, req.Edits...)
 		r.transaction.PushesTo = cmp.Or(r.transaction.PushesTo, req.PushesTo)
 		r.transaction.Aliases = append(r.transaction.Aliases, req.Verb)
 		r.transaction.Access = min(r.transaction.Access, req.Access)
