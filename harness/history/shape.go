@@ -47,6 +47,14 @@ func WithoutIDs(text string) string {
 	return bare.String()
 }
 
+// LabelWithoutIDs is like WithoutIDs for the Label, but keeps the digits in the name of a table, such as oauth2_grant.
+func (op *Operation) LabelWithoutIDs() string {
+	if op.Kind == Query && op.Transactional {
+		return op.Label()
+	}
+	return WithoutIDs(op.Label())
+}
+
 // Shape returns a fingerprint of the request that ignores IDs, numbers, timestamps and email addresses. A receipt and a
 // daily report have different fingerprints, even if both are sent to the same URL.
 func (op *Operation) Shape() string {

@@ -121,7 +121,7 @@ func (pl *Plan) LeftOut() (lines []string) {
 		if labels[why] == nil {
 			labels[why] = map[string]bool{}
 		}
-		labels[why][history.WithoutIDs(op.Label())] = true
+		labels[why][op.LabelWithoutIDs()] = true
 	}
 	for _, why := range sortedKeys(labels) {
 		lines = append(lines, why+": "+strings.Join(sortedKeys(labels[why]), ", "))
