@@ -413,16 +413,23 @@ func allFacts(ctx context.Context, fx *fixture.Fixture, fresh bool) []string {
 }
 
 // defaultReplies lists the last reply of each fake if system.yaml sets no answer for that call. The check may have
-// failed because the worker needs more than the default.
+// failed because the worker needs more than the default. In a run with a fault, that is the likelier cause, so there is
+// no such advice.
 func defaultReplies(fx *fixture.Fixture) []string {
+	h := fx.History()
+	actsOnEvent := func(s history.Step) bool { return s.Event != 0 }
+	if fx.Supervisor.HasBegun() || len(h.Faults()) > 0 || slices.ContainsFunc(h.Steps, actsOnEvent) {
+		return nil
+	}
 	var lines []string
 	for _, service := range fx.System().Services.Entries {
-		journal := fx.History().Calls(service.Name)
+		journal := h.Calls(service.Name)
 		if len(journal) == 0 {
 			continue
 		}
 		last := journal[len(journal)-1].Call
-		if call, _ := yaml.Get(service.Value.Calls, last.Name); call.Answer == nil && last.Reply != "" {
+		isDefault := last.Reply != "" && !last.Recalled && last.Refusal == ""
+		if call, _ := yaml.Get(service.Value.Calls, last.Name); call.Answer == nil && isDefault {
 			lines = append(lines, fmt.Sprintf("%s replied %s; if a worker needs more, give the call an "+
 				"answer: {body: {NAME: VALUE}}", service.Name, check.Shorten(last.Reply)))
 		}
