@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"lostreply/harness/check"
-	"lostreply/harness/history"
 	"lostreply/harness/internal/report/story"
 )
 
@@ -65,17 +64,6 @@ type Cause struct {
 
 // SetStory sets c.Story from a timeline without secrets.
 func (c *Cause) SetStory(lines []story.Line) {
-	lines, restarted := slices.Clone(lines), map[string]bool{}
-	for _, line := range lines {
-		if line.Incarnation > 1 {
-			restarted[line.Worker] = true
-		}
-	}
-	for i, line := range lines {
-		if len(restarted) > 1 && line.Incarnation > 1 { // story.Restarted would not say which worker it is
-			lines[i].WorkerID = history.WorkerID{Worker: line.WorkerID.String(), Incarnation: 1}
-		}
-	}
 	c.Story = append([]string{}, story.Text(lines)...)
 }
 

@@ -68,7 +68,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	x.start = r.shared.StartOf(s)
 	workload := plan.WorkloadOf(s)
 	x.baseline = r.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
-		KeepSecrets: true, Begin: x.watchLanguages,
+		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
 			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
 			return nil
@@ -230,7 +230,7 @@ func (x *search) hasFailedBefore(own *trial, at yaml.Position, title string) boo
 func (x *search) judge(ctx context.Context, fault plan.Planned, own *trial) trial {
 	s := x.scenarioOf(fault.Steps())
 	settleOf(s).HasFailed = func(at yaml.Position, title string) bool { return x.hasFailedBefore(own, at, title) }
-	result := runner.RunScenario(ctx, x.shared, s, runner.Hooks{KeepSecrets: true})
+	result := runner.RunScenario(ctx, x.shared, s, runner.Hooks{KeepSecrets: true, KeepOutput: true})
 	t := trial{Planned: fault, result: &result, outcome: report.FaultPassed}
 	if ctx.Err() != nil {
 		t.outcome = report.FaultNotRun

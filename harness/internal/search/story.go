@@ -3,12 +3,14 @@ package search
 import (
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/story"
@@ -67,56 +69,86 @@ const repeatsShown = 2
 
 // storyOf returns the timeline of a run, without secrets. known may be nil.
 func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
-	whole, h := run.History, run.History
-	failed := slices.DeleteFunc(x.expectations(), func(each scenario.Step) bool {
-		return !slices.ContainsFunc(run.Entries, func(e report.Entry) bool {
+	checks := items.Filter(x.expectations(), func(each scenario.Step) bool {
+		return slices.ContainsFunc(run.Entries, func(e report.Entry) bool {
 			return e.Line.Verdict == check.Fail && isOfAny(e, []scenario.Step{each})
 		})
 	})
-	h.Effects = x.effectsReadBy(failed, whole)
-	showsFailure := len(h.Effects) > 0
-	if !showsFailure {
-		h.Effects = x.effectsReadBy(x.expectations(), whole)
+	h, baseline := run.History, x.baseline.History
+	f := story.Failure{Checked: x.effectsReadBy(checks, h)}
+	f.IsEvidence = len(f.Checked) > 0
+	f.IsUnfinished = len(f.Checked) < len(x.effectsReadBy(checks, baseline)) ||
+		!f.IsEvidence && acceptedCalls(h) < acceptedCalls(baseline)
+	if !f.IsEvidence {
+		f.Checked = x.effectsReadBy(x.expectations(), h)
 	}
-	matters, seen := map[int]bool{}, map[string]int{}
-	for _, e := range h.Effects {
-		matters[e.Operation] = true
+	if x.baseline.Verdict == check.Pass { // otherwise it is the run to explain, and its preparation may be the cause
+		f.Baseline = baseline.Final(x.secrets.Redact)
+		f.Since = h.Marked(x.scenario.Faults.Since.Value).After
 	}
-	for _, each := range planner.ChangesOf(whole, planner.Heartbeats{}) {
-		seen[each.Shape]++
-		if _, isKnown := matters[each.ID]; !isKnown && each.Kind == history.Query && seen[each.Shape] > repeatsShown {
-			matters[each.ID] = false
-		}
-	}
-	h = h.Edit(func(op *history.Operation) {
-		if isRelevant, isKnown := matters[op.ID]; isKnown && !isRelevant && op.Fault == "" {
-			op.Request.Idle, op.Reply.Idle = true, true
-		}
-	})
-	lines, events := story.Build(h.Final(x.secrets.Redact)), h.Events()
+	checked := f.Checked
+	f.Routine = routineOf(h, checked)
+	f.Checked = history.History{Effects: checked}.Final(x.secrets.Redact).Effects
+	lines := story.Explain(h.Final(x.secrets.Redact), f)
 	for i, line := range lines {
-		var saves, calls bool
-		for _, sequence := range line.Events {
-			op := events[sequence-1].Operation
-			saves, calls = saves || matters[op.ID], calls || op.Call != nil && op.MayChange()
-		}
-		isHit := i+1 < len(lines) && lines[i+1].Fault && !line.TimePasses
-		showsFault, showsDamage := line.Fault || isHit, line.Again || saves && showsFailure
-		lines[i].Essential = showsFault || showsDamage
-		lines[i].Needed = lines[i].Essential || saves || calls
-		lines[i].Main = lines[i].Needed
-		if found := known.Of(story.SendersOf(line, whole, h.Effects)...); found != nil {
+		if found := known.Of(story.SendersOf(line, h, checked)...); found != nil {
 			lines[i].Location = history.Location{File: x.secrets.Redact(found.File), Line: found.Line}
 		}
-	}
-	for len(lines) > 0 && lines[len(lines)-1].TimePasses {
-		lines = lines[:len(lines)-1]
 	}
 	return lines
 }
 
+func acceptedCalls(h history.History) int {
+	return len(h.Where(func(op *history.Operation) bool {
+		return op.Call != nil && op.Call.Accepted && !op.Call.Replayed
+	}).Operations)
+}
+
+// routineOf returns the IDs of the writes that keep repeating, and change nothing that a check reads.
+func routineOf(h history.History, checked []history.Effect) map[int]bool {
+	routine, seen := map[int]bool{}, map[string]int{}
+	for _, each := range planner.ChangesOf(h, planner.Heartbeats{}) {
+		seen[each.Shape]++
+		routine[each.ID] = each.Kind == history.Query && seen[each.Shape] > repeatsShown
+	}
+	for _, e := range checked {
+		delete(routine, e.Operation)
+	}
+	return routine
+}
+
 // checkedNames has the identifiers in one check or invariant, and those in the queries of its facts, in lower case.
-type checkedNames struct{ own, ofFacts []string }
+type checkedNames struct {
+	own, ofFacts []string
+	// kinds has the values that its facts select, by column: see kindsIn.
+	kinds map[string][]string
+}
+
+var (
+	equalsText = regexp.MustCompile(`(\w+)"?\s*=\s*'([^']*)'`)
+	// widens matches SQL in which a row may count although it fails a comparison.
+	widens = regexp.MustCompile(`(?i)\b(or|not|case|union|filter|join)\b|\(\s*select\b`)
+)
+
+// kindsIn returns the conditions of a query that select a kind of row, such as task = 'mail' in a table of jobs: those
+// on a column that the run never updates.
+func kindsIn(query string, h history.History) map[string][]string {
+	kinds := map[string][]string{}
+	if _, conditions, _ := strings.Cut(strings.Replace(query, "WHERE", "where", 1), "where"); !widens.MatchString(query) {
+		for _, match := range equalsText.FindAllStringSubmatch(conditions, -1) {
+			kinds[match[1]] = append(kinds[match[1]], match[2])
+		}
+	}
+	for _, e := range h.Effects {
+		before, _ := e.Before.(map[string]any)
+		after, _ := e.After.(map[string]any)
+		maps.DeleteFunc(kinds, func(column string, _ []string) bool {
+			old, hadText := before[column].(string)
+			return hadText && after != nil && after[column] != old
+		})
+	}
+	return kinds
+}
 
 // effectsReadBy returns the changes in h to the data that some checks seem to read.
 func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []history.Effect {
@@ -124,12 +156,14 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 	var all []checkedNames
 	add := func(value any) {
 		names := checkedNames{own: identifiersIn(yaml.Print(yaml.Encode(value)))}
+		var queries []string
 		for _, fact := range system.Facts.Entries {
 			if slices.Contains(names.own, strings.ToLower(fact.Name)) {
 				_, query := system.QueryOf(fact.Value)
-				names.ofFacts = append(names.ofFacts, identifiersIn(strings.Join(query, " "))...)
+				queries = append(queries, strings.Join(query, " "))
 			}
 		}
+		names.ofFacts, names.kinds = identifiersIn(strings.Join(queries, " ")), kindsIn(strings.Join(queries, " union "), h)
 		all = append(all, names)
 	}
 	for _, each := range checks {
@@ -155,6 +189,12 @@ func (c checkedNames) reads(e history.Effect, column string) bool {
 		return false
 	}
 	row, _ := e.After.(map[string]any)
+	old, _ := e.Before.(map[string]any)
+	for name, selected := range c.kinds {
+		if kind, isText := textOf(name, row, old); isText && !slices.Contains(selected, kind) {
+			return false
+		}
+	}
 	namesColumns := slices.ContainsFunc(slices.Collect(maps.Keys(row)), isOwn)
 	isReadByFact := isOfFact(column) || isOfFact("*")
 	if column == "" || isOwn(column) {
@@ -163,8 +203,18 @@ func (c checkedNames) reads(e history.Effect, column string) bool {
 	return isReadByFact && !namesColumns
 }
 
+// textOf returns a column's value in the first row that has a text there.
+func textOf(column string, rows ...map[string]any) (text string, isText bool) {
+	for _, row := range rows {
+		if text, isText = row[column].(string); isText {
+			break
+		}
+	}
+	return text, isText
+}
+
 func identifiersIn(text string) []string {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,.;()[]{}'\"`=<>!", r) }
 	text = strings.ReplaceAll(strings.ToLower(text), "count(*)", "")
-	return strings.FieldsFunc(strings.ReplaceAll(text, ": ", " "), isSeparator)
+	return strings.FieldsFunc(strings.NewReplacer(": ", " ", "::", " ").Replace(text), isSeparator)
 }

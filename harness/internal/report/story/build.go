@@ -1,6 +1,6 @@
 // Package story turns a history into a short, human-readable timeline (a story): what each worker did, where a fault
 // was injected, and what happened twice. build.go produces the lines for operations, steps.go those for scenario steps,
-// and line.go formats them.
+// and line.go formats them. explain.go chooses the lines for a failing run of a search.
 package story
 
 import (
@@ -16,8 +16,10 @@ import (
 )
 
 // Build converts a history into timeline lines, in event order.
-func Build(h history.History) []Line {
-	t := builder{
+func Build(h history.History) []Line { return newBuilder(h).build(h) }
+
+func newBuilder(h history.History) *builder {
+	t := &builder{
 		realTime:      h.RealTime,
 		workers:       h.Workers,
 		events:        h.Events(),
@@ -50,11 +52,22 @@ func Build(h history.History) []Line {
 			t.known[op.Names[0]] = op.Call
 		}
 	}
+	return t
+}
+
+func (t *builder) build(h history.History) []Line {
 	for _, e := range t.events {
+		t.addLogged(e.Sequence)
 		t.addSteps(e.Sequence)
 		t.setTime(e.Time)
+		t.side = t.sides[e.ID]
 		t.addEvent(e)
+		t.side = ""
+		if e.Sequence <= t.since {
+			t.lines = nil
+		}
 	}
+	t.addLogged(math.MaxInt)
 	t.addSteps(math.MaxInt)
 	addValues(t.lines, h)
 	return t.lines
@@ -65,6 +78,13 @@ type builder struct {
 	workers []history.Worker
 	events  []history.Event
 	lines   []Line
+
+	// Only Explain sets these.
+	explains bool
+	since    int            // see Failure.Since
+	logged   []loggedError  // those that addLogged has not reached yet
+	sides    map[int]string // see sidesOf
+	side     string         // of the current event
 
 	steps  []history.Step       // the steps that addSteps has not reached yet
 	late   map[int]Line         // the line of a client's held request, by the event's sequence number
@@ -151,9 +171,10 @@ func QueryText(op *history.Operation) string {
 
 // add appends a line to the timeline. If noticeable time has passed, it first appends a line such as "… 15 min later".
 func (t *builder) add(line Line) {
-	if passed := t.timePassed(); passed > 0 {
+	if passed := t.timePassed(); passed > 0 && (len(t.lines) > 0 || !t.explains) {
 		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true, passed: passed})
 	}
+	line.side, line.time = cmp.Or(line.side, t.side), t.now
 	t.lines = append(t.lines, line)
 	t.lineTime, t.advanced = t.now, 0
 }
@@ -164,7 +185,7 @@ func (t *builder) repeatsLastLine(line Line) bool {
 		return false
 	}
 	last := t.lines[len(t.lines)-1]
-	return last.WorkerID == line.WorkerID && last.What == line.What
+	return last.WorkerID == line.WorkerID && last.side == t.side && last.What == line.What
 }
 
 // addEvent adds the lines of one event, and of the step that acted on it.
@@ -247,7 +268,7 @@ func (t *builder) addResponse(e history.Event) {
 			return
 		}
 		if earlier.sends && earlier.WorkerID == e.WorkerID {
-			if !isRequest {
+			if !isRequest && t.side == "" {
 				line.What += " for its earlier " + e.Label()
 			}
 			break
@@ -261,8 +282,11 @@ func (t *builder) addResponse(e history.Event) {
 func (t *builder) addWebhook(e history.Event) {
 	line := noteLine(e, "gets "+e.Webhook.Type+" from "+e.Worker)
 	line.WorkerID = t.peerLine(e, "").Receiver
+	if t.explains {
+		line.What = fmt.Sprintf("gets %s (%s) from %s", e.Webhook.Type, e.Webhook.ID, e.Worker)
+	}
 	switch {
-	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices:
+	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices && !t.explains:
 		return
 	case e.Phase == history.Reply:
 		line.What = fmt.Sprint("replies with ", e.Status, " to ", e.Worker)
@@ -511,9 +535,13 @@ func (t *builder) addCommit(e history.Event) {
 	written.events = slices.Compact(append(written.events, e.Sequence))
 	done := "saved"
 	last := len(t.lines) - 1
-	followsOwnSave := last >= 0 && t.lines[last].isCommit() && t.lines[last].WorkerID == id
+	followsOwnSave := last >= 0 && t.lines[last].isCommit() && t.lines[last].WorkerID == id &&
+		t.lines[last].side == t.side
 	_, isHeld := t.stepAt[e.Sequence]
 	hasValues := t.hasValues[e.ID]
+	if t.explains && written.isOpaque() && !hasValues && !isHeld {
+		return
+	}
 	needsOwnLine := t.commitHasValues && (t.updatesNumber[e.ID] || isHeld) && written.String() != t.committed.String()
 	if followsOwnSave && t.timePassed() == 0 && !needsOwnLine {
 		if t.hasClient && e.Session != t.committedBy && written.String() == t.committed.String() {

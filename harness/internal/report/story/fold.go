@@ -19,10 +19,12 @@ func folded(all []Line) (lines []Line) {
 			continue
 		}
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
+		more.name = all[0].name
 		for _, each := range all[:end] {
 			more.Main = more.Main || each.Main
 			more.Needed = more.Needed || each.Needed
 			more.Essential = more.Essential || each.Essential
+			more.pinned = more.pinned || each.pinned
 			more.status = cmp.Or(each.status, more.status)
 			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}

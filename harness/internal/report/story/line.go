@@ -52,6 +52,11 @@ type Line struct {
 	Main bool
 	// Needed marks a line that Text drops only to stay within MaxLines. Among such lines, it drops Essential ones last.
 	Needed, Essential bool
+	// pinned marks an Essential line that Text keeps even beyond MaxLines: see Explain.
+	pinned bool
+	// side is the letter of the request that the line belongs to in a race, and name replaces the result of Who.
+	side, name string
+	time       time.Duration // since the start of the run
 	// ShowsAnomaly marks the write that caused the reported anomaly. Text keeps it in preference to other Essential
 	// lines.
 	ShowsAnomaly bool
@@ -101,8 +106,11 @@ const Mark = "✗ "
 // Restarted is displayed instead of a worker's name after a restart.
 const Restarted = "restarted"
 
-// Who returns the worker's display name: its own name, or Restarted.
+// Who returns the worker's display name: its own name, Restarted, or what Explain has chosen.
 func (l Line) Who() string {
+	if l.name != "" {
+		return l.name
+	}
 	if l.Incarnation > 1 {
 		return Restarted
 	}
@@ -145,7 +153,8 @@ const (
 	maxWidth, lineWidth = 70, 117
 )
 
-// Text formats a timeline for a terminal, in at most MaxLines lines. The last one counts any omitted lines.
+// Text formats a timeline for a terminal, in at most MaxLines lines, unless Explain needs more. The last one counts any
+// omitted lines.
 func Text(all []Line) []string {
 	texts, _ := Located(all)
 	return texts
@@ -264,6 +273,13 @@ func leastNeeded(lines []Line) int {
 	}
 	if at = farthest(lines, func(l Line) bool { return l.Essential }); at >= 0 {
 		return at
+	}
+	if slices.ContainsFunc(lines, func(l Line) bool { return l.pinned }) {
+		if at = farthest(lines, func(l Line) bool { return l.pinned }); at >= 0 || len(lines) <= maxPinned {
+			return at
+		}
+		const ending = 4
+		return farthest(lines[:len(lines)-ending], func(l Line) bool { return l.Fault })
 	}
 	if at = slices.IndexFunc(lines[:len(lines)-1], func(l Line) bool { return l.status != "" }); at >= 0 {
 		return at // an early reply says less than what the program does

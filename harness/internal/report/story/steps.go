@@ -97,10 +97,12 @@ func (t *builder) timePassed() time.Duration {
 }
 
 // advanceText says how much time has passed: "… 1 h 30 min later".
-func advanceText(by time.Duration) string {
+func advanceText(by time.Duration) string { return "… " + durationText(by) + " later" }
+
+func durationText(by time.Duration) string {
 	const day = 24 * time.Hour
 	if by >= 2*day {
-		return fmt.Sprintf("… %d days later", by.Round(day)/day)
+		return fmt.Sprintf("%d days", by.Round(day)/day)
 	}
 	if by > time.Second {
 		by = by.Truncate(time.Second)
@@ -115,7 +117,7 @@ func advanceText(by time.Duration) string {
 			by -= count * unit.length
 		}
 	}
-	return "… " + strings.Join(parts, " ") + " later"
+	return strings.Join(parts, " ")
 }
 
 // incarnationAt returns the incarnation of the step's worker when the step began: that of the worker's next event, or
@@ -256,6 +258,8 @@ func (t *builder) heldRequest(e history.Event, canLoseChanges bool) (line Line, 
 		return t.peerCallLine(e), isAlwaysShown(e)
 	case e.Kind == history.ServiceCall:
 		return t.callLine(e), e.MayChange()
+	case t.explains && e.Shown && isReply && changesNothing(e) && !canLoseChanges:
+		return arrowLine(e, t.queryText(e.Operation)), true
 	case canLoseChanges:
 		unsaved := t.uncommitted[sessionOf(e)].with(e)
 		line = arrowLine(e, "about to save "+unsaved.String())

@@ -58,7 +58,7 @@ func withAllValues(all []Line, widths columns, spare int) (lines []Line) {
 				continue
 			}
 			lines, spare = append(lines, each), spare-1
-			each = Line{WorkerID: each.WorkerID, What: "  and " + value}
+			each = Line{WorkerID: each.WorkerID, name: each.name, What: "  and " + value}
 		}
 		lines = append(lines, each)
 	}
