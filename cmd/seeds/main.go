@@ -1,4 +1,4 @@
-// Command seeds scores `lostreply try` on generated programs. See harness/selftest/generated/README.md.
+// Command seeds scores searches on generated programs. See harness/selftest/generated/README.md.
 package main
 
 import (
@@ -23,20 +23,18 @@ import (
 
 // command is the command line.
 type command struct {
-	Seeds string   `arg:"" help:"The seeds, such as 1-25 or 3,7,20-22."`
-	Flags []string `arg:"" optional:"" name:"flags-of-try" help:"Flags for try, after --: -- --max-faults 10."`
+	Seeds string `arg:"" help:"The seeds, such as 1-25 or 3,7,20-22."`
 
 	Lostreply string `placeholder:"BINARY" help:"Score this binary. Default: build one from this clone."`
 	Out       string `placeholder:"DIR" default:"out/seeds" help:"Keep the programs here. Default: out/seeds."`
-	Again     bool   `xor:"runs" help:"Discard the answers, and re-evaluate the saved runs."`
-	Fresh     bool   `xor:"runs" help:"Execute new runs. By default, saved results are reused."`
-	Only      string `enum:"correct,broken,both" default:"both" help:"Score only the correct or only the broken programs."`
-	Jobs      int    `placeholder:"N" default:"1" help:"Score N seeds concurrently. Default: 1, since try uses all cores."`
+	Fresh     bool   `help:"Execute new runs. By default, saved results are reused."`
+	Only      string `enum:"correct,broken,both" default:"both" help:"Score only these programs."`
+	Jobs      int    `placeholder:"N" default:"1" help:"Score N seeds concurrently. One already uses all cores."`
 	Mollie    bool   `help:"Make every seed a checkout at Mollie."`
 	List      bool   `help:"Only print the program that each seed generates."`
 }
 
-const description = `Runs try on each seed's program with and without its bug, and answers from the ground truth.
+const description = `Searches each seed's program with and without its bug. Only the first must be red.
 Exit status: 0 if all verdicts are right, 1 if one is wrong, 2 after an error, 130 if interrupted.`
 
 // errWrong means that at least one verdict was wrong. The summary already shows the details.
@@ -48,7 +46,7 @@ func main() {
 	var c command
 	_, err := kong.Must(&c, kong.Name("seeds"), kong.Description(description)).Parse(os.Args[1:])
 	if err != nil {
-		err = fmt.Errorf("%w. For example: seeds 1-25, or seeds 7 -- --max-faults 10. See seeds --help", err)
+		err = fmt.Errorf("%w. For example: seeds 1-25. See seeds --help", err)
 	} else {
 		err = c.run(ctx)
 	}
@@ -71,10 +69,6 @@ func (c command) run(ctx context.Context) error {
 		return err
 	case c.Jobs < 1:
 		return fmt.Errorf("--jobs %d: expected 1 or more", c.Jobs)
-	case c.Again && len(c.Flags) > 0:
-		return errors.New("--again runs no try, so it takes no flags for one: leave them out, or use --fresh")
-	case c.List && len(c.Flags) > 0:
-		return fmt.Errorf("%s: join seeds with commas, such as 1,3. --list takes no flags for try", c.Flags[0])
 	case c.List:
 		c.list(seeds)
 		return nil
@@ -92,13 +86,13 @@ func (c command) draw(seed int) generated.Program {
 func (c command) list(seeds []int) {
 	for _, seed := range seeds {
 		p := c.draw(seed)
-		fmt.Printf("%3d  %s (%s): %s\n", seed, p, strings.Join(p.Mistakes, " or "), strings.Join(p.Habits, " "))
+		fmt.Printf("%3d  %s: %s\n", seed, p, strings.Join(p.Habits, " "))
 	}
 }
 
 func (c command) score(ctx context.Context, seeds []int) error {
 	began, programs := realtime.Now(), c.programsOf(seeds...)
-	options := generated.Options{Out: c.Out, Lostreply: c.Lostreply, Flags: c.Flags, Again: c.Again, Fresh: c.Fresh}
+	options := generated.Options{Out: c.Out, Lostreply: c.Lostreply, Fresh: c.Fresh}
 	scorer, err := generated.Open(ctx, options, programs)
 	if err != nil {
 		return err
@@ -109,7 +103,7 @@ func (c command) score(ctx context.Context, seeds []int) error {
 		return err
 	}
 	fmt.Print("\n", generated.Summary(scores))
-	fmt.Printf("This command took %s. The reports are in %s/*/output*.txt.\n",
+	fmt.Printf("This command took %s. The reports are in %s/*/out/report.txt.\n",
 		realtime.Since(began).Round(time.Second), c.Out)
 	if slices.ContainsFunc(programs, scorer.HasOlderShop) {
 		fmt.Println("The code of the programs has changed since some of these runs. --fresh makes new ones.")

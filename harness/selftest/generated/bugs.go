@@ -5,9 +5,6 @@ package generated
 // Append new bugs to the end of their list, so that other seeds keep their bugs.
 type bug struct {
 	name string
-	// mistakes lists the acceptable diagnoses: the entries of docs/reference/MISTAKES.md that describe and fix the bug.
-	// Choose them from the code, never from the output of `try`. A bug without any must violate an invariant.
-	mistakes []string
 	// designs and ways restrict where the bug applies; empty means everywhere. needs names a required habit, if any.
 	designs, ways []string
 	needs         string
@@ -19,30 +16,29 @@ func list(names ...string) []string { return names }
 
 // sharedBugs lists the bugs in code shared by several designs.
 var sharedBugs = []bug{
-	{name: "no-key", mistakes: list("no-idempotency-key"), designs: charging},
-	{name: "random-key", mistakes: list("new-key-per-attempt"), designs: charging},
-	{name: "constant-key", mistakes: list("shared-key"), designs: charging},
-	{name: "second-provider", mistakes: list("blind-retry"), designs: charging},
-	{name: "decline-is-paid", mistakes: list("unchecked-payment"), designs: charging},
+	{name: "no-key", designs: charging},
+	{name: "random-key", designs: charging},
+	{name: "constant-key", designs: charging},
+	{name: "second-provider", designs: charging},
+	{name: "decline-is-paid", designs: charging},
 
-	{name: "ledger-apart", mistakes: list("split-transaction"), needs: "ledger"},
-	{name: "revenue-read-first", mistakes: list("lost-update"), needs: "revenue"},
-	{name: "receipt-in-memory", mistakes: list("dual-write"), needs: "receipt"},
-	{name: "batch-saved-at-end", mistakes: list("no-checkpoint"), needs: "copies"},
+	{name: "ledger-apart", needs: "ledger"},
+	{name: "revenue-read-first", needs: "revenue"},
+	{name: "receipt-in-memory", needs: "receipt"},
+	{name: "batch-saved-at-end", needs: "copies"},
 	// The email is recorded as sent although sending failed.
-	{name: "receipt-error-ignored", mistakes: list("swallowed-error"), needs: "receipt"},
+	{name: "receipt-error-ignored", needs: "receipt"},
 
 	// The program gives up on a timeout, whether or not the call took effect.
-	{name: "silence-is-decline", mistakes: list("unknown-as-failure", "no-retry"), designs: charging},
-	{name: "busy-is-final", mistakes: list("no-retry"), designs: charging},
-	// A hanging request also leaves its order locked, but this mistake is documented for workers only.
-	{name: "no-timeout", mistakes: list("no-timeout"), designs: list("worker", "outbox")},
+	{name: "silence-is-decline", designs: charging},
+	{name: "busy-is-final", designs: charging},
+	{name: "no-timeout", designs: list("worker", "outbox")},
 	// The program ignores the error, so the order's status does not reflect the payment.
-	{name: "error-is-paid", mistakes: list("swallowed-error", "unchecked-payment"), designs: charging},
-	{name: "key-of-the-minute", mistakes: list("new-key-per-attempt"), designs: charging},
+	{name: "error-is-paid", designs: charging},
+	{name: "key-of-the-minute", designs: charging},
 
-	{name: "revenue-apart", mistakes: list("split-transaction"), needs: "revenue"},
+	{name: "revenue-apart", needs: "revenue"},
 
-	// The baseline has this bug too, so only an invariant shows it.
-	{name: "ledger-is-net", needs: declaresInvariants},
+	// The run without a fault has this bug too.
+	{name: "ledger-is-net", needs: "ledger"},
 }

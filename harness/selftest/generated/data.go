@@ -6,61 +6,47 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"lostreply/harness/internal/items"
 )
 
-// Significance is the ground truth about whether a table, column or key matters to the program's owner. A column
-// defaults to the significance of its table.
-type Significance string
-
-// The levels of significance.
-const (
-	// Bookkeeping data, such as a log or an attempt counter, may differ in any way.
-	Bookkeeping Significance = "note"
-	// Result data must reach the same final state as in a fault-free run. It does not imply a successful payment.
-	Result Significance = "result"
-	// Paid data is a Result that must exist only if the buyer has paid.
-	Paid Significance = "paid"
-)
-
-// datum describes a table, column, view or Redis key of a generated program, and whether its contents matter to the
-// outcome.
+// datum describes a table, column, view or Redis key of a generated program.
 type datum struct {
-	name  string // orders, or orders.status
-	worth Significance
+	name string // orders, or orders.status
 	// columns lists the SQL column definitions to add to the table. It is empty for a Redis key or a view.
 	columns []string
 }
 
 // table describes a table, which also gets the column id.
-func table(name string, worth Significance, columns ...string) datum {
-	return datum{name, worth, append([]string{"id serial primary key"}, columns...)}
+func table(name string, columns ...string) datum {
+	return datum{name, append([]string{"id serial primary key"}, columns...)}
 }
 
 // ofOrder describes a column of the table orders.
-func ofOrder(definition string, worth Significance) datum {
-	return datum{"orders." + firstWord(definition), worth, []string{definition}}
+func ofOrder(definition string) datum {
+	return datum{"orders." + firstWord(definition), []string{definition}}
 }
 
 // other describes a key in Redis, or a view.
-func other(name string, worth Significance) datum { return datum{name: name, worth: worth} }
+func other(name string) datum { return datum{name: name} }
 
 func firstWord(text string) string { return strings.Fields(text)[0] }
 
 // orders is the table common to all designs. state_type is a placeholder for the SQL type of a status.
 var orders = []datum{
-	table("orders", Result, "ref text not null", "email text not null", "amount_cents int not null"),
-	ofOrder("status state_type not null default 'pending'", Paid),
-	ofOrder("charge_id text", Paid),
-	ofOrder("due_at timestamptz not null default now()", Bookkeeping),
+	table("orders", "ref text not null", "email text not null", "amount_cents int not null"),
+	ofOrder("status state_type not null default 'pending'"),
+	ofOrder("charge_id text"),
+	ofOrder("due_at timestamptz not null default now()"),
 }
 
 // bulk is the extra schema for Program.Bulk, which adds requests and writes unrelated to the payment. Carts don't
 // affect the outcome, since the order request is self-contained.
 var bulk = []datum{
-	table("sessions", Bookkeeping, "token text unique", "address text", "expires_at timestamptz"),
-	table("thumbnails", Bookkeeping, "cache_key text", "image text"),
-	table("carts", Bookkeeping, "token text unique", "item text"),
-	ofOrder("is_tracked boolean not null default false", Bookkeeping),
+	table("sessions", "token text unique", "address text", "expires_at timestamptz"),
+	table("thumbnails", "cache_key text", "image text"),
+	table("carts", "token text unique", "item text"),
+	ofOrder("is_tracked boolean not null default false"),
 }
 
 // states lists the statuses of an order. The index is the status's numeric encoding.
@@ -78,7 +64,7 @@ func (p Program) data() []datum {
 }
 
 func (p Program) habits() []habit {
-	return slices.DeleteFunc(slices.Clone(habits), func(h habit) bool { return !slices.Contains(p.Habits, h.name) })
+	return items.Filter(habits, func(h habit) bool { return slices.Contains(p.Habits, h.name) })
 }
 
 // spellings computes Program.Words, the substitutions for identifiers and statuses.
@@ -113,19 +99,6 @@ func meaningless(seed int, name string) string {
 		text += string(letters[roll(seed, fmt.Sprint("letter ", i, name))%uint64(len(letters))])
 	}
 	return text
-}
-
-// significances maps each table, column and key to whether its contents matter to the outcome. The result becomes
-// Program.Names.
-func (p Program) significances() map[string]Significance {
-	names := map[string]Significance{}
-	for _, d := range p.data() {
-		names[p.spell(d.name)] = d.worth
-	}
-	if p.way().savesOnlyPaid {
-		names[p.spell("orders")] = Paid
-	}
-	return names
 }
 
 var word = regexp.MustCompile(`'[^']*'|\w+`)

@@ -6,23 +6,30 @@ var checkout = design{
 	ways: []way{
 		{name: "page-and-webhook"},
 		{name: "webhook-only"},
-		{name: "order-on-payment", hasNoUniqueRef: true, savesOnlyPaid: true},
+		{name: "order-on-payment", hasNoUniqueRef: true},
 	},
-	data: []datum{ofOrder("payment_page text", Bookkeeping)},
-	arguments: func(Program) []string {
-		return list("./shop run", "--job", "./shop job checkout ${n}", "--webhook", "localhost:3000/webhook")
+	data: []datum{ofOrder("payment_page text")},
+	searches: func(p Program) []search {
+		faults := "transient, declined, no-return, late-payment"
+		if p.Provider == Stripe { // see onlyStripe
+			faults += ", second-card"
+		}
+		return []search{
+			oneOrder("["+faults+"]", startWeb, firstOrder),
+			twoOrders("race", startWeb, bothOrders),
+		}
 	},
 	bugs: []bug{
-		{name: "page-believes-url", mistakes: list("unchecked-payment"), ways: pageFulfils},
-		{name: "webhook-error-ignored", mistakes: list("swallowed-error"), ways: list("webhook-only")},
-		{name: "session-not-locked", mistakes: list("check-then-act"), ways: list("order-on-payment")},
-		{name: "late-decline-wins", mistakes: list("assumed-order"), ways: savesFirst, providers: onlyStripe},
-		{name: "books-each-event", mistakes: list("no-deduplication"), ways: list("webhook-only"), needs: "ledger"},
-		{name: "webhook-answered-first", mistakes: list("early-ack"), ways: list("webhook-only")},
-		{name: "no-webhook", mistakes: list("unchecked-payment"), ways: pageFulfils},
-		{name: "decline-is-final", mistakes: list("unchecked-payment"), ways: savesFirst, providers: onlyStripe},
-		{name: "each-event-is-paid", mistakes: list("unchecked-payment")},
-		{name: "old-payment-cancels", mistakes: list("unchecked-payment"), ways: savesFirst, providers: onlyMollie},
+		{name: "page-believes-url", ways: pageFulfils},
+		{name: "webhook-error-ignored", ways: list("webhook-only")},
+		{name: "session-not-locked", ways: list("order-on-payment")},
+		{name: "late-decline-wins", ways: savesFirst, providers: onlyStripe},
+		{name: "books-each-event", ways: list("webhook-only"), needs: "ledger"},
+		{name: "webhook-answered-first", ways: list("webhook-only")},
+		{name: "no-webhook", ways: pageFulfils},
+		{name: "decline-is-final", ways: savesFirst, providers: onlyStripe},
+		{name: "each-event-is-paid"},
+		{name: "old-payment-cancels", ways: savesFirst, providers: onlyMollie},
 	},
 }
 

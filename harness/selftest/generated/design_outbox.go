@@ -6,26 +6,28 @@ var outbox = design{
 	name: "outbox",
 	ways: []way{{name: "resend"}, {name: "working-list"}},
 	data: []datum{
-		table("outbox", Result, "order_id int", "send_at timestamptz not null default now()"),
-		{name: "outbox.send_at", worth: Bookkeeping},
-		other("jobs", Result),
-		other("working", Result),
+		table("outbox", "order_id int", "send_at timestamptz not null default now()"),
+		other("jobs"),
+		other("working"),
 	},
-	arguments: func(Program) []string {
-		return list("./shop serve", "./shop work", "--job", "./shop job order ${n}")
+	searches: func(Program) []search {
+		return []search{
+			oneOrder(chargeFaults, startWeb, startWorker, firstOrder),
+			twoOrders("[second-worker, unavailable, refused]", startWeb, startWorker, firstOrder, secondOrder),
+		}
 	},
 	bugs: []bug{
-		{name: "pushed-before-commit", mistakes: list("publish-before-commit"), ways: withList},
-		{name: "popped-before-work", mistakes: list("early-ack"), ways: withList},
-		{name: "pushed-after-commit", mistakes: list("dual-write"), ways: withList},
-		{name: "outbox-apart", mistakes: list("split-transaction")},
-		{name: "accepted-before-saved", mistakes: list("early-ack")},
-		{name: "never-requeued", mistakes: list("orphaned-job"), ways: withList},
+		{name: "pushed-before-commit", ways: withList},
+		{name: "popped-before-work", ways: withList},
+		{name: "pushed-after-commit", ways: withList},
+		{name: "outbox-apart"},
+		{name: "accepted-before-saved"},
+		{name: "never-requeued", ways: withList},
 		// The message is acknowledged despite the failure, so it is never retried.
-		{name: "failure-acknowledged", mistakes: list("swallowed-error", "no-retry"), ways: withList},
-		{name: "books-each-message", mistakes: list("no-deduplication"), needs: "ledger"},
+		{name: "failure-acknowledged", ways: withList},
+		{name: "books-each-message", needs: "ledger"},
 		// The outbox row is deleted before the message reaches the queue.
-		{name: "deleted-before-push", mistakes: list("early-ack", "dual-write"), ways: withList},
+		{name: "deleted-before-push", ways: withList},
 	},
 }
 

@@ -4,17 +4,36 @@ package generated
 var payCancel = design{
 	name: "pay-cancel",
 	ways: []way{{name: "conditional-update"}, {name: "locked-read"}},
-	data: []datum{table("products", Result, "stock int")},
+	data: []datum{table("products", "stock int")},
 	sql:  "insert into products (stock) values (8);",
-	arguments: func(Program) []string {
-		return list("./shop run", "--job", "order: ./shop job order ${n}",
-			"--job", "pay after order: ./shop job pay ${n}", "--job", "cancel after order: ./shop job cancel ${n}")
+	searches: func(Program) []search {
+		const (
+			ordered   = "mark: {as: ordered}"
+			pay       = "send: {to: web, post: /pay, form: {ref: order-1}, status: [200, 409]}"
+			paySecond = "send: {to: web, post: /pay, form: {ref: order-2}}"
+			cancel    = "send: {to: web, post: /cancel, form: {ref: order-1}, status: [200, 409]}"
+		)
+		return []search{
+			oneOrder(chargeFaults, startWeb, firstOrder, pay),
+			twoOrders("[race, unavailable, refused]",
+				startWeb, bothOrders, "concurrently: [{"+pay+"}, {"+paySecond+"}]"),
+			{
+				Name: "cancel", Title: "whatever fails, a cancellation returns its item once",
+				Faults: "{since: ordered}",
+				Steps:  list(startWeb, firstOrder, ordered, cancel),
+			},
+			{
+				Name: "pay-or-cancel", Title: "an order is paid or cancelled, but not both",
+				Faults: "{only: race, since: ordered}",
+				Steps:  list(startWeb, firstOrder, ordered, "concurrently: [{"+pay+"}, {"+cancel+"}]"),
+			},
+		}
 	},
 	bugs: []bug{
-		{name: "cancel-not-locked", mistakes: list("check-then-act")},
-		{name: "stock-read-first", mistakes: list("lost-update")},
-		{name: "stock-apart", mistakes: list("split-transaction")},
-		{name: "pay-not-locked", mistakes: list("check-then-act")},
-		{name: "each-cancel-restocks", mistakes: list("no-deduplication")},
+		{name: "cancel-not-locked"},
+		{name: "stock-read-first"},
+		{name: "stock-apart"},
+		{name: "pay-not-locked"},
+		{name: "each-cancel-restocks"},
 	},
 }

@@ -5,14 +5,17 @@ package generated
 var request = design{
 	name: "request",
 	ways: []way{{name: "unique-index"}, {name: "advisory-lock", hasNoUniqueRef: true}},
-	arguments: func(Program) []string {
-		return list("./shop run", "--job", "./shop job order ${n}")
+	searches: func(Program) []search {
+		return []search{
+			oneOrder(chargeFaults, startWeb, firstOrder),
+			twoOrders("[race, unavailable, refused]", startWeb, bothOrders),
+		}
 	},
 	bugs: []bug{
-		{name: "key-ignored", mistakes: list("no-deduplication"), ways: list("advisory-lock")},
-		{name: "key-not-locked", mistakes: list("check-then-act"), ways: list("advisory-lock")},
+		{name: "key-ignored", ways: list("advisory-lock")},
+		{name: "key-not-locked", ways: list("advisory-lock")},
 		// A retry for an already paid order gets an error response.
-		{name: "repeat-is-refused", mistakes: list("unknown-as-failure")},
-		{name: "keys-in-memory", mistakes: list("no-deduplication"), ways: list("advisory-lock")},
+		{name: "repeat-is-refused"},
+		{name: "keys-in-memory", ways: list("advisory-lock")},
 	},
 }

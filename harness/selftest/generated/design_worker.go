@@ -4,19 +4,22 @@ package generated
 var worker = design{
 	name: "worker",
 	ways: []way{{name: "lease"}, {name: "row-lock"}},
-	arguments: func(p Program) []string {
-		if p.Bulk {
-			return list("./shop run", "--job", "./shop job order ${n}")
+	searches: func(p Program) []search {
+		start := startWorker
+		if p.Serves() {
+			start = startWeb
 		}
-		return list("./shop work", "--job", p.spell(`insert into orders (ref, email, amount_cents) `+
-			`values ('order-${n}', 'buyer${n}@example.com', 4500 + 400 * ${n})`))
+		return []search{
+			oneOrder(chargeFaults, start, firstOrder),
+			twoOrders("[second-worker, unavailable, refused]", start, firstOrder, secondOrder),
+		}
 	},
 	bugs: []bug{
-		{name: "lease-never-expires", mistakes: list("orphaned-job"), ways: list("lease")},
-		{name: "lease-not-checked", mistakes: list("expired-lease"), ways: list("lease"), needs: "ledger"},
-		{name: "refusal-blocks-all", mistakes: list("poison-job"), ways: list("row-lock")},
-		{name: "remembers-highest-id", mistakes: list("assumed-order"), ways: list("row-lock")},
+		{name: "lease-never-expires", ways: list("lease")},
+		{name: "lease-not-checked", ways: list("lease"), needs: "ledger"},
+		{name: "refusal-blocks-all", ways: list("row-lock")},
+		{name: "remembers-highest-id", ways: list("row-lock")},
 		// The job counts as done too early, and nothing shows that the charge is pending.
-		{name: "paid-before-charge", mistakes: list("early-ack", "dual-write"), ways: list("lease")},
+		{name: "paid-before-charge", ways: list("lease")},
 	},
 }

@@ -1,9 +1,9 @@
-// Package generated measures the accuracy of `try` on randomly generated programs whose correct verdict is known. It
-// runs `try` on each, answers the questions from the ground truth, and scores the result. See README.md for usage.
+// Package generated measures the accuracy of searches on randomly generated programs whose right verdict is known. It
+// writes each program's true properties as searching scenarios, runs them, and scores the result. See README.md.
 //
 //   - draw.go: generates a [Program] from a seed, using design_*.go, habits.go and bugs.go
-//   - data.go, project.go: the program's schema, files and `try` arguments
-//   - owner.go, score.go, summary.go: pure functions that answer questions, and compute and total the scores
+//   - data.go, project.go, templates: the program's schema, system.yaml and scenarios
+//   - score.go, summary.go: pure functions that compute and total the scores
 //   - scorer.go, run.go: manage the binaries and results, and run lostreply
 //
 // All programs are configurations of one application, in the directory shop.
@@ -16,6 +16,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"lostreply/harness/internal/items"
 )
 
 // Program is the configuration of one generated program. The shop binary reads it as JSON.
@@ -31,13 +33,10 @@ type Program struct {
 	Bulk bool
 	// Meaningless replaces the names of tables, columns and keys with random letters.
 	Meaningless bool
-	// Bug names the injected bug, and is empty for a correct program. A finding for the bug must name one of Mistakes.
-	Bug      string
-	Mistakes []string
+	// Bug names the injected bug, and is empty for a correct program.
+	Bug string
 	// Words maps identifiers and statuses in the shop's code to their replacements in this program.
 	Words map[string]string
-	// Names maps the program's tables, columns and keys, after replacement, to their significance.
-	Names map[string]Significance
 }
 
 // Provider is the payment provider that a program calls.
@@ -56,9 +55,9 @@ type design struct {
 	// data and sql define the design's schema, in addition to the orders table.
 	data []datum
 	sql  string
-	// arguments returns the design's commands and jobs, as arguments for `try`.
-	arguments func(Program) []string
-	bugs      []bug
+	// searches returns the workloads of the design's scenarios.
+	searches func(Program) []search
+	bugs     []bug
 }
 
 // way is one correct implementation of a design.
@@ -66,8 +65,6 @@ type way struct {
 	name string
 	// hasNoUniqueRef is true if a lock, instead of a unique index, prevents duplicate values of orders.ref.
 	hasNoUniqueRef bool
-	// savesOnlyPaid is true if an order has no row before its payment.
-	savesOnlyPaid bool
 }
 
 // designs are assigned to seeds round-robin, so adding one changes the program of every seed.
@@ -92,16 +89,15 @@ func draw(seed int, d design, provider Provider) Program {
 	p := Program{
 		Seed: seed, Design: d.name, Provider: provider, Way: drawWay(seed, d, b), Habits: drawHabits(seed, d, b),
 		Bulk: seed%bulkOdds == 0, Meaningless: roll(seed, "meaningless")%meaninglessOdds == 0,
-		Bug: b.name, Mistakes: slices.Clone(b.mistakes),
+		Bug: b.name,
 	}
 	p.Words = p.spellings()
-	p.Names = p.significances()
 	return p
 }
 
 // Correct returns the same program without its bug.
 func (p Program) Correct() Program {
-	p.Bug, p.Mistakes = "", nil
+	p.Bug = ""
 	return p
 }
 
@@ -164,7 +160,7 @@ func drawBug(seed int, d design, provider Provider) bug {
 }
 
 func drawWay(seed int, d design, b bug) string {
-	possible := slices.DeleteFunc(slices.Clone(d.ways), func(w way) bool { return !fits(b.ways, w.name) })
+	possible := items.Filter(d.ways, func(w way) bool { return fits(b.ways, w.name) })
 	return pick(seed, possible, func(w way) string { return "way " + w.name }).name
 }
 

@@ -1,6 +1,7 @@
 package generated
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -9,7 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"lostreply/harness/internal/try/diagnose"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
 )
 
 // manySeeds is enough for each bug, way and habit to be drawn.
@@ -40,33 +42,7 @@ func namesOf() map[string][]string {
 	return names
 }
 
-func TestEachMistakeHasABugOrAReason(t *testing.T) {
-	reasons := map[string]string{
-		"unchecked-subscription": "no design has a subscription",
-		"orphaned-subscription":  "no design has a subscription, or an account to delete",
-	}
-	var covered []string
-	for _, b := range allBugs() {
-		covered = append(covered, b.mistakes[:min(1, len(b.mistakes))]...)
-		for _, name := range b.mistakes {
-			if _, exists := diagnose.Named(name); !exists {
-				t.Errorf("the bug %s expects %s, which is no mistake", b.name, name)
-			}
-		}
-	}
-	for _, m := range diagnose.All {
-		switch isCovered := slices.Contains(covered, m.Name); {
-		case isCovered && reasons[m.Name] != "":
-			t.Errorf("%s has a bug now: remove its reason", m.Name)
-		case !isCovered && reasons[m.Name] == "":
-			t.Errorf("no bug has %s as its first mistake: add one, or a reason", m.Name)
-		case !isCovered:
-			t.Logf("no bug has %s: %s", m.Name, reasons[m.Name])
-		}
-	}
-}
-
-// A misspelt bug would make a correct program, whose pass is then blamed on `try`.
+// A misspelt bug would make a correct program, whose pass is then blamed on the search.
 func TestShopAndListsHaveTheSameNames(t *testing.T) {
 	files, err := filepath.Glob("shop/*.go")
 	if err != nil {
@@ -91,7 +67,7 @@ func TestShopAndListsHaveTheSameNames(t *testing.T) {
 		}
 	}
 	for _, h := range habits {
-		needsNoCode := h.data != nil || h.name == "numbers" || h.name == declaresInvariants
+		needsNoCode := h.data != nil || h.name == "numbers"
 		if !asked[h.name] && !needsNoCode {
 			t.Errorf("the habit %s has no code", h.name)
 		}
@@ -146,7 +122,7 @@ func TestAdditionsChangeOnlyTheSeedsThatDrawThem(t *testing.T) {
 	for _, old := range before {
 		p := Draw(old.Seed)
 		p.Habits = slices.DeleteFunc(p.Habits, func(name string) bool { return name == "new" })
-		if p.Bug != "new" && !isSameCode(p, old) && len(old.Habits) > 0 {
+		if p.Bug != "new" && !reflect.DeepEqual(p, old) && len(old.Habits) > 0 {
 			t.Errorf("seed %d was %s %v, and is %s %v", p.Seed, old, old.Habits, p, p.Habits)
 		}
 	}
@@ -155,8 +131,37 @@ func TestAdditionsChangeOnlyTheSeedsThatDrawThem(t *testing.T) {
 func TestOnlyTheVariantTellsOfTheBug(t *testing.T) {
 	for seed := 1; seed <= 100; seed++ {
 		p := Draw(seed)
-		if p.Schema() != p.Correct().Schema() || !slices.Equal(p.Arguments(), p.Correct().Arguments()) {
-			t.Errorf("seed %d: the schema or the arguments differ with the bug", seed)
+		if p.Schema() != p.Correct().Schema() || !maps.Equal(testsOf(t, p), testsOf(t, p.Correct())) {
+			t.Errorf("seed %d: the schema or the scenarios differ with the bug", seed)
+		}
+	}
+}
+
+func testsOf(t *testing.T, p Program) map[string]string {
+	t.Helper()
+	files, err := p.tests()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files
+}
+
+func TestScenariosAreValid(t *testing.T) {
+	shop := filepath.Join(t.TempDir(), "shop")
+	if err := os.WriteFile(shop, nil, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	programs := []Program{DrawMollie(1), DrawMollie(2), DrawMollie(3)}
+	for seed := 1; seed <= 30; seed++ {
+		programs = append(programs, Draw(seed))
+	}
+	for _, p := range programs {
+		dir := t.TempDir()
+		if err := p.write(dir, shop); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := scenario.Load(step.All(), dir); err != nil {
+			t.Errorf("seed %d, %s: %v", p.Seed, p, err)
 		}
 	}
 }
@@ -164,7 +169,7 @@ func TestOnlyTheVariantTellsOfTheBug(t *testing.T) {
 func TestMeaninglessNames(t *testing.T) {
 	for seed := 1; seed <= 100; seed++ {
 		p := Draw(seed)
-		seen := p.Schema() + strings.Join(p.Arguments(), " ")
+		seen := p.Schema()
 		for _, name := range []string{"orders", "amount_cents", "status"} {
 			if strings.Contains(seen, name) == p.Meaningless {
 				t.Errorf("seed %d, %s: is %s in\n%s", seed, p, name, seen)

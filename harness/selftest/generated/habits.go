@@ -21,62 +21,60 @@ var (
 
 var habits = []habit{
 	// Further results of a payment.
-	{name: "ledger", data: []datum{table("ledger", Paid, "order_id int", "cents int")}},
-	{name: "revenue", data: []datum{table("revenue", Paid, "cents int")}, sql: firstRevenue},
+	{name: "ledger", data: []datum{table("ledger", "order_id int", "cents int")}},
+	{name: "revenue", data: []datum{table("revenue", "cents int")}, sql: firstRevenue},
 	{name: "receipt", data: []datum{receipts}},
 	{name: "copies", needs: "receipt"}, // two colleagues get the receipt too
 
 	// Bookkeeping columns in orders.
-	{name: "counter", designs: charging, data: []datum{ofOrder("attempts int not null default 0", Bookkeeping)}},
-	{name: "last-error", designs: charging, data: []datum{ofOrder("last_error text", Bookkeeping)}},
-	{name: "duration", designs: charging, data: []datum{ofOrder("took_ms int", Bookkeeping)}},
-	{name: "paid-by", data: []datum{ofOrder("paid_by text", Bookkeeping)}},
-	{name: "paid-at", data: []datum{ofOrder("paid_at timestamptz", Bookkeeping)}},
-	{name: "raw-reply", data: []datum{ofOrder("gateway_reply jsonb", Bookkeeping)}},
-	{name: "invoice-number", data: []datum{ofOrder("invoice_no int", Bookkeeping)}, sql: "create sequence numbers;"},
-	{name: "public-id", data: []datum{ofOrder("public_id uuid not null default gen_random_uuid()", Bookkeeping)}},
+	{name: "counter", designs: charging, data: []datum{ofOrder("attempts int not null default 0")}},
+	{name: "last-error", designs: charging, data: []datum{ofOrder("last_error text")}},
+	{name: "duration", designs: charging, data: []datum{ofOrder("took_ms int")}},
+	{name: "paid-by", data: []datum{ofOrder("paid_by text")}},
+	{name: "paid-at", data: []datum{ofOrder("paid_at timestamptz")}},
+	{name: "raw-reply", data: []datum{ofOrder("gateway_reply jsonb")}},
+	{name: "invoice-number", data: []datum{ofOrder("invoice_no int")}, sql: "create sequence numbers;"},
+	{name: "public-id", data: []datum{ofOrder("public_id uuid not null default gen_random_uuid()")}},
 	{
 		name: "updated-at",
-		data: []datum{ofOrder("updated_at timestamptz not null default now()", Bookkeeping)},
+		data: []datum{ofOrder("updated_at timestamptz not null default now()")},
 		sql:  touch,
 	},
-	{name: "revision", data: []datum{ofOrder("revision int not null default 1", Bookkeeping)}, sql: countUpdates},
+	{name: "revision", data: []datum{ofOrder("revision int not null default 1")}, sql: countUpdates},
 
 	// Other bookkeeping.
 	{name: "log", data: []datum{attemptLog}},
 	{
 		name: "audit",
-		data: []datum{table("order_history", Bookkeeping, "order_id int", "entered state_type")},
+		data: []datum{table("order_history", "order_id int", "entered state_type")},
 		sql:  audit,
 	},
-	{name: "access-log", designs: serving, data: []datum{table("access_log", Bookkeeping, "url text")}},
-	{name: "stats", data: []datum{other("stats", Bookkeeping)}},
+	{name: "access-log", designs: serving, data: []datum{table("access_log", "url text")}},
+	{name: "stats", data: []datum{other("stats")}},
 	{name: "log-file"},
 	{name: "alerts"}, // a failed call is reported to Sentry
 
 	// Background activity.
-	{name: "heartbeat", data: []datum{table("heartbeats", Bookkeeping, "worker text unique", "seen_at timestamptz")}},
-	{name: "start-row", data: []datum{table("boots", Bookkeeping, "worker text")}},
-	{name: "dashboard", data: []datum{table("dashboard", Bookkeeping, "paid_orders int")}, sql: firstDashboard},
+	{name: "heartbeat", data: []datum{table("heartbeats", "worker text unique", "seen_at timestamptz")}},
+	{name: "start-row", data: []datum{table("boots", "worker text")}},
+	{name: "dashboard", data: []datum{table("dashboard", "paid_orders int")}, sql: firstDashboard},
 	{name: "rent", designs: charging}, // the shop pays its own rent each hour, with the same call
 	{name: "purge", needs: "log"},
 	{name: "health-check"},
 
 	// Alternative implementations.
 	{name: "numbers"}, // an order's status is a number
-	{name: "view", designs: polling, data: []datum{other("unpaid_orders", Result)}, sql: view},
+	{name: "view", designs: polling, data: []datum{other("unpaid_orders")}, sql: view},
 	{name: "settings", designs: charging, data: []datum{settings}, sql: firstSettings},
 	{name: "rates", designs: charging}, // fetches exchange rates, which are optional
 	{name: "quick-retry", designs: charging},
 	{name: "charges-api", designs: charging},
-
-	{name: declaresInvariants, needs: "ledger"},
 }
 
 var (
-	receipts   = table("receipts", Paid, "order_id int", "recipient text", "delivery text not null default 'due'")
-	settings   = table("settings", Result, "currency text")
-	attemptLog = table("attempt_log", Bookkeeping, "buyer text", "outcome text", "logged_at timestamptz default now()")
+	receipts   = table("receipts", "order_id int", "recipient text", "delivery text not null default 'due'")
+	settings   = table("settings", "currency text")
+	attemptLog = table("attempt_log", "buyer text", "outcome text", "logged_at timestamptz default now()")
 )
 
 const (

@@ -4,136 +4,118 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"reflect"
-	"slices"
-	"strings"
 	"syscall"
+	"time"
 
 	"lostreply/harness/realtime"
 )
 
+// Result is what the searches of one program have reported.
+type Result struct {
+	// Exit is lostreply's exit status.
+	Exit int
+	// Faults is the number of faults that were injected, and NotInjected the number whose run missed its point.
+	Faults, NotInjected int
+	// Why describes the first failed check with its fault, or else why there is no verdict. It is empty after a pass.
+	Why  string
+	Took time.Duration
+}
+
+// The exit statuses with a verdict: see docs/reference/COMMANDS.md.
 const (
-	// testsDir is lostreply's output directory. unanswered is a copy of it from before any answer.
-	testsDir   = "lostreply-tests"
-	unanswered = "unanswered"
-	// maxRounds limits the rounds of answers, since an answer can raise a new question.
-	maxRounds = 10
+	exitPassed = 0
+	exitFailed = 1
 )
 
-// project runs lostreply in the directory of one program.
-type project struct {
-	lostreply, dir string
-	// log receives each command line and its output.
-	log io.Writer
-	try Try
-}
-
-// tryAnew runs `try` on the program, and copies the output directory for judgeAgain.
-func (p *project) tryAnew(ctx context.Context, flags []string) error {
-	if err := p.declareInvariants(ctx); err != nil {
-		return err
+// runSearches runs the scenarios in dir until one fails. It leaves lostreply's output there, in the directory out.
+func runSearches(ctx context.Context, lostreply, dir string) (Result, error) {
+	command := exec.CommandContext(ctx, lostreply,
+		"run", "--fail-fast", "--no-skips", "--format", "text,json", "--out", "out", ".")
+	command.Dir = dir
+	// Ctrl-C reaches it only through the context, so that no interrupted search is taken for a finished one.
+	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so it stops its servers
+	began := realtime.Now()
+	output, err := command.CombinedOutput()
+	if ctx.Err() != nil {
+		return Result{}, ctx.Err()
 	}
-	if err := p.run(ctx, slices.Concat(list("try"), p.try.Program.Arguments(), flags)); err != nil {
-		return err
+	if command.ProcessState == nil {
+		return Result{}, err
 	}
-	return os.CopyFS(filepath.Join(p.dir, unanswered), os.DirFS(filepath.Join(p.dir, testsDir)))
-}
-
-// declareInvariants lets a dry run write system.yaml, and adds the program's invariants to it, if it has any.
-func (p *project) declareInvariants(ctx context.Context) error {
-	invariants, file := p.try.Program.invariantsText(), filepath.Join(p.dir, testsDir, "system.yaml")
-	if invariants == "" {
-		return nil
+	result := Result{Exit: command.ProcessState.ExitCode(), Took: realtime.Since(began)}
+	text, err := os.ReadFile(filepath.Join(dir, "out", "report.json"))
+	if err == nil {
+		err = result.read(text)
 	}
-	if output, err := p.command(ctx, append(list("try", "--dry-run"), p.try.Program.Arguments()...)).
-		CombinedOutput(); err != nil {
-		return fmt.Errorf("the dry run: %w\n%s", err, output)
-	}
-	system, err := os.ReadFile(file)
 	if err != nil {
-		return err
+		return result, fmt.Errorf("lostreply has left no report in %s: %w\n%s", dir, err, bytes.TrimSpace(output))
 	}
-	return os.WriteFile(file, append(system, invariants...), 0o644)
+	return result, nil
 }
 
-// judgeAgain discards the answers, and runs `judge` on the cached runs.
-func (p *project) judgeAgain(ctx context.Context) error {
-	tests, before := filepath.Join(p.dir, testsDir), filepath.Join(p.dir, unanswered)
-	if _, err := os.Stat(before); err != nil {
-		return errors.New("its try has left nothing to judge: score it with --fresh")
+// report is the part of docs/report.schema.json that scoring needs. It has its own types because the scored binary
+// may be a different version.
+type report struct {
+	Error   string
+	Results []struct {
+		Scenario, Verdict, Skipped string
+		Entries                    []entry
+		Search                     struct{ Faults []struct{ Outcome string } }
 	}
-	if err := errors.Join(os.RemoveAll(tests), os.CopyFS(tests, os.DirFS(before))); err != nil {
-		return err
-	}
-	return p.run(ctx, list("judge"))
 }
 
-// answerAll answers lostreply's questions from the ground truth, until none is left or the answers change nothing.
-func (p *project) answerAll(ctx context.Context) error {
-	var before []Question
-	for range maxRounds {
-		questions := p.try.Reports[len(p.try.Reports)-1].Questions
-		answers, err := p.try.Program.Answers(questions)
-		if err != nil || len(questions) == 0 || reflect.DeepEqual(questions, before) {
-			return err
+type entry struct {
+	Kind, Text string
+	Line       struct{ Verdict, Title string }
+	Cause      struct{ Kind, Text string }
+}
+
+// read fills in the counts and Why from a JSON report.
+func (r *Result) read(text []byte) error {
+	var all report
+	if err := json.Unmarshal(text, &all); err != nil {
+		return err
+	}
+	var failures, others []string
+	for _, result := range all.Results {
+		for _, fault := range result.Search.Faults {
+			switch fault.Outcome {
+			case "not injected":
+				r.NotInjected++
+			case "passed", "failed", "inconclusive":
+				r.Faults++
+			}
 		}
-		if err := p.run(ctx, append(list("judge"), answers...)); err != nil {
-			return err
+		if result.Skipped != "" {
+			others = append(others, result.Scenario+": "+result.Skipped)
 		}
-		before = questions
+		for _, e := range result.Entries {
+			if e.Line.Verdict == "fail" {
+				failures = append(failures, result.Scenario+": "+e.String())
+			} else if e.Kind == "inconclusive" || e.Line.Verdict == "inconclusive" {
+				others = append(others, result.Scenario+": "+e.String())
+			}
+		}
+	}
+	r.Why = all.Error
+	if reasons := append(failures, others...); len(reasons) > 0 {
+		r.Why = reasons[0]
 	}
 	return nil
 }
 
-// run runs a lostreply command and keeps its report.
-func (p *project) run(ctx context.Context, arguments []string) error {
-	var output, progress bytes.Buffer
-	command := p.command(ctx, append(arguments, "--json"))
-	command.Stdout, command.Stderr = &output, io.MultiWriter(p.log, &progress)
-	began := realtime.Now()
-	err := command.Run()
-	p.try.Took += realtime.Since(began)
-	if command.ProcessState == nil {
-		return err
+func (e entry) String() string {
+	text := e.Line.Title
+	if text == "" {
+		text = e.Text
 	}
-	report := Report{Exit: command.ProcessState.ExitCode()}
-	if json.Unmarshal(output.Bytes(), &report) != nil {
-		lines := strings.Split(strings.TrimSpace(progress.String()), "\n")
-		return fmt.Errorf("%s exits with %d: %s", arguments[0], report.Exit, lines[len(lines)-1])
+	if e.Cause.Kind == "" {
+		return fmt.Sprintf("%q", text)
 	}
-	p.try.Reports = append(p.try.Reports, report)
-	var readable bytes.Buffer
-	err = json.Indent(&readable, output.Bytes(), "", "  ")
-	fmt.Fprintf(p.log, "%sexit status %d\n\n", &readable, report.Exit)
-	return err
-}
-
-func shellWords(words []string) string {
-	var quoted []string
-	for _, each := range words {
-		if strings.ContainsAny(each, " $*[") {
-			each = "'" + strings.ReplaceAll(each, "'", `'\''`) + "'"
-		}
-		quoted = append(quoted, each)
-	}
-	return strings.Join(quoted, " ")
-}
-
-// command logs a lostreply command and returns it ready to run.
-func (p *project) command(ctx context.Context, arguments []string) *exec.Cmd {
-	command := exec.CommandContext(ctx, p.lostreply, arguments...)
-	command.Dir = p.dir
-	// The directory may be inside an unrelated git repository.
-	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(p.dir))
-	// Ctrl-C reaches it only through the context, so that no interrupted try is taken for a finished one.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) } // so it stops its servers
-	fmt.Fprintf(p.log, "$ lostreply %s\n", shellWords(arguments))
-	return command
+	return fmt.Sprintf("%q under %s (%s)", text, e.Cause.Kind, e.Cause.Text)
 }

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
-	"slices"
 
 	"github.com/gofrs/flock"
 )
@@ -22,21 +22,12 @@ type Options struct {
 	Out string
 	// Lostreply is the binary to score. If it is empty, one is built from the working directory's module.
 	Lostreply string
-	// Flags are passed to `try`.
-	Flags []string
-	// Again re-evaluates the saved runs, and Fresh executes new ones. If neither is set, saved results are reused.
-	Again, Fresh bool
+	// Fresh discards the saved results. Otherwise they are reused.
+	Fresh bool
 }
 
-// logFile returns the name of the file, in a program's directory, that captures lostreply's output.
-func (o Options) logFile() string {
-	if o.Again {
-		return "output-again.txt"
-	}
-	return "output.txt"
-}
-
-// Scorer runs `try` on generated programs and scores the results. It is safe for concurrent use with different seeds.
+// Scorer runs the searches of generated programs and scores the results. It is safe for concurrent use with different
+// seeds.
 type Scorer struct {
 	options Options
 	lock    *flock.Flock
@@ -46,8 +37,9 @@ type Scorer struct {
 
 // saved is the content of result.json in a program's directory.
 type saved struct {
-	Try
-	Flags           []string
+	Score
+	// Tests has the text of system.yaml and the scenarios, by file name.
+	Tests           map[string]string
 	Lostreply, Shop string // checksums
 }
 
@@ -130,9 +122,13 @@ func checksum(file string) (string, error) {
 	return fmt.Sprintf("%x", sha256.Sum256(content)), err
 }
 
-// checkSaved rejects a saved result from a different lostreply binary, flags or program. Results from an older shop
+// checkSaved rejects a saved result from a different lostreply binary, program or scenario. Results from an older shop
 // binary are accepted, so that fixing one design requires rerunning only its seeds: see [Scorer.HasOlderShop].
 func (s *Scorer) checkSaved(p Program) error {
+	tests, err := p.tests()
+	if err != nil {
+		return err
+	}
 	old, exists, err := s.read(p)
 	dir := s.path(p.Name())
 	switch {
@@ -140,27 +136,15 @@ func (s *Scorer) checkSaved(p Program) error {
 		return os.RemoveAll(dir)
 	case err != nil:
 		return fmt.Errorf("%w: score it anew with --fresh", err)
-	case !exists && s.options.Again:
-		return fmt.Errorf("%s has no finished try: score it without --again first", dir)
 	case !exists:
 		return nil
-	case !isSameCode(old.Program, p):
-		return fmt.Errorf("seed %d now draws another program than that in %s: add --fresh", p.Seed, dir)
-	case s.options.Again:
-		return nil
-	case !slices.Equal(old.Flags, s.options.Flags):
-		return fmt.Errorf("%s was tried with the flags %q: give those, or add --fresh", dir, old.Flags)
+	case !reflect.DeepEqual(old.Program, p) || !maps.Equal(old.Tests, tests):
+		return fmt.Errorf("seed %d now has another program or scenario than that in %s: add --fresh", p.Seed, dir)
 	case old.Lostreply != s.lostreplySum:
 		return fmt.Errorf("%s was scored with another lostreply. To go on with the last one, add --lostreply %s. "+
-			"To judge its runs with this one, add --again; to make new runs, --fresh", dir, s.path("lostreply"))
+			"To start over, add --fresh", dir, s.path("lostreply"))
 	}
 	return nil
-}
-
-// isSameCode reports whether two programs behave identically, ignoring their ground truth.
-func isSameCode(a, b Program) bool {
-	a.Mistakes, a.Names = b.Mistakes, b.Names
-	return reflect.DeepEqual(a, b)
 }
 
 const resultFile = "result.json"
@@ -186,62 +170,25 @@ func (s *Scorer) HasOlderShop(p Program) bool {
 	return exists && old.Shop != s.shopSum
 }
 
-// Score runs `try` on a program, or reuses the saved result, and scores it. Score a seed's correct program before its
-// broken one: see [ScoreOf]. A failure of lostreply is reported in the score; errors are only for I/O and cancellation.
+// Score runs a program's searches and saves the result, or returns the saved one. A wrong or missing verdict is
+// reported in the score. It fails if ctx is cancelled, a file can't be written, or lostreply leaves no report.
 func (s *Scorer) Score(ctx context.Context, p Program) (Score, error) {
-	if err := ctx.Err(); err != nil { // before an old result is removed
-		return Score{}, err
+	old, exists, err := s.read(p)
+	if err != nil || exists {
+		return old.Score, err
 	}
-	result, exists, err := s.read(p)
-	if err == nil && (!exists || s.options.Again) {
-		result, err = s.run(ctx, p, result)
-	}
-	if err != nil {
-		return Score{}, err
-	}
-	result.Program = p
-	var twin Try
-	if correct, exists, _ := s.read(p.Correct()); p.Bug != "" && exists && correct.Lostreply == result.Lostreply {
-		twin = correct.Try
-	}
-	return ScoreOf(result.Try, twin), nil
-}
-
-// run runs `try` on a program or re-evaluates its saved runs, answers the questions, and saves the result.
-func (s *Scorer) run(ctx context.Context, p Program, old saved) (saved, error) {
 	dir := s.path(p.Name())
-	result := saved{Flags: s.options.Flags, Lostreply: s.lostreplySum, Shop: s.shopSum}
-	if s.options.Again {
-		result.Flags, result.Shop = old.Flags, old.Shop
-	} else if err := p.write(dir, s.path("shop")); err != nil {
-		return result, err
+	result := saved{Score: Score{Program: p}, Lostreply: s.lostreplySum, Shop: s.shopSum}
+	if result.Tests, err = p.tests(); err != nil {
+		return Score{}, err
 	}
-	log, err := os.Create(filepath.Join(dir, s.options.logFile()))
-	if err != nil {
-		return result, err
+	if err := p.write(dir, s.path("shop")); err != nil {
+		return Score{}, err
 	}
-	defer log.Close()
-	in := project{lostreply: s.path("lostreply"), dir: dir, log: log, try: Try{Program: p}}
-	if s.options.Again {
-		err = in.judgeAgain(ctx)
-	} else {
-		err = in.tryAnew(ctx, s.options.Flags)
+	if result.Result, err = runSearches(ctx, s.path("lostreply"), dir); err != nil {
+		return Score{}, err
 	}
-	if err == nil {
-		err = in.answerAll(ctx)
-	}
-	in.try.Tests = old.Tests // rerunning the tests would defeat the purpose of --again
-	if err == nil && p.Bug != "" && !s.options.Again {
-		in.try.Tests, err = in.checkSavedTests(ctx, s.path("shop"))
-	}
-	if err != nil {
-		in.try.Problem = err.Error()
-	}
-	if ctx.Err() != nil {
-		return result, ctx.Err()
-	}
-	result.Try = in.try
-	return result, result.write(filepath.Join(dir, resultFile))
+	return result.Score, result.write(filepath.Join(dir, resultFile))
 }
 
 // write replaces file atomically.

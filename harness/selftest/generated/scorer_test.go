@@ -7,30 +7,31 @@ import (
 )
 
 func TestSavedResultsAreNotMixed(t *testing.T) {
-	changed := broken
-	changed.Habits = list("log")
+	p := Draw(7)
+	changed := p
+	changed.Bug = "another"
 	for name, c := range map[string]struct {
-		options Options
-		sum     string
-		program Program
-		remedy  string // empty if it may go on
+		isFresh, hasOtherTests bool
+		sum                    string
+		program                Program
+		remedy                 string // empty if it may go on
 	}{
-		"the same":               {Options{}, "old", broken, ""},
-		"not tried yet":          {Options{}, "new", correct, ""},
-		"another binary":         {Options{}, "new", broken, "add --again"},
-		"judged by another":      {Options{Again: true}, "new", broken, ""},
-		"tried by another":       {Options{Fresh: true}, "new", changed, ""},
-		"other flags":            {Options{Flags: list("--all")}, "old", broken, "give those"},
-		"another program":        {Options{Again: true}, "old", changed, "add --fresh"},
-		"nothing to judge again": {Options{Again: true}, "old", correct, "without --again"},
+		"the same":         {sum: "old", program: p},
+		"not searched yet": {sum: "new", program: p.Correct()},
+		"another binary":   {sum: "new", program: p, remedy: "add --lostreply"},
+		"another program":  {sum: "old", program: changed, remedy: "add --fresh"},
+		"other scenarios":  {hasOtherTests: true, sum: "old", program: p, remedy: "add --fresh"},
+		"starting over":    {isFresh: true, sum: "new", program: changed},
 	} {
-		c.options.Out = t.TempDir()
-		s := &Scorer{options: c.options, lostreplySum: c.sum}
-		if err := os.Mkdir(s.path(broken.Name()), 0o755); err != nil {
+		s := &Scorer{options: Options{Out: t.TempDir(), Fresh: c.isFresh}, lostreplySum: c.sum}
+		if err := os.Mkdir(s.path(p.Name()), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		old := saved{Try: tryOf(broken, passes), Lostreply: "old"}
-		if err := old.write(s.path(broken.Name(), resultFile)); err != nil {
+		old := saved{Score: Score{Program: p}, Tests: testsOf(t, p), Lostreply: "old"}
+		if c.hasOtherTests {
+			old.Tests["one-order.yaml"] += "  - check: {fact: orders, count: 1}\n"
+		}
+		if err := old.write(s.path(p.Name(), resultFile)); err != nil {
 			t.Fatal(err)
 		}
 		err := s.checkSaved(c.program)
