@@ -54,7 +54,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	shard, err := c.openShard(chosen)
+	shard, err := c.openShard(ctx, chosen)
 	if err != nil {
 		return err
 	}
@@ -124,11 +124,11 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 }
 
 // openShard returns where the results for `join` are collected, or nil if nobody can join them.
-func (c *runCommand) openShard(chosen selected) (*shardResults, error) {
+func (c *runCommand) openShard(ctx context.Context, chosen selected) (*shardResults, error) {
 	if c.searches.Shard.Count == 0 || c.Out == "" {
 		return nil, nil
 	}
-	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, sessionVersion()))
+	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, versionsOf(ctx)))
 	shard, err := newShardResults(c.Out, c.searches.Shard, hex.EncodeToString(subject[:8]), chosen.ofAllShards)
 	if err == nil {
 		shard.Variant, c.searches.OnState = c.Variant, shard.addState

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"time"
 
 	"lostreply/harness/internal/report"
@@ -122,8 +121,7 @@ func (c *tryCommand) sameForAllShards(ctx context.Context) string {
 	flags := *c
 	flags.Shard, flags.Out, flags.Verbose, flags.JSON, flags.Fresh = "", "", false, false, false
 	flags.Parallel = 0
-	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
-	return fmt.Sprintf("%#v %s %s", flags, version, commit)
+	return fmt.Sprintf("%#v %s", flags, versionsOf(ctx))
 }
 
 // resultPrinter prints the final report of `try`, `judge` or `join`.

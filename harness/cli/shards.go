@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -152,4 +154,10 @@ func joinShards(all []*shardResults) (results []report.Result, end report.End, _
 		}
 	}
 	return results, end, nil
+}
+
+// versionsOf returns lostreply's version and the project's git commit, on which all shards must agree.
+func versionsOf(ctx context.Context) string {
+	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
+	return fmt.Sprintf("%s %s", version, commit)
 }

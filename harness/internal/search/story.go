@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
@@ -82,7 +83,7 @@ func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
 	if !f.IsEvidence {
 		f.Checked = x.effectsReadBy(x.expectations(), h)
 	}
-	if x.baseline.Verdict == check.Pass { // otherwise it is the run to explain, and its preparation may be the cause
+	if x.state.passesWithoutFault() { // otherwise it is the run to explain, and its preparation may be the cause
 		f.Baseline = baseline.Final(x.secrets.Redact)
 		f.Since = h.Marked(x.scenario.Faults.Since.Value).After
 	}
@@ -166,7 +167,7 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 		names.ofFacts, names.kinds = identifiersIn(strings.Join(queries, " ")), kindsIn(strings.Join(queries, " union "), h)
 		all = append(all, names)
 	}
-	for _, each := range checks {
+	for _, each := range step.WithoutKnown(checks) {
 		add(each)
 		for _, invariant := range system.Invariants.Entries {
 			if isCheckOf(invariant.Name, each) {
