@@ -51,11 +51,11 @@ func (t *Transactions) StatementsOf(op *Operation) []*Operation {
 func Fingerprint(statements []*Operation) string {
 	var skeletons []string
 	for _, op := range statements {
-		skeleton, isKnown := op.skeleton()
-		if !isKnown {
+		skeleton := op.Skeleton()
+		if skeleton == nil {
 			return ""
 		}
-		skeletons = append(skeletons, skeleton)
+		skeletons = append(skeletons, strings.Join(skeleton, " "))
 	}
 	slices.Sort(skeletons)
 	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(skeletons), "\n")))
@@ -65,19 +65,22 @@ func Fingerprint(statements []*Operation) string {
 // maxSkeletonWords keeps a skeleton short of the place where a protocol truncates a long statement.
 const maxSkeletonWords = 48
 
-// skeleton returns what a query has in common with its other executions.
-func (op *Operation) skeleton() (_ string, isKnown bool) {
+// Skeleton returns the words that a query has in common with its other executions, or nil if they are unknown.
+func (op *Operation) Skeleton() []string {
 	if op.Kind != Query || op.Observed {
-		return "", false
+		return nil
 	}
 	words := []string{op.To}
 	for _, command := range op.Commands() {
 		words = append(words, command.Verb, KeyPattern(command.Object))
 	}
 	if !op.Transactional || op.IsHTTPQuery() {
-		return strings.Join(append(words, KeyPattern(op.Item)), " "), true
+		return append(words, KeyPattern(op.Item))
 	}
 	text, isKnown := op.Request.Content()
+	if !isKnown {
+		return nil
+	}
 	names := NamesIn(WithoutSQLData(text))
 	if strings.HasSuffix(text, "…") && len(names) > 0 {
 		names = names[:len(names)-1]
@@ -87,7 +90,7 @@ func (op *Operation) skeleton() (_ string, isKnown bool) {
 			words = append(words, name)
 		}
 	}
-	return strings.Join(words, " "), isKnown
+	return words
 }
 
 // sqlData matches a string literal or a comment in SQL.

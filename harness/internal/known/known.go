@@ -99,7 +99,7 @@ func (e Entry) Fixed() report.Entry {
 		why += " at " + strings.Join(e.Points, ", ")
 	}
 	line := check.Line{Verdict: check.Fail, Title: "this is fixed: remove " + e.Lines, Why: why}
-	return report.Entry{Kind: report.Check, At: e.At, Line: line}
+	return report.Entry{Kind: report.Check, At: e.At, Line: line, IsAboutFile: true}
 }
 
 // Proposal returns the lines that tell the user how to mark a failure as known. title may be empty if the check has

@@ -145,6 +145,9 @@ func details(r Result, entry Entry) []string {
 		return entry.Context
 	}
 	lines := slices.Clone(check.Explain(entry.Line))
+	if entry.IsAboutFile {
+		return lines
+	}
 	if entry.Hint != "" {
 		lines = append(lines, entry.Hint)
 	}

@@ -53,6 +53,8 @@ type Entry struct {
 	Context []string `json:"context,omitempty"`
 	// Hint says why the scenario itself may have caused a failed check.
 	Hint string `json:"hint,omitempty"`
+	// IsAboutFile marks a failure that needs no events to explain it, such as a known entry that is fixed.
+	IsAboutFile bool `json:"-"`
 	// Proposal has the lines that say how to mark a failed check as known.
 	Proposal []string `json:"proposal,omitempty"`
 	// Cause is set if the entry comes from a run of a search with a fault.

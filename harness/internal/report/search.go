@@ -170,6 +170,9 @@ func firstFault(r Result) string {
 	return ""
 }
 
+// HeldSoFar begins the note with the checks that no fault of an unfinished search has failed.
+const HeldSoFar = "held so far: "
+
 // DryRun lists the injection points and the kinds of a search that has only planned its faults.
 func DryRun(r Result) (lines []string) {
 	for _, list := range []struct {
@@ -190,7 +193,7 @@ func DryRun(r Result) (lines []string) {
 		}
 	}
 	for _, entry := range r.Entries {
-		if entry.Kind == Note {
+		if entry.Kind == Note && !strings.HasPrefix(entry.Text, HeldSoFar) {
 			lines = append(lines, "note "+entry.Text)
 		}
 	}

@@ -33,7 +33,7 @@ func (s *State) Result() report.Result {
 			held = append(held, entry.Line.Title)
 		}
 		if result.Entries = items.Without(result.Entries, isPassed); len(held) > 0 {
-			notes = append([]string{"held so far: " + strings.Join(held, "; ")}, notes...)
+			notes = append([]string{report.HeldSoFar + strings.Join(held, "; ")}, notes...)
 		}
 	}
 	result.Entries = append(result.Entries, report.Entry{Kind: report.Faults, Text: count})

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 )
 
@@ -190,36 +191,61 @@ func qualifyPlaces(points []Point) {
 	}
 }
 
-// labelPlaces describes each point, and adds a line and a number only to those that would look alike.
+// labelPlaces describes each point. Only those that would look alike get a word of their statement, a number or a line.
 func (pl *Plan) labelPlaces(points []Point) {
-	lines, seen := map[string]map[int]bool{}, map[string]int{}
+	alike := map[string][]*Point{}
 	for i, p := range points {
 		label := p.Place.Names[0]
-		if p.PointKind == planner.AtRequest {
-			label = p.Site()
-		} else if p.Kind != history.Query {
+		if p.Kind != history.Query && p.PointKind&planner.AtWholeJob == 0 {
 			p.Nth = 0
 			label = p.Site()
 		}
 		if p.Incarnation > 1 && p.PointKind != planner.AtRequest {
 			label += fmt.Sprint(" in its start ", p.Incarnation)
 		}
-		key := p.Place.Program + label
-		if points[i].Place.label = label; lines[key] == nil {
-			lines[key] = map[int]bool{}
-		}
-		lines[key][p.line] = true
+		points[i].Place.label = label
+		alike[p.Place.Program+label] = append(alike[p.Place.Program+label], &points[i])
 	}
-	for i, p := range points {
-		key, own := p.Place.Program+p.Place.label, &points[i].Place
-		nth := fmt.Sprint(key, p.line)
-		if seen[nth]++; seen[nth] > 1 {
-			own.label += fmt.Sprint(" #", max(seen[nth], p.iteration))
-		}
-		if len(lines[key]) > 1 {
-			own.label += fmt.Sprintf(" (line %d)", p.line)
+	for _, all := range alike {
+		seen := map[string]int{}
+		for _, p := range all {
+			word := pl.wordOnlyIn(p, items.Filter(all, func(other *Point) bool { return other.line == p.line }))
+			if word != "" {
+				p.Place.label += " with " + word
+			}
+			key := fmt.Sprint(word, " ", p.line)
+			if seen[key]++; seen[key] > 1 {
+				p.Place.label += fmt.Sprint(" #", max(seen[key], p.iteration))
+			}
+			if slices.ContainsFunc(all, func(other *Point) bool { return other.line != p.line }) {
+				p.Place.label += fmt.Sprintf(" (line %d)", p.line)
+			}
 		}
 	}
+}
+
+// wordOnlyIn returns a word of p's statement that the different statements among some points lack, or "".
+func (pl *Plan) wordOnlyIn(p *Point, all []*Point) string {
+	wordsOf := func(p *Point) (words []string) {
+		for _, op := range pl.book.statementsOf(p.At(history.Reply)) {
+			words = append(words, op.Skeleton()...)
+		}
+		return words
+	}
+	if len(all) == 1 {
+		return ""
+	}
+	own := wordsOf(p)
+	left, hasOthers := slices.Clone(own), false
+	for _, other := range all {
+		if words := wordsOf(other); !slices.Equal(words, own) {
+			left, hasOthers = items.Without(left, func(word string) bool { return slices.Contains(words, word) }), true
+		}
+	}
+	if !hasOthers || len(left) == 0 {
+		return ""
+	}
+	return left[0]
 }
 
 // lineOf returns the line of the user's last step up to the one at index.
