@@ -163,7 +163,10 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 				queries = append(queries, strings.Join(query, " "))
 			}
 		}
-		names.ofFacts, names.kinds = identifiersIn(strings.Join(queries, " ")), kindsIn(strings.Join(queries, " union "), h)
+		names.ofFacts = identifiersIn(strings.Join(queries, " "))
+		if len(queries) == 1 { // another one may read the other kinds
+			names.kinds = kindsIn(queries[0], h)
+		}
 		all = append(all, names)
 	}
 	for _, each := range checks {

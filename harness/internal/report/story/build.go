@@ -128,6 +128,8 @@ func (t *builder) queryText(op *history.Operation) string {
 	return QueryText(op)
 }
 
+const findsNothing = ", and finds nothing"
+
 // addShown adds a line for a read or a failed query. The timeline omits such queries unless Operation.Shown is set.
 func (t *builder) addShown(e history.Event) {
 	line := arrowLine(e, "reads "+cmp.Or(e.Object, e.Item))
@@ -146,7 +148,11 @@ func (t *builder) addShown(e history.Event) {
 			delete(t.uncommitted, sessionOf(e))
 		}
 	} else if e.Idle {
-		line.What += ", and finds nothing"
+		line.What += findsNothing
+	} else if t.explains && slices.ContainsFunc(t.lines, func(l Line) bool {
+		return l.WorkerID == e.WorkerID && l.side == t.side && l.What == line.What+findsNothing
+	}) {
+		line.What += ", and now finds something"
 	}
 	t.add(line)
 }

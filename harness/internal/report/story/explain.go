@@ -188,7 +188,8 @@ func withStandstill(lines []Line, h history.History) []Line {
 	}
 	last := lines[end-1]
 	still := h.Steps[len(h.Steps)-1].Time - last.time // the checks come last
-	if still < time.Minute {
+	isCrashLoop := last.Incarnation > 2 // which the last lines show by themselves
+	if still < time.Minute || isCrashLoop {
 		return lines
 	}
 	unit := time.Minute

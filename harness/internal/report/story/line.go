@@ -258,6 +258,9 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			lines = slices.Delete(lines, at-1, at)
 		}
 	}
+	if len(lines) > 1 && lines[0].TimePasses && lines[1].pinned { // what came before it is omitted
+		lines = lines[1:]
+	}
 	return lines, omitted
 }
 

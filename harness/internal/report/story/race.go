@@ -106,14 +106,20 @@ func racingOperations(h history.History, sides map[int]string) map[int]bool {
 		users[data][party(op)] = true
 		isWritten[data] = isWritten[data] || op.Access == history.Changes && !op.Reply.Idle
 	}
-	shown, seen := map[int]bool{}, map[string]bool{}
+	shown, seen, lastWriter, versions := map[int]bool{}, map[string]bool{}, map[string]string{}, map[string]int{}
 	for _, op := range racing {
-		if data := dataOf(op); data == "" || len(users[data]) < 2 || !isWritten[data] {
+		data := dataOf(op)
+		if data == "" || len(users[data]) < 2 || !isWritten[data] {
 			continue
 		}
-		read := fmt.Sprint(party(op), dataOf(op), op.Reply.Idle)
+		read := fmt.Sprint(party(op), data, op.Reply.Idle, versions[data])
 		if op.MayChange() {
 			shown[op.ID] = !op.Reply.Idle
+			if lastWriter[data] != party(op) { // so the other side may read something new
+				lastWriter[data] = party(op)
+				versions[data]++
+				seen[fmt.Sprint(party(op), data, false, versions[data])] = true // the writer knows it
+			}
 		} else if !seen[read] {
 			shown[op.ID], seen[read] = true, true
 		}
