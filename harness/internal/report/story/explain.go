@@ -188,7 +188,7 @@ func withStandstill(lines []Line, h history.History) []Line {
 	}
 	last := lines[end-1]
 	still := h.Steps[len(h.Steps)-1].Time - last.time // the checks come last
-	isCrashLoop := last.Incarnation > 2 // which the last lines show by themselves
+	isCrashLoop := last.Incarnation > 2               // which the last lines show by themselves
 	if still < time.Minute || isCrashLoop {
 		return lines
 	}
