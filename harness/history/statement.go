@@ -62,6 +62,9 @@ func Fingerprint(statements []*Operation) string {
 	return "s" + hex.EncodeToString(sum[:4]) // the letter keeps YAML from reading it as a number
 }
 
+// generatedName matches the name of a temporary table, as opposed to oauth2_grant or fetch_job_v2.
+var generatedName = regexp.MustCompile(`\d.*\d`)
+
 // maxSkeletonWords keeps a skeleton short of the place where a protocol truncates a long statement.
 const maxSkeletonWords = 48
 
@@ -72,7 +75,10 @@ func (op *Operation) Skeleton() []string {
 	}
 	words := []string{op.To}
 	for _, command := range op.Commands() {
-		words = append(words, command.Verb, KeyPattern(command.Object))
+		if !op.Transactional || generatedName.MatchString(command.Object) {
+			command.Object = KeyPattern(command.Object)
+		}
+		words = append(words, command.Verb, command.Object)
 	}
 	if !op.Transactional || op.IsHTTPQuery() {
 		return append(words, KeyPattern(op.Item))

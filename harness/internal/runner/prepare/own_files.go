@@ -55,7 +55,7 @@ func (own ownPaths) isReserved(dir string) bool {
 
 // ownFiles matches the names of lostreply's files, apart from scenarios, saved tests and results.
 var ownFiles = regexp.MustCompile(
-	`^(system\.yaml|try-state\.yaml|report\.html|points\.txt|\.gitignore|shard-\d+-of-\d+\.json)$`)
+	`^(system\.yaml|try-state\.yaml|report\.(html|json|txt)|junit\.xml|points\.txt|\.gitignore|(run-)?shard-\d+-of-\d+\.json)$`)
 
 // scenarioKey matches the key that every scenario and saved test has.
 var scenarioKey = regexp.MustCompile(`(?m)^scenario:`)

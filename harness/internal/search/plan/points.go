@@ -406,7 +406,7 @@ func (pl *Plan) Omitted() (lines []string) {
 		if labels[why] == nil {
 			labels[why] = map[string]bool{}
 		}
-		labels[why][labelOf(op)] = true
+		labels[why][op.LabelWithoutIDs()] = true
 	}
 	for _, why := range slices.Sorted(maps.Keys(labels)) {
 		names := slices.Sorted(maps.Keys(labels[why]))
@@ -416,12 +416,4 @@ func (pl *Plan) Omitted() (lines []string) {
 		lines = append(lines, strings.Join(names, ", ")+": "+why)
 	}
 	return lines
-}
-
-// labelOf describes an operation without the IDs in a path.
-func labelOf(op *history.Operation) string {
-	if op.Kind == history.Query {
-		return op.Label()
-	}
-	return history.WithoutIDs(op.Label())
 }

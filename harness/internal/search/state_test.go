@@ -1,0 +1,127 @@
+package search
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
+)
+
+// stateOf returns a search of one check. Each trial is "KIND POINT RESULT", where the result is a failing value in
+// brackets or an outcome.
+func stateOf(entries []known.Entry, trials ...string) *State {
+	line := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Pass, Title: "orders"}}
+	s := &State{
+		Header: report.Result{Entries: []report.Entry{line}}, Checks: []known.Check{{At: line.At, Entries: entries}},
+		FirstImplied: 1, Baseline: Trial{Run: Run{Outcome: report.FaultPassed}},
+	}
+	for i, each := range trials {
+		words := strings.SplitN(each, " ", 3)
+		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Names: []string{words[1]}}
+		if t.Outcome = report.FaultOutcome(words[2]); strings.HasPrefix(words[2], "[") {
+			line.Line.Verdict, line.Line.Actual = check.Fail, words[2]
+			t.Outcome, t.Failures = report.FaultFailed, []Failure{{LineID{0, "orders", 1}, words[2], line}}
+		}
+		s.Trials = append(s.Trials, t)
+	}
+	return s
+}
+
+// brief returns the lines of a result that have a verdict, with the number of their faults.
+func brief(r report.Result) string {
+	var lines []string
+	for _, e := range r.Entries {
+		text := strings.TrimSpace(e.Line.Word() + " " + e.Line.Title + e.Text + " " + e.Line.Actual)
+		if e.Cause != nil {
+			text += fmt.Sprint(" ×", e.Cause.Count)
+		}
+		if e.Kind == report.Check || e.Kind == report.Inconclusive {
+			lines = append(lines, text)
+		}
+	}
+	return strings.Join(lines, "; ")
+}
+
+func TestResult(t *testing.T) {
+	entry := known.Entry{Was: "[a]", Points: []string{"p"}, Lines: "line 12"}
+	with := func(change func(*known.Entry)) []known.Entry {
+		changed := entry
+		change(&changed)
+		return []known.Entry{changed}
+	}
+	one := []known.Entry{entry}
+	narrowed, shard, named := stateOf(one, "killed p passed"), stateOf(one, "killed p passed"), stateOf(nil, "killed p passed")
+	narrowed.IsNarrowed, shard.Shard, named.NamedKinds = true, Shard{1, 2}, []string{"declined"}
+	for name, row := range map[string]struct {
+		state *State
+		want  string
+	}{
+		"holds":         {stateOf(nil, "killed p passed"), "ok orders"},
+		"two values":    {stateOf(nil, "killed p [a]", "pause p [b]", "pause q [a]"), "FAIL orders [a] ×2; FAIL orders [b] ×1"},
+		"known":         {stateOf(one, "killed p [a]", "pause p [a]"), "known orders [a] ×2"},
+		"another value": {stateOf(one, "killed p [a]", "pause p [b]"), "FAIL orders [b] ×1; known orders [a] ×1"},
+		"another point": {stateOf(one, "killed p [a]", "killed q [a]"), "FAIL orders [a] ×1; known orders [a] ×1"},
+		"another kind": {
+			stateOf(with(func(e *known.Entry) { e.Kinds = []string{"killed"} }), "killed p [a]", "pause p [a]"),
+			"FAIL orders [a] ×1; known orders [a] ×1",
+		},
+		"no point covers no fault": {
+			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
+			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
+		},
+		"fixed":               {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
+		"flaky":               {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
+		"missed is not fixed": {stateOf(one, "killed q passed", "killed p not injected"), "ok orders"},
+		"narrowed":            {narrowed, "ok orders"},
+		"one shard":           {shard, "ok orders"},
+		"cut short":           {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
+		"cut short after a known failure": {
+			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
+		},
+		"a named kind has no point": {named, "ok orders; INCONCLUSIVE the run has no injection point for the kind declined"},
+		"a kind was never injected": {
+			stateOf(nil, "killed p passed", "pause p not injected"),
+			"ok orders; INCONCLUSIVE no fault of the kind pause could be injected",
+		},
+	} {
+		if got := brief(row.state.Result()); got != row.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, row.want)
+		}
+	}
+}
+
+func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
+	entries := []known.Entry{{Was: "[a]", Points: []string{"p"}}, {Was: "[gone]", Points: []string{"p"}}}
+	whole := stateOf(entries, "killed p [a]", "killed q [b]", "pause p [b]", "pause q passed", "hang q [a]")
+	var shards []*State
+	for index := 3; index > 0; index-- {
+		part := *whole
+		part.Shard, part.Trials = Shard{index, 3}, nil
+		for i := index - 1; i < len(whole.Trials); i += 3 {
+			part.Trials = append(part.Trials, whole.Trials[i])
+		}
+		data, err := json.Marshal(part)
+		if shards = append(shards, &State{}); err != nil || json.Unmarshal(data, shards[len(shards)-1]) != nil {
+			t.Fatalf("a state can't be saved: %v", err)
+		}
+	}
+	merged, err := Merge(shards)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := merged.Result(), whole.Result(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %s\nwant %s", brief(got), brief(want))
+	}
+	if _, err := Merge(shards[1:]); err == nil {
+		t.Error("two of three shards were merged")
+	}
+	shards[0].Baseline.Outcome = report.FaultInconclusive
+	if merged, _ := Merge(shards); merged.passesWithoutFault() {
+		t.Error("the failed baseline of one shard was lost")
+	}
+}
