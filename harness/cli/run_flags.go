@@ -183,8 +183,9 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 		}
 		return usageError{fmt.Errorf("system %s has no variant %s: %s", s.System.Name.Value, f.Variant, hint)}
 	}
-	chosen.keep(func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
-	chosen.ofAllShards = items.Filter(chosen.ofAllShards, func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 })
+	isOriginal := func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 }
+	chosen.keep(isOriginal)
+	chosen.ofAllShards = items.Filter(chosen.ofAllShards, isOriginal)
 	return nil
 }
 

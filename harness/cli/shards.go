@@ -27,7 +27,8 @@ const shardFile = "run-shard-%v-of-%v.json"
 // shardResults is the content of a shardFile.
 type shardResults struct {
 	search.Shard
-	// Subject is equal for the shards of one run, because it has their flags, their commit and the version of lostreply.
+	// Subject is equal for the shards of one run, because it has their flags, their commit and the version of
+	// lostreply.
 	Subject string
 	// Variant is the value of --variant.
 	Variant string

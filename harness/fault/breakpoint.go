@@ -28,8 +28,8 @@ type Address struct {
 	// Contains is an optional substring of the request. The breakpoint then holds the first matching event from Nth on,
 	// so that a poll with the same name can't trigger it: see counters.
 	Contains string
-	// Step optionally gives the number of a step, from 1: see Gate.BeginStep. Nth then counts from that step on, over all
-	// rivals, and only the events that have the Statement and Contains.
+	// Step optionally gives the number of a step, from 1: see Gate.BeginStep. Nth then counts from that step on, over
+	// all rivals, and only the events that have the Statement and Contains.
 	Step int
 	// Statement optionally is the history.Fingerprint of the query, or of the writes of a commit. It needs a Step.
 	Statement string

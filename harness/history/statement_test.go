@@ -19,7 +19,8 @@ func TestFingerprint(t *testing.T) {
 			[]*Operation{sql("a", "update a set s = 'b' where id in (2, 3) /* y */")}, true,
 		},
 		"parameters": {
-			[]*Operation{sql("a", "update a set s = $1\n$1 = new")}, []*Operation{sql("a", "update a set s = $1\n$1 = old")}, true,
+			[]*Operation{sql("a", "update a set s = $1\n$1 = new")},
+			[]*Operation{sql("a", "update a set s = $1\n$1 = old")}, true,
 		},
 		"columns":               {[]*Operation{fees}, []*Operation{cents}, false},
 		"digits in a name":      {[]*Operation{sql("oauth2_a", "update")}, []*Operation{sql("oauth2_b", "update")}, false},

@@ -139,7 +139,8 @@ func explanation(r Result, entry Entry, rerun Rerun) []string {
 // output. It omits what was already shown for the previous failed check.
 func details(r Result, entry Entry) []string {
 	if entry.Cause != nil { // r.History may be that of another fault
-		return slices.Concat(check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context, entry.Proposal)
+		return slices.Concat(
+			check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context, entry.Proposal)
 	}
 	if entry.Kind != Check {
 		return entry.Context

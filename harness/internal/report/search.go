@@ -76,8 +76,8 @@ type Cause struct {
 	Value string `json:"value,omitempty"`
 	// IsPartial is true if the search is not complete, so that further faults may fail.
 	IsPartial bool `json:"-"`
-	// Story is the timeline of the first fault's run, and empty after a check's first few values. Notes are the warnings
-	// that only this run has.
+	// Story is the timeline of the first fault's run, and empty after a check's first few values. Notes are the
+	// warnings that only this run has.
 	Story []string `json:"story"`
 	Notes []string `json:"notes,omitempty"`
 }
@@ -111,8 +111,8 @@ func firstOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// lines explains the cause of an entry. It leaves out the story of a fault in told, and adds its own fault to that. told
-// may be nil.
+// lines explains the cause of an entry. It leaves out the story of a fault in told, and adds its own fault to that.
+// told may be nil.
 func (c *Cause) lines(told map[string]bool) []string {
 	lines := []string{c.summary() + ". The first:", fmt.Sprintf("%s   (fault %s)", c.Text, c.ID)}
 	if c.Count == 1 {

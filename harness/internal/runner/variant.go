@@ -23,8 +23,8 @@ func ExpectedFailuresOf(s *scenario.Scenario) ExpectedFailures {
 	return ExpectedFailures{Titles: s.MustFail, Variant: s.Variant.Value, At: fileAndLine(s.Variant.At)}
 }
 
-// Invert swaps pass and fail for each of the checks. A known failure does not count as the expected one. If such a check
-// never ran, the result is inconclusive.
+// Invert swaps pass and fail for each of the checks. A known failure does not count as the expected one. If such a
+// check never ran, the result is inconclusive.
 func (f ExpectedFailures) Invert(r *report.Result) {
 	judged, hasFailed := map[string]bool{}, map[string]bool{}
 	for _, line := range r.Lines() {
@@ -32,7 +32,8 @@ func (f ExpectedFailures) Invert(r *report.Result) {
 	}
 	for i, entry := range r.Entries {
 		line := &r.Entries[i].Line
-		if entry.Kind != report.Check || !slices.Contains(f.Titles, line.Title) || line.Known != "" && hasFailed[line.Title] {
+		staysKnown := line.Known != "" && hasFailed[line.Title]
+		if entry.Kind != report.Check || !slices.Contains(f.Titles, line.Title) || staysKnown {
 			continue
 		}
 		judged[line.Title] = true

@@ -39,7 +39,8 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 			again, outcome := x.run(ctx, x.planned[t])
 			release()
 			hasSameValue := func(a, b Failure) bool { return a.Line == b.Line && a.Value == b.Value }
-			run, isAtHand = again, outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameValue)
+			run = again
+			isAtHand = outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameValue)
 		}
 		if !isAtHand {
 			continue

@@ -54,7 +54,8 @@ func (s *State) faults() []report.SearchedFault {
 	faults := []report.SearchedFault{}
 	for _, t := range items.Without(s.Trials, func(t *Trial) bool { return t.IsImpossible }) {
 		fault := report.SearchedFault{
-			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Text: t.Text, Site: t.Site, Outcome: s.outcomeOf(t), Why: t.reason(),
+			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Text: t.Text, Site: t.Site,
+			Outcome: s.outcomeOf(t), Why: t.reason(),
 		}
 		for _, f := range t.Failures {
 			failed := report.FailedCheck{Title: f.Line.Title, Value: f.Value, IsKnown: len(s.entriesFor(t, f)) > 0}
@@ -110,7 +111,8 @@ func (s *State) gaps() (entries []report.Entry) {
 		}
 	}
 	for _, race := range s.Races {
-		if !s.IsNarrowed && !slices.ContainsFunc(trials, func(t *Trial) bool { return t.Race == race && isInjected(t) }) {
+		holdsSide := func(t *Trial) bool { return t.Race == race && isInjected(t) }
+		if !s.IsNarrowed && !slices.ContainsFunc(trials, holdsSide) {
 			add("no side of concurrently was held, so the race was not tested",
 				"if their work comes more than 6s after them, set the scenario's `quiet` to wait longer")
 			entries[len(entries)-1].At = race

@@ -113,8 +113,8 @@ func (x *search) failuresFirst(order []*Trial) []*Trial {
 	return slices.SortedStableFunc(slices.Values(order), func(a, b *Trial) int { return ranks[a] - ranks[b] })
 }
 
-// rememberFailures saves the faults that have failed, beginning with one of each group of failures. It keeps the earlier
-// ones that have not run this time.
+// rememberFailures saves the faults that have failed, beginning with one of each group of failures. It keeps the
+// earlier ones that have not run this time.
 func (x *search) rememberFailures() {
 	var earlier, first, others []remembered
 	for _, g := range x.state.groups() {

@@ -55,7 +55,9 @@ type faultRun struct {
 }
 
 func (r *Runner) newSearch(s *scenario.Scenario) *search {
-	x := &search{Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{}}
+	x := &search{
+		Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{},
+	}
 	movesClock := func(each scenario.Step) bool { return each.Kind == "advance" || each.Kind == history.StripeStep }
 	x.state = &State{
 		Header: runner.NewResult(r.shared, s), At: positionOf(s.Faults.At), Horizon: s.HorizonOf(),
@@ -228,7 +230,9 @@ type reversalRun struct {
 }
 
 // runReversals runs each of plan.Workload.Reversals. It returns their faults, and their runs by the fault's ID.
-func (x *search) runReversals(ctx context.Context, workload *plan.Workload) (faults []plan.Planned, _ map[string]reversalRun) {
+func (x *search) runReversals(
+	ctx context.Context, workload *plan.Workload,
+) (faults []plan.Planned, _ map[string]reversalRun) {
 	runs := map[string]reversalRun{}
 	if !x.options.flags().maySelect(scenario.RaceKind) {
 		return nil, runs
@@ -252,7 +256,8 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	began, done := realtime.Now(), 0
 	progress := func() {
 		total, left := len(x.state.Trials), len(pending)-done
-		now := Progress{Done: total - left, Total: total, Failed: len(x.state.with(report.FaultFailed)), Left: x.timeFor(left)}
+		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left)}
+		now.Failed = len(x.state.with(report.FaultFailed))
 		if done >= 2*x.limiter.Parallel() {
 			now.Left = realtime.Since(began) / time.Duration(done) * time.Duration(left)
 		}
@@ -342,7 +347,8 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 		switch entry := entries[i]; {
 		case isPassed(entry):
 		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
-			run.Outcome, run.Failures = report.FaultFailed, append(run.Failures, Failure{id, known.ValueOf(entry.Line), entry})
+			run.Outcome = report.FaultFailed
+			run.Failures = append(run.Failures, Failure{id, known.ValueOf(entry.Line), entry})
 		case entry.Kind == report.Check, entry.Kind == report.Inconclusive:
 			problems = append(problems, entry)
 		}

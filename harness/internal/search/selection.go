@@ -39,7 +39,8 @@ func (p pattern) names(f plan.Planned) bool {
 	if p.isKind() {
 		return p.text == f.Name || p.text == scenario.Transient && slices.Contains(scenario.TransientKinds, f.Name)
 	}
-	return p.text == f.ID() || f.Place.Program != "" && p.match(f.Place.Program) || slices.ContainsFunc(f.Place.Names, p.match)
+	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)
+	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.Names, p.match)
 }
 
 func (p pattern) touches(f plan.Planned) bool {
@@ -57,7 +58,8 @@ type filter struct {
 func (l filter) selects(f plan.Planned) bool {
 	touches := func(p pattern) bool { return p.touches(f) }
 	kinds, places := items.Filter(l.only, pattern.isKind), items.Without(l.only, pattern.isKind)
-	return (len(kinds) == 0 || slices.ContainsFunc(kinds, touches)) && (len(places) == 0 || slices.ContainsFunc(places, touches))
+	return (len(kinds) == 0 || slices.ContainsFunc(kinds, touches)) &&
+		(len(places) == 0 || slices.ContainsFunc(places, touches))
 }
 
 // skips reports whether a fault is excluded. A commit that also writes another table than the skipped ones is not.
@@ -67,7 +69,8 @@ func (l filter) skips(f plan.Planned) bool {
 	}
 	hasOnlySkippedData := len(f.Place.Data) > 0 && !slices.ContainsFunc(f.Place.Data, isNeeded)
 	return hasOnlySkippedData || slices.ContainsFunc(l.skip, func(p pattern) bool {
-		isOfSomeData := !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match) // as *orders matches "commit of orders"
+		// The pattern *orders also matches the name "commit of orders".
+		isOfSomeData := !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match)
 		return p.names(f) && !isOfSomeData
 	})
 }
@@ -80,8 +83,8 @@ func (l filter) apply(all []plan.Planned) (kept []plan.Planned, notes []string) 
 		excluded []plan.Planned
 	}{{l.onlyKey, items.Without(all, l.selects)}, {l.skipKey, items.Filter(selected, l.skips)}} {
 		if len(each.excluded) > 0 {
-			notes = append(notes, fmt.Sprintf("excluded by %s: %d of %d faults, at %s", each.key, len(each.excluded), len(all),
-				pointsOf(each.excluded)))
+			notes = append(notes, fmt.Sprintf("excluded by %s: %d of %d faults, at %s",
+				each.key, len(each.excluded), len(all), pointsOf(each.excluded)))
 		}
 	}
 	for _, word := range unmatched(l.skip, all) {
@@ -141,7 +144,9 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 	}
 	wanted, notes := own.apply(all)
 	if len(wanted) == 0 && len(all) > 0 && len(state.Problems) == 0 {
-		state.Problems = []report.Entry{{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"}}
+		state.Problems = []report.Entry{
+			{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"},
+		}
 	}
 	flags := x.options.flags()
 	kept, further := flags.apply(wanted)

@@ -13,8 +13,8 @@ import (
 	"lostreply/harness/internal/runner"
 )
 
-// State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can be
-// continued or joined from shards. [State.Result] judges it, and needs neither the scenario nor the programs.
+// State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can
+// be continued or joined from shards. [State.Result] judges it, and needs neither the scenario nor the programs.
 type State struct {
 	// Header names the scenario, and has the entries of its run without a fault.
 	Header report.Result
@@ -29,8 +29,8 @@ type State struct {
 	FirstExpected, FirstImplied int
 	MustFail                    runner.ExpectedFailures
 
-	// NamedKinds has the kinds of fault that the scenario asks for by name, and Races the position of each `concurrently`
-	// step that gets faults. A complete search must have tested them all.
+	// NamedKinds has the kinds of fault that the scenario asks for by name, and Races the position of each
+	// `concurrently` step that gets faults. A complete search must have tested them all.
 	NamedKinds, Races []string
 	// Notes say what the plan leaves out, and Problems why it is not what the scenario asks for.
 	Notes    []string

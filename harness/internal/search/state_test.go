@@ -55,7 +55,8 @@ func TestResult(t *testing.T) {
 		return []known.Entry{changed}
 	}
 	one := []known.Entry{entry}
-	narrowed, shard, named := stateOf(one, "killed p passed"), stateOf(one, "killed p passed"), stateOf(nil, "killed p passed")
+	narrowed, shard := stateOf(one, "killed p passed"), stateOf(one, "killed p passed")
+	named := stateOf(nil, "killed p passed")
 	narrowed.IsNarrowed, shard.Shard, named.NamedKinds = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State

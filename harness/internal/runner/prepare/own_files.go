@@ -47,7 +47,8 @@ func resolvedOnceCreated(path string) string {
 // isWithin reports whether path is dir, or below it.
 func isWithin(path, dir string) bool { return strings.HasPrefix(path+"/", dir+"/") }
 
-// isReserved reports whether all of a directory is lostreply's. That is not so if the output goes to the project itself.
+// isReserved reports whether all of a directory is lostreply's. That is not so if the output goes to the project
+// itself.
 func (own ownPaths) isReserved(dir string) bool {
 	return slices.Contains(own.outputs, dir) &&
 		!slices.ContainsFunc(own.sources, func(source string) bool { return isWithin(source, dir) })

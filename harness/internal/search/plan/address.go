@@ -25,7 +25,9 @@ type addressBook struct {
 
 // newAddressBook needs the history as the gate has recorded it, since the gate will apply the same rules.
 func newAddressBook(baseline history.History) *addressBook {
-	book := &addressBook{events: baseline.Events(), committed: map[int][]*history.Operation{}, fingerprints: map[int]string{}}
+	book := &addressBook{
+		events: baseline.Events(), committed: map[int][]*history.Operation{}, fingerprints: map[int]string{},
+	}
 	var transactions history.Transactions
 	for _, e := range book.events {
 		if e.Has(history.CommitName) {
@@ -145,7 +147,8 @@ func (pl *Plan) locate(p *Point, f planner.Fault) bool {
 		return true
 	}
 	a := pl.addressOf(*p, phase)
-	if a.isHidden && f.FaultID != planner.SideDuringSide { // holding the empty query lets the other side run just as well
+	// In a race, holding the empty query lets the other side run just as well.
+	if a.isHidden && f.FaultID != planner.SideDuringSide {
 		pl.reasons[p.ID] = followsEmptyQuery
 		return false
 	}

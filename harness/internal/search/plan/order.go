@@ -81,7 +81,8 @@ func (pl *Plan) markHousekeeping(points []Point) {
 		}
 		fingerprint := pl.book.fingerprintOf(p.At(history.Reply))
 		isPeriodic := fingerprint != "" && len(minutes[fingerprint]) >= periodicMinutes && !p.IsServed()
-		readsConstants := p.IsRead() && !slices.ContainsFunc(p.Place.Data, func(name string) bool { return changed[name] })
+		isChanged := func(name string) bool { return changed[name] }
+		readsConstants := p.IsRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
 		points[i].isHousekeeping = p.Routine || p.before <= firstInput || isPeriodic || readsConstants
 	}
 }

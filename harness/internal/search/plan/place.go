@@ -16,7 +16,8 @@ import (
 
 // Place has the names by which users refer to an injection point.
 type Place struct {
-	// Names are sorted from the most specific one, such as "commit of orders.status → paid", "commit of orders", "commit".
+	// Names are sorted from the most specific one, such as "commit of orders.status → paid", "commit of orders",
+	// "commit".
 	Names []string
 	// Program is the worker that the point belongs to. It is empty if a fault affects the whole workload.
 	Program string
@@ -83,7 +84,8 @@ func transitionsIn(e history.Effect) []transition {
 		own := transition{table: e.Object, column: column, value: fmt.Sprint(after[column])}
 		switch old := before[column].(type) {
 		case string:
-			if word, isText := after[column].(string); isText && word != old && history.IsPlainWord(word) && history.IsPlainWord(old) {
+			word, _ := after[column].(string)
+			if word != old && history.IsPlainWord(word) && history.IsPlainWord(old) {
 				own.isWord = true
 				words = append(words, own)
 			}
@@ -104,7 +106,8 @@ func (pl *Plan) placeOf(p planner.Point) Place {
 	place := Place{Program: pl.instancesOf(p)[0]}
 	switch {
 	case p.PointKind == planner.AtRequest:
-		place.Program, place.Names = p.To, []string{"request " + planner.LabelOf(p.Operation), planner.LabelOf(p.Operation)}
+		route := planner.LabelOf(p.Operation)
+		place.Program, place.Names = p.To, []string{"request " + route, route}
 	case p.Kind == history.PeerCall:
 		place.Names, place.Data = []string{planner.LabelOf(p.Operation)}, []string{p.To}
 	case p.Kind == history.ServiceCall:
