@@ -301,7 +301,7 @@ func (s Since) judge(subject string, now Table) []Line {
 	unchanged := slices.EqualFunc(before.Rows, now.Rows, equal)
 	line := newLine(title, unchanged, expected, changeText(!unchanged))
 	if !unchanged {
-		line.Difference = patch
+		line.Difference, line.Value = patch, bracketed(rowTexts(now.namedRows()))
 		if same {
 			line.Why = wrongOrderHint
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -101,7 +102,7 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	index, count, _ := parseShard(c.Shard) // the selection has validated it
 	c.searches = search.Options{
 		FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
-		Shard: search.Shard{Index: index, Count: count},
+		SavesCheckpoints: true, Shard: search.Shard{Index: index, Count: count},
 	}
 	if c.Time > 0 {
 		c.searches.Deadline = realtime.Now().Add(c.Time)
@@ -128,7 +129,8 @@ func (c *runCommand) openShard(ctx context.Context, chosen selected) (*shardResu
 	if c.searches.Shard.Count == 0 || c.Out == "" {
 		return nil, nil
 	}
-	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, versionsOf(ctx)))
+	edits, _ := exec.CommandContext(ctx, "git", "diff", "HEAD").Output() // there may be no repository
+	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, versionsOf(ctx), edits))
 	shard, err := newShardResults(c.Out, c.searches.Shard, hex.EncodeToString(subject[:8]), chosen.ofAllShards)
 	if err == nil {
 		shard.Variant, c.searches.OnState = c.Variant, shard.addState

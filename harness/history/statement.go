@@ -87,6 +87,9 @@ func (op *Operation) Skeleton() []string {
 	if !isKnown {
 		return nil
 	}
+	if op.Server != "PostgreSQL" { // MySQL's drivers escape a quote with a backslash
+		text = strings.NewReplacer(`\\`, "", `\'`, "").Replace(text)
+	}
 	names := NamesIn(WithoutSQLData(text))
 	if strings.HasSuffix(text, "…") && len(names) > 0 {
 		names = names[:len(names)-1]

@@ -47,8 +47,20 @@ func (l Literal) Encoded() any {
 	return value
 }
 
-// ValidateKnown reports the errors in the known failures of a check.
-func (p *Plan) ValidateKnown(entries []Known) {
+// lastCheck is the check that was planned last.
+type lastCheck struct {
+	at       yaml.Position
+	hasKnown bool
+}
+
+// ValidateKnown reports the errors in the known failures of the check at a position. Call it for each check.
+func (p *Plan) ValidateKnown(at yaml.Position, entries []Known) {
+	last := State[lastCheck](p)
+	sharesLine := last.at != at && last.at.File == at.File && last.at.Line == at.Line
+	if sharesLine && (last.hasKnown || len(entries) > 0) { // results identify a check by its line
+		p.Problemf(at, "a check with known needs a line of its own: move this check to the next line")
+	}
+	*last = lastCheck{at, len(entries) > 0}
 	for _, each := range entries {
 		for _, kind := range each.Kinds {
 			p.ValidateFaultKind(kind)

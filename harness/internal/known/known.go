@@ -105,6 +105,21 @@ func (e Entry) Fixed() report.Entry {
 // Proposal returns the lines that tell the user how to mark a failure as known. title may be empty if the check has
 // only one line, and points if there was no fault.
 func (c Check) Proposal(title, value string, points []string) []string {
+	if len(c.Entries) > 0 {
+		return []string{"to mark it as known, add to the check's list under known:", "  - " + entryFor(title, value, points)}
+	}
+	return []string{"to mark it as known, add to the check:", "  known: [" + entryFor(title, value, points) + "]"}
+}
+
+// ProposalForInvariant is like Check.Proposal, for an invariant that no step checks.
+func ProposalForInvariant(name, value string, points []string) []string {
+	return []string{
+		"to mark it as known, add under expect:",
+		fmt.Sprintf("  - check: {invariants: %s, known: [%s]}", scalar(name), entryFor("", value, points)),
+	}
+}
+
+func entryFor(title, value string, points []string) string {
 	entry := "{was: " + asYAML(value)
 	if len(points) > 0 {
 		quoted := make([]string, len(points))
@@ -116,11 +131,7 @@ func (c Check) Proposal(title, value string, points []string) []string {
 	if title != "" {
 		entry += ", check: " + scalar(title)
 	}
-	entry += ", reason: TODO}"
-	if len(c.Entries) > 0 {
-		return []string{"to mark it as known, add to the check's list under known:", "  - " + entry}
-	}
-	return []string{"to mark it as known, add to the check:", "  known: [" + entry + "]"}
+	return entry + ", reason: TODO}"
 }
 
 // Apply sets aside the known failures in the result of an ordinary scenario, whose secrets must be redacted. It fails

@@ -39,8 +39,9 @@ func normalize(node *yaml.Node, isUnordered bool) string {
 		text = render(node, isUnordered)
 	}
 	if len(text) > maxValueLength {
+		// The checksum is too short to be masked when it is read from an entry.
 		sum := sha256.Sum256([]byte(text))
-		return fmt.Sprintf("<%x> %s", sum[:4], masked(history.Truncate(text, maxValueLength/3)))
+		return fmt.Sprintf("<%x.%x> %s", sum[:2], sum[2:4], masked(history.Truncate(text, maxValueLength/3)))
 	}
 	return text
 }
@@ -57,8 +58,15 @@ func parse(text string) *yaml.Node {
 	return document.Root().Content[1]
 }
 
-// idColumn matches the name of a column whose values a sequence or a service may have chosen.
-var idColumn = regexp.MustCompile(`^(id|ID|txn|.*_id|.*[a-z]Id)$`)
+// isGenerated reports whether a sequence or a service may have chosen the value of a column. A number that refers to
+// another table does not count, because it may be a state, as in status_id.
+func isGenerated(column, value string) bool {
+	isReference := strings.HasSuffix(column, "_id") || strings.HasSuffix(column, "Id")
+	isOwn := strings.EqualFold(column, "id") || column == "txn"
+	return history.HasDigit(value) && (isOwn || isReference && !isNumber(value))
+}
+
+func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
 
 func render(node *yaml.Node, isUnordered bool) string {
 	var parts []string
@@ -74,7 +82,7 @@ func render(node *yaml.Node, isUnordered bool) string {
 	case yaml.MappingNode:
 		for pair := range slices.Chunk(node.Content, 2) {
 			value := render(pair[1], false)
-			if idColumn.MatchString(pair[0].Value) && history.HasDigit(pair[1].Value) {
+			if isGenerated(pair[0].Value, pair[1].Value) {
 				value = idMask
 			}
 			parts = append(parts, render(pair[0], false)+": "+value)
@@ -92,14 +100,18 @@ var (
 	date = regexp.MustCompile(`\d{4}-\d{2}-\d{2}([T ]\d{2}:\d{2}(:\d{2}(\.\d+)?)?(Z|[+-]\d{2}(:?\d{2})?)?)?`)
 	// unixTime matches the seconds or milliseconds of the years 2023 to 2039.
 	unixTime = regexp.MustCompile(`\b(1[7-9]|2[01])\d{8}(\d{3})?(\.\d+)?\b`)
-	token    = regexp.MustCompile(`[A-Za-z0-9]{12,}`)
+	token    = regexp.MustCompile(`[A-Za-z0-9]{6,}`)
+	hex      = regexp.MustCompile(`^[0-9a-f]+$`)
+	// camelCase matches a name such as threeDS2Failed.
+	camelCase = regexp.MustCompile(`^([A-Z]?[a-z]{3,}|[A-Z]{2}\d?|\d)+$`)
 )
 
 // masked replaces the times and the generated IDs in a text.
 func masked(text string) string {
 	text = date.ReplaceAllString(uuid.ReplaceAllString(text, idMask), timeMask)
 	return token.ReplaceAllStringFunc(unixTime.ReplaceAllString(text, timeMask), func(word string) string {
-		if isNumber := strings.Trim(word, "0123456789") == ""; history.HasDigit(word) && !isNumber {
+		isRandom := hex.MatchString(word) || len(word) >= 12 && !camelCase.MatchString(word)
+		if isRandom && history.HasDigit(word) && !isNumber(word) {
 			return idMask
 		}
 		return word

@@ -89,7 +89,9 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	}
 	r.Conceal(secrets.Redact)
 	r.Duration = realtime.Since(started)
-	known.Apply(&r, s)
+	if !hooks.KeepSecrets { // a value is shortened and masked, after which a secret in it is not recognized
+		known.Apply(&r, s)
+	}
 	ExpectedFailuresOf(s).Invert(&r)
 	r.Judge()
 	return r

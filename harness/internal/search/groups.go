@@ -122,10 +122,7 @@ func (s *State) entryOf(g *group, title string) report.Entry {
 	}
 	entry.Proposal = c.Proposal(title, g.Value, points)
 	if g.Line.Check >= s.FirstImplied {
-		entry.Proposal = []string{
-			"to mark it as known, add under expect:",
-			fmt.Sprintf("  - check: {invariants: %s, %s}", g.Line.Title, strings.TrimSpace(c.Proposal("", g.Value, points)[1])),
-		}
+		entry.Proposal = known.ProposalForInvariant(g.Line.Title, g.Value, points)
 	}
 	return entry
 }
@@ -181,7 +178,8 @@ func (s *State) unmetEntries() (entries []report.Entry) {
 			case isMet:
 				note.Text = fmt.Sprintf("%s: the known failure no longer occurs at %s", e.At, strings.Join(unmet, ", "))
 				entries = append(entries, note)
-			case slices.ContainsFunc(s.with(report.FaultInconclusive), isUntested) || s.missesAllOf(isUntested):
+			case slices.ContainsFunc(append(s.with(report.FaultInconclusive), s.Excluded...), isUntested),
+				s.missesAllOf(isUntested):
 				note.Text = e.At + ": the known failure may be fixed, but its faults were not all tested"
 				entries = append(entries, note)
 			default:

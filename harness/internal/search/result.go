@@ -40,10 +40,10 @@ func (s *State) Result() report.Result {
 	for _, note := range notes {
 		result.Entries = append(result.Entries, report.Entry{Kind: report.Note, Text: note})
 	}
-	if s.Shard.Count == 0 {
+	if len(s.MustFail.Titles) > 0 && len(s.Problems) == 0 && (s.Shard.Count > 0 || s.IsNarrowed) {
+		result.Entries, result.Skipped = nil, "only a whole search shows whether its checks fail as the variant says"
+	} else {
 		s.MustFail.Invert(&result)
-	} else if len(s.MustFail.Titles) > 0 {
-		result.Entries, result.Skipped = nil, "whether a check fails as the variant says is for `join` to judge"
 	}
 	result.Judge()
 	return result
@@ -89,7 +89,7 @@ func (s *State) gaps() (entries []report.Entry) {
 		entries = append(entries, report.Entry{Kind: report.Inconclusive, At: s.At, Text: text, Context: context})
 	}
 	if len(s.with(report.FaultNotRun)) > 0 {
-		if len(s.with(report.FaultFailed)) == 0 {
+		if len(s.with(report.FaultFailed)) == 0 || len(s.MustFail.Titles) > 0 { // those failures will count as passes
 			add("the search was cut short", "to resume it, run the same command with --continue")
 		}
 		return entries
@@ -100,19 +100,23 @@ func (s *State) gaps() (entries []report.Entry) {
 	trials := items.Without(s.Trials, func(t *Trial) bool { return t.IsImpossible })
 	isInjected := func(t *Trial) bool { return t.Outcome != report.FaultNotInjected }
 	for _, kind := range scenario.FaultKinds() {
-		own := items.Filter(trials, func(t *Trial) bool { return t.Kind == kind })
+		hasKind := func(t *Trial) bool { return t.Kind == kind }
+		own := items.Filter(trials, hasKind)
 		switch {
-		case len(own) == 0 && slices.Contains(s.NamedKinds, kind) && !s.IsNarrowed:
+		case len(own) == 0 && (!slices.Contains(s.NamedKinds, kind) || s.IsNarrowed):
+		case len(own) == 0 && slices.ContainsFunc(s.Excluded, hasKind):
+			add("at and not_at exclude every fault of the kind "+kind, "remove the kind from faults, or include one of its points")
+		case len(own) == 0:
 			add("the run has no injection point for the kind "+kind,
 				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
-		case len(own) > 0 && !slices.ContainsFunc(own, isInjected):
+		case !slices.ContainsFunc(own, isInjected):
 			add("no fault of the kind "+kind+" could be injected",
 				own[0].Text, own[0].reason(), "to search without it, add it to faults: {skip: [...]}")
 		}
 	}
 	for _, race := range s.Races {
 		holdsSide := func(t *Trial) bool { return t.Race == race && isInjected(t) }
-		if !s.IsNarrowed && !slices.ContainsFunc(trials, holdsSide) {
+		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {
 			add("no side of concurrently was held, so the race was not tested",
 				"if their work comes more than 6s after them, set the scenario's `quiet` to wait longer")
 			entries[len(entries)-1].At = race

@@ -34,6 +34,8 @@ type Options struct {
 	Shard Shard
 	// Deadline is the real time after which a search begins no fault but its first. The zero value is no limit.
 	Deadline time.Time
+	// SavesCheckpoints keeps the outcomes of a search in the cache, for Continue.
+	SavesCheckpoints bool
 	// Continue leaves out the faults that the last search with these options has run. Call Runner.CanContinue first.
 	Continue bool
 

@@ -75,7 +75,7 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 
 // saveCheckpoint needs x.mutex while runs are in progress.
 func (x *search) saveCheckpoint() {
-	if x.options.OnlyVerdicts || x.options.Fault != "" {
+	if !x.options.SavesCheckpoints {
 		return
 	}
 	for _, t := range x.state.Trials {

@@ -101,7 +101,7 @@ func (x *search) execute(ctx context.Context) {
 	if x.options.Continue {
 		x.checkpoint, _ = x.readCheckpoint(ctx) // see Runner.CanContinue
 	}
-	if x.checkpoint.Runs == nil {
+	if x.checkpoint.Runs == nil && x.options.SavesCheckpoints && !x.options.DryRun {
 		x.checkpoint = x.newCheckpoint()
 		x.checkpoint.Stamp = x.shared.StampOf(ctx, x.scenario.System)
 	}
@@ -197,16 +197,8 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	}
 	selected := x.selectFrom(all)
 	for _, f := range selected {
-		t := &Trial{
-			ID: f.ID(), Group: f.Group(), Order: order[f.ID()], Kind: f.Name, Run: Run{Outcome: report.FaultNotRun},
-			Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
-		}
-		for _, name := range f.Place.Names {
-			t.Names = append(t.Names, x.secrets.Redact(name))
-		}
-		if race := f.Race(); race != (yaml.Position{}) {
-			t.Race = positionOf(race)
-		}
+		t := x.trialOf(f)
+		t.Order = order[t.ID]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
 			t.Run, x.runs[t] = run.outcome, run.faultRun
 		} else if saved, hasRun := x.checkpoint.Runs[t.ID]; hasRun && saved.Outcome != report.FaultInconclusive {
@@ -220,6 +212,21 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		}
 	}
 	return pending
+}
+
+// trialOf returns the trial of a fault that has not run.
+func (x *search) trialOf(f plan.Planned) *Trial {
+	t := &Trial{
+		ID: f.ID(), Group: f.Group(), Kind: f.Name, Run: Run{Outcome: report.FaultNotRun},
+		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
+	}
+	for _, name := range f.Place.Names {
+		t.Names = append(t.Names, x.secrets.Redact(name))
+	}
+	if race := f.Race(); race != (yaml.Position{}) {
+		t.Race = positionOf(race)
+	}
+	return t
 }
 
 // reversalRun is the run in which the sides of a race are in the opposite order, and the faults that it shows.
@@ -295,10 +302,13 @@ func (x *search) report(progress Progress) {
 	}
 }
 
+// hasFailure reports whether a fault has caused a failure that is neither known nor expected.
 func (x *search) hasFailure() bool {
 	x.mutex.Lock()
 	defer x.mutex.Unlock()
-	return len(x.state.with(report.FaultFailed)) > 0
+	return slices.ContainsFunc(x.state.groups(), func(g *group) bool {
+		return g.known == nil && !slices.Contains(x.state.MustFail.Titles, g.Line.Title)
+	})
 }
 
 // record notes the outcome of a trial, and drops the runs that the result won't show. It needs x.mutex.
@@ -326,6 +336,10 @@ func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 		return faultRun{fault, result}, x.outcomeOf(result, x.state.FirstExpected)
 	}
 	run, outcome := once(fault)
+	if plain, exists := fault.WithoutState(); exists && outcome.Outcome == report.FaultNotInjected {
+		fault = plain
+		run, outcome = once(fault)
+	}
 	if outcome.Outcome == report.FaultFailed {
 		if exact, isNeeded := fault.WithExactTimers(run.History); isNeeded {
 			if run, outcome = once(exact); outcome.Outcome == report.FaultNotInjected {

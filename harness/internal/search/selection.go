@@ -143,6 +143,11 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 		})
 	}
 	wanted, notes := own.apply(all)
+	for _, f := range all {
+		if !own.selects(f) || own.skips(f) {
+			state.Excluded = append(state.Excluded, x.trialOf(f))
+		}
+	}
 	if len(wanted) == 0 && len(all) > 0 && len(state.Problems) == 0 {
 		state.Problems = []report.Entry{
 			{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"},
@@ -163,6 +168,9 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 	}
 	for _, note := range slices.Concat(notes, further) {
 		state.Notes = append(state.Notes, x.secrets.Redact(note))
+	}
+	for _, f := range kept {
+		state.Groups = append(state.Groups, f.Group())
 	}
 	return items.Filter(kept, x.options.Shard.has)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -37,6 +38,10 @@ type State struct {
 	Problems []report.Entry
 	// IsNarrowed is true if the command line has excluded faults.
 	IsNarrowed bool
+	// Excluded has the faults that the scenario's `at` and `not_at` leave out.
+	Excluded []*Trial
+	// Groups has the Trial.Group of the faults of all shards, as this one has planned them.
+	Groups []string
 	// Shard is the part of the faults that this state has.
 	Shard Shard
 
@@ -153,26 +158,48 @@ var ErrShards = errors.New("the shards don't fit together")
 // Merge returns the state of a whole search, given that of each of its shards.
 func Merge(shards []*State) (*State, error) {
 	shards = slices.SortedFunc(slices.Values(shards), func(a, b *State) int { return a.Shard.Index - b.Shard.Index })
-	merged := *shards[0]
-	merged.Shard, merged.Trials = Shard{}, nil
+	first := shards[0].Header
 	for i, each := range shards {
-		name := merged.Header.Scenario
 		switch {
 		case each.Shard != Shard{i + 1, len(shards)}:
-			return nil, fmt.Errorf("%w: %s has %d of %d shards", ErrShards, name, len(shards), each.Shard.Count)
-		case each.Header.Version != merged.Header.Version || each.Header.Variant != merged.Header.Variant:
-			return nil, fmt.Errorf("%w: shards 1 and %d ran different versions of %s", ErrShards, i+1, name)
+			return nil, fmt.Errorf("%w: %s has %d of %d shards", ErrShards, first.Scenario, len(shards), each.Shard.Count)
+		case each.Header.Version != first.Version || each.Header.Variant != first.Variant:
+			return nil, fmt.Errorf("%w: shards 1 and %d ran different versions of %s", ErrShards, i+1, first.Scenario)
 		}
+	}
+	isSkipped := func(s *State) bool { return s.Header.Skipped != "" }
+	ran := items.Without(shards, isSkipped)
+	if len(ran) == 0 {
+		return shards[0], nil
+	}
+	failed := slices.IndexFunc(ran, func(s *State) bool { return !s.passesWithoutFault() })
+	merged := *ran[max(0, failed)]
+	merged.Shard, merged.Trials = Shard{}, nil
+	if failed >= 0 {
+		return &merged, nil
+	}
+	planned := map[string]bool{}
+	for _, each := range ran {
 		merged.Trials = append(merged.Trials, each.Trials...)
 		merged.IsNarrowed = merged.IsNarrowed || each.IsNarrowed
 		merged.Header.Duration = max(merged.Header.Duration, each.Header.Duration)
-	}
-	if at := slices.IndexFunc(shards, func(s *State) bool { return !s.passesWithoutFault() }); at >= 0 {
-		failed := *shards[at]
-		failed.Shard = Shard{}
-		return &failed, nil
+		for _, group := range each.Groups {
+			planned[group] = true
+		}
 	}
 	slices.SortStableFunc(merged.Trials, inOrder)
+	for _, t := range merged.Trials {
+		delete(planned, t.Group)
+	}
+	for _, each := range items.Filter(shards, isSkipped) {
+		text := fmt.Sprintf("shard %d was skipped: %s", each.Shard.Index, each.Header.Skipped)
+		merged.Problems = append(slices.Clip(merged.Problems), report.Entry{Kind: report.Inconclusive, At: merged.At, Text: text})
+		merged.IsNarrowed = true
+	}
+	if len(planned) > 0 && len(ran) == len(shards) {
+		merged.Notes = append(slices.Clip(merged.Notes),
+			fmt.Sprintf("no shard injected %d faults, because their runs without a fault differ", len(planned)))
+	}
 	return &merged, nil
 }
 

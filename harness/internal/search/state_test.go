@@ -57,6 +57,8 @@ func TestResult(t *testing.T) {
 	one := []known.Entry{entry}
 	narrowed, shard := stateOf(one, "killed p passed"), stateOf(one, "killed p passed")
 	named := stateOf(nil, "killed p passed")
+	excluded, variant := stateOf(one, "killed q passed"), stateOf(nil, "killed p [a]", "pause p not run")
+	excluded.Excluded, variant.MustFail.Titles = stateOf(nil, "killed p not run").Trials, []string{"orders"}
 	narrowed.IsNarrowed, shard.Shard, named.NamedKinds = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State
@@ -75,12 +77,14 @@ func TestResult(t *testing.T) {
 			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
 			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
 		},
-		"fixed":               {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
-		"flaky":               {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
-		"missed is not fixed": {stateOf(one, "killed q passed", "killed p not injected"), "ok orders"},
-		"narrowed":            {narrowed, "ok orders"},
-		"one shard":           {shard, "ok orders"},
-		"cut short":           {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
+		"fixed":                  {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
+		"flaky":                  {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
+		"missed is not fixed":    {stateOf(one, "killed q passed", "killed p not injected"), "ok orders"},
+		"excluded is not fixed":  {excluded, "ok orders"},
+		"a variant is cut short": {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
+		"narrowed":               {narrowed, "ok orders"},
+		"one shard":              {shard, "ok orders"},
+		"cut short":              {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
 		"cut short after a known failure": {
 			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
 		},
@@ -120,6 +124,10 @@ func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 	}
 	if _, err := Merge(shards[1:]); err == nil {
 		t.Error("two of three shards were merged")
+	}
+	shards[2].Header.Skipped = "no clock"
+	if merged, _ := Merge(shards); !strings.Contains(brief(merged.Result()), "×1; INCONCLUSIVE shard 1") {
+		t.Errorf("with a skipped shard: %s", brief(merged.Result()))
 	}
 	shards[0].Baseline.Outcome = report.FaultInconclusive
 	if merged, _ := Merge(shards); merged.passesWithoutFault() {

@@ -51,7 +51,7 @@ func (s *Check) extraTime() time.Duration { return s.Within }
 // Plan checks the comparison, and tells the plan that the scenario has a check.
 func (s *Check) Plan(p *scenario.Plan) {
 	p.CountCheck(s.Line != nil)
-	p.ValidateKnown(s.Known)
+	p.ValidateKnown(s.At, s.Known)
 	if s.Invariants.Value != "" {
 		s.planInvariants(p)
 		return

@@ -153,6 +153,12 @@ func (pl *Plan) locate(p *Point, f planner.Fault) bool {
 		return false
 	}
 	p.address, p.instances = a.Address, pl.instancesOf(p.Point)
+	if plain := *p; a.Contains != "" {
+		plain.Place.state = ""
+		if a := pl.addressOf(plain, phase); !a.isHidden {
+			p.plainAddress = a.Address
+		}
+	}
 	return a.Nth > 0
 }
 

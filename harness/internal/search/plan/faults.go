@@ -52,7 +52,7 @@ func (p Planned) ID() string {
 func (p Planned) Group() string {
 	where := fmt.Sprint(p.address.Step, p.Event)
 	if p.IsAtWholeJob() {
-		where = fmt.Sprintln(p.before, p.window, p.Event)
+		where = fmt.Sprintln(p.before, p.window, p.Event, p.To)
 	} else if p.address.Step == 0 {
 		where = fmt.Sprintln(p.before, p.window, p.To, p.Sending, p.Event, p.Nth, p.Params.Word)
 	}
@@ -232,4 +232,12 @@ func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
 		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
 		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
 	})
+}
+
+// WithoutState returns p with an address that does not contain the state that it writes, or false if its address has
+// none. That is for a run that has not reached p, since the word may be a generated one after all.
+func (p Planned) WithoutState() (Planned, bool) {
+	exists := p.address.Contains != "" && p.plainAddress.Nth > 0
+	p.address = p.plainAddress
+	return p, exists
 }

@@ -34,18 +34,40 @@ var wholeJobNames = map[planner.PointKind]string{
 	planner.AtWebhooks: "webhooks", planner.AtSubscription: "subscription",
 }
 
-// transition is a change of a column to a value that reads like a state.
-type transition struct {
-	table, column, value string
-	isWord               bool // as opposed to a Boolean
+// change is what a transaction does to a table.
+type change struct {
+	kind                 changeKind
+	table, column, value string // column and value are empty unless the kind has them
 }
 
-func (t transition) String() string { return t.table + "." + t.column + " → " + t.value }
+// changeKind is sorted by how well a change names its transaction.
+type changeKind int
+
+const (
+	toWord changeKind = iota // a column gets a value that reads like a state
+	toFlag
+	newRow
+	deletedRow
+	toOther
+	toDate
+)
+
+func (c change) String() string {
+	switch c.kind {
+	case toWord, toFlag:
+		return c.table + "." + c.column + " → " + c.value
+	case newRow:
+		return "new " + c.table
+	case deletedRow:
+		return "deleted " + c.table
+	}
+	return c.table + "." + c.column
+}
 
 // commitOf describes a transaction of the baseline.
 type commitOf struct {
-	tables      []string
-	transitions []transition
+	tables  []string
+	changes []change // sorted by kind
 }
 
 // commitsByOperation returns the transaction of each write and commit, by the operation's ID.
@@ -66,36 +88,42 @@ func commitsByOperation(h history.History) map[int]*commitOf {
 		if !slices.Contains(own.tables, e.Object) {
 			own.tables = append(own.tables, e.Object)
 		}
-		for _, each := range transitionsIn(e) {
-			if !slices.Contains(own.transitions, each) {
-				own.transitions = append(own.transitions, each)
+		for _, each := range changesIn(e) {
+			if !slices.Contains(own.changes, each) {
+				own.changes = append(own.changes, each)
 			}
 		}
+		slices.SortStableFunc(own.changes, func(a, b change) int { return cmp.Compare(a.kind, b.kind) })
 	}
 	return all
 }
 
-// transitionsIn returns the transitions in the update of a row, words before Booleans.
-func transitionsIn(e history.Effect) []transition {
-	before, _ := e.Before.(map[string]any)
-	after, _ := e.After.(map[string]any)
-	var words, flags []transition
-	for _, column := range slices.Sorted(maps.Keys(after)) {
-		own := transition{table: e.Object, column: column, value: fmt.Sprint(after[column])}
-		switch old := before[column].(type) {
-		case string:
-			word, _ := after[column].(string)
-			if word != old && history.IsPlainWord(word) && history.IsPlainWord(old) {
-				own.isWord = true
-				words = append(words, own)
-			}
-		case bool:
-			if flag, isFlag := after[column].(bool); isFlag && flag != old {
-				flags = append(flags, own)
-			}
-		}
+// changesIn returns the changes of a row.
+func changesIn(e history.Effect) (all []change) {
+	before, existed := e.Before.(map[string]any)
+	after, exists := e.After.(map[string]any)
+	if !existed {
+		return []change{{kind: newRow, table: e.Object}}
+	} else if !exists {
+		return []change{{kind: deletedRow, table: e.Object}}
 	}
-	return append(words, flags...)
+	for _, column := range slices.Sorted(maps.Keys(after)) {
+		own := change{kind: toOther, table: e.Object, column: column}
+		old, value := fmt.Sprint(before[column]), fmt.Sprint(after[column])
+		_, isFlag := after[column].(bool)
+		switch {
+		case old == value:
+			continue
+		case isFlag:
+			own.kind, own.value = toFlag, value
+		case history.IsPlainWord(old) && history.IsPlainWord(value):
+			own.kind, own.value = toWord, value
+		case !history.DateOf(value).IsZero():
+			own.kind = toDate
+		}
+		all = append(all, own)
+	}
+	return all
 }
 
 // placeOf returns the names of p.
@@ -131,7 +159,7 @@ func (pl *Plan) nameCommit(place *Place, p planner.Point) {
 			place.Data = append(place.Data, op.Writes...)
 		}
 	}
-	for _, each := range commit.transitions {
+	for _, each := range commit.changes {
 		place.add("commit of ", each)
 	}
 	for _, table := range place.Data {
@@ -150,9 +178,10 @@ func (pl *Plan) nameQuery(place *Place, p planner.Point) {
 		}
 	}
 	if commit := pl.commits[p.ID]; commit != nil && p.MayChange() {
-		for _, each := range commit.transitions {
-			isNamed := each.table == main.Object && p.Mentions(each.column) && (!each.isWord || p.Contains(each.value))
-			isOnlyWrite := !p.Reply.InTransaction || len(p.Writes) == 0 && each.isWord && p.Contains(each.value)
+		for _, each := range items.Filter(commit.changes, func(c change) bool { return c.column != "" }) {
+			hasWord := each.kind == toWord && p.Contains(each.value)
+			isNamed := each.table == main.Object && p.Mentions(each.column) && (each.kind != toWord || hasWord)
+			isOnlyWrite := each.value != "" && !p.Reply.InTransaction || len(p.Writes) == 0 && hasWord
 			if isNamed {
 				place.add(main.Verb+" ", each)
 			} else if isOnlyWrite { // a function or a trigger makes the change
@@ -163,12 +192,12 @@ func (pl *Plan) nameQuery(place *Place, p planner.Point) {
 	place.Names = slices.Concat(place.Names, []string{main.Label()}, p.Names)
 }
 
-// add appends the name for a transition.
-func (p *Place) add(prefix string, t transition) {
-	if len(p.Names) == 0 && t.isWord {
-		p.state = t.value
+// add appends the name for a change.
+func (p *Place) add(prefix string, c change) {
+	if len(p.Names) == 0 && c.kind == toWord {
+		p.state = c.value
 	}
-	p.Names = append(p.Names, prefix+t.String())
+	p.Names = append(p.Names, prefix+c.String())
 }
 
 // qualifyPlaces adds the program to the names of each point. That form comes first if two programs have the same name.

@@ -62,6 +62,7 @@ type Point struct {
 	// Place has the names of the point.
 	Place          Place
 	address        fault.Address // where a fault holds the operation; zero if it holds none
+	plainAddress   fault.Address // see Planned.WithoutState
 	instances      []string      // see Plan.instancesOf
 	isHousekeeping bool
 
