@@ -79,10 +79,13 @@ func (e Entry) HasValue(title, value string) bool {
 	return e.Was == value && (e.Title == "" || e.Title == title)
 }
 
+// WithAnyPoint returns the names of a point, and the name "*" that all points have.
+func WithAnyPoint(names []string) []string { return append(slices.Clip(names), "*") }
+
 // HasFault reports whether the entry is for a fault of this kind at a point with these names.
 func (e Entry) HasFault(kind string, names []string) bool {
 	isListed := func(name string) bool { return slices.Contains(e.Points, name) }
-	return slices.ContainsFunc(names, isListed) && (len(e.Kinds) == 0 || slices.Contains(e.Kinds, kind))
+	return slices.ContainsFunc(WithAnyPoint(names), isListed) && (len(e.Kinds) == 0 || slices.Contains(e.Kinds, kind))
 }
 
 // SetAside returns a failed line as a known failure, which counts as a pass.

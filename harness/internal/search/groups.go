@@ -163,7 +163,7 @@ func (s *State) unmetEntries() (entries []report.Entry) {
 	for _, t := range append([]*Trial{&s.Baseline}, s.Trials...) {
 		for _, f := range t.Failures {
 			for _, e := range s.entriesFor(t, f) {
-				metAt[e] = append(metAt[e], t.Names...)
+				metAt[e] = append(metAt[e], known.WithAnyPoint(t.Names)...)
 			}
 		}
 	}

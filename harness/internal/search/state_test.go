@@ -73,6 +73,9 @@ func TestResult(t *testing.T) {
 			stateOf(with(func(e *known.Entry) { e.Kinds = []string{"killed"} }), "killed p [a]", "pause p [a]"),
 			"FAIL orders [a] ×1; known orders [a] ×1",
 		},
+		"any point": {
+			stateOf(with(func(e *known.Entry) { e.Points = []string{"*"} }), "killed q [a]"), "known orders [a] ×1",
+		},
 		"no point covers no fault": {
 			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
 			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
