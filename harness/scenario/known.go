@@ -17,6 +17,21 @@ type Known struct {
 	Flaky  bool          `key:"flaky" doc:"Don't fail if the failure does not occur."`
 }
 
+// KnownList is the value of the key `known`. It may be left empty, as it is after its last entry was removed.
+type KnownList []Known
+
+// DecodeStrict decodes a list, or nothing.
+func (l *KnownList) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	if node.ShortTag() != "!!null" {
+		dec.Decode(node, (*[]Known)(l))
+	}
+}
+
+// StrictSchema returns the JSON Schema for a list, or nothing.
+func (KnownList) StrictSchema(g *yaml.Generator) map[string]any {
+	return map[string]any{"anyOf": []any{g.SchemaOf([]Known{}), map[string]any{"type": "null"}}}
+}
+
 // knownKey is the key of a check's [Known] entries. They are no part of a scenario's version, because they don't change
 // what it does or checks.
 const knownKey = "known"

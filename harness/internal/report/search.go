@@ -189,7 +189,7 @@ func DryRun(r Result) (lines []string) {
 			}
 		}
 		for _, key := range keys {
-			lines = append(lines, fmt.Sprintf("%-5s %4d  %s", list.word, counts[key], key))
+			lines = append(lines, fmt.Sprintf("%-5s %4d faults  %s", list.word, counts[key], key))
 		}
 	}
 	for _, entry := range r.Entries {

@@ -28,6 +28,9 @@ func (s *State) Result() report.Result {
 		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
+		if len(s.with(report.FaultFailed)) > 0 {
+			notes = append([]string{"to run the remaining faults, run the same command with --continue"}, notes...)
+		}
 		var held []string
 		for _, entry := range items.Filter(result.Entries, isPassed) {
 			held = append(held, entry.Line.Title)

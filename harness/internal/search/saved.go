@@ -67,7 +67,7 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 		changed = "the file " + x.scenario.File
 	}
 	if changed != "" {
-		return checkpoint{}, fmt.Errorf("%w %s, because %s has changed: run it without --continue", ErrChanged,
+		return checkpoint{}, fmt.Errorf("%w %s, because %s has been modified: run it without --continue", ErrChanged,
 			x.scenario.Name(), changed)
 	}
 	return saved, nil

@@ -83,8 +83,8 @@ func (l filter) apply(all []plan.Planned) (kept []plan.Planned, notes []string) 
 		excluded []plan.Planned
 	}{{l.onlyKey, items.Without(all, l.selects)}, {l.skipKey, items.Filter(selected, l.skips)}} {
 		if len(each.excluded) > 0 {
-			notes = append(notes, fmt.Sprintf("excluded by %s: %d of %d faults, at %s",
-				each.key, len(each.excluded), len(all), pointsOf(each.excluded)))
+			notes = append(notes, fmt.Sprintf("excluded by %s: %d of %d faults%s",
+				each.key, len(each.excluded), len(all), wholly(each.excluded, all)))
 		}
 	}
 	for _, word := range unmatched(l.skip, all) {
@@ -103,18 +103,31 @@ func unmatched(patterns []pattern, all []plan.Planned) (words []string) {
 	return words
 }
 
-func pointsOf(faults []plan.Planned) string {
+// wholly returns a clause with the first points of which all faults are excluded or, if there are none, such kinds.
+func wholly(excluded, all []plan.Planned) string {
 	const shown = 5
-	var names []string
-	for _, f := range faults {
-		if !slices.Contains(names, f.Place.Names[0]) {
-			names = append(names, f.Place.Names[0])
+	for _, by := range []struct {
+		words  string
+		nameOf func(plan.Planned) string
+	}{
+		{", such as all at ", func(f plan.Planned) string { return f.Place.Names[0] }},
+		{", such as all of the kinds ", func(f plan.Planned) string { return f.Name }},
+	} {
+		left := map[string]int{}
+		for _, f := range all {
+			left[by.nameOf(f)]++
+		}
+		var names []string
+		for _, f := range excluded {
+			if left[by.nameOf(f)]--; left[by.nameOf(f)] == 0 {
+				names = append(names, by.nameOf(f))
+			}
+		}
+		if len(names) > 0 {
+			return by.words + strings.Join(names[:min(shown, len(names))], ", ")
 		}
 	}
-	if len(names) > shown+1 {
-		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
-	}
-	return strings.Join(names, ", ")
+	return ""
 }
 
 // flags returns the filter of the command line.

@@ -196,7 +196,7 @@ func withStandstill(lines []Line, h history.History) []Line {
 	if still >= 2*time.Hour {
 		unit = time.Hour
 	}
-	text := "nothing more happens for " + durationText(still.Round(unit))
+	text := "the work makes no further progress for " + durationText(still.Round(unit))
 	if restarted := restartedAfter(lines[:end], h); len(restarted) == 1 {
 		text = restarted[0] + " is restarted, and " + text
 	} else if len(restarted) > 1 {

@@ -47,7 +47,7 @@ func TestStuckWorkEndsTheStory(t *testing.T) {
 	expectLines(t, explained(h, story.Failure{Since: h.Marked("ready").After, IsUnfinished: true}),
 		"worker saves jobs.status: todo → doing ✓ saved",
 		"✗ killed before it hears that this is saved",
-		"… worker is restarted, and nothing more happens for 23 h",
+		"… worker is restarted, and the work makes no further progress for 23 h",
 	)
 }
 

@@ -36,9 +36,9 @@ type Check struct {
 	Exposes string        `key:"exposes" doc:"In a negative control: the anomaly that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
-	Never      yaml.Text        `key:"never" one:"subject" min:"1" doc:"In place of a subject and a comparison: a query over the run, which must return no rows."`
-	Invariants yaml.Text        `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
-	Known      []scenario.Known `key:"known" doc:"Failures to set aside for now. A failure prints the entry to paste."`
+	Never      yaml.Text          `key:"never" one:"subject" min:"1" doc:"In place of a subject and a comparison: a query over the run, which must return no rows."`
+	Invariants yaml.Text          `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
+	Known      scenario.KnownList `key:"known" doc:"Failures to set aside for now. A failure prints the entry to paste."`
 }
 
 // Doc returns the step's description for the language reference.

@@ -177,7 +177,12 @@ func (pl *Plan) nameQuery(place *Place, p planner.Point) {
 			place.Data = append(place.Data, target)
 		}
 	}
-	if commit := pl.commits[p.ID]; commit != nil && p.MayChange() {
+	if commit := pl.commits[p.ID]; commit != nil && len(place.Data) == 0 { // a savepoint, for example
+		place.Data = commit.tables
+		for _, each := range commit.changes {
+			place.Names = append(place.Names, main.Verb+" before commit of "+each.String())
+		}
+	} else if commit != nil && p.MayChange() {
 		for _, each := range items.Filter(commit.changes, func(c change) bool { return c.column != "" }) {
 			hasWord := each.kind == toWord && p.Contains(each.value)
 			isNamed := each.table == main.Object && p.Mentions(each.column) && (each.kind != toWord || hasWord)

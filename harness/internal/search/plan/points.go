@@ -33,7 +33,7 @@ const (
 	isNearHorizon      = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook      = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance = "it is not delayed, as it comes during a long `advance` step: split that step after it"
-	followsEmptyQuery  = "only its reply gets faults, as a breakpoint can't tell its request from an empty query before it"
+	followsEmptyQuery  = "it gets faults only after it has run, as the same statement has found nothing earlier in that step"
 	blocksOtherSide    = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
 )
 
@@ -407,7 +407,11 @@ func (pl *Plan) Omitted() (lines []string) {
 		if labels[why] == nil {
 			labels[why] = map[string]bool{}
 		}
-		labels[why][op.LabelWithoutIDs()] = true
+		label := op.LabelWithoutIDs()
+		if op.Kind != history.Query {
+			label = planner.LabelOf(op)
+		}
+		labels[why][label] = true
 	}
 	for _, why := range slices.Sorted(maps.Keys(labels)) {
 		names := slices.Sorted(maps.Keys(labels[why]))
