@@ -4,6 +4,7 @@ package input
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 )
 
@@ -25,4 +26,14 @@ func ReadFile(path string) ([]byte, error) {
 		return nil, err
 	}
 	return os.ReadFile(path)
+}
+
+// CheckLink returns ErrIrregular if a path is a symbolic link whose target does not exist. Writing to it would create a
+// file wherever the link points.
+func CheckLink(path string) error {
+	target, err := os.Readlink(path)
+	if _, statErr := os.Stat(path); err == nil && errors.Is(statErr, fs.ErrNotExist) {
+		return fmt.Errorf("%s is %w, but a link to %s, which does not exist: remove the link", path, ErrIrregular, target)
+	}
+	return nil
 }

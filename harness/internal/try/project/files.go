@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"hash/crc32"
@@ -40,11 +41,16 @@ func FindDir() string {
 }
 
 // OpenDir returns the directory at a path, which need not exist yet. If it has no system.yaml and mayBorrow is set, it
-// uses that of FindDir. It fails if the directory contains a special file such as a FIFO, or if CheckOutputs does.
+// uses that of FindDir. It fails if the directory contains a special file such as a FIFO or a dangling link, or if
+// CheckOutputs does.
 func OpenDir(path string, mayBorrow bool) (*Dir, error) {
 	entries, _ := os.ReadDir(path) // it may not exist yet
+	if err := input.CheckLink(path); err != nil {
+		return nil, err
+	}
 	for _, entry := range entries {
-		if err := input.Check(filepath.Join(path, entry.Name())); err != nil {
+		file := filepath.Join(path, entry.Name())
+		if err := cmp.Or(input.Check(file), input.CheckLink(file)); err != nil {
 			return nil, err
 		}
 	}
