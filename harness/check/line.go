@@ -79,6 +79,8 @@ type Line struct {
 	// Value is Actual in full. If HasViolations, it is the rows that violate a property, in no particular order.
 	Value         string `json:"-"`
 	HasViolations bool   `json:"-"`
+	// Vacuous says why a pass proves nothing by itself: in one run of a search, the check's `of` has no rows.
+	Vacuous string `json:"-"`
 	// IsFinal marks a failure that no later event can repair: a journal, which only grows, has too many calls.
 	IsFinal bool `json:"-"`
 }

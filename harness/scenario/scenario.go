@@ -42,7 +42,7 @@ type Scenario struct {
 	Services   yaml.Map[[]ScriptEntry] `key:"services" doc:"Stubbed responses for calls, such as stripe.pay."`
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Faults     *Search                 `key:"faults" doc:"Search: run the steps once for each fault at each injection point. The value is transient, a list of kinds, or a mapping."`
-	Horizon    time.Duration           `key:"horizon" min:"1" doc:"With faults: how long every run lasts, apart from its advance steps. Default: 23h."`
+	Horizon    time.Duration           `key:"horizon" min:"1" doc:"With faults: how long every run lasts after its fault, apart from its advance steps. Default: 23h."`
 	Steps      []Step                  `key:"steps" doc:"The steps, in order. Only a saved test has none."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
 	Finding    *Finding                `key:"finding" doc:"The body of a saved test, in place of steps. lostreply try writes it."`
@@ -60,6 +60,8 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
 	DiscoveryOnly bool `key:"-"`
+	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.
+	IsRunOfSearch bool `key:"-"`
 	// Fault describes the fault that the run injects. It is zero if there is none, or if steps place it by hand.
 	Fault InjectedFault `key:"-"`
 	// MaxWait overrides the default of WaitLimit. Only `try` sets it.

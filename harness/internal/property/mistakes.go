@@ -1,6 +1,8 @@
 package property
 
 import (
+	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -22,7 +24,7 @@ import (
 const compared = `\s*(?:==?|<>|!=|is(?:\s+not)?|(?:not\s+)?in)\s*\(?((?:\s*(?:'[^']*'|-?\d+)\s*,?)+)`
 
 var (
-	comparedColumn = regexp.MustCompile(`(?i)\b(\w+)\b` + compared)
+	comparedColumn = regexp.MustCompile(`(?i)\b(\w+)\b` + compared + `(\|\|)?`)
 	// jsonField matches the access to a field, as in new ->> 'status', and any comparison that follows.
 	jsonField = regexp.MustCompile(`(?i)\b(old|new|body|fields)\s*->>\s*'(?:\$\.)?(\w+)'(?:` + compared + `)?`)
 	literal   = regexp.MustCompile(`'([^']*)'`)
@@ -34,6 +36,9 @@ var (
 // textsComparedWith returns the quoted literals with which the query compares a column.
 func (q Query) textsComparedWith(column string) (texts []string) {
 	for _, comparison := range comparedColumn.FindAllStringSubmatch(string(q), -1) {
+		if comparison[3] != "" { // the literal is only the beginning of the value
+			continue
+		}
 		for _, value := range literal.FindAllStringSubmatch(comparison[2], -1) {
 			if strings.EqualFold(comparison[1], column) {
 				texts = append(texts, value[1])
@@ -74,9 +79,52 @@ func (q Query) validateNames(system *scenario.System) error {
 	return nil
 }
 
-// validateValues returns an error if the run's data shows that a comparison of the query can't be true. db must have
-// the tables that the query mentions.
-func (r Run) validateValues(db *sqlite3.Conn, q Query) error {
+var (
+	// quotedInJSON and quotedInSQL match a whole number that is written as a text.
+	quotedInJSON = regexp.MustCompile(`([:,\[]\s*)"(0|-?[1-9]\d{0,17})"(\s*[,}\]])`)
+	quotedInSQL  = regexp.MustCompile(`^'(0|-?[1-9]\d{0,17})'$`)
+)
+
+// validateTypes returns an error if a query without rows would have some if the text '7' equalled the number 7. A field
+// of JSON has no affinity, so a join of two such fields is silently empty if one service quotes its IDs.
+func (r Run) validateTypes(ctx context.Context, q Query) error {
+	if !strings.Contains(string(q), "->") && !q.Mentions("json_extract") {
+		return nil
+	}
+	r.unquotesNumbers = true
+	unquoted := literalOrComment.ReplaceAllStringFunc(string(q), func(text string) string {
+		return quotedInSQL.ReplaceAllString(text, " $1 ")
+	})
+	if found, err := r.rowsOf(ctx, Query(unquoted)); err == nil && len(found.Rows) > 0 {
+		return errors.New("the query finds nothing only because a text such as '7' does not equal the number 7: " +
+			"write cast(… as text) on both sides of the comparison")
+	}
+	return ctx.Err()
+}
+
+// withUnquotedNumbers returns a copy of some rows in whose JSON documents "7" has become 7.
+func withUnquotedNumbers(rows [][]any) (copies [][]any) {
+	for _, row := range rows {
+		row = slices.Clone(row)
+		for i, value := range row {
+			if text, _ := value.(string); json.Valid([]byte(text)) {
+				const unquoted = "$1$2$3" // twice, because adjacent items of a list share their comma
+				row[i] = quotedInJSON.ReplaceAllString(quotedInJSON.ReplaceAllString(text, unquoted), unquoted)
+			}
+		}
+		copies = append(copies, row)
+	}
+	return copies
+}
+
+// ValidateValues returns an error if the run's data shows that a comparison of the query can't be true. Call it only for
+// a run without a fault, since a fault may keep a field from ever being written.
+func (r Run) ValidateValues(q Query) error {
+	db, err := r.open(q)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
 	for _, fact := range r.Facts {
 		for i, column := range fact.Columns {
 			isBoolean := slices.ContainsFunc(fact.Rows, func(row []any) bool { _, is := row[i].(bool); return is })

@@ -30,6 +30,8 @@ type Run struct {
 	Fault scenario.InjectedFault
 	// Facts has the result of each fact that the query Mentions, by name.
 	Facts map[string]check.Table
+
+	unquotesNumbers bool // see validateTypes
 }
 
 // Query is a SELECT statement in SQLite's dialect. The name of a table stands for all of its rows.
@@ -84,32 +86,34 @@ func (q Query) Validate(system *scenario.System) error {
 	return q.validateNames(system)
 }
 
-// Violations returns the rows of the query never.
-//
-// If required is not empty, the run must show that never can find something: required must have rows, and the
-// comparisons of never must fit the data. Otherwise Violations returns an error, as it does for an invalid
-// query.
-func (r Run) Violations(ctx context.Context, never, required Query) (check.Table, error) {
-	db, err := r.open(never, required)
+// Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx ends,
+// and if the query finds nothing only because it compares a text with a number.
+func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
+	violations, err := r.rowsOf(ctx, never)
+	if err != nil || len(violations.Rows) > 0 {
+		return violations, err
+	}
+	return violations, r.validateTypes(ctx, never)
+}
+
+// HasRows reports whether a query has rows.
+func (r Run) HasRows(ctx context.Context, q Query) (bool, error) {
+	table, err := r.rowsOf(ctx, q)
+	return len(table.Rows) > 0, err
+}
+
+func (r Run) rowsOf(ctx context.Context, q Query) (check.Table, error) {
+	db, err := r.open(q)
 	if err != nil {
 		return check.Table{}, err
 	}
 	defer db.Close()
 	db.SetInterrupt(ctx)
-	violations, err := rowsOf(db, never)
-	if err != nil || required == "" || len(violations.Rows) > 0 {
-		return violations, err
-	}
-	existing, err := rowsOf(db, required)
-	if err != nil {
-		return violations, fmt.Errorf("of: %w", err)
-	}
-	if len(existing.Rows) == 0 {
-		return violations, fmt.Errorf("`%s` has no rows, so the check proves nothing",
-			strings.TrimSpace(string(required)))
-	}
-	return violations, r.validateValues(db, never)
+	return rowsOf(db, q)
 }
+
+// maxRows limits the result of a query, because a recursive one may have no end.
+const maxRows = 10_000
 
 // open returns a database with the tables that the queries mention.
 func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
@@ -122,7 +126,11 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 		if !isMentioned {
 			continue
 		}
-		if err := load(db, each, each.rows(r)); err != nil {
+		rows := each.rows(r)
+		if r.unquotesNumbers {
+			rows = withUnquotedNumbers(rows)
+		}
+		if err := load(db, each, rows); err != nil {
 			return nil, errors.Join(fmt.Errorf("table %s: %w", each.name, withoutPrefix(err)), db.Close())
 		}
 	}
@@ -220,7 +228,7 @@ func rowsOf(db *sqlite3.Conn, q Query) (result check.Table, _ error) {
 	for i := range statement.ColumnCount() {
 		result.Columns = append(result.Columns, statement.ColumnName(i))
 	}
-	for statement.Step() {
+	for len(result.Rows) < maxRows && statement.Step() {
 		row := make([]any, len(result.Columns))
 		if err := statement.Columns(row...); err != nil {
 			return result, withoutPrefix(err)

@@ -25,12 +25,15 @@ func request(sending, status int) *history.Operation {
 
 func sample() Run {
 	charge := func(isReplay bool) *history.Operation {
-		return &history.Operation{To: "stripe", Call: &history.Call{Name: "pay", Accepted: true, Replayed: isReplay}}
+		return &history.Operation{To: "stripe", Call: &history.Call{
+			Name: "pay", Accepted: true, Replayed: isReplay, Fields: map[string]any{"order": "7"},
+		}}
 	}
 	return Run{
 		History: history.History{
 			Operations: []*history.Operation{
 				charge(false), charge(true), request(1, 0), request(1, 201), request(2, 409), request(3, 503),
+				request(4, 500), request(4, 409),
 			},
 			Effects: []history.Effect{
 				{Kind: history.RowEffect, Place: "main", Object: "orders", ID: "7", After: row("paid")},
@@ -54,12 +57,17 @@ func sample() Run {
 func TestViolations(t *testing.T) {
 	for _, c := range []struct{ never, of, want string }{
 		{"select count(*), sum(effect) from calls where call = 'stripe.pay'", "", "[[2 1]]"},
-		{"select outcome, attempts, status from requests", "", "[[acknowledged 2 201] [refused 1 409] [unanswered 1 503]]"},
+		{
+			"select outcome, attempts, status from requests", "",
+			"[[acknowledged 2 201] [refused 1 409] [unanswered 1 503] [refused 2 409]]",
+		},
+		{"select request, attempt from attempts where status >= 500", "", "[[3 1] [4 1]]"},
+		{`select 1 from calls, changes where fields ->> 'order' = new ->> 'id'`, "", "does not equal the number 7"},
+		{`select 1 from calls where fields ->> 'order' <> '7'`, "", "[]"},
 		{"select action from changes where old ->> 'status' = 'paid'", "", "[[update]]"},
 		{"select status from orders join changes using (id) where action = 'insert'", "", "[[new]]"}, // '7' equals 7
 		{"select kind from fault", "", "[[pause]]"},
 		{"select * from orders where status = 'paid'", "orders", "[]"},
-		{"select * from orders where status = 'paid'", "select * from changes where name = 'order'", "has no rows"},
 		{"select * from changes where new ->> 'state' = 'x'", "changes", `unknown field of new "state"`},
 		{"select * from changes where new ->> 'id' = '8'", "changes", "remove the quotes"},
 		{"select * from changes where new ->> 'status' in (1, 2)", "changes", "add quotes"},
@@ -71,7 +79,10 @@ func TestViolations(t *testing.T) {
 		{"select 1; select 2", "", "expected a single SELECT"},
 		{"select stats from orders", "", "no such column: stats"},
 	} {
-		table, err := sample().Violations(t.Context(), Query(c.never), Query(c.of))
+		table, err := sample().Violations(t.Context(), Query(c.never))
+		if err == nil && c.of != "" {
+			err = sample().ValidateValues(Query(c.never))
+		}
 		got := fmt.Sprint(table.Rows)
 		if err != nil {
 			got = err.Error()
@@ -79,5 +90,18 @@ func TestViolations(t *testing.T) {
 		if err == nil && got != c.want || !strings.Contains(got, c.want) {
 			t.Errorf("never: %s, of: %s\n got %s\nwant %s", c.never, c.of, got, c.want)
 		}
+	}
+}
+
+func TestAQueryWithoutEndHasALimit(t *testing.T) {
+	table, err := sample().Violations(t.Context(), "with recursive n(i) as (select 1 union all select 1 from n) select * from n")
+	if err != nil || len(table.Rows) != maxRows {
+		t.Errorf("got %d rows and the error %v, want %d rows", len(table.Rows), err, maxRows)
+	}
+}
+
+func TestABeginningOfANameIsNoMistake(t *testing.T) {
+	if got := Query("call = 'partner.' || x or call in ('a.b', 'c')").textsComparedWith("call"); fmt.Sprint(got) != "[a.b c]" {
+		t.Errorf("the query compares call with %q", got)
 	}
 }

@@ -28,7 +28,7 @@ type column struct{ name, affinity, doc string }
 const text, number = "TEXT", "NUMERIC"
 
 // tables are the tables of every run.
-var tables = []table{calls, requests, changes, fault}
+var tables = []table{calls, requests, attempts, changes, fault}
 
 var calls = table{"calls", "A row for each call that a fake received.", []column{
 	{"call", text, "such as `stripe.pay`"},
@@ -75,15 +75,16 @@ var requests = table{
 		{
 			"outcome",
 			text,
-			"`acknowledged` if an attempt succeeded, `refused` if the only one got a 4xx, else `unanswered`",
+			"`acknowledged` if an attempt succeeded, `refused` if the last one got a 4xx, else `unanswered`",
 		},
 		{"attempts", number, ""},
 		{"status", number, "of the first success, or else of the last response"},
 		{"reply", text, "the body of that response"},
+		{"request", number, "numbers the rows, from 1"},
 	},
 	func(r Run) (rows [][]any) {
-		for _, attempts := range logicalRequests(r.History) {
-			first, response := attempts[0], decisiveAttempt(attempts)
+		for i, all := range logicalRequests(r.History) {
+			first, response := all[0], decisiveAttempt(all)
 			body, event := bodyOf(first.Request), ""
 			if first.Sent != nil { // the history keeps only the start of a long body
 				body = first.Sent.Body
@@ -93,11 +94,49 @@ var requests = table{
 			}
 			rows = append(rows, []any{
 				first.Worker, first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, orNull(body),
-				attempts.Outcome(), len(attempts), orNull(response.Status), orNull(bodyOf(response.Reply)),
+				outcomeOf(all), len(all), orNull(response.Status), orNull(bodyOf(response.Reply)), i + 1,
 			})
 		}
 		return rows
 	},
+}
+
+var attempts = table{
+	"attempts",
+	"A row for each attempt of a request: the first, and each retry or duplicate.",
+	[]column{
+		{"request", number, "as in `requests`"},
+		{"attempt", number, "from 1"},
+		{"time", text, ""},
+		{"method", text, ""},
+		{"path", text, ""},
+		{"status", number, "NULL if the sender got no response"},
+		{"reply", text, ""},
+	},
+	func(r Run) (rows [][]any) {
+		for i, all := range logicalRequests(r.History) {
+			for k, op := range all {
+				rows = append(rows, []any{
+					i + 1, k + 1, r.timeAt(op.Request.Time), op.Verb, op.Object, orNull(op.Status), orNull(bodyOf(op.Reply)),
+				})
+			}
+		}
+		return rows
+	},
+}
+
+// outcomeOf returns what the sender of a request was finally told. Unlike the oracle of `try`, it takes a 4xx for a
+// refusal even after a retry, because the client does so too.
+func outcomeOf(all history.ClientRequest) string {
+	if outcome := all.Outcome(); outcome == history.Acknowledged {
+		return outcome
+	}
+	for _, op := range slices.Backward(all) {
+		if !op.Injected {
+			return history.ClientRequest{op}.Outcome()
+		}
+	}
+	return history.Unanswered
 }
 
 // logicalRequests returns the requests to the programs. All deliveries of one event to one endpoint are one request.
@@ -120,8 +159,8 @@ func logicalRequests(h history.History) (all []history.ClientRequest) {
 }
 
 // asSeenBySender returns the attempts without the responses that a fault has kept from their sender.
-func asSeenBySender(attempts history.ClientRequest) (seen history.ClientRequest) {
-	for _, op := range attempts {
+func asSeenBySender(all history.ClientRequest) (seen history.ClientRequest) {
+	for _, op := range all {
 		if slices.Contains([]string{"blackhole", "fail", "kill", "sever"}, op.Fault) {
 			lost := *op
 			lost.Status, lost.StandsFor, lost.Reply = 0, 0, history.Message{}
@@ -133,9 +172,9 @@ func asSeenBySender(attempts history.ClientRequest) (seen history.ClientRequest)
 }
 
 // decisiveAttempt returns the first attempt that succeeded, or else the last that got a response, or else the first.
-func decisiveAttempt(attempts history.ClientRequest) *history.Operation {
-	decisive := attempts[0]
-	for _, op := range attempts {
+func decisiveAttempt(all history.ClientRequest) *history.Operation {
+	decisive := all[0]
+	for _, op := range all {
 		if (history.ClientRequest{op}).Outcome() == history.Acknowledged {
 			return op
 		}

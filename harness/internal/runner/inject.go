@@ -51,6 +51,7 @@ func (e *execution) inject(ctx context.Context, inject *step.Inject) error {
 	if !e.runSteps(ctx, inject.Steps, injecting) {
 		return errStopped
 	}
+	e.fx.Supervisor.FaultEnd = e.fx.Time.Elapsed() + e.fx.Outages.Left()
 	return nil
 }
 

@@ -25,6 +25,7 @@ func (s *State) Result() report.Result {
 	notes := s.Notes
 	if s.passesWithoutFault() {
 		count, notes = s.count(), slices.Concat(s.missed(), s.Notes)
+		result.Entries = s.withCoverage(result.Entries)
 		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
@@ -50,6 +51,34 @@ func (s *State) Result() report.Result {
 	}
 	result.Judge()
 	return result
+}
+
+// withCoverage notes in how many runs each check has applied, unless that is all. If a complete search has no such run,
+// the check's line becomes inconclusive.
+func (s *State) withCoverage(entries []report.Entry) []report.Entry {
+	runs := append(s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed), &s.Baseline)
+	for i, id := range s.lineIDs(s.Header.Entries) {
+		own, applied, why := s.Header.Entries[i], 0, ""
+		for _, t := range runs {
+			if at := slices.IndexFunc(t.Vacuous, func(v Vacuity) bool { return v.Line == id }); at >= 0 {
+				why = t.Vacuous[at].Why
+			} else if id.Check >= s.FirstExpected || t == &s.Baseline {
+				applied++
+			}
+		}
+		at := slices.IndexFunc(entries, func(e report.Entry) bool {
+			return isPassed(e) && e.At == own.At && e.Line.Title == id.Title
+		})
+		switch {
+		case why == "" || at < 0:
+		case applied == 0 && s.isComplete():
+			entries[at].Line.Verdict, entries[at].Line.Why = check.Inconclusive, why+" in any run, so the check proves nothing"
+		default:
+			text := fmt.Sprintf("%s: applied in %d of %d runs; in the others, %s", id.Title, applied, len(runs), why)
+			entries = append(entries, report.Entry{Kind: report.Note, Text: text})
+		}
+	}
+	return entries
 }
 
 // faults lists each fault with its outcome.

@@ -149,6 +149,7 @@ func (x *search) concealed(entries []report.Entry) []report.Entry {
 func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
 	s := x.scenario.WithSteps(step.WithoutKnown(steps), step.WithoutKnown(x.expectations()))
 	s.Clock.Start, s.Deadline = x.start, max(s.StepTimeout(), minDeadline)
+	s.IsRunOfSearch = true
 	return s
 }
 
@@ -359,6 +360,8 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	var problems []report.Entry
 	for i, id := range x.state.lineIDs(entries) {
 		switch entry := entries[i]; {
+		case isPassed(entry) && entry.Line.Vacuous != "":
+			run.Vacuous = append(run.Vacuous, Vacuity{id, entry.Line.Vacuous})
 		case isPassed(entry):
 		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
 			run.Outcome = report.FaultFailed
@@ -372,7 +375,7 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 		run = Run{Outcome: report.FaultInconclusive, Problem: problems[0]}
 	}
 	for _, each := range problems {
-		if errors.Is(each.Err, runner.ErrNotInjected) || errors.Is(each.Err, step.ErrPastHorizon) {
+		if errors.Is(each.Err, runner.ErrNotInjected) {
 			run.Outcome, run.Problem = report.FaultNotInjected, each
 			run.IsImpossible = errors.Is(each.Err, step.ErrNoSuchMessages)
 		}

@@ -156,6 +156,13 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 		})
 	}
 	wanted, notes := own.apply(all)
+	absent := items.Filter(scenario.TransientKinds, func(kind string) bool {
+		isPlanned := slices.ContainsFunc(all, func(f plan.Planned) bool { return f.Name == kind })
+		return faults.Selects(kind) && !faults.Names(kind) && !isPlanned
+	})
+	if len(absent) > 0 {
+		notes = append(notes, "no injection point for the kinds "+strings.Join(absent, ", "))
+	}
 	for _, f := range all {
 		if !own.selects(f) || own.skips(f) {
 			state.Excluded = append(state.Excluded, x.trialOf(f))

@@ -71,12 +71,20 @@ type Trial struct {
 type Run struct {
 	Outcome  report.FaultOutcome
 	Failures []Failure `json:",omitempty"`
+	// Vacuous has the lines that have passed although their `of` had no rows.
+	Vacuous []Vacuity `json:",omitempty"`
 	// Problem says why the fault was not injected, or why its run is inconclusive.
 	Problem report.Entry `json:",omitzero"`
 	// IsImpossible is true if the run has shown that the fault does not apply.
 	IsImpossible bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
+}
+
+// Vacuity is a line whose check did not apply to a run, and the reason.
+type Vacuity struct {
+	Line LineID
+	Why  string
 }
 
 // Explanation is what a result shows of a run: see report.Cause.

@@ -59,6 +59,10 @@ func TestResult(t *testing.T) {
 	named := stateOf(nil, "killed p passed")
 	excluded, variant := stateOf(one, "killed q passed"), stateOf(nil, "killed p [a]", "pause p not run")
 	excluded.Excluded, variant.MustFail.Titles = stateOf(nil, "killed p not run").Trials, []string{"orders"}
+	applies, never := stateOf(nil, "killed p passed", "killed q passed"), stateOf(nil, "killed p passed")
+	for _, each := range []*Trial{&applies.Baseline, applies.Trials[0], &never.Baseline, never.Trials[0]} {
+		each.Vacuous = []Vacuity{{LineID{0, "orders", 1}, "orders is empty"}}
+	}
 	narrowed.IsNarrowed, shard.Shard, named.NamedKinds = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State
@@ -80,14 +84,16 @@ func TestResult(t *testing.T) {
 			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
 			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
 		},
-		"fixed":                  {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
-		"flaky":                  {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
-		"missed is not fixed":    {stateOf(one, "killed q passed", "killed p not injected"), "ok orders"},
-		"excluded is not fixed":  {excluded, "ok orders"},
-		"a variant is cut short": {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
-		"narrowed":               {narrowed, "ok orders"},
-		"one shard":              {shard, "ok orders"},
-		"cut short":              {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
+		"fixed":                     {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
+		"flaky":                     {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
+		"missed is not fixed":       {stateOf(one, "killed q passed", "killed p not injected"), "ok orders"},
+		"excluded is not fixed":     {excluded, "ok orders"},
+		"a variant is cut short":    {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
+		"only one fault reaches it": {applies, "ok orders"},
+		"no run reaches it":         {never, "INCONCLUSIVE orders"},
+		"narrowed":                  {narrowed, "ok orders"},
+		"one shard":                 {shard, "ok orders"},
+		"cut short":                 {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
 		"cut short after a known failure": {
 			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
 		},

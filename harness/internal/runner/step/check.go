@@ -32,7 +32,7 @@ type Check struct {
 	Title   string        `key:"title" doc:"The check's name in the output. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
 	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
-	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the check is inconclusive. With never, any table or query. A run with an injected fault ignores it."`
+	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the check is inconclusive. With never, any table or query. In a search, any one run must have them."`
 	Exposes string        `key:"exposes" doc:"In a negative control: the anomaly that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
@@ -175,18 +175,28 @@ func compareTable(
 		return nil, err
 	}
 	expectation := check.Expectation{Comparison: comparison, Title: step.Title, Exposes: step.Exposes}
-	if step.Of.Value != "" && !fx.Supervisor.HasBegun() { // a fault may rightly prevent the work
+	vacuous := ""
+	if step.Of.Value != "" {
 		existing, err := fx.Fact(ctx, step.Of.Value, fresh)
 		if err != nil {
 			return nil, err
 		}
-		expectation.Requires = &check.RequiredRows{Name: step.Of.Value, Table: existing}
+		// A fault may rightly prevent the work, and another run of a search may reach it.
+		if len(existing.Rows) == 0 && (fx.Supervisor.HasBegun() || fx.Scenario().IsRunOfSearch) {
+			vacuous = step.Of.Value + " is empty"
+		} else if !fx.Supervisor.HasBegun() {
+			expectation.Requires = &check.RequiredRows{Name: step.Of.Value, Table: existing}
+		}
 	}
 	name := subjectName(&step.Subject)
 	if step.Effects.Value != "" { // the name has values, and reports take titles for public
 		name = fx.Scenario().Secrets().Redact(name)
 	}
-	return check.Compare(name, table, expectation), nil
+	lines := check.Compare(name, table, expectation)
+	for i := range lines {
+		lines[i].Vacuous = vacuous
+	}
+	return lines, nil
 }
 
 func subjectName(subject *scenario.Subject) string {

@@ -2,7 +2,6 @@ package step
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,36 +12,32 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file implements `settle` with a horizon, with which every run of a search ends. The checks are always evaluated
-// at the same virtual time, whatever the fault was and whatever they say earlier. Otherwise a later event, such as next
-// month's charge, could make up for lost work.
-
-// ErrPastHorizon is wrapped by the error of a `settle` step that begins after its horizon.
-var ErrPastHorizon = errors.New("the horizon has already passed")
+// This file implements `settle` with a horizon, with which every run of a search ends. The checks are evaluated a
+// fixed time after the fault has ended, whatever they say earlier. Otherwise a later event, such as next month's
+// charge, could make up for lost work.
 
 // horizon is the state of one execution of a `settle` step with a horizon.
 type horizon struct {
 	settling
-	end    time.Duration // the elapsed time at which the step ends
+	length time.Duration
+	begin  time.Duration // the elapsed time that the steps have skipped
 	extras int           // how many extra pauses may still follow progress
 }
 
-// EndOfHorizon returns the elapsed time at which a horizon of the given length ends.
-func EndOfHorizon(fx *fixture.Fixture, length time.Duration) time.Duration {
-	return fx.Skipped + fx.Advanced + length
+// left returns the time until the end, which moves if a fault is injected meanwhile.
+func (h *horizon) left() time.Duration {
+	return max(0, max(h.begin, h.fx.Supervisor.FaultEnd)+h.length-h.fx.Time.Elapsed())
 }
-
-func (h *horizon) left() time.Duration { return max(0, h.end-h.fx.Time.Elapsed()) }
 
 // reachHorizon lets the workers run, between growing clock jumps, until the horizon.
 func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
-	h := &horizon{settling: state, end: EndOfHorizon(state.fx, s.Horizon)}
+	h := &horizon{settling: state, length: s.Horizon, begin: state.fx.Skipped + state.fx.Advanced}
 	if err := h.passHours(ctx); err != nil {
 		return err
 	}
-	if h.left() == 0 {
+	if h.left() == 0 && !h.fx.Supervisor.HasBegun() { // after a fault, the checks judge a program that hangs
 		reason := fmt.Sprintf("the steps take longer than the horizon of %s: raise it", yaml.DurationText(s.Horizon))
-		return errors.Join(fixture.Inconclusive{Reason: reason}, ErrPastHorizon)
+		return fixture.Inconclusive{Reason: reason}
 	}
 	// A jump fires a periodic timer only once, and may skip the exact minute of a cron entry. So before a check is
 	// left to fail, every timer fires for a while. That costs real time, but does not move the end.

@@ -49,31 +49,33 @@ func checkInvariants(ctx context.Context, fx *fixture.Fixture, s *Check) (lines 
 			continue
 		}
 		line := check.Line{Verdict: check.Pass, Title: entry.Name, Expected: "holds", Actual: "holds"}
-		switch result, failed := evaluateInvariant(ctx, fx, entry, s.fresh()); {
+		switch result, detail := evaluateInvariant(ctx, fx, entry, s.fresh()); {
 		case result.Problem != "":
 			line.Verdict, line.Actual = check.Inconclusive, "unknown"
 			line.Why = fileAndLine(entry.Value.At) + ": " + result.Problem
 		case result.Violations > 0:
 			line.Verdict, line.Actual, line.Difference = check.Fail, "violated", result.Rows
-			line.Value, line.HasViolations = failed.Value, failed.HasViolations
+			line.Value, line.HasViolations = detail.Value, detail.HasViolations
 			fx.Violated = append(fx.Violated, entry.Name)
+		default:
+			line.Vacuous = detail.Vacuous
 		}
 		lines = append(lines, line)
 	}
 	return lines
 }
 
-// evaluateInvariant also returns a line with the value of a violation.
+// evaluateInvariant also returns a line with the value of a violation, or with why there can be none.
 func evaluateInvariant(
 	ctx context.Context, fx *fixture.Fixture, entry yaml.Entry[scenario.Invariant], fresh bool,
-) (_ history.Invariant, failed check.Line) {
+) (_ history.Invariant, detail check.Line) {
 	i := entry.Value
 	result := history.Invariant{Name: entry.Name, Definition: fx.System().DefinitionOf(i)}
 	result.Place, result.Identifiers = sourceOf(fx.System(), i)
 	table, lines, err := compareInvariant(ctx, fx, i, fresh)
 	if err != nil {
 		result.Problem = cmp.Or(context.Cause(ctx), err).Error()
-		return result, failed
+		return result, detail
 	}
 	var values []string
 	for _, line := range lines {
@@ -95,7 +97,9 @@ func evaluateInvariant(
 	if len(values) > 0 {
 		return result, check.Line{Value: strings.Join(values, "; ")}
 	}
-	return result, check.CompareViolations("", table)
+	detail = check.CompareViolations("", table)
+	detail.Vacuous = lines[0].Vacuous
+	return result, detail
 }
 
 func compareInvariant(

@@ -2,11 +2,14 @@ package step
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -17,7 +20,7 @@ import (
 func planNever(p *scenario.Plan, never, of yaml.Text) {
 	if of.Value == "" {
 		p.Problemf(never.At, "a misspelt name would also return no rows: add `of`, with a table or a query that has "+
-			"rows in the run without a fault, such as: of: select * from changes where name = 'orders'")
+			"rows in some run, such as: of: select * from changes where name = 'orders'")
 	}
 	for _, text := range []yaml.Text{never, of} {
 		query := property.Query(text.Value)
@@ -59,12 +62,19 @@ func evaluateNever(
 			run.History.Effects = append(run.History.Effects, effects...)
 		}
 	}
-	if fx.Scenario().Fault.Kind != "" { // a fault may rightly prevent the work
-		required = ""
+	limited, cancel := realtime.WithDeadline(ctx, fx.Scenario().StepTimeout())
+	defer cancel()
+	table, err := run.Violations(limited, violations)
+	vacuous := ""
+	if err == nil && len(table.Rows) == 0 {
+		vacuous, err = whyVacuous(limited, fx, run, violations, required)
 	}
-	table, err := run.Violations(ctx, violations, required)
 	if err != nil {
-		return table, check.Line{Title: title, Expected: "no rows", Actual: "unknown", Why: err.Error()}, nil
+		line := check.Line{Title: title, Expected: "no rows", Actual: "unknown", Why: err.Error()}
+		if limited.Err() != nil {
+			line.Why, line.IsFinal = "the query did not end within the scenario's deadline: does it recurse over a cycle?", true
+		}
+		return table, line, nil
 	}
 	for _, row := range table.Rows { // the listing shortens long values, after which a secret is not recognized
 		for i, value := range row {
@@ -73,5 +83,27 @@ func evaluateNever(
 			}
 		}
 	}
-	return table, check.CompareViolations(title, table), nil
+	line := check.CompareViolations(title, table)
+	line.Vacuous = vacuous
+	return table, line, nil
+}
+
+// whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault may
+// have prevented the work, or other runs of a search may show more.
+func whyVacuous(ctx context.Context, fx *fixture.Fixture, run property.Run, never, of property.Query) (string, error) {
+	hasFault := fx.Scenario().Fault.Kind != ""
+	applies, err := run.HasRows(ctx, of)
+	switch {
+	case err != nil && !hasFault:
+		return "", fmt.Errorf("of: %w", err)
+	case applies && hasFault:
+		return "", nil
+	case applies:
+		return "", run.ValidateValues(never)
+	}
+	why := fmt.Sprintf("`%s` has no rows", strings.TrimSpace(string(of)))
+	if hasFault || fx.Scenario().IsRunOfSearch {
+		return why, nil
+	}
+	return "", errors.New(why + ", so the check proves nothing")
 }

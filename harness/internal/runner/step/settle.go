@@ -29,7 +29,7 @@ type Settle struct {
 	Briefly  bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
 	Thorough bool           `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a clock jump, and after the day up to 32 days."`
 	Until    time.Duration  `key:"until" doc:"With thorough: continue until the run has lasted this long, whatever the checks say."`
-	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End when the run has lasted this long, apart from its advance steps, as each run of a search does."`
+	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps, as each run of a search does."`
 
 	// IgnoresChecks is for a run that judges nothing, so that a failing check costs no extra real time.
 	IgnoresChecks bool `key:"-"`

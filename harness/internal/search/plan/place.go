@@ -68,6 +68,8 @@ func (c change) String() string {
 type commitOf struct {
 	tables  []string
 	changes []change // sorted by kind
+	// updated identifies the rows in which it changes more than a date.
+	updated string
 }
 
 // commitsByOperation returns the transaction of each write and commit, by the operation's ID.
@@ -88,7 +90,11 @@ func commitsByOperation(h history.History) map[int]*commitOf {
 		if !slices.Contains(own.tables, e.Object) {
 			own.tables = append(own.tables, e.Object)
 		}
-		for _, each := range changesIn(e) {
+		changes := changesIn(e)
+		if slices.ContainsFunc(changes, func(c change) bool { return c.column != "" && c.kind != toDate }) {
+			own.updated += fmt.Sprintln(e.Object, e.ID)
+		}
+		for _, each := range changes {
 			if !slices.Contains(own.changes, each) {
 				own.changes = append(own.changes, each)
 			}

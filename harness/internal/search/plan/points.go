@@ -137,6 +137,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 	var all []*planner.Point
 	var loops []string
 	calls, total := planner.CallShapes{}, map[string]int{}
+	isSearched := map[string]bool{} // by loop and updated rows
 	operations, iterations := pl.withoutLongLoops(pl.searchedOperations())
 	for _, each := range operations {
 		p, shape := pl.PointAt(each.Operation, pl.polls, history.History{}), each.Shape
@@ -151,6 +152,13 @@ func (pl *Plan) operationPoints() (points []Point) {
 			p.PointKind, p.Routine = planner.AtStartUp, true
 		}
 		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
+		if commit := pl.commits[p.ID]; commit != nil && commit.updated != "" {
+			if isSearched[loop+commit.updated] { // the stages of one row are no loop, even if they are numbers
+				loop += fmt.Sprint(" stage ", p.ID)
+			} else if total[loop] < planner.MaxPointsPerShape {
+				isSearched[loop+commit.updated] = true
+			}
+		}
 		all, loops = append(all, &p), append(loops, loop)
 		total[loop]++
 	}
