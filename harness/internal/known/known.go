@@ -122,14 +122,19 @@ func ProposalForInvariant(name, value string, points []string) []string {
 	}
 }
 
+// ListOf returns the names of some points as a list in YAML's flow style.
+func ListOf(points []string) string {
+	quoted := make([]string, len(points))
+	for i, name := range points {
+		quoted[i] = scalar(name)
+	}
+	return "[" + strings.Join(quoted, ", ") + "]"
+}
+
 func entryFor(title, value string, points []string) string {
 	entry := "{was: " + asYAML(value)
 	if len(points) > 0 {
-		quoted := make([]string, len(points))
-		for i, name := range points {
-			quoted[i] = scalar(name)
-		}
-		entry += ", at: [" + strings.Join(quoted, ", ") + "]"
+		entry += ", at: " + ListOf(points)
 	}
 	if title != "" {
 		entry += ", check: " + scalar(title)

@@ -456,6 +456,13 @@ var Faults = allWithTraits([]Fault{
 		TypicalBug:  "overwrites the result of the worker that took over",
 	},
 	{
+		FaultID: "pause-after-read", Name: "pause", scope: onlyInSearch,
+		At: AtStoreRead | AtRead, needs: followsClaim,
+		Phase: reply, end: frozen,
+		Description: "process pause before the next write or call, until the lease expires",
+		TypicalBug:  "checks its lease, and then writes without a lock",
+	},
+	{
 		FaultID: "plain-hold", Name: "hold", scope: onlyInSearch,
 		At:    anyChange,
 		Phase: request, meanwhile: during(consumersRun), end: released,

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -146,6 +147,9 @@ func (s *State) gaps() (entries []report.Entry) {
 				own[0].Text, own[0].reason(), "to search without it, add it to faults: {skip: [...]}")
 		}
 	}
+	if len(entries) == 0 {
+		entries = s.untestedPoints(trials)
+	}
 	for _, race := range s.Races {
 		holdsSide := func(t *Trial) bool { return t.Race == race && isInjected(t) }
 		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {
@@ -159,6 +163,26 @@ func (s *State) gaps() (entries []report.Entry) {
 			"lostreply saw no write and no call of your programs. `lostreply show` prints what they did")
 	}
 	return entries
+}
+
+// untestedPoints returns an inconclusive entry if no fault at all was injected at some points.
+func (s *State) untestedPoints(trials []*Trial) []report.Entry {
+	var names, context []string
+	for _, t := range s.with(report.FaultNotInjected) {
+		isTested := slices.ContainsFunc(trials, func(other *Trial) bool {
+			return other.Names[0] == t.Names[0] && other.Outcome != report.FaultNotInjected
+		})
+		if !isTested && !slices.Contains(names, t.Names[0]) {
+			names, context = append(names, t.Names[0]), append(context, t.Text+": "+t.reason())
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []report.Entry{{
+		Kind: report.Inconclusive, At: s.At, Text: "no fault could be injected at " + strings.Join(names, ", "),
+		Context: append(context, "to search without that, add to faults: not_at: "+known.ListOf(names)),
+	}}
 }
 
 // count returns the line that counts the faults.

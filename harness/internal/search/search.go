@@ -28,6 +28,9 @@ import (
 // scenario's author has ever seen it.
 const minDeadline = 2 * time.Minute
 
+// maxAttempts is how often a fault is tried before it counts as not injected.
+const maxAttempts = 3
+
 // search is one execution of a searching scenario.
 type search struct {
 	*Runner
@@ -337,8 +340,11 @@ func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 		return faultRun{fault, result}, x.outcomeOf(result, x.state.FirstExpected)
 	}
 	run, outcome := once(fault)
-	if plain, exists := fault.WithoutState(); exists && outcome.Outcome == report.FaultNotInjected {
-		fault = plain
+	// Chance decides whether some points are reached. A run that has missed its point has judged nothing.
+	for i := 1; i < maxAttempts && outcome.Outcome == report.FaultNotInjected && !outcome.IsImpossible; i++ {
+		if plain, exists := fault.WithoutState(); exists && i == maxAttempts-1 {
+			fault = plain
+		}
 		run, outcome = once(fault)
 	}
 	if outcome.Outcome == report.FaultFailed {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -46,6 +47,9 @@ func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 	}
 	// The last minutes are for work that follows the last long jump.
 	reserve := min((maxExtraPauses+1)*extraPause, s.Horizon/10)
+	if err := h.passFullHoursWhile(ctx, reserve, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+		return err
+	}
 	for h.left() > reserve {
 		h.extras = maxExtraPauses
 		if err := h.jump(ctx, min(h.left()-reserve, day), true); err != nil { // daily timers fire on each day
@@ -100,6 +104,39 @@ func (h *horizon) jump(ctx context.Context, length time.Duration, restarts bool)
 		progressed, err = h.pause(ctx, min(extraPause, h.left()/2), restarts)
 	}
 	return err
+}
+
+// passFullHoursWhile stops the clock at each full hour of the next day, so that hourly and daily cron entries fire.
+// Before each, it restarts the workers that have crashed. It leaves reserve until the horizon.
+func (h *horizon) passFullHoursWhile(ctx context.Context, reserve time.Duration, isNeeded func() bool) error {
+	// A scheduler may set a timer for the exact second, or look at the clock now and then during that minute.
+	const early, withinMinute = time.Second, 30 * time.Second
+	for i := 0; i < int(day/time.Hour) && h.left() > reserve && isNeeded(); i++ {
+		restarted, err := h.restart(ctx, func(w history.Worker) bool { return !w.Succeeded() })
+		if err != nil || !restarted && len(h.fx.Running()) == 0 {
+			return err
+		}
+		if err := h.runUntilQuiet(ctx, BriefQuiet); err != nil {
+			return err
+		}
+		now := h.fx.Time.Start.Add(h.fx.Time.Elapsed())
+		length := now.Add(2 * early).Truncate(time.Hour).Add(time.Hour - early).Sub(now)
+		if h.left() < length+withinMinute+reserve {
+			return nil
+		}
+		h.extras = 0
+		if err := h.jump(ctx, length, false); err != nil {
+			return err
+		}
+		if err := h.runUntilQuiet(ctx, laterQuiet); err != nil {
+			return err
+		}
+		h.extras = maxExtraPauses
+		if err := h.jump(ctx, withinMinute, false); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // passMinutesWhile advances the clock without a jump, for at most continuousMinutes.
