@@ -49,7 +49,7 @@ func WithoutIDs(text string) string {
 
 // LabelWithoutIDs is like WithoutIDs for the Label, but keeps the digits in the name of a table, such as oauth2_grant.
 func (op *Operation) LabelWithoutIDs() string {
-	if op.Kind == Query && op.Transactional {
+	if op.Kind == Query && op.Transactional && op.Access != Configures { // DEALLOCATE has a generated name
 		return op.Label()
 	}
 	return WithoutIDs(op.Label())

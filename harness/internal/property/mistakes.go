@@ -117,8 +117,8 @@ func withUnquotedNumbers(rows [][]any) (copies [][]any) {
 	return copies
 }
 
-// ValidateValues returns an error if the run's data shows that a comparison of the query can't be true. Call it only for
-// a run without a fault, since a fault may keep a field from ever being written.
+// ValidateValues returns an error if the run's data shows that a comparison of the query can't be true. Call it only
+// for a run without a fault, since a fault may keep a field from ever being written.
 func (r Run) ValidateValues(q Query) error {
 	db, err := r.open(q)
 	if err != nil {

@@ -86,8 +86,8 @@ func (q Query) Validate(system *scenario.System) error {
 	return q.validateNames(system)
 }
 
-// Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx ends,
-// and if the query finds nothing only because it compares a text with a number.
+// Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx
+// ends, and if the query finds nothing only because it compares a text with a number.
 func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
 	violations, err := r.rowsOf(ctx, never)
 	if err != nil || len(violations.Rows) > 0 {

@@ -117,7 +117,8 @@ var attempts = table{
 		for i, all := range logicalRequests(r.History) {
 			for k, op := range all {
 				rows = append(rows, []any{
-					i + 1, k + 1, r.timeAt(op.Request.Time), op.Verb, op.Object, orNull(op.Status), orNull(bodyOf(op.Reply)),
+					i + 1, k + 1, r.timeAt(op.Request.Time), op.Verb, op.Object,
+					orNull(op.Status), orNull(bodyOf(op.Reply)),
 				})
 			}
 		}

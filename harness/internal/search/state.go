@@ -201,7 +201,8 @@ func Merge(shards []*State) (*State, error) {
 	}
 	for _, each := range items.Filter(shards, isSkipped) {
 		text := fmt.Sprintf("shard %d was skipped: %s", each.Shard.Index, each.Header.Skipped)
-		merged.Problems = append(slices.Clip(merged.Problems), report.Entry{Kind: report.Inconclusive, At: merged.At, Text: text})
+		problem := report.Entry{Kind: report.Inconclusive, At: merged.At, Text: text}
+		merged.Problems = append(slices.Clip(merged.Problems), problem)
 		merged.IsNarrowed = true
 	}
 	if len(planned) > 0 && len(ran) == len(shards) {

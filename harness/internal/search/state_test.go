@@ -96,7 +96,9 @@ func TestResult(t *testing.T) {
 		"no run reaches it":         {never, "INCONCLUSIVE orders"},
 		"narrowed":                  {narrowed, "ok orders"},
 		"one shard":                 {shard, "ok orders"},
-		"cut short":                 {stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short"},
+		"cut short": {
+			stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short",
+		},
 		"cut short after a known failure": {
 			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
 		},

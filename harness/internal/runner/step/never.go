@@ -88,8 +88,8 @@ func evaluateNever(
 	return table, line, nil
 }
 
-// whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault may
-// have prevented the work, or other runs of a search may show more.
+// whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault
+// may have prevented the work, or other runs of a search may show more.
 func whyVacuous(ctx context.Context, fx *fixture.Fixture, run property.Run, never, of property.Query) (string, error) {
 	hasFault := fx.Scenario().Fault.Kind != ""
 	applies, err := run.HasRows(ctx, of)
