@@ -173,6 +173,9 @@ func (s *Scorer) HasOlderShop(p Program) bool {
 // Score runs a program's searches and saves the result, or returns the saved one. A wrong or missing verdict is
 // reported in the score. It fails if ctx is cancelled, a file can't be written, or lostreply leaves no report.
 func (s *Scorer) Score(ctx context.Context, p Program) (Score, error) {
+	if err := ctx.Err(); err != nil { // before its directory is written
+		return Score{}, err
+	}
 	old, exists, err := s.read(p)
 	if err != nil || exists {
 		return old.Score, err
