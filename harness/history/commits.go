@@ -25,23 +25,7 @@ func (c Commits) Of(place string, transaction int) Commit {
 // identify the request, so the match uses commit timestamps if they are exact, and otherwise the order and the table or
 // key.
 func (h History) Commits() Commits {
-	commits, open := map[string][]Commit{}, map[string][]*Operation{}
-	for _, e := range h.Replies() {
-		if e.Kind != Query {
-			continue
-		}
-		session := fmt.Sprint(e.WorkerID, e.To, e.Session)
-		if !e.Idle && e.ErrorCode == "" && e.MayChange() {
-			open[session] = append(open[session], e.Operation)
-		}
-		if e.InTransaction || e.AwaitsSync {
-			continue
-		}
-		if len(open[session]) > 0 && !e.RollsBack && e.ErrorCode == "" {
-			commits[e.To] = append(commits[e.To], Commit{e.Operation, open[session]})
-		}
-		delete(open, session)
-	}
+	commits := h.commitsByStore()
 	found, released := Commits{}, map[int]time.Duration{}
 	for _, s := range h.Steps { // a held request reaches its server only when it is released
 		if s.Kind == "release" {
@@ -79,4 +63,26 @@ func (h History) Commits() Commits {
 		}
 	}
 	return found
+}
+
+// commitsByStore returns the commits that may have changed data, in the order of their replies.
+func (h History) commitsByStore() map[string][]Commit {
+	commits, open := map[string][]Commit{}, map[string][]*Operation{}
+	for _, e := range h.Replies() {
+		if e.Kind != Query {
+			continue
+		}
+		session := fmt.Sprint(e.WorkerID, e.To, e.Session)
+		if !e.Idle && e.ErrorCode == "" && e.MayChange() {
+			open[session] = append(open[session], e.Operation)
+		}
+		if e.InTransaction || e.AwaitsSync {
+			continue
+		}
+		if len(open[session]) > 0 && !e.RollsBack && e.ErrorCode == "" {
+			commits[e.To] = append(commits[e.To], Commit{e.Operation, open[session]})
+		}
+		delete(open, session)
+	}
+	return commits
 }

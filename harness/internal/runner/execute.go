@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/runner/timeline"

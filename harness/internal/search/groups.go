@@ -8,8 +8,8 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/known"
 )
 
 // This file groups the failures of a search by their value, and judges the known entries.

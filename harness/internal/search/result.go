@@ -7,8 +7,8 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )

@@ -12,10 +12,10 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/search/plan"

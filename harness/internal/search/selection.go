@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )

@@ -9,9 +9,9 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
+	"lostreply/harness/internal/runner/known"
 )
 
 // State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/known"
 )
 
 // stateOf returns a search of one check. Each trial is "KIND POINT RESULT", where the result is a failing value in

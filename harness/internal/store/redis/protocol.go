@@ -132,10 +132,18 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Polls = !req.Blocking
 	}
 	req.Pops = req.Story == takesJob || kind == blocks || name == "xreadgroup"
-	if req.Access != history.Reads && kind != noEvent && kind != runsScript && first != nil {
+	if kind == noEvent {
+		return req
+	}
+	if req.Access != history.Reads && kind != runsScript && first != nil {
 		req.Edits = editsOf(name, first, afterFirst)
 	}
-	if r.transaction != nil && kind != noEvent {
+	return r.inTransaction(req)
+}
+
+// inTransaction adds a command to the open transaction, if there is one. Its EXEC is then the event.
+func (r *protocol) inTransaction(req proxy.Request) proxy.Request {
+	if r.transaction != nil {
 		r.transaction.Edits = append(r.transaction.Edits, req.Edits...)
 		r.transaction.PushesTo = cmp.Or(r.transaction.PushesTo, req.PushesTo)
 		r.transaction.Aliases = append(r.transaction.Aliases, req.Verb)
