@@ -155,6 +155,8 @@ const PostponedFault = "postpone"
 type Sent struct {
 	URL, Body string
 	Header    map[string][]string
+	// Label is the `label` of the step that sent it, if any.
+	Label string
 	// Document is the GraphQL operation without its arguments. It is empty for other requests.
 	Document string
 	// HasKey is true if the request carries an idempotency key. IsEvent is true if it carries an event ID, as webhooks

@@ -10,7 +10,7 @@ import (
 // Clock configures the clock of a run.
 type Clock struct {
 	At     yaml.Position `key:"-"`
-	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now, and in a search 23:50 UTC today."`
+	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now, and in a search 2027-01-12T23:50:00Z, a Tuesday."`
 	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far, also on machines without a virtual clock. So no row comes due while a step waits."`
 	// Pause makes the run begin that much later than Start, while its setup programs still run at Start. Only `try`
 	// sets it.
@@ -55,6 +55,10 @@ func (s *Scenario) QuietPeriod() time.Duration { return cmp.Or(s.Quiet, defaultQ
 
 // WaitLimit returns how much virtual time a step may spend waiting for a condition.
 func (s *Scenario) WaitLimit() time.Duration { return cmp.Or(s.MaxWait, defaultMaxWait) }
+
+// StartOfSearches is the default date of a search. It is fixed, so that a verdict does not depend on the day. It is a
+// Tuesday in the middle of a month, so that the horizon contains no weekend, holiday or change of daylight saving time.
+var StartOfSearches = StartOfRunsOn(time.Date(2027, time.January, 12, 0, 0, 0, 0, time.UTC))
 
 // StartOfRunsOn returns the virtual time at which the runs of a search or of `try` begin: 23:50 UTC on the given day. A
 // 15-minute outage then crosses midnight, which exposes idempotency keys derived from the hour or the date.

@@ -104,7 +104,9 @@ func (p *Plan) planSteps() {
 }
 
 // passiveSteps are the steps that only wait or check.
-var passiveSteps = map[string]bool{"wait": true, "check": true, "any": true, "mark": true, "await": true, "note": true}
+var passiveSteps = map[string]bool{
+	"wait": true, "check": true, "any": true, "mark": true, "await": true, "note": true, "rival": true,
+}
 
 // PlanSteps plans steps that another step contains, as if they stood in its place.
 func (p *Plan) PlanSteps(steps []Step) {

@@ -41,7 +41,8 @@ type Search struct {
 	Skip   Names         `key:"skip" doc:"The kinds to leave out."`
 	Since  yaml.Text     `key:"since" doc:"A mark among the steps. What comes before it, such as a login, gets no fault."`
 	Points Names         `key:"at" doc:"Only the points with one of these names, programs, tables, keys or services. * stands for any text."`
-	NotAt  Names         `key:"not_at" doc:"Like at, but the points to leave out. A commit that also writes another table stays in."`
+	NotAt  Names         `key:"not_at" doc:"Like at, but the points to leave out. KIND at POINT leaves out one kind there. A commit that also writes another table stays in."`
+	Every  Names         `key:"every" doc:"Tables, keys, services or calls whose loops get faults in every iteration, and not only in the first ones."`
 
 	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
 	invariants Step

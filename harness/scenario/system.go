@@ -93,21 +93,22 @@ type Database struct {
 
 // Program is a command of a system. A running program is called a worker.
 type Program struct {
-	At        yaml.Position       `key:"-"`
-	Build     *Build              `key:"build" doc:"How the program is built."`
-	Command   []yaml.Text         `key:"command" doc:"The program and its arguments. A service needs none."`
-	Service   yaml.Text           `key:"service" min:"1" doc:"A service of the Compose files. It runs with its image as its root, and gets none of your variables."`
-	Args      yaml.Map[Argument]  `key:"args" doc:"Arguments that a step can give."`
-	Env       yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
-	Databases *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
-	Folder    yaml.Text           `key:"folder" doc:"The working directory. Default: this file's directory."`
-	Install   *Install            `key:"install" doc:"More packages for this program."`
-	Needs     *Needs              `key:"needs" doc:"What only this program needs."`
-	Ready     *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing; for a sidecar, an open port."`
-	Container *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
-	Host      Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
-	Resends   *int                `key:"resends" min:"0" doc:"Makes the program a client: after no response or a 5xx, lostreply retries its HTTP requests to other programs, at most this many times."`
-	Sidecar   bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
+	At          yaml.Position       `key:"-"`
+	Build       *Build              `key:"build" doc:"How the program is built."`
+	Command     []yaml.Text         `key:"command" doc:"The program and its arguments. A service needs none."`
+	Service     yaml.Text           `key:"service" min:"1" doc:"A service of the Compose files. It runs with its image as its root, and gets none of your variables."`
+	Args        yaml.Map[Argument]  `key:"args" doc:"Arguments that a step can give."`
+	Env         yaml.Map[yaml.Text] `key:"env" doc:"More environment variables."`
+	Databases   *[]yaml.Text        `key:"databases" doc:"The databases that it uses. Default: all."`
+	Folder      yaml.Text           `key:"folder" doc:"The working directory. Default: this file's directory."`
+	Install     *Install            `key:"install" doc:"More packages for this program."`
+	Needs       *Needs              `key:"needs" doc:"What only this program needs."`
+	Ready       *Ready              `key:"ready" doc:"What the start step waits for. Default: nothing; for a sidecar, an open port."`
+	Container   *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
+	Host        Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
+	Resends     *int                `key:"resends" min:"0" doc:"Makes the program a client: after no response or a 5xx, lostreply retries its HTTP requests to other programs, at most this many times."`
+	OneInstance bool                `key:"one_instance" doc:"It never runs twice at once, even during a deployment. No fault then starts a second instance."`
+	Sidecar     bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 
 	// Composed is what the Compose files say about Service; nil for a command.
 	Composed *compose.Service `key:"-"`

@@ -17,15 +17,16 @@ import (
 
 // Actions that run while a worker's query or call is blocked at the injection point, such as starting a second worker.
 var (
-	consumersRun   = action{write: awaitConsumers}
-	almostTimesOut = action{advanceBy(MaxClientWait), Traits{NeedsClock: true}}
+	consumersRun         = action{write: awaitConsumers}
+	consumerTakesMessage = action{write: awaitLateConsumer}
+	almostTimesOut       = action{advanceBy(MaxClientWait), Traits{NeedsClock: true}}
 
 	outage        = action{beginOutage(step.Outage{}), Traits{NeedsClock: true}}
 	networkOutage = action{beginOutage(step.Outage{Unreachable: true}), Traits{NeedsClock: true}}
 	failover      = action{beginOutage(step.Outage{ReadOnly: true}), Traits{NeedsClock: true}}
 
 	requestRepeats      = action{write: resend}
-	duplicateRequest    = action{resend, Traits{Family: DuplicateWork, ActsOnRequest: true}}
+	duplicateRequest    = action{resendMeanwhile, Traits{Family: DuplicateWork, ActsOnRequest: true}}
 	lockExpires         = action{outliveLock, Traits{Family: DuplicateWork, NeedsClock: true, ActsOnRequest: true}}
 	callerGivesUp       = action{outliveCaller, Traits{Family: DuplicateWork, NeedsClock: true}}
 	nextRequest         = action{(*Script).SendNext, Traits{Family: DuplicateWork}}
@@ -194,7 +195,7 @@ func beginOutage(like step.Outage) func(*Script, Point) {
 // overtake starts a second worker and lets it run as far as it can while the first one is held.
 func overtake(s *Script, p Point) {
 	s.Workload.StartSecond(p.Origin)
-	s.LetOthersRun()
+	s.AwaitRival(p, s.Workload.SecondOf(p.Origin)[0], 0)
 }
 
 // awaitTakeover starts a second worker and advances time until it takes over the held worker's job.
@@ -241,7 +242,9 @@ func outliveLock(s *Script, p Point) {
 		s.Add("advance", &step.Advance{By: length})
 		return
 	}
-	s.Add("resend", &step.Resend{Worker: s.Workload.ClientOf(p), Patient: length > MaxClientWait})
+	first := s.duplicateOf(p)
+	first.Patient = length > MaxClientWait
+	s.Add("resend", first)
 	s.Add("advance", &step.Advance{By: length})
 	resend(s, p)
 }
@@ -269,8 +272,28 @@ func restartBroker(s *Script, p Point) {
 
 // resend sends a duplicate of the client's current request and lets the server handle it.
 func resend(s *Script, p Point) {
-	s.Add("resend", &step.Resend{Worker: s.Workload.ClientOf(p)})
+	s.Add("resend", s.duplicateOf(p))
 	s.WaitBriefly()
+}
+
+// resendMeanwhile is like resend, while the original is held at p.
+func resendMeanwhile(s *Script, p Point) {
+	if s.ShorterHold > 0 {
+		s.Add("resend", s.duplicateOf(p))
+		s.Add("advance", &step.Advance{By: s.ShorterHold})
+		return
+	}
+	resend(s, p)
+	s.awaitRequests(p)
+}
+
+// duplicateOf returns the step that duplicates the request that has caused p.
+func (s *Script) duplicateOf(p Point) *step.Resend {
+	duplicate := &step.Resend{Worker: s.Workload.ClientOf(p)}
+	if s.Options.SecondServer && duplicate.Worker.Value == "" { // a client's connections go to the preferred instance
+		duplicate.To = s.Workload.SecondOf(p.Worker)[0]
+	}
+	return duplicate
 }
 
 // SendNext sends the client's next request early, with the URL, headers and body recorded in the baseline.

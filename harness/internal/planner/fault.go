@@ -172,6 +172,8 @@ func (f Fault) AppliesAt(pl *Plan, p Point) bool {
 	switch {
 	case f.At&p.PointKind == 0:
 		return false
+	case f.HasTwoWorkers && pl.HasOneInstance(p.Origin):
+		return false
 	case p.Observed && p.PointKind != AtBuyer && !fitsSQLite:
 		return false // an SQLite commit has no connection to break, and blocks all other writers while it is held
 	}

@@ -43,8 +43,8 @@ var Faults = allWithTraits([]Fault{
 	},
 	{
 		FaultID: "commit-after-delivery", Name: "sender-slow",
-		At: AtWrite, needs: mayFollowPush,
-		Phase: request, meanwhile: during(consumersRun), end: released,
+		At: AtWrite, needs: mayFollowPush, adjust: waitsForConsumer,
+		Phase: request, meanwhile: during(consumerTakesMessage), end: released,
 		Description: "COMMIT delayed until the message has been consumed",
 		TypicalBug:  "enqueues a job inside a transaction",
 	},

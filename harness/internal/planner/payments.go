@@ -23,8 +23,8 @@ var (
 		sendWithheld,
 		Traits{Family: DuplicateWork, NeedsClock: true},
 	}
-	duplicateWebhook = action{toWebhooks(step.Repeat), Traits{Family: DuplicateWork}}
-	buyerReturns     = action{toWebhooks(step.Overtake), Traits{Family: DuplicateWork}}
+	duplicateWebhook = action{whileHeld(step.Repeat), Traits{Family: DuplicateWork}}
+	buyerReturns     = action{whileHeld(step.Overtake), Traits{Family: DuplicateWork}}
 	buyerLeaves      = action{leave, Traits{Family: ClientDisconnect}}
 	hoursPass        = action{stayOnPage, Traits{NeedsClock: true}}
 	cardDeclined     = action{declineCall, Traits{Family: Decline}}
@@ -195,6 +195,15 @@ func toWebhooks(do string) func(*Script, Point) {
 	return func(s *Script, _ Point) {
 		s.Webhooks(do)
 		s.Add("advance", &step.Advance{By: WebhookTime})
+	}
+}
+
+// whileHeld is like toWebhooks, and keeps a handler held until the requests that this causes are handled.
+func whileHeld(do string) func(*Script, Point) {
+	return func(s *Script, p Point) {
+		s.Webhooks(do)
+		s.Add("advance", &step.Advance{By: cmp.Or(s.ShorterHold, WebhookTime)})
+		s.awaitRequests(p)
 	}
 }
 

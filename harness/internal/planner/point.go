@@ -193,6 +193,7 @@ type PointRole struct {
 // FaultParams contains values from the baseline that particular faults need for their steps.
 type FaultParams struct {
 	LockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
+	MaxHold    time.Duration // the longest hold for a rival: see Script.AwaitRival
 	OfferLasts time.Duration // how long the buyer can delay the payment
 	Word       string        // a token that singles out the call among those of its name, or empty
 	Webhooks   int           // the number of deliveries that a fault at AtWebhooks affects

@@ -131,6 +131,7 @@ func (pl *Plan) Relate(points []*Point, reads []*history.Operation) {
 	for i, p := range points {
 		p.Params.LockLasts = pl.lockLastsAt(p, points[:i], commits)
 	}
+	pl.setMaxHolds(points, commits)
 }
 
 // KeepInLoop reports whether p, the nth of total loop iterations (from 1), gets faults. Of 20 identical writes, the

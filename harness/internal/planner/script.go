@@ -40,6 +40,9 @@ type Script struct {
 	Later    []scenario.Step // the workload's remaining steps, to be added after the fault
 	Options  RunOptions
 	SlowFor  time.Duration // how long a confirmation run holds a reply: see outliveLease
+	// ShortensHolds is true if a run in which a hold causes a timeout is repeated with ShorterHold as its length.
+	ShortensHolds bool
+	ShorterHold   time.Duration
 }
 
 func text(value string) yaml.Text { return yaml.Text{Value: value} }

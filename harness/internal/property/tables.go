@@ -81,6 +81,7 @@ var requests = table{
 		{"status", number, "of the first success, or else of the last response"},
 		{"reply", text, "the body of that response"},
 		{"request", number, "numbers the rows, from 1"},
+		{"label", text, "that of its `send` step"},
 	},
 	func(r Run) (rows [][]any) {
 		for i, all := range logicalRequests(r.History) {
@@ -95,6 +96,7 @@ var requests = table{
 			rows = append(rows, []any{
 				first.Worker, first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, orNull(body),
 				outcomeOf(all), len(all), orNull(response.Status), orNull(bodyOf(response.Reply)), i + 1,
+				labelOf(first),
 			})
 		}
 		return rows
@@ -112,18 +114,26 @@ var attempts = table{
 		{"path", text, ""},
 		{"status", number, "NULL if the sender got no response"},
 		{"reply", text, ""},
+		{"label", text, ""},
 	},
 	func(r Run) (rows [][]any) {
 		for i, all := range logicalRequests(r.History) {
 			for k, op := range all {
 				rows = append(rows, []any{
 					i + 1, k + 1, r.timeAt(op.Request.Time), op.Verb, op.Object,
-					orNull(op.Status), orNull(bodyOf(op.Reply)),
+					orNull(op.Status), orNull(bodyOf(op.Reply)), labelOf(op),
 				})
 			}
 		}
 		return rows
 	},
+}
+
+func labelOf(op *history.Operation) any {
+	if op.Sent == nil {
+		return nil
+	}
+	return orNull(op.Sent.Label)
 }
 
 // outcomeOf returns what the sender of a request was finally told. Unlike the oracle of `try`, it takes a 4xx for a

@@ -37,7 +37,7 @@ type SearchedFault struct {
 	Text    string        `json:"text"`
 	Outcome FaultOutcome  `json:"outcome"`
 	Failed  []FailedCheck `json:"failed,omitempty"`
-	// Why says why the fault was not injected, or why its run is inconclusive.
+	// Why says why the fault is impossible or was not injected, or why its run is inconclusive.
 	Why string `json:"why,omitempty"`
 }
 
@@ -58,6 +58,7 @@ const (
 	FaultFailed       FaultOutcome = "failed"
 	FaultKnown        FaultOutcome = "known" // all its failures are set aside
 	FaultInconclusive FaultOutcome = "inconclusive"
+	FaultImpossible   FaultOutcome = "impossible"   // its run shows that the programs rule it out
 	FaultNotInjected  FaultOutcome = "not injected" // its run did not reach the injection point, for example
 	FaultNotRun       FaultOutcome = "not run"      // the search ended early
 )

@@ -3,7 +3,9 @@ package search
 import (
 	"context"
 	"slices"
+	"strings"
 
+	"lostreply/harness/history"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -56,11 +58,24 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 				t.Explanation.Notes = append(t.Explanation.Notes, x.secrets.Redact(entry.Text))
 			}
 		}
+		if t.Outcome == report.FaultFailed && x.failureIn(run.Result).IsUnfinished && ranToTheEnd(run.History) {
+			t.Explanation.Notes = append(t.Explanation.Notes, skippedTimers)
+		}
 		if first.Reproduction == nil {
 			first = run.Result
 		}
 	}
 	return first
+}
+
+// skippedTimers is the note for unfinished work, which a timer might have completed.
+const skippedTimers = "the clock skipped timers. If recovery is due less often than hourly and not at a full hour, " +
+	"or counts many ticks, end the steps with an `advance` that covers it"
+
+// ranToTheEnd reports whether a worker still ran at the horizon, so that it may have had timers.
+func ranToTheEnd(h history.History) bool {
+	exits := h.Where(func(op *history.Operation) bool { return op.Kind == history.Exit }).Operations
+	return len(exits) > 0 && !strings.HasPrefix(exits[len(exits)-1].Verb, "exit ")
 }
 
 // print returns the text of an ordinary scenario with the given steps.

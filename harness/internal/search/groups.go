@@ -122,7 +122,7 @@ func (s *State) entryOf(g *group, title string) report.Entry {
 	}
 	entry.Proposal = c.Proposal(title, g.Value, points)
 	if g.Line.Check >= s.FirstImplied {
-		entry.Proposal = known.ProposalForInvariant(g.Line.Title, g.Value, points)
+		entry.Proposal = known.ProposalForImplied(s.Implied[g.Line.Title], g.Value, points)
 	}
 	return entry
 }
@@ -136,6 +136,9 @@ func (s *State) causeOf(trials []*Trial, withStory bool) *report.Cause {
 	}
 	if withStory && first.Explanation != nil {
 		cause.Story, cause.Notes = append(cause.Story, first.Explanation.Story...), first.Explanation.Notes
+	}
+	if !slices.ContainsFunc(trials, func(t *Trial) bool { return t.AddedInstance == "" }) {
+		cause.Notes = append(slices.Clip(cause.Notes), oneInstanceAdvice(first.AddedInstance))
 	}
 	for _, t := range trials {
 		if !slices.Contains(cause.Kinds, t.Kind) {
@@ -167,6 +170,7 @@ func (s *State) unmetEntries() (entries []report.Entry) {
 			}
 		}
 	}
+	untested := append(s.with(report.FaultInconclusive, report.FaultNotInjected), s.Excluded...)
 	for index, c := range s.Checks {
 		for i, e := range c.Entries {
 			names, isMet := metAt[&c.Entries[i]]
@@ -178,8 +182,7 @@ func (s *State) unmetEntries() (entries []report.Entry) {
 			case isMet:
 				note.Text = fmt.Sprintf("%s: the known failure no longer occurs at %s", e.At, strings.Join(unmet, ", "))
 				entries = append(entries, note)
-			case slices.ContainsFunc(append(s.with(report.FaultInconclusive), s.Excluded...), isUntested),
-				s.missesAllOf(isUntested):
+			case slices.ContainsFunc(untested, isUntested):
 				note.Text = e.At + ": the known failure may be fixed, but its faults were not all tested"
 				entries = append(entries, note)
 			default:
@@ -188,15 +191,6 @@ func (s *State) unmetEntries() (entries []report.Entry) {
 		}
 	}
 	return entries
-}
-
-// missesAllOf reports whether some selected fault was injected at none of its points, which may be by chance.
-func (s *State) missesAllOf(selects func(*Trial) bool) bool {
-	injected := s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed)
-	return slices.ContainsFunc(s.with(report.FaultNotInjected), func(missed *Trial) bool {
-		isAlike := func(t *Trial) bool { return t.Kind == missed.Kind && t.Names[0] == missed.Names[0] }
-		return selects(missed) && !slices.ContainsFunc(injected, isAlike)
-	})
 }
 
 // unmet returns the failure for an entry of a check that covers nothing. It calls the bug fixed only if its value is

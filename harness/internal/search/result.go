@@ -41,6 +41,10 @@ func (s *State) Result() report.Result {
 			notes = append([]string{report.HeldSoFar + strings.Join(held, "; ")}, notes...)
 		}
 	}
+	if slices.ContainsFunc(s.groups(), func(g *group) bool { return g.known == nil }) {
+		start := s.Start.UTC().Format("Monday, 2006-01-02 15:04 MST")
+		notes = append(slices.Clip(notes), "each run starts on "+start+": the key `clock` changes that")
+	}
 	result.Entries = append(result.Entries, report.Entry{Kind: report.Faults, Text: count})
 	for _, note := range notes {
 		result.Entries = append(result.Entries, report.Entry{Kind: report.Note, Text: note})
@@ -85,7 +89,7 @@ func (s *State) withCoverage(entries []report.Entry) []report.Entry {
 // faults lists each fault with its outcome.
 func (s *State) faults() []report.SearchedFault {
 	faults := []report.SearchedFault{}
-	for _, t := range items.Without(s.Trials, func(t *Trial) bool { return t.IsImpossible }) {
+	for _, t := range s.Trials {
 		fault := report.SearchedFault{
 			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Text: t.Text, Site: t.Site,
 			Outcome: s.outcomeOf(t), Why: t.reason(),
@@ -127,11 +131,11 @@ func (s *State) gaps() (entries []report.Entry) {
 		}
 		return entries
 	}
-	if s.Shard.Count > 0 {
-		return nil
+	if entries = s.notInjected(); s.Shard.Count > 0 {
+		return entries
 	}
-	trials := items.Without(s.Trials, func(t *Trial) bool { return t.IsImpossible })
-	isInjected := func(t *Trial) bool { return t.Outcome != report.FaultNotInjected }
+	trials := s.Trials
+	isPossible := func(t *Trial) bool { return t.Outcome != report.FaultImpossible }
 	for _, kind := range scenario.FaultKinds() {
 		hasKind := func(t *Trial) bool { return t.Kind == kind }
 		own := items.Filter(trials, hasKind)
@@ -142,16 +146,12 @@ func (s *State) gaps() (entries []report.Entry) {
 		case len(own) == 0:
 			add("the run has no injection point for the kind "+kind,
 				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
-		case !slices.ContainsFunc(own, isInjected):
-			add("no fault of the kind "+kind+" could be injected",
-				own[0].Text, own[0].reason(), "to search without it, add it to faults: {skip: [...]}")
+		case !slices.ContainsFunc(own, isPossible) && slices.Contains(s.NamedKinds, kind) && !s.IsNarrowed:
+			add("every fault of the kind "+kind+" is impossible", own[0].Text+": "+own[0].reason(), "remove it from faults")
 		}
 	}
-	if len(entries) == 0 {
-		entries = s.untestedPoints(trials)
-	}
 	for _, race := range s.Races {
-		holdsSide := func(t *Trial) bool { return t.Race == race && isInjected(t) }
+		holdsSide := func(t *Trial) bool { return t.Race == race && isPossible(t) }
 		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {
 			add("no side of concurrently was held, so the race was not tested",
 				"if their work comes more than 6s after them, set the scenario's `quiet` to wait longer")
@@ -165,23 +165,39 @@ func (s *State) gaps() (entries []report.Entry) {
 	return entries
 }
 
-// untestedPoints returns an inconclusive entry if no fault at all was injected at some points.
-func (s *State) untestedPoints(trials []*Trial) []report.Entry {
-	var names, context []string
-	for _, t := range s.with(report.FaultNotInjected) {
-		isTested := slices.ContainsFunc(trials, func(other *Trial) bool {
-			return other.Names[0] == t.Names[0] && other.Outcome != report.FaultNotInjected
-		})
-		if !isTested && !slices.Contains(names, t.Names[0]) {
-			names, context = append(names, t.Names[0]), append(context, t.Text+": "+t.reason())
-		}
-	}
-	if len(names) == 0 {
+// notInjected returns an inconclusive entry if some faults were not injected, with the line that leaves them out.
+func (s *State) notInjected() []report.Entry {
+	const shown = 5
+	missed := s.with(report.FaultNotInjected)
+	if len(missed) == 0 {
 		return nil
 	}
+	var words, context []string
+	for i, t := range missed {
+		if why, _, _ := strings.Cut(t.reason(), ";"); i < shown {
+			context = append(context, fmt.Sprintf("%s: %s   (fault %s)", t.Text, why, t.ID))
+		}
+		isTested := slices.ContainsFunc(s.Trials, func(other *Trial) bool {
+			return other.Names[0] == t.Names[0] && other.Outcome != report.FaultNotInjected
+		})
+		word := t.Names[0]
+		if isTested || !s.isComplete() {
+			word = t.Kind + kindAtPoint + word
+		}
+		if !slices.Contains(words, word) {
+			words = append(words, word)
+		}
+	}
+	if len(missed) > shown {
+		context = append(context, fmt.Sprintf("and %d more, which -v lists", len(missed)-shown))
+	}
+	if at := slices.IndexFunc(missed, func(t *Trial) bool { return t.AddedInstance != "" }); at >= 0 {
+		context = append(context, oneInstanceAdvice(missed[at].AddedInstance))
+	}
 	return []report.Entry{{
-		Kind: report.Inconclusive, At: s.At, Text: "no fault could be injected at " + strings.Join(names, ", "),
-		Context: append(context, "to search without that, add to faults: not_at: "+known.ListOf(names)),
+		Kind: report.Inconclusive, At: s.At,
+		Text:    fmt.Sprintf("%d of %d faults could not be injected in %d attempts", len(missed), len(s.Trials), maxAttempts),
+		Context: append(context, "to search without them, add to faults: not_at: "+known.ListOf(words)),
 	}}
 }
 
@@ -200,7 +216,8 @@ func (s *State) count() string {
 		text = fmt.Sprintf("%d injected, of the kind %s", len(injected), injected[0].Kind)
 	}
 	for _, outcome := range []report.FaultOutcome{
-		report.FaultFailed, report.FaultKnown, report.FaultInconclusive, report.FaultNotInjected, report.FaultNotRun,
+		report.FaultFailed, report.FaultKnown, report.FaultInconclusive, report.FaultImpossible,
+		report.FaultNotInjected, report.FaultNotRun,
 	} {
 		if count := len(s.with(outcome)); count > 0 {
 			text += fmt.Sprintf("; %d %s", count, outcome)
@@ -212,19 +229,18 @@ func (s *State) count() string {
 	return text
 }
 
-// missed returns notes on the faults that have not been tested.
+// missed returns notes on the faults that have not been tested, although the search may pass.
 func (s *State) missed() (notes []string) {
-	const shown = 5
 	if s.Shard.Count > 0 {
 		notes = append(notes, fmt.Sprintf("this is shard %d of %d: only `join` judges the whole search", s.Shard.Index, s.Shard.Count))
 	}
-	missed := s.with(report.FaultNotInjected)
-	for _, t := range missed[:min(shown, len(missed))] {
-		why, _, _ := strings.Cut(t.reason(), ";")
-		notes = append(notes, "not injected: "+t.Text+" ("+why+")")
-	}
-	if len(missed) > shown {
-		notes = append(notes, fmt.Sprintf("not injected: %d more, which -v lists", len(missed)-shown))
+	impossible, seen := s.with(report.FaultImpossible), map[string]bool{}
+	for _, t := range impossible {
+		alike := items.Filter(impossible, func(other *Trial) bool { return other.reason() == t.reason() })
+		if !seen[t.reason()] {
+			notes = append(notes, fmt.Sprintf("impossible: %d such as %s (%s)", len(alike), t.Text, t.reason()))
+		}
+		seen[t.reason()] = true
 	}
 	return notes
 }

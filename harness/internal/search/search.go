@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,9 +28,6 @@ import (
 // minDeadline is the least real time that a step of a search may take. A fault can make a program much busier than the
 // scenario's author has ever seen it.
 const minDeadline = 2 * time.Minute
-
-// maxAttempts is how often a fault is tried before it counts as not injected.
-const maxAttempts = 3
 
 // search is one execution of a searching scenario.
 type search struct {
@@ -69,6 +67,10 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 		Checks:        known.ChecksOf(s, slices.Concat(s.Steps, x.expectations())),
 		FirstExpected: len(known.ChecksOf(s, s.Steps)),
 		FirstImplied:  len(known.ChecksOf(s, slices.Concat(s.Steps, s.Expect))),
+	}
+	x.state.Implied = map[string]string{}
+	for _, c := range step.ChecksIn(x.expectations()[len(s.Expect):]) {
+		x.state.Implied[cmp.Or(c.Invariants.Value, c.Title)] = keysOf(c)
 	}
 	for _, race := range plan.WorkloadOf(s).Races() {
 		x.state.Races = append(x.state.Races, positionOf(race))
@@ -125,6 +127,7 @@ func (x *search) execute(ctx context.Context) {
 
 func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	x.start = x.shared.StartOf(x.scenario)
+	x.state.Start = x.start
 	x.baseline = x.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
@@ -161,7 +164,16 @@ func settleOf(s *scenario.Scenario) *step.Settle {
 	return s.Steps[len(s.Steps)-1].Action.(*step.Settle)
 }
 
-// expectations returns the steps under `expect`, and a check of each invariant that they leave out.
+// keysOf returns the keys of an implied check as a user would write them.
+func keysOf(c *step.Check) string {
+	if c.Invariants.Value != "" {
+		return "invariants: " + known.Scalar(c.Invariants.Value)
+	}
+	return fmt.Sprintf("title: %s, never: %s, of: %s", known.Scalar(c.Title), known.Scalar(c.Never.Value), known.Scalar(c.Of.Value))
+}
+
+// expectations returns the steps under `expect`, and the checks that they leave out: one for each invariant, and those
+// of the responses in a race.
 func (x *search) expectations() []scenario.Step {
 	s := x.scenario
 	expect := slices.Clone(s.Expect)
@@ -169,6 +181,11 @@ func (x *search) expectations() []scenario.Step {
 		if !slices.ContainsFunc(s.Expect, func(each scenario.Step) bool { return isCheckOf(invariant.Name, each) }) {
 			c := &step.Check{At: invariant.At, Invariants: yaml.Text{Value: invariant.Name}}
 			expect = append(expect, scenario.Step{At: invariant.At, Kind: "check", Action: c})
+		}
+	}
+	for _, c := range plan.WorkloadOf(s).ResponseChecks() {
+		if !slices.ContainsFunc(step.ChecksIn(s.Expect), func(own *step.Check) bool { return own.Title == c.Title }) {
+			expect = append(expect, scenario.Step{At: c.At, Kind: "check", Action: c})
 		}
 	}
 	return expect
@@ -191,6 +208,12 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	for _, line := range pl.Omitted() {
 		x.state.Notes = append(x.state.Notes, "omitted: "+x.secrets.Redact(line))
 	}
+	x.state.Notes = append(x.state.Notes, pl.NotesOnRaces()...)
+	for _, name := range pl.UnknownLoops() {
+		x.state.Problems = append(x.state.Problems, report.Entry{
+			Kind: report.Inconclusive, At: x.state.At, Text: "every: the run uses no table, key, service or call " + name,
+		})
+	}
 	reversals, runs := x.runReversals(ctx, workload)
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
@@ -205,7 +228,8 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		t.Order = order[t.ID]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
 			t.Run, x.runs[t] = run.outcome, run.faultRun
-		} else if saved, hasRun := x.checkpoint.Runs[t.ID]; hasRun && saved.Outcome != report.FaultInconclusive {
+		} else if saved, hasRun := x.checkpoint.Runs[t.ID]; hasRun && saved.Outcome != report.FaultInconclusive &&
+			saved.Outcome != report.FaultNotInjected {
 			t.Run = saved
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
@@ -329,34 +353,6 @@ func (x *search) record(t *Trial, run faultRun, outcome Run) {
 	}
 }
 
-// run injects one fault. The caller must have acquired a slot.
-func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	once := func(fault plan.Planned) (faultRun, Run) {
-		hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
-		result := runner.RunScenario(ctx, x.shared, x.scenarioOf(fault.Steps()), hooks)
-		if ctx.Err() != nil {
-			return faultRun{fault, result}, Run{Outcome: report.FaultNotRun}
-		}
-		return faultRun{fault, result}, x.outcomeOf(result, x.state.FirstExpected)
-	}
-	run, outcome := once(fault)
-	// Chance decides whether some points are reached. A run that has missed its point has judged nothing.
-	for i := 1; i < maxAttempts && outcome.Outcome == report.FaultNotInjected && !outcome.IsImpossible; i++ {
-		if plain, exists := fault.WithoutState(); exists && i == maxAttempts-1 {
-			fault = plain
-		}
-		run, outcome = once(fault)
-	}
-	if outcome.Outcome == report.FaultFailed {
-		if exact, isNeeded := fault.WithExactTimers(run.History); isNeeded {
-			if run, outcome = once(exact); outcome.Outcome == report.FaultNotInjected {
-				outcome.Outcome = report.FaultInconclusive // the failure is neither confirmed nor refuted
-			}
-		}
-	}
-	return run, outcome
-}
-
 // outcomeOf judges a run by the checks from the given index on.
 func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	if result.Skipped != "" {
@@ -383,7 +379,9 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	for _, each := range problems {
 		if errors.Is(each.Err, runner.ErrNotInjected) {
 			run.Outcome, run.Problem = report.FaultNotInjected, each
-			run.IsImpossible = errors.Is(each.Err, step.ErrNoSuchMessages)
+			if errors.Is(each.Err, step.ErrNoSuchMessages) {
+				run.Outcome = report.FaultImpossible
+			}
 		}
 	}
 	return run
@@ -411,6 +409,18 @@ func crashesIn(h history.History) (notes []string) {
 	return notes
 }
 
+// withoutStatuses returns the sides of a race without their `status`, which also judges the runs of the kind race.
+func withoutStatuses(sides []scenario.Step) (plain []scenario.Step) {
+	for _, side := range sides {
+		side = side.Clone()
+		if send, isSend := side.Action.(*step.Send); isSend {
+			send.Status = nil
+		}
+		plain = append(plain, side)
+	}
+	return plain
+}
+
 // linesWithChecks returns the line numbers of the steps that state an expectation.
 func linesWithChecks(steps []scenario.Step) (lines []string) {
 	for _, each := range steps {
@@ -425,7 +435,7 @@ func linesWithChecks(steps []scenario.Step) (lines []string) {
 		case *step.Send:
 			expects = len(action.Replies)+len(action.Status) > 0
 		case *step.Concurrently:
-			lines = append(lines, linesWithChecks(action.Sides)...)
+			lines = append(lines, linesWithChecks(withoutStatuses(action.Sides))...)
 		}
 		if expects {
 			lines = append(lines, fmt.Sprint(each.At.Line))

@@ -20,12 +20,21 @@ import (
 type pattern struct {
 	text  string
 	match func(string) bool
+	// kind is set for a word of the form KIND at POINT.
+	kind string
 }
+
+// kindAtPoint joins a kind of fault and the name of a point.
+const kindAtPoint = " at "
 
 func patternsOf(words []string) (all []pattern) {
 	for _, word := range words {
-		expression := strings.ReplaceAll(regexp.QuoteMeta(known.PointName(word)), `\*`, ".*")
-		all = append(all, pattern{word, regexp.MustCompile("^" + expression + "$").MatchString})
+		kind, name, hasKind := strings.Cut(word, kindAtPoint)
+		if !hasKind || !slices.Contains(scenario.FaultKinds(), kind) {
+			kind, name = "", word
+		}
+		expression := strings.ReplaceAll(regexp.QuoteMeta(known.PointName(name)), `\*`, ".*")
+		all = append(all, pattern{word, regexp.MustCompile("^" + expression + "$").MatchString, kind})
 	}
 	return all
 }
@@ -39,12 +48,20 @@ func (p pattern) names(f plan.Planned) bool {
 	if p.isKind() {
 		return p.text == f.Name || p.text == scenario.Transient && slices.Contains(scenario.TransientKinds, f.Name)
 	}
+	if !p.allows(f) {
+		return false
+	}
 	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)
 	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.Names, p.match)
 }
 
 func (p pattern) touches(f plan.Planned) bool {
-	return p.names(f) || !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match)
+	return p.names(f) || p.allows(f) && slices.ContainsFunc(f.Place.Data, p.match)
+}
+
+// allows reports whether the pattern is for points, and not limited to another kind than that of the fault.
+func (p pattern) allows(f plan.Planned) bool {
+	return !p.isKind() && (p.kind == "" || p.kind == f.Name)
 }
 
 // filter is a pair of lists that select and exclude faults.
@@ -65,7 +82,7 @@ func (l filter) selects(f plan.Planned) bool {
 // skips reports whether a fault is excluded. A commit that also writes another table than the skipped ones is not.
 func (l filter) skips(f plan.Planned) bool {
 	isNeeded := func(data string) bool {
-		return !slices.ContainsFunc(l.skip, func(p pattern) bool { return !p.isKind() && p.match(data) })
+		return !slices.ContainsFunc(l.skip, func(p pattern) bool { return p.allows(f) && p.match(data) })
 	}
 	hasOnlySkippedData := len(f.Place.Data) > 0 && !slices.ContainsFunc(f.Place.Data, isNeeded)
 	return hasOnlySkippedData || slices.ContainsFunc(l.skip, func(p pattern) bool {

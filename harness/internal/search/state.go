@@ -21,13 +21,15 @@ type State struct {
 	Header report.Result
 	// At is the position of the key `faults`.
 	At      string
+	Start   time.Time
 	Horizon time.Duration
 	// SkipsTime is true if the steps make a run longer than its horizon.
 	SkipsTime bool
 	// Checks has the scenario's checks. Those from FirstExpected on judge the runs with a fault, and those from
-	// FirstImplied on are the invariants that no step checks.
+	// FirstImplied on are those that the search adds. Implied has their keys, by the title of their line.
 	Checks                      []known.Check
 	FirstExpected, FirstImplied int
+	Implied                     map[string]string
 	MustFail                    runner.ExpectedFailures
 
 	// NamedKinds has the kinds of fault that the scenario asks for by name, and Races the position of each
@@ -73,10 +75,10 @@ type Run struct {
 	Failures []Failure `json:",omitempty"`
 	// Vacuous has the lines that have passed although their `of` had no rows.
 	Vacuous []Vacuity `json:",omitempty"`
-	// Problem says why the fault was not injected, or why its run is inconclusive.
+	// Problem says why the fault was not injected or is impossible, or why its run is inconclusive.
 	Problem report.Entry `json:",omitzero"`
-	// IsImpossible is true if the run has shown that the fault does not apply.
-	IsImpossible bool `json:",omitempty"`
+	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.
+	AddedInstance string `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
 }
@@ -147,7 +149,7 @@ func (s *State) outcomeOf(t *Trial) report.FaultOutcome {
 // with returns the trials that have one of the outcomes.
 func (s *State) with(outcomes ...report.FaultOutcome) (trials []*Trial) {
 	for _, t := range s.Trials {
-		if !t.IsImpossible && slices.Contains(outcomes, s.outcomeOf(t)) {
+		if slices.Contains(outcomes, s.outcomeOf(t)) {
 			trials = append(trials, t)
 		}
 	}

@@ -68,8 +68,8 @@ func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
 // repeatsShown is how often a story shows a write that changes nothing that a check reads, such as a heartbeat.
 const repeatsShown = 2
 
-// storyOf returns the timeline of a run, without secrets. known may be nil.
-func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
+// failureIn returns the changes that the failed checks of a run read, with secrets, and whether work is left undone.
+func (x *search) failureIn(run report.Result) story.Failure {
 	checks := items.Filter(x.expectations(), func(each scenario.Step) bool {
 		return slices.ContainsFunc(run.Entries, func(e report.Entry) bool {
 			return e.Line.Verdict == check.Fail && isOfAny(e, []scenario.Step{each})
@@ -80,6 +80,12 @@ func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
 	f.IsEvidence = len(f.Checked) > 0
 	f.IsUnfinished = len(f.Checked) < len(x.effectsReadBy(checks, baseline)) ||
 		!f.IsEvidence && acceptedCalls(h) < acceptedCalls(baseline)
+	return f
+}
+
+// storyOf returns the timeline of a run, without secrets. known may be nil.
+func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
+	h, baseline, f := run.History, x.baseline.History, x.failureIn(run)
 	if !f.IsEvidence {
 		f.Checked = x.effectsReadBy(x.expectations(), h)
 	}

@@ -81,7 +81,7 @@ func entriesOf(h history.History) (entries []entry) {
 
 // passiveSteps lists the step kinds that the trace omits: they only observe the run, or start a worker, which is traced
 // separately.
-var passiveSteps = []string{"any", "await", "breakpoint", "check", "note", "run", "start", "wait"}
+var passiveSteps = []string{"any", "await", "breakpoint", "check", "note", "rival", "run", "start", "wait"}
 
 func stepText(s history.Step, events []history.Event) string {
 	text := strings.Join(strings.Fields(s.Kind+" "+s.Worker+" "+s.Text), " ")

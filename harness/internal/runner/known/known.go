@@ -114,11 +114,11 @@ func (c Check) Proposal(title, value string, points []string) []string {
 	return []string{"to mark it as known, add to the check:", "  known: [" + entryFor(title, value, points) + "]"}
 }
 
-// ProposalForInvariant is like Check.Proposal, for an invariant that no step checks.
-func ProposalForInvariant(name, value string, points []string) []string {
+// ProposalForImplied is like Check.Proposal, for a check with the given keys that the file does not contain.
+func ProposalForImplied(keys, value string, points []string) []string {
 	return []string{
 		"to mark it as known, add under expect:",
-		fmt.Sprintf("  - check: {invariants: %s, known: [%s]}", scalar(name), entryFor("", value, points)),
+		fmt.Sprintf("  - check: {%s, known: [%s]}", keys, entryFor("", value, points)),
 	}
 }
 
@@ -126,7 +126,7 @@ func ProposalForInvariant(name, value string, points []string) []string {
 func ListOf(points []string) string {
 	quoted := make([]string, len(points))
 	for i, name := range points {
-		quoted[i] = scalar(name)
+		quoted[i] = Scalar(name)
 	}
 	return "[" + strings.Join(quoted, ", ") + "]"
 }
@@ -137,7 +137,7 @@ func entryFor(title, value string, points []string) string {
 		entry += ", at: " + ListOf(points)
 	}
 	if title != "" {
-		entry += ", check: " + scalar(title)
+		entry += ", check: " + Scalar(title)
 	}
 	return entry + ", reason: TODO}"
 }

@@ -90,7 +90,7 @@ func render(node *yaml.Node, isUnordered bool) string {
 		slices.Sort(parts)
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
-	return scalar(masked(node.Value))
+	return Scalar(masked(node.Value))
 }
 
 const idMask, timeMask = "<id>", "<time>"
@@ -121,7 +121,7 @@ func masked(text string) string {
 // plain matches a string that needs no quotes in YAML's flow style.
 var plain = regexp.MustCompile(`^(-\d|[\pL\pN</_])([\pL\pN<>/_.@+*→ -]|:[\pL\pN*])*$`)
 
-func scalar(text string) string {
+func Scalar(text string) string {
 	if plain.MatchString(text) && !strings.HasSuffix(text, " ") {
 		return text
 	}
@@ -133,5 +133,5 @@ func asYAML(value string) string {
 	if parse(value) != nil {
 		return value
 	}
-	return scalar(value)
+	return Scalar(value)
 }

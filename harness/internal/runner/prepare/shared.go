@@ -30,7 +30,6 @@ import (
 	"lostreply/harness/internal/sandbox/trust"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/internal/variant/build"
-	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -86,7 +85,6 @@ func (o Options) warnOfMachine(line string) {
 type Shared struct {
 	options Options
 	runID   string // a random name, in the markers of all processes
-	opened  time.Time
 	keeper  *process.Keeper
 	cache   string // the cache's directory
 	// releaseCache allows others to delete from the cache. Call it only when nothing uses the cache.
@@ -130,7 +128,6 @@ func Open(options Options) (*Shared, error) {
 	}
 	shared := &Shared{
 		options: options, runID: hex.EncodeToString(name), cache: folder, releaseCache: release,
-		opened:   realtime.Now(),
 		builder:  build.Builder{CacheDir: folder},
 		installs: installs{npm: build.Installer{CacheDir: folder, Log: options.Log}},
 	}
@@ -178,7 +175,7 @@ func (shared *Shared) StartOf(s *scenario.Scenario) time.Time {
 	if start := s.ClockOf().Start; s.Faults == nil || !start.IsZero() {
 		return start
 	}
-	return scenario.StartOfRunsOn(shared.opened)
+	return scenario.StartOfSearches
 }
 
 // Prepare prepares the stores of all scenarios, and builds the programs of the first; the others are built on demand.

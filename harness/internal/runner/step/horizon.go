@@ -47,6 +47,9 @@ func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 	}
 	// The last minutes are for work that follows the last long jump.
 	reserve := min((maxExtraPauses+1)*extraPause, s.Horizon/10)
+	if err := h.passFullMinutesWhile(ctx, reserve, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+		return err
+	}
 	if err := h.passFullHoursWhile(ctx, reserve, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
 		return err
 	}
@@ -104,6 +107,25 @@ func (h *horizon) jump(ctx context.Context, length time.Duration, restarts bool)
 		progressed, err = h.pause(ctx, min(extraPause, h.left()/2), restarts)
 	}
 	return err
+}
+
+// passFullMinutesWhile stops the clock just before each minute of an hour, so that an hourly cron entry fires whatever
+// its minute is. The minutes that passMinutesWhile has covered are left out.
+func (h *horizon) passFullMinutesWhile(ctx context.Context, reserve time.Duration, isNeeded func() bool) error {
+	const early = time.Second
+	for i := continuousMinutes - 1; i < int(time.Hour/time.Minute); i++ {
+		if h.left() < reserve+2*time.Minute || len(h.fx.Running()) == 0 || !isNeeded() {
+			break
+		}
+		now := h.fx.Time.Now()
+		if err := h.fx.Advance(ctx, now.Add(early).Truncate(time.Minute).Add(time.Minute-early).Sub(now), true); err != nil {
+			return err
+		}
+		if err := h.runUntilQuiet(ctx, laterQuiet); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // passFullHoursWhile stops the clock at each full hour of the next day, so that hourly and daily cron entries fire.

@@ -17,6 +17,7 @@ import (
 type Resend struct {
 	At         yaml.Position `key:"-"`
 	Worker     yaml.Text     `key:"worker" doc:"The client. Default: the test itself, with the request of its last send."`
+	To         yaml.Text     `key:"to" doc:"For a send: the instance that gets the duplicate. Default: that of the original."`
 	Patient    bool          `key:"patient" most:"mode" doc:"Disable the 30 s timeout of the original request."`
 	Disconnect bool          `key:"disconnect" most:"mode" doc:"In inject, for a send: close the connection of the original instead, so that the send retries."`
 }
@@ -42,7 +43,11 @@ func (s *Resend) Plan(p *scenario.Plan) {
 	switch {
 	case s.Worker.Value == "" && !scenario.State[requests](p).any:
 		p.Problemf(s.At, "no earlier step is a send: name the client with worker")
+	case s.Worker.Value == "" && s.To.Value != "":
+		p.LiveWorker(s.To)
 	case s.Worker.Value == "":
+	case s.To.Value != "":
+		p.Problemf(s.At, "to is for a send: to route a client's duplicate, start the instance with preferred: true")
 	case s.Disconnect:
 		p.Problemf(s.At, "disconnect is for a send: to cut a worker off, kill it")
 	default:
@@ -94,5 +99,5 @@ func (s *Resend) resendOwn(ctx context.Context, fx *fixture.Fixture) error {
 	if s.Patient {
 		sent.KeepWaiting()
 	}
-	return sent.Duplicate(ctx)
+	return sent.Duplicate(ctx, cmp.Or(s.To.Value, sent.Name))
 }

@@ -42,8 +42,9 @@ type Send struct {
 	Headers yaml.Map[string] `key:"headers" doc:"More headers."`
 	Sign    *Signature       `key:"sign" doc:"Sign it as a webhook."`
 	Times   int              `key:"times" min:"1" doc:"Send it this many times, one after the other. Default: 1."`
-	Status  Statuses         `key:"status" doc:"The expected response status, or a list of those allowed. Default: any 2xx."`
+	Status  Statuses         `key:"status" doc:"The expected response status, or a list of those allowed. Default: any 2xx. In a race, it judges the first response."`
 	Replies scenario.Strings `key:"replies" doc:"Substrings that the response body must contain."`
+	Label   string           `key:"label" doc:"The value of the column label in the tables requests and attempts."`
 	For     yaml.Text        `key:"for" most:"later" doc:"Send the request on behalf of this client, ahead of time. If it succeeds, the client's own request later gets this response. The step does not wait."`
 	As      yaml.Text        `key:"as" most:"later" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
 
@@ -250,7 +251,7 @@ func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	}
 	var entries []report.Entry
 	for range max(s.Times, 1) {
-		sent, err := fx.Send(ctx, s.To.Value, build)
+		sent, err := fx.Send(ctx, s.To.Value, fixture.Request{Build: build, Label: s.Label})
 		if err != nil {
 			return entries, err
 		}

@@ -67,6 +67,7 @@ func All() []yaml.Kind {
 		kind[Reject]("reject"),
 		kind[Release]("release"),
 		kind[Resend]("resend"),
+		kind[Rival]("rival"),
 		kind[Run]("run"),
 		kind[Schedule]("schedule"),
 		kind[Send]("send"),

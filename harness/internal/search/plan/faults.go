@@ -22,7 +22,12 @@ type Planned struct {
 	Point
 	inject   func(*script, Planned) // see refinement
 	workload *Workload
-	slowFor  time.Duration // see WithExactTimers
+	rivalry  rivalry
+
+	// These are set for a further run of the fault.
+	slowFor           time.Duration // see WithExactTimers
+	shorterHold       time.Duration // see WithShorterHold
+	hasSecondInstance bool          // see WithSecondInstance
 }
 
 // String describes the fault for users, such as "worker, at POST /charges: crash before the reply arrives".
@@ -119,6 +124,9 @@ func (pl *Plan) Faults() (all []Planned) {
 			planned := Planned{Fault: fault, Point: p.asFirstInstance(), inject: own.inject, workload: pl.Workload}
 			if id := planned.ID(); !seen[id] {
 				seen[id] = true
+				if fault.Family.Overlaps() {
+					planned.rivalry = pl.rivalryOf(fault, p)
+				}
 				all = append(all, planned)
 			}
 		}

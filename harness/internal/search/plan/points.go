@@ -16,6 +16,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -170,7 +171,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 	seen := map[string]int{}
 	for i, each := range all {
 		p := Point{Point: *each}
-		if seen[loops[i]]++; !p.KeepInLoop(seen[loops[i]], total[loops[i]]) {
+		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.KeepInLoop(seen[loops[i]], total[loops[i]]) {
 			pl.reasons[p.ID] = planner.IsInLoop
 			continue
 		}
@@ -293,12 +294,37 @@ func (pl *Plan) withoutLongLoops(all []planner.Change) (_ []planner.Change, iter
 		iterations[each.ID] = total[loop]
 	}
 	return slices.DeleteFunc(all, func(c planner.Change) bool {
-		if nth := iterations[c.ID]; nth <= planner.MaxCallsInLoop || nth >= total[loopOf(c)]-1 {
+		if nth := iterations[c.ID]; nth <= planner.MaxCallsInLoop || nth >= total[loopOf(c)]-1 || pl.wantsEvery(c.Operation) {
 			return false
 		}
 		pl.reasons[c.ID] = planner.IsInLoop
 		return true
 	}), iterations
+}
+
+// wantsEvery reports whether the scenario asks for faults in every iteration of op's loop.
+func (pl *Plan) wantsEvery(op *history.Operation) bool {
+	wanted := pl.scenario.Faults.Every.Values()
+	return len(wanted) > 0 && slices.ContainsFunc(pl.dataOf(op), func(name string) bool { return slices.Contains(wanted, name) })
+}
+
+// dataOf returns the names by which the key `every` can refer to op.
+func (pl *Plan) dataOf(op *history.Operation) []string {
+	if op.Kind != history.Query {
+		return append([]string{op.To, planner.LabelOf(op)}, op.Names...)
+	}
+	names := append([]string{planner.MainCommandOf(op).Object, history.KeyPattern(op.Item)}, op.Writes...)
+	if commit := pl.commits[op.ID]; commit != nil {
+		names = append(names, commit.tables...)
+	}
+	return names
+}
+
+// UnknownLoops returns the names under the scenario's key `every` that no operation has.
+func (pl *Plan) UnknownLoops() []string {
+	return items.Without(pl.scenario.Faults.Every.Values(), func(name string) bool {
+		return pl.History.Any(func(op *history.Operation) bool { return slices.Contains(pl.dataOf(op), name) })
+	})
 }
 
 // isStartingUp reports whether op is a query of a server that is not ready yet, before any step has given it work.
@@ -425,6 +451,9 @@ func (pl *Plan) Omitted() (lines []string) {
 		names := slices.Sorted(maps.Keys(labels[why]))
 		if len(names) > shown+1 {
 			names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
+		}
+		if why == planner.IsInLoop {
+			why += " (`every` includes it)"
 		}
 		lines = append(lines, strings.Join(names, ", ")+": "+why)
 	}

@@ -61,13 +61,20 @@ func (s *script) SecondOf(worker string) scenario.Names {
 	return scenario.Names{text(s.of.unusedName(worker))}
 }
 
+// StartSecond does not wait until the worker is ready, because a standby never is.
 func (s *script) StartSecond(worker string) {
+	second := s.secondStart(worker)
+	second.Early = true
+	s.Add("start", second)
+}
+
+func (s *script) secondStart(worker string) *step.Start {
 	started := workersOf(s.Steps)
 	second := *started[slices.IndexFunc(started, func(start *step.Start) bool {
 		return planner.NameOf(start) == worker
 	})]
 	second.As = s.SecondOf(worker)
-	s.Add("start", &second)
+	return &second
 }
 
 // holdAt appends the workload's steps up to p, and a breakpoint. That interrupts the step during which p comes, so no
@@ -82,9 +89,13 @@ func (s *script) holdAt(p Point, phase history.Phase) {
 // Steps returns the steps of the run that injects this fault.
 func (p Planned) Steps() []scenario.Step {
 	s := newScript(p.workload, p.window)
-	s.SlowFor = p.slowFor
+	s.SlowFor, s.ShorterHold, s.ShortensHolds = p.slowFor, p.shorterHold, true
+	s.Options.SecondServer = p.hasSecondInstance
 	if p.HoldsPoint() {
 		s.holdAt(p.Point, p.Phase)
+	}
+	if p.hasSecondInstance {
+		s.startSecondServer(p.Worker)
 	}
 	if p.inject != nil {
 		p.inject(s, p)
@@ -175,8 +186,8 @@ func (s *script) openUpTo(index int) {
 }
 
 // begin starts a `send` or `run` step of the workload now, without waiting for it. In its place among the later steps,
-// the run then only waits for its end.
-func (s *script) begin(index int) {
+// the run then only waits for its end. A second server takes the request in place of the held one.
+func (s *script) begin(index int, held Point) {
 	at := index - (len(s.of.steps) - len(s.Later))
 	own := s.Later[at]
 	wait := &step.Wait{At: own.At}
@@ -184,6 +195,9 @@ func (s *script) begin(index int) {
 	case *step.Send:
 		named := *action
 		named.As = text(cmp.Or(action.As.Value, fmt.Sprint("line-", own.At.Line)))
+		if s.Options.SecondServer && named.To.Value == held.Worker {
+			named.To = s.SecondOf(held.Worker)[0]
+		}
 		wait.Reply = named.As
 		s.Add("send", &named)
 	case *step.Run:

@@ -1,10 +1,14 @@
 package plan
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -32,8 +36,8 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	return isInRace && !p.BlocksReads
 }
 
-// briefRace is how long the other side of a race may be blocked. It is shorter than the 5 s after which SQLite's
-// drivers stop waiting for a lock, which would hide the race.
+// briefRace is the least time that the other side of a race gets, for the work that follows its response. It is shorter
+// than the usual timeouts for a lock, each of which would cost a further run.
 const briefRace = 2 * time.Second
 
 // waitsForOtherSide adjusts p, so that it is held longer if the other side has delayed background work.
@@ -72,9 +76,53 @@ func (p Planned) Race() yaml.Position {
 // runOtherSide starts the second side of a race, and lets it run until it finishes or blocks.
 func runOtherSide(s *script, p Planned) {
 	r, _ := raceOf(s.of, p.Point)
-	s.begin(r.second)
-	s.Add("wait", &step.Wait{Rest: true, Quiet: p.otherSideLasts})
+	s.begin(r.second, p.Point)
+	s.AwaitRival(p.Point.Point, text(p.rivalry.worker), p.otherSideLasts)
 	s.Release(p.Point.Point)
+}
+
+// NotesOnRaces describes the races of a baseline that may not test what their author expects.
+func (pl *Plan) NotesOnRaces() (notes []string) {
+	for _, r := range pl.races {
+		if r.first < pl.begins || pl.HasEmbeddedStore() { // its reads are invisible
+			continue
+		}
+		first, second := pl.dataOfSide(r.first), pl.dataOfSide(r.second)
+		isShared := func(name string) bool {
+			otherChanges, isTouched := second[name]
+			return isTouched && (first[name] || otherChanges)
+		}
+		if !slices.ContainsFunc(slices.Collect(maps.Keys(first)), isShared) {
+			notes = append(notes, fmt.Sprintf(
+				"neither side of the race in line %d changes data that the other uses: is that the race you mean?", r.at.Line))
+		}
+	}
+	return notes
+}
+
+// dataOfSide returns the tables, keys and services that a side uses, and whether it may change each.
+func (pl *Plan) dataOfSide(index int) map[string]bool {
+	data := map[string]bool{}
+	for _, op := range pl.History.Operations {
+		if at := pl.stepOf(beginOf(op)); !op.UsesServer() || at != index && at != index+1 {
+			continue
+		}
+		names := append(slices.Clone(op.Writes), cmp.Or(op.Item, planner.MainCommandOf(op).Object))
+		if op.Kind == history.ServiceCall {
+			names = []string{op.To}
+		}
+		for _, name := range items.Without(names, func(name string) bool { return name == "" }) {
+			data[name] = data[name] || op.MayChange()
+		}
+		if op.Transactional && !op.MayChange() { // a join reads further tables
+			for _, word := range op.Skeleton() {
+				if _, isKnown := data[word]; !isKnown {
+					data[word] = false
+				}
+			}
+		}
+	}
+	return data
 }
 
 func reverseSides(s *script, _ Planned) {
@@ -118,7 +166,7 @@ func sendNext(s *script, p Planned) {
 		p.writeActions(s)
 		return
 	}
-	s.begin(p.otherSend)
+	s.begin(p.otherSend, p.Point)
 	s.WaitBriefly()
 	s.Release(p.Point.Point)
 }

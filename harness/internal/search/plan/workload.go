@@ -35,8 +35,8 @@ type race struct {
 // exactSteps are the steps that place a fault by hand. They rely on the exact state of a worker, which an earlier fault
 // would change.
 var exactSteps = []string{
-	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "postpone", "refuse", "release", "schedule",
-	"sever", "signal", "stop", "takeover", "terminate",
+	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "postpone", "refuse", "release", "rival",
+	"schedule", "sever", "signal", "stop", "takeover", "terminate",
 }
 
 // inputSteps are the steps that give the programs work.
@@ -122,9 +122,9 @@ func (w *Workload) addRace(both *step.Concurrently) {
 			second.Action = &renamed
 		}
 	}
-	for _, side := range []scenario.Step{first, second} {
+	for i, side := range []scenario.Step{first, second} {
 		wait := &step.Wait{At: side.At, Rest: true, Quiet: w.quietOfSides()}
-		w.add(side)
+		w.add(labelled(side, len(w.races), i))
 		w.add(waitStep(side.At, wait))
 	}
 	w.races = append(w.races, r)

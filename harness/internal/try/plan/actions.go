@@ -39,7 +39,11 @@ func raceSecondJob(s *Script, p Point) {
 	if p.Delivery != nil {
 		s.Add("advance", &step.Advance{By: planner.WebhookTime})
 	}
-	s.LetOthersRun()
+	if !p.IsServed() && p.Origin != JobProgram && !s.Options.Paused {
+		s.AwaitRival(p.Point, s.Workload.SecondOf(p.Origin)[0], 0)
+	} else {
+		s.LetOthersRun()
+	}
 	resumeHeldWorker(s, p)
 	s.Release(p.Point)
 }

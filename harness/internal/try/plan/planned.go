@@ -7,7 +7,6 @@ import (
 	"lostreply/harness/internal/oracle/classify"
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/store"
-	"lostreply/harness/scenario"
 )
 
 // Planned is a fault combined with the injection point at which one run injects it.
@@ -71,14 +70,13 @@ func (p Planned) Write(s *Script, phase string) {
 // AllowsSecondServer reports whether the fault holds a request handler while another request arrives, which a second
 // instance of that server could handle instead. A program that uses SQLite is assumed to run only once.
 func (p Planned) AllowsSecondServer() bool {
-	if !p.Family.Overlaps() || !p.IsServed() || p.IsCalled() || p.of == nil {
+	if !p.Family.Overlaps() || p.of == nil || !p.of.AllowsSecondServer(p.Point.Point) {
 		return false
 	}
 	sendsRequest := slices.Contains([]planner.FaultID{
 		planner.ConcurrentRequest, "concurrent-webhook", "overlapping-webhook", "race-two-workers", jobDuringJob,
 	}, p.FaultID)
-	isEmbedded := func(s scenario.Store) bool { return s.Kind.Embedded }
-	return sendsRequest && !slices.ContainsFunc(p.of.Loaded().Stores(), isEmbedded)
+	return sendsRequest
 }
 
 // Row returns the index of the fault's row in Faults.

@@ -201,7 +201,7 @@ func (t *testRun) addVerdict(ctx context.Context, v verdict.Verdict) (continues 
 func (t *testRun) addUntested(o verdict.Outcome) {
 	key := strings.TrimSpace(o.Fault.Key)
 	isFirst := t.test.Finding.First == key || t.test.Finding.First == t.conceal(key)
-	isRuledOut := o.IsImpossible
+	isRuledOut := o.IsImpossible && !o.LacksRival()
 	if o.Fault.Kind == "" {
 		// Refusing the second of two jobs fixes an oversold seat, but not a charge that this job has lost.
 		isLoss := func(c compare.Class) bool { return c.Direction == compare.Fewer }

@@ -222,7 +222,16 @@ func (d *decider) secondFailed(o Outcome) bool {
 		writes := op.Access == history.Changes || len(op.Writes) > 0
 		return planner.IsChange(op) && writes && !d.Job.Heartbeats.Has(op)
 	}
-	return slices.ContainsFunc(o.History.Workers, hasCrashed) && !o.History.Of(second).Any(isWork)
+	return slices.ContainsFunc(o.History.Workers, hasCrashed) && !o.History.Of(second).Any(isWork) || o.LacksRival()
+}
+
+// LacksRival reports whether a second instance of the worker has exited without using a store. Whatever has stopped it,
+// such as a lock on a local file, may not stop an instance on another host. With SQLite, there is no other host.
+func (o Outcome) LacksRival() bool {
+	own := o.History.Of(history.WorkerID{Worker: plan.SecondOf(o.Fault.Origin), Incarnation: 1}).Operations
+	usesSQLite := o.History.Any(func(op *history.Operation) bool { return op.Observed && op.Kind == history.Query })
+	hasExited := len(own) == 1 && own[0].Kind == history.Exit && strings.HasPrefix(own[0].Verb, "exit ")
+	return hasExited && !usesSQLite
 }
 
 // inventedReadAdvice tells the user how to stub a read with which the worker may check whether its work is already

@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 
 	"lostreply/harness/history"
@@ -94,33 +93,10 @@ func (d *decider) withPause(o Outcome) (_ Outcome, isFinal bool) {
 	return o, true
 }
 
-// mayBeDecidedInProcess reports whether the held server may have stopped a concurrent request by itself, as a mutex, a
-// set of pending ids or a single thread does. The request then waited without a blocked query, was rejected, or wrote
-// nothing. A read does not show that a store has decided: most servers authenticate first.
+// mayBeDecidedInProcess reports whether the run has a hold for which history.Hold.MayBeDecidedInProcess is true.
 func (o Outcome) mayBeDecidedInProcess() bool {
-	releasesHeld := func(s history.Step) bool { return s.Kind == "release" && s.Event != 0 }
-	if o.Problem != "" || !slices.ContainsFunc(o.History.Steps, releasesHeld) {
-		return false
-	}
-	held, release := o.HeldFor()
-	meanwhile := o.History.Where(func(op *history.Operation) bool {
-		return op.Request.Sequence > release.Event && op.Request.Sequence <= release.After
-	})
-	isOpen := func(op *history.Operation) bool { return !op.Replied() || op.Reply.Sequence > release.After }
-	requests := meanwhile.Where(func(op *history.Operation) bool {
-		return op.To == held.Worker && (op.Sending > 0 || op.Webhook != nil)
-	})
-	work := meanwhile.Of(held.WorkerID).Where(func(op *history.Operation) bool {
-		return !op.Blocking && op.Handling != history.Receives // a consumer always waits for its broker
-	})
-	if requests.Any(isOpen) {
-		return !work.Any(isOpen)
-	}
-	isRejected := func(request *history.Operation) bool { return request.EffectiveStatus() >= http.StatusBadRequest }
-	hasWritten := work.Where((*history.Operation).MayChange).Any(func(op *history.Operation) bool {
-		return requests.Any(func(request *history.Operation) bool { return history.IsServing(op, request) })
-	})
-	return requests.Any(isRejected) || len(requests.Operations) > 0 && !hasWritten
+	_, hold, exists := o.History.Release()
+	return o.Problem == "" && exists && hold.MayBeDecidedInProcess()
 }
 
 // withSecondServer reruns a race with the concurrent request routed to a second instance of the server.

@@ -1,0 +1,115 @@
+package planner
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file decides how long an operation is held for a rival, and who can be one.
+
+// MaxHold is the longest that an operation is held for a rival.
+const MaxHold = 5 * time.Minute
+
+// AwaitRival appends the steps that keep p held until its rival has had its turn: see step.Rival. rival is a worker, or
+// empty for the requests that have come meanwhile. The programs first run until they have been quiescent for quiet, or
+// as in Script.LetOthersRun if that is 0.
+func (s *Script) AwaitRival(p Point, rival yaml.Text, quiet time.Duration) {
+	switch {
+	case s.ShorterHold > 0:
+		s.Add("advance", &step.Advance{By: s.ShorterHold})
+		return
+	case quiet > 0:
+		s.Add("wait", &step.Wait{Rest: true, Quiet: quiet})
+	default:
+		s.LetOthersRun()
+	}
+	if !s.Options.Brief && p.Params.MaxHold > 0 {
+		s.Add("rival", &step.Rival{Of: text(p.Worker), Worker: rival, Within: p.Params.MaxHold})
+	}
+}
+
+// awaitRequests keeps p held until the requests that have come meanwhile are handled. If they wait inside the held
+// server, that may cause a timeout. So it needs a second server, or a workload that then shortens the hold.
+func (s *Script) awaitRequests(p Point) {
+	mayTakeLong := s.ShortensHolds || s.Options.SecondServer
+	if mayTakeLong && s.ShorterHold == 0 && p.Params.MaxHold > 0 {
+		s.Add("rival", &step.Rival{Of: text(p.Worker), Within: p.Params.MaxHold})
+	}
+}
+
+// waitsForConsumer adjusts p, so that it is held beyond the quiet period only if its consumer comes later than that in
+// the baseline. A write to another store may have no consumer at all.
+func waitsForConsumer(pl *Plan, p Point) Point {
+	hasConsumerWithin := func(length time.Duration) bool {
+		end := p.Request.Sequence
+		for _, op := range pl.History.Operations {
+			if op.Replied() && op.Reply.Time <= p.Request.Time+length {
+				end = max(end, op.Reply.Sequence)
+			}
+		}
+		hold, exists := pl.History.HoldOf(p.Request.Sequence, end)
+		return exists && hold.HasConsumer()
+	}
+	if hasConsumerWithin(step.FirstQuiet) || !hasConsumerWithin(MaxHold) {
+		p.Params.MaxHold = 0
+	}
+	return p
+}
+
+// awaitLateConsumer is like awaitConsumers, and also waits for a consumer that polls rarely.
+func awaitLateConsumer(s *Script, p Point) {
+	if p.Params.MaxHold > 0 && !s.Options.Brief {
+		s.Drain()
+		s.Add("rival", &step.Rival{Of: text(p.Worker), Consumer: true, Within: p.Params.MaxHold})
+		s.WaitBriefly()
+		return
+	}
+	awaitConsumers(s, p)
+}
+
+// setMaxHolds limits the hold of each point, so that neither its client times out nor a visible lease expires.
+func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
+	expiries := map[history.WorkerID][]time.Duration{}
+	for _, p := range points {
+		limit, now := MaxHold, p.Request.Time
+		if arrival := p.arrival(); arrival != nil {
+			limit = MaxClientWait - (now - arrival.Request.Time)
+		} else if p.IsCalled() || pl.HasEmbeddedStore() { // a rival's reads of SQLite are invisible
+			limit = MaxClientWait
+		}
+		for _, expiry := range expiries[p.WorkerID] {
+			if left := expiry - now; left > 0 {
+				limit = min(limit, left*9/10)
+			}
+		}
+		p.Params.MaxHold = limit.Truncate(time.Second)
+		if p.PointKind != AtWrite && p.LocksFor == 0 {
+			continue
+		}
+		if lasts := cmp.Or(p.LocksFor, pl.leaseSavedBy(p.Operation, commits())); lasts > time.Second {
+			expiries[p.WorkerID] = append(expiries[p.WorkerID], p.Reply.Time+lasts)
+		}
+	}
+}
+
+// HasEmbeddedStore reports whether the system has a store such as SQLite, which all its programs open on one host.
+func (pl *Plan) HasEmbeddedStore() bool {
+	return slices.ContainsFunc(pl.Loaded().Stores(), func(s scenario.Store) bool { return s.Kind.Embedded })
+}
+
+// HasOneInstance reports whether system.yaml says that a worker's program never runs twice at once.
+func (pl *Plan) HasOneInstance(worker string) bool {
+	program, _ := yaml.Get(pl.Loaded().Programs, pl.History.ProgramOf(worker))
+	return program.OneInstance
+}
+
+// AllowsSecondServer reports whether a request that comes while p is held could go to a second instance of its server.
+func (pl *Plan) AllowsSecondServer(p Point) bool {
+	return p.IsServed() && !p.IsCalled() && !pl.HasEmbeddedStore() && !pl.HasOneInstance(p.Worker)
+}

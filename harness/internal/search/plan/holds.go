@@ -1,0 +1,174 @@
+package plan
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file checks that a hold has had its effect, and derives the further runs that it needs otherwise.
+
+// rivalry is what a fault knows about the work that runs while its point is held.
+type rivalry struct {
+	// allowsSecond is true if a second instance of the held server could handle the rival request.
+	allowsSecond bool
+	// lasts is how long the rival takes without a fault. It has waited for the held operation if it takes longer.
+	lasts time.Duration
+	// statuses are the responses that the scenario expects for it.
+	statuses []int
+	// worker runs the rival, if that is a command. isServer is true if the held worker gets requests.
+	worker   string
+	isServer bool
+	// isUnseen is true if a worker may use a store without an event.
+	isUnseen bool
+}
+
+// sendsRival lists the rows in which a request or a webhook comes while a handler is held.
+var sendsRival = []planner.FaultID{
+	planner.ConcurrentRequest, "concurrent-webhook", "return-during-webhook", "expired-lock", planner.SideDuringSide,
+}
+
+func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
+	r.isUnseen = pl.HasEmbeddedStore()
+	r.allowsSecond = slices.Contains(sendsRival, f.FaultID) && pl.AllowsSecondServer(p.Point)
+	both, _ := raceOf(pl.Workload, p)
+	for _, op := range pl.History.Operations {
+		if !op.IsInput() || !op.Replied() {
+			continue
+		}
+		r.isServer = r.isServer || op.To == p.Origin || op.To == pl.History.ProgramOf(p.Origin)
+		if op.Request.Sequence < p.Request.Sequence && p.Request.Sequence < op.Reply.Sequence {
+			r.lasts = max(r.lasts, op.Reply.Time-op.Request.Time)
+		}
+	}
+	if f.FaultID != planner.SideDuringSide {
+		return r
+	}
+	for _, side := range []int{both.first, both.second} { // the second one may have had nothing left to do
+		r.lasts = max(r.lasts, pl.History.Steps[side+1].Time-pl.History.Steps[side].Time)
+	}
+	switch other := pl.steps[both.second].Action.(type) {
+	case *step.Send:
+		r.statuses = other.Status
+	case *step.Run:
+		r.worker = planner.NameOf(step.StartOf(other))
+	}
+	return r
+}
+
+// WithShorterHold returns the fault with a hold that ends before the timeout that p has caused in the run h, or false
+// if it has caused none. Other kinds of fault are about timeouts, so such a run must not be judged.
+func (p Planned) WithShorterHold(h history.History) (Planned, bool) {
+	release, hold, exists := h.Release()
+	if !exists || !p.Family.Overlaps() || p.NeedsClock {
+		return p, false
+	}
+	p.shorterHold = 0
+	shorten := func(to time.Duration) {
+		if to = max(to.Truncate(time.Millisecond), time.Millisecond); p.shorterHold == 0 || to < p.shorterHold {
+			p.shorterHold = to
+		}
+	}
+	if release.GivenUp {
+		shorten((release.Time - hold.Time) / 2)
+	}
+	for _, op := range h.Operations {
+		began, hasFailed := p.failureOf(op, hold)
+		if waited := op.Reply.Time - began - p.rivalry.lasts; hasFailed && waited >= step.BriefQuiet {
+			shorten(min(p.rivalry.lasts+waited/2, op.Reply.Time-hold.Time-waited/2))
+		}
+	}
+	return p, p.shorterHold > 0
+}
+
+// failureOf reports whether op shows that one side has failed during the hold, and returns when that side began.
+func (p Planned) failureOf(op *history.Operation, hold history.Hold) (began time.Duration, hasFailed bool) {
+	switch {
+	case !hold.Contains(op.Reply.Sequence):
+		return 0, false
+	case op.Kind == history.Exit:
+		return hold.Time, (op.Worker == hold.Worker || op.Worker == p.rivalry.worker) && op.Verb != "exit 0"
+	}
+	isError := op.EffectiveStatus() >= http.StatusBadRequest && !slices.Contains(p.rivalry.statuses, op.Status)
+	return op.Request.Time, op.IsInput() && isError
+}
+
+// WithSecondInstance returns the fault that sends the rival request to a second instance of the held server, or false
+// if the run h shows no need for it.
+func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
+	_, hold, exists := h.Release()
+	if !exists || !p.rivalry.allowsSecond || p.hasSecondInstance || !hold.MayBeDecidedInProcess() {
+		return p, false
+	}
+	p.hasSecondInstance, p.shorterHold = true, 0
+	return p, true
+}
+
+// SecondInstance returns the worker of which the fault starts another instance, or "".
+func (p Planned) SecondInstance() string {
+	switch {
+	case p.hasSecondInstance:
+		return p.Worker
+	case p.HasTwoWorkers:
+		return p.Origin
+	}
+	return ""
+}
+
+// HasAdded reports whether the run h has got as far as starting the second instance.
+func (p Planned) HasAdded(h history.History) bool {
+	return h.ProgramOf(p.workload.unusedName(p.SecondInstance())) != ""
+}
+
+// IsStandby reports whether the instance that p has added in the run h has used a store. If it did not get ready, then
+// it waits for a lock there.
+func (p Planned) IsStandby(h history.History) bool {
+	second := p.workload.unusedName(p.SecondInstance())
+	return h.Any(func(op *history.Operation) bool { return op.Worker == second && op.Kind == history.Query })
+}
+
+// WhyNoRival says why the second worker of p has had no effect in the run h, or returns "". isImpossible is true if
+// the program rules that effect out.
+func (p Planned) WhyNoRival(h history.History) (why string, isImpossible bool) {
+	if !p.HasTwoWorkers || p.rivalry.isUnseen {
+		return "", false
+	}
+	second := history.WorkerID{Worker: p.workload.unusedName(p.Origin), Incarnation: 1}
+	begin := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "breakpoint" })
+	end := slices.IndexFunc(h.Steps[begin+1:], func(s history.Step) bool {
+		return s.Kind == "release" || s.Kind == "continue"
+	})
+	if begin < 0 || end < 0 {
+		return "", false
+	}
+	last := h.Steps[begin+1+end]
+	own := h.Of(second).Where(func(op *history.Operation) bool {
+		return op.Request.Sequence <= last.After && (op.Kind != history.Exit || op.Reply.Sequence <= last.After)
+	})
+	if own.Any(func(op *history.Operation) bool { return op.Kind != history.Exit }) {
+		return "", false
+	}
+	lasted := (last.Time - h.Steps[begin].Time).Round(time.Second)
+	switch {
+	case len(own.Operations) > 0:
+		return fmt.Sprintf("the second worker ended (%s) without using a store", own.Operations[0].Verb), false
+	case p.rivalry.isServer:
+		return "a second server does nothing without a request", true
+	case lasted < planner.MaxHold:
+		return "a timeout or a lease ends the hold before the second worker uses a store", true
+	}
+	return "the second worker used no store in " + yaml.DurationText(lasted), false
+}
+
+// startSecondServer routes further requests to a new instance of the held server.
+func (s *script) startSecondServer(worker string) {
+	second := s.secondStart(worker)
+	second.Preferred = true
+	s.Add("start", second)
+}

@@ -1,0 +1,11 @@
+scenario: search
+title: an order is processed
+system: consumer-polls-rarely
+faults: sender-slow
+horizon: 10m
+steps:
+  - start: {program: web}
+  - start: {program: worker}
+  - send: {to: web, post: /orders}
+expect:
+  - check: {fact: orders, column: [done]}
