@@ -71,7 +71,7 @@ func (h Hold) HasServedRequests() bool {
 }
 
 // HasMet reports whether a rival worker has got as far as the hold lets it. It has exited, is blocked, has repeated the
-// held operation, or was denied what the held worker got. The run must be idle at the end of the hold.
+// held operation, or keeps being denied what the held worker got. The run must be idle at the end of the hold.
 func (h Hold) HasMet(rival string) bool {
 	meanwhile := h.Meanwhile()
 	own := meanwhile.Where(func(op *Operation) bool { return op.Worker == rival })
@@ -85,25 +85,28 @@ func (h Hold) HasMet(rival string) bool {
 	return own.Where((*Operation).UsesServer).Any(func(op *Operation) bool {
 		request, answer := requestOf(op), answerOf(op)
 		answers, wasGranted := granted[request]
-		// One different answer proves nothing: each worker gets its own ID when it registers.
+		// One different answer proves nothing: each worker gets its own ID when it registers, and only the first one
+		// inserts the initial data.
 		last, isRepeated := previous[request]
 		staysDifferent := isRepeated && last == answer && !slices.Contains(answers, answer)
 		previous[request] = answer
-		getsNothing := h.IsOpen(op) || op.Reply.Idle || op.Reply.ErrorCode != ""
+		getsNothing := h.IsOpen(op) || isRepeated && (op.Reply.Idle || op.Reply.ErrorCode != "")
 		return held[request] || wasGranted && (getsNothing || staysDifferent)
 	})
 }
 
-// HasConsumer reports whether somebody has taken a message during the hold, or has read a table that the held operation
-// writes.
-func (h Hold) HasConsumer() bool {
+// HasConsumer reports whether a table that the held operation writes has been read during the hold. If needsMessage is
+// true, only a worker that has taken a message meanwhile counts.
+func (h Hold) HasConsumer(needsMessage bool) bool {
 	var tables []string
 	for _, op := range h.statements() {
 		tables = append(tables, op.Writes...)
 	}
+	hasMessage := map[WorkerID]bool{}
 	return h.History.Any(func(op *Operation) bool {
+		hasMessage[op.WorkerID] = hasMessage[op.WorkerID] || op.TakesJob() && h.Contains(op.Reply.Sequence)
 		isOther := op.ID != h.ID && op.To == h.To && h.Contains(op.Request.Sequence)
-		return op.TakesJob() && h.Contains(op.Reply.Sequence) || isOther && slices.ContainsFunc(tables, op.Mentions)
+		return isOther && (hasMessage[op.WorkerID] || !needsMessage) && slices.ContainsFunc(tables, op.Mentions)
 	})
 }
 

@@ -35,9 +35,10 @@ var (
 	permanentlyRejected = action{reject, Traits{Family: Refusal}}
 	clientStops         = action{stopClient, Traits{Family: ClientDisconnect}}
 
-	secondWorker = action{overtake, Traits{Family: DuplicateWork, HasTwoWorkers: true}}
-	takeover     = action{awaitTakeover, Traits{Family: DuplicateWork, NeedsClock: true, HasTwoWorkers: true}}
-	leaseExpires = action{
+	secondWorker    = action{overtake, Traits{Family: DuplicateWork, HasTwoWorkers: true}}
+	frozenWhileHeld = action{freezeWhileHeld, frozen.Traits}
+	takeover        = action{awaitTakeover, Traits{Family: DuplicateWork, NeedsClock: true, HasTwoWorkers: true}}
+	leaseExpires    = action{
 		outliveLease,
 		Traits{Family: DuplicateWork, NeedsClock: true, HasTwoWorkers: true, OutlivesLease: true},
 	}
@@ -208,6 +209,13 @@ func awaitTakeover(s *Script, p Point) {
 
 func freeze(s *Script, p Point) {
 	s.Add("stop", &step.Stop{Target: p.Target()})
+	awaitTakeover(s, p)
+	s.Add("continue", &step.Continue{Target: p.Target()})
+}
+
+// freezeWhileHeld is like freeze, but the server gets the held request only afterwards.
+func freezeWhileHeld(s *Script, p Point) {
+	s.Add("stop", &step.Stop{Target: p.Target(), Holds: true})
 	awaitTakeover(s, p)
 	s.Add("continue", &step.Continue{Target: p.Target()})
 }

@@ -456,10 +456,10 @@ var Faults = allWithTraits([]Fault{
 		TypicalBug:  "overwrites the result of the worker that took over",
 	},
 	{
-		FaultID: "pause-after-read", Name: "pause", scope: onlyInSearch,
-		At: AtStoreRead | AtRead, needs: followsClaim,
-		Phase: reply, end: frozen,
-		Description: "process pause before the next write or call, until the lease expires",
+		FaultID: "pause-before-change", Name: "pause", scope: onlyInSearch,
+		At: anyChange, needs: mayFollowCheck, adjust: takenOverAtItself,
+		Phase: request, meanwhile: during(frozenWhileHeld), end: released,
+		Description: "process pause before the write or call, until the lease expires",
 		TypicalBug:  "checks its lease, and then writes without a lock",
 	},
 	{

@@ -46,7 +46,7 @@ func (s *Script) awaitRequests(p Point) {
 // waitsForConsumer adjusts p, so that it is held beyond the quiet period only if its consumer comes later than that in
 // the baseline. A write to another store may have no consumer at all.
 func waitsForConsumer(pl *Plan, p Point) Point {
-	hasConsumerWithin := func(length time.Duration) bool {
+	isReadWithin := func(length time.Duration, reader string) bool {
 		end := p.Request.Sequence
 		for _, op := range pl.History.Operations {
 			if op.Replied() && op.Reply.Time <= p.Request.Time+length {
@@ -54,19 +54,24 @@ func waitsForConsumer(pl *Plan, p Point) Point {
 			}
 		}
 		hold, exists := pl.History.HoldOf(p.Request.Sequence, end)
-		return exists && hold.HasConsumer()
+		return exists && hold.HasConsumer(reader == step.Consumer)
 	}
-	if hasConsumerWithin(step.FirstQuiet) || !hasConsumerWithin(MaxHold) {
-		p.Params.MaxHold = 0
+	for _, reader := range []string{step.Consumer, step.AnyReader} { // not every protocol shows that a message is taken
+		if isReadWithin(MaxHold, reader) {
+			if !isReadWithin(step.FirstQuiet, reader) {
+				p.Params.Reader = reader
+			}
+			break
+		}
 	}
 	return p
 }
 
 // awaitLateConsumer is like awaitConsumers, and also waits for a consumer that polls rarely.
 func awaitLateConsumer(s *Script, p Point) {
-	if p.Params.MaxHold > 0 && !s.Options.Brief {
+	if p.Params.Reader != "" && p.Params.MaxHold > 0 && !s.Options.Brief {
 		s.Drain()
-		s.Add("rival", &step.Rival{Of: text(p.Worker), Consumer: true, Within: p.Params.MaxHold})
+		s.Add("rival", &step.Rival{Of: text(p.Worker), Reader: p.Params.Reader, Within: p.Params.MaxHold})
 		s.WaitBriefly()
 		return
 	}
@@ -79,7 +84,7 @@ func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
 	for _, p := range points {
 		limit, now := MaxHold, p.Request.Time
 		if arrival := p.arrival(); arrival != nil {
-			limit = MaxClientWait - (now - arrival.Request.Time)
+			limit = MaxClientWait - 2*(arrival.Reply.Time-arrival.Request.Time) // the rival may queue behind it
 		} else if p.IsCalled() || pl.HasEmbeddedStore() { // a rival's reads of SQLite are invisible
 			limit = MaxClientWait
 		}

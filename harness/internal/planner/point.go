@@ -194,6 +194,7 @@ type PointRole struct {
 type FaultParams struct {
 	LockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
 	MaxHold    time.Duration // the longest hold for a rival: see Script.AwaitRival
+	Reader     string        // who ends the hold of a commit that a message has overtaken: see step.Rival
 	OfferLasts time.Duration // how long the buyer can delay the payment
 	Word       string        // a token that singles out the call among those of its name, or empty
 	Webhooks   int           // the number of deliveries that a fault at AtWebhooks affects

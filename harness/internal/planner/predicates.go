@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 
 	"lostreply/harness/history"
@@ -61,6 +62,24 @@ func mayFreeze(pl *Plan, p Point) bool {
 
 // mayFreezeAtCall selects the calls after a claim that mayFreeze leaves out.
 func mayFreezeAtCall(pl *Plan, p Point) bool { return followsClaim(pl, p) && !mayFreeze(pl, p) }
+
+// mayFollowCheck selects the points after a claim before which a worker may have checked its lease: a write that begins
+// a transaction or is one, and a call after a read.
+func mayFollowCheck(_ *Plan, p Point) bool {
+	if !p.Past.HasClaimed || p.IsAwaited() || p.Routine {
+		return false
+	}
+	if p.IsCall() {
+		return p.Past.HasFreshRead
+	}
+	return !p.IsCommit() && (p.Past.EndsWithCommit || p.Past.HasFreshRead)
+}
+
+// takenOverAtItself adjusts the last write of a job, which another worker repeats when it takes the job over.
+func takenOverAtItself(_ *Plan, p Point) Point {
+	p.Future.TakeoverEvent = cmp.Or(p.Future.TakeoverEvent, p.Event)
+	return p
+}
 
 func keepsRunning(pl *Plan, p Point) bool { return !pl.ExitsByItself(p.WorkerID) }
 

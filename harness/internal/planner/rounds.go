@@ -79,7 +79,7 @@ var rounds = [...][]FaultID{
 		"reset-after-commit",
 		"process-pause",
 		"pause-after-call",
-		"pause-after-read",
+		"pause-before-change",
 		"plain-hold",
 		// Crashes before a call and declines have a high yield on the programs of cmd/seeds.
 		"crash-before-call",

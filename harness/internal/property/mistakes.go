@@ -79,10 +79,17 @@ func (q Query) validateNames(system *scenario.System) error {
 	return nil
 }
 
+// fieldAccess matches an expression such as c.body ->> 'id'.
+const fieldAccess = `[\w.]+(?:\s*->\s*'[^']*')*\s*->>\s*'[^']*'`
+
 var (
 	// quotedInJSON and quotedInSQL match a whole number that is written as a text.
 	quotedInJSON = regexp.MustCompile(`([:,\[]\s*)"(0|-?[1-9]\d{0,17})"(\s*[,}\]])`)
 	quotedInSQL  = regexp.MustCompile(`^'(0|-?[1-9]\d{0,17})'$`)
+
+	computesText      = regexp.MustCompile(`(?i)\|\||\b(substr\w*|replace|[lr]?trim|lower|upper|printf|format)\s*\(`)
+	fieldAfterEquals  = regexp.MustCompile(`(?i)((?:[^<>]=|<>|\bin\s*\(\s*select\s)\s*)(` + fieldAccess + `)`)
+	fieldBeforeEquals = regexp.MustCompile(`(?i)(` + fieldAccess + `)(\s*(?:=|<>|!=|(?:not\s+)?in\b))`)
 )
 
 // validateTypes returns an error if a query without rows would have some if the text '7' equalled the number 7. A field
@@ -91,15 +98,40 @@ func (r Run) validateTypes(ctx context.Context, q Query) error {
 	if !strings.Contains(string(q), "->") && !q.Mentions("json_extract") {
 		return nil
 	}
-	r.unquotesNumbers = true
-	unquoted := literalOrComment.ReplaceAllStringFunc(string(q), func(text string) string {
-		return quotedInSQL.ReplaceAllString(text, " $1 ")
-	})
-	if found, err := r.rowsOf(ctx, Query(unquoted)); err == nil && len(found.Rows) > 0 {
+	probe := fieldAfterEquals.ReplaceAllString(string(q), "${1}cast($2 as text)")
+	probe = fieldBeforeEquals.ReplaceAllString(probe, "cast($1 as text)$2")
+	if !computesText.MatchString(string(q)) { // otherwise, turning the data into numbers would itself cause a mismatch
+		r.unquotesNumbers = true
+		probe = literalOrComment.ReplaceAllStringFunc(string(q), func(text string) string {
+			return quotedInSQL.ReplaceAllString(text, " $1 ")
+		})
+	}
+	if found, err := r.rowsOf(ctx, Query(probe)); err == nil && len(found.Rows) > 0 {
 		return errors.New("the query finds nothing only because a text such as '7' does not equal the number 7: " +
 			"write cast(… as text) on both sides of the comparison")
 	}
 	return ctx.Err()
+}
+
+var notInSubquery = regexp.MustCompile(`(?i)\bnot\s+in\s*(\()\s*select\b`)
+
+// ignoringNulls returns the query with the NULLs removed from each subquery after NOT IN. In SQL, a single NULL there
+// keeps the condition from ever being true, and a fault often leaves one behind.
+func (q Query) ignoringNulls() Query {
+	text := string(q)
+	code := literalOrComment.ReplaceAllStringFunc(text, func(each string) string { return strings.Repeat(" ", len(each)) })
+	match := notInSubquery.FindStringSubmatchIndex(code)
+	if match == nil {
+		return q
+	}
+	begin, depth := match[3], 0
+	for end := begin; end < len(code); end++ {
+		if depth += strings.Count(code[end:end+1], "(") - strings.Count(code[end:end+1], ")"); depth < 0 {
+			return Query(fmt.Sprintf("%swith listed(item) as (%s\n) select item from listed where item is not null%s",
+				text[:begin], Query(text[begin:end]).ignoringNulls(), Query(text[end:]).ignoringNulls()))
+		}
+	}
+	return q
 }
 
 // withUnquotedNumbers returns a copy of some rows in whose JSON documents "7" has become 7.

@@ -89,7 +89,10 @@ func (q Query) Validate(system *scenario.System) error {
 // Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx
 // ends, and if the query finds nothing only because it compares a text with a number.
 func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
-	violations, err := r.rowsOf(ctx, never)
+	violations, err := r.rowsOf(ctx, never.ignoringNulls())
+	if err != nil && ctx.Err() == nil { // a subquery has several columns, or the error is the user's
+		violations, err = r.rowsOf(ctx, never)
+	}
 	if err != nil || len(violations.Rows) > 0 {
 		return violations, err
 	}

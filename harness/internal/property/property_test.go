@@ -63,6 +63,10 @@ func TestViolations(t *testing.T) {
 		},
 		{"select request, attempt from attempts where status >= 500", "", "[[3 1] [4 1]]"},
 		{`select 1 from calls, changes where fields ->> 'order' = new ->> 'id'`, "", "does not equal the number 7"},
+		{`select 1 from changes where substr('/7', 2) = new ->> 'id'`, "", "does not equal the number 7"},
+		{`select 1 from calls where fields ->> 'order' not in (select substr('/7', 2))`, "", "[]"},
+		{`select ')' where 1 not in (select null union select 2 where 2 not in (select null))`, "", "[[)]]"},
+		{`select 1 where (1, 2) not in (select 1, 3)`, "", "[[1]]"},
 		{`select 1 from calls where fields ->> 'order' <> '7'`, "", "[]"},
 		{"select action from changes where old ->> 'status' = 'paid'", "", "[[update]]"},
 		{"select status from orders join changes using (id) where action = 'insert'", "", "[[new]]"}, // '7' equals 7

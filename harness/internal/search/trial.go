@@ -40,6 +40,9 @@ func (x *search) runWithoutTimeout(ctx context.Context, fault plan.Planned) (fau
 	for range maxAttempts + 1 {
 		run, outcome := x.runUntilInjected(ctx, fault)
 		shorter, hasTimedOut := run.WithShorterHold(run.History)
+		if !hasTimedOut && outcome.Outcome == report.FaultFailed {
+			shorter, hasTimedOut = run.WithLeastHold(run.History)
+		}
 		if !hasTimedOut || outcome.Outcome == report.FaultNotRun {
 			return run, outcome
 		}

@@ -13,14 +13,20 @@ import (
 // Rival is the step that keeps an event held until concurrent work has got as far as it can: see history.Hold. It also
 // ends if the held worker gives up.
 type Rival struct {
-	At       yaml.Position `key:"-"`
-	Of       yaml.Text     `key:"of,required" doc:"The held worker."`
-	Worker   yaml.Text     `key:"worker" most:"rival" doc:"The rival. Default: the requests and webhooks that have come since the event was held."`
-	Consumer bool          `key:"consumer" most:"rival" doc:"The rival is whoever takes a message, or reads a table that the held event writes."`
-	Within   time.Duration `key:"within,required" min:"1" doc:"End at the latest when the event has been held this long."`
+	At     yaml.Position `key:"-"`
+	Of     yaml.Text     `key:"of,required" doc:"The held worker."`
+	Worker yaml.Text     `key:"worker" most:"rival" doc:"The rival. Default: the requests and webhooks that have come since the event was held."`
+	Reader string        `key:"reader" most:"rival" enum:"any,consumer" doc:"The rival is whoever reads a table that the held event writes: any worker, or one that has taken a message."`
+	Within time.Duration `key:"within,required" min:"1" doc:"End at the latest when the event has been held this long."`
 
 	breakpoint *scenario.Breakpoint
 }
+
+// The values of Rival.Reader.
+const (
+	AnyReader = "any"
+	Consumer  = "consumer"
+)
 
 // Doc returns the step's description for the language reference.
 func (*Rival) Doc() string {
@@ -67,8 +73,8 @@ func (s *Rival) isOver(fx *fixture.Fixture, sequence int) bool {
 	}
 	hold, _ := fx.History().HoldOf(sequence, fx.Recorded())
 	switch {
-	case s.Consumer:
-		return hold.HasConsumer()
+	case s.Reader != "":
+		return hold.HasConsumer(s.Reader == Consumer)
 	case s.Worker.Value == "":
 		return hold.HasServedRequests()
 	}

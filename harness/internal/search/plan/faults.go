@@ -96,7 +96,6 @@ var refinements = map[planner.FaultID]refinement{
 	"late-webhooks":             {needs: mayBeWithheld},
 	"reversed-messages":         {inject: reverseMessages},
 	crashAtStartUp:              {inject: killStartUp},
-	"pause-after-read":          {needs: precedesChange},
 	"declined-call":             {needs: takesMoney},
 	"permanent-error":           {adjust: rejectsOneCall},
 }
@@ -159,14 +158,6 @@ func (p Point) asFirstInstance() Point {
 // followsChange selects a request after one that has changed something, and may have left work pending.
 func followsChange(pl *Plan, p Point) bool {
 	return slices.ContainsFunc(pl.Requests, func(r *planner.ClientRequest) bool { return r.ID < p.ID && r.Changes })
-}
-
-// precedesChange selects a worker's last read before a write or a call. A pause there covers the earlier reads too.
-func precedesChange(pl *Plan, p Point) bool {
-	next := slices.IndexFunc(pl.points, func(other Point) bool {
-		return other.IsOperation() && other.WorkerID == p.WorkerID && other.ID > p.ID
-	})
-	return next >= 0 && !pl.points[next].IsRead()
 }
 
 // mayBeWithheld is false if the steps would withhold a webhook for many hours.

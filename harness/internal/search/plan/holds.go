@@ -95,8 +95,41 @@ func (p Planned) failureOf(op *history.Operation, hold history.Hold) (began time
 	case op.Kind == history.Exit:
 		return hold.Time, (op.Worker == hold.Worker || op.Worker == p.rivalry.worker) && op.Verb != "exit 0"
 	}
-	isError := op.EffectiveStatus() >= http.StatusBadRequest && !slices.Contains(p.rivalry.statuses, op.Status)
-	return op.Request.Time, op.IsInput() && isError
+	return op.Request.Time, op.IsInput() && p.mayBeTimeout(op)
+}
+
+// mayBeTimeout reports whether the response to a request may say that it has waited too long.
+func (p Planned) mayBeTimeout(op *history.Operation) bool {
+	status := op.EffectiveStatus()
+	if len(p.rivalry.statuses) > 0 {
+		return !slices.Contains(p.rivalry.statuses, op.Status)
+	}
+	return status == 0 || status >= http.StatusInternalServerError ||
+		slices.Contains([]int{http.StatusRequestTimeout, http.StatusLocked, http.StatusTooManyRequests}, status)
+}
+
+// WithLeastHold returns the fault with a hold that ends as soon as the rival has got as far as in the run h. It returns
+// false unless a request has failed after a longer hold, as one does that notices its deadline only then.
+func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
+	release, hold, exists := h.Release()
+	if !exists || !p.Family.Overlaps() || p.NeedsClock {
+		return p, false
+	}
+	hasFailed := h.Any(func(op *history.Operation) bool {
+		return op.IsInput() && op.Request.Sequence <= hold.End && hold.IsOpen(op) && p.mayBeTimeout(op)
+	})
+	last, seen := hold.Time, map[string]bool{}
+	for _, op := range hold.Meanwhile().Operations {
+		own := op.Worker + op.Shape()
+		if !op.Reply.Idle || !seen[own] { // a poll is no progress
+			last = max(last, op.Request.Time)
+		}
+		if seen[own] = true; op.IsInput() && !hold.IsOpen(op) {
+			last = max(last, op.Reply.Time)
+		}
+	}
+	p.shorterHold = (last - hold.Time + step.BriefQuiet).Truncate(time.Millisecond)
+	return p, hasFailed && p.shorterHold+step.BriefQuiet < release.Time-hold.Time
 }
 
 // WithSecondInstance returns the fault that sends the rival request to a second instance of the held server, or false

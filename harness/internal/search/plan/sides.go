@@ -40,15 +40,17 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 // than the usual timeouts for a lock, each of which would cost a further run.
 const briefRace = 2 * time.Second
 
-// waitsForOtherSide adjusts p, so that it is held longer if the other side has delayed background work.
+// waitsForOtherSide adjusts p, so that it is held longer if a side has delayed background work.
 func waitsForOtherSide(pl *Plan, p Point) Point {
 	r, _ := raceOf(pl.Workload, p)
 	p.otherSideLasts = briefRace
 	for _, op := range pl.History.Operations {
 		at := pl.stepOf(op.Request.Sequence)
-		isLate := op.Request.Time-pl.History.Steps[r.second].Time > briefRace/2
-		if (at == r.second || at == r.second+1) && isLate && planner.IsChange(op) {
-			p.otherSideLasts = pl.quietOfSides()
+		for _, side := range []int{r.first, r.second} { // in the baseline, the second side may have nothing left to do
+			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2
+			if (at == side || at == side+1) && isLate && planner.IsChange(op) {
+				p.otherSideLasts = pl.quietOfSides()
+			}
 		}
 	}
 	return p

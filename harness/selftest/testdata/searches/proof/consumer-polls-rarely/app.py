@@ -19,8 +19,12 @@ def order(db, path, body):
 if sys.argv[1] == "web":
     serve(order)
 db = connect()
+while sys.argv[1] == "metrics":  # reads the table, but is no consumer
+    sql(db, "select count(*) from orders")
+    time.sleep(2)
 while True:
     time.sleep(15)
     if job := redis("LPOP", "jobs")[1]:
+        time.sleep(8)
         if sql(db, "select id from orders where id = %s", job):
             sql(db, "update orders set state = 'done' where id = %s", job)

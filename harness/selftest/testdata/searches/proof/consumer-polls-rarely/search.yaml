@@ -4,6 +4,7 @@ system: consumer-polls-rarely
 faults: sender-slow
 horizon: 10m
 steps:
+  - start: {program: metrics}
   - start: {program: web}
   - start: {program: worker}
   - send: {to: web, post: /orders}
