@@ -8,7 +8,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner/known"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -131,74 +131,41 @@ func (s *State) gaps() (entries []report.Entry) {
 		}
 		return entries
 	}
-	if entries = s.notInjected(); s.Shard.Count > 0 {
+	if entries = s.notInjected(); s.Shard.Count > 0 || len(s.Trials) == 0 && len(s.Problems) > 0 {
 		return entries
 	}
 	trials := s.Trials
-	isPossible := func(t *Trial) bool { return t.Outcome != report.FaultImpossible }
 	for _, kind := range scenario.FaultKinds() {
 		hasKind := func(t *Trial) bool { return t.Kind == kind }
 		own := items.Filter(trials, hasKind)
 		switch {
-		case len(own) == 0 && (!slices.Contains(s.NamedKinds, kind) || s.IsNarrowed):
+		case len(own) == 0 && (!slices.Contains(s.Selection.Only, kind) || s.IsNarrowed):
 		case len(own) == 0 && slices.ContainsFunc(s.Excluded, hasKind):
 			add("at and not_at exclude every fault of the kind "+kind, "remove the kind from faults, or include one of its points")
+		case len(own) == 0 && len(s.SinglePrograms) > 0 && plan.NeedsSecondWorker(kind):
+			add("the kind "+kind+" needs a second instance, which one_instance rules out for "+strings.Join(s.SinglePrograms, ", "),
+				"remove it from faults")
 		case len(own) == 0:
 			add("the run has no injection point for the kind "+kind,
 				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
-		case !slices.ContainsFunc(own, isPossible) && slices.Contains(s.NamedKinds, kind) && !s.IsNarrowed:
-			add("every fault of the kind "+kind+" is impossible", own[0].Text+": "+own[0].reason(), "remove it from faults")
 		}
 	}
 	for _, race := range s.Races {
-		holdsSide := func(t *Trial) bool { return t.Race == race && isPossible(t) }
+		holdsSide := func(t *Trial) bool { return t.Race == race }
 		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {
 			add("no side of concurrently was held, so the race was not tested",
 				"if their work comes more than 6s after them, set the scenario's `quiet` to wait longer")
 			entries[len(entries)-1].At = race
 		}
 	}
+	if len(trials) > 0 && len(s.with(report.FaultImpossible)) == len(trials) && len(s.Races) == 0 {
+		add("every fault is impossible, so none was injected")
+	}
 	if len(trials) == 0 && len(entries)+len(s.Problems) == 0 {
 		add("the run has no injection point, so no fault was injected",
 			"lostreply saw no write and no call of your programs. `lostreply show` prints what they did")
 	}
 	return entries
-}
-
-// notInjected returns an inconclusive entry if some faults were not injected, with the line that leaves them out.
-func (s *State) notInjected() []report.Entry {
-	const shown = 5
-	missed := s.with(report.FaultNotInjected)
-	if len(missed) == 0 {
-		return nil
-	}
-	var words, context []string
-	for i, t := range missed {
-		if why, _, _ := strings.Cut(t.reason(), ";"); i < shown {
-			context = append(context, fmt.Sprintf("%s: %s   (fault %s)", t.Text, why, t.ID))
-		}
-		isTested := slices.ContainsFunc(s.Trials, func(other *Trial) bool {
-			return other.Names[0] == t.Names[0] && other.Outcome != report.FaultNotInjected
-		})
-		word := t.Names[0]
-		if isTested || !s.isComplete() {
-			word = t.Kind + kindAtPoint + word
-		}
-		if !slices.Contains(words, word) {
-			words = append(words, word)
-		}
-	}
-	if len(missed) > shown {
-		context = append(context, fmt.Sprintf("and %d more, which -v lists", len(missed)-shown))
-	}
-	if at := slices.IndexFunc(missed, func(t *Trial) bool { return t.AddedInstance != "" }); at >= 0 {
-		context = append(context, oneInstanceAdvice(missed[at].AddedInstance))
-	}
-	return []report.Entry{{
-		Kind: report.Inconclusive, At: s.At,
-		Text:    fmt.Sprintf("%d of %d faults could not be injected in %d attempts", len(missed), len(s.Trials), maxAttempts),
-		Context: append(context, "to search without them, add to faults: not_at: "+known.ListOf(words)),
-	}}
 }
 
 // count returns the line that counts the faults.

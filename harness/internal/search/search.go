@@ -63,10 +63,15 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x.state = &State{
 		Header: runner.NewResult(r.shared, s), At: positionOf(s.Faults.At), Horizon: s.HorizonOf(),
 		SkipsTime: slices.ContainsFunc(s.Steps, movesClock), MustFail: runner.ExpectedFailuresOf(s),
-		NamedKinds: s.Faults.Only.Values(), Shard: r.options.Shard,
+		Selection: selectionOf(s.Faults), Shard: r.options.Shard,
 		Checks:        known.ChecksOf(s, slices.Concat(s.Steps, x.expectations())),
 		FirstExpected: len(known.ChecksOf(s, s.Steps)),
 		FirstImplied:  len(known.ChecksOf(s, slices.Concat(s.Steps, s.Expect))),
+	}
+	for _, each := range s.System.Programs.Entries {
+		if each.Value.OneInstance {
+			x.state.SinglePrograms = append(x.state.SinglePrograms, each.Name)
+		}
 	}
 	x.state.Implied = map[string]string{}
 	for _, c := range step.ChecksIn(x.expectations()[len(s.Expect):]) {
@@ -211,8 +216,11 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	x.state.Notes = append(x.state.Notes, pl.NotesOnRaces()...)
 	for _, name := range pl.UnknownLoops() {
 		x.state.Problems = append(x.state.Problems, report.Entry{
-			Kind: report.Inconclusive, At: x.state.At, Text: "every: the run uses no table, key, service or call " + name,
+			Kind: report.Inconclusive, At: x.state.At, Text: "every: the run has no statement, table, key, service or call " + name,
 		})
+	}
+	if len(x.state.Problems) > 0 {
+		return nil
 	}
 	reversals, runs := x.runReversals(ctx, workload)
 	for _, each := range reversals {

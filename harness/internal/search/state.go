@@ -32,9 +32,12 @@ type State struct {
 	Implied                     map[string]string
 	MustFail                    runner.ExpectedFailures
 
-	// NamedKinds has the kinds of fault that the scenario asks for by name, and Races the position of each
-	// `concurrently` step that gets faults. A complete search must have tested them all.
-	NamedKinds, Races []string
+	// Races has the position of each `concurrently` step that gets faults. A complete search must have tested them
+	// all, and each kind that the Selection names.
+	Races     []string
+	Selection Selection
+	// SinglePrograms lists the programs that have `one_instance`.
+	SinglePrograms []string
 	// Notes say what the plan leaves out, and Problems why it is not what the scenario asks for.
 	Notes    []string
 	Problems []report.Entry

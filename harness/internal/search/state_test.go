@@ -63,7 +63,7 @@ func TestResult(t *testing.T) {
 	for _, each := range []*Trial{&applies.Baseline, applies.Trials[0], &never.Baseline, never.Trials[0]} {
 		each.Vacuous = []Vacuity{{LineID{0, "orders", 1}, "orders is empty"}}
 	}
-	narrowed.IsNarrowed, shard.Shard, named.NamedKinds = true, Shard{1, 2}, []string{"declined"}
+	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State
 		want  string
@@ -84,11 +84,15 @@ func TestResult(t *testing.T) {
 			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
 			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
 		},
-		"fixed":               {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
-		"flaky":               {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
-		"missed is not fixed": {stateOf(one, "killed q passed", "pause p passed", "killed p not injected"), "ok orders"},
-		"a point got no fault": {
-			stateOf(nil, "killed q passed", "killed p not injected"), "ok orders; INCONCLUSIVE no fault could be injected at p",
+		"fixed": {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
+		"flaky": {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
+		"missed is neither fixed nor passed": {
+			stateOf(one, "killed q passed", "pause p passed", "killed p not injected"),
+			"ok orders; INCONCLUSIVE 1 of 3 faults could not be injected in 3 attempts",
+		},
+		"impossible": {stateOf(nil, "killed p passed", "pause p impossible"), "ok orders"},
+		"all are impossible": {
+			stateOf(nil, "pause p impossible"), "ok orders; INCONCLUSIVE every fault is impossible, so none was injected",
 		},
 		"excluded is not fixed":     {excluded, "ok orders"},
 		"a variant is cut short":    {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
@@ -103,13 +107,29 @@ func TestResult(t *testing.T) {
 			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
 		},
 		"a named kind has no point": {named, "ok orders; INCONCLUSIVE the run has no injection point for the kind declined"},
-		"a kind was never injected": {
-			stateOf(nil, "killed p passed", "pause p not injected"),
-			"ok orders; INCONCLUSIVE no fault of the kind pause could be injected",
-		},
 	} {
 		if got := brief(row.state.Result()); got != row.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, row.want)
+		}
+	}
+}
+
+func TestTheLineThatLeavesMissedFaultsOut(t *testing.T) {
+	for _, row := range []struct{ only, missed, want string }{
+		{"transient", "pause q", "faults: {only: [transient], not_at: [pause at q]}"},
+		{"transient", "pause r", "faults: {only: [transient], not_at: [r]}"},
+		{"transient", "slow q", "faults: {only: [transient], skip: [slow]}"},
+		{"killed pause slow", "slow q", "faults: {only: [killed, pause]}"},
+		{"transient", "race q", ""},
+	} {
+		s := stateOf(nil, "killed q passed", "pause p passed", row.missed+" not injected")
+		s.Selection.Only = strings.Fields(row.only)
+		got := ""
+		if narrower, isLeft := s.selectionWithout(s.with(report.FaultNotInjected)); isLeft {
+			got = narrower.String()
+		}
+		if got != row.want {
+			t.Errorf("%s, without %s:\n got %s\nwant %s", row.only, row.missed, got, row.want)
 		}
 	}
 }

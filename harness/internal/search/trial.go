@@ -75,6 +75,8 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 			outcome = without(report.FaultImpossible, why)
 		} else if why != "" {
 			outcome = without(report.FaultNotInjected, why)
+		} else if fault.HasOnlyWaited(run.History) {
+			outcome = without(report.FaultImpossible, "the other request waits inside the only instance")
 		}
 	}
 	if worker := fault.SecondInstance(); worker != "" && outcome.Outcome != report.FaultPassed && fault.HasAdded(run.History) {

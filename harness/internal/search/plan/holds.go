@@ -154,6 +154,22 @@ func (p Planned) SecondInstance() string {
 	return ""
 }
 
+// NeedsSecondWorker reports whether every fault of a kind starts a second instance of a worker.
+func NeedsSecondWorker(kind string) bool {
+	return !slices.ContainsFunc(planner.Faults, func(f planner.Fault) bool { return f.Name == kind && !f.HasTwoWorkers })
+}
+
+// HasOnlyWaited reports whether the rival request of p has waited inside the held server throughout the run h, without
+// a query, and no second instance can take it.
+func (p Planned) HasOnlyWaited(h history.History) bool {
+	_, hold, exists := h.Release()
+	if !exists || !slices.Contains(sendsRival, p.FaultID) || p.rivalry.allowsSecond || p.rivalry.isUnseen {
+		return false
+	}
+	meanwhile := hold.Meanwhile()
+	return meanwhile.Where((*history.Operation).IsInput).Any(hold.IsOpen) && !meanwhile.Any((*history.Operation).UsesServer)
+}
+
 // HasAdded reports whether the run h has got as far as starting the second instance.
 func (p Planned) HasAdded(h history.History) bool {
 	return h.ProgramOf(p.workload.unusedName(p.SecondInstance())) != ""

@@ -313,7 +313,8 @@ func (pl *Plan) dataOf(op *history.Operation) []string {
 	if op.Kind != history.Query {
 		return append([]string{op.To, planner.LabelOf(op)}, op.Names...)
 	}
-	names := append([]string{planner.MainCommandOf(op).Object, history.KeyPattern(op.Item)}, op.Writes...)
+	names := []string{op.LabelWithoutIDs(), planner.MainCommandOf(op).Object, history.KeyPattern(op.Item)}
+	names = append(names, op.Writes...)
 	if commit := pl.commits[op.ID]; commit != nil {
 		names = append(names, commit.tables...)
 	}

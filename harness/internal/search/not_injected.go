@@ -1,0 +1,96 @@
+package search
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner/known"
+	"lostreply/harness/scenario"
+)
+
+// This file reports the faults that were not injected, with the line that leaves them out.
+
+// Selection is the scenario's key `faults`: see scenario.Search.
+type Selection struct{ Only, Skip, Since, At, NotAt, Every []string }
+
+func selectionOf(s *scenario.Search) Selection {
+	return Selection{
+		Only: s.Only.Values(), Skip: s.Skip.Values(), Since: strings.Fields(s.Since.Value),
+		At: s.Points.Values(), NotAt: s.NotAt.Values(), Every: s.Every.Values(),
+	}
+}
+
+// String returns the key as one line of YAML.
+func (s Selection) String() string {
+	var keys []string
+	for _, each := range []struct {
+		key   string
+		words []string
+	}{{"only", s.Only}, {"skip", s.Skip}, {"at", s.At}, {"not_at", s.NotAt}, {"every", s.Every}} {
+		if len(each.words) > 0 {
+			keys = append(keys, each.key+": "+known.ListOf(each.words))
+		}
+	}
+	if len(s.Since) > 0 {
+		keys = append(keys, "since: "+known.Scalar(strings.Join(s.Since, " ")))
+	}
+	return "faults: {" + strings.Join(keys, ", ") + "}"
+}
+
+// notInjected returns an inconclusive entry if some faults were not injected.
+func (s *State) notInjected() []report.Entry {
+	const shown = 5
+	missed := s.with(report.FaultNotInjected)
+	if len(missed) == 0 {
+		return nil
+	}
+	var context []string
+	for _, t := range missed[:min(shown, len(missed))] {
+		why, _, _ := strings.Cut(t.reason(), ";")
+		context = append(context, fmt.Sprintf("%s: %s   (fault %s)", t.Text, why, t.ID))
+	}
+	if len(missed) > shown {
+		context = append(context, fmt.Sprintf("and %d more, which -v lists", len(missed)-shown))
+	}
+	if at := slices.IndexFunc(missed, func(t *Trial) bool { return t.AddedInstance != "" }); at >= 0 {
+		context = slices.Concat(context, missed[at].Problem.Context, []string{oneInstanceAdvice(missed[at].AddedInstance)})
+	}
+	if narrower, isLeft := s.selectionWithout(missed); isLeft {
+		context = append(context, "to search without them, write:", "  "+narrower.String())
+	}
+	text := fmt.Sprintf("%d of %d faults could not be injected in %d attempts", len(missed), len(s.Trials), maxAttempts)
+	return []report.Entry{{Kind: report.Inconclusive, At: s.At, Text: text, Context: context}}
+}
+
+// selectionWithout returns the selection that leaves out the missed faults, and as few others as possible. It returns
+// false if no conclusive search would be left.
+func (s *State) selectionWithout(missed []*Trial) (Selection, bool) {
+	narrower := s.Selection
+	injected := s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed, report.FaultInconclusive)
+	with := func(words []string, word string) []string {
+		if slices.Contains(words, word) {
+			return words
+		}
+		return append(slices.Clip(words), word)
+	}
+	for _, t := range missed {
+		isKindTested := slices.ContainsFunc(injected, func(other *Trial) bool { return other.Kind == t.Kind })
+		isPointTested := slices.ContainsFunc(injected, func(other *Trial) bool { return other.Names[0] == t.Names[0] })
+		switch {
+		case !s.isComplete() || isKindTested && isPointTested:
+			narrower.NotAt = with(narrower.NotAt, t.Kind+kindAtPoint+t.Names[0])
+		case isKindTested:
+			narrower.NotAt = with(narrower.NotAt, t.Names[0])
+		case t.Kind == scenario.RaceKind:
+			return narrower, false
+		case slices.Contains(s.Selection.Only, t.Kind):
+			narrower.Only = items.Without(narrower.Only, func(kind string) bool { return kind == t.Kind })
+		default:
+			narrower.Skip = with(narrower.Skip, t.Kind)
+		}
+	}
+	return narrower, len(injected) > 0 || !s.isComplete()
+}
