@@ -478,6 +478,11 @@ func (q *idleProbe) ask(move virtual.Move) {
 // await returns nil if the run is not idle before over is closed. Scanning all threads slows the workers down, so it
 // does not query the tracer while lostreply is busy.
 func (q *idleProbe) await(over <-chan struct{}) (*virtual.Idle, error) {
+	// The caller checks its condition between two calls. If that takes a query, it invalidates every pending answer, so
+	// the question must be asked again before the next check.
+	if _, noWork := q.Work.Idle(); noWork {
+		q.retries = max(q.retries, 1)
+	}
 	for q.pending != nil {
 		blocked, err := q.pending.Await(over)
 		if blocked == nil {
