@@ -79,6 +79,7 @@ func (s *Server) operationOf(call call) history.Operation {
 	op := history.Operation{
 		WorkerID: s.id, Kind: history.ServiceCall, To: s.service.name, Server: s.service.displayName,
 		Command: history.Command{Verb: call.method, Object: call.path}, Access: history.Changes,
+		Parameters: call.Fields,
 	}
 	if call.Name != "" {
 		op.Names = []string{scenario.CallName(s.service.name, call.Name)}

@@ -222,7 +222,7 @@ func (h History) Final(hide func(string) string) History {
 		texts(&op.Server, &op.Verb, &op.Object, &op.HTTP.Verb, &op.HTTP.Object, &op.Item, &op.PushesTo, &op.Story)
 		command := func(c Command) Command { return Command{text(c.Verb), text(c.Object)} }
 		op.Then, op.Edits = mapped(op.Then, command), mapped(op.Edits, command)
-		op.Writes = mapped(op.Writes, text)
+		op.Writes, op.Parameters = mapped(op.Writes, text), nil
 		for _, m := range []*Message{&op.Request, &op.Reply} {
 			content, _ := m.Content()
 			m.Text, m.Raw, m.Values, m.Detail = text(content), nil, "", text(m.Detail)

@@ -67,7 +67,7 @@ func filled(text string) history.History {
 	fill(reflect.ValueOf(&h).Elem())
 	op := h.Operations[0]
 	// These are never saved.
-	op.Connection, op.Shown = 0, false
+	op.Connection, op.Shown, op.Parameters = 0, false, nil
 	op.Source, op.Callers, op.Library, op.Stack = nil, nil, nil, nil
 	return h
 }

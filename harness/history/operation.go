@@ -82,6 +82,8 @@ type Operation struct {
 	Reply Message `json:"reply,omitzero"`
 	// Call contains the details that a fake service recorded. It is nil unless the request reached a fake.
 	Call *Call `json:"call,omitempty"`
+	// Parameters is Call.Fields, but is set before the request reaches the fake. It is never serialized.
+	Parameters map[string]any `json:"-"`
 	// Status is the HTTP status of the response to a PeerCall.
 	Status int `json:"status,omitempty"`
 	// StandsFor is the equivalent HTTP status of a GraphQL error, which is sent with status 200. It is 500 if errors
@@ -569,4 +571,12 @@ const (
 // complete reply.
 func (o Outcome) LostByScript() bool {
 	return o == Truncated || o == Stalled || o == Hung || o == Reset
+}
+
+// CallValues returns the fields of a call to a fake by their flattened names, its path as "(path)", and its idempotency
+// key with its ref as "(key)". It needs the history of a run in this process.
+func (op *Operation) CallValues() map[string]string {
+	values := map[string]string{"(path)": op.Object, "(key)": op.Request.Detail}
+	Flatten(values, "", op.Parameters)
+	return values
 }

@@ -120,6 +120,7 @@ func (p *Plan) planStep(step Step) {
 		return
 	}
 	p.Kind = step.Kind
+	p.validateCaptures(step)
 	step.Action.Plan(p)
 	p.markConcurrent(nil)
 }
@@ -252,6 +253,12 @@ func (p *Plan) MarkExposed() { p.result.exposes = true }
 // there to take over.
 func (p *Plan) MarkCrashed(database string, standby bool) {
 	p.result.servers[database] = p.result.servers[database] || standby
+}
+
+// MarkLagging records that a step lets the replica of a database lag, which needs a second server.
+func (p *Plan) MarkLagging(database string) {
+	p.MarkCrashed(database, true)
+	p.result.lagging = append(p.result.lagging, database)
 }
 
 // NameCheck records the name of a check. Later checks can compare with its value.
@@ -638,6 +645,9 @@ type planResult struct {
 	programs     map[string]bool
 	events       map[string]bool // that a step names
 	injects      bool            // see Scenario.Injects
+	captures     []string        // the names of the captured values
+	faults       []InjectedFault
+	lagging      []string        // databases whose standby serves as their replica
 	readsEffects bool            // see Scenario.ReadsEffects
 	servers      map[string]bool // databases whose server no other scenario may share; true if they have a standby
 
@@ -729,6 +739,9 @@ func (s *Scenario) CrashesAnyStore() bool { return len(s.planned.servers) > 0 }
 
 // HasStandby reports whether a step lets the standby of this database take over.
 func (s *Scenario) HasStandby(database string) bool { return s.planned.servers[database] }
+
+// Lags reports whether a step lets the replica of this database lag.
+func (s *Scenario) Lags(database string) bool { return slices.Contains(s.planned.lagging, database) }
 
 // ProgramsUsed returns the sorted names of the programs that the scenario starts, including sidecars and those that
 // set up databases.

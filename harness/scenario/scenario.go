@@ -62,8 +62,6 @@ type Scenario struct {
 	DiscoveryOnly bool `key:"-"`
 	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.
 	IsRunOfSearch bool `key:"-"`
-	// Fault describes the fault that the run injects. It is zero if there is none, or if steps place it by hand.
-	Fault InjectedFault `key:"-"`
 	// MaxWait overrides the default of WaitLimit. Only `try` sets it.
 	MaxWait time.Duration `key:"-"`
 	// System is the system that the scenario is for.

@@ -23,14 +23,17 @@ var (
 	// TransientKinds are selected by [Transient].
 	TransientKinds = []string{
 		"broker-restart", "client-disconnect", "concurrent-duplicate", "connection-reset", "deadlock", "deployment",
-		"duplicate", "error-after", "hang", "hold", "killed", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
+		"duplicate", "error-after", "hang", "hold", "idle-closed",
+		"killed", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
 		"out-of-order", "outage", "overlap", "pause", RaceKind, "rate-limit", "read-fails", "read-only", "rebalance",
-		"redelivered", "reordered", "second-worker", "sender-slow", "slow", "slow-callee", "slow-connect",
+		"redelivered", "reordered", "second-worker", "sender-slow", "service-outage",
+		"slow", "slow-callee", "slow-connect",
 		"slow-request", "timeout", "unavailable",
 	}
 	// NamedKinds change what the correct outcome is, so a scenario must name them.
 	NamedKinds = []string{
-		"abandoned", "declined", "late-payment", "no-return", "refused", "second-card", "stored-error", "stripe",
+		"abandoned", "declined", "late-payment", "no-return", "poison", "refused", "replica-lag", "retries-run-out",
+		"second-card", "stored-error", "stripe",
 	}
 )
 
@@ -155,6 +158,19 @@ type InjectedFault struct {
 	// Worker, Event and Phase are those of the fault's breakpoint, and empty if it has none.
 	Worker, Event, Phase string
 }
+
+// AddFault records the fault of an `inject` step.
+func (p *Plan) AddFault(fault InjectedFault) {
+	isSame := func(other InjectedFault) bool { return other.Kind == fault.Kind }
+	if at := slices.IndexFunc(p.result.faults, isSame); at < 0 {
+		p.result.faults = append(p.result.faults, fault)
+	} else if fault.Event != "" { // one fault may take several steps
+		p.result.faults[at] = fault
+	}
+}
+
+// InjectedFaults returns the faults of the `inject` steps, one of each kind.
+func (s *Scenario) InjectedFaults() []InjectedFault { return s.planned.faults }
 
 // PlanInjected plans the steps of an `inject` step. They may run in the middle of an earlier step, so each worker
 // counts as running, and afterwards is as the earlier steps have left it.

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/compose"
@@ -87,6 +89,7 @@ type Database struct {
 	Setup     []yaml.Text    `key:"setup" doc:"Programs that create the tables, such as migrations, in order."`
 	Ignore    []string       `key:"ignore" doc:"Statements that are not recorded as events, such as select 1."`
 	Places    Places         `key:"at" doc:"Its address. Of several databases of one kind, all but one need it."`
+	Replica   Places         `key:"replica" doc:"For PostgreSQL, the address of a read replica. It leads to the primary, except in a run that lets it lag."`
 	Alias     string         `key:"alias" doc:"For PostgreSQL, a name that the schema may use, as in GRANT CONNECT ON DATABASE shop. Programs can connect by any name."`
 	Superuser bool           `key:"superuser" doc:"Log in as a superuser, not as the database's owner."`
 }
@@ -107,12 +110,16 @@ type Program struct {
 	Container   *bool               `key:"container" doc:"Whether signals reach only its first process, as in a container. Default: true."`
 	Host        Places              `key:"host" doc:"Where other programs call it, such as billing for http://billing:3000."`
 	Resends     *int                `key:"resends" min:"0" doc:"Makes the program a client: after no response or a 5xx, lostreply retries its HTTP requests to other programs, at most this many times."`
+	Grace       time.Duration       `key:"grace" min:"1" doc:"The time between SIGTERM and SIGKILL in a deployment. Default: 30s."`
 	OneInstance bool                `key:"one_instance" doc:"It never runs twice at once, even during a deployment. No fault then starts a second instance."`
 	Sidecar     bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 
 	// Composed is what the Compose files say about Service; nil for a command.
 	Composed *compose.Service `key:"-"`
 }
+
+// GracePeriod returns the time between SIGTERM and SIGKILL. The default is that of Kubernetes and Heroku.
+func (p Program) GracePeriod() time.Duration { return cmp.Or(p.Grace, 30*time.Second) }
 
 // Build says how a program is built.
 type Build struct {

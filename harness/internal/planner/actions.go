@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -21,9 +22,9 @@ var (
 	consumerTakesMessage = action{write: awaitLateConsumer}
 	almostTimesOut       = action{advanceBy(MaxClientWait), Traits{NeedsClock: true}}
 
-	outage        = action{beginOutage(step.Outage{}), Traits{NeedsClock: true}}
-	networkOutage = action{beginOutage(step.Outage{Unreachable: true}), Traits{NeedsClock: true}}
-	failover      = action{beginOutage(step.Outage{ReadOnly: true}), Traits{NeedsClock: true}}
+	outage        = action{beginOutage(step.Outage{Rejects: fixture.MaxRefusals}), Traits{NeedsClock: true}}
+	networkOutage = action{beginOutage(step.Outage{Rejects: fixture.MaxRefusals, Unreachable: true}), Traits{NeedsClock: true}}
+	failover      = action{beginOutage(step.Outage{Rejects: fixture.MaxRefusals, ReadOnly: true}), Traits{NeedsClock: true}}
 
 	requestRepeats      = action{write: resend}
 	duplicateRequest    = action{resendMeanwhile, Traits{Family: DuplicateWork, ActsOnRequest: true}}

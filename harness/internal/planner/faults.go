@@ -17,8 +17,9 @@ const SecondWorker = "second-worker"
 
 // The rows that code outside the table treats specially.
 const (
-	ConcurrentRequest FaultID = "concurrent-request"
-	SideDuringSide    FaultID = "side-during-side"
+	ConcurrentRequest    FaultID = "concurrent-request"
+	IdleConnectionsClose FaultID = "idle-connections-close"
+	SideDuringSide       FaultID = "side-during-side"
 )
 
 // Abbreviations for the fault table.
@@ -491,18 +492,81 @@ var Faults = allWithTraits([]Fault{
 		TypicalBug:  "relies on a lock that expires",
 	},
 	{
-		FaultID: "service-outage", Name: "outage",
+		FaultID: "service-outage", Name: "outage", scope: onlyInTry,
 		At:    AtCall,
 		Phase: reply, meanwhile: during(outage), end: severed,
 		Description: "lost reply, then a service outage",
 		TypicalBug:  "records a successful call as failed",
 	},
 	{
-		FaultID: "network-outage", Name: "outage",
+		FaultID: "network-outage", Name: "outage", scope: onlyInTry,
 		At:    AtCall,
 		Phase: reply, meanwhile: during(networkOutage), end: severed,
 		Description: "lost reply, then a network partition",
 		TypicalBug:  "treats a second missing reply as a rejection",
+	},
+	{
+		FaultID: "brief-service-outage", Name: "service-outage", scope: onlyInSearch,
+		At:    AtCall,
+		Phase: reply, meanwhile: during(briefOutage), end: severed,
+		Description: "lost reply, then two rejected attempts",
+		TypicalBug:  "records a successful call as failed",
+	},
+	{
+		FaultID: "brief-network-outage", Name: "service-outage", scope: onlyInSearch,
+		At:    AtCall,
+		Phase: reply, meanwhile: during(briefSplit), end: severed,
+		Description: "lost reply, then two broken connections",
+		TypicalBug:  "treats a second missing reply as a rejection",
+	},
+	{
+		FaultID: "call-fails-for-hours", Name: "retries-run-out", scope: onlyInSearch,
+		At: AtCall | AtRead, needs: isDeclaredCall,
+		Phase: request, meanwhile: during(callFails), end: unavailable,
+		Description: "the call fails for four hours",
+		TypicalBug:  "drops the job when its retries run out",
+	},
+	{
+		FaultID: "lost-reply-for-hours", Name: "retries-run-out", scope: onlyInSearch,
+		At: AtCall, needs: isDeclaredCall,
+		Phase: reply, meanwhile: during(callFails), end: severed,
+		Description: "lost reply, then the call fails for four hours",
+		TypicalBug:  "records a successful call as failed",
+	},
+	{
+		FaultID: "poison-job", Name: "poison", scope: onlyInSearch,
+		At: AtCall | AtBatch | AtRead, needs: mayBePoisoned, adjust: withJobFields,
+		Phase: request, end: poisoned,
+		Description: "crash at every attempt of this job",
+		TypicalBug:  "does not count attempts that end in a crash",
+	},
+	{
+		FaultID: "replica-lag", Name: "replica-lag", scope: onlyInSearch,
+		At: AtWrite, needs: hasReplica,
+		Phase: request, meanwhile: during(replicaLags), end: released,
+		Description: "the replica gets this write only after 30 s",
+		TypicalBug:  "drops a job whose row it does not find",
+	},
+	{
+		FaultID: IdleConnectionsClose, Name: "idle-closed", scope: onlyInSearch,
+		At:          AtInput,
+		end:         connectionsClose,
+		Description: "idle connections close, as after a restart of the store",
+		TypicalBug:  "never restores its LISTEN",
+	},
+	{
+		FaultID: "deployment-in-flight", Name: "deployment", scope: onlyInSearch,
+		At: anyCall | AtRead | AtWrite, needs: mayBeInFlight, adjust: withGrace,
+		Phase: reply, end: outlastsGrace,
+		Description: "SIGTERM, and no reply within the grace period",
+		TypicalBug:  "marks unfinished work as cancelled",
+	},
+	{
+		FaultID: "deployment-just-in-time", Name: "deployment", scope: onlyInSearch,
+		At: anyCall | AtRead | AtWrite, needs: mayBeInFlight, adjust: withGrace,
+		Phase: reply, end: endsJustInTime,
+		Description: "SIGTERM, and the reply just before the grace period ends",
+		TypicalBug:  "requeues a job that it then completes",
 	},
 	{
 		FaultID: "second-worker-at-write", Name: SecondWorker,

@@ -34,10 +34,11 @@ const (
 	AtOther                              // the injection point of another fault
 	AtWebhooks                           // all webhooks of the job
 	AtSubscription                       // the life cycle of a Stripe subscription
+	AtInput                              // the connections to a store, just before a step gives the programs work
 )
 
 // AtWholeJob has the kinds of points that are no single operation.
-const AtWholeJob = AtJob | AtQueue | AtBuyer | AtWebhooks | AtSubscription
+const AtWholeJob = AtJob | AtQueue | AtBuyer | AtWebhooks | AtSubscription | AtInput
 
 // String lists the kinds in p for the fault table in the docs, such as "call, write".
 func (p PointKind) String() string {
@@ -45,7 +46,7 @@ func (p PointKind) String() string {
 	for i, name := range []string{
 		"call", "call", "peer call", "read-only call", "write", "write", "write during startup", "write", "request",
 		"write by `--job`", "whole job", "whole job", "payment", "store read", "call, conflicting write", "any point",
-		"webhooks", "subscription",
+		"webhooks", "subscription", "each input",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -195,6 +196,8 @@ type FaultParams struct {
 	LockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
 	MaxHold    time.Duration // the longest hold for a rival: see Script.AwaitRival
 	Reader     string        // who ends the hold of a commit that a message has overtaken: see step.Rival
+	Grace      time.Duration // the program's grace period
+	JobFields  []string      // the fields of the call that identify its job
 	OfferLasts time.Duration // how long the buyer can delay the payment
 	Word       string        // a token that singles out the call among those of its name, or empty
 	Webhooks   int           // the number of deliveries that a fault at AtWebhooks affects

@@ -81,6 +81,8 @@ var rounds = [...][]FaultID{
 		"pause-after-call",
 		"pause-before-change",
 		"plain-hold",
+		"brief-network-outage", "deployment-in-flight", IdleConnectionsClose,
+		"call-fails-for-hours", "lost-reply-for-hours", "poison-job", "replica-lag",
 		// Crashes before a call and declines have a high yield on the programs of cmd/seeds.
 		"crash-before-call",
 		"expired-checkout",
@@ -93,6 +95,7 @@ var rounds = [...][]FaultID{
 		"late-payment", "client-stops", "sender-crash", "swapped-request", "duplicate-webhooks",
 		"subscription-cancelled", "overlapping-webhook", "overlapping-request", "second-card-reordered", "rebalance",
 		"subscription-unpaid", "return-during-webhook", "redelivery",
+		"brief-service-outage", "deployment-just-in-time",
 	},
 	LastRound: {
 		"store-outage", "failed-read", "second-worker-at-write", "deployment", "late-job-commit",

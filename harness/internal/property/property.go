@@ -26,8 +26,8 @@ import (
 type Run struct {
 	// History needs its Start. It needs the effects in the stores only for a query that ReadsChanges.
 	History history.History
-	// Fault is zero in a run without an injected fault.
-	Fault scenario.InjectedFault
+	// Faults is empty in a run without an injected fault.
+	Faults []scenario.InjectedFault
 	// Facts has the result of each fact that the query Mentions, by name.
 	Facts map[string]check.Table
 

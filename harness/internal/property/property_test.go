@@ -47,7 +47,7 @@ func sample() Run {
 				},
 			},
 		},
-		Fault: scenario.InjectedFault{Kind: "pause"},
+		Faults: []scenario.InjectedFault{{Kind: "pause"}},
 		Facts: map[string]check.Table{
 			"orders": {Columns: []string{"id", "status", "sent"}, Rows: [][]any{{int64(7), "new", true}}},
 		},

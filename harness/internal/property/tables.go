@@ -243,16 +243,16 @@ var changes = table{
 	},
 }
 
-var fault = table{"fault", "One row for the fault that a search or `try` has injected, and none without one.", []column{
+var fault = table{"fault", "A row for each injected fault. A fault during a compensation is the second.", []column{
 	{"kind", text, "such as `pause`"},
 	{"worker", text, "of its breakpoint, if it has one"},
 	{"event", text, ""},
 	{"phase", text, ""},
-}, func(r Run) [][]any {
-	if r.Fault.Kind == "" {
-		return nil
+}, func(r Run) (rows [][]any) {
+	for _, f := range r.Faults {
+		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase)})
 	}
-	return [][]any{{r.Fault.Kind, orNull(r.Fault.Worker), orNull(r.Fault.Event), orNull(r.Fault.Phase)}}
+	return rows
 }}
 
 // factTables returns a table for each fact.

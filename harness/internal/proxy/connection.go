@@ -522,6 +522,16 @@ func (l *Listener) Connection(session uint32) (conn fault.Connection, unused boo
 	return nil, false
 }
 
+// IdleConnections returns the connections for which Connection reports unused.
+func (l *Listener) IdleConnections() (idle []fault.Connection) {
+	for _, c := range l.connections() {
+		if conn, unused := l.Connection(c.session); unused {
+			idle = append(idle, conn)
+		}
+	}
+	return idle
+}
+
 // unusedConnection implements fault.Connection, to inject a fault into a connection that is idle between two requests.
 type unusedConnection struct{ conn *connection }
 

@@ -30,7 +30,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	}
 	if !x.state.passesWithoutFault() {
 		first.Reproduction = &report.Reproduction{
-			Story: x.storyOf(x.baseline, nil), Scenario: x.print(x.baselineSteps(), "no fault"),
+			Story: x.storyOf(x.baseline, nil), Scenario: x.print(x.workload.Baseline(), "no fault"),
 		}
 		return first
 	}

@@ -154,7 +154,7 @@ func (s *State) gaps() (entries []report.Entry) {
 		holdsSide := func(t *Trial) bool { return t.Race == race }
 		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {
 			add("no side of concurrently was held, so the race was not tested",
-				"if their work comes more than 6s after them, set the scenario's `quiet` to wait longer")
+				"if their work comes more than 2m after them, set the scenario's `quiet` to wait longer")
 			entries[len(entries)-1].At = race
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
@@ -35,6 +36,7 @@ type search struct {
 	scenario *scenario.Scenario
 	start    time.Time // of the clock of every run
 	secrets  *secret.Set
+	workload *plan.Workload
 	baseline report.Result
 	// canLocate is true if a program has a runtime whose source lines package source can find.
 	canLocate atomic.Bool
@@ -117,6 +119,12 @@ func (x *search) execute(ctx context.Context) {
 	}
 	workload := plan.WorkloadOf(x.scenario)
 	x.runBaseline(ctx, workload)
+	if len(x.state.Races) > 0 && x.state.passesWithoutFault() {
+		if longer, isNeeded := plan.New(workload, x.baseline.History).WithLateWork(); isNeeded {
+			workload = longer
+			x.runBaseline(ctx, workload)
+		}
+	}
 	if !x.state.passesWithoutFault() {
 		return
 	}
@@ -131,7 +139,7 @@ func (x *search) execute(ctx context.Context) {
 }
 
 func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
-	x.start = x.shared.StartOf(x.scenario)
+	x.start, x.workload = x.shared.StartOf(x.scenario), workload
 	x.state.Start = x.start
 	x.baseline = x.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
@@ -174,7 +182,8 @@ func keysOf(c *step.Check) string {
 	if c.Invariants.Value != "" {
 		return "invariants: " + known.Scalar(c.Invariants.Value)
 	}
-	return fmt.Sprintf("title: %s, never: %s, of: %s", known.Scalar(c.Title), known.Scalar(c.Never.Value), known.Scalar(c.Of.Value))
+	return fmt.Sprintf("title: %s, never: %s, of: %s",
+		known.Scalar(c.Title), known.Scalar(c.Never.Value), known.Scalar(c.Of.Value))
 }
 
 // expectations returns the steps under `expect`, and the checks that they leave out: one for each invariant, and those
@@ -222,6 +231,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	if len(x.state.Problems) > 0 {
 		return nil
 	}
+	faults = append(faults, x.compensationFaults(ctx, pl, faults)...)
 	reversals, runs := x.runReversals(ctx, workload)
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
@@ -263,6 +273,25 @@ func (x *search) trialOf(f plan.Planned) *Trial {
 		t.Race = positionOf(race)
 	}
 	return t
+}
+
+// compensationFaults runs each named fault that has a plan.Planned.Compensation, and returns the faults in that work.
+func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []plan.Planned) (further []plan.Planned) {
+	excluded := filter{skip: patternsOf(x.scenario.Faults.NotAt.Values())}
+	for _, first := range items.Without(all, excluded.skips) {
+		workload, exists := first.Compensation()
+		if !exists {
+			continue
+		}
+		run := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
+		if x.outcomeOf(run, x.state.FirstExpected).Outcome == report.FaultPassed {
+			further = append(further, plan.New(workload, workload.WithoutInjection(run.History)).FaultsBeyond(pl)...)
+		} else { // each further fault would repeat that failure
+			x.state.Notes = append(x.state.Notes,
+				"no second fault follows this one, as its own run does not pass: "+x.secrets.Redact(first.String()))
+		}
+	}
+	return further
 }
 
 // reversalRun is the run in which the sides of a race are in the opposite order, and the faults that it shows.
@@ -387,7 +416,7 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	for _, each := range problems {
 		if errors.Is(each.Err, runner.ErrNotInjected) {
 			run.Outcome, run.Problem = report.FaultNotInjected, each
-			if errors.Is(each.Err, step.ErrNoSuchMessages) {
+			if errors.Is(each.Err, step.ErrNoSuchMessages) || errors.Is(each.Err, step.ErrNoConnections) {
 				run.Outcome = report.FaultImpossible
 			}
 		}
@@ -437,9 +466,9 @@ func linesWithChecks(steps []scenario.Step) (lines []string) {
 		case *step.Check, *step.Any:
 			expects = true
 		case *step.Run:
-			expects = len(action.Prints) > 0 || action.Exit != 0
+			expects = len(action.Prints) > 0 || action.Exit.AllowsError()
 		case *step.Wait:
-			expects = action.Exit != 0
+			expects = action.Exit.AllowsError()
 		case *step.Send:
 			expects = len(action.Replies)+len(action.Status) > 0
 		case *step.Concurrently:

@@ -17,15 +17,12 @@ import (
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
 // This file tells the story of a failing run: its fault, its calls, and its changes to the data that the checks read.
-
-func (x *search) baselineSteps() []scenario.Step { return plan.WorkloadOf(x.scenario).Baseline() }
 
 // watchLanguages sets x.canLocate. A command such as ./start does not reveal the runtime, so it inspects the processes
 // at the first request of each kind.

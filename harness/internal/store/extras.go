@@ -49,6 +49,14 @@ type Standby interface {
 	Detach(ctx context.Context) error
 	// Promote crashes the server, if it still runs. New connections then lead to the standby.
 	Promote(ctx context.Context) error
+	// Lag lets the standby get all commits so far, and no more for a while: see scenario.Scenario.Lags.
+	Lag(ctx context.Context, length time.Duration) error
+}
+
+// ReplicaListener is the Listener of a Standby whose replica lags in this run.
+type ReplicaListener interface {
+	// ServeReplica is like Listener.Serve, for a connection to the replica.
+	ServeReplica(conn net.Conn)
 }
 
 // Clock is a Store whose now() can be advanced directly. It is used if the machine does not support the virtual clock,

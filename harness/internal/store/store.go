@@ -221,6 +221,8 @@ type Listener interface {
 	// Connection returns a session's connection, for injecting a fault between two requests, or nil if it is closed.
 	// unused reports whether nothing is in flight on it.
 	Connection(session uint32) (conn fault.Connection, unused bool)
+	// IdleConnections returns the connections on which nothing is in flight, apart from a blocking read.
+	IdleConnections() []fault.Connection
 	// Activity returns the current state of the worker's connections.
 	Activity() Activity
 	// Problems returns the errors observed so far.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
 // addSteps adds the lines of the steps that began before the event with this sequence number. It omits faults at a
@@ -20,8 +21,10 @@ func (t *builder) addSteps(sequence int) {
 		switch step.Kind {
 		case "advance":
 			t.advanced += step.By
-		case "database", "outage", "broker", "webhooks":
+		case "database", "disconnect", "lag", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
+		case "outage":
+			line.What, line.Fault = step.Text+t.rejectedAfter(step), true
 		case history.StripeStep, history.BuyerStep:
 			line.What = atProvider[step.Text]
 			line.Fault = step.Text == "second-card"
@@ -175,6 +178,7 @@ var wordings = map[string]stepWording{
 		commit: texts{reply: "its commit response is withheld while others run"},
 	},
 	"terminate": {plain: "gets SIGTERM"},
+	"poison":    {plain: "killed, as at every attempt of this job"},
 	"fail":      {plain: "gets an error", other: texts{reply: "gets an error, although this is done"}},
 	"delay":     {plain: "the connection is slow to open"},
 	"stop":      {plain: "is stopped (SIGSTOP)"},
@@ -268,4 +272,18 @@ func (t *builder) heldRequest(e history.Event, canLoseChanges bool) (line Line, 
 		return line, isReply && !neverCommits
 	}
 	return arrowLine(e, t.queryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
+}
+
+// rejectedAfter returns a clause with the number of requests that an outage of a search has rejected, or "".
+func (t *builder) rejectedAfter(outage history.Step) string {
+	count := len(items.Filter(t.events, func(e history.Event) bool {
+		return e.Phase == history.Request && e.Fault == history.OutageFault && e.Sequence > outage.After
+	}))
+	switch {
+	case count == 0 || !t.explains:
+		return ""
+	case count == 1:
+		return ", and rejects 1 attempt"
+	}
+	return fmt.Sprintf(", and rejects %d attempts", count)
 }

@@ -121,6 +121,7 @@ func masked(text string) string {
 // plain matches a string that needs no quotes in YAML's flow style.
 var plain = regexp.MustCompile(`^(-\d|[\pL\pN</_])([\pL\pN<>/_.@+*→ -]|:[\pL\pN*])*$`)
 
+// Scalar returns a text as a YAML scalar that is valid within braces.
 func Scalar(text string) string {
 	if plain.MatchString(text) && !strings.HasSuffix(text, " ") {
 		return text

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"sync"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/sandbox/netns"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
@@ -23,6 +24,7 @@ type Peers struct {
 	running   []*Router           // in the order of their starts, unless one is preferred
 	addresses scenario.Places     // where any of them listens or has listened: hosts of programs, and localhost ports
 	published map[uint16]endpoint // by the port on localhost
+	hosts     map[string][]string // by store: see HostsOf
 	problem   error               // why a worker may not find the others
 }
 
@@ -77,6 +79,18 @@ func (p *Peers) Prefer(r *Router) {
 	defer p.mutex.Unlock()
 	if at := slices.Index(p.running, r); at > 0 {
 		p.running = slices.Insert(slices.Delete(p.running, at, at+1), 0, r)
+	}
+}
+
+// Order sorts workers that have started at the same time, so that chance does not decide which one is the oldest.
+func (p *Peers) Order(routers []*Router) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	left := items.Filter(routers, func(r *Router) bool { return slices.Contains(p.running, r) })
+	for i, r := range p.running {
+		if slices.Contains(routers, r) {
+			p.running[i], left = left[0], left[1:]
+		}
 	}
 }
 
@@ -166,6 +180,9 @@ func (p *Peers) listeningAt(caller *Router, host string, port uint16) (found []*
 		if other.Program == to.program || to.program == "" && other.listensAt.Match(host, port) {
 			found = append(found, other)
 		}
+	}
+	if at := slices.IndexFunc(found, func(r *Router) bool { return r.Worker == caller.Callee }); at > 0 {
+		found[0], found[at] = found[at], found[0]
 	}
 	return found, to.port, to.program != "" || p.addresses.Match(host, port)
 }

@@ -41,6 +41,9 @@ type Config struct {
 	System *scenario.System
 	// Program is the name of the worker's program in System.
 	Program string
+	// Worker is the worker's name. Callee and NeverRetries are as in fixture.Client.
+	Worker, Callee string
+	NeverRetries   bool
 	// Authority signs the stores' TLS certificates. AuthorityFile is the path of its CA certificate.
 	Authority     *trust.Authority
 	AuthorityFile string
@@ -265,6 +268,9 @@ func (r *Router) RouteTo(program, host string, port uint16) fakes.Route {
 // Resends returns the maximum number of retries for the worker's HTTP requests, or nil if the worker is not a client.
 func (r *Router) Resends() *int {
 	program, _ := yaml.Get(r.System.Programs, r.Program)
+	if program.Resends != nil && r.NeverRetries {
+		return new(0)
+	}
 	return program.Resends
 }
 

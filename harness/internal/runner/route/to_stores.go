@@ -34,7 +34,10 @@ func (r *Router) Listen(
 		if definition.Kind.Embedded {
 			continue
 		}
-		serve := listener.Serve
+		serve := func(conn net.Conn) {
+			r.Peers.noteHost(name, "the URL that lostreply provides")
+			listener.Serve(conn)
+		}
 		if r.IsPrivate() && kind.Requested != nil && len(r.storesOf(kind)) > 1 &&
 			r.System.Stores().DefaultOf(kind.Name) == name {
 			// Programs get its host in a variable, and may ask for another database there.
@@ -77,7 +80,7 @@ func (r *Router) StoreEnvironment() map[string]string {
 // says.
 func storePlaces(system *scenario.System) (places scenario.Places) {
 	for _, definition := range system.Stores() {
-		places = append(places, definition.Places...)
+		places = append(places, slices.Concat(definition.Places, definition.Replica)...)
 		for _, port := range all.KindOf(definition).Ports {
 			places = append(places, scenario.Place{Port: port})
 		}
@@ -159,7 +162,19 @@ func (r *Router) toStoreOf(kind *store.Kind, conn net.Conn, host string, port ui
 			break
 		}
 	}
+	for _, each := range r.storesOf(kind) {
+		if listener := r.Listeners[each.Name]; listener != nil && each.Replica.MatchDatabase(host, port, refused.Database) {
+			r.Peers.noteHost(each.Name, replicaHost)
+			if replicated, lags := listener.(store.ReplicaListener); lags {
+				replicated.ServeReplica(client)
+			} else {
+				listener.Serve(client)
+			}
+			return
+		}
+	}
 	if listener := r.Listeners[meant]; listener != nil {
+		r.Peers.noteHost(meant, hostName(host))
 		listener.Serve(client)
 		return
 	}
@@ -218,3 +233,35 @@ func (r *Router) CloseListeners(ctx context.Context) error {
 	}
 	return errors.Join(append(failures, r.Proxy.Close(ctx))...)
 }
+
+// replicaHost stands for the declared replica among the hosts of a store.
+const replicaHost = "its replica"
+
+// hostName returns one name for all the forms of localhost.
+func hostName(host string) string {
+	if (scenario.Place{Host: host}).IsLocal() {
+		return "localhost"
+	}
+	return host
+}
+
+func (p *Peers) noteHost(store, host string) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.hosts == nil {
+		p.hosts = map[string][]string{}
+	}
+	if !slices.Contains(p.hosts[store], host) {
+		p.hosts[store] = append(p.hosts[store], host)
+	}
+}
+
+// HostsOf returns the hosts at which the workers have reached a store, sorted.
+func (p *Peers) HostsOf(store string) []string {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	return slices.Sorted(slices.Values(p.hosts[store]))
+}
+
+// UsesReplica reports whether a worker has connected to the declared replica of a store.
+func (p *Peers) UsesReplica(store string) bool { return slices.Contains(p.HostsOf(store), replicaHost) }

@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -141,6 +142,9 @@ func (s *Breakpoint) planEmpty(p *scenario.Plan) {
 
 // Do waits until the event is held. Its entry names the event, so a reader sees where the fault came.
 func (s *Breakpoint) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.breakpoint == nil { // only a generated scenario runs although its steps are invalid
+		return nil, errors.New("the breakpoint could not be set, which is a bug in lostreply")
+	}
 	held, err := fx.Faults.AwaitBreakpoint(ctx, s.breakpoint)
 	if err != nil {
 		return nil, err

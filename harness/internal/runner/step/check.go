@@ -144,8 +144,23 @@ func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 	return lines
 }
 
-// evaluate reads the subject once, and compares it.
+// evaluate reads the subject once, and compares it. A check does not apply if a fault has kept a value that it needs
+// from being captured.
 func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
+	expanded, err := withCaptures(fx, step)
+	title := cmp.Or(step.Title, subjectName(&step.Subject))
+	if err != nil && fx.Supervisor.HasBegun() {
+		return []check.Line{{Verdict: check.Pass, Title: title, Vacuous: err.Error()}}, nil
+	} else if err != nil {
+		return nil, err
+	}
+	if subjectName(&expanded.Subject) != subjectName(&step.Subject) {
+		expanded.Title = title // it must be the same in every run
+	}
+	return evaluateExpanded(ctx, fx, expanded)
+}
+
+func evaluateExpanded(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	if step.Invariants.Value != "" {
 		return checkInvariants(ctx, fx, step), nil
 	}

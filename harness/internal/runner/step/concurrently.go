@@ -10,9 +10,9 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Concurrently is the step of a search that races two requests or commands. The run without a fault executes them one
-// after the other. The search then holds each side at each of its injection points, while the other runs until it
-// finishes or blocks.
+// Concurrently is the step of a search that races two inputs: a request, a command, SQL or an action at Stripe. The run
+// without a fault executes them one after the other. The search then holds each side at each of its injection points,
+// while the other runs until it finishes or blocks.
 type Concurrently struct {
 	At    yaml.Position   `key:"-"`
 	Sides []scenario.Step `key:"-"`
@@ -20,7 +20,7 @@ type Concurrently struct {
 
 // Doc returns the step's description for the language reference.
 func (*Concurrently) Doc() string {
-	return "In a search, race two `send`, `run` or `submit` steps, given as a list. Without a fault, they run in order."
+	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in order."
 }
 
 // DecodeStrict decodes the list of sides.
@@ -50,7 +50,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 		p.Problemf(s.At, "without the kind race, the sides only run one after the other: add it to faults")
 	}
 	if len(s.Sides) != 2 && p.Decoded {
-		p.Problemf(s.At, "concurrently takes two steps, not %d", len(s.Sides))
+		p.Problemf(s.At, "concurrently takes two steps, not %d. A job with both sql and a command counts as two", len(s.Sides))
 	}
 	for _, side := range s.Sides {
 		switch action := side.Action.(type) {
@@ -63,8 +63,13 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 			if len(action.As) > 1 {
 				p.Problemf(side.At, "a side is one worker: give as a single name")
 			}
+		case *SQL:
+			if action.Session != "" || action.Background {
+				p.Problemf(side.At, "a side has a session of its own, and waits for its result: leave out session and background")
+			}
+		case *Stripe:
 		default:
-			p.Problemf(side.At, "a side must be send, run, or submit of a job without sql; not %s", side.Kind)
+			p.Problemf(side.At, "a side must be send, run, submit, sql or stripe; not %s", side.Kind)
 		}
 	}
 	p.PlanSteps(s.Sides)

@@ -53,8 +53,7 @@ func (s *Inject) Plan(p *scenario.Plan) {
 			p.Problemf(each.At, "inject can't be nested: put it after this one")
 		}
 	}
-	fault := &p.Scenario.Fault
-	fault.Kind = s.Kind.Value
+	fault := scenario.InjectedFault{Kind: s.Kind.Value}
 	held := ""
 	if first := s.first(); first != nil && len(first.Worker) > 0 {
 		held = first.Worker[0].Value
@@ -62,6 +61,7 @@ func (s *Inject) Plan(p *scenario.Plan) {
 	} else if s.Incarnation > 0 {
 		p.Problemf(s.At, "incarnation is for steps that begin with a breakpoint: leave it out")
 	}
+	p.AddFault(fault)
 	p.PlanInjected(s.Steps, held, s.Incarnation)
 }
 

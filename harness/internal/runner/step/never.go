@@ -23,7 +23,7 @@ func planNever(p *scenario.Plan, never, of yaml.Text) {
 			"rows in some run, such as: of: select * from changes where name = 'orders'")
 	}
 	for _, text := range []yaml.Text{never, of} {
-		query := property.Query(text.Value)
+		query := property.Query(scenario.WithSampleCaptures(text.Value))
 		if text.Value == "" {
 			continue
 		}
@@ -40,7 +40,7 @@ func planNever(p *scenario.Plan, never, of yaml.Text) {
 func evaluateNever(
 	ctx context.Context, fx *fixture.Fixture, title string, never, of yaml.Text, fresh bool,
 ) (check.Table, check.Line, error) {
-	run := property.Run{History: fx.History(), Fault: fx.Scenario().Fault, Facts: map[string]check.Table{}}
+	run := property.Run{History: fx.History(), Faults: fx.Scenario().InjectedFaults(), Facts: map[string]check.Table{}}
 	run.History.Start = fx.Time.Start
 	violations, required := property.Query(never.Value), property.Query(of.Value)
 	for _, name := range yaml.Names(fx.System().Facts) {
@@ -91,7 +91,7 @@ func evaluateNever(
 // whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault
 // may have prevented the work, or other runs of a search may show more.
 func whyVacuous(ctx context.Context, fx *fixture.Fixture, run property.Run, never, of property.Query) (string, error) {
-	hasFault := fx.Scenario().Fault.Kind != ""
+	hasFault := fx.Scenario().Injects()
 	applies, err := run.HasRows(ctx, of)
 	switch {
 	case err != nil && !hasFault:

@@ -3,6 +3,7 @@ package step
 import (
 	"context"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -15,12 +16,13 @@ import (
 )
 
 // Outage is the step that makes a service or a store unavailable to all workers for a while. A service responds with
-// 503. A store resets each connection that is used and refuses new ones, but keeps its data. The step does not wait,
-// and held events stay held. The outage ends early after fixture.MaxRefusals rejected requests.
+// 503. A store closes its connections and refuses new ones, but keeps its data. The step does not wait, and held events
+// stay held.
 type Outage struct {
 	At          yaml.Position `key:"-"`
-	Of          yaml.Text     `key:"of,required" doc:"A service, a database, redis, or a broker."`
-	For         time.Duration `key:"for,required" min:"1" doc:"How long the outage lasts. It ends early after 20 rejected requests."`
+	Of          yaml.Text     `key:"of,required" doc:"A service, one of its calls, a database, redis, or a broker."`
+	For         time.Duration `key:"for,required" min:"1" doc:"How long the outage lasts."`
+	Rejects     int           `key:"rejects" min:"1" doc:"End it early after this many rejected requests."`
 	ReadOnly    bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
 	Unreachable bool          `key:"unreachable" doc:"Break each connection to the service, instead of responding with 503."`
 
@@ -49,7 +51,8 @@ func (s *Outage) StoryText() string {
 // Plan resolves the named service or store, and checks that it supports the options.
 func (s *Outage) Plan(p *scenario.Plan) {
 	names := yaml.Names(p.System.Services)
-	_, isService := yaml.Get(p.System.Services, s.Of.Value)
+	_, isCall := p.System.Call(s.Of.Value)
+	isService := isCall || slices.Contains(names, s.Of.Value)
 	for _, store := range p.System.Stores() {
 		if names = append(names, store.Name); store.Name == s.Of.Value {
 			s.kind = store.Kind
@@ -68,12 +71,17 @@ func (s *Outage) Plan(p *scenario.Plan) {
 
 // Do begins the outage.
 func (s *Outage) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	fx.Outages.Begin(fixture.Outage{At: s.At, Of: s.Of.Value, Length: s.For, Down: !s.ReadOnly, Refuse: s.refuse})
+	fx.Outages.Begin(fixture.Outage{
+		At: s.At, Of: s.Of.Value, Length: s.For, Rejects: s.Rejects, Down: !s.ReadOnly, Refuse: s.refuse,
+	})
+	if s.kind != nil && !s.ReadOnly && fx.CloseIdleConnections(s.Of.Value) > 0 {
+		fx.Outages.MarkEffective(s.Of.Value)
+	}
 	return nil, nil
 }
 
 func (s *Outage) refuse(op *history.Operation) func(fault.Target) {
-	code := strconv.Itoa(Unavailable(s.Of.Value))
+	code := strconv.Itoa(Unavailable(op.To))
 	switch {
 	case s.kind == nil && !s.Unreachable:
 	case !s.ReadOnly:

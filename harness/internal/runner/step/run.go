@@ -3,21 +3,21 @@ package step
 import (
 	"context"
 
-	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Run runs a program until it ends. It fails if the exit status is not Exit, or a string of Prints is missing.
+// Run runs a program until it ends. It fails if the exit status is not in Exit, or a string of Prints is missing.
 type Run struct {
 	At      yaml.Position        `key:"-"`
 	Program yaml.Text            `key:"program,required" doc:"A program of the system."`
 	As      scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
 	Args    yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
 	Prints  scenario.Strings     `key:"prints" doc:"Substrings that the program must print."`
-	Exit    int                  `key:"exit" min:"0" max:"255" doc:"The expected exit status. Default: 0."`
+	Exit    ExitStatuses         `key:"exit" doc:"The expected exit status, or a list of those allowed. Default: 0."`
+	Client
 }
 
 // Doc returns the step's description for the language reference.
@@ -27,7 +27,8 @@ func (*Run) Doc() string { return "Run a program until it exits." }
 func (s *Run) Plan(p *scenario.Plan) {
 	p.MarkStarted(s.At, s.Program, s.As, s.Args, false)
 	workers := s.As.Or(s.Program)
-	p.ExpectExit(s.At, s.Exit, workers)
+	s.Exit.plan(p, s.At, workers)
+	s.plan(p)
 	if len(s.Prints) > 0 {
 		p.ExpectOutput(workers)
 		p.CountCheck(true)
@@ -36,12 +37,13 @@ func (s *Run) Plan(p *scenario.Plan) {
 
 // Do runs the program, once for each worker.
 func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	s.configure(fx, s.As.Or(s.Program))
 	started, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, false)
 	if err != nil {
 		return nil, err
 	}
 	for _, worker := range started { // each may end while the step waits for another
-		worker.Expected = check.Ending{Exit: s.Exit}.String()
+		expectExit(worker, s.Exit)
 	}
 	var entries []report.Entry
 	for _, worker := range started {

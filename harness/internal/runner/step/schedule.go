@@ -170,7 +170,7 @@ func (s *Schedule) awaitExits(ctx context.Context, fx *fixture.Fixture) ([]repor
 			}
 			continue
 		}
-		failures, err := checkExit(ctx, fx, worker, s.Exit, s.At)
+		failures, err := checkExit(ctx, fx, worker, ExitStatuses{s.Exit}, s.At)
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err

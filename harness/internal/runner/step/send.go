@@ -44,6 +44,9 @@ type Send struct {
 	Times   int              `key:"times" min:"1" doc:"Send it this many times, one after the other. Default: 1."`
 	Status  Statuses         `key:"status" doc:"The expected response status, or a list of those allowed. Default: any 2xx. In a race, it judges the first response."`
 	Replies scenario.Strings `key:"replies" doc:"Substrings that the response body must contain."`
+	Capture yaml.Map[Source] `key:"capture" doc:"Values to take from the response, by name, for ${captured.NAME} in later steps and checks."`
+	Session string           `key:"session" doc:"The requests of one session share their cookies. Default: one for all."`
+	Retry   *bool            `key:"retry" doc:"With false, it is not retried after a fault, as by a browser. Default: true."`
 	Label   string           `key:"label" doc:"The value of the column label in the tables requests and attempts."`
 	For     yaml.Text        `key:"for" most:"later" doc:"Send the request on behalf of this client, ahead of time. If it succeeds, the client's own request later gets this response. The step does not wait."`
 	As      yaml.Text        `key:"as" most:"later" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
@@ -58,24 +61,11 @@ type Statuses []int
 
 // DecodeStrict decodes a status or a list of statuses.
 func (s *Statuses) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
-	nodes := []*yaml.Node{node}
-	if node.Kind == yaml.SequenceNode && len(node.Content) > 0 {
-		nodes = node.Content
-	}
-	for _, each := range nodes {
-		var status int
-		if dec.Decode(each, &status) && (status < 100 || status > 599) {
-			dec.Problem(each, "%d is not an HTTP status: expected one from 100 to 599", status)
-		}
-		*s = append(*s, status)
-	}
+	*s = decodeNumbers(dec, node, "an HTTP status", 100, 599)
 }
 
 // StrictSchema returns the JSON Schema for a status or a list of statuses.
-func (Statuses) StrictSchema(*yaml.Generator) map[string]any {
-	status := map[string]any{"type": "integer", "minimum": 100, "maximum": 599}
-	return map[string]any{"oneOf": []any{status, map[string]any{"type": "array", "minItems": 1, "items": status}}}
-}
+func (Statuses) StrictSchema(*yaml.Generator) map[string]any { return schemaOfNumbers(100, 599) }
 
 // Encoded returns the YAML form: the only status, or the list.
 func (s Statuses) Encoded() any {
@@ -123,6 +113,10 @@ func (s *Send) Plan(p *scenario.Plan) {
 	if len(s.Replies) > 0 {
 		p.CountCheck(true)
 	}
+	for _, each := range s.Capture.Entries {
+		validateRegex(p, each.Value.Regex)
+		p.MarkCaptured(each.At, each.Name)
+	}
 	p.MustNotBeScheduled(s.To)
 	if s.For.Value == "" {
 		s.register(p)
@@ -130,8 +124,8 @@ func (s *Send) Plan(p *scenario.Plan) {
 		return
 	}
 	p.LiveWorker(s.To)
-	if planClient(p, s.For); s.Times > 1 || len(s.Status) > 0 || len(s.Replies) > 0 {
-		p.Problemf(s.At, "worker %s gets the reply: leave times, status and replies out", s.For.Value)
+	if planClient(p, s.For); s.Times > 1 || len(s.Status)+len(s.Replies)+len(s.Capture.Entries) > 0 {
+		p.Problemf(s.At, "worker %s gets the reply: leave times, status, replies and capture out", s.For.Value)
 	}
 }
 
@@ -170,6 +164,8 @@ const useAsHint = "give the request a name (as: NAME), so that this step does no
 func (s *Send) parseURL(p *scenario.Plan, text yaml.Text) {
 	target, err := url.Parse(text.Value)
 	switch {
+	case scenario.BeginsWithCapture(text.Value):
+		target = &url.URL{Path: text.Value}
 	case err != nil:
 		p.Problemf(text.At, "%v", err)
 	case target.Scheme == "https":
@@ -179,6 +175,18 @@ func (s *Send) parseURL(p *scenario.Plan, text yaml.Text) {
 			text.Value)
 	}
 	s.target = target
+}
+
+// parseCapturedURL reads the target again, now that its captured values are in place. A captured link has the public
+// address of the site, of which only the path and the query apply to a worker.
+func (s *Send) parseCapturedURL() error {
+	target, err := url.Parse(s.targets()[s.method].Value)
+	if err != nil || !strings.HasPrefix(target.Path, "/") {
+		return fixture.Inconclusive{Reason: fmt.Sprintf("%q is neither a path nor a URL", s.targets()[s.method].Value)}
+	}
+	target.Scheme, target.Host, target.Fragment = s.target.Scheme, s.target.Host, ""
+	s.target = target
+	return nil
 }
 
 // requests holds the requests of the steps planned so far.
@@ -219,7 +227,7 @@ func (s *Send) register(p *scenario.Plan) {
 		p.Problemf(s.At, "`times` waits for each reply, but `as` does not wait: leave one of them out")
 	}
 	p.AtEnd(func() {
-		if !request.awaited && (len(s.Status) > 0 || len(s.Replies) > 0) {
+		if !request.awaited && len(s.Status)+len(s.Replies)+len(s.Capture.Entries) > 0 {
 			p.Problemf(s.At, "no step checks the reply: add wait: {reply: %s}, or leave out status and replies",
 				s.As.Value)
 		}
@@ -245,13 +253,20 @@ func awaitedRequest(p *scenario.Plan, name yaml.Text) *Send {
 
 // Do sends the request, and checks its reply unless the request has a name.
 func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if fx.Scenario().Captures() {
+		if err := s.parseCapturedURL(); err != nil {
+			return nil, err
+		}
+	}
 	build := func() (*http.Request, []byte, error) { return s.request(fx.Time.Now()) }
 	if s.For.Value != "" {
 		return nil, s.sendEarly(ctx, fx, build)
 	}
 	var entries []report.Entry
 	for range max(s.Times, 1) {
-		sent, err := fx.Send(ctx, s.To.Value, fixture.Request{Build: build, Label: s.Label})
+		sent, err := fx.Send(ctx, s.To.Value, fixture.Request{
+			Build: build, Label: s.Label, Session: s.Session, NeverRetries: s.Retry != nil && !*s.Retry,
+		})
 		if err != nil {
 			return entries, err
 		}
@@ -259,7 +274,7 @@ func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 			fx.RememberRequest(s.As.Value, sent)
 			return []report.Entry{s.entry("%s to %s as %s", s.StoryText(), s.To.Value, s.As.Value)}, nil
 		}
-		checked, err := s.checkReply(ctx, sent)
+		checked, err := s.checkReply(ctx, fx, sent)
 		entries = append(entries, checked...)
 		if err != nil {
 			return entries, err
@@ -321,7 +336,7 @@ func (s *Send) request(now time.Time) (*http.Request, []byte, error) {
 }
 
 // checkReply waits for the reply, and checks its status and body.
-func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]report.Entry, error) {
+func (s *Send) checkReply(ctx context.Context, fx *fixture.Fixture, sent *fixture.SentRequest) ([]report.Entry, error) {
 	remedy := "release it or inject a fault first"
 	if s.As.Value == "" {
 		remedy = useAsHint
@@ -341,7 +356,7 @@ func (s *Send) checkReply(ctx context.Context, sent *fixture.SentRequest) ([]rep
 	for _, text := range s.Replies {
 		entries = append(entries, checkEntry(check.CompareReply(s.To.Value, text, reply.Body), s.At, nil))
 	}
-	return entries, nil
+	return entries, s.captureFrom(fx, reply)
 }
 
 // Signature signs a request, as the sender of a webhook does. It has one scheme, with the secret that the worker also

@@ -98,7 +98,7 @@ func StartOf(action scenario.Action) *Start {
 	case *Start:
 		return action
 	case *Run:
-		return &Start{Program: action.Program, As: action.As, Args: action.Args}
+		return &Start{Program: action.Program, As: action.As, Args: action.Args, Client: action.Client}
 	}
 	return nil
 }
@@ -334,6 +334,9 @@ func (s settling) pauseUntil(ctx context.Context, age time.Duration, withTicks b
 // outlastOutages advances past all outages in growing jumps, so that workers use up their retries realistically.
 // Restarts are expensive, so crashed workers are restarted only after every third jump.
 func (s settling) outlastOutages(ctx context.Context) error {
+	if err := s.followRetries(ctx); err != nil {
+		return err
+	}
 	for i, length := 1, 5*time.Second; s.fx.Outages.Left() > 0; i, length = i+1, 2*length {
 		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
 		if err == nil {
@@ -442,7 +445,7 @@ func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool)
 			return false, err
 		}
 		isFinishedJob := i >= len(s.Worker) && !last.HasFailed()
-		if !last.HasEnded() || !wanted(last.Describe(false)) || isFinishedJob {
+		if !last.HasEnded() || !wanted(last.Describe(false)) || isFinishedJob || !last.MayRestart() {
 			continue
 		}
 		restarted = true

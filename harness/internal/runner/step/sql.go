@@ -1,6 +1,7 @@
 package step
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,11 +18,12 @@ import (
 // ends, so it can keep a lock. Steps without a session name share one connection for each database. If the last
 // INSERT, UPDATE or DELETE changes no row, the scenario is inconclusive, unless changes: 0 is given.
 type SQL struct {
-	At       yaml.Position `key:"-"`
-	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
-	Session  string        `key:"session" doc:"Name of a session that stays open."`
-	Run      string        `key:"run,required" min:"1" doc:"The statements."`
-	Changes  *int          `key:"changes" min:"0" doc:"How many rows the last statement must change. Default: at least 1."`
+	At         yaml.Position `key:"-"`
+	Database   yaml.Text     `key:"database" doc:"The database. Default: the only one."`
+	Session    string        `key:"session" doc:"Name of a session that stays open."`
+	Run        string        `key:"run,required" min:"1" doc:"The statements."`
+	Background bool          `key:"background" doc:"Don't wait for the statements, which may need the lock of a held worker, and ignore their result."`
+	Changes    *int          `key:"changes" min:"0" doc:"How many rows the last statement must change. Default: at least 1."`
 }
 
 // Doc returns the step's description for the language reference.
@@ -41,6 +43,10 @@ func (s *SQL) Plan(p *scenario.Plan) {
 // Do runs the statements. The scenario is inconclusive if the server refuses one, if the time runs out, or if the last
 // INSERT, UPDATE or DELETE does not change as many rows as expected.
 func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.Background {
+		s.runInBackground(fx)
+		return nil, nil
+	}
 	var change *store.Change
 	var err error
 	fx.Time.During(ctx, func(during context.Context) {
@@ -67,4 +73,19 @@ func (s *SQL) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 		return nil, nil
 	}
 	return nil, fixture.Inconclusive{Reason: reason}
+}
+
+// runInBackground runs the statements in a session of their own. If the server rejects them, as it does the victim of a
+// deadlock, they run once more.
+func (s *SQL) runInBackground(fx *fixture.Fixture) {
+	sessions, name := fx.Stores.Get(s.Database).(store.Sessions), cmp.Or(s.Session, fileAndLine(s.At))
+	fx.Time.During(context.Background(), func(ctx context.Context) {
+		_, _ = sessions.Exec(ctx, name, "select 1") // opens the session, which is not safe in the background
+	})
+	fx.Go(func(ctx context.Context) {
+		if _, err := sessions.Exec(ctx, name, s.Run); errors.As(err, new(store.Rejected)) {
+			_, _ = sessions.Exec(ctx, name, "rollback")
+			_, _ = sessions.Exec(ctx, name, s.Run)
+		}
+	})
 }

@@ -17,6 +17,7 @@ type Start struct {
 	Args      yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
 	Early     bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
 	Preferred bool                 `key:"preferred" doc:"Route further connections and webhooks to this instance, as a load balancer may. Default: to the oldest."`
+	Client
 }
 
 // Doc returns the step's description for the language reference.
@@ -31,10 +32,14 @@ func (s *Start) StoryText() string {
 }
 
 // Plan marks the workers as running.
-func (s *Start) Plan(p *scenario.Plan) { p.MarkStarted(s.At, s.Program, s.As, s.Args, true) }
+func (s *Start) Plan(p *scenario.Plan) {
+	s.plan(p)
+	p.MarkStarted(s.At, s.Program, s.As, s.Args, true)
+}
 
 // Do starts the workers.
 func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	s.configure(fx, s.As.Or(s.Program))
 	workers, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
 	if err == nil && s.Preferred {
 		workers[0].Prefer()

@@ -50,18 +50,22 @@ func All() []yaml.Kind {
 		kind[Blackhole]("blackhole"),
 		kind[Breakpoint]("breakpoint"),
 		kind[Broker]("broker"),
+		kind[Capture]("capture"),
 		kind[Check]("check"),
 		kind[Concurrently]("concurrently"),
 		kind[Continue]("continue"),
 		kind[Database]("database"),
 		kind[Decline]("decline"),
 		kind[Delay]("delay"),
+		kind[Disconnect]("disconnect"),
 		kind[Fail]("fail"),
 		kind[Inject]("inject"),
 		kind[Kill]("kill"),
+		kind[Lag]("lag"),
 		kind[Mark](history.MarkStep),
 		kind[Note]("note"),
 		kind[Outage]("outage"),
+		kind[Poison]("poison"),
 		kind[Postpone]("postpone"),
 		kind[Refuse]("refuse"),
 		kind[Reject]("reject"),
@@ -115,7 +119,15 @@ func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.
 	if step.Kind == skippedFault {
 		return nil, skipFault(ctx, fx, step.Action)
 	}
-	return step.Action.(Step).Do(ctx, fx)
+	switch step.Action.(type) {
+	case *Check, *Any: // see evaluate
+		return step.Action.(Step).Do(ctx, fx)
+	}
+	action, err := withCaptures(fx, step.Action)
+	if forgetCaptures(fx, step.Action); err != nil {
+		return nil, err
+	}
+	return action.(Step).Do(ctx, fx)
 }
 
 // fileAndLine returns a step's file and line, as reports show them.

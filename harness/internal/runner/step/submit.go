@@ -15,10 +15,12 @@ import (
 
 // Submit is the step that submits a job of the system. It stands for a step [SQL], a step [Run], or both.
 type Submit struct {
-	At  yaml.Position `key:"-"`
-	Job yaml.Text     `key:"job,required" doc:"A job of the system. Its predecessors need steps of their own."`
-	N   int           `key:"n" min:"1" doc:"The job's number, for ${n}. Default: 1."`
-	As  yaml.Text     `key:"as" doc:"The name of the worker that runs its command. Default: the job's name, with the number from 2 on, as in pay-2."`
+	At   yaml.Position `key:"-"`
+	Job  yaml.Text     `key:"job,required" doc:"A job of the system. Its predecessors need steps of their own."`
+	N    int           `key:"n" min:"1" doc:"The job's number, for ${n}. Default: 1."`
+	As   yaml.Text     `key:"as" doc:"The name of the worker that runs its command. Default: the job's name, with the number from 2 on, as in pay-2."`
+	Exit ExitStatuses  `key:"exit" doc:"The exit status of its command, or a list of those allowed. Default: 0."`
+	Client
 }
 
 // Doc returns the step's description for the language reference.
@@ -36,6 +38,7 @@ func (s *Submit) Expand(system *scenario.System, own scenario.Step) (steps []sce
 	}
 	if job.Command.Value != "" {
 		run := &Run{At: s.At, Program: yaml.Text{At: s.Job.At, Value: scenario.ProgramOfJob(s.Job.Value)}}
+		run.Exit, run.Client = s.Exit, s.Client
 		worker := s.Job.Value
 		if slices.Contains(yaml.Names(system.Programs), worker) {
 			worker = run.Program.Value

@@ -21,7 +21,7 @@ type Wait struct {
 	Worker scenario.Names `key:"worker" doc:"The worker, or several. With rest, the default is all."`
 	Reply  yaml.Text      `key:"reply" doc:"Wait for the reply to this named send."`
 	Line   string         `key:"line" doc:"Wait until the worker prints this text. With a nonzero exit, also wait until it exits."`
-	Exit   int            `key:"exit" min:"0" max:"255" doc:"The expected exit status. Default: 0."`
+	Exit   ExitStatuses   `key:"exit" doc:"The expected exit status, or a list of those allowed. Default: 0."`
 	Rest   bool           `key:"rest" doc:"Wait until the run is quiescent: nothing is pending, or there was no new effect for the quiet period."`
 	Quiet  time.Duration  `key:"quiet" min:"1" doc:"With rest: the quiet period. Default: the scenario's."`
 
@@ -42,7 +42,7 @@ func (s *Wait) hasOwnDeadline() bool { return s.Rest }
 
 // WaitsForEnd reports whether the step waits until the workers end.
 func (s *Wait) WaitsForEnd() bool {
-	return (s.Line == "" || s.Exit != 0) && !s.Rest
+	return (s.Line == "" || s.Exit.AllowsError()) && !s.Rest
 }
 
 // Plan checks that what the step waits for can still come.
@@ -56,16 +56,16 @@ func (s *Wait) Plan(p *scenario.Plan) {
 		p.Problemf(s.At, "quiet is for rest: add rest: true")
 	}
 	if s.Reply.Value != "" {
-		if s.Line != "" || s.Rest || s.Exit != 0 {
+		if s.Line != "" || s.Rest || s.Exit.AllowsError() {
 			p.Problemf(s.At, "line, rest and exit are for workers: leave them out")
 		}
 		s.send = awaitedRequest(p, s.Reply)
 		return
 	}
-	if s.Rest && (s.Line != "" || s.Exit != 0) {
+	if s.Rest && (s.Line != "" || s.Exit.AllowsError()) {
 		p.Problemf(s.At, "rest can't be combined with line or exit: leave them out")
 	}
-	p.ExpectExit(s.At, s.Exit, s.Worker)
+	s.Exit.plan(p, s.At, s.Worker)
 	for _, name := range s.Worker {
 		p.MustNotBeScheduled(name)
 		worker := p.RunnableWorker(name)
@@ -90,7 +90,7 @@ func (s *Wait) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 		if sent == nil {
 			return nil, fixture.Inconclusive{Reason: "the request " + s.Reply.Value + " was not sent"}
 		}
-		return s.send.checkReply(ctx, sent)
+		return s.send.checkReply(ctx, fx, sent)
 	}
 	if s.Rest {
 		return s.rest(ctx, fx)
@@ -157,10 +157,11 @@ func awaitLine(ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker,
 // checkExit waits for a worker's end, and returns an entry if the exit status is not the expected one. If the worker is
 // restarted after an injected fault, it waits for the last start.
 func checkExit(
-	ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker, exit int, at yaml.Position,
+	ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker, allowed ExitStatuses, at yaml.Position,
 ) ([]report.Entry, error) {
 	for previous := (*fixture.Worker)(nil); worker != previous; {
-		worker.Expected, previous = check.Ending{Exit: exit}.String(), worker
+		previous = worker
+		expectExit(worker, allowed)
 		err := awaitExit(ctx, worker)
 		if err == nil && fx.Supervisor.HasBegun() {
 			worker, err = fx.Supervisor.AwaitRestart(ctx, worker.Name)
@@ -169,11 +170,19 @@ func checkExit(
 			return nil, err
 		}
 	}
-	line := compareEnding(worker, check.Ending{Exit: exit})
-	if line.Verdict == check.Pass {
+	line := compareEnding(worker, check.Ending{Exit: allowed.orZero()[0]})
+	if line.Verdict == check.Pass || slices.Contains(worker.Allowed, worker.Ending().String()) {
 		return nil, nil
 	}
 	return []report.Entry{checkEntry(line, at, worker.LastLines())}, nil
+}
+
+// expectExit tells the supervisor which endings of a worker are no failure.
+func expectExit(worker *fixture.Worker, allowed ExitStatuses) {
+	worker.Expected, worker.Allowed = check.Ending{Exit: allowed.orZero()[0]}.String(), nil
+	for _, status := range allowed.orZero()[1:] {
+		worker.Allowed = append(worker.Allowed, check.Ending{Exit: status}.String())
+	}
 }
 
 // awaitExit waits until a worker ends, with any status.

@@ -32,15 +32,21 @@ type Planned struct {
 
 // String describes the fault for users, such as "worker, at POST /charges: crash before the reply arrives".
 func (p Planned) String() string {
-	if p.IsAtWholeJob() {
-		return p.Description
+	text := p.Description
+	if !p.IsAtWholeJob() || p.PointKind == planner.AtInput {
+		text = p.Site() + ": " + text
 	}
-	return p.Site() + ": " + p.Description
+	if p.workload.after != nil {
+		text += ", after " + p.workload.after.String()
+	}
+	return text
 }
 
 // Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
 func (p Planned) Site() string {
-	if p.IsAtWholeJob() {
+	if p.PointKind == planner.AtInput {
+		return fmt.Sprint(p.Place.Names[0], " before line ", p.line)
+	} else if p.IsAtWholeJob() {
 		return p.Place.Names[0]
 	}
 	return p.Place.Program + ", at " + p.Place.label
@@ -65,6 +71,9 @@ func (p Planned) Group() string {
 	if p.workload.isReversed {
 		reversed = p.workload.races[0].first
 	}
+	if p.workload.after != nil {
+		where += " after " + p.workload.after.Group()
+	}
 	return checksum(p.FaultID, p.Place.Program, where, reversed)
 }
 
@@ -87,17 +96,18 @@ type refinement struct {
 }
 
 var refinements = map[planner.FaultID]refinement{
-	planner.SideDuringSide:      {needs: isOfFirstSide, adjust: waitsForOtherSide, inject: runOtherSide},
-	"swapped-webhook":           {needs: canMoveOvertaker, adjust: followsOvertaker, inject: postpone},
-	"next-webhook-before-reply": {needs: canMoveNextRequest, adjust: movesNextRequest, inject: sendNext},
-	"client-stops":              {needs: followsChange, adjust: dropsLaterRequests, inject: stopClient},
-	"duplicate-webhooks":        {inject: repeatWebhooks},
-	"reversed-webhooks":         {needs: mayBeWithheld},
-	"late-webhooks":             {needs: mayBeWithheld},
-	"reversed-messages":         {inject: reverseMessages},
-	crashAtStartUp:              {inject: killStartUp},
-	"declined-call":             {needs: takesMoney},
-	"permanent-error":           {adjust: rejectsOneCall},
+	planner.SideDuringSide:       {needs: isOfFirstSide, adjust: waitsForOtherSide, inject: runOtherSide},
+	"swapped-webhook":            {needs: canMoveOvertaker, adjust: followsOvertaker, inject: postpone},
+	"next-webhook-before-reply":  {needs: canMoveNextRequest, adjust: movesNextRequest, inject: sendNext},
+	"client-stops":               {needs: followsChange, adjust: dropsLaterRequests, inject: stopClient},
+	"duplicate-webhooks":         {inject: repeatWebhooks},
+	"reversed-webhooks":          {needs: mayBeWithheld},
+	"late-webhooks":              {needs: mayBeWithheld},
+	"reversed-messages":          {inject: reverseMessages},
+	planner.IdleConnectionsClose: {inject: beforeInput},
+	crashAtStartUp:               {inject: killStartUp},
+	"declined-call":              {needs: takesMoney},
+	"permanent-error":            {adjust: rejectsOneCall},
 }
 
 // Faults combines each fault that the scenario selects with each point where it applies, in the order of the table.
@@ -195,6 +205,11 @@ func repeatWebhooks(s *script, p Planned) {
 	if s.window.from > 0 {
 		s.InsertFirst(history.MarkStep, &step.Mark{As: text("counting")})
 	}
+}
+
+func beforeInput(s *script, p Planned) {
+	s.openUpTo(p.before)
+	p.writeActions(s)
 }
 
 func reverseMessages(s *script, p Planned) {

@@ -134,6 +134,9 @@ func changesIn(e history.Effect) (all []change) {
 
 // placeOf returns the names of p.
 func (pl *Plan) placeOf(p planner.Point) Place {
+	if p.PointKind == planner.AtInput {
+		return Place{Names: []string{"connections to " + p.To, "connections"}}
+	}
 	if name, isWholeJob := wholeJobNames[p.PointKind]; isWholeJob {
 		return Place{Names: []string{name}}
 	}

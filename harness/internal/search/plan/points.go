@@ -28,14 +28,16 @@ import (
 
 // The further reasons why an operation gets no fault in a search.
 const (
-	precedesFault      = "it precedes a fault that a step places"
-	isOfStartUp        = "a server gets only a crash after each write until it is ready for the first time"
-	onlySubmits        = "it only submits a job: to test its command too, give the job `works: true`"
-	isNearHorizon      = "it comes in the second half of the horizon, which leaves little time to recover"
-	isLateWebhook      = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
-	isWebhookInAdvance = "it is not delayed, as it comes during a long `advance` step: split that step after it"
-	followsEmptyQuery  = "it gets faults only after it has run, as the same statement has found nothing earlier in that step"
-	blocksOtherSide    = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
+	precedesFault       = "it precedes a fault that a step places"
+	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
+	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
+	isNearHorizon       = "it comes in the second half of the horizon, which leaves little time to recover"
+	isLateWebhook       = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
+	isWebhookInAdvance  = "it is not delayed, as it comes during a long `advance` step: split that step after it"
+	followsEmptyQuery   = "it gets faults only after it has run, as the same statement has found nothing earlier in that step"
+	blocksSQL           = "it gets no race, as SQLite lets nobody write during a commit"
+	otherSideTakesHours = "it is not held during the other side, which takes hours"
+	blocksOtherSide     = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
 )
 
 // Plan has the injection points of a workload. Create one with [New].
@@ -87,7 +89,7 @@ func New(w *Workload, baseline history.History) *Plan {
 		reasons:  map[int]string{},
 	}
 	pl.Requests = pl.searchedRequests()
-	pl.points = slices.Concat(pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.paymentPoints())
+	pl.points = slices.Concat(pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.inputPoints(), pl.paymentPoints())
 	for i, p := range pl.points {
 		isAmbiguous := func(other Point) bool { return p.IsAmbiguousWith(other.Point) }
 		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
@@ -383,6 +385,30 @@ func (pl *Plan) queuePoints() (points []Point) {
 		}
 		if at >= pl.begins && pl.History.Any(isWaiting) {
 			points = append(points, Point{Point: planner.Point{Operation: op, PointKind: planner.AtQueue}, before: at})
+		}
+	}
+	return points
+}
+
+// inputPoints returns a point before each step that gives the programs work, for each store that a daemon has used by
+// then.
+func (pl *Plan) inputPoints() (points []Point) {
+	for at := pl.begins; at < len(pl.steps); at++ {
+		if !slices.Contains(inputSteps, pl.steps[at].Kind) {
+			continue
+		}
+		daemons, _ := supervised(pl.steps[:at])
+		for _, store := range pl.Loaded().Stores() {
+			isUsed := pl.History.Any(func(op *history.Operation) bool {
+				isEarlier := op.Request.Sequence <= pl.History.Steps[at].After
+				return op.To == store.Name && !op.Observed && isEarlier && slices.Contains(daemons.Values(), op.Worker)
+			})
+			// A pool may have opened a connection without a query.
+			if isUsed || len(daemons) > 0 && store.Kind.SQL && !store.Kind.Embedded {
+				p := planner.WholeJobPoint(planner.AtInput, "")
+				p.To = store.Name
+				points = append(points, Point{Point: p, before: at, line: pl.steps[at].At.Line})
+			}
 		}
 	}
 	return points

@@ -140,7 +140,7 @@ func (s *script) toHorizon() []scenario.Step {
 	end := &step.Settle{Horizon: search.HorizonOf()}
 	end.At = search.Faults.At
 	end.Worker, end.Jobs = supervised(s.Steps)
-	return append(s.Steps, scenario.Step{At: end.At, Kind: "settle", Action: end})
+	return append(s.of.withEarlierFault(s.Steps), scenario.Step{At: end.At, Kind: "settle", Action: end})
 }
 
 // inInjectSteps moves the steps of a fault into `inject` steps. A breakpoint always begins a new one. A mark begins
@@ -185,7 +185,7 @@ func (s *script) openUpTo(index int) {
 	s.Later = slices.Clone(s.of.steps[index:])
 }
 
-// begin starts a `send` or `run` step of the workload now, without waiting for it. In its place among the later steps,
+// begin starts an input step of the workload now, without waiting for it. In its place among the later steps,
 // the run then only waits for its end. A second server takes the request in place of the held one.
 func (s *script) begin(index int, held Point) {
 	at := index - (len(s.of.steps) - len(s.Later))
@@ -202,8 +202,18 @@ func (s *script) begin(index int, held Point) {
 		s.Add("send", &named)
 	case *step.Run:
 		start := step.StartOf(action)
+		if s.Options.SecondServer && start.To.Value == held.Worker {
+			start.To = s.SecondOf(held.Worker)[0]
+		}
 		start.Early, wait.Worker, wait.Exit = true, start.As.Or(start.Program), action.Exit
 		s.Add("start", start)
+	case *step.SQL:
+		early := *action
+		early.Background, wait.Rest, wait.Quiet = true, true, step.BriefQuiet
+		s.Add("sql", &early)
+	default:
+		wait.Rest, wait.Quiet = true, step.BriefQuiet
+		s.Add(own.Kind, action)
 	}
 	s.Later[at] = waitStep(own.At, wait)
 }

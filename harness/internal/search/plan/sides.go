@@ -29,11 +29,22 @@ func raceOf(w *Workload, p Point) (race, bool) {
 }
 
 func isOfFirstSide(pl *Plan, p Point) bool {
-	_, isInRace := raceOf(pl.Workload, p)
-	if isInRace && p.BlocksReads {
-		pl.reasons[p.ID] = blocksOtherSide
+	r, isInRace := raceOf(pl.Workload, p)
+	if !isInRace {
+		return false
 	}
-	return isInRace && !p.BlocksReads
+	other := pl.steps[r.second]
+	switch {
+	case p.BlocksReads:
+		pl.reasons[p.ID] = blocksOtherSide
+	case other.Kind == "sql" && p.Observed:
+		pl.reasons[p.ID] = blocksSQL
+	case pl.History.Steps[r.second+1].Time-pl.History.Steps[r.second].Time > time.Hour:
+		pl.reasons[p.ID] = otherSideTakesHours
+	default:
+		return true
+	}
+	return false
 }
 
 // briefRace is the least time that the other side of a race gets, for the work that follows its response. It is shorter
@@ -50,10 +61,33 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2
 			if (at == side || at == side+1) && isLate && planner.IsChange(op) {
 				p.otherSideLasts = pl.quietOfSides()
+				if pl.lateWork > 0 {
+					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.MaxHold))
+				}
 			}
 		}
 	}
 	return p
+}
+
+// WithLateWork returns a workload whose sides last until the programs are idle. It returns false if the baseline shows
+// that they do already. Waiting for the whole quiet period after each side would make every run of a polling program
+// slow.
+func (pl *Plan) WithLateWork() (*Workload, bool) {
+	var latest time.Duration
+	for _, r := range pl.races {
+		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
+		for _, p := range pl.points {
+			if !p.IsOperation() || p.IsRead() || p.isHousekeeping || r.first < pl.begins {
+				continue
+			}
+			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-pl.History.Steps[r.first].Time
+			if at > r.second+1 && (next < 0 || at <= r.second+next) && delay <= pl.scenario.QuietPeriod() {
+				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
+			}
+		}
+	}
+	return workloadOf(pl.scenario, latest), latest > 0 && pl.scenario.Quiet == 0
 }
 
 // Races returns the position of each `concurrently` step that gets faults.
@@ -86,7 +120,8 @@ func runOtherSide(s *script, p Planned) {
 // NotesOnRaces describes the races of a baseline that may not test what their author expects.
 func (pl *Plan) NotesOnRaces() (notes []string) {
 	for _, r := range pl.races {
-		if r.first < pl.begins || pl.HasEmbeddedStore() { // its reads are invisible
+		hasSQL := pl.steps[r.first].Kind == "sql" || pl.steps[r.second].Kind == "sql"
+		if r.first < pl.begins || hasSQL || pl.HasEmbeddedStore() { // those queries are no operations
 			continue
 		}
 		first, second := pl.dataOfSide(r.first), pl.dataOfSide(r.second)

@@ -23,6 +23,10 @@ type Workload struct {
 	begins int
 	// isReversed is true if the sides of its only race are in the opposite order from the file.
 	isReversed bool
+	// lateWork is how long after a side its background work may come, or 0: see Plan.WithLateWork.
+	lateWork time.Duration
+	// after is the fault that its steps contain, or nil: see Planned.Compensation.
+	after *Planned
 }
 
 // race is a `concurrently` step. Each side is the index of its step, which a wait for quiescence follows.
@@ -35,7 +39,7 @@ type race struct {
 // exactSteps are the steps that place a fault by hand. They rely on the exact state of a worker, which an earlier fault
 // would change.
 var exactSteps = []string{
-	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "postpone", "refuse", "release", "rival",
+	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "poison", "postpone", "refuse", "release", "rival",
 	"schedule", "sever", "signal", "stop", "takeover", "terminate",
 }
 
@@ -43,8 +47,10 @@ var exactSteps = []string{
 var inputSteps = []string{"concurrently", "run", "send", "sql", history.StripeStep}
 
 // WorkloadOf returns the workload of a valid searching scenario.
-func WorkloadOf(s *scenario.Scenario) *Workload {
-	w := &Workload{scenario: s}
+func WorkloadOf(s *scenario.Scenario) *Workload { return workloadOf(s, 0) }
+
+func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
+	w := &Workload{scenario: s, lateWork: lateWork}
 	isSince := func(each scenario.Step) bool {
 		mark, isMark := each.Action.(*step.Mark)
 		return isMark && mark.As.Value == s.Faults.Since.Value
@@ -131,7 +137,9 @@ func (w *Workload) addRace(both *step.Concurrently) {
 }
 
 // quietOfSides returns the quiet period after which the background work of a side counts as finished.
-func (w *Workload) quietOfSides() time.Duration { return cmp.Or(w.scenario.Quiet, step.FirstQuiet) }
+func (w *Workload) quietOfSides() time.Duration {
+	return cmp.Or(w.scenario.Quiet, w.lateWork, step.FirstQuiet)
+}
 
 // unusedName returns a name for a further instance of a worker, such as "mailer-2".
 func (w *Workload) unusedName(worker string) string {
@@ -227,7 +235,8 @@ func (w *Workload) rivalsOf(worker string) []string {
 	}
 	tellsApart := func(each scenario.Step) bool {
 		action, hasWorker := each.Action.(step.WithWorker)
-		return slices.Contains(exactSteps, each.Kind) ||
+		start := step.StartOf(each.Action)
+		return slices.Contains(exactSteps, each.Kind) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
 			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
 	}
 	if len(names) < 2 || slices.ContainsFunc(w.steps, tellsApart) {
@@ -259,7 +268,7 @@ func (w *Workload) Reversal() Planned {
 	}
 }
 
-// WithoutInjection returns the history of a run of Reversal, as if the file had the sides in that order.
+// WithoutInjection returns the history of a run of Reversal or Compensation, as if the file had those steps.
 func (w *Workload) WithoutInjection(h history.History) history.History {
 	h.Steps = items.Filter(h.Steps, func(s history.Step) bool { return s.Kind != "inject" })
 	return h

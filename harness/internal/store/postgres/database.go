@@ -23,10 +23,12 @@ import (
 // database implements store.Store for PostgreSQL during one run. It is also used while migrations and other setup
 // programs prepare a template database.
 type database struct {
-	driver  *driver
-	spec    store.Spec
-	name    string           // its name in the server
-	standby *cluster.Standby // nil if there is none, or if it has taken over
+	driver    *driver
+	spec      store.Spec
+	name      string           // its name in the server
+	standby   *cluster.Standby // nil if there is none, or if it has taken over
+	replica   *replica         // nil unless the standby serves reads
+	isReplica bool
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
 	sessions   map[string]*pgx.Conn
 	inSnapshot bool         // the default session has a snapshot open
@@ -125,6 +127,9 @@ func (d *database) Close(ctx context.Context) error {
 	server, keep := d.currentServer(), d.driver.host.Keep
 	switch {
 	case d.standby != nil:
+		if d.replica != nil {
+			d.replica.disconnect(ctx)
+		}
 		return errors.Join(d.standby.Close(ctx), server.Close(ctx))
 	case d.spec.Scenario.Crashes(d.spec.Name):
 		return server.Close(ctx)

@@ -277,6 +277,10 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 		db.disconnect(ctx)
 		db.standby, err = on.server.AddStandby(ctx)
 	}
+	if err == nil && spec.Scenario.Lags(spec.Name) {
+		db.replica = &replica{database: d.newDatabase(spec, db.standby.Server, name), primary: db}
+		db.replica.isReplica = true
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("database %s: %w", spec.Name, err), db.Close(context.WithoutCancel(ctx)))
 	}

@@ -21,6 +21,20 @@ import (
 
 // Listen creates the proxy through which a worker reaches the database.
 func (d *database) Listen(ctx context.Context, client store.Client) (store.Listener, error) {
+	primary, err := d.listen(ctx, client, func() {})
+	if err != nil || d.replica == nil {
+		return primary, err
+	}
+	replica, err := d.replica.listen(ctx, client, func() {
+		if err := d.replica.catchUp(ctx); err != nil && ctx.Err() == nil {
+			client.Abort(err)
+		}
+	})
+	return replicated{primary, replica}, err
+}
+
+// listen creates a proxy that calls beforeQuery before it forwards a statement.
+func (d *database) listen(ctx context.Context, client store.Client, beforeQuery func()) (listener, error) {
 	proxy, err := wire.New(ctx, wire.Config{
 		Worker: client.Worker, Incarnation: client.Incarnation, Database: d.spec.Name, Gate: client.Gate,
 		SessionBase: d.sessionBase(), Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
@@ -28,6 +42,7 @@ func (d *database) Listen(ctx context.Context, client store.Client) (store.Liste
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
 		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
+			beforeQuery()
 			if d.spec.Scenario.DiscoveryOnly {
 				d.polls.Note(statement.Text)
 			}
@@ -40,17 +55,19 @@ func (d *database) Listen(ctx context.Context, client store.Client) (store.Liste
 		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly },
 		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
 	})
-	if err != nil {
-		return nil, err
-	}
-	return listener{proxy, d}, nil
+	return listener{proxy, d}, err
 }
 
 // sessionBase returns the offset that turns a backend's PID into a session ID. It differs per database, because servers
 // in separate PID namespaces may use the same PIDs.
 func (d *database) sessionBase() uint32 {
 	const pidLimit = 1 << 22 // proc(5), pid_max
-	return pidLimit * uint32(slices.Index(yaml.Names(d.spec.Scenario.System.Databases), d.spec.Name))
+	names := yaml.Names(d.spec.Scenario.System.Databases)
+	index := slices.Index(names, d.spec.Name)
+	if d.isReplica {
+		index += len(names)
+	}
+	return pidLimit * uint32(index)
 }
 
 // checkName aborts the run if the programs connect to the default database by two different names. They

@@ -212,6 +212,7 @@ type noopListener struct{}
 func (noopListener) Serve(net.Conn)                             {}
 func (noopListener) URL(string) *url.URL                        { return nil }
 func (noopListener) Connection(uint32) (fault.Connection, bool) { return nil, false }
+func (noopListener) IdleConnections() []fault.Connection        { return nil }
 func (noopListener) Activity() store.Activity                   { return store.Activity{} }
 func (noopListener) Problems() store.Problems                   { return store.Problems{} }
 func (noopListener) Close(context.Context) error                { return nil }

@@ -77,6 +77,20 @@ func (s *Standby) CatchUp(ctx context.Context) error {
 	return nil
 }
 
+// PauseReplay returns when the standby shows all commits so far, and no later ones until ResumeReplay.
+func (s *Standby) PauseReplay(ctx context.Context) error {
+	if err := s.CatchUp(ctx); err != nil {
+		return err
+	}
+	// The standby looks for this request before it replays a record, so there is nothing to wait for.
+	return s.execute(ctx, "SELECT pg_wal_replay_pause()")
+}
+
+// ResumeReplay undoes PauseReplay.
+func (s *Standby) ResumeReplay(ctx context.Context) error {
+	return s.execute(ctx, "SELECT pg_wal_replay_resume()")
+}
+
 // Detach ends the replication. The standby has all data that the primary has committed so far, and gets no more.
 func (s *Standby) Detach(ctx context.Context) error {
 	if err := s.CatchUp(ctx); err != nil {

@@ -184,6 +184,16 @@ func (l *Listener) Connection(session uint32) (conn fault.Connection, unused boo
 	return nil, false
 }
 
+// IdleConnections returns the connections for which Connection reports unused.
+func (l *Listener) IdleConnections() (idle []fault.Connection) {
+	for _, backend := range l.Backends() {
+		if conn, unused := l.Connection(l.config.SessionBase + backend); unused {
+			idle = append(idle, conn)
+		}
+	}
+	return idle
+}
+
 // unusedConnection implements fault.Connection, to inject a fault into a connection that is idle between two queries.
 type unusedConnection struct{ conn *connection }
 

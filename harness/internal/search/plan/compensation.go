@@ -1,0 +1,74 @@
+package plan
+
+import (
+	"slices"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/planner"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+)
+
+// This file plans the faults during a compensation. After a refusal or a decline, a program does work that its run
+// without a fault lacks, such as a refund. That work gets the transient faults too.
+
+// Compensation returns the workload in which p is one of the steps. It returns false if p is of a transient kind, if
+// the scenario selects none of those, or if p needs a breakpoint, which would shift the addresses of a second fault.
+func (p Planned) Compensation() (*Workload, bool) {
+	w := *p.workload
+	isTransient := slices.Contains(scenario.TransientKinds, p.Name)
+	if isTransient || !slices.ContainsFunc(scenario.TransientKinds, w.scenario.Faults.Selects) {
+		return nil, false
+	}
+	s := newScript(p.workload, p.window)
+	switch {
+	case p.FaultID == "declined-call": // its breakpoint is at the first such call
+		s.Open()
+		s.InsertFirst("decline", &step.Decline{Call: text(p.Event)})
+	case p.HoldsPoint() || p.inject != nil:
+		return nil, false
+	default:
+		p.writeActions(s)
+	}
+	s.AddAll(s.Later)
+	w.steps, w.races, w.after = nil, nil, &p
+	for _, each := range s.Steps {
+		if each.Kind == "breakpoint" {
+			return nil, false
+		} else if !each.IsOfWorkload {
+			each.At = w.scenario.Faults.At
+		}
+		w.add(each)
+	}
+	return &w, true
+}
+
+// FaultsBeyond returns the transient faults of a Compensation at the points that the baseline's plan lacks. A name does
+// not show that, as the work may be undone by the same statement or call that did it.
+func (pl *Plan) FaultsBeyond(baseline *Plan) []Planned {
+	refusal := slices.IndexFunc(pl.History.Operations, func(op *history.Operation) bool {
+		return op.Call != nil && (op.Call.Rejected || op.Call.Declined)
+	})
+	return items.Filter(pl.Faults(), func(f Planned) bool {
+		isAlike := func(p Point) bool {
+			return p.Place.Program == f.Place.Program && slices.Contains(p.Place.Names, f.Place.Names[0])
+		}
+		upToHere := items.Filter(pl.points, func(p Point) bool { return isAlike(p) && p.ID <= f.Operation.ID })
+		isExtra := len(upToHere) > len(items.Filter(baseline.points, isAlike))
+		followsRefusal := refusal >= 0 && f.Operation.ID > pl.History.Operations[refusal].ID && !f.isHousekeeping
+		// The webhooks are others now, although their point has the same name.
+		isNew := isExtra || followsRefusal || f.PointKind == planner.AtWebhooks
+		return isNew && slices.Contains(scenario.TransientKinds, f.Name)
+	})
+}
+
+// withEarlierFault adds the step that tells the checks of a Compensation about its first fault.
+func (w *Workload) withEarlierFault(steps []scenario.Step) []scenario.Step {
+	if w.after == nil {
+		return steps
+	}
+	at := w.scenario.Faults.At
+	marker := scenario.Step{At: at, Kind: "inject", Action: &step.Inject{At: at, Kind: text(w.after.Name)}}
+	return slices.Insert(steps, w.begins, marker)
+}
