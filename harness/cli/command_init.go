@@ -35,10 +35,13 @@ func (c *initCommand) Run(ctx context.Context) error {
 	for _, file := range files.Unchecked {
 		fmt.Println(file + " has no check yet, so it can't run. Add one: see its comments")
 	}
+	for _, note := range files.Notes {
+		fmt.Println("note   " + note)
+	}
 	run := commandName()
 	if c.Out != "" {
 		run += " " + report.ShellWord(c.Out)
 	}
-	fmt.Printf("\nA draft's checks restate one run without a fault. Adjust them, and then search:  %s\n", run)
+	fmt.Printf("\nA draft's checks restate runs without a fault. Adjust them, and then search:  %s\n", run)
 	return nil
 }

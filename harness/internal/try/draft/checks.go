@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
 
@@ -33,7 +34,7 @@ func countIn(h history.History, group string) (count int) {
 }
 
 // groups returns the job's effects of the given kinds by group, and the groups in the order of their first effect. It
-// leaves out a group in which the job does nothing that the programs would not do without it.
+// leaves out a group in which the job does nothing beyond its prerequisites, and what the programs would do without it.
 func (j Job) groups(kinds ...history.EffectKind) (names []string, effects map[string][]history.Effect) {
 	effects = map[string][]history.Effect{}
 	for _, e := range j.Run.Effects {
@@ -44,7 +45,8 @@ func (j Job) groups(kinds ...history.EffectKind) (names []string, effects map[st
 		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool {
-		return j.IsAdded() && len(effects[name]) <= countIn(j.Start, name)
+		isRoutine := j.IsAdded() && len(effects[name]) <= countIn(j.Start, name)
+		return isRoutine || !slices.ContainsFunc(effects[name], j.isOwn)
 	}), effects
 }
 
@@ -65,8 +67,15 @@ func (j Job) callChecks() (lines []string) {
 		if !isNamed || call.IsRead() {
 			continue
 		}
-		count := fmt.Sprint(len(effects[name]))
-		mayRepeat, comment := repetitionOf(call)
+		mayRepeat, comment := j.repetitionOf(name, call)
+		least := len(effects[name])
+		if j.repeated != nil && countIn(*j.repeated, name) != least {
+			least, mayRepeat, comment = min(least, countIn(*j.repeated, name)), true, "the number varies without a fault"
+		}
+		if alone := j.countAlone(name, call); alone*2 > least {
+			least, comment = alone*2, fmt.Sprintf("one job alone makes %d, but two made only %d: they share a key", alone, least)
+		}
+		count := fmt.Sprint(least)
 		if mayRepeat {
 			count = "{min: " + count + "}"
 		}
@@ -95,22 +104,79 @@ func countRefs(h history.History, call string) int {
 }
 
 // repetitionOf reports whether a correct program may make a call take effect twice, and explains the check.
-func repetitionOf(call scenario.Call) (mayRepeat bool, comment string) {
+func (j Job) repetitionOf(name string, call scenario.Call) (mayRepeat bool, comment string) {
 	method, _ := call.Method()
+	lacksKey := slices.ContainsFunc(j.Run.Calls(name), func(op *history.Operation) bool { return op.Call.Key == "" })
 	switch {
+	case isHarmless(call):
+		return true, "no money moves, so a spare one is harmless"
 	case call.Does.IsPayment():
 		return false, ""
-	case slices.Contains([]scenario.Purpose{scenario.DoesOffer, scenario.DoesApprove, scenario.DoesCatalog}, call.Does):
-		return true, "no money moves, so a spare one is harmless"
 	case method == http.MethodPut || method == http.MethodDelete:
 		return true, "a repeated " + method + " is harmless"
-	case call.Key == nil:
-		return true, "it takes no idempotency key, so a crash can repeat it. Write max to allow loss instead"
-	case call.Key.Header == scenario.AnyKey:
-		return false, "assumes that it takes an idempotency key. If not, allow duplicates: {min: 1}"
+	case j.isRace: // nothing crashes
+		return false, ""
+	case call.Key == nil || lacksKey:
+		return true, "it has no idempotency key, so a crash can repeat it. Write max to allow loss instead"
 	}
 	return false, ""
 }
+
+func isHarmless(call scenario.Call) bool {
+	return slices.Contains([]scenario.Purpose{scenario.DoesOffer, scenario.DoesApprove, scenario.DoesCatalog}, call.Does)
+}
+
+// countAlone returns the effects of a call in the run with one job, if the service has taken the second job's call for
+// a retry of the first one's. Otherwise it returns 0.
+func (j Job) countAlone(name string, call scenario.Call) int {
+	isDeduplicated := func(op *history.Operation) bool { return op.Call.Key != "" && (op.Call.Replayed || op.Call.Conflict) }
+	if j.one == nil || isHarmless(call) || slices.ContainsFunc(j.one.Calls(name), isDeduplicated) ||
+		!slices.ContainsFunc(j.Run.Calls(name), isDeduplicated) {
+		return 0
+	}
+	hasOtherContent := func(op *history.Operation) bool {
+		return slices.ContainsFunc(j.Run.Calls(name), func(other *history.Operation) bool {
+			return other.Call.Key == op.Call.Key && other.Call.Body != op.Call.Body
+		})
+	}
+	if !call.Does.IsPayment() && !slices.ContainsFunc(j.Run.Calls(name), hasOtherContent) {
+		return 0 // both jobs may rightly need the same thing, such as their customer
+	}
+	return countIn(*j.one, name)
+}
+
+// responseChecks returns a check of what the job's command is told.
+func (j Job) responseChecks() []string {
+	var senders []string
+	requests, acknowledged := j.ownRequests(), 0
+	for _, request := range requests {
+		senders = append(senders, "'"+request[0].Worker+"'")
+		if request.Outcome() == history.Acknowledged {
+			acknowledged++
+		}
+	}
+	slices.Sort(senders)
+	own := "from requests where sender in (" + strings.Join(slices.Compact(senders), ", ") + ")"
+	switch {
+	case len(requests) == 0:
+		return nil
+	case j.isRace:
+		return []string{fmt.Sprintf(requestsSucceed, acknowledged, len(requests), own)}
+	case acknowledged < len(requests):
+		return nil
+	}
+	return []string{fmt.Sprintf(noRequestFails, own)}
+}
+
+const (
+	requestsSucceed = `- check: {title: %[1]d of %[2]d requests succeed, of: requests, never: ` +
+		`"select count(*) as succeeded %[3]s and outcome = 'acknowledged' having succeeded <> %[1]d"}`
+	// noRequestFails looks only at the first failure, because a command that has failed is restarted, and repeats its
+	// requests.
+	noRequestFails = `- check: {title: no request fails for good, of: requests, never: ` +
+		`"select path, status from (select * %s and outcome <> 'acknowledged' order by request limit 1) ` +
+		`where status >= 500 or outcome = 'refused' and attempts = 1"} # a retry may be refused, as its work is done`
+)
 
 // queueChecks returns a check for each queue or list in which the job leaves messages, as for a consumer that is not
 // under test.
@@ -142,27 +208,48 @@ func countMessages(e history.Effect, value any) int {
 type record struct {
 	first, last map[string]any // its first known value, and its final one
 	isNew       bool
-	isSubmitted bool // the job's own SQL or command has added it
+	isSubmitted bool            // the job's own SQL or command has added it
+	isOwn       bool            // it has changed after the job's prerequisites
+	isGiven     bool            // it existed before the job's work began
+	changed     map[string]bool // the columns that have changed at any time
 }
 
-// recordsOf folds the effects on one table or key. It leaves out what the run has deleted, and keys with several
-// values.
-func (j Job) recordsOf(effects []history.Effect) (records []*record) {
+// has reports whether the record ends with some values.
+func (r *record) has(values map[string]string) bool {
+	for name, value := range values {
+		if r.last[name] == nil || fmt.Sprint(r.last[name]) != value {
+			return false
+		}
+	}
+	return true
+}
+
+// recordsOf folds the effects on one table or key. It leaves out keys with several values. deleted counts the rows
+// that the job was given, and has deleted.
+func (j Job) recordsOf(effects []history.Effect) (records []*record, deleted int) {
 	for _, e := range effects {
 		before, after := columnsOf(e, e.Before), columnsOf(e, e.After)
 		at := slices.IndexFunc(records, func(r *record) bool {
 			return before != nil && reflect.DeepEqual(r.last, before)
 		})
-		switch {
-		case at >= 0:
-			records[at].last = after
-		case e.Before == nil:
-			records = append(records, &record{after, after, true, e.Transaction <= j.Submitted[e.Place]})
-		default:
-			records = append(records, &record{first: before, last: after})
+		if at < 0 {
+			r := &record{first: before, isNew: e.Before == nil, changed: map[string]bool{}}
+			if r.isNew {
+				r.first, r.isSubmitted = after, e.Transaction <= j.Submitted[e.Place]
+			}
+			r.isGiven = !r.isNew || r.isSubmitted || !j.isOwn(e)
+			at, records = len(records), append(records, r)
+		}
+		r := records[at]
+		r.last, r.isOwn = after, r.isOwn || j.isOwn(e)
+		for name, value := range after {
+			r.changed[name] = r.changed[name] || before != nil && fmt.Sprint(before[name]) != fmt.Sprint(value)
+		}
+		if e.Kind == history.RowEffect && after == nil && r.isGiven && j.isOwn(e) {
+			deleted++
 		}
 	}
-	return slices.DeleteFunc(records, func(r *record) bool { return r.last == nil })
+	return slices.DeleteFunc(records, func(r *record) bool { return r.last == nil }), deleted
 }
 
 func columnsOf(e history.Effect, value any) map[string]any {
@@ -182,25 +269,33 @@ var (
 	amount = regexp.MustCompile(`^-?\d{1,9}(\.\d{1,4})?$`)
 )
 
-// finalState returns the columns that the run has changed, each list as the body of `with`. It is sure of states, flags
-// and amounts. Another number in a new row is as likely to count attempts as to be a state, so that is in doubt.
-func (j Job) finalState(r *record) (sure, inDoubt string) {
-	var columns, numbers []string
-	for _, name := range slices.Sorted(maps.Keys(r.last)) {
-		before, value := fmt.Sprint(r.first[name]), fmt.Sprint(r.last[name])
-		column := quote(name) + ": " + quoteValue(value)
+// finalState returns the final values of the columns that the run has changed. It is sure of states, flags and amounts.
+// Another number in a new row is as likely to count attempts as to be a state, so that is in doubt.
+func (j Job) finalState(r *record) (sure, inDoubt map[string]string) {
+	sure, inDoubt = map[string]string{}, map[string]string{}
+	for name, last := range r.last {
+		before, value := fmt.Sprint(r.first[name]), fmt.Sprint(last)
 		switch isNumber := amount.MatchString(before) && amount.MatchString(value); {
-		case r.last[name] == nil || j.Parameterize(value) != value:
+		case last == nil || j.Parameterize(value) != value:
 		case r.isNew && !r.isSubmitted && (j.hasAmount(value) || isStatus(name, value)):
-			columns = append(columns, column)
-		case before == value:
+			sure[name] = value
+		case !r.changed[name]:
 		case stateWord.MatchString(value), isNumber && (!r.isNew || !isSmallStep(before, value)):
-			columns = append(columns, column)
+			sure[name] = value
 		case isNumber:
-			numbers = append(numbers, column)
+			inDoubt[name] = value
 		}
 	}
-	return strings.Join(columns, ", "), strings.Join(numbers, ", ")
+	return sure, inDoubt
+}
+
+// withValues returns the body of the key `with`.
+func withValues(values map[string]string) string {
+	var columns []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		columns = append(columns, quote(name)+": "+quoteValue(values[name]))
+	}
+	return strings.Join(columns, ", ")
 }
 
 // isStatus reports whether a column of a new row holds an outcome, such as paid. Another word may be a random code.
@@ -229,16 +324,26 @@ func quoteValue(value string) string {
 	return quote(value)
 }
 
-// dataChecks returns checks of the final states in each table and key, and of the number of rows that the programs add.
+// rowsAreDeleted is the body of a check that a number of rows are deleted from a table.
+const rowsAreDeleted = `title: %[1]s, of: changes, never: "select count(*) as deleted from changes ` +
+	`where name = '%[2]s' and action = 'delete' having deleted < %[3]d"`
+
+// dataChecks returns checks of the final states in each table and key, and of the rows that the programs add and
+// delete.
 func (j Job) dataChecks() (lines []string) {
 	names, effects := j.groups(history.RowEffect, history.KeyEffect)
 	for _, name := range names {
-		records, counts := j.recordsOf(effects[name]), map[string]int{}
-		doubts := map[string]int{}
-		for _, r := range records {
+		records, deleted := j.recordsOf(effects[name])
+		counts, doubts := map[string]int{}, map[string]int{}
+		countWith := func(values map[string]string) int {
+			return len(items.Filter(records, func(r *record) bool { return r.has(values) }))
+		}
+		for _, r := range items.Filter(records, func(r *record) bool { return r.isOwn }) {
 			sure, inDoubt := j.finalState(r)
-			counts[sure]++
-			doubts[inDoubt]++
+			counts[withValues(sure)], doubts[withValues(inDoubt)] = countWith(sure), countWith(inDoubt)
+		}
+		if table := effects[name][0].Object; deleted > 0 {
+			lines = append(lines, j.check(name, fmt.Sprintf(rowsAreDeleted, quote(table+" loses its rows"), table, deleted), ""))
 		}
 		subject := "effects: " + quote(j.Parameterize(name))
 		for _, state := range slices.Sorted(maps.Keys(counts)) {
@@ -253,7 +358,7 @@ func (j Job) dataChecks() (lines []string) {
 				lines = append(lines, fmt.Sprintf(format, subject, state, doubts[state]))
 			}
 		}
-		if slices.ContainsFunc(records, func(r *record) bool { return r.isNew && !r.isSubmitted }) {
+		if slices.ContainsFunc(records, func(r *record) bool { return !r.isGiven }) {
 			comment := fmt.Sprintf("if this is a log, allow more: {min: %d}", len(records))
 			lines = append(lines, j.check(name, fmt.Sprintf("%s, count: %d", subject, len(records)), comment))
 		}

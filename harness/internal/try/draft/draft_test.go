@@ -84,7 +84,7 @@ func load(t *testing.T, j Job, text string) error {
 func TestChecks(t *testing.T) {
 	const (
 		nothing = "# - check: {file: out.txt, count: 1}"
-		noKey   = " # it takes no idempotency key, so a crash can repeat it. Write max to allow loss instead"
+		noKey   = " # it has no idempotency key, so a crash can repeat it. Write max to allow loss instead"
 	)
 	calls := func(name string, keys ...string) func(*worker) {
 		return func(w *worker) {
@@ -115,10 +115,9 @@ func TestChecks(t *testing.T) {
 			run:  calls("api.book", "a"),
 			want: []string{"- check: {journal: api.book, count: {effects: 1}}"},
 		},
-		"a call that may have a key": {
-			run: calls("api.guess", ""),
-			want: []string{"- check: {journal: api.guess, count: {effects: 1}} " +
-				"# assumes that it takes an idempotency key. If not, allow duplicates: {min: 1}"},
+		"a call that takes a key, but has none": {
+			run:  calls("api.guess", ""),
+			want: []string{"- check: {journal: api.guess, count: {effects: {min: 1}}}" + noKey},
 		},
 		"a call without a key": {
 			run:  calls("api.notify", ""),
@@ -153,6 +152,19 @@ func TestChecks(t *testing.T) {
 		"only the last state": {
 			run:  updates("orders", fields{"status": "paying"}, fields{"status": "paid"}),
 			want: []string{"- check: {effects: main.orders, with: {status: paid}, count: 1}"},
+		},
+		"a state that ends as it began": {
+			run:  updates("accounts", fields{"plan": "team"}, fields{"plan": "free"}),
+			want: []string{"- check: {effects: main.accounts, with: {plan: free}, count: 1}"},
+		},
+		"a deleted row": {
+			run: func(w *worker) { w.Delete("orders", 1) },
+			want: []string{`- check: {title: orders loses its rows, of: changes, never: "select count(*) as deleted from changes ` +
+				`where name = 'orders' and action = 'delete' having deleted < 1"}`},
+		},
+		"an unpaid checkout session": {
+			run:  calls("stripe.checkout", "a"),
+			want: []string{"- check: {journal: stripe.checkout, count: {effects: {min: 1}}} # no money moves, so a spare one is harmless"},
 		},
 		"a flag and a balance, but no date": {
 			run:  updates("accounts", fields{"active": true, "cents": 6, "seen": "2030-03-04"}),

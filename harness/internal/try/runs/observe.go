@@ -60,7 +60,7 @@ func (t *Runner) observe(ctx context.Context, s config.Setting, built *scenario.
 		},
 		StoreFailed: func(err error) { r.storeFailure = err },
 		End: func(during context.Context, fx *fixture.Fixture) (err error) {
-			r.Complete, r.TimedOut = true, hasTimedOut(fx)
+			r.Complete, r.TimedOut, r.SecondHosts = true, hasTimedOut(fx), fx.SecondHosts()
 			invariants = step.Invariants(during, fx)
 			if s.IsDiscovering {
 				t.meter.note(fx.Time.Needs())

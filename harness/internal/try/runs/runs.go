@@ -81,6 +81,7 @@ type Observation struct {
 	Tables      []string            // tables of the main database, if it can list them
 	Views       map[string][]string // identifiers in each view and function, by its name
 	Files       []fixture.StoreFile // embedded databases, such as SQLite files, that system.yaml does not list
+	SecondHosts []string            // see fixture.Fixture.SecondHosts
 	// Added maps each store to its last transaction at the time the job was submitted. The caller sets it.
 	Added map[string]int
 
