@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -59,6 +60,11 @@ func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faul
 			fault = plain
 		}
 		run, outcome = x.runOnceWith(ctx, fault)
+	}
+	isHeld := func(e report.Entry) bool { return e.Kind == report.Held }
+	isUnreached := outcome.Outcome == report.FaultNotInjected && !slices.ContainsFunc(run.Entries, isHeld)
+	if why := fault.WhyUnreachable(); why != "" && isUnreached {
+		outcome = without(report.FaultImpossible, why)
 	}
 	return run, outcome
 }

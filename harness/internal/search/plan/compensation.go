@@ -14,7 +14,7 @@ import (
 // without a fault lacks, such as a refund. That work gets the transient faults too.
 
 // Compensation returns the workload in which p is one of the steps. It returns false if p is of a transient kind, if
-// the scenario selects none of those, or if p needs a breakpoint, which would shift the addresses of a second fault.
+// the scenario selects none of those, or if p holds an event or withholds webhooks, which would interfere with a second fault.
 func (p Planned) Compensation() (*Workload, bool) {
 	w := *p.workload
 	isTransient := slices.Contains(scenario.TransientKinds, p.Name)
@@ -34,7 +34,7 @@ func (p Planned) Compensation() (*Workload, bool) {
 	s.AddAll(s.Later)
 	w.steps, w.races, w.after = nil, nil, &p
 	for _, each := range s.Steps {
-		if each.Kind == "breakpoint" {
+		if each.Kind == "breakpoint" || each.Kind == "webhooks" && !each.IsOfWorkload {
 			return nil, false
 		} else if !each.IsOfWorkload {
 			each.At = w.scenario.Faults.At

@@ -221,3 +221,11 @@ func (s *script) startSecondServer(worker string) {
 	second.Preferred = true
 	s.Add("start", second)
 }
+
+// WhyUnreachable returns why the fault itself may keep its point from being reached, or "".
+func (p Planned) WhyUnreachable() string {
+	if p.FaultID == "webhooks-after-commit" {
+		return "while the webhooks are delayed, no request makes that write"
+	}
+	return ""
+}
