@@ -1,0 +1,2 @@
+create table orders (id int primary key, state text);
+insert into orders values (1, 'new');
