@@ -75,14 +75,17 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 // slow.
 func (pl *Plan) WithLateWork() (*Workload, bool) {
 	var latest time.Duration
+	work := items.Filter(pl.points, func(p Point) bool { return p.IsOperation() && !p.IsRead() && !p.isHousekeeping })
 	for _, r := range pl.races {
 		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
-		for _, p := range pl.points {
-			if !p.IsOperation() || p.IsRead() || p.isHousekeeping || r.first < pl.begins {
-				continue
-			}
+		// If the first side seems to cause nothing, its work may have come during the second one.
+		lastInTime := r.second + 1
+		if !slices.ContainsFunc(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 }) {
+			lastInTime = r.second
+		}
+		for _, p := range work {
 			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-pl.History.Steps[r.first].Time
-			if at > r.second+1 && (next < 0 || at <= r.second+next) && delay <= pl.scenario.QuietPeriod() {
+			if r.first >= pl.begins && at > lastInTime && (next < 0 || at <= r.second+next) && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
 			}
 		}
