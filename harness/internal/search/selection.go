@@ -173,13 +173,7 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 		})
 	}
 	wanted, notes := own.apply(all)
-	absent := items.Filter(scenario.TransientKinds, func(kind string) bool {
-		isPlanned := slices.ContainsFunc(all, func(f plan.Planned) bool { return f.Name == kind })
-		return faults.Selects(kind) && !faults.Names(kind) && !isPlanned
-	})
-	if len(absent) > 0 {
-		notes = append(notes, "no injection point for the kinds "+strings.Join(absent, ", "))
-	}
+	notes = append(notes, x.notesOnAbsentKinds(all)...)
 	for _, f := range all {
 		if !own.selects(f) || own.skips(f) {
 			state.Excluded = append(state.Excluded, x.trialOf(f))
@@ -210,6 +204,23 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 		state.Groups = append(state.Groups, f.Group())
 	}
 	return items.Filter(kept, x.options.Shard.has)
+}
+
+// notesOnAbsentKinds lists the selected kinds for which the plan has no fault. Those that the scenario names make the
+// search inconclusive, which only a dry run needs to be told.
+func (x *search) notesOnAbsentKinds(all []plan.Planned) (notes []string) {
+	faults := x.scenario.Faults
+	absent := items.Filter(scenario.FaultKinds(), func(kind string) bool {
+		isPlanned := slices.ContainsFunc(all, func(f plan.Planned) bool { return f.Name == kind })
+		return faults.Selects(kind) && x.options.flags().maySelect(kind) && !isPlanned
+	})
+	if unnamed := items.Without(absent, faults.Names); len(unnamed) > 0 {
+		notes = append(notes, "no injection point for the kinds "+strings.Join(unnamed, ", "))
+	}
+	if named := items.Filter(absent, faults.Names); len(named) > 0 && x.options.DryRun {
+		notes = append(notes, "the search will be inconclusive, as it has no injection point for "+strings.Join(named, ", "))
+	}
+	return notes
 }
 
 // has reports whether a fault belongs to the shard. The shards plan separately, so that must not depend on the other
