@@ -187,7 +187,7 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 }
 
 // reads guesses whether the check reads a column of a changed row. An empty column stands for the row's existence. If
-// the check itself names columns of the row, the other columns of its facts don't count.
+// the check itself names columns of the row, the other columns of its facts count only if it selects them all.
 func (c checkedNames) reads(e history.Effect, column string) bool {
 	isOwn := func(name string) bool { return slices.Contains(c.own, strings.ToLower(name)) }
 	isOfFact := func(name string) bool { return slices.Contains(c.ofFacts, strings.ToLower(name)) }
@@ -207,7 +207,7 @@ func (c checkedNames) reads(e history.Effect, column string) bool {
 	if column == "" || isOwn(column) {
 		return true
 	}
-	return isReadByFact && !namesColumns
+	return isReadByFact && (!namesColumns || isOwn("*"))
 }
 
 // textOf returns a column's value in the first row that has a text there.
