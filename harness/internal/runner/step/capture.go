@@ -61,8 +61,12 @@ func (s *Capture) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, 
 	})
 	if err != nil {
 		const format = "capture: none of the %d calls of %s matches %s: %v"
-		count := len(fx.History().Calls(s.From.Value))
-		return nil, fixture.Inconclusive{Reason: fmt.Sprintf(format, count, s.From.Value, s.Regex.Value, err)}
+		calls := fx.History().Calls(s.From.Value)
+		problem := fixture.Inconclusive{Reason: fmt.Sprintf(format, len(calls), s.From.Value, s.Regex.Value, err)}
+		if len(calls) > 0 {
+			problem.Hints = []string{"the last one has: " + check.Shorten(strconv.Quote(fieldsOf(calls[len(calls)-1])))}
+		}
+		return nil, problem
 	}
 	if fx.Supervisor.HasBegun() { // a retry may be about to send another one
 		if err := fx.AwaitQuiescence(ctx, nil, 0); err != nil {
@@ -75,17 +79,22 @@ func (s *Capture) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, 
 
 func (s *Capture) find(expression *regexp.Regexp, h history.History) (string, bool) {
 	for _, op := range slices.Backward(h.Calls(s.From.Value)) {
-		values := op.CallValues()
-		var texts []string
-		for _, name := range slices.Sorted(maps.Keys(values)) {
-			texts = append(texts, values[name])
-		}
-		text := strings.Join(texts, "\n")
+		text := fieldsOf(op)
 		if value, isFound := firstMatch(expression, text); isFound && op.Call.Accepted && strings.Contains(text, s.With) {
 			return value, true
 		}
 	}
 	return "", false
+}
+
+// fieldsOf returns the values of a call's fields, one on each line.
+func fieldsOf(call *history.Operation) string {
+	values := call.CallValues()
+	var texts []string
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		texts = append(texts, values[name])
+	}
+	return strings.Join(texts, "\n")
 }
 
 // characterReference matches a character reference of HTML. html.UnescapeString alone would also replace the &copy of a
@@ -144,21 +153,24 @@ func (s Source) valueIn(reply fixture.Reply) (any, bool) {
 	return nil, false
 }
 
-// captureFrom stores the values of a `send` step. It returns an error if the response lacks one.
+// captureFrom stores the values of a `send` step. It returns an error if the response lacks one, unless it is a refusal
+// that the step allows as one of several outcomes, as for the loser of a race.
 func (s *Send) captureFrom(fx *fixture.Fixture, reply fixture.Reply) error {
+	isSuccess := scenario.IsSuccess(reply.Status)
 	for _, each := range s.Capture.Entries {
-		value, isFound := each.Value.valueIn(reply)
-		if !isFound && scenario.IsSuccess(reply.Status) && fx.Supervisor.HasBegun() {
+		switch value, isFound := each.Value.valueIn(reply); {
+		case isFound:
+			fx.Captured[each.Name] = value
+		case isSuccess && fx.Supervisor.HasBegun():
 			// Skipping the steps and checks that need the value would hide that the client was misled.
 			const format = "after the fault, %s got %d, but no value for %s: %s"
 			return fmt.Errorf(format, s.StoryText(), reply.Status, each.Name, check.Shorten(reply.Body))
-		} else if !isFound {
+		case isSuccess || len(s.Status) <= 1:
 			return fixture.Inconclusive{
 				Reason: fmt.Sprintf("the response to %s has no value for %s", s.StoryText(), each.Name),
 				Hints:  []string{fmt.Sprint(reply.Status, " ", check.Shorten(reply.Body))},
 			}
 		}
-		fx.Captured[each.Name] = value
 	}
 	return nil
 }

@@ -5,6 +5,8 @@ def handle(db, path, body):
     if path == "/confirm":
         sql(db, "update orders set status = 'confirmed' where id = %s", body["orders"][0])
         return 200, {}
+    if path != "/orders":
+        return 404, {}
     try:
         (order,), = sql(db, "insert into orders (guest) values ('O''Neil') returning id")
     except psycopg2.Error:
