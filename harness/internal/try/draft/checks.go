@@ -328,6 +328,20 @@ func quoteValue(value string) string {
 const rowsAreDeleted = `title: %[1]s, of: changes, never: "select count(*) as deleted from changes ` +
 	`where name = '%[2]s' and action = 'delete' having deleted < %[3]d"`
 
+// rowsAreUpdated is the body of a check that a table gets a number of updates.
+const rowsAreUpdated = `title: %[1]s, of: changes, never: "select count(*) as updated from changes ` +
+	`where name = '%[2]s' and action = 'update' having updated < %[3]d"`
+
+// countUpdatedWithoutState counts the rows that the job was given, and in which it has changed only values that no
+// check can restate, such as a password's hash or a date.
+func (j Job) countUpdatedWithoutState(records []*record) int {
+	return len(items.Filter(records, func(r *record) bool {
+		sure, inDoubt := j.finalState(r)
+		isChanged := slices.Contains(slices.Collect(maps.Values(r.changed)), true)
+		return r.isGiven && r.isOwn && isChanged && len(sure)+len(inDoubt) == 0
+	}))
+}
+
 // dataChecks returns checks of the final states in each table and key, and of the rows that the programs add and
 // delete.
 func (j Job) dataChecks() (lines []string) {
@@ -344,6 +358,11 @@ func (j Job) dataChecks() (lines []string) {
 		}
 		if table := effects[name][0].Object; deleted > 0 {
 			lines = append(lines, j.check(name, fmt.Sprintf(rowsAreDeleted, quote(table+" loses its rows"), table, deleted), ""))
+		}
+		if updated := j.countUpdatedWithoutState(records); updated > 0 && effects[name][0].Kind == history.RowEffect {
+			table := effects[name][0].Object
+			lines = append(lines, j.check(name, fmt.Sprintf(rowsAreUpdated, quote(table+" is updated"), table, updated),
+				"its new values are no states or amounts, so say which ones matter"))
 		}
 		subject := "effects: " + quote(j.Parameterize(name))
 		for _, state := range slices.Sorted(maps.Keys(counts)) {

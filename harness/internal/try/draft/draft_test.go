@@ -85,6 +85,10 @@ func TestChecks(t *testing.T) {
 	const (
 		nothing = "# - check: {file: out.txt, count: 1}"
 		noKey   = " # it has no idempotency key, so a crash can repeat it. Write max to allow loss instead"
+
+		isUpdated = `- check: {title: accounts is updated, of: changes, never: "select count(*) as updated from changes ` +
+			`where name = 'accounts' and action = 'update' having updated < 1"} ` +
+			"# its new values are no states or amounts, so say which ones matter"
 	)
 	calls := func(name string, keys ...string) func(*worker) {
 		return func(w *worker) {
@@ -157,6 +161,7 @@ func TestChecks(t *testing.T) {
 			run:  updates("accounts", fields{"plan": "team"}, fields{"plan": "free"}),
 			want: []string{"- check: {effects: main.accounts, with: {plan: free}, count: 1}"},
 		},
+		"a value that is no state": {run: updates("accounts", fields{"plan": "pbkdf2$x81"}), want: []string{isUpdated}},
 		"a deleted row": {
 			run: func(w *worker) { w.Delete("orders", 1) },
 			want: []string{`- check: {title: orders loses its rows, of: changes, never: "select count(*) as deleted from changes ` +
@@ -181,7 +186,7 @@ func TestChecks(t *testing.T) {
 			run:  updates("orders", fields{"cents": 4400}),
 			want: []string{`- check: {effects: main.orders, with: {cents: "4400"}, count: 1}`},
 		},
-		"a secret": {run: updates("accounts", fields{"plan": "hunter"}), want: []string{nothing}},
+		"a secret": {run: updates("accounts", fields{"plan": "hunter"}), want: []string{isUpdated}},
 		"new rows, with the job's amount and a status, but no code": {
 			run: func(w *worker) {
 				w.Insert("ledger", 1, fields{"cents": 4900, "fee": 30, "state": "booked", "code": "abc"})

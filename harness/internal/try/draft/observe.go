@@ -107,6 +107,11 @@ func (j Job) ownRequests() (all []history.ClientRequest) {
 	return all
 }
 
+// hasRefusal reports whether one of the job's requests has failed.
+func (j Job) hasRefusal() bool {
+	return slices.ContainsFunc(j.ownRequests(), func(r history.ClientRequest) bool { return r.Outcome() != history.Acknowledged })
+}
+
 // worksInSides reports whether a program under test changes something after the prerequisites, and before the horizon.
 func (j Job) worksInSides() bool {
 	from, to := j.Run.Marked(preparedMark).After, j.Run.Steps[len(j.Run.Steps)-1].After

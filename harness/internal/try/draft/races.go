@@ -24,20 +24,29 @@ const raceHeader = `# A draft by "lostreply init". Its checks restate what both 
 const maxPairs = 10
 
 // Race is a pair of jobs to run concurrently. Both are the same in the race of a job with itself.
-type Race struct{ First, Second Job }
+type Race struct {
+	First, Second Job
+	// IsRepeat gives both sides the same number, as when a single-use link is opened twice. Such a race is drafted only
+	// if the second side is refused. Otherwise it adds nothing to the duplicates of the job's search.
+	IsRepeat bool
+}
 
 // RacesOf returns the race of each job with itself, and those of the first maxPairs pairs of jobs that share data.
 func RacesOf(jobs []Job) (races []Race) {
 	jobs = items.Filter(jobs, Job.canRace)
 	for _, j := range jobs {
-		races = append(races, Race{j, j})
+		races = append(races, Race{First: j, Second: j})
+		if j.Requests && !j.Once && j.DiffersEachTime() {
+			races = append(races, Race{First: j, Second: j, IsRepeat: true})
+		}
 	}
+	limit := len(races) + maxPairs
 	for i, first := range jobs {
 		for _, second := range jobs[i+1:] {
 			isInOrder := first.follows(second) || second.follows(first)
 			sharesData := first.changesDataOf(second) || second.changesDataOf(first)
-			if sharesData && !isInOrder && !first.Once && len(races) < len(jobs)+maxPairs {
-				races = append(races, Race{first, second})
+			if sharesData && !isInOrder && !first.Once && len(races) < limit {
+				races = append(races, Race{First: first, Second: second})
 			}
 		}
 	}
@@ -72,8 +81,15 @@ func (j Job) changesDataOf(other Job) bool {
 
 func (r Race) isOfOneJob() bool { return r.First.Name == r.Second.Name }
 
+func (r Race) isOfTwoNumbers() bool {
+	return r.isOfOneJob() && !r.IsRepeat && r.First.DiffersEachTime()
+}
+
 // Name returns the usual name of the race's scenario.
 func (r Race) Name() string {
+	if r.IsRepeat {
+		return plan.NameFrom(r.First.subject()+" twice race", "-")
+	}
 	if r.isOfOneJob() {
 		return plan.NameFrom(r.First.subject()+" race", "-")
 	}
@@ -85,7 +101,7 @@ func (r Race) Name() string {
 func (r Race) Scenario(name string) (string, bool) {
 	prepare, sides := r.steps()
 	inOrder, isComplete := r.First.observe(slices.Concat(prepare, sides))
-	if !isComplete || !inOrder.worksInSides() {
+	if !isComplete || !inOrder.worksInSides() || r.IsRepeat && !inOrder.hasRefusal() {
 		return "", false
 	}
 	reversed, isComplete := r.First.observe(slices.Concat(prepare, []string{sides[1], sides[0]}))
@@ -93,7 +109,7 @@ func (r Race) Scenario(name string) (string, bool) {
 		return "", false
 	}
 	inOrder.isRace, reversed.isRace = true, true
-	if r.isOfOneJob() && r.First.DiffersEachTime() && !r.First.Once {
+	if r.isOfTwoNumbers() && !r.First.Once {
 		inOrder.one, reversed.one = &r.First.Run, &r.First.Run
 	}
 	checks := items.Without(agreed(inOrder.checks(), reversed.checks()), isComment)
@@ -104,7 +120,9 @@ func (r Race) Scenario(name string) (string, bool) {
 		}
 	}
 	title := "the " + r.First.description() + " races with another"
-	if !r.isOfOneJob() {
+	if r.IsRepeat {
+		title = "the same " + r.First.description() + " is submitted twice at once, and one is refused"
+	} else if !r.isOfOneJob() {
 		title = "the " + r.First.description() + " races with the " + r.Second.description()
 	}
 	steps := append(prepare, "concurrently:\n      - "+strings.Join(sides, "\n      - "))
@@ -134,7 +152,7 @@ func (r Race) steps() (prepare, sides []string) {
 		}
 	}
 	numbers := []int{1, 1}
-	if r.isOfOneJob() && j.DiffersEachTime() {
+	if r.isOfTwoNumbers() {
 		numbers[1] = 2
 	}
 	for i, each := range []Job{r.First, r.Second} {
