@@ -30,7 +30,8 @@ const text, number = "TEXT", "NUMERIC"
 // tables are the tables of every run.
 var tables = []table{calls, requests, attempts, changes, fault}
 
-var calls = table{"calls", "A row for each call that a fake received.", []column{
+var calls = table{"calls", "A row for each call that a fake received, but none for one that a fault has rejected or " +
+	"cut off before that.", []column{
 	{"call", text, "such as `stripe.pay`"},
 	{"worker", text, ""},
 	{"time", text, "a timestamp in UTC, as in a fact"},
