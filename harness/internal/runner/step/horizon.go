@@ -23,6 +23,11 @@ type horizon struct {
 	length time.Duration
 	begin  time.Duration // the elapsed time that the steps have skipped
 	extras int           // how many extra pauses may still follow progress
+
+	// needsTime reports whether a check fails, but may pass later.
+	needsTime func() bool
+	// isEarly is true during the jumps of the first hours.
+	isEarly bool
 }
 
 // left returns the time until the end, which moves if a fault is injected meanwhile.
@@ -33,24 +38,26 @@ func (h *horizon) left() time.Duration {
 // reachHorizon lets the workers run, between growing clock jumps, until the horizon.
 func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 	h := &horizon{settling: state, length: s.Horizon, begin: state.fx.Skipped + state.fx.Advanced}
+	h.needsTime, h.isEarly = func() bool { return s.hasFailingCheck(ctx, h.fx) }, true
 	if err := h.passHours(ctx); err != nil {
 		return err
 	}
+	h.isEarly = false
 	if h.left() == 0 && !h.fx.Supervisor.HasBegun() { // after a fault, the checks judge a program that hangs
 		reason := fmt.Sprintf("the steps take longer than the horizon of %s: raise it", yaml.DurationText(s.Horizon))
 		return fixture.Inconclusive{Reason: reason}
 	}
 	// A jump fires a periodic timer only once, and may skip the exact minute of a cron entry. So before a check is
 	// left to fail, every timer fires for a while. That costs real time, but does not move the end.
-	if err := h.passMinutesWhile(ctx, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+	if err := h.passMinutesWhile(ctx, h.needsTime); err != nil {
 		return err
 	}
 	// The last minutes are for work that follows the last long jump.
 	reserve := min((maxExtraPauses+1)*extraPause, s.Horizon/10)
-	if err := h.passFullMinutesWhile(ctx, reserve, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+	if err := h.passFullMinutes(ctx, reserve); err != nil {
 		return err
 	}
-	if err := h.passFullHoursWhile(ctx, reserve, func() bool { return s.hasFailingCheck(ctx, h.fx) }); err != nil {
+	if err := h.passFullHours(ctx, reserve); err != nil {
 		return err
 	}
 	for h.left() > reserve {
@@ -102,19 +109,31 @@ func (h *horizon) jump(ctx context.Context, length time.Duration, restarts bool)
 	if err != nil {
 		return err
 	}
-	progressed, err := h.pause(ctx, min(length, h.left()), restarts)
+	progressed, err := h.jumpOnce(ctx, length, restarts)
 	for ; err == nil && progressed && h.extras > 0 && h.left() > 0; h.extras-- {
-		progressed, err = h.pause(ctx, min(extraPause, h.left()/2), restarts)
+		progressed, err = h.jumpOnce(ctx, min(extraPause, h.left()/2), restarts)
 	}
 	return err
 }
 
-// passFullMinutesWhile stops the clock just before each minute of an hour, so that an hourly cron entry fires whatever
-// its minute is. The minutes that passMinutesWhile has covered are left out.
-func (h *horizon) passFullMinutesWhile(ctx context.Context, reserve time.Duration, isNeeded func() bool) error {
+// jumpOnce makes one jump. With a short horizon, the early jumps could use up the time in which every timer should fire
+// before a check is left to fail. That time then comes first.
+func (h *horizon) jumpOnce(ctx context.Context, length time.Duration, restarts bool) (progressed bool, err error) {
+	if h.isEarly && h.left()-length < continuousMinutes*time.Minute {
+		if err := h.passMinutesWhile(ctx, h.needsTime); err != nil {
+			return false, err
+		}
+		length = min(length, h.left()/2)
+	}
+	return h.pause(ctx, min(length, h.left()), restarts)
+}
+
+// passFullMinutes stops the clock just before each minute of an hour while a check fails, so that an hourly cron entry
+// fires whatever its minute is. The minutes that passMinutesWhile has covered are left out.
+func (h *horizon) passFullMinutes(ctx context.Context, reserve time.Duration) error {
 	const early = time.Second
 	for i := continuousMinutes - 1; i < int(time.Hour/time.Minute); i++ {
-		if h.left() < reserve+2*time.Minute || len(h.fx.Running()) == 0 || !isNeeded() {
+		if h.left() < reserve+2*time.Minute || len(h.fx.Running()) == 0 || !h.needsTime() {
 			break
 		}
 		now := h.fx.Time.Now()
@@ -128,12 +147,12 @@ func (h *horizon) passFullMinutesWhile(ctx context.Context, reserve time.Duratio
 	return nil
 }
 
-// passFullHoursWhile stops the clock at each full hour of the next day, so that hourly and daily cron entries fire.
-// Before each, it restarts the workers that have crashed. It leaves reserve until the horizon.
-func (h *horizon) passFullHoursWhile(ctx context.Context, reserve time.Duration, isNeeded func() bool) error {
+// passFullHours stops the clock at each full hour of the next day while a check fails, so that hourly and daily cron
+// entries fire. Before each, it restarts the workers that have crashed. It leaves reserve until the horizon.
+func (h *horizon) passFullHours(ctx context.Context, reserve time.Duration) error {
 	// A scheduler may set a timer for the exact second, or look at the clock now and then during that minute.
 	const early, withinMinute = time.Second, 30 * time.Second
-	for i := 0; i < int(day/time.Hour) && h.left() > reserve && isNeeded(); i++ {
+	for i := 0; i < int(day/time.Hour) && h.left() > reserve && h.needsTime(); i++ {
 		restarted, err := h.restart(ctx, func(w history.Worker) bool { return !w.Succeeded() })
 		if err != nil || !restarted && len(h.fx.Running()) == 0 {
 			return err

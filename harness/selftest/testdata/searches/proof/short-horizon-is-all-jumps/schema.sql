@@ -1,0 +1,2 @@
+create table jobs (id int primary key, state text);
+insert into jobs values (1, 'new');

@@ -1,0 +1,9 @@
+system: short-horizon-is-all-jumps
+needs: {python: [psycopg2]}
+databases: {main: {schema: schema.sql}}
+programs:
+  worker: {command: ["${python}", app.py]}
+facts:
+  jobs: {sql: select state from jobs}
+variants:
+  fixed: {env: {VARIANT: fixed}}
