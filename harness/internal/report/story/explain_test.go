@@ -100,3 +100,18 @@ func TestALongStoryKeepsItsResponses(t *testing.T) {
 		t.Errorf("the story is:\n%s", text)
 	}
 }
+
+func TestALongStoryKeepsTheFirstOfTwoCharges(t *testing.T) {
+	b := historytest.New()
+	first, second, client := b.Start("first"), b.Start("second"), b.Start("client")
+	order := historytest.Fields{"amount": 4900}
+	first.Call("stripe.pay", "a", order)
+	for i := range story.MaxLines {
+		b.Respond(client.Request("first", fmt.Sprint("POST /", i)), 200, "")
+	}
+	second.Kill(second.Call("stripe.pay", "b", order))
+	text := strings.Join(explained(b.History(), story.Failure{}), "\n")
+	if strings.Count(text, "at stripe") != 2 {
+		t.Errorf("the story is:\n%s", text)
+	}
+}

@@ -239,6 +239,9 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		for j, earlier := range lines[:i] {
 			if each.Again && earlier.What == each.What && earlier.To == each.To {
 				lines[i].Main, lines[j].Main = true, true
+				if each.pinned { // a duplicate makes no sense without the first one
+					lines[j].pinned, lines[j].Essential, lines[j].Needed = true, true, true
+				}
 			}
 		}
 	}
