@@ -2,6 +2,7 @@ package draft
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -107,9 +108,12 @@ func (j Job) ownRequests() (all []history.ClientRequest) {
 	return all
 }
 
-// hasRefusal reports whether one of the job's requests has failed.
+// hasRefusal reports whether one of the job's requests has failed. A DELETE does not count: it is idempotent (RFC 9110,
+// section 9.2.2), so two concurrent ones may both succeed.
 func (j Job) hasRefusal() bool {
-	return slices.ContainsFunc(j.ownRequests(), func(r history.ClientRequest) bool { return r.Outcome() != history.Acknowledged })
+	return slices.ContainsFunc(j.ownRequests(), func(r history.ClientRequest) bool {
+		return r.Outcome() != history.Acknowledged && r[0].Verb != http.MethodDelete
+	})
 }
 
 // worksInSides reports whether a program under test changes something after the prerequisites, and before the horizon.
