@@ -85,7 +85,8 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 		}
 		for _, p := range work {
 			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-pl.History.Steps[r.first].Time
-			if r.first >= pl.begins && at > lastInTime && (next < 0 || at <= r.second+next) && delay <= pl.scenario.QuietPeriod() {
+			isBeforeNextInput := next < 0 || at <= r.second+next
+			if r.first >= pl.begins && at > lastInTime && isBeforeNextInput && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
 			}
 		}
