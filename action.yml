@@ -1,11 +1,14 @@
 name: lostreply
 description: A deterministic fault-injection test harness. Finds work that is lost or duplicated after a crash or a lost reply.
 inputs:
-  time:
-    description: How long try looks for new bugs. It begins with what has changed.
-    default: 5m
+  shard:
+    description: Run only this part of the faults, such as 2/4. The artifact gets the part's number, and is the input of join.
+    default: ""
+  try:
+    description: After the scenarios, let try look for new bugs for this long, such as 5m. It begins with what has changed.
+    default: ""
   arguments:
-    description: Run lostreply only once, with these arguments. Quotes group words, and nothing is expanded. By default, it runs try if the project has used it, and then your scenarios.
+    description: Run lostreply once with these arguments, instead of all scenarios. Quotes group words, and nothing is expanded.
     default: ""
   setup-cache-key:
     description: >-
@@ -13,22 +16,24 @@ inputs:
       secrets in them.
     default: ""
   artifact:
-    description: The name under which the report is kept. Each job of a matrix needs its own.
+    description: The name under which the report is kept. Each job of a matrix needs its own, unless it is a shard.
     default: lostreply
 runs:
   using: composite
   steps:
     - uses: actions/setup-go@v5
       with: {go-version-file: "${{ github.action_path }}/go.mod", cache: false}
-    - name: Name the caches
-      id: cache
+    - name: Name the caches and the artifact
+      id: names
       shell: bash
+      env: {ARTIFACT: "${{ inputs.artifact }}", SHARD: "${{ inputs.shard }}"}
       run: |
+        echo "artifact=$ARTIFACT${SHARD:+-${SHARD%/*}}" >>"$GITHUB_OUTPUT"
         echo "key=$(sha256sum <"$GITHUB_ACTION_PATH/go.sum" | cut -c-16)" >>"$GITHUB_OUTPUT"
         echo "day=$(date -u +%F)" >>"$GITHUB_OUTPUT"
     - uses: actions/cache@v4 # without the setup's result, recorded runs and images, which may hold secrets
       with:
-        key: lostreply-${{ runner.arch }}-${{ steps.cache.outputs.key }}
+        key: lostreply-${{ runner.arch }}-${{ steps.names.outputs.key }}
         path: |
           ~/.cache/lostreply/*
           !~/.cache/lostreply/setup
@@ -39,7 +44,7 @@ runs:
     - uses: actions/cache@v4 # it never updates an entry, so the key has all that makes a setup run again
       if: inputs.setup-cache-key != ''
       with:
-        key: lostreply-setup-${{ runner.arch }}-${{ steps.cache.outputs.key }}-${{ steps.cache.outputs.day }}-${{ hashFiles('lostreply-tests/system.yaml', 'scenarios/system.yaml') }}-${{ inputs.setup-cache-key }}
+        key: lostreply-setup-${{ runner.arch }}-${{ steps.names.outputs.key }}-${{ steps.names.outputs.day }}-${{ hashFiles('lostreply-tests/system.yaml', 'scenarios/system.yaml') }}-${{ inputs.setup-cache-key }}
         path: ~/.cache/lostreply/setup
     - name: Allow namespaces
       shell: bash
@@ -47,10 +52,11 @@ runs:
         setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
         [ ! -e $setting ] || echo 0 | sudo tee $setting
     - name: Fetch the base branch # try compares with it, and a shallow clone lacks it
+      if: inputs.try != '' || startsWith(inputs.arguments, 'try')
       shell: bash
       env: {BASE: "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}"}
       run: |
-        [ -n "$BASE" ] && { [ -f lostreply-tests/points.txt ] || [ -f scenarios/points.txt ]; } || exit 0
+        [ -n "$BASE" ] || exit 0
         git cat-file -e "$BASE^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
           echo "::error::The base branch can't be fetched. Give actions/checkout the input fetch-depth: 0."
           exit 3
@@ -60,31 +66,43 @@ runs:
       env:
         ARGUMENTS: ${{ inputs.arguments }}
         BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
-        LOSTREPLY_TIME: ${{ inputs.time }}
+        SHARD: ${{ inputs.shard }}
+        TRY_FOR: ${{ inputs.try }}
         LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
       run: |
         lostreply=$GITHUB_ACTION_PATH/run.sh status=0
+        if [ -n "$ARGUMENTS" ] && [ -n "$SHARD$TRY_FOR" ] || { [ -n "$SHARD" ] && [ -n "$TRY_FOR" ]; }; then
+          echo "::error::The inputs arguments, shard and try exclude each other. Give each a job of its own."
+          exit 2
+        fi
         if [ -n "$ARGUMENTS" ]; then # xargs splits quoted words, and expands nothing
           xargs true <<<"$ARGUMENTS" || exit 2
           mapfile -d '' words < <(xargs printf '%s\0' <<<"$ARGUMENTS")
           exec "$lostreply" "${words[@]}"
         fi
-        if [ -f lostreply-tests/points.txt ] || [ -f scenarios/points.txt ]; then # the project uses try
-          "$lostreply" try --time "$LOSTREPLY_TIME" ${BASE:+--base "$BASE"} || status=$?
-          if [ -z "$(find lostreply-tests scenarios -name '*.y*ml' ! -name system.yaml ! -name try-state.yaml ! -path '*/services/*' 2>/dev/null)" ]; then
-            exit $status # there is no test to run
-          fi
-        else
-          echo "::notice::Only the scenarios run. To run try too, run it once yourself, and commit its points.txt."
+        if [ -n "$SHARD" ]; then
+          exec "$lostreply" run --shard "$SHARD" --out "lostreply-out/${SHARD%/*}"
         fi
-        "$lostreply" run --no-skips --format github,html --out lostreply-out
+        # A project that only uses try may have no test yet. Without try, that is an error.
+        tests=$(find lostreply-tests scenarios -name '*.y*ml' ! -name system.yaml ! -name try-state.yaml ! -path '*/services/*' 2>/dev/null) || true
+        if [ -n "$tests" ] || [ -z "$TRY_FOR" ]; then
+          "$lostreply" run --no-skips --format github,html --out lostreply-out || status=$?
+        fi
+        if [ -n "$TRY_FOR" ]; then
+          "$lostreply" try --time "$TRY_FOR" ${BASE:+--base "$BASE"} || status=$?
+        fi
         exit $status
     - uses: actions/upload-artifact@v4
       if: always()
       with:
-        name: ${{ inputs.artifact }}
+        name: ${{ steps.names.outputs.artifact }}
+        if-no-files-found: ignore
+        path: lostreply-out
+    - uses: actions/upload-artifact@v4 # the report of try, and the tests that it has saved
+      if: always() && (inputs.try != '' || startsWith(inputs.arguments, 'try'))
+      with:
+        name: try-${{ steps.names.outputs.artifact }}
         if-no-files-found: ignore
         path: |
-          lostreply-out
           lostreply-tests
           scenarios
