@@ -1,0 +1,24 @@
+# https://github.com/dj-stripe/dj-stripe/issues/1239: dj-stripe 2.10.3 fails, 2.11.0 passes.
+scenario: deliveries
+title: whatever fails, an event is handled once, and a duplicate of it is no error
+system: dj-stripe
+tags: [slow]
+faults: transient
+horizon: 2h
+steps:
+  - start: {program: web}
+  - submit: {job: customer}
+expect:
+  - check: {fact: customers, column: [ann1@example.com]}
+  - check:
+      title: a duplicate gets no error
+      never: select distinct status from attempts, fault where status >= 500 and kind like '%duplicate'
+      of: attempts
+  - check:
+      title: the handler runs once
+      fact: handled
+      count: 1
+      known:
+        - was: 2
+          at: [savepoint before commit of new djstripe_event, release before commit of new djstripe_event]
+          reason: the handlers also run for an event that another request has saved meanwhile

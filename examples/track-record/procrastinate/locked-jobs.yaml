@@ -1,0 +1,25 @@
+scenario: locked-jobs
+title: with the documented recovery task, two jobs that share a lock succeed
+system: procrastinate
+tags: [slow]
+faults: transient
+horizon: 2h
+steps:
+  - sql:
+      run: |
+        insert into procrastinate_jobs (queue_name, task_name, lock, args)
+        values ('default', 'work', 'customer', '{"name": "a"}'), ('default', 'work', 'customer', '{"name": "b"}')
+  - start: {program: worker}
+expect:
+  - check: {journal: work.done, count: {effects: {min: 1}}}
+  - check:
+      title: both jobs succeed
+      fact: jobs
+      column: [succeeded, succeeded]
+      known:
+        - was: [doing, todo]
+          at: [select procrastinate_finish_job_v1, commit of procrastinate_jobs.status → succeeded]
+          reason: a result that can't be saved is not retried
+        - was: [succeeded, doing]
+          at: [select procrastinate_finish_job_v1, commit of procrastinate_jobs.status → succeeded]
+          reason: the same, for the second job
