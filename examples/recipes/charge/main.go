@@ -1,5 +1,5 @@
 // Command charge charges for orders at Stripe. As with Stripe's SDKs, each attempt gets a new idempotency key, so a
-// card can be charged twice. It also stands in for the project at the top of the README.
+// card can be charged twice, unless FIXED is set. It stands in for the project in the README.
 package main
 
 import (
@@ -45,7 +45,7 @@ func work(tx pgx.Tx) error {
 		return nil
 	}
 	if err == nil {
-		err = charge(ctx, amount)
+		err = charge(ctx, order, amount)
 	}
 	if err == errRefused {
 		_, err = tx.Exec(ctx, "update orders set status = 'failed' where id = $1", order)
@@ -57,7 +57,7 @@ func work(tx pgx.Tx) error {
 
 var errRefused = errors.New("the charge is refused for good")
 
-func charge(ctx context.Context, amount int) error {
+func charge(ctx context.Context, order, amount int) error {
 	form := url.Values{"amount": {strconv.Itoa(amount)}, "currency": {"eur"}, "confirm": {"true"}}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://api.stripe.com/v1/payment_intents",
 		strings.NewReader(form.Encode()))
@@ -65,7 +65,11 @@ func charge(ctx context.Context, amount int) error {
 		return err
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	request.Header.Set("Idempotency-Key", rand.Text())
+	key := rand.Text()
+	if os.Getenv("FIXED") != "" {
+		key = fmt.Sprint("order-", order)
+	}
+	request.Header.Set("Idempotency-Key", key)
 	response, err := (&http.Client{Timeout: time.Minute}).Do(request)
 	if err != nil {
 		return err

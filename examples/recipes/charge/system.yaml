@@ -6,3 +6,5 @@ programs:
   migrate: {build: {go: ./examples/recipes/charge}, command: [charge, migrate]}
   worker: {build: {go: ./examples/recipes/charge}, command: [charge, worker]}
 facts: {orders: {sql: "select status from orders order by id"}}
+variants:
+  fixed: {env: {FIXED: "1"}}

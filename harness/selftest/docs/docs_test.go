@@ -5,6 +5,7 @@ package docs
 import (
 	"bytes"
 	"flag"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
@@ -153,6 +154,27 @@ func TestLinks(t *testing.T) {
 				t.Errorf("%s names %s, which is not there", page, match[1])
 			}
 		}
+	}
+}
+
+var pageInCode = regexp.MustCompile(`(docs/[A-Za-z/-]+\.md)(?:#([a-z0-9-]+))?`)
+
+// Every page and heading that a message or a comment names must exist.
+func TestLinksInCode(t *testing.T) {
+	module := os.DirFS(moduleRoot(t))
+	err := fs.WalkDir(module, "harness", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(name) != ".go" {
+			return err
+		}
+		for _, match := range pageInCode.FindAllStringSubmatch(read(t, name), -1) {
+			if page, err := fs.ReadFile(module, match[1]); err != nil || match[2] != "" && !anchors(string(page))[match[2]] {
+				t.Errorf("%s names %s, which is not there", name, match[0])
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

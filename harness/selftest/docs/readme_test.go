@@ -32,22 +32,23 @@ func expectSample(t *testing.T, section, actual string) {
 	}
 }
 
-// TestReadmeExample runs the README's try command in a matching project, and compares the output.
-func TestReadmeExample(t *testing.T) {
+// TestSampleOfTry runs the first command of the guide to try in a matching project, and compares the output.
+func TestSampleOfTry(t *testing.T) {
 	live(t, "examples/recipes/charge")
-	section := readmeSection(t, "Find bugs automatically with `try`")
+	const page = "docs/guides/TRY.md"
+	guide := read(t, page)
 	project := filepath.Join(t.TempDir(), "shop")
 	write(t, filepath.Join(project, "package.json"), "{}")
 	standIn(t, "npm", "examples/recipes/charge")
-	out, status := shell(t, filepath.Dir(project), blocksOf(t, "README.md", section, "sh")[0].text)
+	out, status := shell(t, filepath.Dir(project), blocksOf(t, page, guide, "sh")[0].text)
 	if status != 1 { // 1 means a finding
-		t.Fatalf("README.md: try exited with status %d:\n%s", status, out)
+		t.Fatalf("%s: try exited with status %d:\n%s", page, status, out)
 	}
 	// The stand-in is written in Go, so its finding has no source locations.
 	location := regexp.MustCompile(`(?m) +\S+\.ts:\d+$`)
-	shown := location.ReplaceAllString(blocksOf(t, "README.md", section, "")[0].text, "")
+	shown := location.ReplaceAllString(blocksOf(t, page, guide, "")[0].text, "")
 	if sameEachTime(shown) != sameEachTime(out) {
-		t.Errorf("README.md: the sample output of try is out of date; it now prints\n%s", out)
+		t.Errorf("%s: the sample output is out of date; try now prints\n%s", page, out)
 	}
 }
 
@@ -84,11 +85,23 @@ func TestReadmeScenario(t *testing.T) {
 	}
 }
 
+func TestReadmeFix(t *testing.T) {
+	live(t, "examples/recipes/charge")
+	section := readmeSection(t, "Fix it, and keep the test")
+	out, _ := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
+	if strings.Contains(out, "needs a virtual clock") {
+		t.Skip(out)
+	}
+	expectSample(t, section, out)
+}
+
 func TestReadmeDiff(t *testing.T) {
 	track(t, "evidence")
 	section := readmeSection(t, "Compare the evidence before and after a fix")
-	out, _ := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
-	expectSample(t, section, out)
+	out, status := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
+	if expectSample(t, section, out); status != 1 {
+		t.Errorf("diff exits with status %d, want 1", status)
+	}
 }
 
 // shell runs commands from a page and returns their stdout and exit status.
@@ -153,20 +166,9 @@ func TestGuide(t *testing.T) {
 		write(t, filepath.Join(folder, fmt.Sprintf("example-%d.yaml", i)), each.text)
 	}
 	standIn(t, "npm", "harness/selftest/docs/testdata/npm")
-	commands := blocksOf(t, page, guide, "sh")
-	for _, each := range []struct {
-		folder, commands, prints string
-		status                   int
-	}{
-		{project, "./run.sh lint --strict scenarios", "", 0},
-		{project, "./run.sh scenarios -v", "bank.charge", 0},
-		{moduleRoot(t), commands[0].text, blocksOf(t, page, guide, "")[0].text, 1},
-	} {
-		out, status := shell(t, each.folder, each.commands)
-		if status != each.status || !strings.Contains(out, each.prints) {
-			t.Errorf("%s: %s: exit status %d, want %d and %q\n%s",
-				page, each.commands, status, each.status, each.prints, out)
-		}
+	out, status := shell(t, project, "./run.sh lint --strict scenarios && ./run.sh scenarios -v")
+	if status != 0 || !strings.Contains(out, "bank.charge") {
+		t.Errorf("%s: the scenarios exit with status %d, or make no call\n%s", page, status, out)
 	}
 }
 

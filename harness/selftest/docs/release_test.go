@@ -55,11 +55,18 @@ func TestRecipes(t *testing.T) {
 	track(t, ".")
 	standIn(t, "npm", "examples/recipes/charge")
 	t.Setenv("PATH", filepath.Dir(command(t))+":"+os.Getenv("PATH"))
-	const unsharded = `lostreply try 'npm run worker' --setup 'npm run migrate' --max-faults 0`
-	lastLine := sh(t, t.TempDir(), unsharded+` | grep -E '^[0-9]+ finding'`)
-	verdict, _, _ := strings.Cut(lastLine, " (") // the time estimate varies
+	files := map[string]string{
+		"shop/lostreply-tests/charged-once.yaml": read(t, "examples/recipes/charge/charged-once.yaml"),
+		"shop/lostreply-tests/system.yaml": strings.NewReplacer(
+			"build: {go: ./examples/recipes/charge}, command: [charge", "command: [npm",
+		).Replace(read(t, "examples/recipes/charge/system.yaml")),
+	}
+	unsharded := t.TempDir()
+	for name, text := range files {
+		write(t, filepath.Join(unsharded, name), text)
+	}
+	verdict := sh(t, filepath.Join(unsharded, "shop"), `lostreply run | grep -oE 'under [0-9]+ faults'`)
 	page := read(t, "docs/guides/MACHINES.md")
-	files := map[string]string{}
 	for name, info := range map[string]string{"workflow.yml": "workflow", "gitlab.yml": "gitlab", "job.yml": "kubernetes"} {
 		files[name] = blocksOf(t, "docs/guides/MACHINES.md", page, "yaml "+info)[0].text
 	}

@@ -11,21 +11,24 @@ import (
 	"lostreply/harness/internal/testinput"
 )
 
-// TestSearchGuide runs the guide's searches on a correct program, and on one with a bug for each of them.
-func TestSearchGuide(t *testing.T) {
+// TestSearchRecipes runs the recipes on a correct program, and on one with a bug for each of them.
+func TestSearchRecipes(t *testing.T) {
 	live(t, "harness/selftest/docs/testdata/store")
-	const page = "docs/guides/SEARCH.md"
+	const page = "docs/guides/RECIPES.md"
 	guide, project := read(t, page), t.TempDir()
 	write(t, filepath.Join(project, "system.yaml"), blocksOf(t, page, guide, "yaml system")[0].text)
 	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
 		text := each.text
 		if !testinput.Long() { // these kinds find the bugs
 			kinds := "faults: killed"
-			if strings.Contains(text, "concurrently") {
+			if strings.Contains(text, "capture") {
+				kinds = "faults: race"
+			} else if strings.Contains(text, "concurrently") {
 				kinds = "faults: [killed, race]"
 			}
 			text = strings.Replace(text, "faults: transient", kinds, 1)
 			text = strings.Replace(text, "[transient, declined]", "[deadlock, declined]", 1)
+			text = strings.Replace(text, "[transient, poison, retries-run-out]", "poison", 1)
 		}
 		write(t, filepath.Join(project, fmt.Sprintf("example-%d.yaml", i)), text)
 	}
@@ -51,6 +54,7 @@ func TestSearchGuide(t *testing.T) {
 	}
 	for _, want := range []string{
 		"an acknowledged order exists", "charged exactly if paid", "no email after it is marked as sent", "balances", "bookings",
+		"no job is left", "sessions", "credited",
 	} {
 		if !strings.Contains(out, "FAIL "+want+":") {
 			t.Errorf("%s: the broken program passes the check %q:\n%s", page, want, out)

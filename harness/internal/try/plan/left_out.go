@@ -164,13 +164,13 @@ func (pl *Plan) GapsForSearches() (lines []string) {
 		lines = append(lines, "faults in periodic work, such as "+planner.LabelOf(work)+" ("+PeriodicRecipe+")")
 	}
 	if slices.ContainsFunc(pl.applicable(), func(p Planned) bool { return p.Family == planner.Decline }) {
-		lines = append(lines, "faults after a declined payment (see docs/guides/SEARCH.md#after-a-decline)")
+		lines = append(lines, "faults after a declined payment (see docs/guides/RECIPES.md#a-payment)")
 	}
 	return lines
 }
 
 // PeriodicRecipe points to the searching scenario for periodic work.
-const PeriodicRecipe = "see docs/guides/SEARCH.md#a-cron-job"
+const PeriodicRecipe = "see docs/guides/RECIPES.md#a-cron-job"
 
 // PeriodicChange returns a change that a timer makes in a run without a job, or nil. It prefers a service call, and
 // leaves out data with the role `ignore`, such as the heartbeats of well-known queue libraries.

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -30,7 +29,6 @@ func main() {
 		return
 	}
 	http.HandleFunc("/healthz", func(http.ResponseWriter, *http.Request) {})
-	http.HandleFunc("POST /webhooks", paid)
 	go func() { _ = http.ListenAndServe(":3000", nil) }()
 	for { // whatever goes wrong, it connects again
 		if err := work(ctx); err != nil {
@@ -74,29 +72,6 @@ func work(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-// paid saves a payment, unless that has been done already.
-func paid(w http.ResponseWriter, r *http.Request) {
-	var event struct{ Order int }
-	err := json.NewDecoder(r.Body).Decode(&event)
-	if err == nil {
-		err = savePaid(r.Context(), event.Order)
-	}
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-	}
-}
-
-func savePaid(ctx context.Context, order int) error {
-	database, err := pgx.Connect(ctx, databaseURL)
-	if err != nil {
-		return err
-	}
-	defer database.Close(ctx)
-	_, err = database.Exec(ctx, `insert into payment (order_id, state) select $1, 'paid'
-		where not exists (select from payment where order_id = $1)`, order)
-	return err
 }
 
 func charge(ctx context.Context, order int) error {
