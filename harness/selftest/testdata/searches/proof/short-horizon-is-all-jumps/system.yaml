@@ -7,3 +7,5 @@ facts:
   jobs: {sql: select state from jobs}
 variants:
   fixed: {env: {VARIANT: fixed}}
+  too-late: {env: {VARIANT: too-late}}
+  repeats-later: {env: {VARIANT: repeats-later}}
