@@ -93,6 +93,12 @@ var dialogue = []struct{ name, sent, said, want string }{
 		":0\r\n",
 		"reserves a seat for",
 	},
+	{
+		"a script with a license header",
+		command("EVAL", "-- This file is a part of X.\n-- Copyright 2020\nredis.call('HSET', KEYS[1])", "1", "k"),
+		":0\r\n",
+		"script hset k",
+	},
 	{"a script that is no EXEC", command("EVAL", "-- Executes a job.\nreturn nil", "0"), "$-1\r\n", "executes a job"},
 }
 

@@ -118,6 +118,8 @@ var (
 	leadingComment = regexp.MustCompile(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n]*)`)
 	quotedWord     = regexp.MustCompile(`["']([A-Za-z]+)["']`)
 	labelWord      = regexp.MustCompile(`[A-Za-z0-9]+`)
+	// licenseHeader matches a comment that says nothing about what its script does.
+	licenseHeader = regexp.MustCompile(`(?i)copyright|licen[sc]e`)
 )
 
 // inspectScript finds out what a script does. Its label is its library's name for it, or its first comment, or else its
@@ -133,14 +135,15 @@ func inspectScript(text string) script {
 			}
 		}
 	}
+	head := text[:min(len(text), markerWindow)]
 	for _, each := range libraryScripts {
-		if strings.Contains(text[:min(len(text), markerWindow)], each.marker) {
+		if strings.Contains(head, each.marker) {
 			each.access = info.access
 			return each.script
 		}
 	}
 	const maxWords = 4
-	if comment := leadingComment.FindStringSubmatch(text); comment != nil {
+	if comment := leadingComment.FindStringSubmatch(text); comment != nil && !licenseHeader.MatchString(head) {
 		sentence := strings.ToLower(comment[1])
 		if !strings.HasPrefix(sentence, "keys") && !strings.HasPrefix(sentence, "argv") {
 			info.label = strings.Join(labelWord.FindAllString(sentence, maxWords), " ")
