@@ -99,6 +99,12 @@ var dialogue = []struct{ name, sent, said, want string }{
 		":0\r\n",
 		"script hset k",
 	},
+	{
+		"a script whose first argument selects an operation",
+		command("EVAL", `if ARGV[1] == "ack" then redis.call("SREM", KEYS[1]) end`, "1", "k", "ack"),
+		":0\r\n",
+		"script ack k",
+	},
 	{"a script that is no EXEC", command("EVAL", "-- Executes a job.\nreturn nil", "0"), "$-1\r\n", "executes a job"},
 }
 

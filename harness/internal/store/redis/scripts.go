@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -23,6 +24,9 @@ type script struct {
 	label, story string
 	access       history.Access
 	polls        bool
+	// operations are the words with which a script of an unknown library compares a value. If its first argument is
+	// one of them, the script does several things, and that word selects one.
+	operations []string
 }
 
 const takesJob = "takes a job from Redis"
@@ -92,7 +96,7 @@ func (s *scripts) add(text []byte) script {
 // resolve returns the script of an EVAL, EVALSHA or FCALL. It reads the arguments up to the first key.
 func (s *scripts) resolve(command string, arguments *wordReader) script {
 	first := arguments.next()
-	arguments.next() // the number of keys
+	keys, _ := strconv.Atoi(string(arguments.next()))
 	var info script
 	switch command {
 	case "eval", "eval_ro":
@@ -104,6 +108,9 @@ func (s *scripts) resolve(command string, arguments *wordReader) script {
 	default:
 		info.label = string(first)
 	}
+	if word := firstAfter(keys, *arguments); slices.Contains(info.operations, word) {
+		info.label = "script " + word // else a dequeue and an acknowledgement would count as one loop
+	}
 	info.label = cmp.Or(info.label, command)
 	switch {
 	case strings.HasSuffix(command, "_ro"):
@@ -114,7 +121,17 @@ func (s *scripts) resolve(command string, arguments *wordReader) script {
 	return info
 }
 
+// firstAfter returns the word that follows a number of keys, or "".
+func firstAfter(keys int, arguments wordReader) string {
+	word := arguments.next()
+	for ; keys > 0 && word != nil; keys-- {
+		word = arguments.next()
+	}
+	return string(word)
+}
+
 var (
+	comparedWord   = regexp.MustCompile(`==\s*["']([A-Za-z_]+)["']`)
 	leadingComment = regexp.MustCompile(`^\s*--(?:\[\[)?\s*([A-Za-z][^\n]*)`)
 	quotedWord     = regexp.MustCompile(`["']([A-Za-z]+)["']`)
 	labelWord      = regexp.MustCompile(`[A-Za-z0-9]+`)
@@ -141,6 +158,9 @@ func inspectScript(text string) script {
 			each.access = info.access
 			return each.script
 		}
+	}
+	for _, match := range comparedWord.FindAllStringSubmatch(text, -1) {
+		info.operations = append(info.operations, match[1])
 	}
 	const maxWords = 4
 	if comment := leadingComment.FindStringSubmatch(text); comment != nil && !licenseHeader.MatchString(head) {
