@@ -1,0 +1,8 @@
+scenario: search
+title: the visit is counted once
+system: delay-ends-the-program
+faults: [hold, hang]
+steps:
+  - run: {program: count}
+expect:
+  - check: {fact: visits, column: ["1"]}

@@ -1,0 +1,5 @@
+system: delay-ends-the-program
+redis: {}
+programs: {count: {command: [python3, app.py]}}
+facts: {visits: {redis: [GET, visits]}}
+variants: {fixed: {env: {VARIANT: fixed}}}
