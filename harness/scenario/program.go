@@ -193,7 +193,7 @@ type Install struct {
 // program are skipped.
 type Needs struct {
 	At       yaml.Position `key:"-"`
-	Commands []yaml.Text   `key:"commands" doc:"Commands in PATH, or paths such as node_modules/.bin/tsx."`
+	Commands []yaml.Text   `key:"commands" doc:"Commands in PATH, or paths from the program's folder, such as node_modules/.bin/tsx."`
 	Python   []yaml.Text   `key:"python" doc:"Python modules."`
 }
 
