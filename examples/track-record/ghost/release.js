@@ -1,5 +1,5 @@
 // Configures the release that ../install has installed, and exports a function that loads its modules.
-process.chdir(`${__dirname}/../../../.cache/releases/ghost-${process.env.RELEASE ?? '6.64.0'}`);
+process.chdir(`${__dirname}/../../../.cache/releases/ghost-${process.env.RELEASE ?? '6.65.0'}`);
 Object.assign(process.env, {
   NODE_ENV: 'production',
   database__client: 'mysql',

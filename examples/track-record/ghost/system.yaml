@@ -1,6 +1,6 @@
 system: ghost
 title: Ghost, a publishing platform
-needs: {commands: [node, ../../../.cache/releases/ghost-6.64.0/node_modules/.bin/knex-migrator]} # from ../install
+needs: {commands: [node, ../../../.cache/releases/ghost-6.65.0/node_modules/.bin/knex-migrator]} # from ../install
 databases: {main: {server: mysql, setup: [setup]}}
 services: {mailgun: {}}
 ignore: [updates.ghost.org, explore.ghost.org]
@@ -21,3 +21,5 @@ variants:
   ghost-6.63.0:
     env: {RELEASE: 6.63.0}
     fails: [{scenario: saved-newsletter, check: a saved newsletter is sent or reported as failed}]
+  ghost-6.64.0:
+    env: {RELEASE: 6.64.0}

@@ -1,0 +1,15 @@
+scenario: donation
+title: a donation is saved once, however often its webhook is delivered
+system: ghost-stripe
+tags: [slow]
+faults: {only: duplicate, since: booted}
+horizon: 30m
+steps:
+  - start: {program: server}
+  - mark: {as: booted}
+  - submit: {job: donate}
+expect:
+  - check:
+      fact: donations
+      count: 1
+      known: [{was: 2, at: [webhooks], reason: the handler does not deduplicate}]

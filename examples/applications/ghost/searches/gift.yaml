@@ -1,0 +1,19 @@
+scenario: gift
+title: if Ghost is killed while it saves a gift, the buyer still gets the gift's link
+system: ghost-stripe
+tags: [slow]
+faults: {only: killed, since: booted, at: gifts}
+horizon: 30m
+steps:
+  - start: {program: server}
+  - mark: {as: booted}
+  - submit: {job: gift}
+expect:
+  - check:
+      title: the buyer of a gift gets an email
+      never: |
+        select status from gifts
+        where status = 'purchased' and not exists (select * from calls where call = 'smtp.send' and ref like 'reader-%')
+      of: select * from gifts where status = 'purchased'
+      known:
+        - {was: [{status: purchased}], at: [commit of gifts.status → purchased], reason: a redelivery returns before the email}

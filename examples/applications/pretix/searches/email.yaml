@@ -1,0 +1,15 @@
+scenario: email
+title: an order's confirmation is sent after a temporary error of the mail server
+system: pretix-orders
+tags: [slow]
+faults: {only: unavailable, at: smtp.send}
+horizon: 2h
+steps:
+  - start: {program: web}
+  - start: {program: worker}
+  - submit: {job: mailed-order}
+expect:
+  - check:
+      journal: smtp.send
+      count: {effects: {min: 1}}
+      known: [{was: 0, at: [smtp.send], reason: the list of temporary errors lacks 451}]
