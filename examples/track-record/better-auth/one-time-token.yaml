@@ -2,14 +2,18 @@
 scenario: one-time-token
 title: two browsers redeem a one-time token at once, and only one gets the session
 system: better-auth
-faults: race
+faults: transient
 steps:
   - start: {program: server}
   - concurrently:
-      - send: {to: server, post: /api/auth/one-time-token/verify, json: {token: token-1}, status: [200, 400]}
-      - send: {to: server, post: /api/auth/one-time-token/verify, json: {token: token-1}, status: [200, 400]}
+      - send: {to: server, post: /api/auth/one-time-token/verify, json: {token: token-1}, session: a, status: [200, 400]}
+      - send: {to: server, post: /api/auth/one-time-token/verify, json: {token: token-1}, session: b, status: [200, 400]}
 expect:
   - check:
-      title: exactly one gets the session
-      never: select count(*) as sessions from requests where status = 200 having count(*) <> 1
-      of: select * from requests where status = 200
+      title: at most one gets the session
+      never: select count(*) as sessions from attempts where status = 200 having count(*) > 1
+      of: select * from attempts where status = 200
+  - check: # After an error or a lost response, the token may be used up.
+      title: they are not both refused at once
+      never: select count(*) as refusals from attempts having min(status is 400)
+      of: select * from attempts where status = 400

@@ -13,4 +13,4 @@ jobs:
 variants:
   better-auth-1.6.16:
     install: {npm: {better-auth: 1.6.16}}
-    fails: [{scenario: one-time-token, check: exactly one gets the session}]
+    fails: [{scenario: one-time-token, check: at most one gets the session}]

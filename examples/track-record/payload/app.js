@@ -1,4 +1,4 @@
-// `node app.js setup` creates the tables, and `node app.js once` runs the jobs that are due.
+// `node app.js setup` creates the tables. `once` runs the jobs that are due, and `worker` does so every minute.
 const load = (name) => import(require.resolve(name));
 
 async function ship({ input }) {
@@ -21,12 +21,13 @@ async function main(command) {
     db: postgresAdapter({ pool: { connectionString: process.env.DATABASE_URL }, push: command === 'setup' }),
     jobs: {
       deleteJobOnComplete: false,
+      autoRun: [{ cron: '* * * * *' }],
       tasks: [{ slug: 'ship', retries, inputSchema: [{ name: 'id', type: 'text' }], handler: ship }],
     },
   });
-  const payload = await getPayload({ config });
+  const payload = await getPayload({ config, cron: command === 'worker' });
   if (command === 'once') await payload.jobs.run();
-  process.exit();
+  if (command !== 'worker') process.exit();
 }
 
 main(process.argv[2]);

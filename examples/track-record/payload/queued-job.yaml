@@ -1,0 +1,21 @@
+# https://github.com/payloadcms/payload/pull/17220: Payload 4.0.0-canary.15 fails, 4.0.0-canary.36 passes.
+scenario: queued-job
+title: whatever fails, a queued job is completed
+system: payload
+tags: [slow]
+faults: transient
+horizon: 3h
+steps:
+  - submit: {job: ship}
+  - start: {program: worker}
+expect:
+  - check:
+      title: the job is completed
+      fact: jobs
+      column: [true]
+      known:
+        - was: [false]
+          at: [select payload_jobs, insert payload_jobs_log]
+          kinds: [deadlock]
+          reason: an error while the task's log is saved fails the job for good, although it has retries left
+  - check: {journal: partner.ship, count: {effects: {min: 1}}}
