@@ -1,6 +1,18 @@
 import os, socket
 
-words = ["SET", "visits", "1"] if os.environ.get("VARIANT") == "fixed" else ["INCR", "visits"]
-redis = socket.create_connection(("localhost", 6379), timeout=5)
-redis.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
-redis.recv(100)
+VARIANT = os.environ.get("VARIANT")
+
+
+def send(*words):
+    redis = socket.create_connection(("localhost", 6379), timeout=5)
+    redis.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
+    if VARIANT != "no-wait":
+        redis.recv(100)
+
+
+try:
+    send("SET", "visits", "1") if VARIANT else send("INCR", "visits")
+except TimeoutError:
+    if VARIANT != "retries":
+        raise
+    send("SET", "visits", "1")

@@ -2,4 +2,7 @@ system: delay-ends-the-program
 redis: {}
 programs: {count: {command: [python3, app.py]}}
 facts: {visits: {redis: [GET, visits]}}
-variants: {fixed: {env: {VARIANT: fixed}}}
+variants:
+  fixed: {env: {VARIANT: fixed}}
+  retries: {env: {VARIANT: retries}}
+  no-wait: {env: {VARIANT: no-wait}}
