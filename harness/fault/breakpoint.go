@@ -116,6 +116,9 @@ func (b *Breakpoint) Missed() <-chan struct{} { return b.missed }
 // Event returns the event that was held. It is valid once Reached is closed.
 func (b *Breakpoint) Event() history.Event { return b.event }
 
+// WasReleased reports whether the event was forwarded without a fault. It is valid once the breakpoint is resolved.
+func (b *Breakpoint) WasReleased() bool { return b.decision.action.Name == Release().Name }
+
 // Errors of Gate.Resolve.
 var (
 	ErrNotReached = errors.New("the breakpoint has not been reached")

@@ -302,6 +302,8 @@ type Breakpoint struct {
 	// Rivals are the addresses of the same event for the other workers in a race. The event that comes first is held.
 	// If it is a rival's, that worker swaps names with the worker in Address.
 	Rivals []fault.Address
+	// OnlyDelays is true if a `release` step ends the hold, so that the event is late but not lost.
+	OnlyDelays bool
 }
 
 // AddBreakpoint adds a breakpoint for an event of a started worker. With several names, the workers race for it. The

@@ -19,7 +19,11 @@ func (*Release) Doc() string { return "Forward a held event without a fault." }
 // Plan finds the breakpoint. Unlike a fault, release also works on an exit.
 func (s *Release) Plan(p *scenario.Plan) {
 	s.breakpoint = p.TakeBreakpoint(s.At, s.Worker, s.Event)
-	if s.breakpoint != nil && s.breakpoint.Address.Event == history.ExitName {
+	if s.breakpoint == nil {
+		return
+	}
+	s.breakpoint.OnlyDelays = true
+	if s.breakpoint.Address.Event == history.ExitName {
 		p.Worker(s.Worker.Value).ExitReleased = true
 	}
 }

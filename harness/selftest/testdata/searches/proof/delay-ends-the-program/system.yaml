@@ -5,4 +5,5 @@ facts: {visits: {redis: [GET, visits]}}
 variants:
   fixed: {env: {VARIANT: fixed}}
   retries: {env: {VARIANT: retries}}
+  checks: {env: {VARIANT: checks}}
   no-wait: {env: {VARIANT: no-wait}}
