@@ -104,7 +104,8 @@ type loggedError struct {
 var exceptionLine = regexp.MustCompile(`^(Caused by: )?[\w.:$]*(Error|Exception)\b`)
 
 // loggedErrors returns the first few distinct errors that the programs have logged, but not in the baseline. Of a
-// program that logged exceptions, it returns only those.
+// program that logged exceptions, it returns only those. If there are none and work is unfinished, it returns the
+// program's reaction to the fault.
 func loggedErrors(h history.History, f Failure) (logged []loggedError) {
 	const most = 3
 	seen := map[string]bool{}
@@ -129,8 +130,39 @@ func loggedErrors(h history.History, f Failure) (logged []loggedError) {
 		}
 		logged = append(logged, own...)
 	}
+	if len(logged) == 0 && f.IsUnfinished {
+		return reactionToFault(h, f.Baseline)
+	}
 	slices.SortStableFunc(logged, func(a, b loggedError) int { return cmp.Compare(a.after, b.after) })
 	return logged[:min(most, len(logged))]
+}
+
+// reactionToFault returns the first line that the worker printed after its fault, and no worker did in the baseline.
+// It may be the only sign of a timeout that has fired.
+func reactionToFault(h, baseline history.History) []loggedError {
+	hit := slices.IndexFunc(h.Operations, func(op *history.Operation) bool { return op.Fault != "" })
+	if hit < 0 {
+		return nil
+	}
+	op := h.Operations[hit]
+	plain := func(line string) string { return strings.TrimSpace(history.Colour.ReplaceAllString(line, "")) }
+	usual := map[string]bool{"": true}
+	for _, w := range baseline.Workers {
+		for _, line := range w.Output {
+			usual[history.WithoutIDs(plain(line))] = true
+		}
+	}
+	for _, w := range h.Workers {
+		if w.WorkerID != op.WorkerID || w.Crashed() { // the line of its exit says why it crashed
+			continue
+		}
+		for i, after := range w.OutputAfter[:min(len(w.OutputAfter), len(w.Output))] {
+			if text := plain(w.Output[i]); after >= op.Request.Sequence && !usual[history.WithoutIDs(text)] {
+				return []loggedError{{w.WorkerID, after, history.Truncate(text, history.MaxErrorLine)}}
+			}
+		}
+	}
+	return nil
 }
 
 // addLogged adds the errors that were read before the event with this sequence number.
@@ -205,14 +237,19 @@ func withStandstill(lines []Line, h history.History) []Line {
 	return append(lines[:end], Line{What: "… " + text, Main: true, Needed: true, Essential: true, pinned: true})
 }
 
-// restartedAfter returns the workers of the lines that were started again after their last line.
+// restartedAfter returns the workers of the lines that ended after their last line, and were started again. A later
+// step may also reuse the name of a worker that hangs.
 func restartedAfter(lines []Line, h history.History) (names []string) {
 	latest := map[string]int{}
 	for _, l := range lines {
 		latest[l.Worker] = max(latest[l.Worker], l.Incarnation)
 	}
 	for _, w := range h.Workers {
-		if latest[w.Worker] > 0 && w.Incarnation == latest[w.Worker]+1 {
+		previous := history.WorkerID{Worker: w.Worker, Incarnation: latest[w.Worker]}
+		hadEnded := func(op *history.Operation) bool {
+			return op.WorkerID == previous && op.Kind == history.Exit && op.Reply.Sequence <= w.After
+		}
+		if w.Incarnation == previous.Incarnation+1 && h.Any(hadEnded) {
 			names = append(names, w.Worker)
 		}
 	}

@@ -51,6 +51,23 @@ func TestStuckWorkEndsTheStory(t *testing.T) {
 	)
 }
 
+func TestAWorkerThatHangsIsNotRestarted(t *testing.T) {
+	b := historytest.New()
+	b.Inject("blackhole", b.Start("worker").Insert("jobs", 1, historytest.Fields{"status": "doing"}))
+	b.Wait(2 * time.Hour)
+	b.Start("worker").Exit(0)
+	b.Step("check", "")
+	h := b.History()
+	h.Workers[0].Output, h.Workers[0].OutputAfter = []string{"job 1 begins", "job 1 timed out"}, []int{2, 2}
+	baseline := history.History{Workers: []history.Worker{{Output: []string{"job 7 begins"}}}}
+	expectLines(t, explained(h, story.Failure{IsUnfinished: true, Baseline: baseline}),
+		"worker saves a new row in jobs (status doing) ✓ saved",
+		"✗ gets no more replies, although this is saved",
+		"worker logs job 1 timed out",
+		"… the work makes no further progress for 2 h",
+	)
+}
+
 func TestARaceShowsBothSides(t *testing.T) {
 	b := historytest.New()
 	server, client := b.Start("web"), b.Start("client")
