@@ -75,7 +75,14 @@ func (d *drafter) write(ctx context.Context, jobs []baseline.Job) error {
 		}
 	}
 	for _, race := range draft.RacesOf(drafts) {
-		if err := d.create(ctx, race.Name(), race.Scenario); err != nil {
+		err := d.create(ctx, race.Name(), func(name string) (string, bool) {
+			text, whyNot := race.Scenario(name)
+			if whyNot != "" && !race.IsRepeat { // most jobs may be repeated, so that would be noise
+				d.files.Notes = append(d.files.Notes, name+" is not drafted: "+whyNot)
+			}
+			return text, whyNot == ""
+		})
+		if err != nil {
 			return err
 		}
 	}

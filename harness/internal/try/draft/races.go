@@ -96,23 +96,31 @@ func (r Race) Name() string {
 	return plan.NameFrom(r.First.subject()+" "+r.Second.subject()+" race", "-")
 }
 
-// Scenario runs both serial orders, and returns the text of the race. It returns false if one of them fails, if the
-// programs do their work only later, or if the orders agree on nothing.
-func (r Race) Scenario(name string) (string, bool) {
+// Scenario runs both serial orders, and returns the text of the race, or else why there is none.
+func (r Race) Scenario(name string) (text, whyNot string) {
+	const fails = "its sides do not finish when one runs after the other"
 	prepare, sides := r.steps()
 	inOrder, isComplete := r.First.observe(slices.Concat(prepare, sides))
-	if !isComplete || !inOrder.worksInSides() || r.IsRepeat && !inOrder.hasRefusal() {
-		return "", false
+	switch {
+	case !isComplete:
+		return "", fails
+	case !inOrder.worksInSides():
+		return "", "its sides only submit work, which the programs do later"
+	case r.IsRepeat && !inOrder.hasRefusal():
+		return "", "a repeat of the job is not refused"
 	}
 	reversed, isComplete := r.First.observe(slices.Concat(prepare, []string{sides[1], sides[0]}))
 	if !isComplete {
-		return "", false
+		return "", fails
 	}
 	inOrder.isRace, reversed.isRace = true, true
 	if r.isOfTwoNumbers() && !r.First.Once {
 		inOrder.one, reversed.one = &r.First.Run, &r.First.Run
 	}
 	checks := items.Without(agreed(inOrder.checks(), reversed.checks()), isComment)
+	if len(checks) == 0 {
+		return "", "no check holds for both orders of its sides"
+	}
 	if statuses := exitStatuses(inOrder.Run, reversed.Run); len(statuses) > 1 || !hasSucceeded(inOrder.Run) {
 		list := strings.Join(strings.Fields(fmt.Sprint(statuses)), ", ")
 		for i, side := range sides {
@@ -127,7 +135,7 @@ func (r Race) Scenario(name string) (string, bool) {
 	}
 	steps := append(prepare, "concurrently:\n      - "+strings.Join(sides, "\n      - "))
 	faults := "{only: race, since: " + preparedMark + "}"
-	return raceHeader + r.First.text(name, title, faults, steps) + indented("expect:", checks), len(checks) > 0
+	return raceHeader + r.First.text(name, title, faults, steps) + indented("expect:", checks), ""
 }
 
 // steps returns the steps that prepare the race, and its two sides.
