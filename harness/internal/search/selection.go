@@ -160,7 +160,8 @@ func (l filter) maySelect(kind string) bool {
 }
 
 // NothingSelected is why a search is skipped if Options select none of its faults.
-const NothingSelected = "--only and --skip select none of its faults: --dry-run lists them"
+const NothingSelected = "--only and --skip select none of its faults: --dry-run lists them. " +
+	"A fault's ID changes with the steps"
 
 // selectFrom returns the faults that this search injects, and notes in the state what it leaves out.
 func (x *search) selectFrom(all []plan.Planned) []plan.Planned {

@@ -174,7 +174,7 @@ func (t *Timeline) Spend(length time.Duration) {
 }
 
 // ErrWaitExpired means that the awaited condition did not become true within the time limit.
-var ErrWaitExpired = errors.New("it did not happen")
+var ErrWaitExpired = errors.New("the wait expired")
 
 // Until advances the clock until condition is true, or returns ErrWaitExpired after MaxWait. The condition must depend
 // only on what the programs or lostreply do, not on the time itself.
@@ -208,7 +208,7 @@ func (t *Timeline) Poll(
 	ctx context.Context, limit time.Duration, condition func(context.Context) (bool, error),
 ) error {
 	if t.Clock == nil && limit > 0 {
-		bounded, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w in %s", ErrWaitExpired, limit))
+		bounded, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("%w after %s", ErrWaitExpired, limit))
 		defer cancel()
 		return realtime.Until(bounded, condition)
 	}
@@ -260,7 +260,7 @@ func (t *Timeline) ErrAfter(waited time.Duration) error {
 }
 
 func waitExpired(limit time.Duration) error {
-	return fmt.Errorf("%w in %s of virtual time", ErrWaitExpired, yaml.DurationText(limit))
+	return fmt.Errorf("%w after %s of virtual time", ErrWaitExpired, yaml.DurationText(limit))
 }
 
 // HasReached reports whether the clock has reached end, and the run is idle with no timer due.
