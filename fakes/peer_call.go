@@ -33,6 +33,8 @@ type peer struct {
 	caller *connection    // the worker's own
 	client http.Transport // uses this connection only
 	closed atomic.Bool
+	// afterWrite is called after the next Write: see forward.
+	afterWrite atomic.Pointer[func()]
 
 	session uint32 // of the queries on this connection: see describeQuery
 
@@ -209,9 +211,24 @@ func (p *peer) forward(ctx context.Context, r *http.Request, onSent func()) (*ht
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own
 	}
 	return p.client.RoundTrip(r.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		WroteRequest: func(httptrace.WroteRequestInfo) { onSent() },
-		PutIdleConn:  func(error) { p.reclaim(true) },
+		WroteRequest: func(wrote httptrace.WroteRequestInfo) {
+			// net/http calls this before it flushes its buffer. Only a body of known length bypasses that buffer.
+			if wrote.Err == nil && r.ContentLength <= 0 {
+				p.afterWrite.Store(&onSent)
+			} else {
+				onSent()
+			}
+		},
+		PutIdleConn: func(error) { p.reclaim(true) },
 	})))
+}
+
+// Write sends data to the program.
+func (p *peer) Write(data []byte) (int, error) {
+	if after := p.afterWrite.Swap(nil); after != nil {
+		defer (*after)()
+	}
+	return p.Conn.Write(data)
 }
 
 // readAhead buffers the first MaxBodyBytes of a body, so that they remain available if the sender disconnects. It

@@ -2,6 +2,7 @@ package fakes_test
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -10,6 +11,7 @@ import (
 	"net/http/httputil"
 	"strings"
 	"testing"
+	"time"
 
 	"lostreply/fakes"
 	"lostreply/harness/fault"
@@ -81,6 +83,45 @@ func TestACallReachesAProgramUnchanged(t *testing.T) {
 	}
 	if len(callers) != 2 || callers[0] != callers[1] {
 		t.Errorf("two calls on one connection came from %s", callers)
+	}
+}
+
+// slowConn gives a Close the time to overtake each Write.
+type slowConn struct {
+	net.Conn
+	open  context.Context
+	close context.CancelFunc
+}
+
+func (c slowConn) Write(data []byte) (int, error) {
+	delay, cancel := context.WithTimeout(c.open, 50*time.Millisecond)
+	defer cancel()
+	<-delay.Done()
+	return c.Conn.Write(data)
+}
+
+func (c slowConn) Close() error {
+	defer c.close()
+	return c.Conn.Close()
+}
+
+func TestACallArrivesAlthoughTheWorkerDoesNotWait(t *testing.T) {
+	for _, rest := range []string{
+		"\r\n", "Content-Length: 4\r\n\r\nbody", "Transfer-Encoding: chunked\r\n\r\n4\r\nbody\r\n0\r\n\r\n",
+	} {
+		server := fakes.NewPeerServer("a", 1, fault.New(holdNothing{}))
+		t.Cleanup(server.Close)
+		worker, near := net.Pipe()
+		far, program := net.Pipe()
+		open, closeFar := context.WithCancel(t.Context())
+		server.ServePeer(near, slowConn{far, open, closeFar}, fakes.Route{Name: "billing"})
+		fmt.Fprint(worker, "POST /visits HTTP/1.1\r\nHost: billing\r\n"+rest)
+		_ = worker.Close()
+		_ = program.SetDeadline(realtime.Now().Add(patience))
+		got, err := io.ReadAll(program) // the proxy also closes this connection
+		if want := strings.TrimPrefix(rest, "\r\n"); err != nil || len(got) == 0 || !strings.HasSuffix(string(got), want) {
+			t.Errorf("of a call that ends with %q, the program got %q: %v", rest, got, err)
+		}
 	}
 }
 
