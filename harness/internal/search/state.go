@@ -211,10 +211,27 @@ func Merge(shards []*State) (*State, error) {
 		merged.IsNarrowed = true
 	}
 	if len(planned) > 0 && len(ran) == len(shards) {
-		merged.Notes = append(slices.Clip(merged.Notes),
-			fmt.Sprintf("no shard injected %d faults, because their runs without a fault differ", len(planned)))
+		merged.addUncovered(ran, planned)
 	}
 	return &merged, nil
+}
+
+// addUncovered reports the groups of faults that a shard has planned, but not the shard to which they belong. If the
+// whole plan of some shard was injected, the search is as complete as one without shards, which has only one plan.
+func (s *State) addUncovered(shards []*State, uncovered map[string]bool) {
+	text := fmt.Sprintf("no shard injected %d faults, because their runs without a fault differ", len(uncovered))
+	isCovered := func(shard *State) bool {
+		return !slices.ContainsFunc(shard.Groups, func(group string) bool { return uncovered[group] })
+	}
+	if slices.ContainsFunc(shards, isCovered) {
+		s.Notes = append(slices.Clip(s.Notes), text)
+		return
+	}
+	s.IsNarrowed = true
+	s.Problems = append(slices.Clip(s.Problems), report.Entry{
+		Kind: report.Inconclusive, At: s.At, Text: text,
+		Context: []string{"give all shards the same environment, or run this search without --shard"},
+	})
 }
 
 func inOrder(a, b *Trial) int { return cmp.Or(a.Order-b.Order, cmp.Compare(a.ID, b.ID)) }

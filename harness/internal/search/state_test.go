@@ -134,6 +134,27 @@ func TestTheLineThatLeavesMissedFaultsOut(t *testing.T) {
 	}
 }
 
+func TestShardsMustCoverThePlanOfOneOfThem(t *testing.T) {
+	for _, row := range []struct {
+		plans        [2]string // only the group "both" is injected
+		isConclusive bool
+	}{{[2]string{"both", "both"}, true}, {[2]string{"both x", "both"}, true}, {[2]string{"both x", "both y"}, false}} {
+		var shards []*State
+		for i, plan := range row.plans {
+			shard := stateOf(nil, "killed p passed")
+			shard.Shard, shard.Groups, shard.Trials[0].Group = Shard{i + 1, 2}, strings.Fields(plan), "both"
+			shards = append(shards, shard)
+		}
+		merged, err := Merge(shards)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := brief(merged.Result()); strings.Contains(got, "INCONCLUSIVE no shard") == row.isConclusive {
+			t.Errorf("with the plans %q: %s", row.plans, got)
+		}
+	}
+}
+
 func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 	entries := []known.Entry{{Was: "[a]", Points: []string{"p"}}, {Was: "[gone]", Points: []string{"p"}}}
 	whole := stateOf(entries, "killed p [a]", "killed q [b]", "pause p [b]", "pause q passed", "hang q [a]")
