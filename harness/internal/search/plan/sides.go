@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -155,15 +156,18 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 		for _, name := range items.Without(names, func(name string) bool { return name == "" }) {
 			data[name] = data[name] || op.MayChange()
 		}
-		if op.Transactional && !op.MayChange() { // a join reads further tables
+		if op.Transactional { // a join reads further tables, and a WITH query may change them
 			for _, word := range op.Skeleton() {
-				if _, isKnown := data[word]; !isKnown {
-					data[word] = false
-				}
+				data[word] = data[word] || op.MayChange() && strings.HasPrefix(op.Verb, "with") && pl.isChanged(word)
 			}
 		}
 	}
 	return data
+}
+
+// isChanged reports whether the baseline has changed a row of a table.
+func (pl *Plan) isChanged(table string) bool {
+	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool { return e.Object == table })
 }
 
 func reverseSides(s *script, _ Planned) {
