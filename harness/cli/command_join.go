@@ -51,13 +51,16 @@ func (c *joinCommand) joinRun(shards []*shardResults) error {
 	if err != nil {
 		return err
 	}
-	summary := check.Summary{NotRun: end.NotRun}
+	summary := tally{Summary: check.Summary{NotRun: end.NotRun}}
 	for _, result := range results {
-		summary = summary.Plus(report.Count(result))
+		summary.add(result)
 		reporters.addResult(result)
 	}
 	if end.NotRun > 0 {
 		end.Notes = []string{fmt.Sprintf("%s did not run in every shard", pluralise(end.NotRun, "scenario"))}
+	}
+	if summary.selectsNoFault() {
+		end.Notes = append(end.Notes, noFaultSelected)
 	}
 	if end.Error != "" {
 		err = errors.New(end.Error)
@@ -66,5 +69,5 @@ func (c *joinCommand) joinRun(shards []*shardResults) error {
 	if closeErr := reporters.close(end); closeErr != nil {
 		return closeErr
 	}
-	return exitStatusOf(summary, err, c.NoSkips)
+	return summary.exitStatus(err, c.NoSkips)
 }

@@ -59,9 +59,9 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var summary check.Summary
+	var summary tally
 	runs := &repeats{times: c.Repeat, show: func(r report.Result) {
-		summary = summary.Plus(report.Count(r))
+		summary.add(r)
 		progress.above(func() { reporters.addResult(r) })
 		if shard != nil {
 			shard.addResult(r)
@@ -94,7 +94,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
 	}
-	return exitStatusOf(summary, err, c.NoSkips)
+	return summary.exitStatus(err, c.NoSkips)
 }
 
 // setSearchOptions validates the flags that the selection does not, and passes those for searches on.
@@ -141,12 +141,12 @@ func (c *runCommand) openShard(ctx context.Context, chosen selected) (*shardResu
 // dryRun prints the plan of each search.
 func (c *runCommand) dryRun(ctx context.Context, chosen selected) error {
 	chosen.keep(isSearch)
-	var stopped check.Summary // of the searches that have no plan
+	var stopped tally // of the searches that have no plan
 	text := report.NewText(os.Stdout, report.Options{Rerun: c.rerun()})
 	_, err := c.runScenarios(ctx, chosen, func(r report.Result) {
 		progress.above(func() {
 			if !r.HasSearched() {
-				stopped = stopped.Plus(report.Count(r))
+				stopped.add(r)
 				text.Result(r)
 				return
 			}
@@ -155,20 +155,25 @@ func (c *runCommand) dryRun(ctx context.Context, chosen selected) error {
 	})
 	if ctx.Err() != nil {
 		return status(exitInterrupted)
-	} else if err != nil || stopped == (check.Summary{}) {
+	} else if err != nil || stopped.Summary == (check.Summary{}) {
 		return err
 	}
-	return exitStatusOf(stopped, nil, c.NoSkips)
+	return stopped.exitStatus(nil, c.NoSkips)
 }
 
 // allSkipped is the message printed when every selected scenario was skipped.
 const allSkipped = "inconclusive: every scenario was skipped, so nothing was tested"
 
+// noFaultSelected is the message printed when the flags leave no search anything to inject.
+const noFaultSelected = "inconclusive: --only and --skip select no fault of any search"
+
 // notes returns messages about the scenarios that did not run.
-func (c *runCommand) notes(chosen selected, notRun int, summary check.Summary) []string {
+func (c *runCommand) notes(chosen selected, notRun int, summary tally) []string {
 	var notes []string
-	if summary == (check.Summary{Skipped: summary.Skipped}) && summary.Skipped > 0 && notRun == 0 {
+	if summary.Summary == (check.Summary{Skipped: summary.Skipped}) && summary.Skipped > 0 && notRun == 0 {
 		notes = append(notes, allSkipped)
+	} else if summary.selectsNoFault() {
+		notes = append(notes, noFaultSelected)
 	}
 	if notRun > 0 {
 		notes = append(notes, fmt.Sprintf("%d of %s did not run", notRun,
@@ -181,11 +186,32 @@ func (c *runCommand) notes(chosen selected, notRun int, summary check.Summary) [
 	return notes
 }
 
-func exitStatusOf(summary check.Summary, runErr error, noSkips bool) error {
+// tally counts the results of a run.
+type tally struct {
+	check.Summary
+	// unselected counts the searches that were skipped because --only and --skip select none of their faults, and
+	// selected counts the other searches.
+	selected, unselected int
+}
+
+func (t *tally) add(r report.Result) {
+	t.Summary = t.Plus(report.Count(r))
+	if r.Skipped == search.NothingSelected {
+		t.unselected++
+	} else if r.Search != nil {
+		t.selected++
+	}
+}
+
+// selectsNoFault reports whether the flags match nothing at all, as after a typo.
+func (t *tally) selectsNoFault() bool { return t.unselected > 0 && t.selected == 0 }
+
+// exitStatus returns nil or a status. noSkips does not apply to a search that the flags have left out.
+func (t *tally) exitStatus(runErr error, noSkips bool) error {
 	switch {
-	case summary.Failed > 0:
+	case t.Failed > 0:
 		return status(exitFailed)
-	case runErr != nil, summary.Verdict() == check.Inconclusive, noSkips && summary.Skipped > 0:
+	case runErr != nil, t.Verdict() == check.Inconclusive, t.selectsNoFault(), noSkips && t.Skipped > t.unselected:
 		return status(exitInconclusive)
 	default:
 		return nil
