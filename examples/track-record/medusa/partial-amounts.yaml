@@ -3,9 +3,10 @@ scenario: partial-amounts
 title: concurrent captures or refunds never exceed their payment
 system: medusa
 tags: [slow]
-faults: race
+faults: {only: transient, since: booted}
 steps:
   - start: {program: server}
+  - mark: {as: booted}
   - concurrently:
       - send: {to: server, post: /authorized-1/capture, json: {amount: 60}, status: [200, 400]}
       - send: {to: server, post: /authorized-1/capture, json: {amount: 70}, status: [200, 400]}
