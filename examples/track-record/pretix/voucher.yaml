@@ -3,9 +3,10 @@ scenario: voucher
 title: two customers order with a single-use voucher at once, and one redeems it
 system: pretix
 tags: [slow]
-faults: race
+faults: {only: transient, since: booted}
 steps:
   - start: {program: web}
+  - mark: {as: booted}
   - concurrently:
       - submit: {job: order}
       - submit: {job: order, n: 2}
