@@ -356,9 +356,10 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	running.Wait()
 }
 
-// timeFor estimates how long some runs with a fault take.
+// timeFor estimates how long some runs with a fault take. Runs beyond the number of cores slow the others down.
 func (x *search) timeFor(runs int) time.Duration {
-	return x.baseline.Duration * time.Duration(runs) / time.Duration(x.limiter.Parallel())
+	atOnce := min(x.limiter.Parallel(), x.limiter.Cores())
+	return x.baseline.Duration * time.Duration(runs) / time.Duration(atOnce)
 }
 
 func (x *search) report(progress Progress) {
