@@ -324,7 +324,7 @@ func disconnectClient(s *Script, p Point) {
 	if name := s.Workload.ClientOf(p); name.Value == "" {
 		s.Add("resend", &step.Resend{Disconnect: true})
 	} else {
-		s.Add("kill", &step.Kill{Target: step.Target{Worker: name}})
+		s.Workload.Disconnect(name)
 	}
 	s.WaitBriefly()
 }

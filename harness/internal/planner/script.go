@@ -22,6 +22,8 @@ type Workload interface {
 	Workers() []*step.Start
 	// ClientOf returns the name of the worker that sends the request that caused p. It is empty for a `send` step.
 	ClientOf(p Point) yaml.Text
+	// Disconnect kills a client that waits for a response.
+	Disconnect(client yaml.Text)
 	// Dismiss kills a client, which is not restarted.
 	Dismiss(client string)
 	// Restart starts a killed worker again, unless a later step does.

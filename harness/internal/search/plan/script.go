@@ -49,6 +49,12 @@ func (s *script) ClientOf(p planner.Point) yaml.Text {
 	return text(p.ClientRequest.Worker)
 }
 
+// Disconnect allows for a response that does not wait for the held event, such as a write to an audit log. The client
+// may have ended then, which has closed its connection too.
+func (s *script) Disconnect(client yaml.Text) {
+	s.Add("kill", &step.Kill{Target: step.Target{Worker: client}, IfRunning: true})
+}
+
 func (s *script) Dismiss(client string) {
 	s.Add("kill", &step.Kill{Target: step.Target{Worker: text(client)}, Final: true})
 }

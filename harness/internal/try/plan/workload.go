@@ -30,6 +30,8 @@ func (w workload) Workers() []*step.Start { return w.script.Job.Workers }
 
 func (w workload) ClientOf(planner.Point) yaml.Text { return text(JobProgram) }
 
+func (w workload) Disconnect(client yaml.Text) { w.Dismiss(client.Value) }
+
 func (w workload) Dismiss(client string) {
 	w.script.Add("kill", &step.Kill{Target: step.Target{Worker: text(client)}})
 }
