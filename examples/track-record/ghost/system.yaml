@@ -15,11 +15,7 @@ facts:
 variants:
   ghost-6.46.0:
     env: {RELEASE: 6.46.0}
-    fails: [{scenario: interrupted-newsletter, check: no newsletter stays submitting}]
-  ghost-6.50.0:
-    env: {RELEASE: 6.50.0}
+    fails: [{scenario: newsletter, check: no newsletter stays submitting}]
   ghost-6.63.0:
     env: {RELEASE: 6.63.0}
-    fails: [{scenario: saved-newsletter, check: a saved newsletter is sent or reported as failed}]
-  ghost-6.64.0:
-    env: {RELEASE: 6.64.0}
+    fails: [{scenario: newsletter, check: no newsletter stays pending}]

@@ -1,0 +1,39 @@
+# https://github.com/TryGhost/Ghost/pull/27822: Ghost 6.46.0 fails the first check.
+# https://github.com/TryGhost/Ghost/pull/30409: Ghost 6.63.0 fails the second one.
+scenario: newsletter
+title: whatever fails, a saved newsletter is sent once, or reported as failed
+system: ghost
+tags: [slow]
+faults: {only: transient, since: booted}
+horizon: 30m
+steps:
+  - start: {program: server}
+  - mark: {as: booted}
+  - submit: {job: publish}
+expect:
+  - check:
+      title: no newsletter stays submitting
+      never: select * from emails where status = 'submitting'
+      of: select * from changes where name = 'emails' and new ->> 'status' = 'submitting'
+      known:
+        - was: [{status: submitting}]
+          at: [commit of emails.status → submitting]
+          reason: the retry of emailJob takes its own lock for another job's, and only a restart resumes the newsletter
+  - check:
+      title: no newsletter stays pending
+      never: select * from emails where status = 'pending'
+      of: select * from changes where name = 'emails' and new ->> 'status' = 'pending'
+      known:
+        - was: [{status: pending}]
+          at: [insert emails, select emails]
+          reason: the saved newsletter is never scheduled, and only a restart resumes it
+  - check:
+      title: a submitted newsletter was sent
+      never: select * from emails where status = 'submitted' and not exists (select * from calls where effect)
+      of: select * from emails where status = 'submitted'
+  - check:
+      journal: mailgun.mail
+      count: {effects: {max: 1}}
+      known:
+        - {was: 2, at: [mailgun.mail], reason: "Ghost retries a batch whose reply is missing, and Mailgun has no idempotency key"}
+        - {was: 2, at: [insert email_batches], reason: "a second instance resumes a newsletter that the first still sends"}
