@@ -18,6 +18,7 @@ expect:
       known:
         - was: [{status: submitting}]
           at: [commit of emails.status → submitting]
+          kinds: [lost-reply]
           reason: the retry of emailJob takes its own lock for another job's, and only a restart resumes the newsletter
   - check:
       title: no newsletter stays pending
@@ -26,6 +27,7 @@ expect:
       known:
         - was: [{status: pending}]
           at: [insert emails, select emails]
+          kinds: [lost-reply, read-fails]
           reason: the saved newsletter is never scheduled, and only a restart resumes it
   - check:
       title: a submitted newsletter was sent
@@ -35,5 +37,11 @@ expect:
       journal: mailgun.mail
       count: {effects: {max: 1}}
       known:
-        - {was: 2, at: [mailgun.mail], reason: "Ghost retries a batch whose reply is missing, and Mailgun has no idempotency key"}
-        - {was: 2, at: [insert email_batches], reason: "a second instance resumes a newsletter that the first still sends"}
+        - was: 2
+          at: [mailgun.mail]
+          kinds: [lost-reply, timeout, slow, service-outage, error-after]
+          reason: Ghost retries a batch that Mailgun has accepted, without an idempotency key
+        - was: 2
+          at: [insert email_batches]
+          kinds: [pause, second-worker]
+          reason: a second instance resumes a newsletter that the first still sends
