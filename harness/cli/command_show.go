@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"lostreply/harness/check"
@@ -33,6 +34,9 @@ func (c *showCommand) Run(ctx context.Context) error {
 	chosen, err := c.choose(c.selection)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(chosen.scenarios, isOriginal) { // a negative control takes --variant or --run
+		chosen.keep(isOriginal)
 	}
 	if len(chosen.scenarios) != 1 {
 		return usageError{fmt.Errorf("show takes one scenario, but %d are selected: name one file, or use --run",

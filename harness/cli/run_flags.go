@@ -183,11 +183,13 @@ func (f *runFlags) applyVariant(chosen *selected) error {
 		}
 		return usageError{fmt.Errorf("system %s has no variant %s: %s", s.System.Name.Value, f.Variant, hint)}
 	}
-	isOriginal := func(s *scenario.Scenario) bool { return len(s.MustFail) == 0 }
 	chosen.keep(isOriginal)
 	chosen.ofAllShards = items.Filter(chosen.ofAllShards, isOriginal)
 	return nil
 }
+
+// isOriginal reports whether a scenario is not a negative control.
+func isOriginal(s *scenario.Scenario) bool { return len(s.MustFail) == 0 }
 
 // checkVariant checks that a variant can be built: a mutation must fit the current source.
 func checkVariant(system *scenario.System, name string) error {
