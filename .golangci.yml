@@ -19,7 +19,7 @@ linters:
           allow: [lostreply/harness/internal/store/all]
           deny: [pkg: lostreply/harness/internal/store/]
         below-the-runner:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,search,planner,runner,doctor}}/**"]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,initialize,search,planner,runner,doctor}}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/try,
                  pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
         below-the-planner:
