@@ -81,6 +81,8 @@ type Line struct {
 	HasViolations bool   `json:"-"`
 	// Vacuous says why a pass proves nothing by itself: in one run of a search, the check's `of` has no rows.
 	Vacuous string `json:"-"`
+	// Outcome names the outcome of an `any` step to which the check belongs, if any.
+	Outcome string `json:"-"`
 	// IsFinal marks a failure that no later event can repair: a journal, which only grows, has too many calls.
 	IsFinal bool `json:"-"`
 }

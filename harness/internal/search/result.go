@@ -25,7 +25,7 @@ func (s *State) Result() report.Result {
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
 	if s.passesWithoutFault() {
-		count, notes = s.count(), slices.Concat(s.missed(), s.Notes)
+		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.Notes)
 		result.Entries = s.withCoverage(result.Entries)
 		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
 	}
@@ -84,6 +84,22 @@ func (s *State) withCoverage(entries []report.Entry) []report.Entry {
 		}
 	}
 	return entries
+}
+
+// otherOutcomes counts the passed runs that have ended with another outcome of `any` than the run without a fault,
+// since the result has only the lines of that one.
+func (s *State) otherOutcomes() (notes []string) {
+	seen := slices.Clone(s.Baseline.Alternatives)
+	passed := s.with(report.FaultPassed)
+	for _, t := range passed {
+		for _, name := range t.Alternatives {
+			if !slices.Contains(seen, name) {
+				alike := items.Filter(passed, func(other *Trial) bool { return slices.Contains(other.Alternatives, name) })
+				seen, notes = append(seen, name), append(notes, fmt.Sprintf("outcome %q: %d such as %s", name, len(alike), t.Text))
+			}
+		}
+	}
+	return notes
 }
 
 // faults lists each fault with its outcome.

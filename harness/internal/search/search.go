@@ -399,7 +399,11 @@ func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
 	run, entries := Run{Outcome: report.FaultPassed}, x.concealed(result.Entries)
 	var problems []report.Entry
 	for i, id := range x.state.lineIDs(entries) {
-		switch entry := entries[i]; {
+		entry := entries[i]
+		if name := entry.Line.Outcome; name != "" && isPassed(entry) && !slices.Contains(run.Alternatives, name) {
+			run.Alternatives = append(run.Alternatives, name)
+		}
+		switch {
 		case isPassed(entry) && entry.Line.Vacuous != "":
 			run.Vacuous = append(run.Vacuous, Vacuity{id, entry.Line.Vacuous})
 		case isPassed(entry):

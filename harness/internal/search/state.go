@@ -78,6 +78,8 @@ type Run struct {
 	Failures []Failure `json:",omitempty"`
 	// Vacuous has the lines that have passed although their `of` had no rows.
 	Vacuous []Vacuity `json:",omitempty"`
+	// Alternatives names the outcomes of `any` that have held.
+	Alternatives []string `json:",omitempty"`
 	// Problem says why the fault was not injected or is impossible, or why its run is inconclusive.
 	Problem report.Entry `json:",omitzero"`
 	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.

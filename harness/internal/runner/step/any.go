@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"lostreply/harness/check"
@@ -12,51 +13,117 @@ import (
 )
 
 // Any is the check for a run with several valid outcomes. For example, if a payment races with a cancellation, the
-// order may end up paid or cancelled. It reports the first check that passes, or all checks if none does.
+// order is paid and charged, or cancelled and not charged. All checks of one outcome must hold, so that half of each
+// does not pass.
 type Any struct {
-	At yaml.Position `key:"-"`
-	Of []Check       `key:"of,required" doc:"The checks. One of them must pass."`
+	At       yaml.Position     `key:"-"`
+	Outcomes yaml.Map[[]Check] `key:"-"`
 }
 
 // Doc returns the step's description for the language reference.
 func (*Any) Doc() string {
-	return "Pass if one of several checks passes, as after a race with two valid outcomes."
+	return "Pass if all checks of one outcome pass. It maps the name of each outcome to a list of the keys of `check`. " +
+		"If none holds, it reports the outcome that passes the most checks from its top, so put first what tells them apart."
 }
 
-// Plan validates each alternative check.
+// DecodeStrict decodes the outcomes.
+func (s *Any) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
+	s.At = dec.PositionOf(node)
+	dec.Decode(node, &s.Outcomes)
+}
+
+// Encoded returns the YAML form: the outcomes alone.
+func (s Any) Encoded() any { return s.Outcomes }
+
+// StrictSchema returns the JSON Schema for a mapping of lists of checks.
+func (Any) StrictSchema(g *yaml.Generator) map[string]any { return g.SchemaOf(yaml.Map[[]Check]{}) }
+
+// Plan validates the checks of each outcome.
 func (s *Any) Plan(p *scenario.Plan) {
-	if len(s.Of) < 2 && p.Decoded {
-		p.Problemf(s.At, "any is for two or more checks: use check for one")
+	if len(s.Outcomes.Entries) < 2 && p.Decoded {
+		p.Problemf(s.At, "any is for two or more outcomes, as in {paid: [CHECK, CHECK], cancelled: [CHECK]}: use check for one")
 	}
-	for i := range s.Of {
-		s.Of[i].Plan(p)
-	}
-}
-
-// Do runs the checks in order, until one passes.
-func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) (failed []report.Entry, _ error) {
-	for i := range s.Of {
-		entries, err := s.Of[i].Do(ctx, fx)
-		if err != nil ||
-			!slices.ContainsFunc(entries, func(e report.Entry) bool { return e.Line.Verdict != check.Pass }) {
-			return entries, err
+	for _, outcome := range s.Outcomes.Entries {
+		if len(outcome.Value) == 0 && p.Decoded {
+			p.Problemf(outcome.At, "the outcome %s has no check, so it would always hold: add one", outcome.Name)
 		}
-		failed = append(failed, entries...)
+		for i := range outcome.Value {
+			outcome.Value[i].Plan(p)
+		}
 	}
-	return failed, nil
 }
 
-// ChecksIn returns the checks among some steps, with the alternatives of `any`.
+// Do evaluates the outcomes in order, and returns the lines of the first that holds, or else of the closest one.
+func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	var all [][]report.Entry
+	for _, outcome := range s.Outcomes.Entries {
+		var entries []report.Entry
+		for i := range outcome.Value {
+			own, err := outcome.Value[i].Do(ctx, fx)
+			if err != nil {
+				return nil, err
+			}
+			entries = append(entries, own...)
+		}
+		for i := range entries {
+			line := &entries[i].Line
+			line.Title, line.Outcome = outcome.Name+": "+line.Title, outcome.Name
+		}
+		if firstUnpassed(entries) < 0 {
+			return entries, nil
+		}
+		all = append(all, entries)
+	}
+	chosen := closestOutcome(all)
+	failed := &all[chosen][firstUnpassed(all[chosen])]
+	for i, other := range all {
+		if i != chosen {
+			failed.Context = append(failed.Context, fmt.Sprintf("nor does %s hold", other[firstUnpassed(other)].Line.Title))
+		}
+	}
+	return all[chosen], nil
+}
+
+func firstUnpassed(entries []report.Entry) int {
+	return slices.IndexFunc(entries, func(e report.Entry) bool { return e.Line.Verdict != check.Pass })
+}
+
+// closestOutcome returns the index of the outcome to report if none holds. One that is only inconclusive may hold, so
+// the run has not failed.
+func closestOutcome(all [][]report.Entry) (closest int) {
+	for i, entries := range all {
+		if !slices.ContainsFunc(entries, func(e report.Entry) bool { return e.Line.Verdict == check.Fail }) {
+			return i
+		}
+		if firstUnpassed(entries) > firstUnpassed(all[closest]) {
+			closest = i
+		}
+	}
+	return closest
+}
+
+// outcomesOf returns the lists of checks of which one must hold for a step to pass. It is empty for a step that checks
+// nothing.
+func outcomesOf(s scenario.Step) (outcomes [][]*Check) {
+	switch action := s.Action.(type) {
+	case *Check:
+		return [][]*Check{{action}}
+	case *Any:
+		for _, outcome := range action.Outcomes.Entries {
+			var checks []*Check
+			for i := range outcome.Value {
+				checks = append(checks, &outcome.Value[i])
+			}
+			outcomes = append(outcomes, checks)
+		}
+	}
+	return outcomes
+}
+
+// ChecksIn returns the checks among some steps, with those in the outcomes of `any`.
 func ChecksIn(steps []scenario.Step) (checks []*Check) {
 	for _, each := range steps {
-		switch action := each.Action.(type) {
-		case *Check:
-			checks = append(checks, action)
-		case *Any:
-			for i := range action.Of {
-				checks = append(checks, &action.Of[i])
-			}
-		}
+		checks = append(checks, slices.Concat(outcomesOf(each)...)...)
 	}
 	return checks
 }
@@ -66,7 +133,11 @@ func WithoutKnown(steps []scenario.Step) (copies []scenario.Step) {
 	for _, each := range steps {
 		each = each.Clone()
 		if alternatives, isAny := each.Action.(*Any); isAny {
-			alternatives.Of = slices.Clone(alternatives.Of)
+			outcomes := slices.Clone(alternatives.Outcomes.Entries)
+			for i := range outcomes {
+				outcomes[i].Value = slices.Clone(outcomes[i].Value)
+			}
+			alternatives.Outcomes.Entries = outcomes
 		}
 		copies = append(copies, each)
 	}

@@ -195,17 +195,31 @@ func (h *horizon) passMinutesWhile(ctx context.Context, isNeeded func() bool) er
 
 // hasFailingCheck reports whether a check under `expect` would not pass now, but may pass later.
 func (s *Settle) hasFailingCheck(ctx context.Context, fx *fixture.Fixture) bool {
-	mayPassLater := func(line check.Line) bool { return line.Verdict != check.Pass && !line.IsFinal }
 	return !s.IgnoresChecks && slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) (needsTime bool) {
-		for _, alternative := range ChecksIn([]scenario.Step{each}) {
-			expected := *alternative
-			expected.As, expected.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
-			lines, err := evaluate(ctx, fx, &expected)
+		for _, outcome := range outcomesOf(each) {
+			lines, err := evaluateNow(ctx, fx, outcome)
 			if err == nil && allPass(lines) {
 				return false
 			}
+			// More time also settles the value of a failure that is certain.
 			needsTime = needsTime || err != nil || slices.ContainsFunc(lines, mayPassLater)
 		}
 		return needsTime
 	})
+}
+
+func mayPassLater(line check.Line) bool { return line.Verdict != check.Pass && !line.IsFinal }
+
+// evaluateNow evaluates some checks on the current state, and not on the snapshot that those under `expect` share.
+func evaluateNow(ctx context.Context, fx *fixture.Fixture, checks []*Check) (all []check.Line, _ error) {
+	for _, each := range checks {
+		expected := *each
+		expected.As, expected.Within = "", fx.Scenario().StepTimeout() // see Check.fresh
+		lines, err := evaluate(ctx, fx, &expected)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, lines...)
+	}
+	return all, nil
 }

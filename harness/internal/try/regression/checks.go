@@ -1,6 +1,7 @@
 package regression
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -16,7 +17,7 @@ import (
 // anyOrder returns a check that two concurrent jobs end as in one of their serial orders, since a fix may produce any
 // of them. If no order can be expressed as a check, it returns otherwise[0].
 func anyOrder(all []oracle.Serial, otherwise []scenario.Step) scenario.Step {
-	group := &step.Any{}
+	var checks []step.Check
 	for _, each := range all {
 		check := &step.Check{}
 		if each.Expectation.Group != "" {
@@ -29,15 +30,19 @@ func anyOrder(all []oracle.Serial, otherwise []scenario.Step) scenario.Step {
 		} else {
 			continue
 		}
-		if !slices.ContainsFunc(group.Of, func(other step.Check) bool { return reflect.DeepEqual(other, *check) }) {
-			group.Of = append(group.Of, *check)
+		if !slices.ContainsFunc(checks, func(other step.Check) bool { return reflect.DeepEqual(other, *check) }) {
+			checks = append(checks, *check)
 		}
 	}
-	switch len(group.Of) {
+	switch len(checks) {
 	case 0:
 		return otherwise[0]
 	case 1:
-		return scenario.Step{Kind: "check", Action: &group.Of[0]}
+		return scenario.Step{Kind: "check", Action: &checks[0]}
+	}
+	group := &step.Any{}
+	for i, each := range checks {
+		yaml.Set(&group.Outcomes, fmt.Sprint("order ", i+1), []step.Check{each})
 	}
 	return scenario.Step{Kind: "any", Action: group}
 }
