@@ -249,9 +249,11 @@ var fault = table{"fault", "A row for each injected fault. A fault during a comp
 	{"worker", text, "of its breakpoint, if it has one"},
 	{"event", text, ""},
 	{"phase", text, ""},
+	{"repeats", number, "how often a correct program may repeat a call without an idempotency key: 1 if the fault can " +
+		"lose the call's reply or the write that records it, infinity if the store refuses writes, else 0"},
 }, func(r Run) (rows [][]any) {
 	for _, f := range r.Faults {
-		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase)})
+		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase), repeats[f.Kind]})
 	}
 	return rows
 }}
