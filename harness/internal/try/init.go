@@ -2,15 +2,14 @@ package try
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"slices"
+	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/initialize/draft"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/try/baseline"
 	"lostreply/harness/internal/try/config"
-	"lostreply/harness/internal/try/draft"
 	"lostreply/harness/internal/try/plan"
 	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
@@ -40,7 +39,7 @@ func Init(ctx context.Context, shared *prepare.Shared, options Options) (files I
 			scenario.SystemFile,
 		)
 	}
-	d := drafter{session: s, files: files, uses: map[string]int{}}
+	d := drafter{session: s, files: files}
 	err = d.write(ctx, jobs)
 	return d.files, err
 }
@@ -49,69 +48,61 @@ func Init(ctx context.Context, shared *prepare.Shared, options Options) (files I
 type drafter struct {
 	*session
 	files Initialized
-	uses  map[string]int // how many scenarios have wanted each name
+	mutex sync.Mutex
 }
 
 func (d *drafter) write(ctx context.Context, jobs []baseline.Job) error {
-	var drafts []draft.Job
+	system, idle := d.setting.System, jobs[0].Calibration.Data
+	app := draft.Application{
+		System: system.Loaded(), Parameterize: system.Parameterize, Start: idle.Start, Restart: idle.Restart,
+		Observe: func(steps []scenario.Step) (history.History, bool) { return d.observe(ctx, jobs[0].Setting, steps) },
+		Exists:  system.Dir.Has,
+	}
+	var all []draft.Job
 	for _, job := range jobs {
-		system, runs := d.setting.System, job.Calibration.Data
-		drafts = append(drafts, draft.Job{
-			Job: job.Setting.Job, System: system.Loaded(), Parameterize: system.Parameterize,
-			Run: runs.Baseline, Submitted: runs.Added, Start: runs.Start, Restart: runs.Restart,
-			Observe: func(steps []scenario.Step) (history.History, bool) { return d.observe(ctx, job.Setting, steps) },
-		})
+		each := jobOf(job.Setting.Job)
+		each.Run, _ = app.Observe(each.Steps(app.System))
+		all = append(all, each)
 	}
+	drafts, notes := draft.All(app, all)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	d.files.Notes = append(d.files.Notes, notes...)
 	for _, each := range drafts {
-		err := d.create(ctx, each.ScenarioName(), func(name string) (string, bool) {
-			text, hasCheck := draft.Scenario(each, name)
-			if !hasCheck {
-				d.files.Unchecked = append(d.files.Unchecked, d.setting.System.Dir.FileOf(name))
-			}
-			return text, true
-		})
-		if err != nil {
-			return err
+		file := system.Dir.FileOf(each.Name)
+		if each.IsKept {
+			d.files.Kept = append(d.files.Kept, file)
+			continue
 		}
-	}
-	for _, race := range draft.RacesOf(drafts) {
-		err := d.create(ctx, race.Name(), func(name string) (string, bool) {
-			text, whyNot := race.Scenario(name)
-			if whyNot != "" && !race.IsRepeat { // most jobs may be repeated, so that would be noise
-				d.files.Notes = append(d.files.Notes, name+" is not drafted: "+whyNot)
-			}
-			return text, whyNot == ""
-		})
-		if err != nil {
+		if d.files.Written = append(d.files.Written, file); !each.HasCheck {
+			d.files.Unchecked = append(d.files.Unchecked, file)
+		}
+		if err := system.Dir.CreateScenario(each.Name, each.Text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// create writes a scenario, unless its file exists or build returns false.
-func (d *drafter) create(ctx context.Context, name string, build func(name string) (string, bool)) error {
-	dir := d.setting.System.Dir
-	if d.uses[name]++; d.uses[name] > 1 { // as for pay_a and pay-a
-		name = fmt.Sprint(name, "-", d.uses[name])
+func jobOf(j plan.Job) draft.Job {
+	job := draft.Job{
+		Name: j.Name, Noun: j.Noun, SQL: [2]string{j.SQL[0], j.SQL[1]}, Database: j.Database, Guessed: j.Guessed,
+		Command: j.Command, Requests: j.Requests, Works: j.Works, Once: j.Once, IsSlow: j.IsSlow, Servers: j.Servers,
 	}
-	if _, err := os.Lstat(dir.FileOf(name)); err == nil {
-		d.files.Kept = append(d.files.Kept, dir.FileOf(name))
-		return nil
+	for _, each := range j.Workers {
+		job.Programs = append(job.Programs, each.Program.Value)
 	}
-	d.setting.Options.Stage("observing the runs for " + name)
-	text, isWanted := build(name)
-	if !isWanted || ctx.Err() != nil {
-		return context.Cause(ctx)
+	for _, each := range j.After {
+		job.After = append(job.After, jobOf(each))
 	}
-	d.files.Written = append(d.files.Written, dir.FileOf(name))
-	return dir.CreateScenario(name, text)
+	return job
 }
 
 // observe implements draft.Observer.
 func (d *drafter) observe(ctx context.Context, setting config.Setting, steps []scenario.Step) (history.History, bool) {
 	run, err := d.runner.Run(ctx, setting, func(s *plan.Script) { s.Open(1) }, func(s *scenario.Scenario) {
-		s.Steps, s.Expect = nil, nil
+		s.Steps, s.Expect, s.Clock.Start = nil, nil, scenario.StartOfSearches
 		for _, each := range steps {
 			s.Steps = append(s.Steps, each.Clone())
 		}
@@ -119,6 +110,8 @@ func (d *drafter) observe(ctx context.Context, setting config.Setting, steps []s
 	if err != nil {
 		return history.History{}, false
 	}
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
 	for _, note := range run.SecondHosts {
 		if !slices.Contains(d.files.Notes, note) {
 			d.files.Notes = append(d.files.Notes, note)

@@ -1,0 +1,389 @@
+package draft
+
+import (
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file drafts races. A correct program ends a race like one of the two serial orders, or refuses one side with
+// nothing done.
+
+// maxPairs limits the races between different jobs, whose number grows with the square of the jobs.
+const maxPairs = 10
+
+// race is a pair of jobs to run concurrently. Both are the same in the race of a job with itself.
+type race struct {
+	first, second *drafter
+	// isRepeat gives both sides the same number, as when a single-use link is opened twice. Such a race is drafted only
+	// if the second side is refused. Otherwise it adds nothing to the duplicates of the job's search.
+	isRepeat bool
+}
+
+// racesOf returns the race of each job with itself, and those of the first maxPairs pairs of jobs that share data.
+func racesOf(all []*drafter) (races []candidate) {
+	all = items.Filter(all, func(d *drafter) bool { return d.job.canRace() })
+	for _, d := range all {
+		races = append(races, candidate{nameOf(d.job.subject(), "race"), race{first: d, second: d}.write})
+		if d.job.Requests && !d.job.Once && d.job.DiffersEachTime() && d.mayRefuseRepeat() {
+			races = append(races, candidate{nameOf(d.job.subject(), "twice race"), race{d, d, true}.write})
+		}
+	}
+	limit := len(races) + maxPairs
+	for i, first := range all {
+		for _, second := range all[i+1:] {
+			isInOrder := first.job.follows(second.job) || second.job.follows(first.job)
+			sharesData := first.changesDataOf(second) || second.changesDataOf(first)
+			if sharesData && !isInOrder && !first.job.Once && len(races) < limit {
+				name := nameOf(first.job.subject(), second.job.subject(), "race")
+				races = append(races, candidate{name, race{first: first, second: second}.write})
+			}
+		}
+	}
+	return races
+}
+
+// canRace reports whether one step gives the programs the job.
+func (j Job) canRace() bool {
+	if j.Once {
+		return len(j.Programs) == 1
+	}
+	return j.HasSQL() != (j.Command != "") && !j.IsSlow
+}
+
+func (j Job) follows(other Job) bool {
+	return slices.ContainsFunc(j.After, func(earlier Job) bool { return earlier.Name == other.Name })
+}
+
+// mayRefuseRepeat reports whether the job has a request that a correct program may refuse the second time. A DELETE is
+// idempotent (RFC 9110, section 9.2.2), so two concurrent ones may both succeed.
+func (d *drafter) mayRefuseRepeat() bool {
+	request := d.decisiveRequest(d.first)
+	return request != nil && request[0].Verb != http.MethodDelete
+}
+
+// work returns the operations of a run after the job's predecessors.
+func (r *run) work() history.History {
+	after := r.Marked(PreparedMark).After
+	return r.Where(func(op *history.Operation) bool { return op.Request.Sequence > after })
+}
+
+func isChange(op *history.Operation) bool {
+	return op.UsesServer() && op.MayChange() && op.Replied() && !op.Reply.Idle && op.Reply.ErrorCode == ""
+}
+
+// changesDataOf reports whether the job writes a table or a key that the other job uses. Two jobs that only insert into
+// a table don't conflict.
+func (d *drafter) changesDataOf(other *drafter) bool {
+	isRoutine, used := d.Restart.Heartbeats(), other.first.work()
+	return d.first.work().Any(func(op *history.Operation) bool {
+		return op.Kind == history.Query && isChange(op) && !isRoutine[op.Shape()] && used.Any(func(its *history.Operation) bool {
+			isShared := slices.ContainsFunc(op.Writes, its.Mentions) || op.Item != "" && its.Item == op.Item
+			return its.To == op.To && isShared && (op.Verb != "insert" || its.Verb != "insert") && !isRoutine[its.Shape()]
+		})
+	})
+}
+
+func (r race) isOfTwoNumbers() bool {
+	return r.first == r.second && !r.isRepeat && r.first.job.DiffersEachTime()
+}
+
+// write runs the serial orders, and drafts the race.
+func (r race) write() (_ *file, whyNot string) {
+	d := r.first
+	if !d.worksIn(d.first) && !r.second.worksIn(r.second.first) {
+		return nil, ""
+	}
+	prepare, sides := r.steps()
+	orders := r.observe(prepare, sides)
+	switch {
+	case slices.Contains(orders, nil):
+		return nil, "its sides do not finish when one runs after the other"
+	case r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed):
+		return nil, "" // most jobs may be repeated
+	}
+	f := &file{title: r.title(), faults: scenario.Search{Only: names(scenario.RaceKind)}}
+	f.checks, f.outcomes = withoutCommonChecks(r.outcomes(orders, sides))
+	if !f.hasCheck() {
+		return nil, "its runs have no call or row that a draft is sure of"
+	}
+	if orders[0].hasFailedCommand() || orders[len(orders)-1].hasFailedCommand() {
+		for _, side := range sides {
+			switch action := side.Action.(type) {
+			case *step.Submit:
+				action.Exit = exitStatuses(orders...)
+			case *step.Run:
+				action.Exit = exitStatuses(orders...)
+			}
+		}
+	}
+	f.steps = append(prepare, scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}})
+	return f, ""
+}
+
+// worksIn reports whether the programs do the job's work when it is submitted. If they only find it at their start, or
+// much later, there is nothing to hold while the other side runs.
+func (d *drafter) worksIn(r *run) bool {
+	isSubmittedFirst := !d.job.Requests && !d.job.Once && len(d.job.After) == 0
+	return !isSubmittedFirst && r.work().Any(func(op *history.Operation) bool {
+		isTested := d.job.Works || slices.Contains(d.job.Programs, r.ProgramOf(op.Worker))
+		return isTested && isChange(op) && op.Request.Sequence <= r.Marked(endMark).After
+	})
+}
+
+// observe runs the sides in both orders, or in one if they are equal.
+func (r race) observe(prepare, sides []scenario.Step) []*run {
+	orders := make([]*run, 2)
+	if r.first == r.second && (!r.isOfTwoNumbers() || r.first.job.Once) {
+		orders = orders[:1]
+	}
+	var running sync.WaitGroup
+	for i := range orders {
+		running.Go(func() {
+			wait := rest(step.FirstQuiet)
+			serial := []scenario.Step{sides[i], wait, mark(betweenMark), sides[1-i], wait, mark(endMark)}
+			orders[i] = r.first.observe(slices.Concat(prepare, serial))
+		})
+	}
+	running.Wait()
+	return orders
+}
+
+func (r race) title() string {
+	subject := "the " + r.first.job.description()
+	switch {
+	case r.isRepeat:
+		return subject + " is submitted twice at once, and one is refused"
+	case r.first == r.second:
+		return subject + " races with another"
+	}
+	return subject + " races with the " + r.second.job.description()
+}
+
+// ending is how a race may end: like a run, in which some sides are refused.
+type ending struct {
+	name string
+	run  *run
+	// refused lists the possible sets of refused sides, each as their names with commas between them.
+	refused []string
+	// needsRace is true if no serial order ends like that.
+	needsRace bool
+	checks    []check
+}
+
+// outcomes returns the valid outcomes of the race, given its serial orders.
+func (r race) outcomes(orders []*run, sides []scenario.Step) (outcomes []outcome) {
+	workers := []string{r.workerOf(sides[0]), r.workerOf(sides[1])}
+	var clients []string
+	for i, d := range []*drafter{r.first, r.second} {
+		if d.isClient() {
+			clients = append(clients, workers[i])
+		}
+	}
+	endings := r.endings(orders, workers, clients)
+	var merged []*ending
+	for _, e := range endings {
+		e.checks = r.checksOf(e, endings)
+		at := slices.IndexFunc(merged, func(other *ending) bool { return reflect.DeepEqual(other.checks, e.checks) })
+		if at < 0 {
+			merged = append(merged, e)
+			continue
+		}
+		same := merged[at]
+		same.refused = slices.Compact(slices.Sorted(slices.Values(append(same.refused, e.refused...))))
+		if same.needsRace {
+			same.name = "one is refused"
+		} else if !e.needsRace {
+			same.name = "either order"
+		}
+	}
+	for _, e := range merged {
+		if len(clients) > 0 {
+			e.checks = append([]check{refusedSides(clients, e)}, e.checks...)
+		}
+		outcomes = append(outcomes, outcome{name: e.name, checks: e.checks})
+	}
+	return outcomes
+}
+
+// endings returns the serial orders. If a client's side succeeds as the second, it adds the run without that side.
+func (r race) endings(orders []*run, workers, clients []string) (serial []*ending) {
+	var alone []*ending
+	for i := range workers {
+		order, own, other := orders[i%len(orders)], workers[i], workers[1-i]
+		refused := items.Filter(sendersOf(items.Filter(order.requests(), hasFailed)), func(worker string) bool {
+			return slices.Contains(clients, worker)
+		})
+		if i >= len(orders) && len(refused) == 1 { // the same run, with the names exchanged
+			refused = items.Without(workers, func(worker string) bool { return worker == refused[0] })
+		}
+		serial = append(serial, &ending{name: own + " first", run: order, refused: []string{strings.Join(refused, ",")}})
+		if len(refused) == 0 && slices.Contains(clients, other) && r.first.isDoneAtEnd(order) {
+			alone = append(alone, &ending{
+				name: other + " is refused", run: order.until(order.Marked(betweenMark)), refused: []string{other}, needsRace: true,
+			})
+		}
+	}
+	return append(serial, alone...)
+}
+
+// checksOf returns the enabled checks of an ending. They also say what it lacks of the others.
+func (r race) checksOf(e *ending, all []*ending) (checks []check) {
+	own := r.quantities(e.run)
+	for _, other := range all {
+		for _, q := range r.quantities(other.run) {
+			isCovered := func(each quantity) bool {
+				return each.measure == inState && each.group == q.group && slices.Equal(each.columns(), q.columns())
+			}
+			if q.measure != inState || !slices.ContainsFunc(own, isCovered) {
+				own = withQuantity(own, q)
+			}
+		}
+	}
+	for _, q := range own {
+		if r.isOfTwoNumbers() && !e.needsRace && !r.first.job.Once {
+			checks = append(checks, r.first.restateForTwo(e.run, q, false)...)
+		} else {
+			checks = append(checks, r.first.restate(e.run, q, e.run.value(q), false)...)
+		}
+	}
+	checks = items.Filter(checks, isEnabled)
+	slices.SortStableFunc(checks, func(a, b check) int { // so that equal outcomes compare equal
+		return strings.Compare(flow(a), flow(b))
+	})
+	return checks
+}
+
+// quantities returns what both sides have changed in a run, without the values that vary in either job.
+func (r race) quantities(order *run) []quantity {
+	both := *r.first
+	both.varying = func() variation {
+		v := variation{}
+		for _, each := range []variation{r.first.varying(), r.second.varying()} {
+			for name, varies := range each {
+				v[name] = v[name] || varies
+			}
+		}
+		return v
+	}
+	return both.own(order)
+}
+
+// isClient reports whether the job only sends requests that may be refused.
+func (d *drafter) isClient() bool {
+	requests := d.first.requests()
+	return len(requests) > 0 && !slices.ContainsFunc(requests, d.isWebhook) && !slices.ContainsFunc(requests, hasFailed)
+}
+
+// refusedSides returns the check of which clients get an error in an ending.
+func refusedSides(clients []string, e *ending) check {
+	c := check{
+		Title: "the sides that get an error", Of: "requests",
+		Never: fmt.Sprintf("select coalesce(group_concat(distinct sender), '') as failed from requests\n"+
+			"where %s and outcome <> 'acknowledged' having not %s", isOneOf("sender", clients), isOneOf("failed", e.refused)),
+	}
+	if e.needsRace {
+		c.Never += "\nor not exists (select * from fault)"
+	}
+	return c
+}
+
+// withoutCommonChecks returns the checks that all outcomes have, and the outcomes without them. If one has no other
+// check, it holds whenever another does, and none is returned.
+func withoutCommonChecks(outcomes []outcome) (common []check, others []outcome) {
+	has := func(checks []check, c check) bool {
+		return slices.ContainsFunc(checks, func(other check) bool { return reflect.DeepEqual(c, other) })
+	}
+	common = items.Filter(outcomes[0].checks, func(c check) bool {
+		return !slices.ContainsFunc(outcomes, func(each outcome) bool { return !has(each.checks, c) })
+	})
+	for _, each := range outcomes {
+		if each.checks = items.Without(each.checks, func(c check) bool { return has(common, c) }); len(each.checks) == 0 {
+			return common, nil
+		}
+		others = append(others, each)
+	}
+	return common, others
+}
+
+// workerOf returns the name of the worker that runs a side, or the job's name if it has none.
+func (r race) workerOf(side scenario.Step) string {
+	for _, each := range scenario.Expanded(r.first.System, []scenario.Step{side}) {
+		if run, isRun := each.Action.(*step.Run); isRun {
+			return run.As[0].Value
+		}
+	}
+	if submit, isSubmit := side.Action.(*step.Submit); isSubmit && submit.N < 2 {
+		return submit.Job.Value
+	}
+	return "other"
+}
+
+// steps returns the steps that prepare the race, and its two sides.
+func (r race) steps() (prepare, sides []scenario.Step) {
+	j, system := r.first.job, r.first.System
+	if j.Once {
+		for _, name := range []string{"first", "second"} {
+			sides = append(sides, scenario.Step{Kind: "run", Action: &step.Run{Program: text(j.Programs[0]), As: names(name)}})
+		}
+		return append(j.submit(system, 1), mark(submittedMark), mark(PreparedMark)), sides
+	}
+	servers := []string{"", ""}
+	for _, program := range j.Programs {
+		start := &step.Start{Program: text(program)}
+		if allowsTwo(system, program) {
+			start.As = names(program+"-a", program+"-b")
+			if slices.Contains(j.Servers, program) && servers[0] == "" {
+				servers = start.As.Values()
+			}
+		}
+		prepare = append(prepare, scenario.Step{Kind: "start", Action: start})
+	}
+	numbers := []int{1, 1}
+	if r.isOfTwoNumbers() {
+		numbers[1] = 2
+	}
+	for i, d := range []*drafter{r.first, r.second} {
+		for _, earlier := range d.job.After {
+			n := numbers[i]
+			if !earlier.DiffersEachTime() {
+				n = 1
+			}
+			for _, submit := range earlier.submit(system, n) {
+				if !slices.ContainsFunc(prepare, func(other scenario.Step) bool { return reflect.DeepEqual(other, submit) }) {
+					prepare = append(prepare, submit, rest(0))
+				}
+			}
+		}
+		side := d.job.submit(system, numbers[i])[0]
+		if submit, isSubmit := side.Action.(*step.Submit); isSubmit && d.job.Command != "" {
+			if i == 1 && r.first == r.second && numbers[1] == 1 {
+				submit.As = text("again")
+			}
+			if d.job.Requests {
+				submit.To = text(servers[i])
+			}
+			if d.isClient() { // so that its first response is its last
+				submit.Retry = new(false)
+			}
+		}
+		sides = append(sides, side)
+	}
+	return append(prepare, mark(PreparedMark)), sides
+}
+
+// allowsTwo reports whether a program may run twice, so that no lock in its memory hides a race.
+func allowsTwo(system *scenario.System, program string) bool {
+	definition, _ := yaml.Get(system.Programs, program)
+	isEmbedded := func(s scenario.Store) bool { return s.Kind.Embedded }
+	return !definition.OneInstance && !slices.ContainsFunc(system.Stores(), isEmbedded)
+}
