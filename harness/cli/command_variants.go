@@ -211,8 +211,6 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 	}
 	return items.Without(all, func(s *scenario.Scenario) bool {
 		switch {
-		case s.Finding != nil: // a saved test has no steps, and no fixed checks to cover
-			return true
 		case len(namedFiles) > 0 && !namedFiles[s.File]:
 			return true
 		case len(c.Tag) > 0:

@@ -53,14 +53,6 @@ func newPlan(s *Scenario, decoded bool, firstPass *planResult) *Plan {
 // validate reports the errors that the decoder can't find. If the file could not be decoded as a whole, it omits
 // errors that may only follow from that.
 func (s *Scenario) validate(problems *problemList, decoded bool) {
-	if s.Finding != nil {
-		s.validateSavedTest(problems)
-		return
-	}
-	if decoded && child(s.document, "steps") == nil {
-		problems.addf(s.At, `missing key "steps" (the steps, in order)`)
-		return
-	}
 	for _, script := range s.Services.Entries {
 		call, known := s.System.Call(script.Name)
 		if !known {

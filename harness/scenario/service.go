@@ -37,12 +37,11 @@ type Service struct {
 	OpenAPI yaml.Text      `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
 	Log     string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 
-	Unit     string              `key:"unit" enum:"major,minor" doc:"The unit of its amounts: major for 49.00, minor for 4900."`
-	Decline  *Refusal            `key:"decline" doc:"How it declines a card. Default: 402."`
-	Missing  *Refusal            `key:"missing" doc:"The response to a call about an unknown object. Default: 404."`
-	Objects  yaml.Map[Object]    `key:"objects" keys:"names" doc:"The kinds of objects that it stores, such as payment."`
-	Webhooks *Delivery           `key:"webhooks" doc:"How it sends the events of its objects."`
-	Roles    yaml.Map[yaml.Text] `key:"roles" doc:"Default roles of its calls, as in system.yaml but without the service's name."`
+	Unit     string           `key:"unit" enum:"major,minor" doc:"The unit of its amounts: major for 49.00, minor for 4900."`
+	Decline  *Refusal         `key:"decline" doc:"How it declines a card. Default: 402."`
+	Missing  *Refusal         `key:"missing" doc:"The response to a call about an unknown object. Default: 404."`
+	Objects  yaml.Map[Object] `key:"objects" keys:"names" doc:"The kinds of objects that it stores, such as payment."`
+	Webhooks *Delivery        `key:"webhooks" doc:"How it sends the events of its objects."`
 
 	// IsDescribed is true if a service file, built in or the user's, describes the service.
 	IsDescribed bool `key:"-"`
@@ -597,7 +596,6 @@ func (s *Service) inherit(base Service) {
 		inheritEntries(&own.Value.States, object.States)
 	}
 	inheritEntries(&s.Objects, base.Objects)
-	inheritEntries(&s.Roles, base.Roles)
 	if s.Webhooks != nil && base.Webhooks != nil {
 		inheritFields(s.Webhooks, base.Webhooks)
 	}

@@ -156,7 +156,7 @@ func (s *System) Routing() string {
 	for _, store := range s.Stores() {
 		text += fmt.Sprint(store.Name, store.Places)
 	}
-	if s.IsDraft && len(s.Try.Answers.Entries) > 0 { // a setup ends at a stubbed call that has no definition yet
+	if s.IsDraft && len(s.Answers.Entries) > 0 { // a setup ends at a stubbed call that has no definition yet
 		text += fmt.Sprint(s.CallNames())
 	}
 	return text

@@ -1,30 +1,6 @@
 package planner
 
-import (
-	"regexp"
-	"strconv"
-	"strings"
-
-	"lostreply/harness/history"
-)
-
-// A path segment is treated as an ID if it matches idInPath (it contains a digit or an @) but not version.
-var (
-	idInPath = regexp.MustCompile(`[@\d]`)
-	version  = regexp.MustCompile(`^(v\d[\w.]*|\d+\.\d+|\d{4}-\d\d(-\d\d)?|[a-z]+2)$`)
-)
-
-// PathPattern replaces the IDs in a URL path with placeholders: /charges/17 becomes /charges/{id}.
-func PathPattern(path string) string {
-	parts, ids := strings.Split(path, "/"), 0
-	for i, part := range parts {
-		if idInPath.MatchString(part) && !version.MatchString(part) {
-			ids++
-			parts[i] = "{id" + strings.TrimPrefix(strconv.Itoa(ids), "1") + "}"
-		}
-	}
-	return strings.Join(parts, "/")
-}
+import "lostreply/harness/history"
 
 // LabelOf returns an operation's method and path pattern, such as "GET /charges/{id}". --answer uses this form.
-func LabelOf(op *history.Operation) string { return op.Verb + " " + PathPattern(op.Object) }
+func LabelOf(op *history.Operation) string { return op.Verb + " " + history.PathPattern(op.Object) }

@@ -23,7 +23,7 @@ func originOf(op *history.Operation, points []*Point) *history.Operation {
 // routeEventOf returns the breakpoint's event name for op, a call between the user's programs, and the matching calls
 // up to op. The name includes the route, so that polls of other routes do not affect the occurrence number.
 func routeEventOf(h history.History, op *history.Operation) (name string, counted []*history.Operation) {
-	parts := strings.Split(PathPattern(op.Object), "/")
+	parts := strings.Split(history.PathPattern(op.Object), "/")
 	for i, part := range parts {
 		if op.Opaque { // a gRPC method path never contains IDs
 			parts[i] = strings.Split(op.Object, "/")[i]

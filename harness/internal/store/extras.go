@@ -88,7 +88,7 @@ type Rejected string
 func (r Rejected) Error() string { return string(r) }
 
 // Sampler is a SQL Store that can generate a sample row for a polling worker to pick up as a job. It learns from the
-// worker's polling queries, which are recorded only if scenario.Scenario.DiscoveryOnly is set.
+// worker's polling queries, which are recorded only if scenario.Scenario.NotesPolls is set.
 type Sampler interface {
 	// Tables lists the table names that Sample accepts.
 	Tables(ctx context.Context) ([]string, error)

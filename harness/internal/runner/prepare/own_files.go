@@ -105,7 +105,7 @@ func isResult(path string) bool {
 }
 
 // listings returns the listing of each directory of the project in which lostreply may add or remove entries, so that
-// its timestamp says nothing. `try` even removes its directory after a failure, and later recreates it.
+// its timestamp says nothing. `init` even removes its directory after a failure, and later recreates it.
 func (own ownPaths) listings() map[string]string {
 	listings := map[string]string{}
 	for _, dir := range append([]string{own.tests}, own.outputs...) {

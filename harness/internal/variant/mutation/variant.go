@@ -64,13 +64,6 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 		if !slices.Contains(valid, f.Scenario.Value) {
 			unknown(f.Scenario)
 		}
-		isSavedTest := func(s *scenario.Scenario) bool {
-			return s.Finding != nil && s.System.File == v.System.File && isNamed(f.Scenario, s)
-		}
-		if slices.ContainsFunc(all, isSavedTest) {
-			problem := yaml.Problem{At: f.Scenario.At, Message: scenario.ErrSavedTestInVariant.Error()}
-			problems = append(problems, problem)
-		}
 	}
 	for _, also := range v.Also {
 		if !slices.ContainsFunc(valid, func(s string) bool { return matches(also.Value, s) }) {
