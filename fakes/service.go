@@ -317,14 +317,6 @@ func (s *Service) Waits() []time.Duration {
 	return slices.Clone(s.waits)
 }
 
-// SkipIDs adds count to the number in every ID that the service generates from now on.
-func (s *Service) SkipIDs(count int) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.skippedIDs += count
-	s.account.SkipIDs(count)
-}
-
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
 	prefix := call.definition.ID

@@ -240,7 +240,7 @@ func (p *variantsPlan) note() string {
 func (c *variantsCommand) load() (selected, map[string]bool, error) {
 	targets := c.Targets
 	if len(targets) == 0 {
-		targets = defaultDirs()[:1] // `try` writes no variants
+		targets = defaultDirs()[:1] // `init` writes no variants
 	}
 	namedFiles, hasFile := map[string]bool{}, false
 	var dirs []string

@@ -161,9 +161,8 @@ type Sent struct {
 	Label string
 	// Document is the GraphQL operation without its arguments. It is empty for other requests.
 	Document string
-	// HasKey is true if the request carries an idempotency key. IsEvent is true if it carries an event ID, as webhooks
-	// do.
-	HasKey, IsEvent bool
+	// IsEvent is true if the request carries an event ID, as webhooks do.
+	IsEvent bool
 }
 
 // Kind classifies an operation by its destination.
@@ -488,9 +487,6 @@ type Call struct {
 	// idempotency key, so that it had no new effect.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
-	// SetsSame is true if the call counts as Replayed without a key, because it only sets values that an identical
-	// request has already set.
-	SetsSame bool `json:"sets_same,omitempty"`
 	// Conflict is true if the call was rejected because another request had used its idempotency key.
 	Conflict bool `json:"conflict,omitempty"`
 	// ByBuyer is true for a payment on the service's hosted checkout page. Declined is true if the card was declined.
@@ -536,7 +532,6 @@ type Call struct {
 type Subscription struct {
 	ID       string `json:"subscription_id"` // sub_1
 	Customer string `json:"customer"`        // cus_1
-	HasTrial bool   `json:"has_trial,omitempty"`
 }
 
 // CallKind classifies a call to a fake service as a write, a read or an unexpected request.

@@ -1,5 +1,5 @@
 // Package entity folds the effects of a run into entities: each row, key, message, call or file with its successive
-// states. The checks of a scenario read them, and so does the oracle of `try`.
+// states. The checks of a scenario read them, and so does `init`.
 package entity
 
 import (

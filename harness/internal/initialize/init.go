@@ -61,8 +61,9 @@ type session struct {
 	idle        idleRun
 	isIdleKnown chan struct{}
 
-	mutex sync.Mutex
-	notes []string
+	mutex       sync.Mutex
+	notes       []string
+	neverCalled []string // see fixture.Fixture.NeverCalled
 }
 
 // Run writes system.yaml and the drafts, and keeps every file that exists. It returns a project.NeedsInput error, and
@@ -249,6 +250,9 @@ func (s *session) write(drafts []draft.Draft) (result Result, _ error) {
 		return result, project.NeedsInput{Reason: err}
 	}
 	s.note(slices.Concat(notes, s.system.UndescribedCalls())...)
+	if len(s.neverCalled) > 0 {
+		s.note("your programs look up " + strings.Join(s.neverCalled, " and ") + ", but never connect")
+	}
 	if problems := s.system.Loaded().ValidateQueries(); len(problems) > 0 { // only now are all stores known
 		return result, project.NeedsInput{Reason: problems}
 	}

@@ -150,6 +150,9 @@ func (s *session) runOnce(ctx context.Context, stage string, base *scenario.Scen
 	var running *fixture.Fixture
 	finish := func(_ context.Context, fx *fixture.Fixture) (err error) {
 		s.note(fx.SecondHosts()...)
+		s.mutex.Lock()
+		s.neverCalled = fx.NeverCalled()
+		s.mutex.Unlock()
 		r.files, err = fx.Files.UnknownStores()
 		r.isComplete = err == nil
 		return err

@@ -137,8 +137,8 @@ func labelOf(op *history.Operation) any {
 	return orNull(op.Sent.Label)
 }
 
-// outcomeOf returns what the sender of a request was finally told. Unlike the oracle of `try`, it takes a 4xx for a
-// refusal even after a retry, because the client does so too.
+// outcomeOf returns what the sender of a request was finally told. It takes a 4xx for a refusal even after a retry,
+// because the client does so too.
 func outcomeOf(all history.ClientRequest) string {
 	if outcome := all.Outcome(); outcome == history.Acknowledged {
 		return outcome

@@ -21,7 +21,7 @@ import (
 )
 
 // SetupCache controls whether the results of setup programs, such as migrations, are cached between invocations. It
-// applies only to runs with a fixed start date: those of `init`, of saved tests, of searches, and with `clock.start`.
+// applies only to runs with a fixed start date: those of `init`, of searches, and with `clock.start`.
 type SetupCache int
 
 // The cache modes.

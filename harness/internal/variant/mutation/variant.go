@@ -47,7 +47,7 @@ func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
 
-// UnknownScenarios reports the scenarios that the variant names, but that do not exist or are saved tests.
+// UnknownScenarios reports the scenarios that the variant names, but that do not exist.
 func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	var valid []string
 	for _, s := range all {
