@@ -115,6 +115,8 @@ func (w Worker) Printed() []string {
 type Step struct {
 	// Kind is the step's YAML key, such as "kill".
 	Kind string `json:"kind"`
+	// IsUntraced is true if a trace omits the step.
+	IsUntraced bool `json:"-"`
 	// Worker is the name of the worker that the step acted on, if any.
 	Worker string `json:"worker,omitempty"`
 	// After is the number of events that were recorded before the step began.

@@ -31,7 +31,7 @@ func (b *Builder) StartAs(name, program string) *Worker {
 			id.Incarnation++
 		}
 	}
-	b.Step("start", "")
+	b.Step("start", "").IsUntraced = true
 	b.h.Workers = append(b.h.Workers, history.Worker{WorkerID: id, Program: program, After: b.events})
 	return &Worker{WorkerID: id, b: b, index: len(b.h.Workers) - 1}
 }

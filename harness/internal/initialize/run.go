@@ -228,6 +228,8 @@ func probeStep(p probe) scenario.Step { return scenario.Step{Kind: probeKind, Ac
 
 func (*probe) Doc() string { return "" }
 
+func (*probe) Traits() scenario.Traits { return 0 }
+
 func (*probe) Plan(*scenario.Plan) {}
 
 func (p *probe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {

@@ -41,6 +41,11 @@ type Check struct {
 	Known      scenario.KnownList `key:"known" doc:"Failures to set aside for now. A failure prints the entry to paste."`
 }
 
+// Traits returns the step's properties.
+func (*Check) Traits() scenario.Traits {
+	return scenario.Reports | scenario.Passive | scenario.NeedsProgress | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Check) Doc() string {
 	return "Compare a fact, a journal, effects, requests, a worker's exit or a file with what is expected."

@@ -18,6 +18,9 @@ type Concurrently struct {
 	Sides []scenario.Step `key:"-"`
 }
 
+// Traits returns the step's properties.
+func (*Concurrently) Traits() scenario.Traits { return scenario.GivesWork }
+
 // Doc returns the step's description for the language reference.
 func (*Concurrently) Doc() string {
 	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in order."

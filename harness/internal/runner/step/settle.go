@@ -37,6 +37,9 @@ type Supervised struct {
 	Worker scenario.Names `key:"worker" doc:"The workers to restart when they exit."`
 }
 
+// Traits returns the step's properties.
+func (*Settle) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Settle) Doc() string {
 	return "Advance the clock by almost a day, restart workers that exit, and finally kill all workers."

@@ -74,7 +74,7 @@ func (pl *Plan) markHousekeeping(points []Point) {
 	for _, e := range pl.History.Effects {
 		changed[e.Object], changed[history.KeyPattern(e.Object)] = true, true
 	}
-	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
+	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
 	for i, p := range points {
 		if !p.IsOperation() || p.Kind != history.Query {
 			continue

@@ -341,7 +341,7 @@ func (pl *Plan) isStartingUp(op *history.Operation) bool {
 		return false
 	}
 	program, _ := yaml.Get(pl.scenario.System.Programs, start.Program.Value)
-	isInput := func(each scenario.Step) bool { return slices.Contains(inputSteps, each.Kind) }
+	isInput := func(each scenario.Step) bool { return each.Has(scenario.GivesWork) }
 	return program.Ready != nil && !slices.ContainsFunc(pl.steps[:at], isInput)
 }
 
@@ -394,7 +394,7 @@ func (pl *Plan) queuePoints() (points []Point) {
 // then.
 func (pl *Plan) inputPoints() (points []Point) {
 	for at := pl.begins; at < len(pl.steps); at++ {
-		if !slices.Contains(inputSteps, pl.steps[at].Kind) {
+		if !pl.steps[at].Has(scenario.GivesWork) {
 			continue
 		}
 		daemons, _ := supervised(pl.steps[:at])

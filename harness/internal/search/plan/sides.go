@@ -78,7 +78,7 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 	var latest time.Duration
 	work := items.Filter(pl.points, func(p Point) bool { return p.IsOperation() && !p.IsRead() && !p.isHousekeeping })
 	for _, r := range pl.races {
-		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
+		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
 		// If the first side seems to cause nothing, its work may have come during the second one.
 		lastInTime := r.second + 1
 		if !slices.ContainsFunc(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 }) {

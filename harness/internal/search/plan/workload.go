@@ -36,16 +36,6 @@ type race struct {
 	isSymmetric   bool // the sides are equal, so their order makes no difference
 }
 
-// exactSteps are the steps that place a fault by hand. They rely on the exact state of a worker, which an earlier fault
-// would change.
-var exactSteps = []string{
-	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "poison", "postpone", "refuse", "release", "rival",
-	"schedule", "sever", "signal", "stop", "takeover", "terminate",
-}
-
-// inputSteps are the steps that give the programs work.
-var inputSteps = []string{"concurrently", "run", "send", "sql", history.StripeStep}
-
 // WorkloadOf returns the workload of a valid searching scenario.
 func WorkloadOf(s *scenario.Scenario) *Workload { return workloadOf(s, 0) }
 
@@ -57,14 +47,14 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 	}
 	firstSearched := 0
 	for i, each := range s.Steps {
-		if slices.Contains(exactSteps, each.Kind) || isSince(each) {
+		if each.Has(scenario.PlacesFault) || isSince(each) {
 			firstSearched = i + 1
 		}
 	}
 	for i, each := range s.Steps {
 		// Otherwise the step races with what the programs still do, such as the first poll after their start, and the
 		// numbers of their events differ from run to run.
-		mayRace := slices.Contains(inputSteps, each.Kind) || each.Kind == "start" || each.Kind == history.MarkStep
+		mayRace := each.Has(scenario.GivesWork) || each.Kind == "start" || each.Kind == history.MarkStep
 		if mayRace && !skipsHours(each) && i >= firstSearched || isSince(each) {
 			w.addWait(&step.Wait{Rest: true, Quiet: step.BriefQuiet}, each.At)
 		}
@@ -236,7 +226,7 @@ func (w *Workload) rivalsOf(worker string) []string {
 	tellsApart := func(each scenario.Step) bool {
 		action, hasWorker := each.Action.(step.WithWorker)
 		start := step.StartOf(each.Action)
-		return slices.Contains(exactSteps, each.Kind) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
+		return each.Has(scenario.PlacesFault) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
 			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
 	}
 	if len(names) < 2 || slices.ContainsFunc(w.steps, tellsApart) {
