@@ -45,6 +45,8 @@ type Service struct {
 
 	// IsDescribed is true if a service file, built in or the user's, describes the service.
 	IsDescribed bool `key:"-"`
+	// IsSpare is true for a built-in service that system.yaml does not list: see System.WithSpareServices.
+	IsSpare bool `key:"-"`
 	// IsStripe is true for the built-in Stripe service, which package fakes/stripe implements.
 	IsStripe bool `key:"-"`
 }
@@ -555,6 +557,42 @@ func BuiltInAt(host string, port uint16) string {
 		}
 	}
 	return ""
+}
+
+// spareServices returns all built-in services, ready to run.
+var spareServices = sync.OnceValue(func() (all yaml.Map[Service]) {
+	for _, name := range BuiltInNames() {
+		service := Service{IsSpare: true}
+		service.inherit(BuiltIn(name))
+		service.shareKey()
+		yaml.Set(&all, name, service)
+	}
+	return all
+})
+
+// WithSpareServices returns a copy of the system that also has the built-in services whose name and address it does
+// not use. A fault may lead to a call that no other run makes, such as an alert to Slack.
+func (s *System) WithSpareServices() *System {
+	names := slices.Concat(yaml.Names(s.Services), yaml.Names(s.Programs))
+	var places Places
+	for _, each := range s.Stores() {
+		names, places = append(names, each.Name), append(places, each.Places...)
+	}
+	for _, each := range s.Services.Entries {
+		places = append(places, each.Value.Host...)
+	}
+	for _, each := range s.Programs.Entries {
+		places = append(places, each.Value.Host...)
+	}
+	other := *s
+	other.Services.Entries = slices.Clone(s.Services.Entries)
+	for _, spare := range spareServices().Entries {
+		isItsAddress := func(place Place) bool { return spare.Value.Host.Match(place.Host, place.Port) }
+		if !slices.Contains(names, spare.Name) && !slices.ContainsFunc(places, isItsAddress) {
+			other.Services.Entries = append(other.Services.Entries, spare)
+		}
+	}
+	return &other
 }
 
 // completeServices adds what system.yaml may omit. A service that is named like a built-in one gets the built-in

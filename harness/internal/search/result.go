@@ -25,7 +25,7 @@ func (s *State) Result() report.Result {
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
 	if s.passesWithoutFault() {
-		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.Notes)
+		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
 		result.Entries = s.withCoverage(result.Entries)
 		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
 	}
@@ -224,6 +224,19 @@ func (s *State) missed() (notes []string) {
 			notes = append(notes, fmt.Sprintf("impossible: %d such as %s (%s)", len(alike), t.Text, t.reason()))
 		}
 		seen[t.reason()] = true
+	}
+	return notes
+}
+
+// spareServices returns a note for each built-in service that only a fault has led to.
+func (s *State) spareServices() (notes []string) {
+	var names []string
+	for _, t := range s.Trials {
+		names = append(names, t.SpareServices...)
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		notes = append(notes, fmt.Sprintf("only a fault leads to calls to %[1]s, which got the built-in fake. "+
+			"To check them, put `%[1]s: {}` under services in system.yaml", name))
 	}
 	return notes
 }

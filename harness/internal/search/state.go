@@ -84,6 +84,8 @@ type Run struct {
 	Problem report.Entry `json:",omitzero"`
 	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.
 	AddedInstance string `json:",omitempty"`
+	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
+	SpareServices []string `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
 }

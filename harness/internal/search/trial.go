@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/search/plan"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file injects one fault. That takes further runs if the first one has not had its effect.
@@ -88,6 +91,9 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 	if worker := fault.SecondInstance(); worker != "" && outcome.Outcome != report.FaultPassed && fault.HasAdded(run.History) {
 		outcome.AddedInstance = run.History.ProgramOf(worker)
 	}
+	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
+		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
+	})
 	return run, outcome
 }
 
