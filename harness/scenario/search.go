@@ -24,7 +24,7 @@ var (
 	TransientKinds = []string{
 		"broker-restart", "client-disconnect", "concurrent-duplicate", "connection-reset", "deadlock", "deployment",
 		"duplicate", "error-after", "hang", "hold", "idle-closed",
-		"killed", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
+		"killed", "late-commit", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
 		"out-of-order", "outage", "overlap", "pause", RaceKind, "rate-limit", "read-fails", "read-only", "rebalance",
 		"redelivered", "reordered", "second-worker", "sender-slow", "service-outage",
 		"slow", "slow-callee", "slow-connect",

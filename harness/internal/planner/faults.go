@@ -19,6 +19,7 @@ const SecondWorker = "second-worker"
 const (
 	ConcurrentRequest    FaultID = "concurrent-request"
 	IdleConnectionsClose FaultID = "idle-connections-close"
+	RowAfterRow          FaultID = "row-after-row"
 	SideDuringSide       FaultID = "side-during-side"
 )
 
@@ -599,6 +600,12 @@ var Faults = allWithTraits([]Fault{
 		FaultID: "late-row-commit", Name: "late-commit", scope: onlyInTry,
 		At: AtWrite | InTransaction, Traits: Traits{NeedsClock: true, HoldsInsert: true},
 		Description: "row committed after one with a higher ID",
+		TypicalBug:  "polls only above the highest ID seen",
+	},
+	{
+		FaultID: RowAfterRow, Name: "late-commit", scope: onlyInSearch,
+		At: AtInsert, Traits: Traits{Family: Race, NeedsClock: true},
+		Description: "commit after the other side's row, which has a higher ID",
 		TypicalBug:  "polls only above the highest ID seen",
 	},
 	{

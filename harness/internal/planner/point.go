@@ -35,10 +35,11 @@ const (
 	AtWebhooks                           // all webhooks of the job
 	AtSubscription                       // the life cycle of a Stripe subscription
 	AtInput                              // the connections to a store, just before a step gives the programs work
+	AtInsert                             // a row that one side of a race adds to a polled table
 )
 
 // AtWholeJob has the kinds of points that are no single operation.
-const AtWholeJob = AtJob | AtQueue | AtBuyer | AtWebhooks | AtSubscription | AtInput
+const AtWholeJob = AtJob | AtQueue | AtBuyer | AtWebhooks | AtSubscription | AtInput | AtInsert
 
 // String lists the kinds in p for the fault table in the docs, such as "call, write".
 func (p PointKind) String() string {
@@ -46,7 +47,7 @@ func (p PointKind) String() string {
 	for i, name := range []string{
 		"call", "call", "peer call", "read-only call", "write", "write", "write during startup", "write", "request",
 		"write by `--job`", "whole job", "whole job", "payment", "store read", "call, conflicting write", "any point",
-		"webhooks", "subscription", "each input",
+		"webhooks", "subscription", "each input", "new row",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)

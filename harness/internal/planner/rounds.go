@@ -63,7 +63,7 @@ var rounds = [...][]FaultID{
 		"subscription-replaced",
 		"slow-connect",
 		"broker-restart",
-		"late-row-commit",
+		"late-row-commit", RowAfterRow,
 		"declined-call",
 		"crash-after-response",
 		"reset-first-of-two",

@@ -86,6 +86,8 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 			outcome = without(report.FaultNotInjected, why)
 		} else if fault.HasOnlyWaited(run.History) {
 			outcome = without(report.FaultImpossible, "the other request waits inside the only instance")
+		} else if why := fault.WhyNotOvertaken(run.History); why != "" {
+			outcome = without(report.FaultImpossible, why)
 		}
 	}
 	if worker := fault.SecondInstance(); worker != "" && outcome.Outcome != report.FaultPassed && fault.HasAdded(run.History) {

@@ -10,9 +10,9 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Concurrently is the step of a search that races two inputs: a request, a command, SQL or an action at Stripe. The run
-// without a fault executes them one after the other. The search then holds each side at each of its injection points,
-// while the other runs until it finishes or blocks.
+// Concurrently is the step of a search that races two inputs: a request, a command, SQL, an action at Stripe, or the
+// timers that fire during an `advance`. The run without a fault executes them one after the other. The search then
+// holds each side at each of its injection points, while the other runs until it finishes or blocks.
 type Concurrently struct {
 	At    yaml.Position   `key:"-"`
 	Sides []scenario.Step `key:"-"`
@@ -23,7 +23,8 @@ func (*Concurrently) Traits() scenario.Traits { return scenario.GivesWork }
 
 // Doc returns the step's description for the language reference.
 func (*Concurrently) Doc() string {
-	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in order."
+	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in " +
+		"order. The first may be an `advance`, which stands for the timers that fire during it."
 }
 
 // DecodeStrict decodes the list of sides.
@@ -55,7 +56,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 	if len(s.Sides) != 2 && p.Decoded {
 		p.Problemf(s.At, "concurrently takes two steps, not %d. A job with both sql and a command counts as two", len(s.Sides))
 	}
-	for _, side := range s.Sides {
+	for i, side := range s.Sides {
 		switch action := side.Action.(type) {
 		case nil, *Submit: // reported elsewhere
 		case *Send:
@@ -70,9 +71,16 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 			if action.Session != "" || action.Background {
 				p.Problemf(side.At, "a side has a session of its own, and waits for its result: leave out session and background")
 			}
+		case *Advance:
+			if i > 0 {
+				p.Problemf(side.At, "advance must be the first side, so that the run without a fault shows when its timers fire")
+			}
+			if action.Pause {
+				p.Problemf(side.At, "a side can't jump: leave out pause, and jump before the race to just before the timer is due")
+			}
 		case *Stripe:
 		default:
-			p.Problemf(side.At, "a side must be send, run, submit, sql or stripe; not %s", side.Kind)
+			p.Problemf(side.At, "a side must be send, run, submit, sql, stripe or advance; not %s", side.Kind)
 		}
 	}
 	p.PlanSteps(s.Sides)

@@ -62,6 +62,7 @@ func All() []yaml.Kind {
 		kind[Disconnect]("disconnect"),
 		kind[Fail]("fail"),
 		kind[Inject]("inject"),
+		kind[Inserts]("inserts"),
 		kind[Kill]("kill"),
 		kind[Lag]("lag"),
 		kind[Mark](history.MarkStep),

@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // Planned is a fault combined with the injection point at which one run injects it.
@@ -33,8 +34,11 @@ type Planned struct {
 // String describes the fault for users, such as "worker, at POST /charges: crash before the reply arrives".
 func (p Planned) String() string {
 	text := p.Description
-	if !p.IsAtWholeJob() || p.PointKind == planner.AtInput {
+	if !p.IsAtWholeJob() || p.PointKind&(planner.AtInput|planner.AtInsert) != 0 {
 		text = p.Site() + ": " + text
+	}
+	if due := p.workload.timer.due; due > 0 {
+		text += ", just before the timer at " + yaml.DurationText(due.Round(time.Second))
 	}
 	if p.workload.after != nil {
 		text += ", after " + p.workload.after.String()
@@ -46,6 +50,8 @@ func (p Planned) String() string {
 func (p Planned) Site() string {
 	if p.PointKind == planner.AtInput {
 		return fmt.Sprint(p.Place.Names[0], " before line ", p.line)
+	} else if p.PointKind == planner.AtInsert {
+		return fmt.Sprintf("new row %d of %s in line %d", p.row.nth, p.row.table, p.line)
 	} else if p.IsAtWholeJob() {
 		return p.Place.Names[0]
 	}
@@ -70,6 +76,9 @@ func (p Planned) Group() string {
 	reversed := -1
 	if p.workload.isReversed {
 		reversed = p.workload.races[0].first
+	}
+	if nth := p.workload.timer.nth; nth > 0 {
+		where += fmt.Sprint(" timer ", nth)
 	}
 	if p.workload.after != nil {
 		where += " after " + p.workload.after.Group()
@@ -97,6 +106,7 @@ type refinement struct {
 
 var refinements = map[planner.FaultID]refinement{
 	planner.SideDuringSide:       {needs: isOfFirstSide, adjust: waitsForOtherSide, inject: runOtherSide},
+	planner.RowAfterRow:          {inject: commitLate},
 	"swapped-webhook":            {needs: canMoveOvertaker, adjust: followsOvertaker, inject: postpone},
 	"next-webhook-before-reply":  {needs: canMoveNextRequest, adjust: movesNextRequest, inject: sendNext},
 	"client-stops":               {needs: followsChange, adjust: dropsLaterRequests, inject: stopClient},
@@ -114,7 +124,7 @@ var refinements = map[planner.FaultID]refinement{
 func (pl *Plan) Faults() (all []Planned) {
 	for _, fault := range planner.Faults {
 		isSelected := pl.scenario.Faults.Selects(fault.Name) && fault.IsOfSearch()
-		if !isSelected || pl.isReversed && fault.FaultID != planner.SideDuringSide {
+		if !isSelected || pl.isReversed && fault.Family != planner.Race {
 			continue
 		}
 		own, seen := refinements[fault.FaultID], map[string]bool{}

@@ -32,6 +32,7 @@ type rivalry struct {
 // sendsRival lists the rows in which a request or a webhook comes while a handler is held.
 var sendsRival = []planner.FaultID{
 	planner.ConcurrentRequest, "concurrent-webhook", "return-during-webhook", "expired-lock", planner.SideDuringSide,
+	planner.RowAfterRow,
 }
 
 func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
@@ -51,7 +52,9 @@ func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
 		return r
 	}
 	for _, side := range []int{both.first, both.second} { // the second one may have had nothing left to do
-		r.lasts = max(r.lasts, pl.History.Steps[side+1].Time-pl.History.Steps[side].Time)
+		if !pl.isTimerSide(side) {
+			r.lasts = max(r.lasts, pl.History.Steps[side+1].Time-pl.History.Steps[side].Time)
+		}
 	}
 	switch other := pl.steps[both.second].Action.(type) {
 	case *step.Send:
@@ -132,10 +135,19 @@ func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
 	return p, hasFailed && p.shorterHold+step.BriefQuiet < release.Time-hold.Time
 }
 
+// holdIn returns the hold of p in the run h, or false if that has not been released.
+func (p Planned) holdIn(h history.History) (history.Hold, bool) {
+	if p.PointKind == planner.AtInsert {
+		return p.holdOfRow(h)
+	}
+	_, hold, exists := h.Release()
+	return hold, exists
+}
+
 // WithSecondInstance returns the fault that sends the rival request to a second instance of the held server, or false
 // if the run h shows no need for it.
 func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
-	_, hold, exists := h.Release()
+	hold, exists := p.holdIn(h)
 	if !exists || !p.rivalry.allowsSecond || p.hasSecondInstance || !hold.MayBeDecidedInProcess() {
 		return p, false
 	}
@@ -220,6 +232,7 @@ func (s *script) startSecondServer(worker string) {
 	second := s.secondStart(worker)
 	second.Preferred = true
 	s.Add("start", second)
+	s.Options.SecondServer = true
 }
 
 // WhyUnreachable returns why the fault itself may keep its point from being reached, or "".

@@ -83,6 +83,7 @@ func (pl *Plan) markHousekeeping(points []Point) {
 		isPeriodic := fingerprint != "" && len(minutes[fingerprint]) >= periodicMinutes && !p.IsServed()
 		isChanged := func(name string) bool { return changed[name] }
 		readsConstants := p.IsRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
+		points[i].isPeriodic = isPeriodic
 		points[i].isHousekeeping = p.Routine || p.before <= firstInput || isPeriodic || readsConstants
 	}
 }

@@ -133,7 +133,11 @@ func changesIn(e history.Effect) (all []change) {
 }
 
 // placeOf returns the names of p.
-func (pl *Plan) placeOf(p planner.Point) Place {
+func (pl *Plan) placeOf(point Point) Place {
+	p := point.Point
+	if table := point.row.table; p.PointKind == planner.AtInsert {
+		return Place{Names: []string{"new rows of " + table}, Data: []string{table}}
+	}
 	if p.PointKind == planner.AtInput {
 		return Place{Names: []string{"connections to " + p.To, "connections"}}
 	}

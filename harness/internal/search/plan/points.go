@@ -68,12 +68,15 @@ type Point struct {
 	plainAddress   fault.Address // see Planned.WithoutState
 	instances      []string      // see Plan.instancesOf
 	isHousekeeping bool
+	isPeriodic     bool
 
 	comesEarly bool  // one of the point's webhooks comes hours before the window ends
 	otherSend  int   // the index of the `send` step that is reordered with the point's request
 	laterSends []int // the indexes of the steps that a client leaves out
-	// otherSideLasts is the quiet period after which the other side of a race has finished or blocks.
+	// otherSideLasts is the quiet period after which the other side of a race has finished or blocks. For a timer,
+	// it is the time until that fires.
 	otherSideLasts time.Duration
+	row            lateRow
 }
 
 // New returns the plan for a workload, given the history of its run without a fault.
@@ -89,11 +92,13 @@ func New(w *Workload, baseline history.History) *Plan {
 		reasons:  map[int]string{},
 	}
 	pl.Requests = pl.searchedRequests()
-	pl.points = slices.Concat(pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.inputPoints(), pl.paymentPoints())
+	pl.points = slices.Concat(
+		pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.inputPoints(), pl.paymentPoints(), pl.insertPoints(),
+	)
 	for i, p := range pl.points {
 		isAmbiguous := func(other Point) bool { return p.IsAmbiguousWith(other.Point) }
 		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
-		pl.points[i].Place = pl.placeOf(p.Point)
+		pl.points[i].Place = pl.placeOf(p)
 	}
 	pl.labelPlaces(pl.points)
 	qualifyPlaces(pl.points)

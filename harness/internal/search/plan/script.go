@@ -96,12 +96,11 @@ func (s *script) holdAt(p Point, phase history.Phase) {
 func (p Planned) Steps() []scenario.Step {
 	s := newScript(p.workload, p.window)
 	s.SlowFor, s.ShorterHold, s.ShortensHolds = p.slowFor, p.shorterHold, true
-	s.Options.SecondServer = p.hasSecondInstance
 	if p.HoldsPoint() {
 		s.holdAt(p.Point, p.Phase)
-	}
-	if p.hasSecondInstance {
-		s.startSecondServer(p.Worker)
+		if p.hasSecondInstance {
+			s.startSecondServer(p.Worker)
+		}
 	}
 	if p.inject != nil {
 		p.inject(s, p)
@@ -215,6 +214,7 @@ func (s *script) begin(index int, held Point) {
 		s.Add("start", start)
 	case *step.SQL:
 		early := *action
+		early.Session = fmt.Sprint("step ", index+1) // both sides may be in the background
 		early.Background, wait.Rest, wait.Quiet = true, true, step.BriefQuiet
 		s.Add("sql", &early)
 	default:

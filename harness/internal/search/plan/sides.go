@@ -38,6 +38,8 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	switch {
 	case p.BlocksReads:
 		pl.reasons[p.ID] = blocksOtherSide
+	case pl.isTimerSide(r.second):
+		return pl.precedesTimer(r, p)
 	case other.Kind == "sql" && p.Observed:
 		pl.reasons[p.ID] = blocksSQL
 	case pl.History.Steps[r.second+1].Time-pl.History.Steps[r.second].Time > time.Hour:
@@ -55,11 +57,15 @@ const briefRace = 2 * time.Second
 // waitsForOtherSide adjusts p, so that it is held longer if a side has delayed background work.
 func waitsForOtherSide(pl *Plan, p Point) Point {
 	r, _ := raceOf(pl.Workload, p)
+	if pl.isTimerSide(r.second) {
+		p.otherSideLasts = pl.untilTimer(r, p)
+		return p
+	}
 	p.otherSideLasts = briefRace
 	for _, op := range pl.History.Operations {
 		at := pl.stepOf(op.Request.Sequence)
 		for _, side := range []int{r.first, r.second} { // in the baseline, the second side may have nothing left to do
-			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2
+			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2 && !pl.isTimerSide(side)
 			if (at == side || at == side+1) && isLate && planner.IsChange(op) {
 				p.otherSideLasts = pl.quietOfSides()
 				if pl.lateWork > 0 {
@@ -84,8 +90,12 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 		if !slices.ContainsFunc(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 }) {
 			lastInTime = r.second
 		}
+		began := pl.History.Steps[r.first].Time
+		if pl.isTimerSide(r.first) {
+			began, lastInTime = pl.History.Steps[r.second].Time, r.second+1
+		}
 		for _, p := range work {
-			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-pl.History.Steps[r.first].Time
+			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-began
 			isBeforeNextInput := next < 0 || at <= r.second+next
 			if r.first >= pl.begins && at > lastInTime && isBeforeNextInput && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
@@ -107,7 +117,7 @@ func (w *Workload) Races() (all []yaml.Position) {
 
 // Race returns the position of the `concurrently` step of which the fault holds a side. It is zero for any other fault.
 func (p Planned) Race() yaml.Position {
-	if p.FaultID != planner.SideDuringSide {
+	if p.Family != planner.Race {
 		return yaml.Position{}
 	}
 	r, _ := raceOf(p.workload, p.Point)
@@ -117,6 +127,10 @@ func (p Planned) Race() yaml.Position {
 // runOtherSide starts the second side of a race, and lets it run until it finishes or blocks.
 func runOtherSide(s *script, p Planned) {
 	r, _ := raceOf(s.of, p.Point)
+	if s.of.isTimerSide(r.second) {
+		awaitTimer(s, p)
+		return
+	}
 	s.begin(r.second, p.Point)
 	s.AwaitRival(p.Point.Point, text(p.rivalry.worker), p.otherSideLasts)
 	s.Release(p.Point.Point)

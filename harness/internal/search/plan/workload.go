@@ -23,6 +23,8 @@ type Workload struct {
 	begins int
 	// isReversed is true if the sides of its only race are in the opposite order from the file.
 	isReversed bool
+	// timer is set if the second side of that race is an `advance` step.
+	timer timer
 	// lateWork is how long after a side its background work may come, or 0: see Plan.WithLateWork.
 	lateWork time.Duration
 	// after is the fault that its steps contain, or nil: see Planned.Compensation.
@@ -149,17 +151,26 @@ func (w *Workload) unusedName(worker string) string {
 
 // Reversals returns a copy of the workload for each `concurrently` step, with its sides in the opposite order. Only
 // such a run shows what the second side does when it comes first.
-func (w *Workload) Reversals() (all []*Workload) {
-	for _, r := range w.races {
-		if r.isSymmetric || r.first < w.begins {
-			continue
+func (pl *Plan) Reversals() (all []*Workload) {
+	for _, r := range pl.races {
+		switch {
+		case r.isSymmetric || r.first < pl.begins:
+		case pl.isTimerSide(r.first):
+			for _, t := range pl.timersOf(r) {
+				all = append(all, pl.justBefore(t, r))
+			}
+		default:
+			all = append(all, pl.reversed(r))
 		}
-		reversed := *w
-		reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
-		reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
-		all = append(all, &reversed)
 	}
 	return all
+}
+
+func (w *Workload) reversed(r race) *Workload {
+	reversed := *w
+	reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
+	reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
+	return &reversed
 }
 
 // workersOf returns a start step for each worker that the steps start or run.
