@@ -36,6 +36,9 @@ func (*Inserts) Doc() string {
 	return "Keep a new row uncommitted, so that one with a higher ID can commit first."
 }
 
+// Traits returns the step's properties.
+func (*Inserts) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // StoryText says what happens to the row.
 func (s *Inserts) StoryText() string {
 	return map[string]string{
