@@ -73,20 +73,28 @@ func (j Job) Steps(system *scenario.System) []scenario.Step {
 
 // workloadOf returns the workload of a search for some kinds of fault.
 func workloadOf(system *scenario.System, steps []scenario.Step, kinds []string) *plan.Workload {
-	const statuses = 256
 	search := &scenario.Search{Only: names(kinds...), Since: text(PreparedMark)}
-	s := &scenario.Scenario{System: system, File: system.File, Faults: search}
-	for _, each := range scenario.Expanded(system, steps) {
-		each = each.Clone()
-		if run, isRun := each.Action.(*step.Run); isRun {
-			run.Exit = nil
-			for status := range statuses {
-				run.Exit = append(run.Exit, status)
+	return plan.WorkloadOf(&scenario.Scenario{System: system, File: system.File, Faults: search, Steps: lenient(system, steps)})
+}
+
+// lenient returns copies of some steps as the loader would expand them, in which a command may end with any status.
+func lenient(system *scenario.System, steps []scenario.Step) (copies []scenario.Step) {
+	const statuses = 256
+	for _, each := range steps {
+		for _, expanded := range scenario.Expanded(system, []scenario.Step{each.Clone()}) {
+			switch action := expanded.Action.(type) {
+			case *step.Concurrently:
+				action.Sides = lenient(system, action.Sides)
+			case *step.Run:
+				action.Exit = nil
+				for status := range statuses {
+					action.Exit = append(action.Exit, status)
+				}
 			}
+			copies = append(copies, expanded)
 		}
-		s.Steps = append(s.Steps, each)
 	}
-	return plan.WorkloadOf(s)
+	return copies
 }
 
 // steps returns the steps for one or two jobs. Programs that get no request start after the job is submitted, so that
@@ -96,7 +104,7 @@ func (j Job) steps(system *scenario.System, count int) (steps []scenario.Step) {
 	for i, job := range append(slices.Clone(j.After), j) {
 		isOwn := i == len(j.After)
 		if i > 0 {
-			steps = append(steps, rest(0))
+			steps = append(steps, rest())
 		}
 		if i > 0 && isOwn {
 			steps = append(steps, mark(PreparedMark))
@@ -160,10 +168,8 @@ func mark(name string) scenario.Step {
 	return scenario.Step{Kind: history.MarkStep, Action: &step.Mark{As: text(name)}}
 }
 
-// rest returns the step that waits for quiescence. A quiet period of 0 is the scenario's.
-func rest(quiet time.Duration) scenario.Step {
-	return scenario.Step{Kind: "wait", Action: &step.Wait{Rest: true, Quiet: quiet}}
-}
+// rest returns the step that waits for quiescence.
+func rest() scenario.Step { return scenario.Step{Kind: "wait", Action: &step.Wait{Rest: true}} }
 
 // subject is the job's name, or its noun if it has none.
 func (j Job) subject() string {

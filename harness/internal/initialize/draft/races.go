@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -99,24 +100,25 @@ func (r race) isOfTwoNumbers() bool {
 
 // write runs the serial orders, and drafts the race.
 func (r race) write() (_ *file, whyNot string) {
-	d := r.first
-	if !d.worksIn(d.first) && !r.second.worksIn(r.second.first) {
-		return nil, ""
-	}
 	prepare, sides := r.steps()
-	orders := r.observe(prepare, sides)
-	switch {
-	case slices.Contains(orders, nil):
+	steps := append(prepare, scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}}, mark(endMark))
+	orders := r.observe(steps)
+	if slices.Contains(orders, nil) {
 		return nil, "its sides do not finish when one runs after the other"
-	case r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed):
+	}
+	if r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed) {
 		return nil, "" // most jobs may be repeated
 	}
-	f := &file{title: r.title(), faults: scenario.Search{Only: names(scenario.RaceKind)}}
+	kinds := kindsOf(r.first.faultsIn(orders[0], steps, scenario.RaceKind, "late-commit"))
+	if !slices.Contains(kinds, scenario.RaceKind) {
+		return nil, "its sides only submit work, which the programs do later"
+	}
+	f := &file{title: r.title(), faults: scenario.Search{Only: names(kinds...)}, steps: steps}
 	f.checks, f.outcomes = withoutCommonChecks(r.outcomes(orders, sides))
 	if !f.hasCheck() {
 		return nil, "its runs have no call or row that a draft is sure of"
 	}
-	if orders[0].hasFailedCommand() || orders[len(orders)-1].hasFailedCommand() {
+	if slices.ContainsFunc(orders, (*run).hasFailedCommand) {
 		for _, side := range sides {
 			switch action := side.Action.(type) {
 			case *step.Submit:
@@ -126,33 +128,19 @@ func (r race) write() (_ *file, whyNot string) {
 			}
 		}
 	}
-	f.steps = append(prepare, scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}})
 	return f, ""
 }
 
-// worksIn reports whether the programs do the job's work when it is submitted. If they only find it at their start, or
-// much later, there is nothing to hold while the other side runs.
-func (d *drafter) worksIn(r *run) bool {
-	isSubmittedFirst := !d.job.Requests && !d.job.Once && len(d.job.After) == 0
-	return !isSubmittedFirst && r.work().Any(func(op *history.Operation) bool {
-		isTested := d.job.Works || slices.Contains(d.job.Programs, r.ProgramOf(op.Worker))
-		return isTested && isChange(op) && op.Request.Sequence <= r.Marked(endMark).After
-	})
-}
-
-// observe runs the sides in both orders, or in one if they are equal.
-func (r race) observe(prepare, sides []scenario.Step) []*run {
-	orders := make([]*run, 2)
-	if r.first == r.second && (!r.isOfTwoNumbers() || r.first.job.Once) {
-		orders = orders[:1]
+// observe runs the sides in both orders, or in one if they do the same.
+func (r race) observe(steps []scenario.Step) []*run {
+	workloads := []*plan.Workload{workloadOf(r.first.System, steps, nil)}
+	if r.first != r.second || r.isOfTwoNumbers() && !r.first.job.Once {
+		workloads = append(workloads, workloads[0].Reversals()...)
 	}
+	orders := make([]*run, len(workloads))
 	var running sync.WaitGroup
-	for i := range orders {
-		running.Go(func() {
-			wait := rest(step.FirstQuiet)
-			serial := []scenario.Step{sides[i], wait, mark(betweenMark), sides[1-i], wait, mark(endMark)}
-			orders[i] = r.first.observe(slices.Concat(prepare, serial))
-		})
+	for i, each := range workloads {
+		running.Go(func() { orders[i] = r.first.observe(each) })
 	}
 	running.Wait()
 	return orders
@@ -227,10 +215,12 @@ func (r race) endings(orders []*run, workers, clients []string) (serial []*endin
 			refused = items.Without(workers, func(worker string) bool { return worker == refused[0] })
 		}
 		serial = append(serial, &ending{name: own + " first", run: order, refused: []string{strings.Join(refused, ",")}})
-		if len(refused) == 0 && slices.Contains(clients, other) && r.first.isDoneAtEnd(order) {
-			alone = append(alone, &ending{
-				name: other + " is refused", run: order.until(order.Marked(betweenMark)), refused: []string{other}, needsRace: true,
-			})
+		// The run without the second side is the beginning of this one, unless a later timer has a part in the work.
+		second := workers[1-i%len(orders)]
+		at := slices.IndexFunc(order.requests(), func(each history.ClientRequest) bool { return each[0].Worker == second })
+		if len(refused) == 0 && slices.Contains(clients, other) && at >= 0 && r.first.isDoneAtEnd(order) {
+			before := order.until(order.markBefore(order.requests()[at][0]))
+			alone = append(alone, &ending{name: other + " is refused", run: before, refused: []string{other}, needsRace: true})
 		}
 	}
 	return append(serial, alone...)
@@ -360,7 +350,7 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 			}
 			for _, submit := range earlier.submit(system, n) {
 				if !slices.ContainsFunc(prepare, func(other scenario.Step) bool { return reflect.DeepEqual(other, submit) }) {
-					prepare = append(prepare, submit, rest(0))
+					prepare = append(prepare, submit, rest())
 				}
 			}
 		}

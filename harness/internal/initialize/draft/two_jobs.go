@@ -20,7 +20,7 @@ func (d *drafter) twoJobs() (*file, string) {
 	if r == nil || r.hasFailedCommand() {
 		return nil, "a second job fails, even without a fault"
 	}
-	kinds := []string{refusedKind, "late-commit", "out-of-order", "one-fails", "idle-closed"}
+	kinds := []string{refusedKind, "out-of-order", "one-fails", "idle-closed"}
 	if len(r.requests()) == 0 { // the jobs are in one batch, or go to two workers. Requests have a race instead.
 		kinds = append(kinds, "second-worker", "unavailable", "connection-reset")
 	}
@@ -45,12 +45,8 @@ func (d *drafter) twoJobs() (*file, string) {
 		f.faults.NotAt = nil
 		return f, ""
 	}
-	f.checks, f.outcomes = nil, []outcome{
-		{name: "both", checks: f.checks},
-		{name: "only the second", checks: append([]check{faultIs(refusedKind, "a service rejects the first for good")}, otherIsDone...)},
-	}
-	// The outcome that its first check selects is the one to report, so that check must fail in the other.
-	slices.Reverse(f.outcomes)
+	otherIsDone = append([]check{faultIs(refusedKind, "a service rejects one for good")}, otherIsDone...)
+	f.checks, f.outcomes = nil, []outcome{{name: "the other", checks: otherIsDone}, {name: "both", checks: f.checks}}
 	return f, ""
 }
 
