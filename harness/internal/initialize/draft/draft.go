@@ -104,8 +104,8 @@ func All(app Application, jobs []Job) (drafts []Draft, notes []string) {
 type drafter struct {
 	Application
 	job Job
-	// first is the job's own run.
-	first *run
+	// first is the job's own run, and start and restart are those of the Application.
+	first, start, restart *run
 	// withTwo returns the run with two jobs, or nil if there is none. varying returns what differs between two runs of
 	// one job. Each makes its run only once, and only if a draft needs it.
 	withTwo func() *run
@@ -113,7 +113,7 @@ type drafter struct {
 }
 
 func newDrafter(app Application, job Job) *drafter {
-	d := &drafter{Application: app, job: job, first: newRun(job.Run)}
+	d := &drafter{Application: app, job: job, first: newRun(job.Run), start: newRun(app.Start), restart: newRun(app.Restart)}
 	d.withTwo = sync.OnceValue(func() *run {
 		if !job.IsAdded() || !job.DiffersEachTime() {
 			return nil

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
 
@@ -45,6 +46,13 @@ func (d *drafter) refusal(r *run) []check {
 	}
 	since := r.markBefore(request[0])
 	traces := d.traces(r, since)
+	if payment := d.firstPayment(r); payment != nil {
+		// A buyer may always leave without paying, so the new rows that only prepare a payment are no work done.
+		unpaid := r.until(r.markBefore(payment))
+		traces = items.Without(traces, func(q quantity) bool {
+			return q.measure == records && unpaid.value(q) >= r.value(q) || q.isOnTheWay && unpaid.value(q) > 0
+		})
+	}
 	for _, q := range d.own(r) { // an earlier request may be the one that pays
 		if call, _ := d.System.Call(q.group); q.measure == calls && call.Does.IsPayment() {
 			traces = withQuantity(traces, q)
@@ -55,6 +63,18 @@ func (d *drafter) refusal(r *run) []check {
 		return nil
 	}
 	return append([]check{clientIsTold(r, request[0])}, nothingDone...)
+}
+
+// firstPayment returns the first call with which the job takes money, or nil.
+func (d *drafter) firstPayment(r *run) *history.Operation {
+	for _, op := range r.work().Operations {
+		if op.Call != nil && op.Call.Accepted {
+			if call, _ := d.System.Call(scenario.CallName(op.To, op.Call.Name)); takesMoney(call) {
+				return op
+			}
+		}
+	}
+	return nil
 }
 
 // duplicates counts, by the call's name, the messages that the job sends again with the same content although nothing

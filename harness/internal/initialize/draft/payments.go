@@ -84,7 +84,7 @@ func (d *drafter) subscription() (*file, string) {
 // gets, such as the name of a plan, or Stripe's own status in a new row.
 func (d *drafter) granted(r *run, since history.Step) (all []quantity) {
 	for _, q := range d.quantities(r, since) {
-		for _, e := range (entity.Selection{Group: q.group, With: q.state}).In(r.entities) {
+		for _, e := range r.selected(q.group, q.state) {
 			own := e.Since(since)
 			for _, column := range q.columns() {
 				value := q.state[column]

@@ -17,16 +17,28 @@ import (
 type run struct {
 	history.History
 	entities []*entity.Entity
+	// groups has the same entities by their group, such as main.orders.
+	groups map[string][]*entity.Entity
 }
 
-func newRun(h history.History) *run { return &run{h, entity.AllIn(h)} }
+func newRun(h history.History) *run {
+	r := &run{History: h, entities: entity.AllIn(h), groups: map[string][]*entity.Entity{}}
+	for _, e := range r.entities {
+		r.groups[e.Group] = append(r.groups[e.Group], e)
+	}
+	return r
+}
 
 // until returns the run up to a mark. For the zero mark, that is an empty run.
 func (r *run) until(mark history.Step) *run {
 	h := r.Where(func(op *history.Operation) bool { return op.Request.Sequence <= mark.After })
+	isEarly := map[int]bool{}
+	for _, op := range h.Operations {
+		isEarly[op.ID] = true
+	}
 	h.Effects = items.Filter(r.Effects, func(e history.Effect) bool {
 		if e.Kind == history.CallEffect {
-			return h.Any(func(op *history.Operation) bool { return op.ID == e.Operation })
+			return isEarly[e.Operation]
 		}
 		return e.Transaction <= mark.Transactions[e.Place]
 	})
@@ -51,9 +63,9 @@ func (r *run) markBefore(op *history.Operation) history.Step {
 	return mark
 }
 
-// in returns the entities of a group.
-func (r *run) in(group string) []*entity.Entity {
-	return items.Filter(r.entities, func(e *entity.Entity) bool { return e.Group == group })
+// selected returns the entities of a group that end with some values, or all that still exist.
+func (r *run) selected(group string, state entity.State) []*entity.Entity {
+	return entity.Selection{Group: group, With: state}.In(r.groups[group])
 }
 
 // effectsOf returns the calls of one name that took effect.
@@ -86,6 +98,8 @@ type quantity struct {
 	column string
 	// mayCountAttempts is true for a small number, which may be a state just as well.
 	mayCountAttempts bool
+	// isOnTheWay is true for a state through which a new record only passes, such as pending.
+	isOnTheWay bool
 }
 
 func (q quantity) equals(other quantity) bool {
@@ -121,9 +135,9 @@ func (r *run) value(q quantity) (sum float64) {
 		delete(different, "")
 		return float64(len(different))
 	case messages, inState, records:
-		return float64(len(entity.Selection{Group: q.group, With: q.state}.In(r.entities)))
+		return float64(len(r.selected(q.group, q.state)))
 	}
-	for _, e := range r.in(q.group) {
+	for _, e := range r.groups[q.group] {
 		for i, after := range e.States[1:] {
 			sum += q.change(e.States[i], after)
 		}
@@ -164,17 +178,17 @@ func (d *drafter) quantities(r *run, since history.Step) (all []quantity) {
 		q := quantity{measure: calls, group: e.Place + "." + e.Object}
 		call, isNamed := d.System.Call(q.group)
 		if e.Kind != history.CallEffect || !isNamed || call.IsRead() || r.value(q) == before.value(q) ||
-			d.job.IsAdded() && r.value(q) <= newRun(d.Start).value(q) {
+			d.job.IsAdded() && r.value(q) <= d.start.value(q) {
 			continue
 		}
 		all = withQuantity(all, q)
 	}
-	idle := newRun(d.Start)
+	input := d.job.input(r.History)
 	for _, e := range r.entities {
 		own := e.Since(since)
-		isRoutine := d.job.IsAdded() && changesIn(r.in(e.Group)) <= changesIn(idle.in(e.Group))
+		isRoutine := d.job.IsAdded() && changesIn(r.groups[e.Group]) <= changesIn(d.start.groups[e.Group])
 		if own != nil && e.Call == nil && !isRoutine {
-			for _, q := range d.quantitiesOf(r, e, own) {
+			for _, q := range d.quantitiesOf(r, e, own, input) {
 				all = withQuantity(all, q)
 			}
 		}
@@ -208,23 +222,26 @@ func (d *drafter) own(r *run) []quantity { return d.quantities(r, r.Marked(Prepa
 // isDoneAtEnd reports whether the job's work is done after its last step, so that no later timer has a part in it.
 func (d *drafter) isDoneAtEnd(r *run) bool {
 	early := r.until(r.Marked(endMark))
-	isLate := func(e *entity.Entity) bool {
-		return !d.isRoutine(quantity{measure: records, group: e.Group}) && changesIn(early.in(e.Group)) != changesIn(r.in(e.Group))
+	for group, entities := range r.groups {
+		isLate := changesIn(early.groups[group]) != changesIn(entities) && entities[0].Kind != history.FileEffect
+		if isLate && len(d.restart.groups[group]) == 0 {
+			return false
+		}
 	}
-	return !slices.ContainsFunc(r.entities, func(e *entity.Entity) bool { return e.Kind != history.FileEffect && isLate(e) })
+	return true
 }
 
 // isRoutine reports whether the programs also change a quantity without a job, at each start or on a timer. Its value
 // then depends on the number of crashes, and on the length of the run.
 func (d *drafter) isRoutine(q quantity) bool {
-	idle := newRun(d.Restart)
+	idle := d.restart
 	if q.measure != inState && q.column == "" {
-		return len(idle.in(q.group)) > 0
+		return len(idle.groups[q.group]) > 0
 	}
 	changesColumn := func(e *entity.Entity) bool {
 		return slices.ContainsFunc(q.columns(), func(column string) bool { return e.ChangeCount(column) > 0 })
 	}
-	return idle.value(q) != 0 || slices.ContainsFunc(idle.in(q.group), changesColumn)
+	return idle.value(q) != 0 || slices.ContainsFunc(idle.groups[q.group], changesColumn)
 }
 
 // variation is what differs between two runs of the same steps: a group if the number of its effects does, and
@@ -233,17 +250,19 @@ type variation map[string]bool
 
 func variationBetween(first, second *run) variation {
 	v := variation{}
-	for _, e := range slices.Concat(first.entities, second.entities) {
-		one, other := entity.Selection{Group: e.Group}.In(first.entities), entity.Selection{Group: e.Group}.In(second.entities)
-		if v[e.Group] = len(one) != len(other); e.Call != nil {
-			continue
+	for _, group := range items.Keys(first.groups, second.groups) {
+		one, other := first.selected(group, nil), second.selected(group, nil)
+		v[group] = len(one) != len(other)
+		var states []entity.State
+		for _, e := range one {
+			states = append(states, e.Final())
 		}
-		for _, column := range e.Fields() {
+		for _, column := range items.Keys(states...) {
 			values, others := finalValues(one, column), finalValues(other, column)
-			if v[e.Group] { // a log may have one row more, and still only constant values
+			if v[group] { // a log may have one row more, and still only constant values
 				values, others = slices.Compact(values), slices.Compact(others)
 			}
-			v[e.Group+"."+column] = !slices.Equal(values, others)
+			v[group+"."+column] = !slices.Equal(values, others)
 		}
 	}
 	return v

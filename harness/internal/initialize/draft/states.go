@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -27,8 +28,8 @@ func isNumber(value string) bool { return smallNumber.MatchString(value) }
 const dateTolerance = 2 * 24 * time.Hour
 
 // quantitiesOf returns the quantities that describe how an entity of a run ends. own is its part that the job has
-// changed.
-func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity) (all []quantity) {
+// changed, and input is the result of Job.input.
+func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity, input []string) (all []quantity) {
 	base := quantity{group: whole.Group, table: whole.Object}
 	add := func(m measure, change func(*quantity)) {
 		q := base
@@ -51,7 +52,7 @@ func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity) (all []quantit
 		add(messages, nil)
 		return all
 	}
-	sure, inDoubt, dates := d.finalState(r, whole, own, isGiven)
+	sure, inDoubt, dates := d.finalState(r, whole, own, isGiven, input)
 	if len(sure) > 0 {
 		add(inState, func(q *quantity) { q.state = sure })
 	}
@@ -72,9 +73,10 @@ func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity) (all []quantit
 // finalState returns the final values of the columns that the job has set. It is sure of states, flags, amounts and
 // the job's own input. Another number in a new row is as likely to count attempts, so that is in doubt. dates lists
 // the columns that it has moved to a later day, such as the end of a subscription.
-func (d *drafter) finalState(r *run, whole, own *entity.Entity, isGiven bool) (sure, inDoubt entity.State, dates []string) {
+func (d *drafter) finalState(
+	r *run, whole, own *entity.Entity, isGiven bool, input []string,
+) (sure, inDoubt entity.State, dates []string) {
 	sure, inDoubt = entity.State{}, entity.State{}
-	input := d.job.input(r.History)
 	for _, column := range own.Fields() {
 		first, last := own.States[0][column], own.Final()[column]
 		// A single digit would match a generated ID by chance.
@@ -120,12 +122,12 @@ func (d *drafter) traces(r *run, since history.Step) (all []quantity) {
 			return other.group == q.group && other.measure == inState && !other.mayCountAttempts
 		}
 		switch {
-		case q.mayCountAttempts:
+		case q.mayCountAttempts, q.measure == days && r.value(q) == 0:
 		case q.measure == records && slices.ContainsFunc(final, hasState): // a row in another state, such as failed, may stay
 		case q.measure != inState:
 			all = withQuantity(all, q)
 		default:
-			for _, e := range (entity.Selection{Group: q.group, With: q.state}).In(r.entities) {
+			for _, e := range r.selected(q.group, q.state) {
 				for _, trace := range tracesOf(q, e.Since(since)) {
 					all = withQuantity(all, trace)
 				}
@@ -144,7 +146,7 @@ func tracesOf(q quantity, own *entity.Entity) (all []quantity) {
 	if own.Added && !hasWord {
 		return []quantity{q}
 	}
-	for _, column := range q.columns() {
+	for _, column := range onePerDocument(q.state) {
 		isAmount := isNumber(q.state[column])
 		if isAmount && own.Added {
 			continue
@@ -156,9 +158,25 @@ func tracesOf(q quantity, own *entity.Entity) (all []quantity) {
 		for _, state := range own.States {
 			if value := state[column]; value != "" && (own.Added || value != own.States[0][column]) &&
 				(value == q.state[column] || stateWord.MatchString(value)) {
-				all = append(all, quantity{measure: inState, group: q.group, state: entity.State{column: value}})
+				trace := quantity{measure: inState, group: q.group, state: entity.State{column: value}}
+				trace.isOnTheWay = own.Added && value != q.state[column]
+				all = append(all, trace)
 			}
 		}
 	}
 	return all
+}
+
+// onePerDocument returns the columns of a state, with only one field of each JSON document: its status if it has one.
+func onePerDocument(state entity.State) (columns []string) {
+	for _, column := range slices.Sorted(maps.Keys(state)) {
+		document, _, _ := strings.Cut(column, ".")
+		switch last := len(columns) - 1; {
+		case last < 0 || !strings.HasPrefix(columns[last], document+"."):
+			columns = append(columns, column)
+		case isStatus(column, state[column]):
+			columns[last] = column
+		}
+	}
+	return columns
 }
