@@ -118,15 +118,15 @@ func newDrafter(app Application, job Job) *drafter {
 		if !job.IsAdded() || !job.DiffersEachTime() {
 			return nil
 		}
-		return d.observe(workloadOf(app.System, job.steps(app.System, 2), nil))
+		return d.observe(job.steps(app.System, 2))
 	})
 	d.varying = sync.OnceValue(func() variation { return variationBetween(d.first, d.repeat()) })
 	return d
 }
 
-// observe runs a workload without a fault. It returns nil if the run could not be completed.
-func (d *drafter) observe(workload *plan.Workload) *run {
-	h, isComplete := d.Observe(workload.Baseline())
+// observe runs some steps as a search would without a fault. It returns nil if they could not be completed.
+func (d *drafter) observe(steps []scenario.Step) *run {
+	h, isComplete := d.Observe(workloadOf(d.System, steps, nil).Baseline())
 	if !isComplete {
 		return nil
 	}
@@ -140,7 +140,7 @@ func (d *drafter) repeat() *run {
 			return two.until(two.Marked(betweenMark))
 		}
 	}
-	if again := d.observe(workloadOf(d.System, d.job.steps(d.System, 1), nil)); again != nil {
+	if again := d.observe(d.job.steps(d.System, 1)); again != nil {
 		return again
 	}
 	return d.first

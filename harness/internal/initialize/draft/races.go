@@ -11,7 +11,6 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -101,8 +100,7 @@ func (r race) isOfTwoNumbers() bool {
 // write runs the serial orders, and drafts the race.
 func (r race) write() (_ *file, whyNot string) {
 	prepare, sides := r.steps()
-	steps := append(prepare, scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}}, mark(endMark))
-	orders := r.observe(steps)
+	steps, orders := withSides(prepare, sides[0], sides[1]), r.observe(prepare, sides)
 	if slices.Contains(orders, nil) {
 		return nil, "its sides do not finish when one runs after the other"
 	}
@@ -131,16 +129,19 @@ func (r race) write() (_ *file, whyNot string) {
 	return f, ""
 }
 
+func withSides(prepare []scenario.Step, sides ...scenario.Step) []scenario.Step {
+	return append(slices.Clip(prepare), scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}}, mark(endMark))
+}
+
 // observe runs the sides in both orders, or in one if they do the same.
-func (r race) observe(steps []scenario.Step) []*run {
-	workloads := []*plan.Workload{workloadOf(r.first.System, steps, nil)}
-	if r.first != r.second || r.isOfTwoNumbers() && !r.first.job.Once {
-		workloads = append(workloads, workloads[0].Reversals()...)
+func (r race) observe(prepare, sides []scenario.Step) []*run {
+	orders := make([]*run, 1)
+	if r.first != r.second || r.isOfTwoNumbers() && !r.first.job.Once && !reflect.DeepEqual(sides[0], sides[1]) {
+		orders = append(orders, nil)
 	}
-	orders := make([]*run, len(workloads))
 	var running sync.WaitGroup
-	for i, each := range workloads {
-		running.Go(func() { orders[i] = r.first.observe(each) })
+	for i := range orders {
+		running.Go(func() { orders[i] = r.first.observe(withSides(prepare, sides[i], sides[1-i])) })
 	}
 	running.Wait()
 	return orders

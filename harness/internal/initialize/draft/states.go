@@ -64,7 +64,7 @@ func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity, input []string
 	}
 	if !isGiven && !isPartOfKey(whole) {
 		add(records, nil)
-	} else if isRow && len(sure)+len(inDoubt) == 0 && len(own.Changed()) > 0 {
+	} else if isRow && len(sure)+len(inDoubt)+len(dates) == 0 && len(own.Changed()) > 0 {
 		add(updated, nil)
 	}
 	return all
