@@ -116,4 +116,3 @@ func exitStatuses(runs ...*run) (statuses []int) {
 func (r *run) hasFailedCommand() bool {
 	return slices.ContainsFunc(exitStatuses(r), func(status int) bool { return status != 0 })
 }
-
