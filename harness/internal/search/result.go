@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search/plan"
-	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -107,7 +107,7 @@ func (s *State) faults() []report.SearchedFault {
 	faults := []report.SearchedFault{}
 	for _, t := range s.Trials {
 		fault := report.SearchedFault{
-			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Text: t.Text, Site: t.Site,
+			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Target: t.Target, Text: t.Text, Site: t.Site,
 			Outcome: s.outcomeOf(t), Why: t.reason(),
 		}
 		for _, f := range t.Failures {
@@ -151,7 +151,7 @@ func (s *State) gaps() (entries []report.Entry) {
 		return entries
 	}
 	trials := s.Trials
-	for _, kind := range scenario.FaultKinds() {
+	for _, kind := range faultkind.All() {
 		hasKind := func(t *Trial) bool { return t.Kind == kind }
 		own := items.Filter(trials, hasKind)
 		switch {

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -269,7 +270,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 // trialOf returns the trial of a fault that has not run.
 func (x *search) trialOf(f plan.Planned) *Trial {
 	t := &Trial{
-		ID: f.ID(), Group: f.Group(), Kind: f.Name, Run: Run{Outcome: report.FaultNotRun},
+		ID: f.ID(), Group: f.Group(), Kind: f.Kind, Target: f.To, Run: Run{Outcome: report.FaultNotRun},
 		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
 	}
 	for _, name := range f.Place.Names {
@@ -312,7 +313,7 @@ func (x *search) runReversals(
 	ctx context.Context, pl *plan.Plan,
 ) (faults []plan.Planned, _ map[string]reversalRun) {
 	runs := map[string]reversalRun{}
-	if !x.options.flags().maySelect(scenario.RaceKind) {
+	if !x.options.flags().maySelect(faultkind.Race) {
 		return nil, runs
 	}
 	for _, reversed := range pl.Reversals() {

@@ -63,8 +63,8 @@ type Trial struct {
 	// ID and Group are those of plan.Planned. Order is the fault's index in plan.InTableOrder.
 	ID, Group string
 	Order     int
-	// Kind and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
-	Kind, Text, Site string
+	// Kind, Target and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
+	Kind, Target, Text, Site string
 	// Names are those of plan.Place. Race is the position of the `concurrently` step of which the fault holds a side.
 	Names []string
 	Race  string

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -50,7 +51,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 	switch search := p.Scenario.Faults; {
 	case search == nil:
 		p.Problemf(s.At, "only a search runs the sides concurrently: add `faults: race` to the scenario")
-	case !search.Selects(scenario.RaceKind):
+	case !search.Selects(faultkind.Race):
 		p.Problemf(s.At, "without the kind race, the sides only run one after the other: add it to faults")
 	}
 	if len(s.Sides) != 2 && p.Decoded {

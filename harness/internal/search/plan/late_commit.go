@@ -8,7 +8,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 )
 
@@ -42,7 +41,7 @@ func (pl *Plan) insertPoints() (points []Point) {
 			table := [2]string{e.Place, e.Object}
 			seen[table]++
 			other := slices.IndexFunc(others, func(o history.Effect) bool { return [2]string{o.Place, o.Object} == table })
-			if other < 0 || seen[table] > planner.MaxPointsPerShape {
+			if other < 0 || seen[table] > maxPointsPerShape {
 				continue
 			}
 			commit := commits.Of(e.Place, e.Transaction).Operation // nil for an `sql` step
@@ -51,7 +50,8 @@ func (pl *Plan) insertPoints() (points []Point) {
 				continue
 			}
 			otherTakes := pl.timeOf(others[other]) - pl.History.Steps[r.second].Time
-			p := Point{Point: planner.WholeJobPoint(planner.AtInsert, ""), before: r.first + 1, line: pl.lineOf(r.first)}
+			p := wholeJobPoint(atInsert, "")
+			p.before, p.line = r.first+1, pl.lineOf(r.first)
 			p.To, p.Event = e.Place, fmt.Sprint(e.Object, " ", seen[table])
 			p.row = lateRow{
 				table: e.Object, nth: seen[table], poll: poll,
@@ -60,7 +60,7 @@ func (pl *Plan) insertPoints() (points []Point) {
 			}
 			if commit != nil {
 				p.WorkerID, p.Origin = commit.WorkerID, commit.Worker
-				p.ClientRequest, p.InRequest = planner.CauseOf(commit, pl.Requests)
+				p.ClientRequest, p.InRequest = causeOf(commit, pl.Requests)
 			}
 			points = append(points, p)
 		}
@@ -74,7 +74,7 @@ func (pl *Plan) timeOf(e history.Effect) time.Duration { return e.Committed.Sub(
 func (pl *Plan) newRowsOf(side int) []history.Effect {
 	from, to := pl.History.Steps[side].Time, pl.History.Steps[side+2].Time
 	return items.Filter(pl.History.Effects, func(e history.Effect) bool {
-		store, found := pl.Loaded().StoreOf(text(e.Place))
+		store, found := pl.scenario.System.StoreOf(text(e.Place))
 		isNewRow := e.Kind == history.RowEffect && e.Before == nil
 		return isNewRow && found && store.Kind.HoldInsert != nil && from < pl.timeOf(e) && pl.timeOf(e) <= to
 	})
@@ -85,7 +85,7 @@ func (pl *Plan) firstPollFor(row history.Effect, commit *history.Operation) *his
 	daemons, _ := supervised(pl.steps)
 	table := row.Object[strings.LastIndex(row.Object, ".")+1:]
 	for _, op := range pl.History.Operations {
-		if after := op.Request.Time - pl.timeOf(row); after <= 0 || after > planner.MaxHold || op.To != row.Place {
+		if after := op.Request.Time - pl.timeOf(row); after <= 0 || after > maxHold || op.To != row.Place {
 			continue
 		}
 		isOfWriter := commit != nil && op.WorkerID == commit.WorkerID && op.Session == commit.Session
@@ -99,23 +99,23 @@ func (pl *Plan) firstPollFor(row history.Effect, commit *history.Operation) *his
 }
 
 // commitLate starts both sides, and lets the row of the first one commit only after the next poll.
-func commitLate(s *script, p Planned) {
-	r, _ := raceOf(s.of, p.Point)
+func commitLate(s *script, p Point) {
+	r, _ := raceOf(s.of, p)
 	inserts := func(action string, nth int) {
-		s.Add("inserts", &step.Inserts{Action: action, Into: text(p.row.table), Nth: nth, Database: text(p.To)})
+		s.add("inserts", &step.Inserts{Action: action, Into: text(p.row.table), Nth: nth, Database: text(p.To)})
 	}
 	s.openUpTo(r.first)
 	if p.row.delay > 0 {
-		s.Add("advance", &step.Advance{By: p.row.delay})
+		s.add("advance", &step.Advance{By: p.row.delay})
 	}
 	inserts(step.HoldRow, p.row.nth)
-	s.begin(r.first, p.Point)
+	s.begin(r.first, p)
 	inserts(step.AwaitRow, 0)
-	if p.hasSecondInstance {
+	if s.needsSecondServer {
 		s.startSecondServer(p.Worker)
 	}
-	s.begin(r.second, p.Point)
-	s.Add("advance", &step.Advance{By: p.row.lasts})
+	s.begin(r.second, p)
+	s.add("advance", &step.Advance{By: p.row.lasts})
 	inserts(step.ReleaseRow, 0)
 }
 

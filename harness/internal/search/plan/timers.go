@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
@@ -28,7 +27,7 @@ func (w *Workload) isTimerSide(index int) bool { return w.steps[index].Kind == "
 func (pl *Plan) timersOf(r race) (timers []timer) {
 	began, last := pl.History.Steps[r.first].Time, time.Duration(0)
 	for _, p := range pl.points {
-		if own, _ := raceOf(pl.Workload, p); own != r || !p.IsOperation() || p.IsRead() || p.isPeriodic {
+		if own, _ := raceOf(pl.Workload, p); own != r || !p.isOperation() || p.isRead() || p.isPeriodic {
 			continue
 		}
 		now := p.Reply.Time
@@ -76,25 +75,24 @@ func (pl *Plan) untilTimer(r race, p Point) time.Duration {
 
 // precedesTimer reports whether p is work of the side that begins just before a timer, and not of that timer.
 func (pl *Plan) precedesTimer(r race, p Point) bool {
-	isOfTimer := !p.IsServed() && slices.Contains(pl.timer.shapes, p.Shape())
+	isOfTimer := !p.isServed() && slices.Contains(pl.timer.shapes, p.Shape())
 	return pl.untilTimer(r, p) > 0 && !isOfTimer
 }
 
 // awaitTimer keeps p held until the timer has done its work, or is blocked.
-func awaitTimer(s *script, p Planned) {
-	if s.ShorterHold > 0 {
-		s.Add("advance", &step.Advance{By: s.ShorterHold})
+func awaitTimer(s *script, p Point) {
+	if s.shorterHold > 0 {
+		s.add("advance", &step.Advance{By: s.shorterHold})
 	} else {
-		s.Add("advance", &step.Advance{By: p.otherSideLasts})
-		s.Add("wait", &step.Wait{Rest: true, Quiet: briefRace})
+		s.add("advance", &step.Advance{By: p.otherSideLasts})
+		s.add("wait", &step.Wait{Rest: true, Quiet: briefRace})
 	}
-	s.Release(p.Point.Point)
 }
 
 // WhyNotOvertaken says why the timer or the poll for which p is held has not come meanwhile in the run h, or returns "".
 func (p Planned) WhyNotOvertaken(h history.History) string {
 	shapes, why := p.workload.timer.shapes, "the timer does not run during the hold"
-	if p.PointKind == planner.AtInsert {
+	if p.PointKind == atInsert {
 		shapes, why = []string{p.row.poll.Shape()}, "nothing polls the table while the row is held"
 	}
 	hold, exists := p.holdIn(h)

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -114,7 +114,7 @@ func (w *Workload) addRace(both *step.Concurrently) {
 	r := race{at: both.At, first: len(w.steps), second: len(w.steps) + 2}
 	r.isSymmetric = yaml.Print(yaml.Encode(first)) == yaml.Print(yaml.Encode(second))
 	if run, isRun := second.Action.(*step.Run); isRun && first.Kind == second.Kind {
-		if name := planner.NameOf(step.StartOf(run)); name == planner.NameOf(step.StartOf(first.Action)) {
+		if name := nameOf(step.StartOf(run)); name == nameOf(step.StartOf(first.Action)) {
 			renamed := *run
 			renamed.As = scenario.Names{text(w.unusedName(name))}
 			second.Action = &renamed
@@ -140,7 +140,7 @@ func (w *Workload) unusedName(worker string) string {
 		taken = append(taken, id.Worker)
 	}
 	for _, start := range workersOf(w.steps) {
-		taken = append(taken, planner.NameOf(start))
+		taken = append(taken, nameOf(start))
 	}
 	for n := 2; ; n++ {
 		if name := fmt.Sprint(worker, "-", n); !slices.Contains(taken, name) {
@@ -182,7 +182,7 @@ func workersOf(steps []scenario.Step) (workers []*step.Start) {
 		}
 		for _, name := range start.As.Or(start.Program) {
 			workers = slices.DeleteFunc(workers, func(other *step.Start) bool {
-				return planner.NameOf(other) == name.Value
+				return nameOf(other) == name.Value
 			})
 			workers = append(workers, &step.Start{Program: start.Program, As: scenario.Names{name}, Args: start.Args})
 		}
@@ -249,22 +249,24 @@ func (w *Workload) rivalsOf(worker string) []string {
 // Baseline returns the steps of the run without a fault.
 func (w *Workload) Baseline() []scenario.Step {
 	s := newScript(w, window{to: len(w.steps)})
-	s.Open()
+	s.open()
 	return s.toHorizon()
 }
 
 // Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has
 // no row in the fault table, as its run is the baseline for the faults of the second side.
 func (w *Workload) Reversal() Planned {
+	const reversalRound = 4
+	p := wholeJobPoint(atSides, "")
+	p.Place.Names = []string{wholeJobNames[atSides]}
 	return Planned{
-		Fault: planner.Fault{
-			FaultID: "reversed-sides", Name: scenario.RaceKind, At: planner.AtJob,
+		Fault: Fault{
+			FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides,
+			end:         action{write: reverseSides},
 			Description: "sides in the opposite order",
+			Round:       reversalRound,
 		},
-		Point: Point{
-			Point: planner.WholeJobPoint(planner.AtJob, ""), Place: Place{Names: []string{wholeJobNames[planner.AtJob]}},
-		},
-		inject:   reverseSides,
+		Point:    p,
 		workload: w,
 	}
 }

@@ -1,4 +1,4 @@
-package planner
+package plan
 
 import (
 	"maps"
@@ -14,16 +14,16 @@ import (
 // This file defines the actions and predicates of deployments, outages of a service, poison jobs and lagging replicas.
 
 var (
-	outlastsGrace  = action{terminateHeld(time.Second), terminated.Traits}
-	endsJustInTime = action{terminateHeld(-time.Second), terminated.Traits}
+	outlastsGrace  = action{terminateHeld(time.Second), killed.traits}
+	endsJustInTime = action{terminateHeld(-time.Second), killed.traits}
 
-	briefOutage = action{beginOutage(step.Outage{Rejects: briefOutageRejects}), outage.Traits}
-	briefSplit  = action{beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true}), outage.Traits}
-	callFails   = action{failForHours, outage.Traits}
+	briefOutage = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects})}
+	briefSplit  = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})}
+	callFails   = action{write: failForHours}
 
-	connectionsClose = action{closeConnections, Traits{Family: Network}}
-	poisoned         = action{poison, Traits{Family: Crash}}
-	replicaLags      = action{lag, Traits{NeedsClock: true}}
+	connectionsClose = action{write: closeConnections}
+	poisoned         = action{poison, killed.traits}
+	replicaLags      = action{write: lag}
 )
 
 const (
@@ -39,42 +39,43 @@ const (
 
 // terminateHeld returns an action that sends SIGTERM, and keeps the event held until the grace period's end plus
 // offset.
-func terminateHeld(offset time.Duration) func(*Script, Point) {
-	return func(s *Script, p Point) {
-		s.WaitBriefly()
-		s.Add("terminate", &step.Terminate{HeldEvent: held(p), HoldFor: max(p.Params.Grace+offset, p.Params.Grace/2)})
+func terminateHeld(offset time.Duration) func(*script, Point) {
+	return func(s *script, p Point) {
+		s.waitBriefly()
+		s.add("terminate", &step.Terminate{HeldEvent: held(p), HoldFor: max(p.Params.Grace+offset, p.Params.Grace/2)})
 	}
 }
 
 func mayBeInFlight(pl *Plan, p Point) bool { return keepsRunning(pl, p) && !p.Observed }
 
 func withGrace(pl *Plan, p Point) Point {
-	program, _ := yaml.Get(pl.Loaded().Programs, pl.History.ProgramOf(p.Worker))
+	program, _ := yaml.Get(pl.scenario.System.Programs, pl.History.ProgramOf(p.Worker))
 	p.Params.Grace = program.GracePeriod()
 	return p
 }
 
 // isDeclaredCall selects a call that a step can name.
 func isDeclaredCall(pl *Plan, p Point) bool {
-	_, isDeclared := pl.Loaded().Call(p.Event)
+	_, isDeclared := pl.scenario.System.Call(p.Event)
 	return isDeclared && p.Call != nil
 }
 
 // failForHours fails only the call at p, so that a program can still undo its work, or report it, at the same service.
-func failForHours(s *Script, p Point) {
-	s.Add("outage", &step.Outage{Of: text(p.Event), For: longOutage})
+func failForHours(s *script, p Point) {
+	s.add("outage", &step.Outage{Of: text(p.Event), For: longOutage})
 }
 
-func closeConnections(s *Script, p Point) {
-	s.Add("disconnect", &step.Disconnect{From: text(p.To)})
-	s.Drain()
+func closeConnections(s *script, p Point) {
+	s.openUpTo(p.before)
+	s.add("disconnect", &step.Disconnect{From: text(p.To)})
+	s.drain()
 }
 
 // mayBePoisoned selects the calls of a job that can be told from the other jobs. A job's queries are left out: no
 // program survives a crash at each attempt to count the attempts, or to give up.
 func mayBePoisoned(pl *Plan, p Point) bool {
 	isOnlyCall := len(pl.History.Calls(p.Event)) == 1
-	return isDeclaredCall(pl, p) && !p.IsAwaited() && (isOnlyCall || len(withJobFields(pl, p).Params.JobFields) > 0)
+	return isDeclaredCall(pl, p) && !p.isAwaited() && (isOnlyCall || len(withJobFields(pl, p).Params.JobFields) > 0)
 }
 
 // withJobFields adjusts p with the fields in which its call differs from all others of that name. Their values may be
@@ -94,14 +95,14 @@ func withJobFields(pl *Plan, p Point) Point {
 	return p
 }
 
-func poison(s *Script, p Point) {
-	s.WaitBriefly()
-	s.Add("poison", &step.Poison{HeldEvent: held(p), Job: scenario.Strings(p.Params.JobFields)})
+func poison(s *script, p Point) {
+	s.waitBriefly()
+	s.add("poison", &step.Poison{HeldEvent: held(p), Job: scenario.Strings(p.Params.JobFields)})
 }
 
 func hasReplica(pl *Plan, p Point) bool {
-	store, _ := pl.Loaded().StoreOf(text(p.To))
+	store, _ := pl.scenario.System.StoreOf(text(p.To))
 	return p.Kind == history.Query && store.Kind.Standby && len(store.Replica) > 0
 }
 
-func lag(s *Script, p Point) { s.Add("lag", &step.Lag{Of: text(p.To), For: replicaLag}) }
+func lag(s *script, p Point) { s.add("lag", &step.Lag{Of: text(p.To), For: replicaLag}) }

@@ -1,46 +1,24 @@
-package planner
+package plan
 
 import (
 	"strings"
 	"testing"
 
 	"lostreply/harness/history"
-	"lostreply/harness/scenario"
 )
 
 func TestChangesOf(t *testing.T) {
-	heartbeats := Heartbeats{Shapes: queries("update workers").Heartbeats()}
 	for run, want := range map[string]string{
-		"select orders; update orders":            "update orders",
-		"update orders?":                          "",
-		"update workers; update orders":           "update orders",
-		"update orders…; commit":                  "update orders, commit",
-		"update workers…; commit":                 "",
-		"update workers…; insert ledger…; commit": "insert ledger, commit",
+		"select orders; update orders": "update orders",
+		"update orders?":               "",
+		"update orders…; commit":       "update orders, commit",
 	} {
 		var labels []string
-		for _, each := range ChangesOf(queries(run), heartbeats) {
+		for _, each := range ChangesOf(queries(run)) {
 			labels = append(labels, each.Label())
 		}
 		if got := strings.Join(labels, ", "); got != want {
 			t.Errorf("%s: the changes are %q, want %q", run, got, want)
-		}
-	}
-}
-
-func TestEventOf(t *testing.T) {
-	for _, row := range []struct {
-		run, name string
-		nth       int
-	}{
-		{"update orders", "update orders", 1},
-		{"update orders; insert ledger; update orders", "update orders", 2},
-		{"update orders?; update orders", "update orders", 1},
-	} {
-		h := queries(row.run)
-		pl := Plan{History: h, Loaded: func() *scenario.System { return &scenario.System{} }}
-		if name, nth, _ := pl.EventOf(h.Operations[len(h.Operations)-1]); name != row.name || nth != row.nth {
-			t.Errorf("%s: the last is %s#%d, want %s#%d", row.run, name, nth, row.name, row.nth)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package planner
+package plan
 
 import (
 	"fmt"
@@ -12,17 +12,13 @@ import (
 // ClientRequest is a request that the job's client sends to a worker in the baseline run.
 type ClientRequest struct {
 	*history.Operation
-	Reaches bool // a store or service is accessed while the request is handled
-	Changes bool // the request causes a change, possibly after the response
-	Calls   bool // the request causes a call with a side effect, or publishes a message
-	// Repeatable is true if the request is duplicated even after a success. It is false for logins and other
-	// preparatory requests, which get only one concurrent duplicate.
-	Repeatable bool
-	Next       *ClientRequest // the next request that accesses a store or service, or nil
+	Reaches bool           // a store or service is accessed while the request is handled
+	Changes bool           // the request causes a change, possibly after the response
+	Next    *ClientRequest // the next request that accesses a store or service, or nil
 }
 
-// AddRequest appends the request op, and links the earlier requests to it.
-func AddRequest(requests []*ClientRequest, op *history.Operation, baseline history.History) []*ClientRequest {
+// addRequest appends the request op, and links the earlier requests to it.
+func addRequest(requests []*ClientRequest, op *history.Operation, baseline history.History) []*ClientRequest {
 	r := &ClientRequest{Operation: op}
 	r.Reaches = baseline.Any(func(other *history.Operation) bool {
 		return r.Spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
@@ -37,7 +33,7 @@ func AddRequest(requests []*ClientRequest, op *history.Operation, baseline histo
 
 // Point returns the injection point at which r is sent. A breakpoint can hold it only if a program sends it.
 func (r *ClientRequest) Point() Point {
-	p := Point{Operation: r.Operation, PointKind: AtRequest, Provenance: Provenance{Origin: r.Worker, ClientRequest: r}}
+	p := Point{Operation: r.Operation, PointKind: atRequest, provenance: provenance{Origin: r.Worker, ClientRequest: r}}
 	if r.WorkerID != history.TestClient {
 		p.Event = r.Names[0]
 		p.Nth = r.At(history.Request).Nth(p.Event)
@@ -50,9 +46,9 @@ func (r *ClientRequest) Spans(op *history.Operation) bool {
 	return op.Request.Sequence > r.Request.Sequence && op.Request.Sequence < r.Reply.Sequence
 }
 
-// CauseOf returns the client request that caused op, or nil. That is the request that op's worker is handling
+// causeOf returns the client request that caused op, or nil. That is the request that op's worker is handling
 // (inRequest is then true), or else the latest earlier request, preferring methods other than GET.
-func CauseOf(op *history.Operation, requests []*ClientRequest) (cause *ClientRequest, inRequest bool) {
+func causeOf(op *history.Operation, requests []*ClientRequest) (cause *ClientRequest, inRequest bool) {
 	for _, r := range requests {
 		switch {
 		case r.Spans(op) && r.To == op.Worker:
@@ -64,13 +60,13 @@ func CauseOf(op *history.Operation, requests []*ClientRequest) (cause *ClientReq
 	return cause, false
 }
 
-func isRepeatable(_ *Plan, p Point) bool { return p.ClientRequest.Repeatable }
+func causesChange(_ *Plan, p Point) bool { return p.ClientRequest.Changes }
 
 func isInRequest(_ *Plan, p Point) bool { return p.InRequest }
 
-// mayBeDuplicated selects the points in the handler of a webhook, or of a request that is selected for duplication.
+// mayBeDuplicated selects the points in the handler of a webhook, or of a request that changes something.
 func mayBeDuplicated(_ *Plan, p Point) bool {
-	return p.InRequest && p.ClientRequest.Repeatable || p.InDelivery
+	return p.InRequest && p.ClientRequest.Changes || p.InDelivery
 }
 
 // lockLastsAt returns how long to hold p so that the locks taken earlier in its handler expire, or 0 if that is
@@ -82,7 +78,7 @@ func (pl *Plan) lockLastsAt(p *Point, earlier []*Point, commits func() history.C
 			continue
 		}
 		known := each.LocksFor
-		if lease := pl.leaseSavedBy(each.Operation, commits()); lease > MaxClientWait {
+		if lease := pl.leaseSavedBy(each.Operation, commits()); lease > maxClientWait {
 			known = max(known, lease)
 		}
 		if known > 0 && known < longestLock { // longer holds would be unrealistic
@@ -110,21 +106,21 @@ func (pl *Plan) leaseSavedBy(op *history.Operation, commits history.Commits) (lo
 	return longest
 }
 
-func mayFollowReply(_ *Plan, p Point) bool { return p.Role.MayFollowReply }
+func mayFollowReply(_ *Plan, p Point) bool { return p.MayFollowReply }
 
 // isNoWebhook selects a request of a client that may give up. The sender of a webhook retries.
 func isNoWebhook(_ *Plan, p Point) bool { return !p.Sent.IsEvent }
 
-// Overtaker returns the request that may be reordered before r, or nil. That is the next request with the same method,
+// overtaker returns the request that may be reordered before r, or nil. That is the next request with the same method,
 // provided that it has the same route or GraphQL operation but different content.
-func (pl *Plan) Overtaker(r *ClientRequest) *ClientRequest {
+func (pl *Plan) overtaker(r *ClientRequest) *ClientRequest {
 	later := pl.Requests[slices.Index(pl.Requests, r)+1:]
 	at := slices.IndexFunc(later, func(next *ClientRequest) bool { return next.Verb == r.Verb })
 	if at < 0 || !r.Changes {
 		return nil
 	}
 	next := later[at]
-	hasSameRoute := next.To == r.To && LabelOf(next.Operation) == LabelOf(r.Operation)
+	hasSameRoute := next.To == r.To && labelOf(next.Operation) == labelOf(r.Operation)
 	hasSameContent := next.Sent.Body == r.Sent.Body && next.Sent.URL == r.Sent.URL
 	if !hasSameRoute || next.Sent.Document != r.Sent.Document || hasSameContent {
 		return nil
@@ -132,9 +128,9 @@ func (pl *Plan) Overtaker(r *ClientRequest) *ClientRequest {
 	return next
 }
 
-// HasLaterEvent selects a webhook that can be reordered with the next one.
-func (pl *Plan) HasLaterEvent(p Point) bool {
-	next := pl.Overtaker(p.ClientRequest)
+// hasLaterEvent selects a webhook that can be reordered with the next one.
+func hasLaterEvent(pl *Plan, p Point) bool {
+	next := pl.overtaker(p.ClientRequest)
 	return next != nil && p.Sent.IsEvent && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
 }
 
@@ -147,7 +143,7 @@ func precedesWebhook(pl *Plan, p Point) bool {
 	next := p.ClientRequest.Next
 	isLaterCall := func(op *history.Operation) bool {
 		isBetween := p.ID < op.ID && op.ID < next.ID
-		return isBetween && op.To == p.To && IsServiceChange(op)
+		return isBetween && op.To == p.To && isServiceChange(op)
 	}
 	isOfSameSender := next != nil && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
 	return isOfSameSender && !pl.History.Any(isLaterCall)
@@ -157,3 +153,8 @@ func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.Client
 
 // longestLock is the limit for the lifetime of a lock. A timestamp that is further ahead is taken for something else.
 const longestLock = 16 * time.Minute
+
+// followsChange selects a request after one that has changed something, and may have left work pending.
+func followsChange(pl *Plan, p Point) bool {
+	return slices.ContainsFunc(pl.Requests, func(r *ClientRequest) bool { return r.ID < p.ID && r.Changes })
+}

@@ -1,4 +1,4 @@
-package planner
+package plan
 
 import (
 	"net/http"
@@ -20,9 +20,9 @@ func originOf(op *history.Operation, points []*Point) *history.Operation {
 	return op
 }
 
-// routeEventOf returns the breakpoint's event name for op, a call between the user's programs, and the matching calls
-// up to op. The name includes the route, so that polls of other routes do not affect the occurrence number.
-func routeEventOf(h history.History, op *history.Operation) (name string, counted []*history.Operation) {
+// routeEventOf returns the breakpoint's event name for op, a call between the user's programs. The name includes the
+// route, so that polls of other routes do not affect the occurrence number.
+func routeEventOf(op *history.Operation) string {
 	parts := strings.Split(history.PathPattern(op.Object), "/")
 	for i, part := range parts {
 		if op.Opaque { // a gRPC method path never contains IDs
@@ -31,19 +31,12 @@ func routeEventOf(h history.History, op *history.Operation) (name string, counte
 			parts[i] = "*"
 		}
 	}
-	name = scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
-	for _, other := range h.Of(op.WorkerID).Operations {
-		isCallUpToIt := other.Kind == history.PeerCall && other.ID <= op.ID
-		if isCallUpToIt && len(scenario.RouteEvents([]string{name}, other.To, other.Command)) > 0 {
-			counted = append(counted, other)
-		}
-	}
-	return name, counted
+	return scenario.EventAt(op.To, op.Verb+" "+strings.Join(parts, "/"))
 }
 
 func kindOfPeerCall(op *history.Operation) PointKind {
 	if op.Verb == http.MethodGet || op.Verb == http.MethodHead {
-		return AtRead
+		return atRead
 	}
-	return AtPeer
+	return atPeer
 }

@@ -1,4 +1,4 @@
-package planner
+package plan
 
 import (
 	"cmp"
@@ -18,52 +18,45 @@ import (
 
 // Webhook and buyer actions that run while an injection point is held.
 var (
-	webhooksCome     = action{advanceBy(WebhookTime), Traits{NeedsClock: true}}
-	lateWebhooksCome = action{
-		sendWithheld,
-		Traits{Family: DuplicateWork, NeedsClock: true},
-	}
-	duplicateWebhook = action{whileHeld(step.Repeat), Traits{Family: DuplicateWork}}
-	buyerReturns     = action{whileHeld(step.Overtake), Traits{Family: DuplicateWork}}
-	buyerLeaves      = action{leave, Traits{Family: ClientDisconnect}}
-	hoursPass        = action{stayOnPage, Traits{NeedsClock: true}}
-	cardDeclined     = action{declineCall, Traits{Family: Decline}}
+	webhooksCome     = action{write: advanceBy(webhookTime)}
+	lateWebhooksCome = action{sendWithheld, traits{rival: sameWork, passesTime: true}}
+	duplicateWebhook = action{whileHeld(step.Repeat), traits{rival: sameWork}}
+	buyerReturns     = action{whileHeld(step.Overtake), traits{rival: sameWork}}
+	buyerLeaves      = action{write: leave}
+	hoursPass        = action{write: stayOnPage}
+	cardDeclined     = action{write: declineCall}
 )
 
-// Payment actions that block no operation (their Fault has no Phase). Each generates the whole scenario, including the
-// job's submission.
+// Payment actions that block no operation. Each places itself among the steps of the workload.
 var (
-	webhooksRepeat   = action{write: repeatWebhooks}
-	webhooksReversed = action{write: withholdWebhooks(0, step.Reverse)}
-	webhooksLate     = action{
-		withholdWebhooks(time.Hour, step.SendAll),
-		Traits{NeedsClock: true},
-	}
-	buyerDeclined       = action{declineBuyer, Traits{Family: Decline}}
-	sessionExpires      = action{letExpire, Traits{Family: Decline, NeedsClock: true}}
-	buyerPaysLate       = action{payLate, Traits{NeedsClock: true}}
+	webhooksRepeat      = action{write: repeatWebhooks}
+	webhooksReversed    = action{write: withholdWebhooks(0, step.Reverse)}
+	webhooksLate        = action{write: withholdWebhooks(time.Hour, step.SendAll)}
+	buyerDeclined       = action{write: declineBuyer}
+	sessionExpires      = action{write: letExpire}
+	buyerPaysLate       = action{write: payLate}
 	secondCard          = action{write: paySecondCard(false)}
 	secondCardReordered = action{write: paySecondCard(true)}
 )
 
-// WebhookTime is long enough for a call's webhooks to be delivered, but shorter than common timeouts.
-const WebhookTime = 3 * time.Second
+// webhookTime is long enough for a call's webhooks to be delivered, but shorter than common timeouts.
+const webhookTime = 3 * time.Second
 
 // buyerTime is how long a slow buyer takes to pay. It counts toward the virtual day of the settle step.
 const buyerTime = 6 * time.Hour
 
-// Deliveries returns every webhook delivery attempt in h.
-func Deliveries(h history.History) []*history.Operation {
+// deliveriesIn returns every webhook delivery attempt in h.
+func deliveriesIn(h history.History) []*history.Operation {
 	return h.Where(func(op *history.Operation) bool { return op.Webhook != nil }).Operations
 }
 
-// HasWebhooksFrom reports whether the service with this display name attempts any delivery in h.
-func HasWebhooksFrom(server string, h history.History) bool {
-	return slices.ContainsFunc(Deliveries(h), func(op *history.Operation) bool { return op.Worker == server })
+// hasWebhooksFrom reports whether the service with this display name attempts any delivery in h.
+func hasWebhooksFrom(server string, h history.History) bool {
+	return slices.ContainsFunc(deliveriesIn(h), func(op *history.Operation) bool { return op.Worker == server })
 }
 
-// Purchase returns the first accepted payment that a buyer makes in h, or nil if there is none.
-func Purchase(h history.History) *history.Operation {
+// purchaseIn returns the first accepted payment that a buyer makes in h, or nil if there is none.
+func purchaseIn(h history.History) *history.Operation {
 	for _, op := range h.Operations {
 		if op.Call != nil && op.Call.ByBuyer && op.Call.Accepted {
 			return op
@@ -72,9 +65,9 @@ func Purchase(h history.History) *history.Operation {
 	return nil
 }
 
-// DeliveryOf returns the webhook delivery that caused op, or nil. That is the delivery that op's worker is handling
+// deliveryOf returns the webhook delivery that caused op, or nil. That is the delivery that op's worker is handling
 // (isHandled is then true), or else the last one between request and op.
-func DeliveryOf(
+func deliveryOf(
 	op *history.Operation,
 	request *ClientRequest,
 	deliveries []*history.Operation,
@@ -90,26 +83,26 @@ func DeliveryOf(
 	return cause, false
 }
 
-// PurchasePoint returns the injection point at the buyer's first payment. ok is false if there is none.
-func (pl *Plan) PurchasePoint() (p Point, ok bool) {
-	own := AfterPreparation(pl.History)
-	op := Purchase(own)
+// purchasePoint returns the injection point at the buyer's first payment. ok is false if there is none.
+func (pl *Plan) purchasePoint() (p Point, ok bool) {
+	own := afterPreparation(pl.History)
+	op := purchaseIn(own)
 	if op == nil {
 		return p, false
 	}
 	return Point{
 		Operation:  op,
-		PointKind:  AtBuyer,
-		Address:    Address{Event: op.Names[0]},
-		Provenance: Provenance{Origin: op.Worker},
-		Params:     FaultParams{OfferLasts: offerLasts(own, op)},
+		PointKind:  atBuyer,
+		Event:      op.Names[0],
+		provenance: provenance{Origin: op.Worker},
+		Params:     faultParams{OfferLasts: offerLasts(own, op)},
 	}, true
 }
 
 // isFirstCall selects the job's first call to each endpoint.
 func isFirstCall(pl *Plan, p Point) bool {
-	isEarlier := func(other Point) bool { return other.Event == p.Event && other.ID < p.ID && !other.Routine }
-	return !p.Routine && !slices.ContainsFunc(pl.Changes, isEarlier)
+	isEarlier := func(other Point) bool { return other.Event == p.Event && other.ID < p.ID }
+	return !slices.ContainsFunc(pl.Changes, isEarlier)
 }
 
 func isFirstCallOfProgram(pl *Plan, p Point) bool { return isFirstCall(pl, p) && !p.Call.ByBuyer }
@@ -117,29 +110,29 @@ func isFirstCallOfProgram(pl *Plan, p Point) bool { return isFirstCall(pl, p) &&
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
 
 func getsExpiryWebhook(pl *Plan, p Point) bool {
-	return p.Call.Status == http.StatusSeeOther && HasWebhooksFrom(p.Server, pl.History)
+	return p.Call.Status == http.StatusSeeOther && hasWebhooksFrom(p.Server, pl.History)
 }
 
 func paysInShop(_ *Plan, p Point) bool { return p.Observed }
 
 func sendsWebhook(pl *Plan, p Point) bool {
 	isCaused := func(op *history.Operation) bool { return op.Webhook.Cause == p.ID }
-	return slices.ContainsFunc(Deliveries(pl.History), isCaused)
+	return slices.ContainsFunc(deliveriesIn(pl.History), isCaused)
 }
 
 func hasSeveralWebhooks(_ *Plan, p Point) bool { return p.Params.Webhooks > 1 }
 
 // getsDeclineWebhook selects a payment page that reports a declined card, and lets the buyer try another.
 func getsDeclineWebhook(pl *Plan, p Point) bool {
-	page, _ := pl.Loaded().Call(p.Event)
-	service, _ := yaml.Get(pl.Loaded().Services, p.To)
+	page, _ := pl.scenario.System.Call(p.Event)
+	service, _ := yaml.Get(pl.scenario.System.Services, p.To)
 	decline := cmp.Or(page.Decline, service.Decline, &scenario.Refusal{})
 	isReported := len(decline.Event) > 0 || len(decline.Creates.Entries) > 0
-	return isReported && sendsWebhook(pl, p) && !IsFree(p.Operation)
+	return isReported && sendsWebhook(pl, p) && !isFree(p.Operation)
 }
 
-// IsFree reports whether a buyer's purchase charges no card, as in a trial or when it only stores the card.
-func IsFree(purchase *history.Operation) bool {
+// isFree reports whether a buyer's purchase charges no card, as in a trial or when it only stores the card.
+func isFree(purchase *history.Operation) bool {
 	var offer struct{ Amount *int }
 	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
 	return err == nil && offer.Amount != nil && *offer.Amount == 0
@@ -148,7 +141,7 @@ func IsFree(purchase *history.Operation) bool {
 func isInWebhook(_ *Plan, p Point) bool { return p.InDelivery }
 
 func keepsBuyerWaiting(pl *Plan, p Point) bool {
-	page := Purchase(AfterPreparation(pl.History))
+	page := purchaseIn(afterPreparation(pl.History))
 	if !p.InDelivery || page == nil {
 		return false
 	}
@@ -161,7 +154,7 @@ func keepsBuyerWaiting(pl *Plan, p Point) bool {
 // whichever arrives first. The webhook does so in the baseline, but the request makes the same write once the webhook
 // is delayed.
 func mayPrecedeWebhook(pl *Plan, p Point) bool {
-	deliveries := Deliveries(AfterPreparation(pl.History))
+	deliveries := deliveriesIn(afterPreparation(pl.History))
 	if !p.InDelivery {
 		return p.InRequest && slices.ContainsFunc(deliveries, func(d *history.Operation) bool {
 			return d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
@@ -178,56 +171,58 @@ func withoutWebhooks(pl *Plan, p Point) Point {
 		p.IsMadeElsewhere = true
 		return p
 	}
-	deliveries := Deliveries(AfterPreparation(pl.History))
-	return pl.Renumbered(p, func(op *history.Operation) bool {
-		return slices.ContainsFunc(deliveries, func(d *history.Operation) bool { return history.IsServing(op, d) })
-	})
+	deliveries := deliveriesIn(afterPreparation(pl.History))
+	for _, op := range pl.History.Of(p.WorkerID).Operations {
+		isServing := func(d *history.Operation) bool { return history.IsServing(op, d) }
+		if op.ID != p.ID && !op.Reply.Idle && slices.ContainsFunc(deliveries, isServing) {
+			p.Postponed = append(p.Postponed, op.ID)
+		}
+	}
+	return p
 }
 
 // sendWithheld withholds webhooks from the start of the job, and delivers them at the current step.
-func sendWithheld(s *Script, p Point) {
-	s.Workload.InsertFirst("webhooks", &step.Webhooks{Action: step.Withhold})
+func sendWithheld(s *script, p Point) {
+	s.insertFirst("webhooks", &step.Webhooks{Action: step.Withhold})
 	toWebhooks(step.SendAll)(s, p)
 }
 
 // toWebhooks returns an action that adds a webhooks step, such as step.Repeat, and waits for the deliveries.
-func toWebhooks(do string) func(*Script, Point) {
-	return func(s *Script, _ Point) {
-		s.Webhooks(do)
-		s.Add("advance", &step.Advance{By: WebhookTime})
+func toWebhooks(do string) func(*script, Point) {
+	return func(s *script, _ Point) {
+		s.webhooks(do)
+		s.add("advance", &step.Advance{By: webhookTime})
 	}
 }
 
 // whileHeld is like toWebhooks, and keeps a handler held until the requests that this causes are handled.
-func whileHeld(do string) func(*Script, Point) {
-	return func(s *Script, p Point) {
-		s.Webhooks(do)
-		s.Add("advance", &step.Advance{By: cmp.Or(s.ShorterHold, WebhookTime)})
+func whileHeld(do string) func(*script, Point) {
+	return func(s *script, p Point) {
+		s.webhooks(do)
+		s.add("advance", &step.Advance{By: cmp.Or(s.shorterHold, webhookTime)})
 		s.awaitRequests(p)
 	}
 }
 
-func declineCall(s *Script, p Point) { s.Add("decline", &step.Decline{Call: text(p.Event)}) }
+func declineCall(s *script, p Point) { s.add("decline", &step.Decline{Call: text(p.Event)}) }
 
-func declineBuyer(s *Script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
+func declineBuyer(s *script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
 
-// passHours jumps the clock forward and lets the workers run their overdue timers. Workers that exit on their own are
-// started again, as cron would do.
-func (s *Script) passHours(length time.Duration) {
-	s.AwaitQuiescence()
-	s.Pause(length)
-	s.Workload.RunCronJobs()
-	s.AwaitQuiescence()
+// passHours jumps the clock forward and lets the workers run their overdue timers.
+func (s *script) passHours(length time.Duration) {
+	s.awaitQuiescence()
+	s.pause(length)
+	s.awaitQuiescence()
 }
 
 // stayOnPage delays the payment on a hosted checkout page for hours, or until just before the session expires.
-func stayOnPage(s *Script, p Point) { s.passHours(p.Params.OfferLasts) }
+func stayOnPage(s *script, p Point) { s.passHours(p.Params.OfferLasts) }
 
 // payLate delays, by hours, a payment that the buyer makes on the shop's own page.
-func payLate(s *Script, p Point) {
+func payLate(s *script, p Point) {
 	s.openAfter(history.BuyerStep, &step.Buyer{Action: step.BuyerWaits})
 	s.passHours(p.Params.OfferLasts)
-	s.Add(history.BuyerStep, &step.Buyer{Action: step.BuyerPays})
+	s.add(history.BuyerStep, &step.Buyer{Action: step.BuyerPays})
 }
 
 // offerLasts returns how long the buyer can delay a purchase: buyerTime, or less if the checkout session expires
@@ -248,55 +243,63 @@ func offerLasts(h history.History, purchase *history.Operation) time.Duration {
 
 // paySecondCard returns an action in which the buyer's first card is declined and a second one succeeds. If isLate is
 // true, the webhooks for the decline are delivered last.
-func paySecondCard(isLate bool) func(*Script, Point) {
-	return func(s *Script, _ Point) {
+func paySecondCard(isLate bool) func(*script, Point) {
+	return func(s *script, _ Point) {
 		s.openAfter(history.BuyerStep, &step.Buyer{Action: step.SecondCard, Withhold: isLate})
 		if isLate {
-			s.AwaitQuiescence()
-			s.Webhooks(step.SendAll)
+			s.awaitQuiescence()
+			s.webhooks(step.SendAll)
 		}
 	}
 }
 
-func letExpire(s *Script, p Point) {
+func letExpire(s *script, p Point) {
 	declineBuyer(s, p)
-	s.AwaitQuiescence()
-	s.Pause(24 * time.Hour)
+	s.awaitQuiescence()
+	s.pause(24 * time.Hour)
 }
 
 // leave kills a client for good.
-func leave(s *Script, p Point) { s.Workload.Dismiss(p.Worker) }
+func leave(s *script, p Point) { s.add("kill", &step.Kill{Target: p.Target(), Final: true}) }
 
 // awaitWebhooks adds the steps during which the webhooks at p are sent.
-func (s *Script) awaitWebhooks(p Point) {
+func (s *script) awaitWebhooks(p Point) {
 	if p.Params.ComesLate {
-		s.Workload.Settle(&step.Settle{Briefly: true})
+		s.addAll(s.later)
+		s.later = nil
+		s.settleBriefly()
 	}
-	s.AwaitQuiescence()
+	s.awaitQuiescence()
 }
 
-func repeatWebhooks(s *Script, p Point) {
-	s.Workload.Open()
+func repeatWebhooks(s *script, p Point) {
+	s.open()
 	s.awaitWebhooks(p)
-	s.Webhooks(step.Repeat)
+	s.webhooks(step.Repeat)
+	if s.window.from > 0 { // leaves out the webhooks before the point's window
+		s.insertFirst(history.MarkStep, &step.Mark{As: text("counting")})
+	}
 }
 
 // withholdWebhooks returns an action that runs the job without webhooks, and delivers them after delay.
-func withholdWebhooks(delay time.Duration, do string) func(*Script, Point) {
-	return func(s *Script, p Point) {
+func withholdWebhooks(delay time.Duration, do string) func(*script, Point) {
+	return func(s *script, p Point) {
 		s.openAfter("webhooks", &step.Webhooks{Action: step.Withhold})
 		s.awaitWebhooks(p)
 		if delay > 0 {
 			s.passHours(delay)
 		}
-		s.Webhooks(do)
+		s.webhooks(do)
 	}
 }
 
-// AfterPreparation returns h without the operations that completed before the job's predecessors had finished.
-func AfterPreparation(h history.History) history.History {
+// afterPreparation returns h without the operations that completed before the job's predecessors had finished.
+func afterPreparation(h history.History) history.History {
 	begins := h.Marked(history.PreparedMark).After
 	return h.Where(func(op *history.Operation) bool {
 		return begins == 0 || max(op.Request.Sequence, op.Reply.Sequence) > begins
 	})
 }
+
+// mayBeWithheld is false if the steps would withhold a webhook for many hours.
+func mayBeWithheld(_ *Plan, p Point) bool { return !p.comesEarly }
