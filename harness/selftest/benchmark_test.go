@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/testinput"
-	"lostreply/harness/scenario"
 )
 
 const benchmark = "testdata/bench"
@@ -313,7 +313,7 @@ var (
 func TestBenchmarkIsValid(t *testing.T) {
 	t.Parallel()
 	help := call(t, "init", "--help").expectStatus(t, 0).String()
-	flags, kinds := flagName.FindAllString(help, -1), slices.Concat(scenario.TransientKinds, scenario.NamedKinds)
+	flags, kinds := flagName.FindAllString(help, -1), faultkind.All()
 	for _, c := range benchCases(t) {
 		project := c.copy(t)
 		for _, name := range scriptName.FindAllString(c.init, -1) {
