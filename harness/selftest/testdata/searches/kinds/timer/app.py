@@ -11,7 +11,7 @@ def sweep(db):
     while True:
         for (order,) in sql(db, "select id from orders where status = 'open' and made < now() - interval '30 minutes'"):
             settle(db, order, "expired", VARIANT == "sweep")
-        time.sleep(420)
+        time.sleep(120)
 
 
 def pay(db, path, body):

@@ -6,8 +6,9 @@ horizon: 10m
 steps:
   - start: {program: web}
   - sql: {run: "insert into orders (id) values (1)"}
+  - advance: {by: 29m, pause: true}
   - concurrently:
-      - advance: {by: 40m}
+      - advance: {by: 3m}
       - send: {to: web, post: /pay, json: {order: 1}, status: [200, 409]}
 expect:
   - check:
