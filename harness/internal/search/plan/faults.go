@@ -364,6 +364,13 @@ var Faults = inRounds([][]Fault{
 			At:          atInput,
 			end:         connectionsClose,
 			Description: "idle connections close, as after a restart of the store",
+			TypicalBug:  "misses a notification while it reconnects",
+		},
+		{
+			FaultID: "idle-connections-close-early", Kind: faultkind.IdleClosed,
+			At:          atInput,
+			end:         connectionsCloseEarly,
+			Description: "idle connections close a minute earlier",
 			TypicalBug:  "never restores its LISTEN",
 		},
 		{

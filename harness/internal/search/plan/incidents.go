@@ -21,9 +21,10 @@ var (
 	briefSplit  = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})}
 	callFails   = action{write: failForHours}
 
-	connectionsClose = action{write: closeConnections}
-	poisoned         = action{poison, killed.traits}
-	replicaLags      = action{write: lag}
+	connectionsClose      = action{write: closeConnections}
+	connectionsCloseEarly = action{write: closeConnectionsEarly}
+	poisoned              = action{poison, killed.traits}
+	replicaLags           = action{write: lag}
 )
 
 const (
@@ -69,6 +70,14 @@ func closeConnections(s *script, p Point) {
 	s.openUpTo(p.before)
 	s.add("disconnect", &step.Disconnect{From: text(p.To)})
 	s.drain()
+}
+
+// closeConnectionsEarly lets the programs reconnect before their work comes. Otherwise a worker that no longer listens
+// still finds that work, since it looks once after it has connected.
+func closeConnectionsEarly(s *script, p Point) {
+	closeConnections(s, p)
+	s.pause(time.Minute)
+	s.awaitQuiescence()
 }
 
 // mayBePoisoned selects the calls of a job that can be told from the other jobs. A job's queries are left out: no
