@@ -63,7 +63,6 @@ type Service struct {
 	mutex           sync.Mutex // guards the fields below
 	arrivals        int
 	effects         int
-	skippedIDs      int
 	arrivalsByKind  map[history.CallKind]int
 	countsForScript map[selection]int
 	used            map[*scenario.ScriptEntry]bool // entries of the script that matched a call
@@ -322,20 +321,20 @@ func (s *Service) newID(call call) string {
 	prefix := call.definition.ID
 	if example := call.exampleFields()["id"]; example != nil && prefix == "" {
 		s.lastIDs[""]++
-		return idLike(example, s.skippedIDs+s.lastIDs[""])
+		return idLike(example, s.lastIDs[""])
 	}
 	if prefix != "" {
 		return s.nextID(prefix)
 	}
 	prefix = s.name + "-msg-"
 	s.lastIDs[prefix]++
-	return fmt.Sprintf("%s%04d", prefix, s.skippedIDs+s.lastIDs[prefix])
+	return fmt.Sprintf("%s%04d", prefix, s.lastIDs[prefix])
 }
 
 // nextID returns the next id with a prefix, such as pi_1. The caller holds the mutex.
 func (s *Service) nextID(prefix string) string {
 	s.lastIDs[prefix]++
-	return fmt.Sprint(prefix, s.skippedIDs+s.lastIDs[prefix])
+	return fmt.Sprint(prefix, s.lastIDs[prefix])
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.

@@ -68,7 +68,7 @@ func filled(text string) history.History {
 	op := h.Operations[0]
 	// These are never saved.
 	op.Connection, op.Shown, op.Parameters = 0, false, nil
-	op.Source, op.Callers, op.Library, op.Stack = nil, nil, nil, nil
+	op.Source, op.Callers, op.Library = nil, nil, nil
 	return h
 }
 

@@ -109,8 +109,6 @@ type Operation struct {
 	Callers []*Source `json:"-"`
 	// Library is the stack frame of the library that Source called, or nil.
 	Library *Source `json:"-"`
-	// Stack lists the application's files on the call stack. Like Source, it is set only in an instrumented run.
-	Stack []string `json:"-"`
 
 	// Shown makes a report include a read or a failed query, which it would otherwise omit. It is never serialized.
 	Shown bool `json:"-"`
@@ -220,25 +218,6 @@ func (op *Operation) Mentions(name string) bool {
 	return op.Object == name || mayMention && slices.Contains(op.names(), name)
 }
 
-// HasConditionOn reports whether column appears in the query after a WHERE, and before any RETURNING.
-func (op *Operation) HasConditionOn(column string) bool {
-	if op.IsHTTPQuery() { // its conditions are in the URL, as in ?status=eq.due
-		return op.Contains("?"+column+"=") || op.Contains("&"+column+"=")
-	}
-	isInCondition := false
-	for _, word := range op.names() {
-		switch {
-		case strings.EqualFold(word, "where"):
-			isInCondition = true
-		case strings.EqualFold(word, "returning"):
-			isInCondition = false
-		case isInCondition && word == column:
-			return true
-		}
-	}
-	return false
-}
-
 // names returns the names and keywords in the text of a request.
 func (op *Operation) names() []string {
 	text, _ := op.Request.Content()
@@ -258,9 +237,6 @@ func (op *Operation) TakesJob() bool {
 
 // Replied reports whether the server responded, even if the response never reached the worker.
 func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }
-
-// HasKeyConflict reports whether a service rejected the call because another request had used its idempotency key.
-func (op *Operation) HasKeyConflict() bool { return op.Call != nil && op.Call.Conflict }
 
 // MayChange reports whether the request may change data. Locking rows does not count.
 func (op *Operation) MayChange() bool { return op.Access <= Changes }
