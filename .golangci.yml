@@ -19,14 +19,11 @@ linters:
           allow: [lostreply/harness/internal/store/all]
           deny: [pkg: lostreply/harness/internal/store/]
         below-the-runner:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{initialize,search,planner,runner,doctor}}/**"]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{initialize,search,runner,doctor}}/**"]
           deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/initialize,
-                 pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
-        below-the-planner:
-          files: ["${config-path}/harness/internal/runner/**"]
-          deny: [pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search]
+                 pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
         below-the-search:
-          files: ["${config-path}/harness/internal/planner/**"]
+          files: ["${config-path}/harness/internal/runner/**"]
           deny: [pkg: lostreply/harness/internal/search]
         below-init: # A search knows nothing of how its scenario was written.
           files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{cli,selftest,internal/initialize}/**"]

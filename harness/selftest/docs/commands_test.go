@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/testinput"
 )
 
@@ -108,7 +109,11 @@ func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
 	before, rest, _ := strings.Cut(read(t, "docs/reference/FAULTS.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+tableOfFaults()+"\n"+end+after))
+	table := "| kind | round | at | fault | typical bug |\n|---|---|---|---|---|\n"
+	for _, f := range plan.Faults {
+		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Kind, f.Round, f.At, f.Description, f.TypicalBug)
+	}
+	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+table+"\n"+end+after))
 }
 
 var commonFlag = regexp.MustCompile(`(?m)^ +(-h, --help|--version) .*\n+`)
