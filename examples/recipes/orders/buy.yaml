@@ -7,5 +7,11 @@ steps:
   - start: {program: shop}
   - submit: {job: buy}
 expect:
-  - check: {fact: bought, column: [paid]}
-  - check: {journal: stripe.pay, count: {effects: 1}}
+  # A browser test that fails is run again, and then places a second order.
+  - check: {title: each order is paid, never: select * from bought where status <> 'paid', of: bought}
+  - check:
+      title: one charge for each order
+      never: |
+        select (select count(*) from bought) as orders, count(*) as charges
+        from calls where call = 'stripe.pay' and effect having charges <> orders
+      of: bought
