@@ -59,7 +59,7 @@ func (s *session) observeJob(ctx context.Context, job draft.Job) (_ draft.Job, e
 	}
 	s.noteUnusedServers(job)
 	s.noteUnknownObjects(job.Run)
-	s.logf("%sit %s", prefixOf(job.Name), describeWork(s.changesOf(job)))
+	s.logf("%sit %s", prefixOf(job.Name), s.describeWork(s.changesOf(job)))
 	return job, nil
 }
 

@@ -78,10 +78,10 @@ func (s *session) checkJob(job draft.Job, r *run) error {
 		return err
 	}
 	problem := "your worker ignored the job. Add one that it handles"
-	if call := s.idle.periodicCall(); call != nil {
+	if work := s.idle.periodicChange(); work != nil {
 		problem = fmt.Sprintf("your worker does the same with the job as without it.\n"+
 			"If its work is periodic, such as %s, write a searching scenario (see docs/guides/RECIPES.md#a-cron-job).\n"+
-			"Otherwise add a job that your worker handles", s.system.Label(call))
+			"Otherwise add a job that your worker handles", s.system.Label(work))
 	}
 	reason := fmt.Errorf("%s: --job \"insert into …\"%s%s", problem, s.requestAdvice(), s.outputExcerpt(r.History, anyWorker))
 	return ignoredJob{project.NeedsInput{Reason: reason}}
@@ -141,22 +141,21 @@ var noTable = regexp.MustCompile(`(?i)(relation|table|schema) .*does( not|n't) e
 
 // checkRun returns a NeedsInput error if a run did not finish, or if a worker crashed in it.
 func (s *session) checkRun(r *run, job draft.Job) error {
-	if why := r.problem; why != "" {
-		return project.NeedsInputf("%s%s", why, s.setupAdvice(r.History, why))
+	at := slices.IndexFunc(r.Workers, func(w history.Worker) bool {
+		return w.Incarnation == 1 && w.Crashed() && !commandOf(job)(w) // see checkCommand
+	})
+	if at < 0 && r.problem == "" {
+		return nil
+	} else if at < 0 {
+		return project.NeedsInputf("%s%s", r.problem, s.setupAdvice(r.History, r.problem))
 	}
-	for _, worker := range r.History.Workers {
-		if worker.Incarnation > 1 || !worker.Crashed() || commandOf(job)(worker) { // see checkCommand
-			continue
-		}
-		return project.NeedsInputf(
-			"%s ended with an error (%s), although there was no fault.%s%s",
-			worker.Worker,
-			worker.Ending,
-			s.outputExcerpt(r.History, func(w history.Worker) bool { return w.WorkerID == worker.WorkerID }),
-			cmp.Or(s.setupAdvice(r.History, ""), s.jobAdvice(job, r.History)),
-		)
+	crashed, advice := r.Workers[at], s.setupAdvice(r.History, r.problem)
+	output := s.outputExcerpt(r.History, func(w history.Worker) bool { return w.WorkerID == crashed.WorkerID })
+	if r.problem != "" { // the crash may be its cause, as when a client waits for a dead server, or its result
+		return project.NeedsInputf("%s\n%s had exited (%s).%s%s", r.problem, crashed.Worker, crashed.Ending, output, advice)
 	}
-	return nil
+	return project.NeedsInputf("%s ended with an error (%s), although there was no fault.%s%s",
+		crashed.Worker, crashed.Ending, output, cmp.Or(advice, s.jobAdvice(job, r.History)))
 }
 
 // setupAdvice suggests --setup if there is none, and a table is missing according to a program's output or error page,

@@ -103,22 +103,27 @@ func (s *session) isProcessed(job draft.Job) bool {
 	})
 }
 
-// periodicCall returns a change at a service that a timer makes without a job, or nil.
-func (i idleRun) periodicCall() *history.Operation {
+// periodicChange returns a change that a timer makes without a job, or nil. It prefers a call, as a write may be only a
+// heartbeat.
+func (i idleRun) periodicChange() (write *history.Operation) {
 	for _, op := range i.start.Operations {
-		if isServiceChange(op) && op.Request.Time > 2*step.FirstQuiet {
+		switch {
+		case !isChange(op) || op.Request.Time <= 2*step.FirstQuiet:
+		case isServiceChange(op):
 			return op
+		case write == nil:
+			write = op
 		}
 	}
-	return nil
+	return write
 }
 
 // describeWork summarizes a job's changes, such as "calls POST /v1/charges at Stripe, and changes orders".
-func describeWork(changes []*history.Operation) string {
+func (s *session) describeWork(changes []*history.Operation) string {
 	const mostNamed = 3
 	var parts, objects []string
 	for _, op := range changes {
-		part := fmt.Sprintf("calls %s %s at %s", op.Verb, history.PathPattern(op.Object), op.Server)
+		part := fmt.Sprintf("calls %s at %s", s.system.Label(op), op.Server)
 		if op.To == scenario.MailName {
 			part = "sends an email"
 		}
@@ -127,7 +132,7 @@ func describeWork(changes []*history.Operation) string {
 		} else if op.Call == nil && len(op.Writes) > 0 {
 			objects = append(objects, op.Writes...)
 		} else if op.Call == nil && !op.Transactional && op.Object != "" {
-			objects = append(objects, history.WithoutIDs(op.Object))
+			objects = append(objects, history.WithoutIDs(s.system.Conceal(op.Object)))
 		}
 	}
 	if objects = slices.Compact(slices.Sorted(slices.Values(objects))); len(objects) > mostNamed {
