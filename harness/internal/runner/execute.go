@@ -305,7 +305,9 @@ func addStepText(entry *report.Entry, step []string, r *report.Result) {
 	if entry.Kind != report.Check || entry.Line.Verdict == check.Pass {
 		return
 	}
-	entry.Step = step
+	if entry.Line.Outcome == "" { // a check in `any` has its own lines
+		entry.Step = step
+	}
 	for _, earlier := range slices.Backward(r.Entries) {
 		if len(earlier.Facts) > 0 {
 			if slices.Equal(earlier.Facts, entry.Facts) {

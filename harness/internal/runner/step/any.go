@@ -68,6 +68,9 @@ func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 			if err != nil {
 				return nil, err
 			}
+			if at := firstUnpassed(own); at >= 0 {
+				own[at].Step = fx.Scenario().StepText(outcome.Value[i].At)
+			}
 			entries = append(entries, own...)
 		}
 		for i := range entries {
