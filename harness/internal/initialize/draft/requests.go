@@ -72,7 +72,7 @@ func (d *drafter) decisiveRequest(r *run) history.ClientRequest {
 }
 
 // clientIsTold returns the check that a fault has kept a request of a run from succeeding, and that its client knows.
-// A client retries a 5xx, so only a fault that outlasts the retries may end with one.
+// A 5xx is no refusal: the client retries it for an hour, which outlasts every transient fault.
 func clientIsTold(r *run, request *history.Operation) check {
 	route := func(op *history.Operation) string { return strings.ReplaceAll(history.WithoutIDs(op.Object), "#", "*") }
 	alike := items.Filter(r.requests(), func(each history.ClientRequest) bool {
@@ -81,8 +81,7 @@ func clientIsTold(r *run, request *history.Operation) check {
 	return check{
 		Title: "the client is told", Of: "select 1",
 		Never: fmt.Sprintf("select total(outcome = 'acknowledged' and method = %s and path glob %s) as succeeded,"+
-			"\ntotal(outcome = 'refused' or status >= 500 and kind in ('outage', 'read-only')) as told"+
-			"\nfrom requests, fault where sender = %s having succeeded >= %d or not told",
+			"\ntotal(outcome = 'refused') as told from requests, fault where sender = %s having succeeded >= %d or not told",
 			literal(request.Verb), literal(route(request)), literal(request.Worker), len(alike)),
 	}
 }
