@@ -60,6 +60,13 @@ func (s *session) checkJob(job draft.Job, r *run) error {
 			r.problem, job.Guessed, inDoubleQuotes(insert))
 		return ignoredJob{project.NeedsInput{Reason: reason}}
 	}
+	// The retries of such a request last longer than a step may wait, which would otherwise be all that the error says.
+	getsServerError := func(attempts history.ClientRequest) bool {
+		return attempts.Outcome() != history.Acknowledged && attempts[0].Status >= http.StatusInternalServerError
+	}
+	if at := slices.IndexFunc(requestsOf(job), getsServerError); at >= 0 {
+		return s.serverError(job, requestsOf(job)[at][0])
+	}
 	if err := s.checkRun(r, job); err != nil {
 		return err
 	}
@@ -216,7 +223,7 @@ func (s *session) checkRequests(job draft.Job) error {
 		case last.Status == 0:
 			return s.requestError(job, "the job's request %s gets no response, although there was no fault.", last.Label())
 		case last.Status >= http.StatusInternalServerError:
-			return s.requestError(job, "the job's request %s gets %d, although there was no fault.", last.Label(), last.Status)
+			return s.serverError(job, last)
 		}
 	}
 	if len(requests) == 0 || hasSucceeded {
@@ -308,4 +315,8 @@ func (s *session) outputExcerpt(h history.History, wanted func(history.Worker) b
 // inDoubleQuotes quotes SQL as a shell argument.
 func inDoubleQuotes(sql string) string {
 	return `"` + strings.NewReplacer(`"`, `\"`, "`", "\\`", "$", `\$`).Replace(sql) + `"`
+}
+
+func (s *session) serverError(job draft.Job, request *history.Operation) error {
+	return s.requestError(job, "the job's request %s gets %d, although there was no fault.", request.Label(), request.Status)
 }
