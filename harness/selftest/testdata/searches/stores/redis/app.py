@@ -23,6 +23,7 @@ def work():
         pass
     while True:
         if letter := queue.brpoplpush("letters", "taken", 20):
+            time.sleep(1)  # without a fault, the row is there by then
             if sql(db, "select from letters where id = %s", int(letter)):
                 count(letter)
             elif VARIANT != "drops-unknown":
