@@ -77,7 +77,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 				p.Problemf(side.At, "advance must be the first side, so that the run without a fault shows when its timers fire")
 			}
 			if action.Pause {
-				p.Problemf(side.At, "a side can't jump: leave out pause, and jump before the race to just before the timer is due")
+				p.Problemf(side.At, "a side can't jump: leave out pause, and jump before the race instead")
 			}
 		case *Stripe:
 		default:
