@@ -95,7 +95,8 @@ func (s *State) otherOutcomes() (notes []string) {
 		for _, name := range t.Alternatives {
 			if !slices.Contains(seen, name) {
 				alike := items.Filter(passed, func(other *Trial) bool { return slices.Contains(other.Alternatives, name) })
-				seen, notes = append(seen, name), append(notes, fmt.Sprintf("outcome %q: %d such as %s", name, len(alike), t.Text))
+				seen = append(seen, name)
+				notes = append(notes, fmt.Sprintf("outcome %q: %d such as %s", name, len(alike), t.Text))
 			}
 		}
 	}

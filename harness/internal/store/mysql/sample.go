@@ -119,8 +119,3 @@ func columnOf(row []string) sample.Column {
 	}
 	return c
 }
-
-const definitionsSQL = `SELECT table_name, view_definition FROM information_schema.views
-		WHERE table_schema NOT IN ('mysql', 'sys')
-	UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines
-		WHERE routine_schema NOT IN ('mysql', 'sys')`

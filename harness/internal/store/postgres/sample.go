@@ -73,8 +73,3 @@ func columnOf(row []any) sample.Column {
 }
 
 func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
-const definitionsSQL = `SELECT viewname::text, definition FROM pg_views
-		WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
-	UNION ALL SELECT proname::text, pg_get_functiondef(p.oid) FROM pg_proc p JOIN pg_language l ON l.oid = prolang
-		WHERE p.oid >= 16384 AND prokind IN ('f', 'p') AND lanname IN ('sql', 'plpgsql')`

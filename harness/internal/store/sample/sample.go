@@ -112,10 +112,6 @@ var realistic = map[string][]string{
 	"country": {"DE"}, "url": {"https://example.com/"}, "locale": {"en"}, "language": {"en"}, "timezone": {"UTC"},
 }
 
-// amountName matches the names of numeric columns, such as price, in which two distinct jobs may have the same value.
-// Other numeric columns might identify the job.
-var amountName = regexp.MustCompile(`(?i)(amount|cents|price|total|sum|cost|fee|credits|quantity)$`)
-
 // value is SQL for a value that a column accepts.
 func (s sampler) value(c Column) string {
 	switch {

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -215,17 +214,3 @@ func (noopListener) IdleConnections() []fault.Connection        { return nil }
 func (noopListener) Activity() store.Activity                   { return store.Activity{} }
 func (noopListener) Problems() store.Problems                   { return store.Problems{} }
 func (noopListener) Close(context.Context) error                { return nil }
-
-// primaryKey matches a primary key of one column, as a table constraint or as a column constraint.
-var primaryKey = regexp.MustCompile(`(?i)primary\s+key(\s*\([^)]*|(\s+(asc|desc))?(\s+on\s+conflict\s+\w+)?)`)
-
-// withCounter adds AUTOINCREMENT to a table's definition. Without it, a new rowid is the highest one plus 1, and can't
-// be advanced. The file's format is the same: https://sqlite.org/autoinc.html.
-func withCounter(definition string) string {
-	keys := primaryKey.FindAllString(definition, -1)
-	if len(keys) != 1 || strings.Contains(strings.ToLower(definition), "autoincrement") ||
-		strings.Contains(strings.ToLower(keys[0]), " desc") {
-		return definition
-	}
-	return primaryKey.ReplaceAllString(definition, "$0 autoincrement")
-}
