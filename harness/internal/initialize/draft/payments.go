@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"maps"
 	"slices"
 
 	"lostreply/harness/history"
@@ -38,16 +39,32 @@ func (d *drafter) payment() (*file, string) {
 	}
 	since := r.markBefore(r.effectsOf(charge.group)[int(r.prepared().value(charge))])
 	// A decline may well cause an email or a row in a log, so those count only if nothing else tells the outcomes apart.
-	traces := items.Without(d.traces(r, since), func(q quantity) bool { return q.measure == calls || d.isRoutine(q) })
+	traces := items.Without(d.traces(r, since), func(q quantity) bool {
+		return q.measure == calls || d.isRoutine(q) || r.onlyRecordsWebhooks(q)
+	})
 	if states := items.Filter(traces, func(q quantity) bool { return len(q.columns()) > 0 }); len(states) > 0 {
 		traces = states
 	}
-	unpaid := append([]check{faultIs(declinedKind, "the card is declined")}, d.undone(r, since, append([]quantity{charge}, traces...))...)
+	unpaid := []check{faultIs(declinedKind, "the card is declined")}
+	unpaid = append(unpaid, d.undone(r, since, append([]quantity{charge}, traces...))...)
 	f.checks, f.outcomes = nil, []outcome{
 		{name: "unpaid", checks: unpaid, comment: "delete the states that a declined payment reaches too"},
 		{name: "paid", checks: f.checks},
 	}
 	return f, ""
+}
+
+// onlyRecordsWebhooks reports whether a quantity counts new records that have the ID of a webhook, and no amount. A
+// decline has webhooks too, which the program records and handles in the same way.
+func (r *run) onlyRecordsWebhooks(q quantity) bool {
+	isEvent := func(value string) bool {
+		return r.Any(func(op *history.Operation) bool { return op.Webhook != nil && op.Webhook.ID == value })
+	}
+	isOther := func(e *entity.Entity) bool {
+		return !e.Added || !slices.ContainsFunc(slices.Collect(maps.Values(e.States[0])), isEvent)
+	}
+	hasAmount := slices.ContainsFunc(q.columns(), func(column string) bool { return isNumber(q.state[column]) })
+	return !hasAmount && !slices.ContainsFunc(r.groups[q.group], isOther)
 }
 
 // subscription drafts the search in which Stripe renews the subscription that the job starts, or ends it.
@@ -65,7 +82,10 @@ func (d *drafter) subscription() (*file, string) {
 		return nil, "no state in your data shows that the subscription is active"
 	}
 	const hasEnded = "select count(*) as ended from requests where event = 'customer.subscription.deleted' having "
-	active := outcome{name: "active", checks: []check{{Title: "Stripe has not ended it", Of: "select 1", Never: hasEnded + "ended"}}}
+	active := outcome{
+		name:   "active",
+		checks: []check{{Title: "Stripe has not ended it", Of: "select 1", Never: hasEnded + "ended"}},
+	}
 	ended := outcome{
 		name: "ended", comment: "delete the states that outlast a subscription",
 		checks: []check{{Title: "Stripe has ended it", Of: "select 1", Never: hasEnded + "not ended"}},

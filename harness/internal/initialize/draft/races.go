@@ -34,8 +34,11 @@ type race struct {
 func racesOf(all []*drafter) (races []candidate) {
 	all = items.Filter(all, func(d *drafter) bool { return d.job.canRace() })
 	for _, d := range all {
-		races = append(races, candidate{nameOf(d.job.subject(), "race"), race{first: d, second: d}.write})
-		if d.job.Requests && !d.job.Once && d.job.DiffersEachTime() && d.mayRefuseRepeat() {
+		// The same request again is a duplicate. If a serial order does its work twice, that is no valid outcome.
+		if d.job.DiffersEachTime() || len(d.first.requests()) == 0 {
+			races = append(races, candidate{nameOf(d.job.subject(), "race"), race{first: d, second: d}.write})
+		}
+		if d.job.Requests && !d.job.Once && d.mayRefuseRepeat() {
 			races = append(races, candidate{nameOf(d.job.subject(), "twice race"), race{d, d, true}.write})
 		}
 	}
@@ -131,7 +134,8 @@ func (r race) write() (_ *file, whyNot string) {
 }
 
 func withSides(prepare []scenario.Step, sides ...scenario.Step) []scenario.Step {
-	return append(slices.Clip(prepare), scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}}, mark(endMark))
+	both := scenario.Step{Kind: "concurrently", Action: &step.Concurrently{Sides: sides}}
+	return append(slices.Clip(prepare), both, mark(endMark))
 }
 
 // observe runs the sides in both orders, or in one if they do the same.
@@ -329,33 +333,13 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 		}
 		return append(j.submit(system, 1), mark(submittedMark), mark(PreparedMark)), sides
 	}
-	servers := []string{"", ""}
-	for _, program := range j.Programs {
-		start := &step.Start{Program: text(program)}
-		if allowsTwo(system, program) {
-			start.As = names(program+"-a", program+"-b")
-			if slices.Contains(j.Servers, program) && servers[0] == "" {
-				servers = start.As.Values()
-			}
-		}
-		prepare = append(prepare, scenario.Step{Kind: "start", Action: start})
-	}
+	prepare, servers := j.startsOfRace(system)
 	numbers := []int{1, 1}
 	if r.isOfTwoNumbers() {
 		numbers[1] = 2
 	}
 	for i, d := range []*drafter{r.first, r.second} {
-		for _, earlier := range d.job.After {
-			n := numbers[i]
-			if !earlier.DiffersEachTime() {
-				n = 1
-			}
-			for _, submit := range earlier.submit(system, n) {
-				if !slices.ContainsFunc(prepare, func(other scenario.Step) bool { return reflect.DeepEqual(other, submit) }) {
-					prepare = append(prepare, submit, rest())
-				}
-			}
-		}
+		prepare = d.withPredecessors(prepare, numbers[i])
 		side := d.job.submit(system, numbers[i])[0]
 		if submit, isSubmit := side.Action.(*step.Submit); isSubmit && d.job.Command != "" {
 			if i == 1 && r.first == r.second && numbers[1] == 1 {
@@ -371,6 +355,39 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 		sides = append(sides, side)
 	}
 	return append(prepare, mark(PreparedMark)), sides
+}
+
+// startsOfRace returns the steps that start each program twice if it may be, and the instance of a server for each
+// side. Those names are empty if there is only one.
+func (j Job) startsOfRace(system *scenario.System) (steps []scenario.Step, servers []string) {
+	servers = []string{"", ""}
+	for _, program := range j.Programs {
+		start := &step.Start{Program: text(program)}
+		if allowsTwo(system, program) {
+			start.As = names(program+"-a", program+"-b")
+			if slices.Contains(j.Servers, program) && servers[0] == "" {
+				servers = start.As.Values()
+			}
+		}
+		steps = append(steps, scenario.Step{Kind: "start", Action: start})
+	}
+	return steps, servers
+}
+
+// withPredecessors appends the predecessors of the job with the number n to some steps, unless they are there.
+func (d *drafter) withPredecessors(steps []scenario.Step, n int) []scenario.Step {
+	for _, earlier := range d.job.After {
+		submits := earlier.submit(d.System, 1)
+		if earlier.DiffersEachTime() {
+			submits = earlier.submit(d.System, n)
+		}
+		for _, submit := range submits {
+			if !slices.ContainsFunc(steps, func(other scenario.Step) bool { return reflect.DeepEqual(other, submit) }) {
+				steps = append(steps, submit, rest())
+			}
+		}
+	}
+	return steps
 }
 
 // allowsTwo reports whether a program may run twice, so that no lock in its memory hides a race.

@@ -5,10 +5,11 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/search/plan"
 )
 
-const refusedKind = "refused"
+const refusedKind, idleKind = "refused", "idle-closed"
 
 // twoJobs drafts the search for the bugs that only a second job shows. It leaves the other kinds to oneJob, whose runs
 // and plan are smaller.
@@ -20,7 +21,7 @@ func (d *drafter) twoJobs() (*file, string) {
 	if r == nil || r.hasFailedCommand() {
 		return nil, "a second job fails, even without a fault"
 	}
-	kinds := []string{refusedKind, "out-of-order", "one-fails", "idle-closed"}
+	kinds := []string{refusedKind, "out-of-order", "one-fails", idleKind}
 	if len(r.requests()) == 0 { // the jobs are in one batch, or go to two workers. Requests have a race instead.
 		kinds = append(kinds, "second-worker", "unavailable", "connection-reset")
 	}
@@ -38,7 +39,8 @@ func (d *drafter) twoJobs() (*file, string) {
 			f.faults.NotAt = append(f.faults.NotAt, text(refusedKind+" at "+each.Place.Names[0]))
 		}
 	}
-	if !f.hasCheck() || len(faults) == 0 {
+	// Only its run shows whether a connection is idle. If none is, a search with no other kind would be inconclusive.
+	if !f.hasCheck() || len(items.Without(kindsOf(faults), func(kind string) bool { return kind == idleKind })) == 0 {
 		return nil, ""
 	}
 	if f.faults.Only = names(kindsOf(faults)...); !f.faults.Names(refusedKind) {

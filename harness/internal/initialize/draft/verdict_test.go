@@ -211,3 +211,35 @@ func TestRaceEndsLikeOneOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestDeclineMayRecordWebhooks(t *testing.T) {
+	r := newRun(shopRun(func(s *shop) {
+		s.server.Request("worker", "POST /hook").Webhook = &history.Webhook{ID: "evt_1"}
+		s.server.Insert("inbox", 1, fields{"event": "evt_1", "status": "handled"})
+		s.server.Insert("ledger", 1, fields{"event": "evt_1", "cents": 4900})
+		s.server.Insert("licences", 1, fields{"status": "active"})
+	}))
+	for _, c := range []struct {
+		q    quantity
+		want bool
+	}{
+		{quantity{measure: inState, group: "main.inbox", state: entity.State{"status": "handled"}}, true},
+		{quantity{measure: inState, group: "main.ledger", state: entity.State{"cents": "4900"}}, false},
+		{quantity{measure: inState, group: "main.licences", state: entity.State{"status": "active"}}, false},
+	} {
+		if got := r.onlyRecordsWebhooks(c.q); got != c.want {
+			t.Errorf("%s only records webhooks: %t, want %t", c.q.group, got, c.want)
+		}
+	}
+}
+
+func TestSameRequestTwiceIsNoValidOutcome(t *testing.T) {
+	job := clientJob("order", shopRun(func(s *shop) { s.serve("order", "POST /orders", http.StatusOK, reserve) }))
+	var got []string
+	for _, each := range racesOf([]*drafter{newDrafter(newApplication(t), job)}) {
+		got = append(got, each.name)
+	}
+	if want := []string{"order-twice-race"}; !slices.Equal(got, want) {
+		t.Errorf("races %q, want %q", got, want)
+	}
+}
