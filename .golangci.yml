@@ -19,19 +19,15 @@ linters:
           allow: [lostreply/harness/internal/store/all]
           deny: [pkg: lostreply/harness/internal/store/]
         below-the-runner:
-          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,initialize,search,planner,runner,doctor}}/**"]
-          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/try,
-                 pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
-        below-the-planner:
-          files: ["${config-path}/harness/internal/runner/**"]
-          deny: [pkg: lostreply/harness/internal/planner, pkg: lostreply/harness/internal/search]
+          files: ["${config-path}/harness/*/**", "!${config-path}/harness/{cli,selftest,internal/{initialize,search,runner,doctor}}/**"]
+          deny: [pkg: lostreply/harness$, pkg: lostreply/harness/internal/runner, pkg: lostreply/harness/internal/initialize,
+                 pkg: lostreply/harness/internal/search, pkg: lostreply/fakes]
         below-the-search:
-          files: ["${config-path}/harness/internal/{planner,try}/**"]
+          files: ["${config-path}/harness/internal/runner/**"]
           deny: [pkg: lostreply/harness/internal/search]
-        without-try: # So a search reaches neither try nor the oracle, not even through another package.
-          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{cli,selftest,internal/{suite,try,oracle}}/**"]
-          deny: [pkg: lostreply/harness/internal/try, pkg: lostreply/harness/internal/oracle,
-                 pkg: lostreply/harness/internal/suite, pkg: lostreply/harness/cli]
+        below-init: # A search knows nothing of how its scenario was written.
+          files: ["${config-path}/{fakes,harness/*}/**", "!${config-path}/harness/{cli,selftest,internal/initialize}/**"]
+          deny: [pkg: lostreply/harness/internal/initialize, pkg: lostreply/harness/cli]
         below-the-servers:
           files: ["${config-path}/harness/internal/{sandbox,cache,report}/**"]
           deny: [pkg: lostreply/harness/internal/store, pkg: lostreply/harness/internal/proxy, pkg: lostreply/harness/internal/variant]
@@ -41,9 +37,6 @@ linters:
           allow: [lostreply/harness/internal/sandbox/secret] # it imports nothing
           deny: [pkg: lostreply/harness/internal/sandbox, pkg: lostreply/harness/internal/cache,
                  pkg: lostreply/harness/internal/store, pkg: lostreply/harness/internal/proxy, pkg: lostreply/harness/internal/variant]
-        the-comparison: # decides every pass, so a reader must be able to check it in isolation
-          files: ["${config-path}/harness/internal/oracle/compare/**"]
-          allow: [$gostd, lostreply/harness/history, lostreply/harness/internal/entity, lostreply/harness/internal/items]
         the-history:
           files: ["${config-path}/harness/{history,fault}/**"]
           deny: [pkg: lostreply/harness/internal/report, pkg: lostreply/harness/check, pkg: lostreply/harness/scenario]

@@ -4,9 +4,6 @@ inputs:
   shard:
     description: Run only this part of the faults, such as 2/4. The artifact gets the part's number, and is the input of join.
     default: ""
-  try:
-    description: After the scenarios, let try look for new bugs for this long, such as 5m. It begins with what has changed.
-    default: ""
   arguments:
     description: Run lostreply once with these arguments, instead of all scenarios. Quotes group words, and nothing is expanded.
     default: ""
@@ -31,13 +28,13 @@ runs:
         echo "artifact=$ARTIFACT${SHARD:+-${SHARD%/*}}" >>"$GITHUB_OUTPUT"
         echo "key=$(sha256sum <"$GITHUB_ACTION_PATH/go.sum" | cut -c-16)" >>"$GITHUB_OUTPUT"
         echo "day=$(date -u +%F)" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v4 # without the setup's result, recorded runs and images, which may hold secrets
+    - uses: actions/cache@v4 # without the setup's result, programs' output and images, which may hold secrets
       with:
         key: lostreply-${{ runner.arch }}-${{ steps.names.outputs.key }}
         path: |
           ~/.cache/lostreply/*
           !~/.cache/lostreply/setup
-          !~/.cache/lostreply/tries
+          !~/.cache/lostreply/outputs
           !~/.cache/lostreply/images
           ~/.cache/go-build
           ~/go/pkg/mod
@@ -51,28 +48,16 @@ runs:
       run: |
         setting=/proc/sys/kernel/apparmor_restrict_unprivileged_userns
         [ ! -e $setting ] || echo 0 | sudo tee $setting
-    - name: Fetch the base branch # try compares with it, and a shallow clone lacks it
-      if: inputs.try != '' || startsWith(inputs.arguments, 'try')
-      shell: bash
-      env: {BASE: "${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}"}
-      run: |
-        [ -n "$BASE" ] || exit 0
-        git cat-file -e "$BASE^{commit}" 2>/dev/null || git fetch --quiet --no-tags --depth=1 origin "$BASE" || {
-          echo "::error::The base branch can't be fetched. Give actions/checkout the input fetch-depth: 0."
-          exit 3
-        }
     - name: Run lostreply
       shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}
-        BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha }}
         SHARD: ${{ inputs.shard }}
-        TRY_FOR: ${{ inputs.try }}
         LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
       run: |
-        lostreply=$GITHUB_ACTION_PATH/run.sh status=0
-        if [ -n "$ARGUMENTS" ] && [ -n "$SHARD$TRY_FOR" ] || { [ -n "$SHARD" ] && [ -n "$TRY_FOR" ]; }; then
-          echo "::error::The inputs arguments, shard and try exclude each other. Give each a job of its own."
+        lostreply=$GITHUB_ACTION_PATH/run.sh
+        if [ -n "$ARGUMENTS" ] && [ -n "$SHARD" ]; then
+          echo "::error::The inputs arguments and shard exclude each other. Give each a job of its own."
           exit 2
         fi
         if [ -n "$ARGUMENTS" ]; then # xargs splits quoted words, and expands nothing
@@ -83,26 +68,10 @@ runs:
         if [ -n "$SHARD" ]; then
           exec "$lostreply" run --shard "$SHARD" --out "lostreply-out/${SHARD%/*}"
         fi
-        # A project that only uses try may have no test yet. Without try, that is an error.
-        tests=$(find lostreply-tests scenarios -name '*.y*ml' ! -name system.yaml ! -name try-state.yaml ! -path '*/services/*' 2>/dev/null) || true
-        if [ -n "$tests" ] || [ -z "$TRY_FOR" ]; then
-          "$lostreply" run --no-skips --format github,html --out lostreply-out || status=$?
-        fi
-        if [ -n "$TRY_FOR" ]; then
-          "$lostreply" try --time "$TRY_FOR" ${BASE:+--base "$BASE"} || status=$?
-        fi
-        exit $status
+        exec "$lostreply" run --no-skips --format github,html --out lostreply-out
     - uses: actions/upload-artifact@v4
       if: always()
       with:
         name: ${{ steps.names.outputs.artifact }}
         if-no-files-found: ignore
         path: lostreply-out
-    - uses: actions/upload-artifact@v4 # the report of try, and the tests that it has saved
-      if: always() && (inputs.try != '' || startsWith(inputs.arguments, 'try'))
-      with:
-        name: try-${{ steps.names.outputs.artifact }}
-        if-no-files-found: ignore
-        path: |
-          lostreply-tests
-          scenarios

@@ -25,7 +25,6 @@ require (
 	github.com/johannesboyne/gofakes3 v1.2.0 // the fake of S3
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
 	github.com/jstemmer/go-junit-report/v2 v2.1.0 // JUnit XML
-	github.com/klauspost/compress v1.20.4 // packs the histories of try
 	github.com/mdlayher/netlink v1.9.0 // an option of these routes that rtnetlink lacks
 	github.com/moby/sys/mountinfo v0.8.0 // lists the mounts that a sandbox must show
 	github.com/moby/sys/user v0.5.1 // finds the user of an image
@@ -76,6 +75,7 @@ require (
 	github.com/jackc/pgpassfile v1.0.0 // indirect
 	github.com/jackc/pgservicefile v0.0.0-20240606120523-5a60cdf6a761 // indirect
 	github.com/jackc/puddle/v2 v2.2.3 // indirect
+	github.com/klauspost/compress v1.20.4 // indirect
 	github.com/lib/pq v1.10.9 // indirect
 	github.com/mattn/go-colorable v0.1.14 // indirect
 	github.com/mattn/go-isatty v0.0.20 // indirect

@@ -18,7 +18,6 @@ import (
 type account interface {
 	execute(now time.Time, call call, isDeclined bool) provider.Result
 	Field(id, name string) string
-	SkipIDs(count int)
 
 	Advance(now time.Time)
 	Due() (time.Time, bool)

@@ -33,8 +33,6 @@ type Client struct {
 	MaxRetries int
 	Time       Timer
 	Work       *realtime.Work
-	// Turn decides whether the nth request (1-based) is sent, delayed or dropped. If Turn is nil, all are sent.
-	Turn func(nth int) Turn
 	// AnyDown reports whether a program of the run is down or starting again.
 	AnyDown func() bool
 	// Webhooks lists the application's webhook endpoints. A POST to one of them counts as an event delivery.
@@ -50,32 +48,13 @@ type Client struct {
 	stopTimeout func() bool
 }
 
-// Turn is the decision whether a client's request is sent now, later or never.
-type Turn int
-
-// The values of Turn.
-const (
-	Send     Turn = iota
-	Wait          // ask again a little later
-	Withhold      // drop the request; the worker gets no response
-)
-
-// awaitTurn blocks until Client.Turn has decided, and reports whether to send the request. The caller must have called
-// Work.Begin.
-//
-// The virtual clock advances only when all programs are idle, so a short sleep lets the background work of earlier
-// requests finish. Without it, the order would be nondeterministic.
-func (c *Client) awaitTurn(ctx context.Context, nth int) bool {
+// awaitTurn lets the background work of earlier requests finish before the nth is sent. Otherwise the order would be
+// nondeterministic. A short sleep does that, because the virtual clock advances only when all programs are idle. The
+// caller must have called Work.Begin.
+func (c *Client) awaitTurn(ctx context.Context, nth int) {
 	if nth > 1 {
 		c.Time.Sleep(time.Millisecond, ctx.Done())
 	}
-	for c.Turn != nil && ctx.Err() == nil {
-		if turn := c.Turn(nth); turn != Wait {
-			return turn == Send
-		}
-		c.Time.Sleep(initialRetryDelay, ctx.Done())
-	}
-	return true
 }
 
 // Timer schedules callbacks and sleeps on the clock of a run, which is usually virtual.
@@ -219,7 +198,6 @@ func sentOf(r *http.Request, body []byte) *history.Sent {
 		sent.IsEvent = sent.IsEvent || eventHeader.MatchString(name)
 	}
 	sent.Document = graphQLDocument(fields)
-	sent.HasKey = anyKey(r, fields) != ""
 	return sent
 }
 

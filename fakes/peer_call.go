@@ -125,9 +125,7 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 			return gated.relayCopy(reply)
 		}
 		gated.op.Sending = request.op.Sending
-		if !server.Client.awaitTurn(gated.callerCtx, gated.op.Sending) {
-			return hangUp
-		}
+		server.Client.awaitTurn(gated.callerCtx, gated.op.Sending)
 		if overtaken := server.Client.takePostponed(request); overtaken != nil {
 			_ = p.Conn.Close() // a program with one thread would wait for a request on it
 			reply := server.sendCopy(gated.callerCtx, request)

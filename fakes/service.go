@@ -63,7 +63,6 @@ type Service struct {
 	mutex           sync.Mutex // guards the fields below
 	arrivals        int
 	effects         int
-	skippedIDs      int
 	arrivalsByKind  map[history.CallKind]int
 	countsForScript map[selection]int
 	used            map[*scenario.ScriptEntry]bool // entries of the script that matched a call
@@ -317,33 +316,25 @@ func (s *Service) Waits() []time.Duration {
 	return slices.Clone(s.waits)
 }
 
-// SkipIDs adds count to the number in every ID that the service generates from now on.
-func (s *Service) SkipIDs(count int) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.skippedIDs += count
-	s.account.SkipIDs(count)
-}
-
 // newID returns the next id, such as push-msg-0001. The caller holds the mutex.
 func (s *Service) newID(call call) string {
 	prefix := call.definition.ID
 	if example := call.exampleFields()["id"]; example != nil && prefix == "" {
 		s.lastIDs[""]++
-		return idLike(example, s.skippedIDs+s.lastIDs[""])
+		return idLike(example, s.lastIDs[""])
 	}
 	if prefix != "" {
 		return s.nextID(prefix)
 	}
 	prefix = s.name + "-msg-"
 	s.lastIDs[prefix]++
-	return fmt.Sprintf("%s%04d", prefix, s.skippedIDs+s.lastIDs[prefix])
+	return fmt.Sprintf("%s%04d", prefix, s.lastIDs[prefix])
 }
 
 // nextID returns the next id with a prefix, such as pi_1. The caller holds the mutex.
 func (s *Service) nextID(prefix string) string {
 	s.lastIDs[prefix]++
-	return fmt.Sprint(prefix, s.skippedIDs+s.lastIDs[prefix])
+	return fmt.Sprint(prefix, s.lastIDs[prefix])
 }
 
 // saveReply keeps the fields of a reply, for later calls about the same id, and for replays of the same call.

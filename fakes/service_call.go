@@ -65,7 +65,7 @@ func (c *serviceCall) execute() (reply reply) {
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.IsPage()
-		call.Rejected, call.Subscription, call.SetsSame = accepted.rejected, started, accepted.result.IsRepeat
+		call.Rejected, call.Subscription = accepted.rejected, started
 		call.Parents, call.Sum, call.ExpiresIn = accepted.result.Parents, accepted.result.Sum, accepted.expiresIn
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
 	})

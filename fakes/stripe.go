@@ -82,7 +82,7 @@ func (s *Service) startedSubscription() (started *history.Subscription) {
 		return nil
 	}
 	for _, each := range s.stripe.Subscriptions() {
-		started = &history.Subscription{ID: each.ID, Customer: each.Customer, HasTrial: each.HasTrial}
+		started = &history.Subscription{ID: each.ID, Customer: each.Customer}
 	}
 	return started
 }
@@ -144,14 +144,4 @@ func (s *Service) Act(act stripe.Act, withhold bool, pass func(time.Duration) er
 	defer s.mutex.Unlock()
 	s.withholdsActs, s.withholdsFrom = false, time.Time{}
 	return err
-}
-
-// StopBilling stops Stripe's automatic renewals and payment retries. It does nothing for other services.
-func (s *Service) StopBilling() {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if s.stripe != nil {
-		s.stripe.StopBilling()
-		s.awaitDue()
-	}
 }

@@ -164,8 +164,11 @@ func TestAProgramThatHangsUpBeforeTheFirstRequestIsNoWork(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			work := newWork(t)
 			server := fakes.NewPeerServer("a", 1, fault.New(holdNothing{}))
-			server.Client = &fakes.Client{
-				Time: stoppedClock{work}, Work: work, Turn: func(int) fakes.Turn { return fakes.Wait },
+			server.Client = &fakes.Client{Time: stoppedClock{work}, Work: work}
+			// Only a request that follows another waits for its turn.
+			earlier := beginPeerCall(t, work, server, "GET / HTTP/1.1\r\nHost: billing\r\n\r\n")
+			if _, err := earlier.program.Read(make([]byte, 1)); err != nil {
+				t.Fatal(err)
 			}
 			call := beginPeerCall(t, work, server, first)
 			_ = call.program.Close()

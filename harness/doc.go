@@ -1,2 +1,2 @@
-// Package harness runs scenarios and saved tests as the tests of a Go module: see [Main] and [Run].
+// Package harness runs scenarios as the tests of a Go module: see [Main] and [Run].
 package harness

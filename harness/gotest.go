@@ -3,16 +3,18 @@ package harness
 import (
 	"context"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox"
-	"lostreply/harness/internal/suite"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/scenario"
 )
 
@@ -27,7 +29,7 @@ func Main(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// Run runs the scenarios and saved tests in the given files and directories, which are relative to the package's
+// Run runs the scenarios in the given files and directories, which are relative to the package's
 // directory. Each becomes a parallel subtest with its name: go test -run 'Scenarios/T1'.
 //
 // An invalid file fails the test before anything starts. A failed or inconclusive scenario fails its subtest. A
@@ -48,10 +50,7 @@ func Run(t *testing.T, paths ...string) {
 	if err := openProgramFiles(loaded.Systems); err != nil {
 		t.Fatal(err)
 	}
-	shared, err := prepare.Open(prepare.Options{
-		Effects: suite.HasSavedTests(loaded.Scenarios),
-		Log:     func(line string) { t.Log(line) },
-	})
+	shared, err := prepare.Open(prepare.Options{Log: func(line string) { t.Log(line) }})
 	if err != nil {
 		t.Fatalf("%v\nDoes the package have func TestMain(m *testing.M) { harness.Main(m) }?", err)
 	}
@@ -60,8 +59,7 @@ func Run(t *testing.T, paths ...string) {
 			t.Error(err)
 		}
 	})
-	tests := suite.New(t.Context(), shared, loaded.Scenarios, suite.Options{})
-	t.Cleanup(tests.Close)
+	tests := search.NewRunner(shared, runner.NewLimiter(0, runtime.GOMAXPROCS(0)), search.Options{})
 	ambiguous := ambiguousNames(loaded.Scenarios)
 	for _, s := range loaded.Scenarios {
 		name := s.Name()
@@ -73,7 +71,7 @@ func Run(t *testing.T, paths ...string) {
 			if s.IsSlow() && !slices.Contains(paths, s.File) {
 				t.Skip("tagged slow: name its path to run it")
 			}
-			reportToTest(t, tests.Run(s))
+			reportToTest(t, tests.Run(t.Context(), s))
 		})
 	}
 }

@@ -93,15 +93,12 @@ func (a *Account) newID(pattern string) string {
 	prefix := strings.TrimRight(pattern, "#")
 	for {
 		a.counts[pattern]++
-		id := fmt.Sprintf("%s%0*d", prefix, len(pattern)-len(prefix), a.skipped+a.counts[pattern])
+		id := fmt.Sprintf("%s%0*d", prefix, len(pattern)-len(prefix), a.counts[pattern])
 		if a.find(id) == nil {
 			return id
 		}
 	}
 }
-
-// SkipIDs adds count to the number in every ID that is generated from now on.
-func (a *Account) SkipIDs(count int) { a.skipped += count }
 
 // enter moves an object to a state.
 func (a *Account) enter(o *object, name string) {

@@ -31,8 +31,7 @@ type Account struct {
 	now     time.Time
 	objects []*object      // the oldest first
 	counts  map[string]int // of the ids, by their pattern
-	skipped int
-	changes []change // whose events are not rendered yet
+	changes []change       // whose events are not rendered yet
 	events  []Event
 }
 

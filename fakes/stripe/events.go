@@ -25,7 +25,6 @@ type Bill struct {
 // Subscription summarizes a newly started subscription.
 type Subscription struct {
 	ID, Customer string
-	HasTrial     bool
 }
 
 // Events returns the webhook events emitted since the previous call.

@@ -253,7 +253,7 @@ var prefixes = map[string]string{
 func (a *Account) newID(kind string) (id string) {
 	for prefix := cmp.Or(prefixes[kind], "obj"); id == "" || a.find(id) != nil; {
 		a.counts[prefix]++
-		id = fmt.Sprint(prefix, "_", a.skipped+a.counts[prefix])
+		id = fmt.Sprint(prefix, "_", a.counts[prefix])
 	}
 	return id
 }

@@ -34,16 +34,14 @@ type Account struct {
 	ids     []string          // the oldest first
 	aliases map[string]string // see amend
 	counts  map[string]int    // of the ids, by their prefix
-	skipped int
-	updates map[string]bool // the requests so far that are about one object
+	updates map[string]bool   // the requests so far that are about one object
 
 	usedTokens map[string]bool // see useToken
 
-	version    string // of the last call that has named one
-	key        string // of the current call
-	declines   bool   // see Request.IsDeclined
-	cardsFail  bool   // see Begin
-	hasStopped bool   // see StopBilling
+	version   string // of the last call that has named one
+	key       string // of the current call
+	declines  bool   // see Request.IsDeclined
+	cardsFail bool   // see Begin
 
 	events []Event
 	bills  []Bill
@@ -61,9 +59,6 @@ func New() *Account {
 		usedTokens: map[string]bool{},
 	}
 }
-
-// SkipIDs adds count to the number in every ID that is generated from now on.
-func (a *Account) SkipIDs(count int) { a.skipped += count }
 
 // Request is a Stripe API request.
 type Request struct {

@@ -128,7 +128,7 @@ func (a *Account) announce(subscription object) {
 		delete(subscription, isNew)
 		a.emit("customer.subscription.created", subscription)
 		a.begun = append(a.begun,
-			Subscription{subscription.id(), subscription.text("customer"), subscription.isIn("trialing")})
+			Subscription{subscription.id(), subscription.text("customer")})
 	}
 }
 

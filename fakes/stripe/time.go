@@ -21,7 +21,6 @@ func (a *Account) task(o object) (at int64, do func(object)) {
 		return o.number("expires_at"), a.expire
 	case kind == "subscription" && o.isIn("incomplete"):
 		return o.number("created") + 23*hour, a.lapse
-	case a.hasStopped:
 	case kind == "invoice" && o.isIn("draft", "open") && o.is("auto_advance") && o["next_payment_attempt"] != nil:
 		return o.number("next_payment_attempt"), a.bill
 	case kind != "subscription" || !o.isIn("trialing", "active", "past_due"):
@@ -89,9 +88,6 @@ func (a *Account) bill(invoice object) {
 	})
 }
 
-// StopBilling keeps all subscriptions and invoices as they are from now on, however much time passes.
-func (a *Account) StopBilling() { a.hasStopped = true }
-
 // Act is something that happens on Stripe's side without an API call, such as a renewal or a dashboard refund.
 type Act string
 
@@ -109,7 +105,7 @@ const (
 // precondition is missing, such as a subscription to renew.
 func (a *Account) Begin(now time.Time, act Act) (until time.Time, _ error) {
 	a.Advance(now)
-	a.cardsFail, a.hasStopped = act == FailRenewal || act == FailRetries, false
+	a.cardsFail = act == FailRenewal || act == FailRetries
 	all := slices.DeleteFunc(a.all("subscription"), func(o object) bool { return o.is(isPreexisting) })
 	subscription := firstOf(slices.DeleteFunc(slices.Clone(all), hasEnded))
 	invoice := a.find(subscription.text("latest_invoice"))

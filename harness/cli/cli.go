@@ -26,16 +26,12 @@ import (
 
 // commands is the command line: one field for each command. Kong fills in its flags, and calls its method Run.
 type commands struct {
-	Init       initCommand       `cmd:"" group:"try" help:"Run your application once, and write system.yaml and a searching scenario for each job."`
-	Try        tryCommand        `cmd:"" group:"try" help:"Inject crashes, lost replies and races into your application, and report the bugs. Needs no test files."`
-	Explain    explainCommand    `cmd:"" group:"try" help:"Explain a mistake (a named bug pattern) reported by try, with broken and fixed code."`
-	Judge      judgeCommand      `cmd:"" group:"try" help:"Answer the questions from the last try session, and re-evaluate its saved runs."`
-	Accept     acceptCommand     `cmd:"" group:"try" help:"Record findings of the last try session as known bugs, so that only new ones fail."`
-	Join       joinCommand       `cmd:"" group:"try" help:"Merge the results of try --shard or run --shard into one verdict and one report."`
-	Services   servicesCommand   `cmd:"" group:"try" help:"List the built-in fakes of external services, or the calls of one."`
+	Init       initCommand       `cmd:"" group:"init" help:"Run your application once, and write system.yaml and a searching scenario for each job."`
+	Services   servicesCommand   `cmd:"" group:"init" help:"List the built-in fakes of external services, or the calls of one."`
 	Run        runCommand        `cmd:"" group:"run" default:"withargs" help:"Run scenarios. This is the default command."`
 	List       listCommand       `cmd:"" group:"run" help:"List scenarios without running them."`
-	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario or saved test, and print its SQL, requests and log lines."`
+	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario, and print its SQL, requests and log lines."`
+	Join       joinCommand       `cmd:"" group:"run" help:"Merge the results of run --shard into one verdict and one report."`
 	Lint       lintCommand       `cmd:"" group:"add" help:"Validate the YAML files without running anything."`
 	Schema     schemaCommand     `cmd:"" group:"add" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
 	Variants   variantsCommand   `cmd:"" group:"add" help:"Mutation-test your checks: run the scenarios against each variant, such as a program with an added bug."`
@@ -49,7 +45,7 @@ type commands struct {
 
 // groups are the headings in --help. They follow README.md.
 var groups = kong.Groups{
-	"try":     "Find bugs in your application:",
+	"init":    "Begin with your application:",
 	"run":     "Run the scenarios:",
 	"add":     "Add a scenario:",
 	"compare": "Compare the evidence before and after a fix:",
@@ -64,10 +60,9 @@ If you are new, start with the command init. Coding agents: read SKILL.md.
 Exit status:
 
   0    everything passed
-  1    a check failed, or try found a problem
+  1    a check failed
   2    invalid command line or input file
   3    inconclusive, or an error in lostreply
-  4    try found no bug, but needs an answer to a question
   130  interrupted`
 
 // version is set by goreleaser.

@@ -3,44 +3,27 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/try/project"
-	"lostreply/harness/internal/try/render"
 )
 
-// joinCommand merges the results of `run --shard` or `try --shard` into one verdict.
+// joinCommand merges the results of `run --shard` into one verdict.
 type joinCommand struct {
 	Folder      string `arg:"" help:"A directory that contains the --out directory of each shard."`
 	outputFlags `embed:""`
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
 	Verbose     bool `short:"v" help:"List every fault of a search."`
-	JSON        bool `name:"json" help:"Print the findings of try as JSON."`
 }
 
 func (c *joinCommand) Run() error {
 	shards, err := readShards(c.Folder)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err != nil {
 		return usageError{err}
 	}
-	if len(shards) > 0 {
-		return c.joinRun(shards)
-	}
-	result, err := render.Join(c.Folder)
-	if err != nil {
-		return err
-	}
-	if len(c.Format) > 0 || c.Out != "" {
-		return usageError{errors.New("--format and --out are for the shards of run: for those of try, use --json")}
-	}
-	return resultPrinter{asJSON: c.JSON, dir: project.FindDir()}.print(result)
-}
-
-func (c *joinCommand) joinRun(shards []*shardResults) error {
-	if c.JSON {
-		return usageError{errors.New("--json is for the shards of try: use --format json")}
+	if len(shards) == 0 {
+		return usageError{fmt.Errorf("%s has no result of a shard: give the directory that contains the --out "+
+			"directories of `run --shard`", c.Folder)}
 	}
 	results, end, err := joinShards(shards)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"lostreply/harness/internal/try/regression"
 	"lostreply/harness/internal/variant/build"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -33,9 +32,6 @@ func (c *lintCommand) Run() error {
 		warnings = append(warnings, s.Lint()...)
 	}
 	for _, s := range chosen.scenarios {
-		if err := regression.Validate(s); err != nil {
-			return usageError{fmt.Errorf("%s: %w", s.Finding.At, err)}
-		}
 		warnings = append(warnings, scenario.Lint(s)...)
 	}
 	warnings = warnings.Sorted() // also deduplicates: the cases of a matrix have the same warnings

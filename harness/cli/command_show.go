@@ -15,12 +15,12 @@ import (
 	"lostreply/harness/internal/search"
 )
 
-// showCommand runs one scenario or saved test, and prints or draws what happened.
+// showCommand runs one scenario, and prints or draws what happened.
 type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
 	Out       string `help:"Write a diagram of the run to this file, instead of printing the trace." placeholder:"FILE.svg" type:"path" xor:"form"`
-	Scenario  bool   `help:"Print the first failing run of a search or a saved test as an ordinary scenario, with its exact injection point." xor:"form"`
+	Scenario  bool   `help:"Print the first failing run of a search as an ordinary scenario, with its exact injection point." xor:"form"`
 	Fault     string `help:"Show the run of this fault of a search, whatever its outcome is. A failure prints its ID, and run -v lists all." placeholder:"ID"`
 }
 
@@ -42,9 +42,9 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return usageError{fmt.Errorf("show takes one scenario, but %d are selected: name one file, or use --run",
 			len(chosen.scenarios))}
 	}
-	if s := chosen.scenarios[0]; c.Scenario && s.Finding == nil && s.Faults == nil {
+	if s := chosen.scenarios[0]; c.Scenario && s.Faults == nil {
 		return usageError{
-			fmt.Errorf("--scenario is for a search or a saved test, and %s is an ordinary scenario already", s.File),
+			fmt.Errorf("--scenario is for a search, and %s is an ordinary scenario already", s.File),
 		}
 	}
 	if s := chosen.scenarios[0]; c.Fault != "" && s.Faults == nil {
@@ -90,7 +90,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 	return nil
 }
 
-// resolveNames replaces the name of a scenario or saved test by its files. Several systems may have that name.
+// resolveNames replaces the name of a scenario by its files. Several systems may have that name.
 func (c *showCommand) resolveNames() {
 	if len(c.Paths) != 1 {
 		return

@@ -211,8 +211,6 @@ func (c *variantsCommand) pickScenarios(all []*scenario.Scenario, namedFiles map
 	}
 	return items.Without(all, func(s *scenario.Scenario) bool {
 		switch {
-		case s.Finding != nil: // a saved test has no steps, and no fixed checks to cover
-			return true
 		case len(namedFiles) > 0 && !namedFiles[s.File]:
 			return true
 		case len(c.Tag) > 0:
@@ -242,7 +240,7 @@ func (p *variantsPlan) note() string {
 func (c *variantsCommand) load() (selected, map[string]bool, error) {
 	targets := c.Targets
 	if len(targets) == 0 {
-		targets = defaultDirs()[:1] // `try` writes no variants
+		targets = defaultDirs()[:1] // `init` writes no variants
 	}
 	namedFiles, hasFile := map[string]bool{}, false
 	var dirs []string

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"os"
 
+	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/sandbox/image"
 	"lostreply/harness/internal/store"
-	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )

@@ -78,7 +78,7 @@ type overview struct {
 // logInterval is the least time between two lines about a search in a log, where no line can change in place.
 const logInterval = 30 * time.Second
 
-// updateSearch is called when a search or a saved test begins, and whenever it has made a further run.
+// updateSearch is called when a search begins, and whenever it has made a further run.
 func (o *overview) updateSearch(s *scenario.Scenario, now search.Progress) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()

@@ -19,7 +19,6 @@ import (
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/store/all"
-	"lostreply/harness/internal/suite"
 	"lostreply/harness/internal/variant/build"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -47,15 +46,14 @@ func (f *runFlags) runScenarios(
 ) (reported int, err error) {
 	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults,
-		Effects: f.saveResults || suite.HasSavedTests(chosen.scenarios),
+		Effects: f.saveResults,
 		Log:     logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outDir,
 	})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
-	isSaved := func(s *scenario.Scenario) bool { return s.Finding != nil } // saved tests are prepared lazily
-	if err := shared.Prepare(ctx, items.Without(chosen.scenarios, isSaved)); err != nil {
+	if err := shared.Prepare(ctx, chosen.scenarios); err != nil {
 		if ctx.Err() != nil {
 			return 0, context.Canceled
 		}
@@ -64,12 +62,11 @@ func (f *runFlags) runScenarios(
 	view := &overview{total: len(chosen.scenarios)}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	options := suite.Options{Parallel: f.Parallel, Options: f.searches}
+	options := f.searches
 	options.Progress = view.updateSearch
-	tests := suite.New(running, shared, chosen.scenarios, options)
+	tests := search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options)
 	if f.searches.Continue {
-		if err := checkContinue(tests, chosen.scenarios); err != nil {
-			tests.Close()
+		if err := checkContinue(running, tests, chosen.scenarios); err != nil {
 			return 0, err
 		}
 	}
@@ -79,8 +76,8 @@ func (f *runFlags) runScenarios(
 			stop()
 		}
 	}
-	reported = runner.RunScenarios(running, chosen.scenarios, scenariosAtOnce(f.Parallel), tests.Run, onProgress, onResult)
-	tests.Close()
+	run := func(s *scenario.Scenario) report.Result { return tests.Run(running, s) }
+	reported = runner.RunScenarios(running, chosen.scenarios, scenariosAtOnce(f.Parallel), run, onProgress, onResult)
 	progress.show("")
 	if f.Keep {
 		waitForInterrupt(ctx, shared)
@@ -89,9 +86,9 @@ func (f *runFlags) runScenarios(
 }
 
 // checkContinue refuses to continue a search whose files have changed.
-func checkContinue(tests *suite.Suite, scenarios []*scenario.Scenario) error {
+func checkContinue(ctx context.Context, tests *search.Runner, scenarios []*scenario.Scenario) error {
 	for _, s := range items.Filter(scenarios, isSearch) {
-		if hasBegun, err := tests.CanContinue(s); err != nil {
+		if hasBegun, err := tests.CanContinue(ctx, s); err != nil {
 			return usageError{err}
 		} else if !hasBegun {
 			logToStderr("--continue: " + s.Name() + " has not run with these flags yet, so it starts from the beginning")

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )

@@ -13,33 +13,21 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/compose"
+	"lostreply/harness/internal/initialize"
+	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/input"
-	"lostreply/harness/internal/try"
-	"lostreply/harness/internal/try/project"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// dirFlag is the flag of the commands that use the project's directory.
-type dirFlag struct {
-	Out string `help:"The directory of system.yaml, the tests and the report. Default: lostreply-tests, or scenarios if that has the system.yaml." placeholder:"DIR"`
-}
-
-func (f dirFlag) dir() string {
-	if f.Out != "" {
-		return f.Out
-	}
-	return project.FindDir()
-}
-
-// systemFlags are the arguments and flags of `init` and `try` that describe the system under test.
+// systemFlags are the arguments and flags of `init`, which describe the system under test.
 type systemFlags struct {
 	Commands  []string          `arg:"" optional:"" name:"command" help:"The command that starts your worker, in quotes: 'npm run worker'. Also accepts several commands, a Procfile, a Compose file, or the names of jobs in system.yaml. Default: the programs in system.yaml, or else the Compose file in this directory."`
 	Setup     string            `help:"The command that creates your tables, such as 'npm run migrate', or the services of your Compose file that do, such as migrate,seed." placeholder:"COMMAND"`
 	Without   []string          `help:"Exclude these Compose services." placeholder:"SERVICE"`
 	Profile   []string          `help:"Enable these Compose profiles." placeholder:"NAME"`
 	Images    []string          `help:"Load images from this archive, created by 'docker save'." placeholder:"FILE"`
-	Fresh     bool              `help:"Start over: repeat --setup and all runs, instead of using cached results."`
+	Fresh     bool              `help:"Repeat the setup instead of using its cached result."`
 	Job       []string          `help:"SQL or a command that submits a job. Use $${n} for the job's number, to also test two distinct jobs. To define several jobs, name each: 'refund: curl …', or 'refund after pay: curl …' if it depends on another. Default: insert a row into the table that the worker polls." placeholder:"[NAME[ after NAME]: ]SQL|COMMAND" sep:"none"`
 	Webhook   []string          `help:"The URL to which a provider delivers webhooks, such as localhost:3000/webhooks/stripe. If the path does not name the provider, write NAME=URL." placeholder:"URL" sep:"none"`
 	Answer    map[string]string `help:"Stub the response to this call with a body or @FILE. Default: echo the request's fields, and add an id." placeholder:"'POST /v1/x={…}'" mapsep:"none"`
@@ -48,29 +36,27 @@ type systemFlags struct {
 	Superuser bool              `help:"Connect to PostgreSQL as a superuser, for a setup that creates roles."`
 	Ignore    []string          `help:"Refuse connections to this address without failing the run. For services that have no fake and that the job does not need." placeholder:"HOST:PORT"`
 	Failures  []string          `name:"expect-failure" help:"The job is meant to save this failure state, such as texts.status=failed. Without the flag, such a job counts as broken, unless it sends that word itself." placeholder:"[JOB: ]FIELD=STATE" sep:"none"`
-	dirFlag   `embed:""`
+	Out       string            `help:"The directory of system.yaml and the scenarios. Default: lostreply-tests, or scenarios if that has the system.yaml." placeholder:"DIR"`
 }
 
-// options returns the options of a session as far as these flags set them. asJSON says that standard output is
-// reserved.
-func (c systemFlags) options(asJSON bool) (o try.Options, err error) {
-	o.Folder, o.Fresh = c.dir(), c.Fresh
+// options returns the options of `init` as far as these flags set them.
+func (c systemFlags) options() (o initialize.Options, err error) {
 	f := &o.Flags
 	if *f, err = c.parse(); err != nil {
 		return o, err
 	}
 	isCommandLine := func(argument string) bool { return strings.ContainsAny(argument, " ./") }
-	dir, err := project.OpenDir(o.Folder, true)
+	o.Dir, err = project.OpenDir(cmp.Or(c.Out, project.FindDir()))
 	if err == nil && !slices.ContainsFunc(c.Commands, isCommandLine) {
-		f.Selected, err = c.resolveArguments(dir)
+		f.Selected, err = c.resolveArguments(o.Dir)
 	}
 	if err != nil {
 		return o, err
 	}
-	if f.Application, err = c.readCompose(asJSON); err != nil {
+	if f.Application, err = c.readCompose(); err != nil {
 		return o, err
 	}
-	if len(c.Commands) > 0 || f.Application != nil || !dir.HasSystem() {
+	if len(c.Commands) > 0 || f.Application != nil || !o.Dir.HasSystem() {
 		f.Programs, err = c.programs(f.Application)
 	}
 	f.Setup = expandNPMScript(c.Setup)
@@ -162,7 +148,7 @@ func isYAML(argument string) bool {
 
 // readCompose takes the Compose files out of the arguments, and prints how each service will be run. It returns nil if
 // there are none.
-func (c *systemFlags) readCompose(asJSON bool) (*project.Application, error) {
+func (c *systemFlags) readCompose() (*project.Application, error) {
 	var files, commands []string
 	for _, argument := range c.Commands {
 		switch {
@@ -176,7 +162,7 @@ func (c *systemFlags) readCompose(asJSON bool) (*project.Application, error) {
 		}
 	}
 	if len(files) == 0 && len(c.Without)+len(c.Profile)+len(c.Images) > 0 {
-		return nil, errors.New("--without, --profile and --images are for a Compose file, such as: try compose.yaml")
+		return nil, errors.New("--without, --profile and --images are for a Compose file, such as: init compose.yaml")
 	}
 	if len(files) == 0 {
 		return nil, nil
@@ -194,11 +180,11 @@ func (c *systemFlags) readCompose(asJSON bool) (*project.Application, error) {
 	if c.Commands = commands; application.HasServices(selected.Setup) {
 		c.Setup = ""
 	}
-	newNarrator(asJSON).show(strings.Join(files, " and ") + ":\n" + strings.Join(application.Plan, "\n"))
+	fmt.Println(strings.Join(files, " and ") + ":\n" + strings.Join(application.Plan, "\n"))
 	return application, application.Check()
 }
 
-// programs returns the programs to try. An argument can be a command, a script in package.json, or a Procfile
+// programs returns the programs to start. An argument can be a command, a script in package.json, or a Procfile
 // (https://devcenter.heroku.com/articles/procfile). A Procfile's release command is the setup, unless --setup is given.
 // The application is nil without a Compose file.
 func (c *systemFlags) programs(application *project.Application) ([]project.Program, error) {
@@ -228,14 +214,14 @@ func (c *systemFlags) programs(application *project.Application) ([]project.Prog
 	}
 	if len(all) == 0 && application != nil {
 		return nil, errors.New(
-			"the Compose file has no program to try: give the command that starts yours too, such as 'npm run worker'",
+			"the Compose file has no program to test: give the command that starts yours too, such as 'npm run worker'",
 		)
 	}
 	if len(all) == 0 {
 		return nil, errors.New("give the command that starts your worker, such as: " + commandName() +
 			" " + os.Args[1] + " 'npm run worker'" + commandHint())
 	}
-	// Several arguments without a space may be one command whose quotes were forgotten: try node worker.js.
+	// Several arguments without a space may be one command whose quotes were forgotten: init node worker.js.
 	if len(c.Commands) > 1 && !strings.Contains(strings.Join(c.Commands, ""), " ") {
 		if _, err := exec.LookPath(c.Commands[1]); err != nil && npmScripts()[c.Commands[1]] == "" {
 			return nil, fmt.Errorf("%s is not a command: put the whole command in quotes, such as %s %s '%s'",

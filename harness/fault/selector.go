@@ -9,7 +9,7 @@ import (
 // This file implements the addresses that have a Step. They count only the events that are like the wanted one, so
 // other threads, other instances and earlier steps don't shift their numbers.
 
-// Counter numbers the events that an address selects. The gate uses it during a run, and a planner replays an earlier
+// Counter numbers the events that an address selects. The gate uses it during a run, and a search replays an earlier
 // run through it to find an event's number. See counters for how idle queries are counted.
 type Counter struct {
 	Phase history.Phase

@@ -64,14 +64,6 @@ func (s ClientRequest) Outcome() string {
 	return Unanswered
 }
 
-// FindsItDeleted reports whether s is a DELETE whose retry got 404 or 410. Its sender concludes that an earlier attempt
-// removed the resource (RFC 9110, 9.2.2), and does not try again.
-func (s ClientRequest) FindsItDeleted() bool {
-	last := s[len(s)-1]
-	isGone := last.EffectiveStatus() == http.StatusNotFound || last.EffectiveStatus() == http.StatusGone
-	return len(s) > 1 && last.Verb == http.MethodDelete && isGone
-}
-
 // ServerErrors returns the number of attempts that got a 5xx response.
 func (s ClientRequest) ServerErrors() int {
 	count := 0
@@ -81,31 +73,6 @@ func (s ClientRequest) ServerErrors() int {
 		}
 	}
 	return count
-}
-
-// RejectedRetry returns the non-idempotent write that made every retry of s fail, or nil. The store applied that write
-// during an earlier attempt and rejected it during the last one, which got a 5xx. Completing an S3 upload twice is an
-// example.
-func (h History) RejectedRetry(s ClientRequest) *Operation {
-	first, last := s[0], s[len(s)-1]
-	if s.Outcome() != Unanswered || last.Status < http.StatusInternalServerError {
-		return nil
-	}
-	for _, op := range h.Operations {
-		isWrite := op.Kind == Query && !op.Transactional && op.MayChange()
-		isRejected := op.Reply.ErrorCode != "" && op.Fault == ""
-		inLastAttempt := op.ID > last.ID && op.Reply.Sequence < last.Reply.Sequence
-		succeededEarlier := func(done *Operation) bool {
-			isSameWrite := done.To == op.To && done.Command == op.Command && done.Item == op.Item
-			inEarlierAttempt := first.ID < done.ID && done.ID < last.ID
-			succeeded := done.Replied() && done.Reply.ErrorCode == ""
-			return isSameWrite && inEarlierAttempt && succeeded
-		}
-		if isWrite && isRejected && inLastAttempt && h.Any(succeededEarlier) {
-			return op
-		}
-	}
-	return nil
 }
 
 // IsServing reports whether the program that received call began op while it was handling call.

@@ -1,5 +1,5 @@
 // Package history defines [History], the record of one run: its requests, responses and durable changes. Checks,
-// reports and the oracle all read it. It can be serialized as JSON and evaluated again without any server.
+// reports and searches all read it. It can be serialized as JSON and evaluated again without any server.
 //
 // A history is structured data. Proxies and fakes describe each request in fields: its verb, its object, and whether it
 // writes. Human-readable labels are derived from these fields, and no code parses a label.
@@ -36,8 +36,6 @@ type History struct {
 	Incomplete map[string]string `json:"incomplete,omitempty"`
 	// Steps are the steps and checks of the scenario that ran, in order.
 	Steps []Step `json:"steps,omitzero"`
-	// Invariants lists the result of each user-defined invariant at the end of the run. Only `try` sets it.
-	Invariants []Invariant `json:"invariants,omitzero"`
 }
 
 // WorkerID identifies one incarnation of a worker, that is, one lifetime of its process from start to exit.
@@ -117,6 +115,8 @@ func (w Worker) Printed() []string {
 type Step struct {
 	// Kind is the step's YAML key, such as "kill".
 	Kind string `json:"kind"`
+	// IsUntraced is true if a trace omits the step.
+	IsUntraced bool `json:"-"`
 	// Worker is the name of the worker that the step acted on, if any.
 	Worker string `json:"worker,omitempty"`
 	// After is the number of events that were recorded before the step began.
@@ -204,10 +204,6 @@ func (h History) Final(hide func(string) string) History {
 	h.Steps = mapped(h.Steps, func(s Step) Step {
 		texts(&s.Text)
 		return s
-	})
-	h.Invariants = mapped(h.Invariants, func(i Invariant) Invariant {
-		i.Problem, i.Rows, i.Identifiers = text(i.Problem), mapped(i.Rows, text), mapped(i.Identifiers, text)
-		return i
 	})
 	h.Incomplete = maps.Clone(h.Incomplete)
 	for store, why := range h.Incomplete {

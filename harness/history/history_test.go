@@ -68,7 +68,8 @@ func filled(text string) history.History {
 	op := h.Operations[0]
 	// These are never saved.
 	op.Connection, op.Shown, op.Parameters = 0, false, nil
-	op.Source, op.Callers, op.Library, op.Stack = nil, nil, nil, nil
+	op.Source, op.Callers, op.Library = nil, nil, nil
+	h.Steps[0].IsUntraced = false
 	return h
 }
 
@@ -129,7 +130,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	search("", plain)
 	want := map[string]bool{}
 	for _, key := range strings.Fields(`worker program ending expected kind to names name does done place
-		fault outcome refusal error_code key_header handling event_id type definition`) {
+		fault outcome refusal error_code key_header handling event_id type`) {
 		want[key] = true
 	}
 	if difference := cmp.Diff(want, shown); difference != "" {

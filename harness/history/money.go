@@ -61,31 +61,3 @@ type Bill struct {
 	Prices   string `json:"prices"`
 	Metadata string `json:"metadata"`
 }
-
-// Bill returns what the service has billed on its own, as for a renewal. It is zero for a call that a program has made.
-func (c *Call) Bill() (b Bill) {
-	if c.ByService {
-		_ = json.Unmarshal([]byte(c.Reply), &b) // the fake has marshalled it
-	}
-	return b
-}
-
-// Duplicates reports whether two bills take the same amount from one customer, for different subscriptions.
-func (b Bill) Duplicates(other Bill) bool {
-	isSamePayer := b.Customer != "" && b.Customer == other.Customer || b.Email != "" && b.Email == other.Email
-	isSameSubscription := b.Subscription != "" && b.Subscription == other.Subscription
-	return isSamePayer && b.Amount == other.Amount && !isSameSubscription
-}
-
-// PaidIndirectly returns the amount of a payment whose ID is not the call's, as for a checkout session or an invoice.
-// A refund names the payment, so only this amount connects it to the call. It returns 0 for any other call.
-func (c *Call) PaidIndirectly() int64 {
-	if c.ByBuyer {
-		return c.Money().Amount
-	}
-	var invoice struct {
-		Paid int64 `json:"amount_paid"`
-	}
-	_ = json.Unmarshal([]byte(c.Reply), &invoice) // any other reply leaves it 0
-	return invoice.Paid
-}

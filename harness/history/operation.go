@@ -109,8 +109,6 @@ type Operation struct {
 	Callers []*Source `json:"-"`
 	// Library is the stack frame of the library that Source called, or nil.
 	Library *Source `json:"-"`
-	// Stack lists the application's files on the call stack. Like Source, it is set only in an instrumented run.
-	Stack []string `json:"-"`
 
 	// Shown makes a report include a read or a failed query, which it would otherwise omit. It is never serialized.
 	Shown bool `json:"-"`
@@ -161,9 +159,8 @@ type Sent struct {
 	Label string
 	// Document is the GraphQL operation without its arguments. It is empty for other requests.
 	Document string
-	// HasKey is true if the request carries an idempotency key. IsEvent is true if it carries an event ID, as webhooks
-	// do.
-	HasKey, IsEvent bool
+	// IsEvent is true if the request carries an event ID, as webhooks do.
+	IsEvent bool
 }
 
 // Kind classifies an operation by its destination.
@@ -221,25 +218,6 @@ func (op *Operation) Mentions(name string) bool {
 	return op.Object == name || mayMention && slices.Contains(op.names(), name)
 }
 
-// HasConditionOn reports whether column appears in the query after a WHERE, and before any RETURNING.
-func (op *Operation) HasConditionOn(column string) bool {
-	if op.IsHTTPQuery() { // its conditions are in the URL, as in ?status=eq.due
-		return op.Contains("?"+column+"=") || op.Contains("&"+column+"=")
-	}
-	isInCondition := false
-	for _, word := range op.names() {
-		switch {
-		case strings.EqualFold(word, "where"):
-			isInCondition = true
-		case strings.EqualFold(word, "returning"):
-			isInCondition = false
-		case isInCondition && word == column:
-			return true
-		}
-	}
-	return false
-}
-
 // names returns the names and keywords in the text of a request.
 func (op *Operation) names() []string {
 	text, _ := op.Request.Content()
@@ -259,9 +237,6 @@ func (op *Operation) TakesJob() bool {
 
 // Replied reports whether the server responded, even if the response never reached the worker.
 func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }
-
-// HasKeyConflict reports whether a service rejected the call because another request had used its idempotency key.
-func (op *Operation) HasKeyConflict() bool { return op.Call != nil && op.Call.Conflict }
 
 // MayChange reports whether the request may change data. Locking rows does not count.
 func (op *Operation) MayChange() bool { return op.Access <= Changes }
@@ -488,9 +463,6 @@ type Call struct {
 	// idempotency key, so that it had no new effect.
 	Accepted bool `json:"accepted,omitempty"`
 	Replayed bool `json:"replayed,omitempty"`
-	// SetsSame is true if the call counts as Replayed without a key, because it only sets values that an identical
-	// request has already set.
-	SetsSame bool `json:"sets_same,omitempty"`
 	// Conflict is true if the call was rejected because another request had used its idempotency key.
 	Conflict bool `json:"conflict,omitempty"`
 	// ByBuyer is true for a payment on the service's hosted checkout page. Declined is true if the card was declined.
@@ -536,7 +508,6 @@ type Call struct {
 type Subscription struct {
 	ID       string `json:"subscription_id"` // sub_1
 	Customer string `json:"customer"`        // cus_1
-	HasTrial bool   `json:"has_trial,omitempty"`
 }
 
 // CallKind classifies a call to a fake service as a write, a read or an unexpected request.

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 )
 
@@ -106,17 +105,6 @@ const StripeStep = "stripe"
 
 // BuyerStep is the Step.Kind of the `buyer` step. Step.Text names the action, such as "second-card".
 const BuyerStep = "buyer"
-
-// Skipped returns the time at which the last StripeStep before the given event finished, or 0 if there is none. Such a
-// step may advance the clock by a month, which must not count as application latency.
-func (h History) Skipped(sequence int) (until time.Duration) {
-	for i, each := range h.Steps[:max(0, len(h.Steps)-1)] {
-		if each.Kind == StripeStep && each.After < sequence {
-			until = h.Steps[i+1].Time
-		}
-	}
-	return until
-}
 
 // Subscriptions returns the subscriptions that were created during the run, in order.
 func (h History) Subscriptions() (all []Subscription) {

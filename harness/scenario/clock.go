@@ -12,12 +12,6 @@ type Clock struct {
 	At     yaml.Position `key:"-"`
 	Start  time.Time     `key:"start" doc:"The date at which the run begins, such as 2027-03-28T00:59:00Z. Default: now, and in a search 2027-01-12T23:50:00Z, a Tuesday."`
 	Frozen *bool         `key:"frozen" doc:"The databases' now() moves only by advance, and exactly as far, also on machines without a virtual clock. So no row comes due while a step waits."`
-	// Pause makes the run begin that much later than Start, while its setup programs still run at Start. Only `try`
-	// sets it.
-	Pause time.Duration `key:"-"`
-	// Slower doubles the virtual latency of each query and call, so that durations that a program measures change. Only
-	// `try` sets it.
-	Slower bool `key:"-"`
 }
 
 // firstDate and lastDate are the limits of Clock.Start. Certificates are valid for ten years more on either side.
@@ -41,7 +35,6 @@ func (s *Scenario) ClockOf() Clock {
 	return Clock{
 		Start:  cmp.Or(own.Start, system.Start).UTC(),
 		Frozen: cmp.Or(own.Frozen, system.Frozen),
-		Pause:  own.Pause,
 	}
 }
 
@@ -58,10 +51,5 @@ func (s *Scenario) WaitLimit() time.Duration { return cmp.Or(s.MaxWait, defaultM
 
 // StartOfSearches is the default date of a search. It is fixed, so that a verdict does not depend on the day. It is a
 // Tuesday in the middle of a month, so that the horizon contains no weekend, holiday or change of daylight saving time.
-var StartOfSearches = StartOfRunsOn(time.Date(2027, time.January, 12, 0, 0, 0, 0, time.UTC))
-
-// StartOfRunsOn returns the virtual time at which the runs of a search or of `try` begin: 23:50 UTC on the given day. A
-// 15-minute outage then crosses midnight, which exposes idempotency keys derived from the hour or the date.
-func StartOfRunsOn(day time.Time) time.Time {
-	return day.UTC().Truncate(24 * time.Hour).Add(23*time.Hour + 50*time.Minute)
-}
+// From 23:50, an outage of 15 minutes crosses midnight, which exposes idempotency keys derived from the hour or the date.
+var StartOfSearches = time.Date(2027, time.January, 12, 23, 50, 0, 0, time.UTC)

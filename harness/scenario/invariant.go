@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -44,13 +43,6 @@ func (i Invariant) Expected() Comparison {
 		return i.Comparison
 	}
 	return Comparison{Count: &Count{Amount: Amount{Max: new(int64)}}}
-}
-
-// DefinitionOf returns a checksum of an invariant and of the named queries that it uses.
-func (s *System) DefinitionOf(i Invariant) string {
-	fact, _ := s.FactOf(i)
-	of, _ := yaml.Get(s.Facts, i.Of.Value)
-	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(yaml.Print(yaml.Encode([]any{i, fact, of})))))
 }
 
 // LoadDraft is LoadSystem for a system whose stores and services are still being discovered. Its facts and invariants

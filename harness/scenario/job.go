@@ -9,10 +9,10 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Job is a unit of work that the programs process, such as an order. The step `submit` submits it, and so does `try`.
+// Job is a unit of work that the programs process, such as an order. The step `submit` submits it.
 type Job struct {
 	At       yaml.Position       `key:"-"`
-	After    yaml.Text           `key:"after" doc:"The job that try runs before this one."`
+	After    yaml.Text           `key:"after" doc:"The job that must be done before this one. The drafts of init submit it first."`
 	SQL      string              `key:"sql" doc:"Statements that submit it. ${n} is the job's number: 1, or 2 for a second, distinct job."`
 	Database yaml.Text           `key:"database" doc:"The database of sql. Default: the only one."`
 	Command  yaml.Text           `key:"command" doc:"A shell command that submits it, after sql. It can use ${n} too."`
@@ -21,7 +21,7 @@ type Job struct {
 	Env      yaml.Map[yaml.Text] `key:"env" doc:"More environment variables for the command."`
 	Works    bool                `key:"works" doc:"The command does the work itself, like a cron job. Otherwise it is a client, whose HTTP requests lostreply retries."`
 
-	ExpectFailure Strings `key:"expect_failure" doc:"For try, the failure states that the job is meant to save, such as texts.status=failed."`
+	ExpectFailure Strings `key:"expect_failure" doc:"For init, the failure states that the job is meant to save, such as texts.status=failed."`
 }
 
 // UnnamedJob is the name of a job that the command line does not name.

@@ -21,7 +21,8 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	case "mutation":
 		return yaml.Schema(Mutation{}, "lostreply mutation", "An edit that brings a bug back.", ""), nil
 	case "scenario":
-		return scenarioSchema(steps)
+		return yaml.Schema(Scenario{}, "lostreply scenario", "Steps, and their expected results.",
+			matrixPlaceholder, steps...), nil
 	case "service":
 		return yaml.Schema(Service{}, "lostreply service", "The calls, objects and webhooks of a provider.", ""), nil
 	case "system":
@@ -35,18 +36,6 @@ func Schema(kind string, steps []yaml.Kind) ([]byte, error) {
 	default:
 		return nil, fmt.Errorf("%s", yaml.Unknown("kind of file", kind, schemaKinds()))
 	}
-}
-
-// scenarioSchema adds the rule that field tags cannot express: a scenario has either steps or a finding.
-func scenarioSchema(steps []yaml.Kind) ([]byte, error) {
-	text := yaml.Schema(Scenario{}, "lostreply scenario", "Steps, and their expected results.",
-		matrixPlaceholder, steps...)
-	var schema map[string]any
-	if err := json.Unmarshal(text, &schema); err != nil {
-		return nil, fmt.Errorf("schema of scenario: %w", err)
-	}
-	schema["oneOf"] = []map[string][]string{{"required": {"steps"}}, {"required": {"finding"}}}
-	return encodeSchema(schema)
 }
 
 // allSchemas returns one schema that accepts any kind of file, so that an editor needs only one.

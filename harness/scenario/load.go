@@ -273,14 +273,6 @@ func (l *loader) decodeSystem(file string) *System {
 		l.problems.add(problems)
 		return nil
 	}
-	if commands := child(cmp.Or(child(document.Root(), "try"), &yaml.Node{}), "commands"); commands != nil {
-		l.problems.addf(
-			document.PositionOf(commands),
-			"an earlier version of lostreply has generated this file. Move it "+
-				"away, run `lostreply init` with these commands, and copy your invariants, roles and accept into the new one",
-		)
-		return nil
-	}
 	system := &System{File: file, Folder: filepath.Dir(file), document: document.Root()}
 	before := len(l.problems.list)
 	system.readVariables(document, &l.problems)
@@ -309,7 +301,7 @@ func FilesBelow(folder string) ([]string, error) {
 			}
 			return nil
 		}
-		if isYAML(name) && name != SystemFile && !isServiceFile(path) && !isStateFile(path) {
+		if isYAML(name) && name != SystemFile && !isServiceFile(path) {
 			files = append(files, path)
 		}
 		return nil

@@ -24,6 +24,7 @@ type Plan struct {
 	// only because of an error that the decoder has already reported.
 	Decoded bool
 
+	isPassive bool // the current step has that trait
 	// undecodedStart is true if a step that starts a worker could not be decoded. Unknown workers are then not
 	// reported, because that step may start them.
 	undecodedStart bool
@@ -53,14 +54,6 @@ func newPlan(s *Scenario, decoded bool, firstPass *planResult) *Plan {
 // validate reports the errors that the decoder can't find. If the file could not be decoded as a whole, it omits
 // errors that may only follow from that.
 func (s *Scenario) validate(problems *problemList, decoded bool) {
-	if s.Finding != nil {
-		s.validateSavedTest(problems)
-		return
-	}
-	if decoded && child(s.document, "steps") == nil {
-		problems.addf(s.At, `missing key "steps" (the steps, in order)`)
-		return
-	}
 	for _, script := range s.Services.Entries {
 		call, known := s.System.Call(script.Name)
 		if !known {
@@ -95,17 +88,12 @@ func (s *Scenario) plan(decoded bool) yaml.Problems {
 func (p *Plan) planSteps() {
 	p.PlanSteps(p.Scenario.Steps)
 	for _, step := range p.Scenario.Expect {
-		if step.Kind != "check" && step.Kind != "any" && step.Kind != "note" && step.Kind != "" {
+		if step.Action != nil && !step.Has(Reports) {
 			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
 			continue
 		}
 		p.planStep(step)
 	}
-}
-
-// passiveSteps are the steps that only wait or check.
-var passiveSteps = map[string]bool{
-	"wait": true, "check": true, "any": true, "mark": true, "await": true, "note": true, "rival": true,
 }
 
 // PlanSteps plans steps that another step contains, as if they stood in its place.
@@ -119,7 +107,7 @@ func (p *Plan) planStep(step Step) {
 	if step.Action == nil { // the decoder has reported it
 		return
 	}
-	p.Kind = step.Kind
+	p.Kind, p.isPassive = step.Kind, step.Has(Passive)
 	p.validateCaptures(step)
 	step.Action.Plan(p)
 	p.markConcurrent(nil)
@@ -499,7 +487,7 @@ func (p *Plan) startedWorker(name yaml.Text) *Worker {
 		p.Problemf(name.At, "%s (started before this step)", yaml.Unknown("worker", name.Value, p.WorkerNames()))
 	}
 	if worker != nil {
-		worker.actedOn = worker.actedOn || !passiveSteps[p.Kind]
+		worker.actedOn = worker.actedOn || !p.isPassive
 	}
 	return worker
 }

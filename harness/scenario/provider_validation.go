@@ -43,9 +43,6 @@ func (p *problemList) validateProvider(service Service) {
 	for _, entry := range service.Objects.Entries {
 		c.object(entry)
 	}
-	for _, entry := range service.Roles.Entries {
-		c.mustBeOneOf("role", entry.Value, RoleNames())
-	}
 	c.refusal(service.Decline, true)
 	c.refusal(service.Missing, false)
 	if service.Webhooks != nil {

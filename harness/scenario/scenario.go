@@ -43,9 +43,8 @@ type Scenario struct {
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Faults     *Search                 `key:"faults" doc:"Search: run the steps once for each fault at each injection point. The value is transient, a list of kinds, or a mapping."`
 	Horizon    time.Duration           `key:"horizon" min:"1" doc:"With faults: how long every run lasts after its fault, apart from its advance steps. Default: 23h."`
-	Steps      []Step                  `key:"steps" doc:"The steps, in order. Only a saved test has none."`
+	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
 	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
-	Finding    *Finding                `key:"finding" doc:"The body of a saved test, in place of steps. lostreply try writes it."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`
@@ -58,11 +57,11 @@ type Scenario struct {
 	// MustFail are the titles of the checks that must fail. It is set if the scenario is a copy that runs against a
 	// variant (see variantCases). All other checks must pass.
 	MustFail []string `key:"-"`
-	// DiscoveryOnly is true for a run of `try` that checks nothing. It only shows how the workers poll for jobs.
-	DiscoveryOnly bool `key:"-"`
+	// NotesPolls makes the stores keep the workers' queries, from which `init` generates a job.
+	NotesPolls bool `key:"-"`
 	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.
 	IsRunOfSearch bool `key:"-"`
-	// MaxWait overrides the default of WaitLimit. Only `try` sets it.
+	// MaxWait overrides the default of WaitLimit. Only `init` sets it.
 	MaxWait time.Duration `key:"-"`
 	// System is the system that the scenario is for.
 	System *System `key:"-"`

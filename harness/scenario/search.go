@@ -5,37 +5,15 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/scenario/yaml"
 )
 
 // Transient selects every kind of fault after which a correct program can still finish its work.
 const Transient = "transient"
 
-// RaceKind is the kind of the faults that hold one side of a `concurrently` step.
-const RaceKind = "race"
-
 // DefaultHorizon is just under the 24 hours for which payment providers remember an idempotency key.
 const DefaultHorizon = 23 * time.Hour
-
-// The kinds of fault that a search can inject. Each is the name of some rows in the fault table of package plan, whose
-// tests keep these lists complete.
-var (
-	// TransientKinds are selected by [Transient].
-	TransientKinds = []string{
-		"broker-restart", "client-disconnect", "concurrent-duplicate", "connection-reset", "deadlock", "deployment",
-		"duplicate", "error-after", "hang", "hold", "idle-closed",
-		"killed", "late-webhook", "lock-timeout", "lost-reply", "one-fails",
-		"out-of-order", "outage", "overlap", "pause", RaceKind, "rate-limit", "read-fails", "read-only", "rebalance",
-		"redelivered", "reordered", "second-worker", "sender-slow", "service-outage",
-		"slow", "slow-callee", "slow-connect",
-		"slow-request", "timeout", "unavailable",
-	}
-	// NamedKinds change what the correct outcome is, so a scenario must name them.
-	NamedKinds = []string{
-		"abandoned", "declined", "late-payment", "no-return", "poison", "refused", "replica-lag", "retries-run-out",
-		"second-card", "stored-error", "stripe",
-	}
-)
 
 // Search selects the faults that a searching scenario injects. A file may give just the value of Only.
 type Search struct {
@@ -81,13 +59,8 @@ func (s *Search) Names(kind string) bool { return slices.Contains(s.Only.Values(
 
 // Selects reports whether the search injects a kind of fault.
 func (s *Search) Selects(kind string) bool {
-	isTransient := slices.Contains(TransientKinds, kind) && (len(s.Only) == 0 || s.Names(Transient))
+	isTransient := faultkind.IsTransient(kind) && (len(s.Only) == 0 || s.Names(Transient))
 	return (isTransient || s.Names(kind)) && !slices.Contains(s.Skip.Values(), kind)
-}
-
-// FaultKinds returns all kinds of fault that a search can inject, sorted.
-func FaultKinds() []string {
-	return slices.Sorted(slices.Values(slices.Concat(TransientKinds, NamedKinds)))
 }
 
 // HorizonOf returns how long each run of a search lasts, apart from its `advance` steps.
@@ -114,7 +87,7 @@ func (p *Plan) validateSearch() {
 		}
 	}
 	for _, place := range slices.Concat(s.Faults.Points, s.Faults.NotAt) {
-		if slices.Contains(FaultKinds(), place.Value) || place.Value == Transient {
+		if slices.Contains(faultkind.All(), place.Value) || place.Value == Transient {
 			p.Problemf(place.At, "%s is a kind of fault: put it under only or skip", place.Value)
 		}
 	}
@@ -122,7 +95,7 @@ func (p *Plan) validateSearch() {
 		p.Problemf(since.At, "no step marks %[1]s: add `mark: {as: %[1]s}` where the search should begin", since.Value)
 	}
 	isRace := func(step Step) bool { return step.Kind == "concurrently" }
-	if s.Faults.Names(RaceKind) && !slices.ContainsFunc(s.Steps, isRace) {
+	if s.Faults.Names(faultkind.Race) && !slices.ContainsFunc(s.Steps, isRace) {
 		p.Problemf(s.Faults.At, "the kind race needs a step that says what races: concurrently: [A, B]")
 	}
 	if p.result.exposes {
@@ -148,7 +121,7 @@ func (p *Plan) ValidateFaultKind(kind yaml.Text) {
 	case kind.Value == "crash": // the word that reports use
 		p.Problemf(kind.At, "the kind of a crash is killed")
 	case kind.Value != "" || p.Decoded:
-		p.problems.mustBeOneOf("kind of fault", kind, FaultKinds())
+		p.problems.mustBeOneOf("kind of fault", kind, faultkind.All())
 	}
 }
 

@@ -37,15 +37,16 @@ type Service struct {
 	OpenAPI yaml.Text      `key:"openapi" doc:"Its OpenAPI 3 description, as JSON or YAML."`
 	Log     string         `key:"log" doc:"URL path at which a program can GET the journal, as JSON."`
 
-	Unit     string              `key:"unit" enum:"major,minor" doc:"The unit of its amounts: major for 49.00, minor for 4900."`
-	Decline  *Refusal            `key:"decline" doc:"How it declines a card. Default: 402."`
-	Missing  *Refusal            `key:"missing" doc:"The response to a call about an unknown object. Default: 404."`
-	Objects  yaml.Map[Object]    `key:"objects" keys:"names" doc:"The kinds of objects that it stores, such as payment."`
-	Webhooks *Delivery           `key:"webhooks" doc:"How it sends the events of its objects."`
-	Roles    yaml.Map[yaml.Text] `key:"roles" doc:"Default roles of its calls, as in system.yaml but without the service's name."`
+	Unit     string           `key:"unit" enum:"major,minor" doc:"The unit of its amounts: major for 49.00, minor for 4900."`
+	Decline  *Refusal         `key:"decline" doc:"How it declines a card. Default: 402."`
+	Missing  *Refusal         `key:"missing" doc:"The response to a call about an unknown object. Default: 404."`
+	Objects  yaml.Map[Object] `key:"objects" keys:"names" doc:"The kinds of objects that it stores, such as payment."`
+	Webhooks *Delivery        `key:"webhooks" doc:"How it sends the events of its objects."`
 
 	// IsDescribed is true if a service file, built in or the user's, describes the service.
 	IsDescribed bool `key:"-"`
+	// IsSpare is true for a built-in service that system.yaml does not list: see System.WithSpareServices.
+	IsSpare bool `key:"-"`
 	// IsStripe is true for the built-in Stripe service, which package fakes/stripe implements.
 	IsStripe bool `key:"-"`
 }
@@ -558,6 +559,42 @@ func BuiltInAt(host string, port uint16) string {
 	return ""
 }
 
+// spareServices returns all built-in services, ready to run.
+var spareServices = sync.OnceValue(func() (all yaml.Map[Service]) {
+	for _, name := range BuiltInNames() {
+		service := Service{IsSpare: true}
+		service.inherit(BuiltIn(name))
+		service.shareKey()
+		yaml.Set(&all, name, service)
+	}
+	return all
+})
+
+// WithSpareServices returns a copy of the system that also has the built-in services whose name and address it does
+// not use. A fault may lead to a call that no other run makes, such as an alert to Slack.
+func (s *System) WithSpareServices() *System {
+	names := slices.Concat(yaml.Names(s.Services), yaml.Names(s.Programs))
+	var places Places
+	for _, each := range s.Stores() {
+		names, places = append(names, each.Name), append(places, each.Places...)
+	}
+	for _, each := range s.Services.Entries {
+		places = append(places, each.Value.Host...)
+	}
+	for _, each := range s.Programs.Entries {
+		places = append(places, each.Value.Host...)
+	}
+	other := *s
+	other.Services.Entries = slices.Clone(s.Services.Entries)
+	for _, spare := range spareServices().Entries {
+		isItsAddress := func(place Place) bool { return spare.Value.Host.Match(place.Host, place.Port) }
+		if !slices.Contains(names, spare.Name) && !slices.ContainsFunc(places, isItsAddress) {
+			other.Services.Entries = append(other.Services.Entries, spare)
+		}
+	}
+	return &other
+}
+
 // completeServices adds what system.yaml may omit. A service that is named like a built-in one gets the built-in
 // calls. A gRPC service gets a call for each method, and one with a description for each operation. Each call without a
 // key, except a GET, gets the service's key.
@@ -597,7 +634,6 @@ func (s *Service) inherit(base Service) {
 		inheritEntries(&own.Value.States, object.States)
 	}
 	inheritEntries(&s.Objects, base.Objects)
-	inheritEntries(&s.Roles, base.Roles)
 	if s.Webhooks != nil && base.Webhooks != nil {
 		inheritFields(s.Webhooks, base.Webhooks)
 	}

@@ -37,10 +37,12 @@ type StoreKind struct {
 	// LockTimeout is the code of an error that undoes only its statement, and leaves the transaction open; empty for
 	// none.
 	LockTimeout string
-	// HoldInsert returns SQL that blocks the nth subsequent insert into table (from 1) after its ID is allocated. The
+	// HoldInsert returns SQL that blocks the nth subsequent row of table (from 1) after its ID is allocated. The
 	// statement prepare autocommits. The statement hold opens a transaction, and the insert resumes when that ends.
 	// HoldInsert is nil if the store does not support this.
 	HoldInsert func(table string, nth int) (prepare, hold string)
+	// InsertWaits is a statement that fails unless such a row is blocked.
+	InsertWaits string
 	// Codes is true if the store has error codes other than an SQLSTATE.
 	Codes bool
 	// Broker is true for a message broker. Rebalances is true if it may reassign a consumer's partitions at any time.
@@ -156,7 +158,7 @@ func (s *System) Routing() string {
 	for _, store := range s.Stores() {
 		text += fmt.Sprint(store.Name, store.Places)
 	}
-	if s.IsDraft && len(s.Try.Answers.Entries) > 0 { // a setup ends at a stubbed call that has no definition yet
+	if s.IsDraft && len(s.Answers.Entries) > 0 { // a setup ends at a stubbed call that has no definition yet
 		text += fmt.Sprint(s.CallNames())
 	}
 	return text

@@ -38,7 +38,7 @@ type System struct {
 	Services  yaml.Map[Service]    `key:"services" keys:"names" doc:"The services that the programs call."`
 	Webhooks  Strings              `key:"webhooks" doc:"Your programs' webhook endpoints, such as localhost:3000/webhooks/stripe. If the path does not name the sender, write SERVICE=ADDRESS."`
 	Programs  yaml.Map[Program]    `key:"programs,required" keys:"names" doc:"The commands that steps can start."`
-	Jobs      yaml.Map[Job]        `key:"jobs" keys:"names" doc:"The units of work that the step submit and try can submit."`
+	Jobs      yaml.Map[Job]        `key:"jobs" keys:"names" doc:"The units of work that the step submit can submit."`
 	Events    yaml.Map[NamedEvent] `key:"events" keys:"names" doc:"Your own names for SQL statements."`
 	Facts     yaml.Map[Fact]       `key:"facts" doc:"Named queries for checks."`
 	Evidence  string               `key:"evidence" doc:"The directory of the evidence files. Default: evidence."`
@@ -46,9 +46,6 @@ type System struct {
 	Install   *Install             `key:"install" doc:"Packages that lostreply installs."`
 	Needs     *Needs               `key:"needs" doc:"What must already be installed."`
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
-	Accept    yaml.Map[Acceptance] `key:"accept" keys:"names" doc:"Findings of try that you accept, by their names. They become notes."`
-	Roles     yaml.Map[yaml.Text]  `key:"roles" doc:"For try, the role of a call, a table, a key or a column: result, at-least-once, at-most-once, sum or ignore."`
-	Try       Try                  `key:"try" doc:"Settings of try and saved tests. Scenarios ignore them."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
 	Invariants yaml.Map[Invariant] `key:"invariants" doc:"Properties that must hold in the final state of every run, by name."`
@@ -56,28 +53,18 @@ type System struct {
 	// File is the path of the system file, and Folder is its directory.
 	File   string `key:"-"`
 	Folder string `key:"-"`
-	// Unidentified lists the addresses at which `try` wants to learn the client's protocol. Connections to them are
+	// Unidentified lists the addresses at which `init` wants to learn the client's protocol. Connections to them are
 	// accepted, and refused after their first bytes.
 	Unidentified Places `key:"-"`
-	// IsDraft is true if `try` adds the stores and services that a run lacks, and then repeats the run.
+	// IsDraft is true if `init` adds the stores and services that a run lacks, and then repeats the run.
 	IsDraft bool `key:"-"`
+	// Answers has the values of `init --answer` by method and path. The system may still lack their calls.
+	Answers yaml.Map[string] `key:"-"`
 
 	decoded   bool       // the whole file could be decoded; see Plan.Decoded
 	document  *yaml.Node // with its placeholders
 	variables *Variables
 	secrets   *secret.Set
-}
-
-// Try holds the settings that only `try` and saved tests read.
-type Try struct {
-	Programs    Names            `key:"programs" doc:"The programs to start. Default: all that need no argument, except setups, sidecars and clients."`
-	Answers     yaml.Map[string] `key:"answers" doc:"As --answer, by method and path, for calls that no service lists yet. @FILE is relative to this file."`
-	ExactlyOnce bool             `key:"exactly_once" doc:"As --exactly-once."`
-}
-
-// RoleNames returns the values of System.Roles.
-func RoleNames() []string {
-	return []string{"result", "at-least-once", "at-most-once", "sum", "ignore"}
 }
 
 // Database is one database of a system. Each scenario gets a new one, made from the schema.
@@ -232,10 +219,6 @@ func (s *System) validate(problems *problemList) {
 	for _, entry := range s.Jobs.Entries {
 		validateJob(s, problems, entry)
 	}
-	for _, name := range s.Try.Programs {
-		s.findProgram(problems, name)
-	}
-	validateExceptions(problems, s.Roles, s.Accept)
 	s.validateWebhooks(problems)
 	validateStores(s, problems)
 	s.validateRequirements(problems)

@@ -1,10 +1,9 @@
 package selftest
 
 import (
-	"bytes"
+	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
@@ -13,291 +12,366 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
-	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/store/all"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/testinput"
-	"lostreply/harness/internal/try/plan"
-	"lostreply/harness/internal/try/saved"
-	"lostreply/harness/internal/try/verdict"
-	"lostreply/harness/selftest/recorded"
 )
 
+const benchmark = "testdata/bench"
+
+// The right results of a case.
 const (
-	benchmark  = "testdata/bench"
-	recordings = "recorded/testdata"
-	savedTests = "lostreply-tests"
+	isBroken  = "broken"
+	isCorrect = "correct"
+	isDrafted = "drafted"
+	isRefused = "refused"
 )
 
-// TestBenchmark runs try on small programs whose right verdict is known: see testdata/bench/README.md.
-// With -short, it runs those in the file testdata/bench/short.
+// TestBenchmark runs init and its unedited drafts on programs whose right result is known: see
+// testdata/bench/README.md.
 func TestBenchmark(t *testing.T) {
 	if !testinput.CI() {
 		t.Skip("it takes LOSTREPLY_TEST=ci, or long for all cases")
 	}
 	t.Parallel()
-	if err := errors.Join(lookAtSources(), testinput.Track(benchmark)); err != nil {
+	if err := lookAtSources(); err != nil {
 		t.Fatal(err)
 	}
-	cases, err := recorded.Cases(benchmark)
-	if err != nil || len(cases) == 0 {
+	for _, c := range benchCases(t) {
+		if c.isQuick || testinput.Long() {
+			t.Run(c.name, c.run) // one at a time, since a search keeps all cores busy
+		}
+	}
+}
+
+// benchCase is a directory with a file `case`. The fields are its keys.
+type benchCase struct {
+	name                string // such as reports/commit-retried
+	needs, uses         string
+	before, init, only  string
+	is, fixed, also     string
+	says, secret        string
+	miss, missFixed     string
+	isMeasured, isQuick bool
+}
+
+func benchCases(t *testing.T) (cases []benchCase) {
+	t.Helper()
+	folders, err := filepath.Glob(filepath.Join(benchmark, "*", "*"))
+	if err != nil || len(folders) == 0 {
 		t.Fatalf("no case in %s: %v", benchmark, err)
 	}
-	covered, isWhole := coverage{}, testinput.Long()
-	for _, each := range cases {
-		c := benchCase{each, covered}
-		if !c.isChosen() {
+	for _, folder := range folders {
+		name := strings.TrimPrefix(folder, benchmark+"/")
+		if strings.HasPrefix(name, "common/") {
 			continue
 		}
-		hasRun := false // -run may leave it out
-		t.Run(c.Name(), func(t *testing.T) {
-			hasRun = true
-			if !testinput.Long() { // a whole try keeps all cores busy
-				t.Parallel()
-			}
-			testinput.Need(t, "curl", "psql", "python3-psycopg")
-			for _, fixed := range c.Programs() {
-				t.Run(c.Program(fixed), func(t *testing.T) {
-					recorded.Expect(t, c.Miss("TestBenchmark", fixed), func(t testing.TB) {
-						c.copyFor(t, fixed).try(t)
-					})
-				})
-			}
-		})
-		isWhole = isWhole && hasRun
+		c, err := parseBenchCase(readFile(t, filepath.Join(folder, "case")))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		c.name = name
+		cases = append(cases, c)
 	}
-	if isWhole && len(covered.missing()) > 0 {
-		t.Errorf("no case has had these faults or stores, so add one to %s/short: %q", benchmark, covered.missing())
-	}
+	return cases
 }
 
-type benchCase struct {
-	recorded.Case
-	covered coverage
+func parseBenchCase(text string) (c benchCase, _ error) {
+	values := map[string]*string{
+		"needs": &c.needs, "uses": &c.uses, "before": &c.before, "init": &c.init, "only": &c.only, "is": &c.is,
+		"fixed": &c.fixed, "also": &c.also, "says": &c.says, "secret": &c.secret, "miss": &c.miss,
+		"miss fixed": &c.missFixed,
+	}
+	for i, line := range strings.Split(text, "\n") {
+		key, value, _ := strings.Cut(line, ": ")
+		switch field := values[key]; {
+		case line == "" || strings.HasPrefix(line, "#"):
+		case line == "measured":
+			c.isMeasured = true
+		case line == "quick":
+			c.isQuick = true
+		case field == nil || *field != "" || value == "":
+			return c, fmt.Errorf("line %d: an unknown, repeated or empty key", i+1)
+		default:
+			*field = value
+		}
+	}
+	return c, c.validate()
 }
 
-func (c benchCase) isChosen() bool {
+func (c benchCase) validate() error {
 	switch {
-	case !testinput.Long():
-		return c.Keys["quick"] != ""
-	case testing.Short():
-		return c.IsShort
+	case c.init == "" || !slices.Contains([]string{isBroken, isCorrect, isDrafted, isRefused}, c.is):
+		return errors.New("expected `init`, and `is` with broken, correct, drafted or refused")
+	case c.is == isRefused && c.says == "":
+		return errors.New("a refused case needs `says`")
+	case c.fixed != "" && c.is != isBroken:
+		return errors.New("only a broken case has `fixed`")
+	case c.fixed == "" && c.also+c.missFixed != "":
+		return errors.New("`also` and `miss fixed` need `fixed`")
+	case !c.isMeasured && (c.isQuick || c.miss+c.missFixed != ""):
+		return errors.New("`quick` and known misses need `measured`")
 	}
-	return true
+	_, err := regexp.Compile(c.says)
+	return err
 }
 
-// benchCopy is a copy of a case, in which its broken or its fixed program is tried.
-type benchCopy struct {
-	benchCase
-	project string
-	fixed   bool
-}
-
-func (c benchCase) copyFor(t testing.TB, fixed bool) benchCopy {
-	t.Helper()
-	project := filepath.Join(t.TempDir(), filepath.Base(c.Folder))
-	err := errors.Join(
-		os.Chmod(filepath.Dir(filepath.Dir(project)), 0o755), // a program may run as another user
-		os.CopyFS(project, os.DirFS(c.Folder)),
-		os.RemoveAll(filepath.Join(project, "scenarios")),
-	)
+func (c benchCase) run(t *testing.T) {
+	testinput.Need(t, strings.Fields(c.needs)...)
+	project := c.copy(t)
+	first, wrong := c.runFirst(t, project)
+	miss := c.miss
+	if wrong == nil && miss == "" && c.fixed != "" {
+		wrong, miss = c.compareFixed(first, c.lostreply(t, project, c.fixed, c.search("-v"))), c.missFixed
+	}
+	skip, err := c.judge(wrong, miss)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return benchCopy{c, project, fixed}
-}
-
-// lostreply runs lostreply in the copy. The arguments are as in a shell.
-func (c benchCopy) lostreply(t testing.TB, arguments string) (output string, status int) {
-	t.Helper()
-	variable := "FIXED=0"
-	if c.fixed {
-		variable = c.Keys["fixed"]
-	}
-	command := exec.Command("bash", "-c", c.Keys["before"]+"\nexec lostreply "+arguments)
-	command.Dir, command.Env = c.project, append(os.Environ(), "NO_COLOR=1", variable)
-	text, _ := command.CombinedOutput() // the status says it all
-	t.Logf("%s lostreply %s\n%s", variable, arguments, text)
-	return string(text), command.ProcessState.ExitCode()
-}
-
-func (c benchCopy) arguments() string {
-	arguments := "try -v " + c.Keys["try"] // with the stories of questions
-	selectsItself := strings.Contains(arguments, "--skip") || strings.Contains(arguments, "--only refused")
-	if !strings.HasPrefix(c.Name(), "together/") && !selectsItself {
-		arguments += " --skip refused" // see the benchmark's README
-	}
-	if !testinput.Long() {
-		arguments += " " + c.Keys["quick"]
-	} else if testing.Short() {
-		arguments += " " + c.ShortArguments
-	}
-	return arguments
-}
-
-// try runs try, and checks its verdict and its files. With -update, it records the runs, whatever their verdict.
-func (c benchCopy) try(t testing.TB) {
-	before := filesIn(t, c.project)
-	output, status := c.lostreply(t, c.arguments())
-	if testinput.Long() && c.IsRecorded() {
-		c.useRuns(t)
-	}
-	if err := c.checkVerdict(output, status); err != nil {
-		t.Error(err)
-		return
-	}
-	c.checkFiles(t, before)
-	if status == 1 && testinput.Long() {
-		c.checkSavedTests(t, strings.Contains(output, "while others run"))
+	if skip != "" {
+		t.Skip(skip)
 	}
 }
 
-// hasAllFaults reports whether it gets all the faults of its recording.
-func (c benchCopy) hasAllFaults() bool {
-	return testinput.Long() && (!testing.Short() || c.ShortArguments == "")
-}
-
-// useRuns notes what the try has covered. With -update, it also records the runs.
-func (c benchCopy) useRuns(t testing.TB) {
-	recording, folder := filepath.Join(recordings, c.File(c.fixed)), filepath.Join(c.project, savedTests)
-	last, err := saved.Load(folder)
-	if err != nil {
-		t.Fatal(err)
+// runFirst runs init and the drafts without the fix. It returns the last result, and how that is wrong.
+func (c benchCase) runFirst(t *testing.T, project string) (benchResult, error) {
+	const unfixed = "FIXED=0"
+	drafted := c.lostreply(t, project, unfixed, "init "+c.init)
+	if c.is == isRefused {
+		return drafted, drafted.compare(2, c.says)
 	}
-	input, err := last.VerdictInput(c.Keys["job"])
-	if err != nil {
-		t.Fatal(err)
+	if err := drafted.compare(0, ""); err != nil {
+		return drafted, err
 	}
-	c.covered.add(input)
-	if *update {
-		if c.hasAllFaults() && recorded.NeedsRenewal(recording) {
-			err = recorded.Write(recording, input)
-		}
-		baselines := filepath.Join(recordings, c.BaselinesFile())
-		if _, missing := os.Stat(baselines); missing != nil && c.IsShort && !c.fixed {
-			err = errors.Join(err, recorded.WriteBaselines(baselines, folder))
-		}
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// coverage has the kinds of faults that were judged, and the kinds of stores that a job has used.
-type coverage map[string]bool
-
-func (c coverage) add(input verdict.Input) {
-	for _, o := range verdict.Decide(input, nil).Outcomes() {
-		c[o.Fault.Kind] = c[o.Fault.Kind] || o.IsJudged()
-	}
-	for _, op := range input.Calibration.Baseline.Operations {
-		c[op.Server] = true
-	}
-}
-
-// missing returns the kinds of faults and of stores that it lacks.
-func (c coverage) missing() []string {
-	kinds := plan.Kinds()
-	for _, store := range all.Kinds {
-		kinds = append(kinds, store.Name)
-	}
-	return slices.DeleteFunc(kinds, func(kind string) bool { return c[kind] })
-}
-
-// headline matches the first line of a finding or a question.
-var headline = regexp.MustCompile(`(?m)^[A-Z][A-Z' ]*[A-Z]   `)
-
-// checkVerdict compares what try has printed, and its exit status, with the file `case`.
-func (c benchCopy) checkVerdict(output string, status int) error {
-	finds, headlines := c.Finds(c.fixed), headline.FindAllString(output, -1)
-	findings := items.Filter(headlines, func(each string) bool {
-		return !strings.HasPrefix(each, "UNSURE")
-	})
-	least, most := 1, len(findings)
-	_, _ = fmt.Sscanf(c.Keys["findings"], "%d-%d", &least, &most) // the key is optional
 	switch {
-	case status == 4 && len(headlines) > 0 && c.Keys["unsure"] != "":
-		if finds != recorded.Nothing && !hasText(output, c.Keys["says"]) {
-			return fmt.Errorf("no question says %q", c.Keys["says"])
+	case c.is == isDrafted:
+		planned := c.lostreply(t, project, unfixed, c.search("--dry-run"))
+		return planned, errors.Join(drafted.compare(0, c.says), planned.compare(0, ""))
+	case c.is == isCorrect:
+		searched := c.lostreply(t, project, unfixed, c.search("--fail-fast"))
+		return searched, searched.compare(0, c.says)
+	case c.also != "": // its first failure may be the other bug
+		searched := c.lostreply(t, project, unfixed, c.search("-v"))
+		return searched, searched.compare(1, c.says)
+	}
+	searched := c.lostreply(t, project, unfixed, c.search("--fail-fast"))
+	return searched, searched.compare(1, c.says)
+}
+
+// search returns the arguments that run all drafts.
+func (c benchCase) search(flag string) string {
+	if c.only != "" {
+		flag += " --only " + c.only
+	}
+	return "run " + flag + " " + defaultOut
+}
+
+// compareFixed returns how the fixed program's result is wrong, or nil.
+func (c benchCase) compareFixed(broken, fixed benchResult) error {
+	if c.also == "" {
+		return fixed.compare(0, "")
+	}
+	if err := fixed.compare(1, ""); err != nil {
+		return err
+	}
+	passed := fixed.faults("passed")
+	for _, fault := range broken.faults("failed") {
+		if slices.Contains(passed, fault) {
+			return nil
 		}
-	case c.Keys["asks"] != "":
-		if status != 2 || !strings.Contains(output, c.Keys["asks"]) {
-			return fmt.Errorf("exit status %d, want 2 and %s", status, c.Keys["asks"])
-		}
-	case finds == recorded.Nothing:
-		if status != c.ExitIfCorrect() {
-			return fmt.Errorf("exit status %d for a correct program", status)
-		}
-	case status != 1 || !slices.ContainsFunc(findings, regexp.MustCompile(finds).MatchString):
-		return fmt.Errorf("exit status %d, want 1 and %s", status, finds)
-	case !hasText(output, c.Keys["says"]):
-		return fmt.Errorf("no finding says %q", c.Keys["says"])
-	case c.hasAllFaults() && (len(findings) < least || len(findings) > most):
-		return fmt.Errorf("%d findings, want %d to %d", len(findings), least, most)
+	}
+	return errors.New("the fixed program passes no fault under which the broken one fails")
+}
+
+// judge returns an error if a result must fail the test, or else the reason to skip it, if there is one.
+func (c benchCase) judge(wrong error, miss string) (skip string, _ error) {
+	switch {
+	case !c.isMeasured && wrong == nil:
+		return "not measured yet: right", nil
+	case !c.isMeasured:
+		return "not measured yet: wrong because " + wrong.Error(), nil
+	case miss == "":
+		return "", wrong
+	case wrong == nil:
+		return "", fmt.Errorf("this known miss is now right, so remove the mark: %s", miss)
+	}
+	return fmt.Sprintf("a known miss: %s (%v)", miss, wrong), nil
+}
+
+// benchResult is the result of one command.
+type benchResult struct {
+	command, output string
+	status          int
+}
+
+// compare returns how a result differs from the right one, or nil.
+func (r benchResult) compare(status int, says string) error {
+	if r.status != status {
+		return fmt.Errorf("%s has exit status %d, want %d", r.command, r.status, status)
+	}
+	if !regexp.MustCompile(says).MatchString(r.output) {
+		return fmt.Errorf("the output of %s does not match %s", r.command, says)
 	}
 	return nil
 }
 
-// checkFiles checks that try has written only into its own folder, and no secret.
-func (c benchCopy) checkFiles(t testing.TB, before map[string][]byte) {
-	after := filesIn(t, c.project)
-	for name, content := range after {
-		if !strings.HasPrefix(name, savedTests) {
-			continue
-		}
-		delete(after, name)
-		if c.Keys["secret"] != "" && bytes.Contains(content, []byte(c.Keys["secret"])) {
-			t.Errorf("%s has a secret", name)
+// faults returns the scenario and the ID of each fault with this outcome, as `run -v` lists them.
+func (r benchResult) faults(outcome string) (faults []string) {
+	draft := ""
+	for line := range strings.Lines(r.output) {
+		switch words := strings.Fields(line); {
+		case len(words) < 3:
+		case words[0] == "CASE":
+			draft = words[1]
+		case words[0] == "fault" && words[2] == outcome:
+			faults = append(faults, draft+" "+words[1])
 		}
 	}
-	if !maps.EqualFunc(before, after, bytes.Equal) {
-		t.Error("try has changed the project's files")
-	}
+	return faults
 }
 
-// otherOutcomes matches what --repeat prints if some runs fail otherwise than the first, or pass.
-var otherOutcomes = regexp.MustCompile(`repeat=\d+ outcomes=[23] `)
-
-// checkSavedTests checks that the tests of the findings fail, and that they pass with the fixed program or the twin.
-func (c benchCopy) checkSavedTests(t testing.TB, hasRace bool) {
-	again := savedTests
-	if hasRace { // it must not show by chance
-		again = "run --repeat 3 " + savedTests
+// lostreply runs a command in the project, with a variable that selects the program. The arguments are as in a shell.
+// A changed file or a leaked secret fails the test, whatever the case's marks are.
+func (c benchCase) lostreply(t *testing.T, project, variable, arguments string) benchResult {
+	t.Helper()
+	before, _ := filesAndDrafts(t, project)
+	ctx, cancel := context.WithTimeout(t.Context(), searchLimit)
+	defer cancel()
+	command := exec.CommandContext(ctx, "bash", "-c", c.before+"\nexec lostreply "+arguments)
+	command.Dir = project
+	visible := installed.Environment(strings.Fields(c.needs)...)
+	command.Env = slices.Concat(os.Environ(), visible, []string{"NO_COLOR=1", variable})
+	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) } // so that it stops its servers
+	command.WaitDelay = 20 * time.Second
+	output, err := command.CombinedOutput()
+	t.Logf("%s lostreply %s\n%s", variable, arguments, output)
+	if command.ProcessState == nil {
+		t.Fatal(err)
 	}
-	if output, status := c.lostreply(t, again); status != 1 {
-		t.Errorf("the saved scenarios end with exit status %d, want 1", status)
-	} else if otherOutcomes.MatchString(output) {
-		t.Error("a saved race does not end alike in three runs")
+	after, drafts := filesAndDrafts(t, project)
+	if !maps.Equal(before, after) {
+		t.Error("it has changed the project's files")
 	}
-	if c.fixed = c.Keys["fixed"] != ""; !c.fixed {
-		if _, err := os.Stat(c.Folder + "-fixed"); err != nil {
-			return
+	for path, text := range drafts {
+		if c.secret != "" && strings.Contains(text, c.secret) {
+			t.Errorf("%s has a secret", path)
 		}
-		for name, content := range filesIn(t, c.Folder+"-fixed") {
-			if err := os.WriteFile(filepath.Join(c.project, name), content, 0o644); err != nil {
-				t.Fatal(err)
+	}
+	if skippedScenario.Match(output) {
+		testinput.Skip(t, "lostreply has skipped a scenario")
+	}
+	verb, _, _ := strings.Cut(arguments, " ")
+	status := command.ProcessState.ExitCode()
+	result := benchResult{command: variable + " " + verb, output: string(output), status: status}
+	if ctx.Err() != nil { // an interrupted search may still report a failure
+		result.command, result.status = fmt.Sprintf("%s, stopped after %s,", result.command, searchLimit), -1
+	}
+	return result
+}
+
+// filesAndDrafts returns the contents of the project's own files, and of those in lostreply's directory.
+func filesAndDrafts(t *testing.T, project string) (files, drafts map[string]string) {
+	t.Helper()
+	files, drafts = map[string]string{}, map[string]string{}
+	for path, text := range contentOf(t, project) {
+		if strings.HasPrefix(path, filepath.Join(project, defaultOut)+"/") {
+			drafts[path] = text
+		} else {
+			files[path] = text
+		}
+	}
+	return files, drafts
+}
+
+// copy returns a new directory with the case's files, and those that it uses. `before` may write into its parent.
+func (c benchCase) copy(t *testing.T) string {
+	t.Helper()
+	parent := t.TempDir()
+	project := filepath.Join(parent, filepath.Base(c.name))
+	err := errors.Join(
+		os.Chmod(filepath.Dir(parent), 0o755), // a program may run as another user
+		os.CopyFS(project, os.DirFS(filepath.Join(benchmark, c.name))),
+	)
+	for name := range strings.FieldsSeq(c.uses) {
+		err = errors.Join(err, os.CopyFS(project, os.DirFS(filepath.Join(benchmark, "common", name))))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return project
+}
+
+var (
+	// scriptName matches a file of the case in init's arguments.
+	scriptName = regexp.MustCompile(`[\w-]+\.(py|js|rb|php|sh|sql|conf)\b`)
+	flagName   = regexp.MustCompile(`--[a-z-]+`)
+	quoted     = regexp.MustCompile(`'[^']*'|"(\\.|[^"\\])*"`)
+)
+
+// Most cases run only before a release, so a renamed file, flag or kind must not break them unnoticed until then.
+func TestBenchmarkIsValid(t *testing.T) {
+	t.Parallel()
+	help := call(t, "init", "--help").expectStatus(t, 0).String()
+	flags, kinds := flagName.FindAllString(help, -1), faultkind.All()
+	for _, c := range benchCases(t) {
+		project := c.copy(t)
+		for _, name := range scriptName.FindAllString(c.init, -1) {
+			if _, err := os.Stat(filepath.Join(project, name)); err != nil {
+				t.Errorf("%s has no file %s", c.name, name)
+			}
+		}
+		for _, flag := range flagName.FindAllString(quoted.ReplaceAllString(c.init, ""), -1) {
+			if !slices.Contains(flags, flag) {
+				t.Errorf("%s: init has no flag %s", c.name, flag)
+			}
+		}
+		for kind := range strings.SplitSeq(c.only, ",") {
+			if c.only != "" && !slices.Contains(kinds, kind) {
+				t.Errorf("%s: there is no fault kind %s", c.name, kind)
 			}
 		}
 	}
-	output, status := c.lostreply(t, savedTests)
-	asksAboutOwnSubject := status == 3 &&
-		strings.Count(output, "  INCONCLUSIVE ") == strings.Count(output, "INCONCLUSIVE only you")
-	mayStayOpen := c.Keys["unsure"]+c.Keys["correct exits"] != ""
-	if status != 0 && !(asksAboutOwnSubject && mayStayOpen) {
-		t.Errorf("with the correct program, the saved tests end with exit status %d", status)
-	}
 }
 
-func filesIn(t testing.TB, folder string) map[string][]byte {
-	t.Helper()
-	files, root := map[string][]byte{}, os.DirFS(folder)
-	if err := fs.WalkDir(root, ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() {
-			files[name], err = fs.ReadFile(root, name)
+func TestBenchmarkMarks(t *testing.T) {
+	const (
+		pair   = "init: a\nis: broken\nfixed: FIXED=1\n"
+		broken = "CASE job :: title\n  fault 1a failed  killed\n  fault 2b passed  hold\n"
+	)
+	for _, c := range []struct {
+		keys   string
+		status int    // of the fixed program
+		output string // of the fixed program
+		want   string // right, or a part of the reason to skip or of the error
+	}{
+		{"measured", 0, "", "right"},
+		{"measured", 1, "", "fail: run has exit status 1, want 0"},
+		{"", 0, "", "skip: not measured yet: right"},
+		{"", 3, "", "skip: not measured yet: wrong because run has exit status 3"},
+		{"measured\nmiss fixed: why", 1, "", "skip: a known miss: why"},
+		{"measured\nmiss fixed: why", 0, "", "fail: this known miss is now right"},
+		{"measured\nalso: other", 1, "CASE job :: title\n  fault 1a passed  killed", "right"},
+		{"measured\nalso: other", 1, broken, "fail: the fixed program passes no fault"},
+		{"measured\nalso: other", 1, "CASE race :: title\n  fault 1a passed  killed", "fail: the fixed program passes"},
+		{"measured\nalso: other", 0, "", "fail: run has exit status 0, want 1"},
+		{"miss: why", 0, "", "need `measured`"},
+		{"is: correct", 0, "", "line 4: an unknown, repeated or empty key"},
+	} {
+		parsed, err := parseBenchCase(pair + c.keys)
+		skip := ""
+		if err == nil {
+			fixed := benchResult{command: "run", output: c.output, status: c.status}
+			skip, err = parsed.judge(parsed.compareFixed(benchResult{output: broken}, fixed), parsed.missFixed)
 		}
-		return err
-	}); err != nil {
-		t.Fatal(err)
+		got := "right"
+		if err != nil {
+			got = "fail: " + err.Error()
+		} else if skip != "" {
+			got = "skip: " + skip
+		}
+		if got != c.want && (c.want == "right" || !strings.Contains(got, c.want)) {
+			t.Errorf("%q, status %d: %s; want %s", c.keys, c.status, got, c.want)
+		}
 	}
-	return files
 }

@@ -32,6 +32,9 @@ type outcome struct {
 // callersDatabase stands for the user's real database. It must not leak to a worker.
 const callersDatabase = "DATABASE_URL=postgres://caller:secret@203.0.113.1:1/real"
 
+// defaultOut is the directory in which init writes its files.
+const defaultOut = "lostreply-tests"
+
 // calledBy tells lostreply that run.sh started it.
 const calledBy = "LOSTREPLY_COMMAND=./run.sh"
 

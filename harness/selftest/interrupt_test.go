@@ -265,45 +265,39 @@ func TestTwoRunsSideBySide(t *testing.T) {
 	}
 }
 
-// An interrupted command leaves system.yaml and the scenarios as they were, although its flags differ from them.
+// An interrupted init leaves system.yaml and the scenarios as they were, although its flags differ from them.
 func TestInterruptKeepsUsersFiles(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"init", "try"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			folder := t.TempDir()
-			files := map[string]string{
-				"system.yaml": "system: mine # a comment\nprograms: {worker: {command: [sh]}}\n",
-				"job-search.yaml": "scenario: job-search\ntitle: t\nsystem: mine\nsteps: [{run: {program: worker}}]\n" +
-					"expect: [{check: {file: out, count: 0}}]\n",
-			}
-			if err := os.Mkdir(filepath.Join(folder, savedTests), 0o755); err != nil {
-				t.Fatal(err)
-			}
-			for file, text := range files {
-				write(t, filepath.Join(folder, savedTests, file), text)
-			}
-			busy := filepath.Join(folder, "busy.sh")
-			write(t, busy, "while :; do :; done\n")
-			cmd := command(context.WithoutCancel(t.Context()), name, `sh "$PWD"/busy.sh`, "--job", "rush: true")
-			cmd.Dir = folder
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
-			t.Cleanup(func() { _ = cmd.Process.Kill() })
-			until(t, "the worker runs", func() bool { return len(processesWith(t, busy)) > 0 })
-			if err := cmd.Process.Signal(syscall.SIGINT); err != nil {
-				t.Fatal(err)
-			}
-			if _ = cmd.Wait(); cmd.ProcessState.ExitCode() != 130 {
-				t.Errorf("exit status %d, want 130", cmd.ProcessState.ExitCode())
-			}
-			after := filesIn(t, filepath.Join(folder, savedTests))
-			for file, text := range files {
-				if string(after[file]) != text {
-					t.Errorf("%s has changed:\n%s", file, after[file])
-				}
-			}
-		})
+	folder := t.TempDir()
+	files := map[string]string{
+		"system.yaml": "system: mine # a comment\nprograms: {worker: {command: [sh]}}\n",
+		"job-search.yaml": "scenario: job-search\ntitle: t\nsystem: mine\nsteps: [{run: {program: worker}}]\n" +
+			"expect: [{check: {file: out, count: 0}}]\n",
+	}
+	if err := os.Mkdir(filepath.Join(folder, defaultOut), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for file, text := range files {
+		write(t, filepath.Join(folder, defaultOut, file), text)
+	}
+	busy := filepath.Join(folder, "busy.sh")
+	write(t, busy, "while :; do :; done\n")
+	cmd := command(context.WithoutCancel(t.Context()), "init", `sh "$PWD"/busy.sh`, "--job", "rush: true")
+	cmd.Dir = folder
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Process.Kill() })
+	until(t, "the worker runs", func() bool { return len(processesWith(t, busy)) > 0 })
+	if err := cmd.Process.Signal(syscall.SIGINT); err != nil {
+		t.Fatal(err)
+	}
+	if _ = cmd.Wait(); cmd.ProcessState.ExitCode() != 130 {
+		t.Errorf("exit status %d, want 130", cmd.ProcessState.ExitCode())
+	}
+	for file, text := range files {
+		if after := readFile(t, filepath.Join(folder, defaultOut, file)); after != text {
+			t.Errorf("%s has changed:\n%s", file, after)
+		}
 	}
 }

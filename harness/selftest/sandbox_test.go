@@ -299,9 +299,9 @@ func TestWithoutNamespaces(t *testing.T) {
 	const remedy = "only administrators may make namespaces here: " +
 		"allow it with `sudo sysctl -w user.max_user_namespaces=10000`\n"
 	project := realFolder(t, "")
-	callOn(t, "no namespaces", project, nil, "try", "rm deleted").expectStatus(t, 3).expectOnce(t, remedy)
+	callOn(t, "no namespaces", project, nil, "init", "rm deleted").expectStatus(t, 3).expectOnce(t, remedy)
 	if _, err := os.Stat(project + "/deleted"); err != nil {
-		t.Errorf("try has run the worker: %v", err)
+		t.Errorf("init has run the worker: %v", err)
 	}
 	vandalize(t, project, []string{"read=."}, nil, "")
 	callOn(t, "no namespaces", project, nil, "run", ".").expectStatus(t, 0).

@@ -17,7 +17,6 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"lostreply/harness/internal/testinput"
-	"lostreply/harness/scenario"
 )
 
 // TestScripts runs each archive in testdata: a script, followed by its input files and expected output. Scripts can use
@@ -26,7 +25,6 @@ import (
 //	lostreply ARGUMENTS          must exit with status 0
 //	exits N lostreply ARGUMENTS  must exit with status N
 //	says TEXT                    the last command must have printed TEXT
-//	ignores FOLDER NAMES         gives the names the role ignore, as if an earlier try in the folder had asked
 //	writes PATHS                 from now on, lostreply may change these. Otherwise it may change only the folder of --out
 //	reads PATHS                  declares files or directories below $REPOSITORY that it reads, for Go's test cache
 //	registry, hostile            see images_test.go
@@ -77,7 +75,6 @@ func TestScripts(t *testing.T) {
 			"says":     says,
 			"registry": startRegistry,
 			"hostile":  addHostileLayer,
-			"ignores":  ignores,
 			"needs":    needs,
 			"reads": func(ts *testscript.TestScript, _ bool, paths []string) {
 				for _, each := range paths {
@@ -142,14 +139,13 @@ func runCommand(ts *testscript.TestScript, want int, arguments []string) {
 	}
 }
 
-// inputFiles returns the content of each system.yaml and scenario of a script, apart from saved tests. No command may
-// change one, whatever the script declares.
+// inputFiles returns the content of each system.yaml and scenario of a script. No command may change one, whatever
+// the script declares.
 func inputFiles(ts *testscript.TestScript) map[string]string {
 	files := map[string]string{}
 	ts.Check(filepath.WalkDir(ts.Getenv("WORK"), func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.Type().IsRegular() && filepath.Ext(path) == ".yaml" &&
-			entry.Name() != scenario.StateFile {
-			if text, err := os.ReadFile(path); err == nil && !strings.Contains(string(text), "\nfinding:") {
+		if err == nil && entry.Type().IsRegular() && filepath.Ext(path) == ".yaml" {
+			if text, err := os.ReadFile(path); err == nil {
 				files[path] = string(text)
 			}
 		}
@@ -163,8 +159,8 @@ func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string
 	own := slices.Clone(ts.Value(testKey{}).(*scriptTest).writes)
 	if at := slices.Index(arguments, "--out"); at >= 0 && at+1 < len(arguments) {
 		own = append(own, arguments[at+1])
-	} else if len(arguments) > 0 && slices.Contains([]string{"init", "try", "judge", "accept", "join"}, arguments[0]) {
-		own = append(own, savedTests)
+	} else if len(arguments) > 0 && arguments[0] == "init" {
+		own = append(own, defaultOut)
 	}
 	files := map[string]string{}
 	ts.Check(filepath.WalkDir(ts.Getenv("WORK"), func(path string, entry fs.DirEntry, err error) error {
@@ -186,28 +182,10 @@ func usersFiles(ts *testscript.TestScript, arguments []string) map[string]string
 func says(ts *testscript.TestScript, not bool, texts []string) {
 	printed := ts.ReadFile("stdout") + ts.ReadFile("stderr")
 	for _, text := range texts {
-		if hasText(printed, text) == not {
+		if strings.Contains(printed, text) == not {
 			ts.Fatalf("is it printed: %t\n%s", !not, text)
 		}
 	}
-}
-
-// lineBreak matches the place at which try has broken a long line.
-var lineBreak = regexp.MustCompile(`\n {6,}`)
-
-// hasText reports whether an output has a text, even if that is broken into several lines.
-func hasText(output, text string) bool {
-	return strings.Contains(output, text) || strings.Contains(lineBreak.ReplaceAllString(output, " "), text)
-}
-
-func ignores(ts *testscript.TestScript, _ bool, arguments []string) {
-	text := "roles:\n"
-	for _, name := range arguments[1:] {
-		text += fmt.Sprintf("  %q: ignore\n", name)
-	}
-	folder := ts.MkAbs(arguments[0])
-	ts.Check(os.MkdirAll(folder, 0o755))
-	ts.Check(os.WriteFile(filepath.Join(folder, scenario.StateFile), []byte(text), 0o644))
 }
 
 // varying has replacements for output that differs between runs or machines. Notes about the environment, such as which
@@ -220,7 +198,6 @@ var varying = []struct {
 	{regexp.MustCompile(`127\.0\.0\.1:\d+`), "127.0.0.1:PORT"},
 	{regexp.MustCompile(`\b(t\d+_\w+)_\d+\b`), "${1}_NUMBER"},
 	{regexp.MustCompile(`took [0-9.]+[mµ]?s`), "took DURATION"},
-	{regexp.MustCompile(`takes about \d+ min`), "takes about DURATION"},
 	{regexp.MustCompile(`(?m)^ *\d+ s  `), "NOW  "},
 	{regexp.MustCompile(`key …\w{4}`), "key …KEY"},
 	{regexp.MustCompile(`"duration_ns": \d+`), `"duration_ns": 0`},

@@ -21,8 +21,9 @@ func TestEachRunOfASearchIsAValidScenario(t *testing.T) {
 		if baseline.Verdict != check.Pass {
 			t.Fatalf("%s: %s%s", file, baseline.Skipped, strings.Join(report.ShortReport(baseline), "\n"))
 		}
-		faults := plan.New(workload, baseline.History).Faults()
-		for _, reversed := range workload.Reversals() {
+		pl := plan.New(workload, baseline.History)
+		faults := pl.Faults()
+		for _, reversed := range pl.Reversals() {
 			faults = append(faults, reversed.Reversal())
 		}
 		for _, fault := range faults {

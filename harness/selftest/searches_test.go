@@ -55,6 +55,8 @@ type searchLine struct {
 	statuses  []int
 	arguments []string
 	says      []*regexp.Regexp
+	// covers has kinds of fault and names of stores: see checkCoverage.
+	covers []string
 	// isComplete runs it without --fail-fast.
 	isComplete, isQuick bool
 	// A known miss has a reason, and the exit status that it gets instead. A flaky one is sometimes right.
@@ -134,6 +136,11 @@ func (l *searchLine) set(key, value string) error {
 		l.isQuick = true
 	case key == "complete" && value == "":
 		l.isComplete = true
+	case key == "covers" && value != "":
+		if !slices.Equal(l.statuses, []int{0}) && !slices.Equal(l.statuses, []int{1}) {
+			return errors.New("covers needs the status 0 or 1")
+		}
+		l.covers = append(l.covers, strings.Fields(value)...)
 	case key == "says" && value != "":
 		pattern, err := regexp.Compile(value)
 		l.says = append(l.says, pattern)
@@ -148,7 +155,7 @@ func (l *searchLine) set(key, value string) error {
 	case key == "unsafe" && value != "":
 		l.unsafe = value
 	default:
-		return errors.New("expected quick, complete, says REGEXP, miss, flaky, or unsafe REASON")
+		return errors.New("expected quick, complete, covers NAMES, says REGEXP, miss, flaky, or unsafe REASON")
 	}
 	return nil
 }
@@ -192,6 +199,10 @@ func (c searchCase) run(t *testing.T, line searchLine) {
 	if line.isComplete {
 		arguments = []string{"run"}
 	}
+	results := t.TempDir()
+	if len(line.covers) > 0 {
+		arguments = append(arguments, "--format", "json", "--out", results)
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), searchLimit)
 	defer cancel()
 	command := exec.CommandContext(ctx, binary, append(arguments, line.arguments...)...)
@@ -214,6 +225,9 @@ func (c searchCase) run(t *testing.T, line searchLine) {
 	}
 	if isKnownMiss {
 		t.Skip("a known miss: " + line.miss)
+	}
+	if len(line.covers) > 0 {
+		line.checkCoverage(t, command.Dir, filepath.Join(results, "report.json"))
 	}
 }
 
@@ -271,6 +285,7 @@ func TestSearchBenchmarkMarks(t *testing.T) {
 		{"1 a.yaml\n  flaky 0: why", 3, "the known miss has 0"},
 		{"1 a.yaml\n  miss 0", 0, "line 2: expected miss STATUS: REASON"},
 		{"1 a.yaml\n  sais paid", 1, "line 2: expected quick"},
+		{"1,3 a.yaml\n  covers killed", 1, "line 2: covers needs the status 0 or 1"},
 		{"1 a.yaml\nquick", 1, "line 2: expected needs"},
 		{"# 1 a.yaml", 1, "it runs nothing"},
 	} {

@@ -24,16 +24,11 @@ const handlers = {
   async atomic({ id, account, credits }) {
     await supabase.rpc('credit_once', { payment: id, account, amount: credits }).throwOnError();
   },
-
-  // Correct if the balance is computed as the sum of the payments.
-  async upsert({ id, account, credits }) {
-    await supabase.from('payments').upsert({ id, account, credits }).throwOnError();
-  },
 };
 
 createServer(async (request, response) => {
   try {
-    await handlers[process.env.HANDLER ?? 'increment'](await json(request));
+    await handlers[process.env.HANDLER ?? 'atomic'](await json(request));
   } catch (error) {
     console.error(error);
     response.statusCode = 500;

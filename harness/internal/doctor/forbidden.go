@@ -37,7 +37,7 @@ func ptraceProblem() string {
 	child.SysProcAttr = &syscall.SysProcAttr{Ptrace: true}
 	err := child.Start()
 	if isForbidden(err) {
-		return "ptrace is forbidden, so programs run in real time, and try can't test leases and late retries. " +
+		return "ptrace is forbidden, so programs run in real time, and a search can't test leases and late retries. " +
 			sandboxAdvice
 	} else if err == nil {
 		_, _ = child.Process.Kill(), child.Wait()

@@ -1,11 +1,10 @@
 // Package entity folds the effects of a run into entities: each row, key, message, call or file with its successive
-// states. The checks of a scenario read them, and so does the oracle of `try`.
+// states. The checks of a scenario read them, and so does `init`.
 package entity
 
 import (
 	"fmt"
 	"reflect"
-	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -13,8 +12,7 @@ import (
 )
 
 // Entity is one thing that a run changed, with every state that it went through: a row, a key, an element of a list or
-// hash, a message, a service call that took effect, or a file. Responses to clients and broken programs are represented
-// as entities too.
+// hash, a message, a service call that took effect, or a file.
 type Entity struct {
 	// Group identifies the entities that are compared with each other: main.orders, stripe.pay, redis.balances[ann]. It
 	// consists of Place (the store or service) and Object (the table, key or call). In key and file names, # replaces
@@ -27,11 +25,7 @@ type Entity struct {
 	// Dates and Transactions give the commit time and transaction number of each state. Unknown dates are zero.
 	Dates        []time.Time
 	Transactions []int
-	Call         *history.Operation    // set only for a service call
-	Copies       history.ClientRequest // set only for a response: every attempt of the request
-
-	// NotID has the fields that differ from the primary key in some new row of the same table. The oracle sets it.
-	NotID map[string]bool
+	Call         *history.Operation // set only for a service call
 }
 
 // State maps an entity's field names to their values as text. Nested fields are named a.b, and null or empty values are
@@ -44,8 +38,7 @@ const (
 	BodyField = "(body)"
 )
 
-// Whole is used in place of a field name to mean the entity itself, such as the existence of a row. For example,
-// Role(order, "status") is the role of one column, and Role(order, Whole) that of the table.
+// Whole is used in place of a field name to mean the entity itself, such as the existence of a row.
 const Whole = ""
 
 // Final returns the entity's state at the end of the run, or nil if it was deleted.
@@ -58,7 +51,7 @@ func (f *Entity) With(states ...State) *Entity {
 	return &changed
 }
 
-// Name returns the name of a field as used in roles and reports, such as orders.status, or orders for Whole.
+// Name returns the name of a field as used in messages, such as orders.status, or orders for Whole.
 func (f *Entity) Name(field string) string {
 	name := f.Object
 	if f.Call != nil {
@@ -68,17 +61,6 @@ func (f *Entity) Name(field string) string {
 		return name
 	}
 	return name + "." + field
-}
-
-// Table returns the entity's name without a hash field: "balances" for balances[ann].
-func (f *Entity) Table() string {
-	name, _, _ := strings.Cut(f.Name(Whole), "[")
-	return name
-}
-
-// IsRecord reports whether f is stored data: a row, a key or an object.
-func (f *Entity) IsRecord() bool {
-	return f.Kind == history.RowEffect || f.Kind == history.KeyEffect || f.Kind == history.ObjectEffect
 }
 
 // IsTransient reports whether the run both added and removed f, like a job that passed through a queue.
@@ -95,15 +77,6 @@ func (f *Entity) ChangeCount(field string) (count int) {
 		}
 	}
 	return count
-}
-
-// LastChange returns the index in States at which a field got its final value.
-func (f *Entity) LastChange(field string) int {
-	at := len(f.States) - 1
-	for at > 0 && f.States[at-1] != nil && f.States[at-1][field] == f.Final()[field] {
-		at--
-	}
-	return at
 }
 
 // Since returns f as if the run had started at the step mark, or nil if f did not change afterwards. An order inserted

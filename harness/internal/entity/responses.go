@@ -9,12 +9,6 @@ import (
 	"lostreply/harness/internal/items"
 )
 
-// IsRead reports whether f is the response to a GET. It requires an entity of ReplyKind.
-func (f *Entity) IsRead() bool { return f.Copies[0].Verb == http.MethodGet }
-
-// Last returns the last attempt of a request. It requires an entity of ReplyKind.
-func (f *Entity) Last() *history.Operation { return f.Copies[len(f.Copies)-1] }
-
 // IsSuccess reports whether an attempt of a request got a response that is no error.
 func IsSuccess(op *history.Operation) bool {
 	return op.Status > 0 && op.EffectiveStatus() < http.StatusBadRequest

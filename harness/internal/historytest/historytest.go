@@ -102,11 +102,6 @@ func (b *Builder) Inject(fault string, op *history.Operation) *history.Operation
 	return op
 }
 
-// Invariant records the result of an invariant at the end of the run.
-func (b *Builder) Invariant(result history.Invariant) {
-	b.h.Invariants = append(b.h.Invariants, result)
-}
-
 // Commit records effects in one place as a single transaction that commits now.
 func (b *Builder) Commit(effects ...history.Effect) {
 	for i, e := range effects {

@@ -31,22 +31,23 @@ func (b *Builder) StartAs(name, program string) *Worker {
 			id.Incarnation++
 		}
 	}
-	b.Step("start", "")
+	b.Step("start", "").IsUntraced = true
 	b.h.Workers = append(b.h.Workers, history.Worker{WorkerID: id, Program: program, After: b.events})
 	return &Worker{WorkerID: id, b: b, index: len(b.h.Workers) - 1}
 }
 
 // Exit ends the worker with an exit status.
-func (w *Worker) Exit(status int) { w.end(fmt.Sprint("exit ", status)) }
+func (w *Worker) Exit(status int) { w.End(fmt.Sprint("exit ", status)) }
 
 // Kill injects a SIGKILL at an operation and returns that operation. Uncommitted writes are lost.
 func (w *Worker) Kill(at *history.Operation) *history.Operation {
 	w.b.Inject("kill", at)
-	w.end("signal KILL")
+	w.End("signal KILL")
 	return at
 }
 
-func (w *Worker) end(ending string) {
+// End records how the worker ends, such as "signal KILL", without a fault.
+func (w *Worker) End(ending string) {
 	w.b.h.Workers[w.index].Ending = ending
 	exit := history.Operation{Kind: history.Exit, Names: []string{history.ExitName}}
 	exit.Verb = ending

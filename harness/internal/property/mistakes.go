@@ -13,6 +13,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -54,7 +55,7 @@ func (q Query) validateNames(system *scenario.System) error {
 		return errors.New("SQLite's current time is not that of the run: compare with now() in a fact instead")
 	}
 	valid := map[string][]string{
-		"call": system.CallNames(), "kind": scenario.FaultKinds(), "action": {"insert", "update", "delete"},
+		"call": system.CallNames(), "kind": faultkind.All(), "action": {"insert", "update", "delete"},
 		"outcome": {history.Acknowledged, history.Refused, history.Unanswered},
 	}
 	for _, fact := range system.Facts.Entries {

@@ -137,8 +137,8 @@ func labelOf(op *history.Operation) any {
 	return orNull(op.Sent.Label)
 }
 
-// outcomeOf returns what the sender of a request was finally told. Unlike the oracle of `try`, it takes a 4xx for a
-// refusal even after a retry, because the client does so too.
+// outcomeOf returns what the sender of a request was finally told. It takes a 4xx for a refusal even after a retry,
+// because the client does so too.
 func outcomeOf(all history.ClientRequest) string {
 	if outcome := all.Outcome(); outcome == history.Acknowledged {
 		return outcome
@@ -250,10 +250,10 @@ var fault = table{"fault", "A row for each injected fault. A fault during a comp
 	{"event", text, ""},
 	{"phase", text, ""},
 	{"repeats", number, "how often a correct program may repeat a call without an idempotency key: 1 if the fault can " +
-		"lose the call's reply or the write that records it, infinity if the store refuses writes, else 0"},
+		"have lost the reply of a call or the write that records it, infinity if the store refuses writes, else 0"},
 }, func(r Run) (rows [][]any) {
 	for _, f := range r.Faults {
-		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase), repeats[f.Kind]})
+		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History)})
 	}
 	return rows
 }}

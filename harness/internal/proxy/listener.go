@@ -93,6 +93,16 @@ func (l *Listener) Lingers() bool {
 	return l.ctx.Err() != nil && slices.ContainsFunc(l.connections(), (*connection).awaitsReply)
 }
 
+// GiveUp closes the connections with a query in flight, so that Close does not wait for them. After a run, the clock
+// stands still, and a query that waits for a lock or a timer would never end. It implements store.ForceCloser.
+func (l *Listener) GiveUp() {
+	for _, c := range l.connections() {
+		if c.awaitsReply() {
+			c.forceClose()
+		}
+	}
+}
+
 // Close ends the listener. Call it after the worker has ended. It waits until the servers have handled all of the
 // worker's requests. If ctx ends first, it closes the connections and returns an error.
 func (l *Listener) Close(ctx context.Context) error {

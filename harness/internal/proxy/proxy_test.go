@@ -292,3 +292,24 @@ func command(words ...string) string {
 	}
 	return text
 }
+
+func TestGiveUpEndsAQueryThatGetsNoReply(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := realtime.WithDeadline(t.Context(), 10*time.Second)
+	defer cancel()
+	listener := proxy.New(ctx, proxy.Config{Worker: "a", Incarnation: 1, Gate: fault.New(fault.NewBreakpointSet())})
+	worker, client := pair(t)
+	far, upstream := pair(t)
+	listener.Serve(client, far, new(redis.Wire).Connection())
+	if _, err := io.WriteString(worker, command("get", "a")); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := upstream.Read(make([]byte, 1)); err != nil { // the server has the query, and never replies
+		t.Fatal(err)
+	}
+	_ = worker.Close()
+	listener.GiveUp()
+	if err := listener.Close(ctx); err != nil {
+		t.Error(err)
+	}
+}

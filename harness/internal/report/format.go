@@ -105,17 +105,10 @@ func timingNote(r Result) string {
 	return fmt.Sprintf("took %s, attempts=%d", r.Duration.Round(time.Millisecond), r.Attempts)
 }
 
-// verdictWord returns the verdict as one word, or "skipped". A pass with a known failure is "known". The test of an
-// accepted bug is "gone" once it is fixed.
+// verdictWord returns the verdict as one word, or "skipped". A pass with a known failure is "known".
 func verdictWord(r Result) string {
 	if r.Skipped != "" {
 		return "skipped"
-	}
-	if r.Known != "" && r.Verdict == check.Pass {
-		if r.IsGone {
-			return "gone"
-		}
-		return "known"
 	}
 	if r.Verdict == check.Pass && Count(r).Known > 0 {
 		return "known"

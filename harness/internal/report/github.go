@@ -64,10 +64,6 @@ func (a *annotations) commands(r Result) []string {
 		return []string{workflowCommand("notice", a.file(r.File), 1, title, r.Skipped)}
 	}
 	var lines []string
-	if r.IsGone {
-		lines = append(lines,
-			workflowCommand("notice", a.file(r.File), 1, "A known bug is gone", r.Entries[len(r.Entries)-1].Text))
-	}
 	for _, o := range outcomes(r) {
 		if file, line := splitPosition(o.entry.At); o.entry.Line.Known != "" {
 			lines = append(lines, workflowCommand("notice", a.file(file), line, "A known failure", o.passed()))

@@ -152,18 +152,18 @@ func (h *htmlReport) Close(end End) error {
 		Error: end.Error, Notes: end.Notes, Style: template.CSS(picture.Style), Results: h.results,
 	}
 	slices.SortStableFunc(page.Results, func(a, b htmlResult) int { return rankOf(a) - rankOf(b) })
-	if err := writePage(h.out, "page", page); err != nil {
+	if err := writePage(h.out, page); err != nil {
 		return fmt.Errorf("write HTML: %w", err)
 	}
 	return nil
 }
 
-// writePage executes one of the templates, which share their style and their script.
-func writePage(out io.Writer, name string, data any) error {
-	tmpl, err := template.New("page").Parse(htmlTemplate + strings.TrimSpace(trialTemplate))
+// writePage executes the template.
+func writePage(out io.Writer, data any) error {
+	tmpl, err := template.New("page").Parse(htmlTemplate)
 	var text strings.Builder
 	if err == nil {
-		err = tmpl.ExecuteTemplate(&text, name, data)
+		err = tmpl.Execute(&text, data)
 	}
 	if err == nil {
 		_, err = io.WriteString(out, maskCredentials(xmlText(text.String())))

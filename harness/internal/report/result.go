@@ -80,17 +80,12 @@ type Result struct {
 	Verdict check.Verdict `json:"verdict"`
 	// Skipped says why the scenario did not run; empty if it ran.
 	Skipped string `json:"skipped,omitempty"`
-	// Known names the accepted finding that the scenario tests, if any. IsGone is true if that bug no longer
-	// reproduces.
-	Known  string `json:"known,omitempty"`
-	IsGone bool   `json:"gone,omitempty"`
 
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`
 	// Search is set for a searching scenario.
 	Search *Search `json:"search,omitempty"`
-	// Reproduction is set for a regression test that `try` saved, and for a search that has a failing run. History is
-	// then that of the failing run, if any.
+	// Reproduction is set for a search that has a failing run. History is then that of this run.
 	Reproduction *Reproduction `json:"-"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
 	Attempts int           `json:"attempts"`
@@ -143,8 +138,7 @@ func (r Result) Story() []story.Line {
 	return story.Build(r.History)
 }
 
-// Reproduction describes the failing run of a saved regression test or of a search, with secrets redacted. It is empty
-// if the bug of a saved test did not reproduce.
+// Reproduction describes the failing run of a search, with secrets redacted.
 type Reproduction struct {
 	Story []story.Line
 	// Scenario is the YAML of an ordinary scenario that reproduces the failing run.

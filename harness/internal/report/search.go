@@ -31,6 +31,8 @@ type SearchedFault struct {
 	// Point is the name of the injection point, for the key `at`. Site also tells it from others with that name.
 	Point string `json:"point"`
 	Site  string `json:"-"`
+	// Target is the store, service or program that receives the operation at the point, if there is one.
+	Target string `json:"target,omitempty"`
 	// Kind is a value of the scenario's key `faults`, such as "killed".
 	Kind string `json:"kind"`
 	// Text names the injection point and the fault, such as "worker, at POST /charges: lost reply".

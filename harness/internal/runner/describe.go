@@ -14,6 +14,7 @@ import (
 // describeStep describes a step for the history.
 func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *report.Result) history.Step {
 	described := history.Step{Kind: s.Kind, After: fx.Recorded(), Time: fx.Time.Elapsed()}
+	described.IsUntraced = s.Has(scenario.Untraced)
 	if action, ok := s.Action.(step.WithStoryText); ok {
 		described.Text = action.StoryText()
 	}
@@ -38,7 +39,7 @@ func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *
 	case *step.Kill:
 		described.Event = lastHeldEvent(fx, described.Worker, r)
 		if worker, err := fx.Worker(described.Worker); err == nil && action.Ignores(worker) {
-			described.Kind = "wait" // the story must not tell of a kill
+			described.Kind, described.IsUntraced = "wait", true // the story must not tell of a kill
 		}
 	case *step.Stop:
 		described.Event = lastHeldEvent(fx, described.Worker, r)

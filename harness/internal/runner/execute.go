@@ -235,9 +235,6 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 	}
 }
 
-// waitingSteps are the steps that wait until a worker does something by itself.
-var waitingSteps = map[string]bool{"await": true, "breakpoint": true, "wait": true}
-
 // runSteps runs steps in order. It stops at the first one that fails, and returns false then.
 func (e *execution) runSteps(ctx context.Context, steps []scenario.Step, role role) bool {
 	for _, s := range steps {
@@ -246,8 +243,7 @@ func (e *execution) runSteps(ctx context.Context, steps []scenario.Step, role ro
 		case e.hasStopped: // by a fault that has interrupted the step
 			return false
 		case err == nil:
-		case role == driving && e.fx.Supervisor.HasBegun() && e.isCausedByFault(ctx, err) &&
-			slices.Contains(dependentSteps, s.Kind):
+		case role == driving && e.fx.Supervisor.HasBegun() && e.isCausedByFault(ctx, err) && s.Has(scenario.NeedsProgress):
 			e.add(skipped(s, err))
 		case (role == injecting || role == driving && !e.fx.Supervisor.HasBegun()) && e.isCausedByFault(ctx, err):
 			e.stop(s, notInjected{err})
@@ -294,7 +290,7 @@ func (e *execution) runStep(ctx context.Context, s scenario.Step, role role) err
 // stop ends the run as inconclusive, because a step has failed.
 func (e *execution) stop(s scenario.Step, err error) {
 	var causes []string
-	if waitingSteps[s.Kind] {
+	if s.Has(scenario.AwaitsWorker) {
 		causes = e.fx.UnusedScriptEntries()
 	}
 	stopped := inconclusiveEntry(err, s.At, causes...)

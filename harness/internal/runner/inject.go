@@ -71,13 +71,6 @@ func (e *execution) disarmInjections(ctx context.Context) bool {
 	return len(e.armed) == 0
 }
 
-// dependentSteps are the steps that a fault may keep from completing, although the program is correct. For example, an
-// awaited line is never printed, or an UPDATE finds no row.
-var dependentSteps = []string{
-	"any", "await", "broker", "buyer", "capture", "check", "note", "resend", "run", "send", "sql", "start", "stripe",
-	"wait", "webhooks",
-}
-
 // isCausedByFault reports whether the error of a step says something about the program, and not about lostreply or the
 // machine.
 func (e *execution) isCausedByFault(ctx context.Context, err error) bool {

@@ -74,31 +74,10 @@ func (b *Sandbox) keepCaches() {
 		m.mutex.Lock()
 		defer m.mutex.Unlock()
 		m.caches = append(m.caches, request.To)
-		if request.HasClassArchive {
-			m.classArchives = append(m.classArchives, request.To)
-		}
 	}
 }
 
 const classArchiveExt = ".jsa"
-
-// ExportClassArchives writes the cache layers with the JVMs' class data archives to a directory.
-func (m *Factory) ExportClassArchives(folder string) error {
-	m.saving.Lock()
-	defer m.saving.Unlock()
-	return m.Export(m.classArchives, folder)
-}
-
-// ImportClassArchives adds the layers that ExportClassArchives wrote to all later sandboxes.
-func (m *Factory) ImportClassArchives(folder string) error {
-	m.saving.Lock()
-	defer m.saving.Unlock()
-	layers, err := m.Import(folder)
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.caches, m.classArchives = append(m.caches, layers...), append(m.classArchives, layers...)
-	return err
-}
 
 // cacheRule selects the files that carry over from one run to later runs. Keeping too few slows runs down; keeping too
 // many leaks state between them. A file is kept only if it is in:

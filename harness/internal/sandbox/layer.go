@@ -112,8 +112,7 @@ type saveLayer struct {
 	To     Layer
 	Caches *cacheRule // if not nil, only the files that it keeps are copied
 
-	Saved           bool // the result: something was copied
-	HasClassArchive bool // the result: that includes a class data archive of a JVM
+	Saved bool // the result: something was copied
 }
 
 func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
@@ -123,7 +122,6 @@ func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
 			return nil
 		}
 		r.Saved = true
-		r.HasClassArchive = r.HasClassArchive || filepath.Ext(path) == classArchiveExt
 		if err := mirrorFolders(view, filepath.Dir(path), to); err != nil {
 			return err
 		}

@@ -68,12 +68,11 @@ type Factory struct {
 	folders  []string     // the temporary directories that it has made
 	opened   atomic.Int64 // how many sandboxes and layers there have been
 
-	mutex         sync.Mutex
-	inits         []*spawner.Spawner // each is process 1 of a PID namespace that no sandbox uses now
-	adopted       map[string]Layer   // by project directory: see Factory.adopt
-	caches        []Layer            // see Sandbox.keepCaches
-	classArchives []Layer            // the caches that contain a class data archive of a JVM
-	saving        sync.Mutex         // held during Sandbox.keepCaches
+	mutex   sync.Mutex
+	inits   []*spawner.Spawner // each is process 1 of a PID namespace that no sandbox uses now
+	adopted map[string]Layer   // by project directory: see Factory.adopt
+	caches  []Layer            // see Sandbox.keepCaches
+	saving  sync.Mutex         // held during Sandbox.keepCaches
 
 	serversMutex sync.Mutex
 	servers      map[string]*Sandbox // by directory: see Server

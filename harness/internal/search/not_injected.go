@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/known"
@@ -84,7 +85,7 @@ func (s *State) selectionWithout(missed []*Trial) (Selection, bool) {
 			narrower.NotAt = with(narrower.NotAt, t.Kind+kindAtPoint+t.Names[0])
 		case isKindTested:
 			narrower.NotAt = with(narrower.NotAt, t.Names[0])
-		case t.Kind == scenario.RaceKind:
+		case t.Kind == faultkind.Race:
 			return narrower, false
 		case slices.Contains(s.Selection.Only, t.Kind):
 			narrower.Only = items.Without(narrower.Only, func(kind string) bool { return kind == t.Kind })

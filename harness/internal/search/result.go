@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search/plan"
-	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -25,7 +25,7 @@ func (s *State) Result() report.Result {
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
 	if s.passesWithoutFault() {
-		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.Notes)
+		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
 		result.Entries = s.withCoverage(result.Entries)
 		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
 	}
@@ -108,7 +108,7 @@ func (s *State) faults() []report.SearchedFault {
 	faults := []report.SearchedFault{}
 	for _, t := range s.Trials {
 		fault := report.SearchedFault{
-			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Text: t.Text, Site: t.Site,
+			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Target: t.Target, Text: t.Text, Site: t.Site,
 			Outcome: s.outcomeOf(t), Why: t.reason(),
 		}
 		for _, f := range t.Failures {
@@ -152,7 +152,7 @@ func (s *State) gaps() (entries []report.Entry) {
 		return entries
 	}
 	trials := s.Trials
-	for _, kind := range scenario.FaultKinds() {
+	for _, kind := range faultkind.All() {
 		hasKind := func(t *Trial) bool { return t.Kind == kind }
 		own := items.Filter(trials, hasKind)
 		switch {
@@ -225,6 +225,19 @@ func (s *State) missed() (notes []string) {
 			notes = append(notes, fmt.Sprintf("impossible: %d such as %s (%s)", len(alike), t.Text, t.reason()))
 		}
 		seen[t.reason()] = true
+	}
+	return notes
+}
+
+// spareServices returns a note for each built-in service that only a fault has led to.
+func (s *State) spareServices() (notes []string) {
+	var names []string
+	for _, t := range s.Trials {
+		names = append(names, t.SpareServices...)
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		notes = append(notes, fmt.Sprintf("only a fault leads to calls to %[1]s, which got the built-in fake. "+
+			"To check them, put `%[1]s: {}` under services in system.yaml", name))
 	}
 	return notes
 }

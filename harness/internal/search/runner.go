@@ -39,7 +39,7 @@ type Options struct {
 	// Continue leaves out the faults that the last search with these options has run. Call Runner.CanContinue first.
 	Continue bool
 
-	// Progress is called from any goroutine when a search or a saved test begins, when it has planned its faults, and
+	// Progress is called from any goroutine when a search begins, when it has planned its faults, and
 	// after each of them. It may be nil.
 	Progress func(*scenario.Scenario, Progress)
 	// OnState is called from any goroutine with the final state of each search. It may be nil.
@@ -75,7 +75,7 @@ func (r *Runner) CanContinue(ctx context.Context, s *scenario.Scenario) (bool, e
 	return saved.Runs != nil, err
 }
 
-// Run executes a scenario that has steps, and returns its result. If ctx ends, a search reports the failures that it
+// Run executes a scenario, and returns its result. If ctx ends, a search reports the failures that it
 // has found so far, or is inconclusive.
 func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) report.Result {
 	if s.Faults != nil {

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -61,7 +62,6 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x := &search{
 		Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{},
 	}
-	movesClock := func(each scenario.Step) bool { return each.Kind == "advance" || each.Kind == history.StripeStep }
 	x.state = &State{
 		Header: runner.NewResult(r.shared, s), At: positionOf(s.Faults.At), Horizon: s.HorizonOf(),
 		SkipsTime: slices.ContainsFunc(s.Steps, movesClock), MustFail: runner.ExpectedFailuresOf(s),
@@ -83,6 +83,13 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 		x.state.Races = append(x.state.Races, positionOf(race))
 	}
 	return x
+}
+
+func movesClock(s scenario.Step) bool {
+	if both, isRace := s.Action.(*step.Concurrently); isRace {
+		return slices.ContainsFunc(both.Sides, movesClock)
+	}
+	return s.Kind == "advance" || s.Kind == history.StripeStep
 }
 
 func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result {
@@ -232,7 +239,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		return nil
 	}
 	faults = append(faults, x.compensationFaults(ctx, pl, faults)...)
-	reversals, runs := x.runReversals(ctx, workload)
+	reversals, runs := x.runReversals(ctx, pl)
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
 	}
@@ -263,7 +270,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 // trialOf returns the trial of a fault that has not run.
 func (x *search) trialOf(f plan.Planned) *Trial {
 	t := &Trial{
-		ID: f.ID(), Group: f.Group(), Kind: f.Name, Run: Run{Outcome: report.FaultNotRun},
+		ID: f.ID(), Group: f.Group(), Kind: f.Kind, Target: f.To, Run: Run{Outcome: report.FaultNotRun},
 		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
 	}
 	for _, name := range f.Place.Names {
@@ -301,15 +308,15 @@ type reversalRun struct {
 	further []plan.Planned
 }
 
-// runReversals runs each of plan.Workload.Reversals. It returns their faults, and their runs by the fault's ID.
+// runReversals runs each of plan.Plan.Reversals. It returns their faults, and their runs by the fault's ID.
 func (x *search) runReversals(
-	ctx context.Context, workload *plan.Workload,
+	ctx context.Context, pl *plan.Plan,
 ) (faults []plan.Planned, _ map[string]reversalRun) {
 	runs := map[string]reversalRun{}
-	if !x.options.flags().maySelect(scenario.RaceKind) {
+	if !x.options.flags().maySelect(faultkind.Race) {
 		return nil, runs
 	}
-	for _, reversed := range workload.Reversals() {
+	for _, reversed := range pl.Reversals() {
 		var run reversalRun
 		release := x.limiter.Acquire()
 		run.faultRun, run.outcome = x.run(ctx, reversed.Reversal())

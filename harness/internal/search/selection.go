@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/known"
@@ -30,7 +31,7 @@ const kindAtPoint = " at "
 func patternsOf(words []string) (all []pattern) {
 	for _, word := range words {
 		kind, name, hasKind := strings.Cut(word, kindAtPoint)
-		if !hasKind || !slices.Contains(scenario.FaultKinds(), kind) {
+		if !hasKind || !slices.Contains(faultkind.All(), kind) {
 			kind, name = "", word
 		}
 		expression := strings.ReplaceAll(regexp.QuoteMeta(known.PointName(name)), `\*`, ".*")
@@ -40,13 +41,13 @@ func patternsOf(words []string) (all []pattern) {
 }
 
 func (p pattern) isKind() bool {
-	return p.text == scenario.Transient || slices.Contains(scenario.FaultKinds(), p.text)
+	return p.text == scenario.Transient || slices.Contains(faultkind.All(), p.text)
 }
 
 // names reports whether the pattern is the fault's kind or ID, or the name or the program of its point.
 func (p pattern) names(f plan.Planned) bool {
 	if p.isKind() {
-		return p.text == f.Name || p.text == scenario.Transient && slices.Contains(scenario.TransientKinds, f.Name)
+		return p.text == f.Kind || p.text == scenario.Transient && faultkind.IsTransient(f.Kind)
 	}
 	if !p.allows(f) {
 		return false
@@ -61,7 +62,7 @@ func (p pattern) touches(f plan.Planned) bool {
 
 // allows reports whether the pattern is for points, and not limited to another kind than that of the fault.
 func (p pattern) allows(f plan.Planned) bool {
-	return !p.isKind() && (p.kind == "" || p.kind == f.Name)
+	return !p.isKind() && (p.kind == "" || p.kind == f.Kind)
 }
 
 // filter is a pair of lists that select and exclude faults.
@@ -128,7 +129,7 @@ func wholly(excluded, all []plan.Planned) string {
 		nameOf func(plan.Planned) string
 	}{
 		{", such as all at ", func(f plan.Planned) string { return f.Place.Names[0] }},
-		{", such as all of the kinds ", func(f plan.Planned) string { return f.Name }},
+		{", such as all of the kinds ", func(f plan.Planned) string { return f.Kind }},
 	} {
 		left := map[string]int{}
 		for _, f := range all {
@@ -190,7 +191,7 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 	for _, word := range unmatched(flags.only, wanted) {
 		further = append(further, fmt.Sprintf("--only %s matches no fault", word))
 	}
-	state.IsNarrowed = len(kept) < len(wanted) || !flags.maySelect(scenario.RaceKind) && len(state.Races) > 0
+	state.IsNarrowed = len(kept) < len(wanted) || !flags.maySelect(faultkind.Race) && len(state.Races) > 0
 	if x.options.Fault != "" {
 		kept = items.Filter(kept, func(f plan.Planned) bool { return f.ID() == x.options.Fault })
 		further = nil
@@ -211,8 +212,8 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 // search inconclusive, which only a dry run needs to be told.
 func (x *search) notesOnAbsentKinds(all []plan.Planned) (notes []string) {
 	faults := x.scenario.Faults
-	absent := items.Filter(scenario.FaultKinds(), func(kind string) bool {
-		isPlanned := slices.ContainsFunc(all, func(f plan.Planned) bool { return f.Name == kind })
+	absent := items.Filter(faultkind.All(), func(kind string) bool {
+		isPlanned := slices.ContainsFunc(all, func(f plan.Planned) bool { return f.Kind == kind })
 		return faults.Selects(kind) && x.options.flags().maySelect(kind) && !isPlanned
 	})
 	if unnamed := items.Without(absent, faults.Names); len(unnamed) > 0 {

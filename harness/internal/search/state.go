@@ -63,8 +63,8 @@ type Trial struct {
 	// ID and Group are those of plan.Planned. Order is the fault's index in plan.InTableOrder.
 	ID, Group string
 	Order     int
-	// Kind and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
-	Kind, Text, Site string
+	// Kind, Target and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
+	Kind, Target, Text, Site string
 	// Names are those of plan.Place. Race is the position of the `concurrently` step of which the fault holds a side.
 	Names []string
 	Race  string
@@ -84,6 +84,8 @@ type Run struct {
 	Problem report.Entry `json:",omitzero"`
 	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.
 	AddedInstance string `json:",omitempty"`
+	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
+	SpareServices []string `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
 }

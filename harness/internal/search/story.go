@@ -11,12 +11,12 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -111,7 +111,7 @@ func acceptedCalls(h history.History) int {
 // routineOf returns the IDs of the writes that keep repeating, and change nothing that a check reads.
 func routineOf(h history.History, checked []history.Effect) map[int]bool {
 	routine, seen := map[int]bool{}, map[string]int{}
-	for _, each := range planner.ChangesOf(h, planner.Heartbeats{}) {
+	for _, each := range plan.ChangesOf(h) {
 		seen[each.Shape]++
 		routine[each.ID] = each.Kind == history.Query && seen[each.Shape] > repeatsShown
 	}

@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"slices"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/search/plan"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file injects one fault. That takes further runs if the first one has not had its effect.
@@ -83,11 +86,16 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 			outcome = without(report.FaultNotInjected, why)
 		} else if fault.HasOnlyWaited(run.History) {
 			outcome = without(report.FaultImpossible, "the other request waits inside the only instance")
+		} else if why := fault.WhyNotOvertaken(run.History); why != "" {
+			outcome = without(report.FaultImpossible, why)
 		}
 	}
 	if worker := fault.SecondInstance(); worker != "" && outcome.Outcome != report.FaultPassed && fault.HasAdded(run.History) {
 		outcome.AddedInstance = run.History.ProgramOf(worker)
 	}
+	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
+		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
+	})
 	return run, outcome
 }
 

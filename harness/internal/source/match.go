@@ -34,21 +34,8 @@ func commonSource[T any](items []T, sourceOf func(T) *history.Source) (common *h
 type Run struct {
 	Operations []*history.Operation
 	Lines      Lines
-	Stacks     map[int][]string // by the ID of an operation
 	// Minified is a file that has sent a request, but is minified and has no source map. It is empty if there is none.
 	Minified string
-}
-
-// StackOf returns the project's files that are on the stack when a request like op is sent. The paths are as in
-// history.Location. It is empty if that is not known.
-func (r Run) StackOf(op *history.Operation) (files []string) {
-	shape := shapeOf(op)
-	for _, each := range r.Operations {
-		if len(r.Stacks[each.ID]) > 0 && shapeOf(each) == shape {
-			files = append(files, r.Stacks[each.ID]...)
-		}
-	}
-	return slices.Compact(slices.Sorted(slices.Values(files)))
 }
 
 // Match finds the source lines for the wanted operations of h, another run that had the same steps up to those

@@ -23,7 +23,6 @@ import (
 //   - the request's first bytes in hex: the wire format, or only the SQL, or "POST /path "
 //   - "project", or "package" if the stack has only frames of the installed package that was started
 //   - the call site's line number and absolute path
-//   - each further project file on the stack
 //   - other frames, as in >12:/app/pay.py: first the library that the call site called, then its callers
 //
 // A request with an unknown call site is logged with line 0. Otherwise it could match another request's entry.
@@ -33,7 +32,6 @@ const notesFile = "notes"
 type note struct {
 	text   string            // in lower case, as drivers differ in how they write verbs
 	source *history.Source   // nil if it is in doubt
-	stack  []string          // see Run.StackOf
 	others []*history.Source // the library, and then the callers; nil for an unknown one
 }
 
@@ -44,7 +42,6 @@ type noteReader struct {
 	offset  int64
 	pending []*note
 	sources map[string]*history.Source // by the three fields after the first
-	names   map[string]string          // of files, by their paths: see inProject
 	// A started package may only be the library that runs the project's code. Its lines count if there is no such code.
 	ofPackage  []*history.Source
 	hasProject bool
@@ -70,7 +67,6 @@ func (l *Locator) Preload(worker history.WorkerID, files Files, environment []st
 		files:   files,
 		path:    folder + "/" + notesFile,
 		sources: map[string]*history.Source{},
-		names:   map[string]string{},
 	}
 	contents := map[string][]byte{notesFile: nil}
 	entries, _ := preloads.ReadDir("preload") // they are embedded
@@ -80,7 +76,7 @@ func (l *Locator) Preload(worker history.WorkerID, files Files, environment []st
 	return withPreloads(environment, folder), files.AddFolder(folder, contents)
 }
 
-// Locate sets the Source and Stack of a request that has just arrived. Source stays nil if several different lines may
+// Locate sets the Source of a request that has just arrived. Source stays nil if several different lines may
 // have sent it.
 func (l *Locator) Locate(op *history.Operation) {
 	fits := matcher(op)
@@ -102,9 +98,6 @@ func (l *Locator) Locate(op *history.Operation) {
 			fitting = append(fitting, n)
 			return len(fitting) == 1 || op.Observed // that stands for all statements since the last one
 		})
-	}
-	for _, n := range fitting {
-		op.Stack = slices.Compact(slices.Sorted(slices.Values(append(op.Stack, n.stack...))))
 	}
 	if op.Source = commonSource(fitting, func(n *note) *history.Source { return n.source }); op.Source == nil {
 		for _, n := range fitting { // nobody knows which of them are left
@@ -136,16 +129,13 @@ func (l *Locator) Result(h history.History) Run {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	var ofLibraries []*history.Source
-	run := Run{Operations: h.Operations, Lines: Lines{}, Stacks: map[int][]string{}}
+	run := Run{Operations: h.Operations, Lines: Lines{}}
 	for _, book := range l.books {
 		if run.Minified = max(run.Minified, book.minified); book.hasProject {
 			ofLibraries = append(ofLibraries, book.ofPackage...)
 		}
 	}
 	for _, op := range h.Operations {
-		if len(op.Stack) > 0 {
-			run.Stacks[op.ID] = op.Stack
-		}
 		if op.Source != nil && !slices.Contains(ofLibraries, op.Source) {
 			run.Lines[op.ID] = op.Source
 		}
@@ -175,26 +165,10 @@ func (b *noteReader) readNew() {
 
 func (b *noteReader) noteOf(text string, fields []string) *note {
 	n := &note{text: strings.ToLower(text), source: b.sourceAt(strings.Join(fields[1:4], "\t"))}
-	var files []string
-	for _, field := range fields[3:] {
-		if other, isLine := strings.CutPrefix(field, ">"); isLine {
-			n.others = append(n.others, b.sourceAt("\t"+strings.Replace(other, ":", "\t", 1)))
-		} else {
-			files = append(files, field)
-		}
+	for _, other := range fields[4:] {
+		n.others = append(n.others, b.sourceAt("\t"+strings.Replace(strings.TrimPrefix(other, ">"), ":", "\t", 1)))
 	}
-	n.stack = b.stackOf(files)
 	return n
-}
-
-func (b *noteReader) stackOf(paths []string) (stack []string) {
-	for _, path := range slices.DeleteFunc(paths, func(path string) bool { return path == "" }) {
-		if _, isKnown := b.names[path]; !isKnown {
-			b.names[path] = cmp.Or(read(b.files, path, 1), &history.Source{Location: history.Location{File: path}}).File
-		}
-		stack = append(stack, b.names[path])
-	}
-	return stack
 }
 
 func (b *noteReader) sourceAt(place string) *history.Source {

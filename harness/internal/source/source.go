@@ -40,15 +40,6 @@ func Supports(executable string) bool {
 	})
 }
 
-// code matches the source file extensions of common languages, including those that can't be instrumented.
-var code = regexp.MustCompile(
-	`\.([cm]?[jt]sx?|py|rb|rake|go|java|kts?|scala|groovy|clj|php|rs|cs|fs|exs?|erl|[ch](pp)?|cc|swift|dart|hs|ml|lua|pl|sh)$`,
-)
-
-// IsCode reports whether a file may contain source code, going by its extension. One without an extension may be a
-// script or a submodule.
-func IsCode(file string) bool { return code.MatchString(file) || path.Ext(file) == "" }
-
 // withPreloads returns environment plus the variables, such as NODE_OPTIONS, that make each runtime load its
 // instrumentation script from folder.
 func withPreloads(environment []string, folder string) []string {

@@ -88,32 +88,15 @@ type Rejected string
 func (r Rejected) Error() string { return string(r) }
 
 // Sampler is a SQL Store that can generate a sample row for a polling worker to pick up as a job. It learns from the
-// worker's polling queries, which are recorded only if scenario.Scenario.DiscoveryOnly is set.
+// worker's polling queries, which are recorded only if scenario.Scenario.NotesPolls is set.
 type Sampler interface {
 	// Tables lists the table names that Sample accepts.
 	Tables(ctx context.Context) ([]string, error)
 	// Sample returns statements that insert a row into the table named object, matching the polling queries observed so
-	// far. Each nth (1-based) yields different values, with slightly higher amounts except for SameAmountSample. It
-	// returns "" if there is no such table.
+	// far. Each nth (1-based) yields different values, with slightly higher amounts. It returns
+	// "" if there is no such table.
 	Sample(ctx context.Context, object string, nth int) (string, error)
 }
-
-// Definer is a Store that supports views or stored functions.
-type Definer interface {
-	// Definitions returns the SQL of each user-defined view and function, keyed by name.
-	Definitions(ctx context.Context) (map[string]string, error)
-}
-
-// Sequences is a Store with sequences or auto-increment counters.
-type Sequences interface {
-	// SkipIDs advances the first sequence by count, the second by twice that, and so on, so that IDs of different
-	// tables don't coincide. The rule about Spec.Work in Sessions.Exec applies here too.
-	SkipIDs(ctx context.Context, count int) error
-}
-
-// SameAmountSample is the nth for which Sampler.Sample returns a row with the same amounts as the first, but otherwise
-// different values. That sample is empty if the table has no amount column.
-const SameAmountSample = 3
 
 // Broker is a Store with message queues. Its Query takes a queue name, and returns the remaining messages. Both methods
 // inject behavior that a real broker may show at any time, and return false if it is not possible in the current state.

@@ -54,7 +54,7 @@ type Kind struct {
 	// server speaks first, in which case only the address identifies the store.
 	Recognize func(peek func(count int) []byte) bool
 	// Greeting is a sample of what such a server sends first, and RecognizeLogin is like Recognize for a client's reply
-	// to it. `try` uses them to identify the store on an unusual port. Only one Kind can have a Greeting.
+	// to it. `init` uses them to identify the store on an unusual port. Only one Kind can have a Greeting.
 	Greeting       []byte
 	RecognizeLogin func(peek func(count int) []byte) bool
 	// Requested reads the name of the database that a client asks for, and returns a connection that replays the

@@ -18,4 +18,3 @@ calls:
   other: {post: "/api/*", answer: {body: {ok: true}}}
   read: {get: "/api/*", answer: {body: {ok: true}}}
 
-roles: {update: at-least-once}

@@ -58,11 +58,3 @@ calls:
 # https://docs.stripe.com/webhooks
 webhooks: {sign: stripe, secret: "*=whsec_*"}
 
-roles:
-  # Unused ones expire.
-  setup_intent: at-least-once
-  customer_session: at-least-once
-  ephemeral_key: at-least-once
-  portal: at-least-once
-  # Stripe initiates these charges, so they are checked separately: see docs/guides/STRIPE.md.
-  bill: ignore

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// TestAction runs the shell steps of action.yml with real git, and a stand-in for lostreply. TestRecipes runs the whole
+// TestAction runs the shell steps of action.yml with a stand-in for lostreply. TestRecipes runs the whole
 // action.
 func TestAction(t *testing.T) {
 	var action struct {

@@ -11,10 +11,8 @@ import (
 	"sync"
 	"testing"
 
-	"lostreply/harness/internal/oracle/compare"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/testinput"
-	"lostreply/harness/internal/try/diagnose"
-	"lostreply/harness/internal/try/plan"
 )
 
 // binary is the path of lostreply, built once for all tests.
@@ -111,24 +109,11 @@ func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
 	before, rest, _ := strings.Cut(read(t, "docs/reference/FAULTS.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+plan.Table()+"\n"+end+after))
-}
-
-func TestRules(t *testing.T) {
-	const begin = "<!-- rules -->\n"
-	before, _, _ := strings.Cut(read(t, "docs/reference/RULES.md"), begin)
-	generated(t, "docs/reference/RULES.md", []byte(before+begin+rulesInMarkdown()))
-}
-
-func TestMistakes(t *testing.T) {
-	const begin = "<!-- mistakes -->\n"
-	before, _, _ := strings.Cut(read(t, "docs/reference/MISTAKES.md"), begin)
-	table, sections := "\n| mistake | what goes wrong |\n|---|---|\n", ""
-	for _, m := range diagnose.All {
-		table += fmt.Sprintf("| [%s](#%[1]s) | %s |\n", m.Name, m.Summary)
-		sections += "\n" + m.Markdown()
+	table := "| kind | round | at | fault | typical bug |\n|---|---|---|---|---|\n"
+	for _, f := range plan.Faults {
+		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Kind, f.Round, f.At, f.Description, f.TypicalBug)
 	}
-	generated(t, "docs/reference/MISTAKES.md", []byte(before+begin+table+sections))
+	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+table+"\n"+end+after))
 }
 
 var commonFlag = regexp.MustCompile(`(?m)^ +(-h, --help|--version) .*\n+`)
@@ -259,17 +244,4 @@ func TestWorkflows(t *testing.T) {
 			t.Errorf("ci.yml with %s is taken for sound: %s", change[1], said)
 		}
 	}
-}
-
-func rulesInMarkdown() (text string) {
-	for _, each := range compare.Rules {
-		text += fmt.Sprintf(
-			"\n### %s\n\n%s\n\n*Example:* %s\n\n*It must not let through:* [%[4]s](../../harness/selftest/testdata/bench/%[4]s)\n",
-			each.Name,
-			each.Text,
-			each.Example,
-			each.Broken,
-		)
-	}
-	return text
 }

@@ -32,26 +32,6 @@ func expectSample(t *testing.T, section, actual string) {
 	}
 }
 
-// TestSampleOfTry runs the first command of the guide to try in a matching project, and compares the output.
-func TestSampleOfTry(t *testing.T) {
-	live(t, "examples/recipes/charge")
-	const page = "docs/guides/TRY.md"
-	guide := read(t, page)
-	project := filepath.Join(t.TempDir(), "shop")
-	write(t, filepath.Join(project, "package.json"), "{}")
-	standIn(t, "npm", "examples/recipes/charge")
-	out, status := shell(t, filepath.Dir(project), blocksOf(t, page, guide, "sh")[0].text)
-	if status != 1 { // 1 means a finding
-		t.Fatalf("%s: try exited with status %d:\n%s", page, status, out)
-	}
-	// The stand-in is written in Go, so its finding has no source locations.
-	location := regexp.MustCompile(`(?m) +\S+\.ts:\d+$`)
-	shown := location.ReplaceAllString(blocksOf(t, page, guide, "")[0].text, "")
-	if sameEachTime(shown) != sameEachTime(out) {
-		t.Errorf("%s: the sample output is out of date; try now prints\n%s", page, out)
-	}
-}
-
 func TestReadmeIsShort(t *testing.T) {
 	if lines := strings.Count(read(t, "README.md"), "\n"); lines > 140 {
 		t.Errorf("README.md has %d lines instead of at most 140: move something to docs", lines)

@@ -155,7 +155,7 @@ func (d *drafter) faultsIn(r *run, steps []scenario.Step, kinds ...string) []pla
 // kindsOf returns the different kinds of some faults, sorted.
 func kindsOf(faults []plan.Planned) (kinds []string) {
 	for _, each := range faults {
-		kinds = append(kinds, each.Name)
+		kinds = append(kinds, each.Kind)
 	}
 	slices.Sort(kinds)
 	return slices.Compact(kinds)

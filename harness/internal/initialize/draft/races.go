@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -110,8 +111,8 @@ func (r race) write() (_ *file, whyNot string) {
 	if r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed) {
 		return nil, "" // most jobs may be repeated
 	}
-	kinds := kindsOf(r.first.faultsIn(orders[0], steps, scenario.RaceKind))
-	if !slices.Contains(kinds, scenario.RaceKind) {
+	kinds := kindsOf(r.first.faultsIn(orders[0], steps, faultkind.Race, faultkind.LateCommit))
+	if !slices.Contains(kinds, faultkind.Race) {
 		return nil, "its sides only submit work, which the programs do later"
 	}
 	f := &file{title: r.title(), faults: scenario.Search{Only: names(kinds...)}, steps: steps}

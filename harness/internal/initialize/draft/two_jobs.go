@@ -33,7 +33,7 @@ func (d *drafter) twoJobs() (*file, string) {
 	var faults []plan.Planned
 	for _, each := range d.faultsIn(r, steps, kinds...) {
 		switch {
-		case each.Name != refusedKind || len(otherIsDone) > 0 && each.Params.Word != "":
+		case each.Kind != refusedKind || len(otherIsDone) > 0 && each.Params.Word != "":
 			faults = append(faults, each)
 		case len(otherIsDone) > 0: // no word tells the two calls apart, so both would be rejected
 			f.faults.NotAt = append(f.faults.NotAt, text(refusedKind+" at "+each.Place.Names[0]))

@@ -7,6 +7,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/entity"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/historytest"
 	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/runner/step"
@@ -190,7 +191,7 @@ func TestRaceEndsLikeOneOrder(t *testing.T) {
 	app := newApplication(t)
 	r := race{first: newDrafter(app, clientJob("pay", shopRun(paid))), second: newDrafter(app, clientJob("order", shopRun(cancelled)))}
 	prepare, sides := r.steps()
-	f := &file{title: r.title(), faults: scenario.Search{Only: names(scenario.RaceKind)}, steps: withSides(prepare, sides...)}
+	f := &file{title: r.title(), faults: scenario.Search{Only: names(faultkind.Race)}, steps: withSides(prepare, sides...)}
 	f.checks, f.outcomes = withoutCommonChecks(r.outcomes(orders, sides))
 	for name, c := range map[string]struct {
 		run  history.History
@@ -205,7 +206,7 @@ func TestRaceEndsLikeOneOrder(t *testing.T) {
 		"both succeed, without a refund": {both(paid, cancelled), "red"},
 		"both are refused, and undone":   {both(pay(409), cancel(409)), "red"},
 	} {
-		if got := verdictOf(t, app, f, c.run, scenario.RaceKind); got != c.want {
+		if got := verdictOf(t, app, f, c.run, faultkind.Race); got != c.want {
 			t.Errorf("%s: %s, want %s\n%s", name, got, c.want, f.text(app, "race"))
 		}
 	}

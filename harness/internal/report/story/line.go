@@ -57,9 +57,6 @@ type Line struct {
 	// side is the letter of the request that the line belongs to in a race, and name replaces the result of Who.
 	side, name string
 	time       time.Duration // since the start of the run
-	// ShowsAnomaly marks the write that caused the reported anomaly. Text keeps it in preference to other Essential
-	// lines.
-	ShowsAnomaly bool
 	// Step is the kind of scenario step that produced the line, such as "kill". It is empty for a worker's own action.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
@@ -232,8 +229,8 @@ func (l Line) String() string {
 func condensed(all []Line) (lines []Line, omitted int) {
 	isSQL := func(l Line) bool { return l.Step == "sql" }
 	lines = slices.CompactFunc(folded(items.Without(all, isSQL)), func(a, b Line) bool {
-		mayBeFinding := a.Main && !a.Database && a.Done != "" // if such a call is made twice
-		return sameText(a, b) && !mayBeFinding
+		mayBeDuplicate := a.Main && !a.Database && a.Done != "" // so both lines stay
+		return sameText(a, b) && !mayBeDuplicate
 	})
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
@@ -291,7 +288,7 @@ func leastNeeded(lines []Line) int {
 		return at // an early reply says less than what the program does
 	}
 	for i := len(lines) - 2; i >= 0; i-- { // the last line shows how it ends
-		if !lines[i].Fault && !lines[i+1].Fault && !lines[i].ShowsAnomaly { // a fault refers to the line above it
+		if !lines[i].Fault && !lines[i+1].Fault { // a fault refers to the line above it
 			return i
 		}
 	}

@@ -195,9 +195,6 @@ func UpdatesNumber(e history.Effect) bool {
 	return false
 }
 
-// Changes reports whether the effect changed a value, as opposed to writing the same value again.
-func Changes(e history.Effect) bool { return fmt.Sprint(e.Before) != fmt.Sprint(e.After) }
-
 // changesWhatMatters reports whether an effect gives a new value to a column that matters.
 func changesWhatMatters(e history.Effect, matters func(e history.Effect, column string) bool) bool {
 	before, _ := e.Before.(map[string]any)

@@ -67,7 +67,7 @@ func entriesOf(h history.History) (entries []entry) {
 		}
 	}
 	for _, s := range h.Steps {
-		if !slices.Contains(passiveSteps, s.Kind) {
+		if !s.IsUntraced {
 			entries = append(entries, entry{after: s.After, time: s.Time, text: stepText(s, events)})
 		}
 	}
@@ -78,10 +78,6 @@ func entriesOf(h history.History) (entries []entry) {
 	slices.SortStableFunc(entries, func(a, b entry) int { return cmp.Compare(a.after, b.after) })
 	return entries
 }
-
-// passiveSteps lists the step kinds that the trace omits: they only observe the run, or start a worker, which is traced
-// separately.
-var passiveSteps = []string{"any", "await", "breakpoint", "check", "note", "rival", "run", "start", "wait"}
 
 func stepText(s history.Step, events []history.Event) string {
 	text := strings.Join(strings.Fields(s.Kind+" "+s.Worker+" "+s.Text), " ")

@@ -28,7 +28,7 @@ func TestChangedFile(t *testing.T) {
 		"absolute/main.rb": true, "absolute/retry.rb": true,
 		"venv/pyvenv.cfg": true, "venv/bin/python": true, "venv/lib/stripe.py": true,
 		"shop/tests/seed.sql": true, "shop/tests/data/seed.yaml": true, "shop/tests/system.yaml": false,
-		"shop/tests/report.html": false, "other/app.py": false, "try.log": false,
+		"shop/tests/report.html": false, "other/app.py": false, "init.log": false,
 	}
 	write := func(file string) time.Time { return writeFile(t, file, "x") }
 	for file := range counts {
@@ -52,7 +52,7 @@ func TestChangedFile(t *testing.T) {
 	yaml.Set(&second.Env, "NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
 	yaml.Set(&system.Programs, "second", second)
 	for file, want := range counts {
-		since := files{write("try.log"), shared.ownPathsOf(system).listings()}
+		since := files{write("init.log"), shared.ownPathsOf(system).listings()}
 		for changed := since.Began; !changed.After(since.Began); { // file times are coarse
 			changed = write(file)
 		}

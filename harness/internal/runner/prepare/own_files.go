@@ -54,11 +54,11 @@ func (own ownPaths) isReserved(dir string) bool {
 		!slices.ContainsFunc(own.sources, func(source string) bool { return isWithin(source, dir) })
 }
 
-// ownFiles matches the names of lostreply's files, apart from scenarios, saved tests and results.
+// ownFiles matches the names of lostreply's files, apart from scenarios and results.
 var ownFiles = regexp.MustCompile(
-	`^(system\.yaml|try-state\.yaml|report\.(html|json|txt)|junit\.xml|points\.txt|\.gitignore|(run-)?shard-\d+-of-\d+\.json)$`)
+	`^(system\.yaml|report\.(html|json|txt)|junit\.xml|\.gitignore|run-shard-\d+-of-\d+\.json)$`)
 
-// scenarioKey matches the key that every scenario and saved test has.
+// scenarioKey matches the key that every scenario has.
 var scenarioKey = regexp.MustCompile(`(?m)^scenario:`)
 
 // has reports whether only lostreply reads or writes a file, or all that a directory contains. A user may keep other
@@ -105,7 +105,7 @@ func isResult(path string) bool {
 }
 
 // listings returns the listing of each directory of the project in which lostreply may add or remove entries, so that
-// its timestamp says nothing. `try` even removes its directory after a failure, and later recreates it.
+// its timestamp says nothing. `init` even removes its directory after a failure, and later recreates it.
 func (own ownPaths) listings() map[string]string {
 	listings := map[string]string{}
 	for _, dir := range append([]string{own.tests}, own.outputs...) {

@@ -113,11 +113,7 @@ func (shared *Shared) newTimeline(ctx context.Context, s *scenario.Scenario, slo
 		)
 		return timeline.Real(slot, limits), nil
 	}
-	start := s.ClockOf().Start
-	if slot != timeline.SetupSlot {
-		start = start.Add(s.ClockOf().Pause)
-	}
-	return shared.clocks.Begin(shared.sandboxes, slot, start, limits)
+	return shared.clocks.Begin(shared.sandboxes, slot, s.ClockOf().Start, limits)
 }
 
 func (shared *Shared) routesOf(

@@ -88,10 +88,6 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 	return nil
 }
 
-// HadSlowSetup reports whether the setup programs for this virtual start date took so long that rerunning them should
-// be avoided.
-func (shared *Shared) HadSlowSetup(date time.Time) bool { return shared.setupTime(date) >= worthSaving }
-
 // setupTime returns the real time that the setup programs took for the given virtual start date, excluding server
 // startup.
 func (shared *Shared) setupTime(date time.Time) time.Duration {

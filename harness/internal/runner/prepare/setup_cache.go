@@ -21,7 +21,7 @@ import (
 )
 
 // SetupCache controls whether the results of setup programs, such as migrations, are cached between invocations. It
-// applies only to runs with a fixed start date: those of `try`, of saved tests, of searches, and with `clock.start`.
+// applies only to runs with a fixed start date: those of `init`, of searches, and with `clock.start`.
 type SetupCache int
 
 // The cache modes.
@@ -175,9 +175,9 @@ func (shared *Shared) readSetup(s *scenario.Scenario, entry *savedSetup) (isVali
 }
 
 // stubbedResponses returns the distinct responses that system.yaml or --answer stubs, each with its method and path.
-// The result stays the same when `try` discovers the call of an --answer.
+// The result stays the same when `init` discovers the call of an --answer.
 func stubbedResponses(system *scenario.System) (responses []string) {
-	for _, each := range system.Try.Answers.Entries {
+	for _, each := range system.Answers.Entries {
 		responses = append(responses, each.Name+" "+each.Value)
 	}
 	for _, name := range system.CallNames() {

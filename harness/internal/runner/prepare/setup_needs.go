@@ -18,7 +18,7 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file ends a setup program of `try` as soon as it needs something that the system still lacks. `try` then adds
+// This file ends a setup program of `init` as soon as it needs something that the system still lacks. `init` then adds
 // that, and starts over. Otherwise the program may wait for an hour, or save data from a made-up response.
 
 // lacks is the cause with which such a setup program is ended.
@@ -27,7 +27,7 @@ type lacks struct{ call route.RefusedConnection }
 func (l lacks) Error() string { return fmt.Sprintf("it %s: %s", l.call.Problem(), l.call.Remedy()) }
 
 // stopAtMissingDatabase calls stop when a connection to a database server is refused, until stopWatching is called. It
-// does nothing outside of `try`.
+// does nothing outside of `init`.
 //
 // Other stores are left out, because a migration that boots the application often succeeds without its broker.
 func stopAtMissingDatabase(
@@ -69,7 +69,7 @@ func (p setupPolicy) Decide(e history.Event) *fault.Breakpoint {
 	if !system.IsDraft || e.Call == nil || e.Call.Name != "" && !strings.HasPrefix(e.Call.Name, route.CatchAllPrefix) {
 		return nil
 	}
-	isAnswered := slices.ContainsFunc(yaml.Names(system.Try.Answers), func(key string) bool {
+	isAnswered := slices.ContainsFunc(yaml.Names(system.Answers), func(key string) bool {
 		return entity.Matches(idPlaceholder.ReplaceAllString(key, "*"), e.Label())
 	})
 	if place, isKnown := p.placeOf(e.To); isAnswered && isKnown {

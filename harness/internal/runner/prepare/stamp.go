@@ -146,14 +146,3 @@ var ownBuild = sync.OnceValue(func() string {
 	}
 	return realtime.Now().String() // so nothing is taken from a cache
 })
-
-// SaveClassArchives stores the JVMs' class data archives below a directory, for [Shared.LoadClassArchives]. Both need
-// sandboxes. They ignore errors, because a JVM without an archive only starts more slowly.
-func (shared *Shared) SaveClassArchives(dir string) {
-	_ = shared.sandboxes.ExportClassArchives(filepath.Join(dir, "classes"))
-}
-
-// LoadClassArchives makes saved archives available to all later runs. Call it only if the project is unchanged.
-func (shared *Shared) LoadClassArchives(dir string) {
-	_ = shared.sandboxes.ImportClassArchives(filepath.Join(dir, "classes"))
-}

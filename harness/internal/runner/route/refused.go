@@ -158,6 +158,9 @@ func (r *Router) refuse(refused RefusedConnection) {
 		return
 	}
 	for _, service := range r.System.Services.Entries {
+		if service.Value.IsSpare {
+			continue
+		}
 		for _, place := range service.Value.Host {
 			if edits := levenshtein.ComputeDistance(refused.Host, place.Host); edits == 1 || edits == 2 {
 				refused.Near = place.Host

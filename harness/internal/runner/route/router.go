@@ -172,7 +172,7 @@ func (r *Router) refuseUnknownPort(conn *network.Connection) bool {
 	known := slices.Contains(webPorts, conn.Port) || kindAt(conn.Port) != nil ||
 		storePlaces(r.System).Match(conn.Host, conn.Port)
 	for _, service := range r.System.Services.Entries {
-		known = known || service.Value.Host.Match(conn.Host, conn.Port)
+		known = known || r.isFor(service.Value, conn)
 	}
 	if !known {
 		r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, IsUnread: true})
@@ -323,12 +323,18 @@ func (r *Router) toService(conn *network.Connection) bool {
 		return false // an emulator such as LocalStack has a store and services at one address
 	}
 	for _, service := range r.System.Services.Entries {
-		if fake := r.Services[service.Name]; fake != nil && service.Value.Host.Match(conn.Host, conn.Port) {
+		if fake := r.Services[service.Name]; fake != nil && r.isFor(service.Value, conn) {
 			fake.Serve(conn)
 			return true
 		}
 	}
 	return false
+}
+
+// isFor reports whether a connection goes to a service. An ignored address stays refused in every run, also if a spare
+// service has it.
+func (r *Router) isFor(service scenario.Service, conn *network.Connection) bool {
+	return service.Host.Match(conn.Host, conn.Port) && !(service.IsSpare && r.System.Ignore.Match(conn.Host, conn.Port))
 }
 
 // smtpsPort is the port for email with TLS from the first byte (RFC 8314, section 3.3).
@@ -338,7 +344,7 @@ const smtpsPort = 465
 func (r *Router) toMail(conn *network.Connection) bool {
 	service, _ := yaml.Get(r.System.Services, scenario.MailName)
 	fake := r.Services[scenario.MailName]
-	if fake == nil || !service.Host.Match(conn.Host, conn.Port) {
+	if fake == nil || !r.isFor(service, conn) {
 		return false
 	}
 	if conn.Port != smtpsPort || !r.decrypt(conn) {

@@ -103,7 +103,7 @@ func (r *Router) toStore(conn *network.Connection) bool {
 	kind := kindAt(conn.Port)
 	isOfStore := kind != nil || storePlaces(r.System).Match(conn.Host, conn.Port)
 	if isOfStore && len(conn.Peek(1)) == 0 { // the worker left before it sent anything
-		if kind != nil && len(r.storesOf(kind)) == 0 { // go by the port, or try would ignore this address from now on
+		if kind != nil && len(r.storesOf(kind)) == 0 { // go by the port, or init would ignore this address from now on
 			r.refuse(RefusedConnection{Host: conn.Host, Port: conn.Port, Store: kind})
 		}
 		_ = conn.Close()

@@ -17,6 +17,9 @@ type Advance struct {
 	Pause bool          `key:"pause" doc:"Make the clock jump, as on a suspended machine. That is the cheap way to skip hours."`
 }
 
+// Traits returns the step's properties.
+func (*Advance) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Advance) Doc() string {
 	return "Advance the clock of the whole system, so that leases and delays expire."

@@ -20,6 +20,11 @@ type Any struct {
 	Outcomes yaml.Map[[]Check] `key:"-"`
 }
 
+// Traits returns the step's properties.
+func (*Any) Traits() scenario.Traits {
+	return scenario.Reports | scenario.Passive | scenario.NeedsProgress | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Any) Doc() string {
 	return "Pass if all checks of one outcome pass. It maps the name of each outcome to a list of the keys of `check`. " +

@@ -23,6 +23,11 @@ type Await struct {
 	scenario.Comparison
 }
 
+// Traits returns the step's properties.
+func (*Await) Traits() scenario.Traits {
+	return scenario.Passive | scenario.AwaitsWorker | scenario.NeedsProgress | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Await) Doc() string {
 	return "Wait until a comparison holds. If it never does, the scenario is inconclusive."

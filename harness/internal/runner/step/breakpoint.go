@@ -32,6 +32,11 @@ type Breakpoint struct {
 	breakpoint *scenario.Breakpoint
 }
 
+// Traits returns the step's properties.
+func (*Breakpoint) Traits() scenario.Traits {
+	return scenario.AwaitsWorker | scenario.PlacesFault | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Breakpoint) Doc() string {
 	return "Wait for an event, and hold it."

@@ -31,6 +31,9 @@ const (
 // ErrNoSuchMessages is wrapped by the error of a `broker` step that found nothing to act on.
 var ErrNoSuchMessages = errors.New("it has no such messages, or their queue rules that out")
 
+// Traits returns the step's properties.
+func (*Broker) Traits() scenario.Traits { return scenario.NeedsProgress }
+
 // Doc returns the step's description for the language reference.
 func (*Broker) Doc() string {
 	return "Make a broker redeliver an acknowledged message, reorder messages, or rebalance."

@@ -24,6 +24,9 @@ const (
 	BuyerPays  = "pay"
 )
 
+// Traits returns the step's properties.
+func (*Buyer) Traits() scenario.Traits { return scenario.NeedsProgress }
+
 // Doc returns the step's description for the language reference.
 func (*Buyer) Doc() string { return "Make the buyer pay late, or with a second card." }
 

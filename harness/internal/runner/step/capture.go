@@ -29,6 +29,9 @@ type Capture struct {
 	Regex yaml.Text     `key:"regex,required" doc:"A regular expression (RE2) to find in its fields. The value is its first group, or else the whole match."`
 }
 
+// Traits returns the step's properties.
+func (*Capture) Traits() scenario.Traits { return scenario.NeedsProgress }
+
 // Doc returns the step's description for the language reference.
 func (*Capture) Doc() string {
 	return "Wait for an email or another call, and take a value from it for later steps and checks."

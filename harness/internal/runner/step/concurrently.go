@@ -4,23 +4,28 @@ import (
 	"context"
 	"errors"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Concurrently is the step of a search that races two inputs: a request, a command, SQL or an action at Stripe. The run
-// without a fault executes them one after the other. The search then holds each side at each of its injection points,
-// while the other runs until it finishes or blocks.
+// Concurrently is the step of a search that races two inputs: a request, a command, SQL, an action at Stripe, or the
+// timers that fire during an `advance`. The run without a fault executes them one after the other. The search then
+// holds each side at each of its injection points, while the other runs until it finishes or blocks.
 type Concurrently struct {
 	At    yaml.Position   `key:"-"`
 	Sides []scenario.Step `key:"-"`
 }
 
+// Traits returns the step's properties.
+func (*Concurrently) Traits() scenario.Traits { return scenario.GivesWork }
+
 // Doc returns the step's description for the language reference.
 func (*Concurrently) Doc() string {
-	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in order."
+	return "In a search, race two steps that give the programs work, given as a list. Without a fault, they run in " +
+		"order. The first may be an `advance`, which stands for the timers that fire during it."
 }
 
 // DecodeStrict decodes the list of sides.
@@ -46,13 +51,13 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 	switch search := p.Scenario.Faults; {
 	case search == nil:
 		p.Problemf(s.At, "only a search runs the sides concurrently: add `faults: race` to the scenario")
-	case !search.Selects(scenario.RaceKind):
+	case !search.Selects(faultkind.Race):
 		p.Problemf(s.At, "without the kind race, the sides only run one after the other: add it to faults")
 	}
 	if len(s.Sides) != 2 && p.Decoded {
 		p.Problemf(s.At, "concurrently takes two steps, not %d. A job with both sql and a command counts as two", len(s.Sides))
 	}
-	for _, side := range s.Sides {
+	for i, side := range s.Sides {
 		switch action := side.Action.(type) {
 		case nil, *Submit: // reported elsewhere
 		case *Send:
@@ -67,9 +72,16 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 			if action.Session != "" || action.Background {
 				p.Problemf(side.At, "a side has a session of its own, and waits for its result: leave out session and background")
 			}
+		case *Advance:
+			if i > 0 {
+				p.Problemf(side.At, "advance must be the first side, so that the run without a fault shows when its timers fire")
+			}
+			if action.Pause {
+				p.Problemf(side.At, "a side can't jump: leave out pause, and jump before the race instead")
+			}
 		case *Stripe:
 		default:
-			p.Problemf(side.At, "a side must be send, run, submit, sql or stripe; not %s", side.Kind)
+			p.Problemf(side.At, "a side must be send, run, submit, sql, stripe or advance; not %s", side.Kind)
 		}
 	}
 	p.PlanSteps(s.Sides)

@@ -11,6 +11,9 @@ import (
 // Continue is the step that resumes a stopped worker.
 type Continue struct{ Target }
 
+// Traits returns the step's properties.
+func (*Continue) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Continue) Doc() string { return "Resume a stopped worker (SIGCONT)." }
 

@@ -20,6 +20,9 @@ type Database struct {
 	noun string // how a story calls the server
 }
 
+// Traits returns the step's properties.
+func (*Database) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Database) Doc() string {
 	return "Crash or restart the server of a database, or fail over to its standby."

@@ -15,6 +15,9 @@ type Decline struct {
 	Call yaml.Text `key:"call,required" doc:"The call that takes the money, such as stripe.pay or stripe.buy. Its next 20 requests get the service's decline."`
 }
 
+// Traits returns the step's properties.
+func (*Decline) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Decline) Doc() string { return "Decline the card in each further call that takes money." }
 

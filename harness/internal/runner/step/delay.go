@@ -18,6 +18,9 @@ type Delay struct {
 	By time.Duration `key:"by,required" min:"1" doc:"How long the connection takes."`
 }
 
+// Traits returns the step's properties.
+func (*Delay) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Delay) Doc() string {
 	return "Delay a held request, as a slow connection does. It is lost if the worker ends meanwhile."

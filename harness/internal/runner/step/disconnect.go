@@ -22,6 +22,9 @@ type Disconnect struct {
 // ErrNoConnections is wrapped by the error of a `disconnect` step that has found nothing to close.
 var ErrNoConnections = errors.New("no worker has an idle connection")
 
+// Traits returns the step's properties.
+func (*Disconnect) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Disconnect) Doc() string { return "Close all idle connections of the workers to a store." }
 

@@ -25,6 +25,9 @@ type Fail struct {
 	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE. 429 comes with Retry-After: 10."`
 }
 
+// Traits returns the step's properties.
+func (*Fail) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Fail) Doc() string {
 	return "Respond with an error, instead of forwarding a held request or a call's held reply."

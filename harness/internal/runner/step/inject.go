@@ -21,6 +21,9 @@ type Inject struct {
 	Steps       []scenario.Step `key:"steps" doc:"The fault. If it begins with a breakpoint, it interrupts whichever step is running when the event comes, even an earlier one."`
 }
 
+// Traits returns the step's properties.
+func (*Inject) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Inject) Doc() string {
 	return "Inject a fault as a search does: `show --scenario` writes it. Only `expect` judges such a run."

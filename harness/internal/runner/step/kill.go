@@ -18,6 +18,9 @@ type Kill struct {
 	IfRunning bool `key:"if_running" doc:"Ignore a worker that has ended."`
 }
 
+// Traits returns the step's properties.
+func (*Kill) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Kill) Doc() string {
 	return "Kill a worker with all its processes (SIGKILL)."

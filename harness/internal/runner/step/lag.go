@@ -20,6 +20,9 @@ type Lag struct {
 	store scenario.Store
 }
 
+// Traits returns the step's properties.
+func (*Lag) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Lag) Doc() string { return "Let the read replica of a database stay behind for a while." }
 

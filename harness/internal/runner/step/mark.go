@@ -17,6 +17,9 @@ type Mark struct {
 	As yaml.Text `key:"as,required" doc:"Its name, for since in a breakpoint."`
 }
 
+// Traits returns the step's properties.
+func (*Mark) Traits() scenario.Traits { return scenario.Passive }
+
 // Doc returns the step's description for the language reference.
 func (*Mark) Doc() string { return "Name this moment, so that a breakpoint can count from here." }
 

@@ -21,6 +21,11 @@ type Note struct {
 	Fact  yaml.Text     `key:"fact,required" doc:"A fact of the system."`
 }
 
+// Traits returns the step's properties.
+func (*Note) Traits() scenario.Traits {
+	return scenario.Reports | scenario.Passive | scenario.NeedsProgress | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Note) Doc() string {
 	return "Print a value that varies between runs, without checking it."

@@ -29,6 +29,9 @@ type Outage struct {
 	kind *scenario.StoreKind // nil for a service
 }
 
+// Traits returns the step's properties.
+func (*Outage) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Outage) Doc() string {
 	return "Make a service respond with 503, or make a store unavailable or read-only, for a while."

@@ -20,6 +20,9 @@ type Poison struct {
 	Job scenario.Strings `key:"job" doc:"The fields of the call that identify its job, also (path) and (key). One equal value suffices. Default: all its words without a digit must be equal."`
 }
 
+// Traits returns the step's properties.
+func (*Poison) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Poison) Doc() string {
 	return "Kill a worker that is held at a call, and every worker that repeats that call for the same job."

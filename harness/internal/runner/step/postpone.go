@@ -17,6 +17,9 @@ import (
 // the same method.
 type Postpone struct{ HeldEvent }
 
+// Traits returns the step's properties.
+func (*Postpone) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Postpone) Doc() string {
 	return "Respond 200 to a client's held request, but deliver it only after the next one with the same method."

@@ -27,6 +27,9 @@ type RefusedUntil struct {
 	Event  yaml.Text     `key:"event,required" doc:"An event, such as stripe.pay, update orders, commit or exit."`
 }
 
+// Traits returns the step's properties.
+func (*Refuse) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Refuse) Doc() string {
 	return "Refuse a worker's new connections to a database until an event occurs."

@@ -17,6 +17,9 @@ type Reject struct {
 	With yaml.Text `key:"with" doc:"A word in the call's path or fields, such as ann@example.com. Each matching call gets 400, or 554 for an email. Default: every call matches."`
 }
 
+// Traits returns the step's properties.
+func (*Reject) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Reject) Doc() string {
 	return "Return a permanent error for each further call that contains a given word."

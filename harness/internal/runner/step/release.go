@@ -13,6 +13,9 @@ import (
 // Release is the step that forwards a held event without a fault.
 type Release struct{ HeldEvent }
 
+// Traits returns the step's properties.
+func (*Release) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Release) Doc() string { return "Forward a held event without a fault." }
 

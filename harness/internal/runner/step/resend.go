@@ -33,6 +33,9 @@ func (s *Resend) StoryText() string {
 	return ""
 }
 
+// Traits returns the step's properties.
+func (*Resend) Traits() scenario.Traits { return scenario.NeedsProgress }
+
 // Doc returns the step's description for the language reference.
 func (*Resend) Doc() string {
 	return "Send a duplicate of a client's last request to another program."

@@ -7,8 +7,9 @@ import (
 	"lostreply/harness/history"
 )
 
-// These limit followRetries for a program that never gives up: the attempts without a jump, and the short jumps.
-const maxFollowed, maxRetryStops = 200, 100
+// These limit followRetries for a program that never gives up: the attempts without a jump, the short jumps, and the
+// restarts of workers that exit.
+const maxFollowed, maxRetryStops, maxRetryRestarts = 200, 100, 24
 
 // followRetries passes the outages that last as long as they say, so that a program gets all its attempts. While it
 // keeps retrying, all timers fire for continuousMinutes. After that, the jumps grow only if they have led to no
@@ -36,8 +37,8 @@ func (s settling) followRetries(ctx context.Context) error {
 			length = time.Duration(float64(length) * growth)
 			err = s.fx.Advance(ctx, min(length, left), true)
 		}
-		if err == nil && i <= maxStarts*2 { // restarts are expensive
-			_, err = s.restart(ctx, func(w history.Worker) bool { return !w.Succeeded() || !s.once })
+		if err == nil && i <= maxRetryRestarts { // restarts are expensive
+			_, err = s.restart(ctx, func(history.Worker) bool { return true })
 		}
 		if err == nil {
 			err = s.fx.AwaitQuiescence(ctx, nil, laterQuiet)

@@ -28,6 +28,11 @@ const (
 	Consumer  = "consumer"
 )
 
+// Traits returns the step's properties.
+func (*Rival) Traits() scenario.Traits {
+	return scenario.Passive | scenario.PlacesFault | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Rival) Doc() string {
 	return "While a worker is held, wait until its rival has finished, is blocked, or has looked for the same work."

@@ -20,6 +20,11 @@ type Run struct {
 	Client
 }
 
+// Traits returns the step's properties.
+func (*Run) Traits() scenario.Traits {
+	return scenario.NeedsProgress | scenario.GivesWork | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Run) Doc() string { return "Run a program until it exits." }
 

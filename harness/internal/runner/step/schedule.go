@@ -62,6 +62,9 @@ func (Order) StrictSchema(g *yaml.Generator) map[string]any {
 	}}
 }
 
+// Traits returns the step's properties.
+func (*Schedule) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Schedule) Doc() string { return "Run workers in a fixed interleaving." }
 

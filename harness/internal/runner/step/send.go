@@ -75,6 +75,9 @@ func (s Statuses) Encoded() any {
 	return []int(s)
 }
 
+// Traits returns the step's properties.
+func (*Send) Traits() scenario.Traits { return scenario.NeedsProgress | scenario.GivesWork }
+
 // Doc returns the step's description for the language reference.
 func (*Send) Doc() string { return "Send an HTTP request to a worker, such as a webhook." }
 

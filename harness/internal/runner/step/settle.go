@@ -19,17 +19,13 @@ import (
 // expires. Finally it kills all workers that still run.
 //
 // Simulating a day of polling would take too long, so the workers run only briefly, between growing clock jumps
-// (pauses). A jump fires a periodic timer only once, so work that needs many ticks may be missed. Thorough covers that
+// (pauses). A jump fires a periodic timer only once, so work that needs many ticks may be missed. A horizon covers that
 // case.
 type Settle struct {
 	Supervised
-	Once     bool           `key:"once" doc:"Restart a worker only after an error: each of its runs is a job."`
-	Jobs     scenario.Names `key:"jobs" doc:"Further workers, each of which is restarted only after an error."`
-	Often    bool           `key:"often" doc:"Restart an exited worker after each clock jump, as cron would, at most 12 times."`
-	Briefly  bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
-	Thorough bool           `key:"thorough" doc:"While a check under expect fails, give the workers more time: first 16 minutes without a clock jump, and after the day up to 32 days."`
-	Until    time.Duration  `key:"until" doc:"With thorough: continue until the run has lasted this long, whatever the checks say."`
-	Horizon  time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps, as each run of a search does."`
+	Jobs    scenario.Names `key:"jobs" doc:"Further workers, each of which is restarted only after an error."`
+	Briefly bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
+	Horizon time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps, as each run of a search does."`
 
 	// IgnoresChecks is for a run that judges nothing, so that a failing check costs no extra real time.
 	IgnoresChecks bool `key:"-"`
@@ -40,6 +36,9 @@ type Supervised struct {
 	At     yaml.Position  `key:"-"`
 	Worker scenario.Names `key:"worker" doc:"The workers to restart when they exit."`
 }
+
+// Traits returns the step's properties.
+func (*Settle) Traits() scenario.Traits { return 0 }
 
 // Doc returns the step's description for the language reference.
 func (*Settle) Doc() string {
@@ -66,17 +65,11 @@ func (s *Settle) Plan(p *scenario.Plan) {
 			p.LiveWorker(name) // which reports it
 		}
 	}
-	if s.Briefly && s.Thorough {
-		p.Problemf(s.At, "briefly and thorough can't be combined: keep one")
-	}
-	if s.Horizon > 0 && (s.Briefly || s.Thorough || s.Often) {
-		p.Problemf(s.At, "a horizon can't be combined with briefly, thorough or often: leave those out")
+	if s.Horizon > 0 && s.Briefly {
+		p.Problemf(s.At, "briefly and horizon can't be combined: keep one")
 	}
 	if p.Scenario.Faults != nil && !s.Briefly {
 		p.Problemf(s.At, "every run of a search ends like settle anyway: remove this step, or add briefly: true")
-	}
-	if s.Until > 0 && !s.Thorough {
-		p.Problemf(s.At, "until is for a thorough step: add thorough: true")
 	}
 	for _, name := range p.WorkerNames() {
 		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {
@@ -106,30 +99,13 @@ func StartOf(action scenario.Action) *Start {
 const day = 24 * time.Hour
 
 // pauses lists the clock jumps between the periods in which the workers run. Restarts are expensive, so they follow
-// only some jumps. Including the extra pauses and the time that Settle.Thorough adds, the total is under 22 h 45 min.
+// only some jumps. Including the extra pauses, the total is under 22 h 45 min.
 var pauses = []struct {
 	length   time.Duration
 	restarts bool
 }{
 	{20 * time.Second, false}, {time.Minute, false}, {5 * time.Minute, true}, {65 * time.Minute, false},
 	{5 * time.Hour, false}, {15*time.Hour + 25*time.Minute, true}, {extraPause, false},
-}
-
-// lastDay is the length of a thorough run in days.
-const lastDay = 32
-
-// laterStop returns how long after start the workers run again, for n from 0 to lastDay. The first stop is just before
-// a 24-hour idempotency key expires. The others are on consecutive dates, so that a daily timer fires on each. Until
-// they reach midnight, each is an hour later than the one before, because a poller may retry only at a certain hour.
-func laterStop(start time.Time, n int) time.Duration {
-	switch n {
-	case 0:
-		return day - 35*time.Minute
-	case lastDay:
-		return lastDay * day
-	}
-	hoursLeft := 24 - start.UTC().Add(time.Hour).Hour()
-	return time.Duration(n)*day + time.Duration(min(n, hoursLeft))*time.Hour
 }
 
 const (
@@ -144,19 +120,14 @@ const (
 	// extraPause, at most maxExtraPauses times.
 	extraPause     = 2 * time.Minute
 	maxExtraPauses = 6
-	maxStarts      = 12 // of a worker that exits, with Settle.Often
-	// continuousMinutes is how long Settle.Thorough runs the clock without jumps. That outlasts the timeouts of
+	// continuousMinutes is how long a horizon may run the clock without jumps. That outlasts the timeouts of
 	// libraries that count ticks, such as the 300 s of Node.js's fetch, and a reconciler that runs every 15 minutes.
 	continuousMinutes = 16
-	// ticks is the number of additional short clock jumps. A jump fires a periodic timer only once, and a worker may
-	// look for stale jobs only on every twentieth tick.
-	ticks = 24
 )
 
 // settling is the state of one execution of a settle or takeover step.
 type settling struct {
 	*Supervised
-	once, often bool // see Settle
 	jobs        scenario.Names
 	alwaysWaits bool // each pause is followed by a laterQuiet
 	fx          *fixture.Fixture
@@ -178,7 +149,7 @@ func (s *Supervised) begin(fx *fixture.Fixture) settling {
 // Do advances the clock and restarts exited workers.
 func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	state := s.begin(fx)
-	state.once, state.often, state.jobs, state.alwaysWaits = s.Once, s.Often, s.Jobs, state.alwaysWaits || s.Thorough
+	state.jobs = s.Jobs
 	if !s.Briefly {
 		fx.Supervisor.HandOver()
 	}
@@ -197,32 +168,9 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	if s.Briefly {
 		return nil, state.passMinutes(ctx)
 	}
-	began := fx.Skipped // the day starts over after a subscription renewal
-	spent := fx.Time.Elapsed() - began
-	for i := 0; i < continuousMinutes && len(fx.Running()) > 0 && s.needsTime(ctx, fx); i++ {
-		running := len(fx.Running())
-		err := fx.FastForward(ctx, time.Minute)
-		if err == nil && (len(fx.Running()) < running || i == continuousMinutes-1) {
-			err = state.runUntilQuiet(ctx, BriefQuiet)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-	if err := state.passDay(ctx, spent); err != nil {
+	// The day starts over after a subscription renewal.
+	if err := state.passDay(ctx, fx.Time.Elapsed()-fx.Skipped); err != nil {
 		return nil, err
-	}
-	for n := range lastDay + 1 {
-		stop := began + laterStop(fx.Time.Start.Add(began), n)
-		if stop > fx.Time.Elapsed() && s.needsTime(ctx, fx) {
-			// Otherwise a renewal's webhooks could make up for one that was lost.
-			if service := fx.Service(scenario.StripeName); service != nil {
-				service.StopBilling()
-			}
-			if err := state.pauseUntil(ctx, stop, n == 0 || stop == began+lastDay*day); err != nil {
-				return nil, err
-			}
-		}
 	}
 	return nil, killRunning(ctx, fx)
 }
@@ -237,18 +185,6 @@ func killRunning(ctx context.Context, fx *fixture.Fixture) error {
 		}
 	}
 	return nil
-}
-
-// needsTime reports whether a thorough `settle` step should keep advancing the clock: until s.Until if that is set, and
-// otherwise while a final check fails. It is always false with a real clock.
-func (s *Settle) needsTime(ctx context.Context, fx *fixture.Fixture) bool {
-	if !s.Thorough || fx.Time.IsReal() {
-		return false
-	}
-	if s.Until > 0 {
-		return fx.Time.Elapsed() < s.Until
-	}
-	return s.hasFailingCheck(ctx, fx)
 }
 
 // passMinutes advances the clock by a few minutes: it performs the jumps in pauses, up to the first that restarts
@@ -274,16 +210,16 @@ func (s settling) passDay(ctx context.Context, spent time.Duration) error {
 		if pause.length > maxTakeover && spent < maxTakeover {
 			pending -= spent
 		}
-		if len(s.fx.Running()) == 0 && !pause.restarts && !s.often {
+		if len(s.fx.Running()) == 0 && !pause.restarts {
 			continue
 		}
 		left, err := s.stopAtChanges(ctx, pending)
 		if err != nil {
 			return err
 		}
-		progressed, err := s.pause(ctx, left, pause.restarts || s.often)
+		progressed, err := s.pause(ctx, left, pause.restarts)
 		for pending = 0; err == nil && progressed && extras < maxExtraPauses; extras++ {
-			progressed, err = s.pause(ctx, extraPause, pause.restarts || s.often && len(pauses)+extras < maxStarts)
+			progressed, err = s.pause(ctx, extraPause, pause.restarts)
 		}
 		if err != nil {
 			return err
@@ -317,20 +253,6 @@ func (s settling) stopAtChanges(ctx context.Context, left time.Duration) (time.D
 	return left, nil
 }
 
-// pauseUntil jumps to the given elapsed time, and then lets the workers do the work that has come due.
-func (s settling) pauseUntil(ctx context.Context, age time.Duration, withTicks bool) error {
-	clear(s.seen) // a worker may now get further with what it has tried before
-	progressed, err := s.pause(ctx, age-s.fx.Time.Elapsed(), true)
-	for i := 0; err == nil && progressed && i < maxExtraPauses; i++ {
-		progressed, err = s.pause(ctx, extraPause, true)
-	}
-	s.alwaysWaits = false
-	for i := 0; err == nil && withTicks && i < ticks && len(s.fx.Running()) > 0; i++ {
-		_, err = s.pause(ctx, 40*time.Second, false)
-	}
-	return err
-}
-
 // outlastOutages advances past all outages in growing jumps, so that workers use up their retries realistically.
 // Restarts are expensive, so crashed workers are restarted only after every third jump.
 func (s settling) outlastOutages(ctx context.Context) error {
@@ -341,7 +263,7 @@ func (s settling) outlastOutages(ctx context.Context) error {
 		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
 		if err == nil {
 			_, err = s.restart(ctx, func(w history.Worker) bool {
-				return w.Succeeded() && !s.once || !w.Succeeded() && i%3 == 0
+				return w.Succeeded() || i%3 == 0
 			})
 		}
 		if err == nil {
@@ -367,7 +289,7 @@ func (s settling) pause(ctx context.Context, length time.Duration, restarts bool
 		_, known = s.effects(ctx, nil)
 	}
 	if restarts {
-		_, err = s.restart(ctx, func(w history.Worker) bool { return !s.once || !w.Succeeded() })
+		_, err = s.restart(ctx, func(history.Worker) bool { return true })
 	}
 	if err == nil {
 		err = s.runUntilQuiet(ctx, BriefQuiet)

@@ -18,6 +18,9 @@ type Signal struct {
 	hasBreakpoint bool
 }
 
+// Traits returns the step's properties.
+func (*Signal) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Signal) Doc() string { return "Send a signal to a worker, as its deployment does." }
 

@@ -26,6 +26,9 @@ type SQL struct {
 	Changes    *int          `key:"changes" min:"0" doc:"How many rows the last statement must change. Default: at least 1."`
 }
 
+// Traits returns the step's properties.
+func (*SQL) Traits() scenario.Traits { return scenario.NeedsProgress | scenario.GivesWork }
+
 // Doc returns the step's description for the language reference.
 func (*SQL) Doc() string { return "Run SQL directly, not through a worker." }
 

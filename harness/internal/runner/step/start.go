@@ -20,6 +20,9 @@ type Start struct {
 	Client
 }
 
+// Traits returns the step's properties.
+func (*Start) Traits() scenario.Traits { return scenario.NeedsProgress | scenario.Untraced }
+
 // Doc returns the step's description for the language reference.
 func (*Start) Doc() string { return "Start a program in the background." }
 

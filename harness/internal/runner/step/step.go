@@ -22,6 +22,8 @@ import (
 type Step interface {
 	// Doc returns the step's description for the language reference.
 	Doc() string
+	// Traits returns the properties by which the runner, searches and reports treat the step.
+	Traits() scenario.Traits
 	// Plan reports the step's errors before anything runs. It also tells the plan what the step needs.
 	Plan(p *scenario.Plan)
 	// Do runs the step, and returns what it adds to the report. If the system fails a check, Do returns an entry, not
@@ -60,6 +62,7 @@ func All() []yaml.Kind {
 		kind[Disconnect]("disconnect"),
 		kind[Fail]("fail"),
 		kind[Inject]("inject"),
+		kind[Inserts]("inserts"),
 		kind[Kill]("kill"),
 		kind[Lag]("lag"),
 		kind[Mark](history.MarkStep),

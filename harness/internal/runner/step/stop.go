@@ -16,6 +16,9 @@ type Stop struct {
 	Holds bool `key:"holds" doc:"Keep the worker's held events held."`
 }
 
+// Traits returns the step's properties.
+func (*Stop) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Stop) Doc() string {
 	return "Stop a worker with all its processes (SIGSTOP)."

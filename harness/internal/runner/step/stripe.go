@@ -21,6 +21,9 @@ type Stripe struct {
 	Withhold bool          `key:"withhold" doc:"Withhold the webhooks from the last two hours of this step, until a webhooks step sends them."`
 }
 
+// Traits returns the step's properties.
+func (*Stripe) Traits() scenario.Traits { return scenario.NeedsProgress | scenario.GivesWork }
+
 // Doc returns the step's description for the language reference.
 func (*Stripe) Doc() string {
 	return "Trigger an action at Stripe, such as a renewal, a cancellation or a refund."

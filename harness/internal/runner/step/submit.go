@@ -23,6 +23,9 @@ type Submit struct {
 	Client
 }
 
+// Traits returns the step's properties.
+func (*Submit) Traits() scenario.Traits { return 0 }
+
 // Doc returns the step's description for the language reference.
 func (*Submit) Doc() string {
 	return "Submit a job: execute its SQL, and run its command until it exits."

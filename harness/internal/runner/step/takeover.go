@@ -20,6 +20,9 @@ type Takeover struct {
 	Until yaml.Text `key:"until,required" doc:"The event that shows that another worker has taken over, such as stripe.pay."`
 }
 
+// Traits returns the step's properties.
+func (*Takeover) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Takeover) Doc() string {
 	return "Advance the clock until a lease expires and another worker takes over from a held or stopped one."

@@ -22,6 +22,9 @@ type Terminate struct {
 	Early
 }
 
+// Traits returns the step's properties.
+func (*Terminate) Traits() scenario.Traits { return scenario.PlacesFault }
+
 // Doc returns the step's description for the language reference.
 func (*Terminate) Doc() string {
 	return "End a worker as a deployment does: SIGTERM, and SIGKILL after a grace period. Release its held event."

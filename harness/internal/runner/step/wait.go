@@ -29,6 +29,11 @@ type Wait struct {
 	grace time.Duration
 }
 
+// Traits returns the step's properties.
+func (*Wait) Traits() scenario.Traits {
+	return scenario.Passive | scenario.AwaitsWorker | scenario.NeedsProgress | scenario.Untraced
+}
+
 // Doc returns the step's description for the language reference.
 func (*Wait) Doc() string {
 	return "Wait until a worker exits, prints a line or is quiescent, or for a response."

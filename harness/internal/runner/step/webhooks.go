@@ -25,6 +25,9 @@ const (
 	Overtake = "overtake"
 )
 
+// Traits returns the step's properties.
+func (*Webhooks) Traits() scenario.Traits { return scenario.NeedsProgress }
+
 // Doc returns the step's description for the language reference.
 func (*Webhooks) Doc() string {
 	return "Delay, duplicate or reorder the webhooks of a service such as Stripe."

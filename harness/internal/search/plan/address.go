@@ -6,7 +6,6 @@ import (
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
@@ -80,8 +79,8 @@ func (pl *Plan) addressOf(p Point, phase history.Phase) address {
 	if p.IsMadeElsewhere {
 		anchor = pl.anchorOf(pl.begins)
 	}
-	after, instances := pl.History.Steps[anchor].After, pl.instancesOf(p.Point)
-	hasEvent := pl.MatcherOf(p.Point)
+	after, instances := pl.History.Steps[anchor].After, pl.instancesOf(p)
+	hasEvent := pl.matcherOf(p)
 	earlier := items.Filter(pl.book.events[after:own.Sequence], func(e history.Event) bool {
 		isOfWorker := e.Incarnation == p.Incarnation && slices.Contains(instances, e.Worker)
 		return isOfWorker && hasEvent(e.Operation) && !slices.Contains(p.Postponed, e.ID)
@@ -111,7 +110,7 @@ func (pl *Plan) textOf(p Point, phase history.Phase, instances []string) string 
 	if wanted.Contains == "" || !wanted.Selects(pl.book.statementsOf(own)) {
 		return ""
 	}
-	hasEvent := pl.MatcherOf(p.Point)
+	hasEvent := pl.matcherOf(p)
 	for _, e := range pl.book.events {
 		isAlike := e.Phase == phase && slices.Contains(instances, e.Worker) && hasEvent(e.Operation) &&
 			pl.book.fingerprintOf(e) == pl.book.fingerprintOf(own)
@@ -123,36 +122,33 @@ func (pl *Plan) textOf(p Point, phase history.Phase, instances []string) string 
 }
 
 // instancesOf returns the workers of which chance decides which one gets to p. The first stands for them all.
-func (pl *Plan) instancesOf(p planner.Point) []string {
-	if instances := pl.rivalsOf(p.Worker); instances != nil && p.Incarnation == 1 && !p.IsCalled() {
+func (pl *Plan) instancesOf(p Point) []string {
+	if instances := pl.rivalsOf(p.Worker); instances != nil && p.Incarnation == 1 && !p.isCalled() {
 		return instances
 	}
 	return []string{p.Worker}
 }
 
 // locate sets the address at which a fault holds p, and reports whether a breakpoint can hold it there.
-func (pl *Plan) locate(p *Point, f planner.Fault) bool {
+func (pl *Plan) locate(p *Point, f Fault) bool {
 	phase := f.Phase
-	if f.FaultID == crashAtStartUp {
-		phase = history.Reply
-	}
 	switch {
-	case phase == "" || p.WorkerID == history.TestClient || p.PointKind == planner.AtBuyer:
+	case phase == "" || p.WorkerID == history.TestClient || p.PointKind == atBuyer:
 		return true
 	case phase == history.Request && pl.stepOf(p.Request.Sequence) < pl.begins:
 		return false
 	case phase == history.Reply && (!p.Replied() || p.Reply.Idle || p.Reply.AwaitsSync):
 		return false
-	case !p.IsOperation(): // a client sends its requests in order
+	case !p.isOperation(): // a client sends its requests in order
 		return true
 	}
 	a := pl.addressOf(*p, phase)
 	// In a race, holding the empty query lets the other side run just as well.
-	if a.isHidden && f.FaultID != planner.SideDuringSide {
+	if a.isHidden && f.FaultID != sideDuringSide {
 		pl.reasons[p.ID] = followsEmptyQuery
 		return false
 	}
-	p.address, p.instances = a.Address, pl.instancesOf(p.Point)
+	p.address, p.instances = a.Address, pl.instancesOf(*p)
 	if plain := *p; a.Contains != "" {
 		plain.Place.state = ""
 		if a := pl.addressOf(plain, phase); !a.isHidden {
@@ -163,11 +159,11 @@ func (pl *Plan) locate(p *Point, f planner.Fault) bool {
 }
 
 // breakpoint returns the step that holds p at a phase.
-func (p Point) breakpoint(phase history.Phase, hasSeveralDatabases bool) *step.Breakpoint {
-	if p.address.Step == 0 {
-		return p.Breakpoint(phase, hasSeveralDatabases)
-	}
+func (p Point) breakpoint(phase history.Phase) *step.Breakpoint {
 	a := p.address
+	if a.Step == 0 { // a client's request, or the buyer's payment
+		a = fault.Address{Event: p.Event, Phase: phase, Nth: p.Nth}
+	}
 	breakpoint := &step.Breakpoint{
 		Worker: scenario.Names{text(p.Worker)}, Event: text(a.Event), Phase: string(a.Phase),
 		Step: a.Step, Statement: a.Statement, Contains: a.Contains,

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
@@ -17,23 +17,23 @@ import (
 // the scenario selects none of those, or if p holds an event or withholds webhooks, which would interfere with a second fault.
 func (p Planned) Compensation() (*Workload, bool) {
 	w := *p.workload
-	isTransient := slices.Contains(scenario.TransientKinds, p.Name)
-	if isTransient || !slices.ContainsFunc(scenario.TransientKinds, w.scenario.Faults.Selects) {
+	isTransient := faultkind.IsTransient(p.Kind)
+	if isTransient || !slices.ContainsFunc(faultkind.Transient(), w.scenario.Faults.Selects) {
 		return nil, false
 	}
 	s := newScript(p.workload, p.window)
 	switch {
 	case p.FaultID == "declined-call": // its breakpoint is at the first such call
-		s.Open()
-		s.InsertFirst("decline", &step.Decline{Call: text(p.Event)})
-	case p.HoldsPoint() || p.inject != nil:
+		s.open()
+		s.insertFirst("decline", &step.Decline{Call: text(p.Event)})
+	case p.holdsPoint():
 		return nil, false
 	default:
 		p.writeActions(s)
 	}
-	s.AddAll(s.Later)
+	s.addAll(s.later)
 	w.steps, w.races, w.after = nil, nil, &p
-	for _, each := range s.Steps {
+	for _, each := range s.steps {
 		if each.Kind == "breakpoint" || each.Kind == "webhooks" && !each.IsOfWorkload {
 			return nil, false
 		} else if !each.IsOfWorkload {
@@ -58,8 +58,8 @@ func (pl *Plan) FaultsBeyond(baseline *Plan) []Planned {
 		isExtra := len(upToHere) > len(items.Filter(baseline.points, isAlike))
 		followsRefusal := refusal >= 0 && f.Operation.ID > pl.History.Operations[refusal].ID && !f.isHousekeeping
 		// The webhooks are others now, although their point has the same name.
-		isNew := isExtra || followsRefusal || f.PointKind == planner.AtWebhooks
-		return isNew && slices.Contains(scenario.TransientKinds, f.Name)
+		isNew := isExtra || followsRefusal || f.PointKind == atWebhooks
+		return isNew && faultkind.IsTransient(f.Kind)
 	})
 }
 
@@ -69,6 +69,6 @@ func (w *Workload) withEarlierFault(steps []scenario.Step) []scenario.Step {
 		return steps
 	}
 	at := w.scenario.Faults.At
-	marker := scenario.Step{At: at, Kind: "inject", Action: &step.Inject{At: at, Kind: text(w.after.Name)}}
+	marker := scenario.Step{At: at, Kind: "inject", Action: &step.Inject{At: at, Kind: text(w.after.Kind)}}
 	return slices.Insert(steps, w.begins, marker)
 }

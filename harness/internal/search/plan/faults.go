@@ -1,266 +1,603 @@
 package plan
 
 import (
-	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
-	"fmt"
-	"math"
-	"slices"
-	"strings"
-	"time"
-
 	"lostreply/harness/history"
-	"lostreply/harness/internal/planner"
-	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/scenario"
+	"lostreply/harness/internal/faultkind"
 )
 
-// Planned is a fault combined with the injection point at which one run injects it.
-type Planned struct {
-	planner.Fault
-	Point
-	inject   func(*script, Planned) // see refinement
-	workload *Workload
-	rivalry  rivalry
+// The rows that code outside the table treats specially.
+const (
+	concurrentRequest FaultID = "concurrent-request"
+	sideDuringSide    FaultID = "side-during-side"
+	rowAfterRow       FaultID = "row-after-row"
+)
 
-	// These are set for a further run of the fault.
-	slowFor           time.Duration // see WithExactTimers
-	shorterHold       time.Duration // see WithShorterHold
-	hasSecondInstance bool          // see WithSecondInstance
-}
+// Abbreviations for the fault table.
+const (
+	request, reply = history.Request, history.Reply
 
-// String describes the fault for users, such as "worker, at POST /charges: crash before the reply arrives".
-func (p Planned) String() string {
-	text := p.Description
-	if !p.IsAtWholeJob() || p.PointKind == planner.AtInput {
-		text = p.Site() + ": " + text
-	}
-	if p.workload.after != nil {
-		text += ", after " + p.workload.after.String()
-	}
-	return text
-}
+	anyCall   = atCall | atPeer
+	anyChange = atCall | atPeer | atWrite | inTransaction
+)
 
-// Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
-func (p Planned) Site() string {
-	if p.PointKind == planner.AtInput {
-		return fmt.Sprint(p.Place.Names[0], " before line ", p.line)
-	} else if p.IsAtWholeJob() {
-		return p.Place.Names[0]
-	}
-	return p.Place.Program + ", at " + p.Place.label
-}
+func during(actions ...action) []action { return actions }
 
-// ID identifies the fault in all searches of its scenario, as long as the program has the same statement in that step.
-func (p Planned) ID() string {
-	a := p.address
-	return checksum(p.Group(), a.Statement, a.Contains, a.Nth, p.Incarnation)
-}
-
-// Group is equal for the faults of one row at the events of one name in one step. Even if chance changes how often a
-// statement runs, or which state it writes, each search puts a fault in the same group.
-func (p Planned) Group() string {
-	where := fmt.Sprint(p.address.Step, p.Event)
-	if p.IsAtWholeJob() {
-		where = fmt.Sprintln(p.before, p.window, p.Event, p.To)
-	} else if p.address.Step == 0 {
-		where = fmt.Sprintln(p.before, p.window, p.To, p.Sending, p.Event, p.Nth, p.Params.Word)
-	}
-	reversed := -1
-	if p.workload.isReversed {
-		reversed = p.workload.races[0].first
-	}
-	if p.workload.after != nil {
-		where += " after " + p.workload.after.Group()
-	}
-	return checksum(p.FaultID, p.Place.Program, where, reversed)
-}
-
-func checksum(parts ...any) string {
-	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
-	return hex.EncodeToString(sum[:5])
-}
-
-// crashAtStartUp is the row whose refinement holds a reply, although the row has no phase.
-const crashAtStartUp planner.FaultID = "crash-at-startup"
-
-// refinement adapts a row of the fault table to the steps of a scenario. Each field may be nil.
-type refinement struct {
-	// needs is a further condition for the fault to be possible.
-	needs func(*Plan, Point) bool
-	// adjust completes a point with what the fault's steps need.
-	adjust func(*Plan, Point) Point
-	// inject replaces the row's actions. If the row has a phase, its steps follow the breakpoint.
-	inject func(*script, Planned)
-}
-
-var refinements = map[planner.FaultID]refinement{
-	planner.SideDuringSide:       {needs: isOfFirstSide, adjust: waitsForOtherSide, inject: runOtherSide},
-	"swapped-webhook":            {needs: canMoveOvertaker, adjust: followsOvertaker, inject: postpone},
-	"next-webhook-before-reply":  {needs: canMoveNextRequest, adjust: movesNextRequest, inject: sendNext},
-	"client-stops":               {needs: followsChange, adjust: dropsLaterRequests, inject: stopClient},
-	"duplicate-webhooks":         {inject: repeatWebhooks},
-	"reversed-webhooks":          {needs: mayBeWithheld},
-	"late-webhooks":              {needs: mayBeWithheld},
-	"reversed-messages":          {inject: reverseMessages},
-	planner.IdleConnectionsClose: {inject: beforeInput},
-	crashAtStartUp:               {inject: killStartUp},
-	"declined-call":              {needs: takesMoney},
-	"permanent-error":            {adjust: rejectsOneCall},
-}
-
-// Faults combines each fault that the scenario selects with each point where it applies, in the order of the table.
-func (pl *Plan) Faults() (all []Planned) {
-	for _, fault := range planner.Faults {
-		isSelected := pl.scenario.Faults.Selects(fault.Name) && fault.IsOfSearch()
-		if !isSelected || pl.isReversed && fault.FaultID != planner.SideDuringSide {
-			continue
-		}
-		own, seen := refinements[fault.FaultID], map[string]bool{}
-		for _, p := range pl.points {
-			applies := fault.AppliesAt(&pl.Plan, p.Point) && pl.canInject(fault, p)
-			if !applies || own.needs != nil && !own.needs(pl, p) {
-				continue
-			}
-			p.Point = fault.Adjust(&pl.Plan, p.Point)
-			if own.adjust != nil {
-				p = own.adjust(pl, p)
-			}
-			if !pl.locate(&p, fault) {
-				continue
-			}
-			planned := Planned{Fault: fault, Point: p.asFirstInstance(), inject: own.inject, workload: pl.Workload}
-			if id := planned.ID(); !seen[id] {
-				seen[id] = true
-				if fault.Family.Overlaps() {
-					planned.rivalry = pl.rivalryOf(fault, p)
-				}
-				all = append(all, planned)
-			}
-		}
-	}
-	return all
-}
-
-// canInject reports whether the steps of a search can reach p, and do there what the fault needs.
-func (pl *Plan) canInject(f planner.Fault, p Point) bool {
-	daemons, _ := supervised(pl.steps[:p.before])
-	if f.HasTwoWorkers && !slices.Contains(daemons.Values(), p.Origin) {
-		return false // a second run of a command is another job: `concurrently` races those
-	}
-	isLaterRequest := func(r *planner.ClientRequest) bool {
-		return p.InRequest && r.WorkerID == p.ClientRequest.WorkerID && p.ClientRequest.ID < r.ID && r.ID < p.ID
-	}
-	return !f.ActsOnRequest || !slices.ContainsFunc(pl.Requests, isLaterRequest)
-}
-
-// asFirstInstance attributes p to the first of its rivals, whose name the held worker takes.
-func (p Point) asFirstInstance() Point {
-	if len(p.instances) > 1 {
-		op := *p.Operation
-		op.Worker = p.instances[0]
-		p.Operation, p.Origin = &op, op.Worker
-	}
-	return p
-}
-
-// followsChange selects a request after one that has changed something, and may have left work pending.
-func followsChange(pl *Plan, p Point) bool {
-	return slices.ContainsFunc(pl.Requests, func(r *planner.ClientRequest) bool { return r.ID < p.ID && r.Changes })
-}
-
-// mayBeWithheld is false if the steps would withhold a webhook for many hours.
-func mayBeWithheld(_ *Plan, p Point) bool { return !p.comesEarly }
-
-// takesMoney selects a call that charges or authorizes a payment. If it is unknown what a call does, an amount
-// suffices.
-func takesMoney(pl *Plan, p Point) bool {
-	call, _ := pl.Loaded().Call(p.Event)
-	if call.IsBuiltIn || call.Does != "" {
-		return call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
-	}
-	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool {
-		return e.Kind == history.CallEffect && e.Place+"."+e.Object == p.Event && pl.hasAmount(e)
-	})
-}
-
-// hasAmount reports whether a call sends a number that is neither a count nor the ID of a row.
-func (pl *Plan) hasAmount(call history.Effect) bool {
-	fields := map[string]string{}
-	history.Flatten(fields, "", call.After)
-	for name, text := range fields {
-		value, isNumber := history.Number(text)
-		isItsID := func(e history.Effect) bool { return e.Kind == history.RowEffect && e.ID == text }
-		if isNumber && !history.IsCount(name, math.Abs(value)) && !slices.ContainsFunc(pl.History.Effects, isItsID) {
-			return true
-		}
-	}
-	return false
-}
-
-// repeatWebhooks leaves out the webhooks before the point's window.
-func repeatWebhooks(s *script, p Planned) {
-	p.writeActions(s)
-	if s.window.from > 0 {
-		s.InsertFirst(history.MarkStep, &step.Mark{As: text("counting")})
-	}
-}
-
-func beforeInput(s *script, p Planned) {
-	s.openUpTo(p.before)
-	p.writeActions(s)
-}
-
-func reverseMessages(s *script, p Planned) {
-	s.openUpTo(p.before)
-	s.AtBroker(p.To, step.Reorder)
-}
-
-func killStartUp(s *script, p Planned) {
-	s.holdAt(p.Point, history.Reply)
-	s.Crash(p.Point.Point)
-}
-
-// rejectsOneCall adjusts p, so that the service rejects only its call. That takes a token from the scenario's
-// text which no other call with that name contains. Without one, the service rejects them all.
-func rejectsOneCall(pl *Plan, p Point) Point {
-	written := history.WordsOf(strings.Join(pl.scenario.Source, "\n"))
-	for _, word := range p.CallWords() {
-		isShared := slices.ContainsFunc(pl.History.Calls(p.Event), func(other *history.Operation) bool {
-			return other.ID != p.ID && slices.Contains(other.CallWords(), word)
-		})
-		isBetter := cmp.Or(len(word)-len(p.Params.Word), cmp.Compare(p.Params.Word, word)) > 0
-		if slices.Contains(written, word) && !isShared && isBetter {
-			p.Params.Word = word
-		}
-	}
-	return p
-}
-
-// WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
-// is held, the clock jumps until another worker takes over, which keeps the held worker from renewing its lease. In the
-// confirmation, the same time passes with all timers firing.
-func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
-	if !p.OutlivesLease || p.slowFor > 0 {
-		return p, false
-	}
-	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })
-	if at < 0 {
-		return p, false
-	}
-	begin, end := h.Steps[at], h.Steps[at+1]
-	p.slowFor = (end.Time - begin.Time).Truncate(time.Second)
-	return p, p.slowFor > 0 && h.Any(func(op *history.Operation) bool {
-		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
-		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
-	})
-}
-
-// WithoutState returns p with an address that does not contain the state that it writes, or false if its address has
-// none. That is for a run that has not reached p, since the word may be a generated one after all.
-func (p Planned) WithoutState() (Planned, bool) {
-	exists := p.address.Contains != "" && p.plainAddress.Nth > 0
-	p.address = p.plainAddress
-	return p, exists
-}
+// Faults is the fault table. To add a fault, add a row with a new ID to one of the rounds. The rows of an earlier round
+// get their turn more often: see BreadthFirst.
+var Faults = inRounds([][]Fault{
+	// Round 1 tests each call and write once.
+	{
+		{
+			FaultID: "commit-after-delivery", Kind: faultkind.SenderSlow,
+			At: atWrite, needs: mayFollowPush, adjust: waitsForConsumer,
+			Phase: request, meanwhile: during(consumerTakesMessage), end: released,
+			Description: "COMMIT delayed until the message has been consumed",
+			TypicalBug:  "enqueues a job inside a transaction",
+		},
+		{
+			FaultID: "crash-after-call", Kind: faultkind.Killed,
+			At:    anyCall | atBatch,
+			Phase: reply, end: killedForLong,
+			Description: "crash before the reply arrives",
+			TypicalBug:  "retries without an idempotency key",
+		},
+		{
+			FaultID: "crash-after-commit", Kind: faultkind.Killed,
+			At:    atWrite,
+			Phase: reply, end: killed,
+			Description: "crash right after the commit",
+			TypicalBug:  "never resumes the job",
+		},
+		{
+			FaultID: "transient-error", Kind: faultkind.Unavailable,
+			At: anyCall | atRead, needs: takesErrors,
+			Phase: request, end: unavailable,
+			Description: "transient error (HTTP 503 or SMTP 451)",
+			TypicalBug:  "ignores the error",
+		},
+		{
+			FaultID: "error-in-batch", Kind: faultkind.Unavailable,
+			At:    atBatch,
+			Phase: request, end: unavailable,
+			Description: "transient error in the middle of a batch",
+			TypicalBug:  "restarts the batch from the beginning",
+		},
+		{
+			FaultID: "deadlock", Kind: faultkind.Deadlock,
+			At: atWrite | inTransaction, needs: mayDeadlock,
+			Phase: request, end: deadlocked,
+			Description: "deadlock error",
+			TypicalBug:  "retries the whole job, including its calls",
+		},
+		{
+			FaultID: "reset-before-commit", Kind: faultkind.ConnectionReset,
+			At:    atWrite,
+			Phase: request, end: severed,
+			Description: "connection reset before the commit",
+			TypicalBug:  "assumes that the write succeeded",
+		},
+		{
+			FaultID: concurrentRequest, Kind: faultkind.ConcurrentDuplicate,
+			At: anyChange, needs: isInRequest,
+			Phase: request, meanwhile: during(duplicateRequest), end: released,
+			Description: "concurrent duplicate request",
+			TypicalBug:  "check-then-act without a lock",
+		},
+		{
+			FaultID: "concurrent-webhook", Kind: faultkind.ConcurrentDuplicate,
+			At: anyChange, needs: isInWebhook,
+			Phase: request, meanwhile: during(duplicateWebhook), end: released,
+			Description: "concurrent duplicate webhook",
+			TypicalBug:  "check-then-act without a lock",
+		},
+		{
+			FaultID: sideDuringSide, Kind: faultkind.Race,
+			At: anyChange | atBatch | atRead | atStoreRead, needs: isOfFirstSide, adjust: waitsForOtherSide,
+			Phase: request, meanwhile: during(otherSideRuns), end: released,
+			Description: "delay while the other side runs",
+			TypicalBug:  "check-then-act without a lock",
+		},
+		{
+			FaultID: "reversed-webhooks", Kind: faultkind.Reordered,
+			At: atWebhooks, needs: both(hasSeveralWebhooks, mayBeWithheld),
+			end:         webhooksReversed,
+			Description: "webhooks delivered in reverse order",
+			TypicalBug:  "an old event overwrites a newer one",
+		},
+		{
+			FaultID: "swapped-webhook", Kind: faultkind.Reordered,
+			At: atRequest, needs: both(hasLaterEvent, canMoveOvertaker), adjust: followsOvertaker,
+			Phase: request, end: postponed,
+			Description: "webhook overtaken by the next one",
+			TypicalBug:  "an old event overwrites a newer one",
+		},
+		{
+			FaultID: "reversed-messages", Kind: faultkind.OutOfOrder,
+			At:          atQueue,
+			end:         messagesReversed,
+			Description: "messages delivered in reverse order",
+			TypicalBug:  "an old event overwrites a newer one",
+		},
+	},
+	// Rounds 2 to 4 are sorted by how many bugs their rows have found in a benchmark.
+	{
+		{
+			FaultID: "permanent-error", Kind: faultkind.Refused,
+			At: atCall, needs: isFirstCallOfProgram, adjust: rejectsOneCall,
+			end:         permanentlyRejected,
+			Description: "permanent error (HTTP 400 or SMTP 554)",
+			TypicalBug:  "one bad job blocks all others",
+		},
+		{
+			FaultID: "buyer-never-returns", Kind: faultkind.NoReturn,
+			At: atBuyer, needs: opensPage,
+			Phase: reply, end: buyerLeaves,
+			Description: "payment by a buyer who never returns to the shop",
+			TypicalBug:  "creates the order only on the success page",
+		},
+		{
+			FaultID: "subscription-billed", Kind: faultkind.Stripe,
+			At:          atSubscription,
+			end:         billsAfterJob,
+			Description: "end of a billing period after the job",
+			TypicalBug:  "deletes the account while Stripe keeps billing",
+		},
+		{
+			FaultID: "subscription-recovered", Kind: faultkind.Stripe,
+			At: atSubscription, needs: subscribes,
+			end:         recovers,
+			Description: "failed renewal that is paid on retry",
+			TypicalBug:  "the customer does not regain access",
+		},
+		{
+			FaultID: "reset-after-call", Kind: faultkind.LostReply,
+			At:    anyCall,
+			Phase: reply, end: severed,
+			Description: "lost reply",
+			TypicalBug:  "retries with a new idempotency key",
+		},
+		{
+			FaultID: "crash-before-commit", Kind: faultkind.Killed,
+			At: atWrite, needs: precedesReply,
+			Phase: request, end: killed,
+			Description: "crash before the commit",
+			TypicalBug:  "marks a message as sent in SQLite before sending it",
+		},
+		{
+			FaultID: "partial-batch-failure", Kind: faultkind.OneFails,
+			At: atWrite, needs: isBatch,
+			Phase: request, end: oneOfBatchFails,
+			Description: "failure of one message in a batch",
+			TypicalBug:  "checks only the status of the whole request",
+		},
+		{
+			FaultID: "call-timeout", Kind: faultkind.Timeout,
+			At:    anyCall | atRead,
+			Phase: reply, end: blackholed,
+			Description: "no reply on an open connection",
+			TypicalBug:  "hangs because it has no timeout",
+		},
+		{
+			FaultID: "next-webhook-before-reply", Kind: faultkind.Overlap,
+			At: atCall, needs: both(precedesWebhook, canMoveNextRequest), adjust: movesNextRequest,
+			Phase: reply, meanwhile: during(nextWebhook), end: released,
+			Description: "next webhook delivered before the reply",
+			TypicalBug:  "drops a webhook for an order that does not exist yet",
+		},
+		{
+			FaultID: "crash-at-startup", Kind: faultkind.Killed,
+			At:    atStartUp,
+			Phase: reply, end: killed,
+			Description: "crash during startup",
+			TypicalBug:  "a migration is not idempotent",
+		},
+		{
+			FaultID: "concurrent-redelivery", Kind: faultkind.Slow,
+			At: atWrite | inTransaction, needs: hasMessage,
+			Phase: request, meanwhile: during(takeover), end: released,
+			Description: "delay until the message is redelivered to a second worker",
+			TypicalBug:  "checks for a duplicate without a lock",
+		},
+		{
+			FaultID: "stored-error", Kind: faultkind.StoredError,
+			At: atCall, needs: keepsErrors,
+			Phase: reply, end: errorIsKept,
+			Description: "HTTP 500 although the call succeeded, replayed for the same key",
+			TypicalBug:  "records a failure, or retries with a new key",
+		},
+		{
+			FaultID: "second-card", Kind: faultkind.SecondCard,
+			At: atBuyer, needs: getsDeclineWebhook,
+			end:         secondCard,
+			Description: "payment with a second card after a decline",
+			TypicalBug:  "abandons the order at the decline",
+		},
+		{
+			FaultID: "webhooks-after-commit", Kind: faultkind.Overlap,
+			At: atWrite, needs: mayPrecedeWebhook, adjust: withoutWebhooks,
+			Phase: reply, meanwhile: during(lateWebhooksCome), end: released,
+			Description: "delayed webhooks delivered in the middle of the request",
+			TypicalBug:  "both handlers book the payment",
+		},
+		{
+			FaultID: "lock-timeout", Kind: faultkind.LockTimeout,
+			At: inTransaction, needs: mayTimeOut,
+			Phase: request, end: lockTimesOut,
+			Description: "lock wait timeout",
+			TypicalBug:  "commits a partial transaction",
+		},
+		{
+			FaultID: "slow-connect", Kind: faultkind.SlowConnect,
+			At:    atCall,
+			Phase: request, end: delayed,
+			Description: "connection delayed by 3 s",
+			TypicalBug:  "exits without awaiting the call",
+		},
+		{
+			FaultID: "broker-restart", Kind: faultkind.BrokerRestart,
+			At: atWrite, needs: mayBeForgotten,
+			Phase: request, meanwhile: during(brokerRestarts), end: severed,
+			Description: "broker restart before the message is delivered",
+			TypicalBug:  "a queue or message is not durable",
+		},
+		{
+			FaultID: rowAfterRow, Kind: faultkind.LateCommit,
+			At:          atInsert,
+			end:         rowCommitsLate,
+			Description: "commit after the other side's row, which has a higher ID",
+			TypicalBug:  "polls only above the highest ID seen",
+		},
+		{
+			FaultID: "declined-call", Kind: faultkind.Declined,
+			At: atCall, needs: both(isFirstCall, takesMoney),
+			Phase: request, meanwhile: during(cardDeclined), end: released,
+			Description: "declined card",
+			TypicalBug:  "marks the order as paid",
+		},
+		{
+			FaultID: "crash-after-response", Kind: faultkind.Killed,
+			At: atWrite, needs: mayFollowReply,
+			Phase: request, end: killed,
+			Description: "crash before the commit, possibly after the response",
+			TypicalBug:  "acknowledges a request before committing it",
+		},
+		{
+			FaultID: "duplicate-request", Kind: faultkind.Duplicate,
+			At: atRequest, needs: causesChange,
+			Phase: reply, meanwhile: during(requestRepeats), end: released,
+			Description: "duplicate request",
+			TypicalBug:  "processes a webhook twice",
+		},
+		{
+			FaultID: "reply-after-lease", Kind: faultkind.Slow,
+			At: anyCall | atRead, needs: followsClaim,
+			Phase: reply, meanwhile: during(leaseExpires), end: released,
+			Description: "reply delayed until the lease expires",
+			TypicalBug:  "both workers process the job",
+		},
+		{
+			FaultID: "late-checkout", Kind: faultkind.LatePayment,
+			At: atBuyer, needs: opensPage,
+			Phase: request, meanwhile: during(hoursPass), end: released,
+			Description: "payment after hours on the checkout page",
+			TypicalBug:  "has already cancelled the order",
+		},
+		{
+			FaultID: "disconnect-during-call", Kind: faultkind.ClientDisconnect,
+			At: anyCall, needs: keepsClientWaiting,
+			Phase: reply, meanwhile: during(clientDisconnects), end: released,
+			Description: "client disconnect during the call",
+			TypicalBug:  "a cancelled context leaves partial state",
+		},
+		{
+			FaultID: "late-webhooks", Kind: faultkind.LateWebhook,
+			At: atWebhooks, needs: mayBeWithheld,
+			end:         webhooksLate,
+			Description: "webhooks delayed by an hour",
+			TypicalBug:  "has already abandoned the order",
+		},
+		{
+			FaultID: "webhooks-before-reply", Kind: faultkind.Overlap,
+			At: atCall, needs: sendsWebhook,
+			Phase: reply, meanwhile: during(webhooksCome), end: released,
+			Description: "webhooks for the call delivered before its reply",
+			TypicalBug:  "drops a webhook for an order that does not exist yet",
+		},
+		{
+			FaultID: "expired-lock", Kind: faultkind.SlowRequest,
+			At: anyChange, needs: mayBeDuplicated,
+			Phase: request, meanwhile: during(lockExpires), end: released,
+			Description: "delay until a lock expires, with a duplicate request",
+			TypicalBug:  "relies on a lock that expires",
+		},
+		{
+			FaultID: "reset-after-commit", Kind: faultkind.LostReply,
+			At:    atWrite,
+			Phase: reply, end: severed,
+			Description: "connection reset right after the commit",
+			TypicalBug:  "repeats the write",
+		},
+		{
+			FaultID: "process-pause", Kind: faultkind.Pause,
+			At: atCall | atWrite, needs: mayFreeze,
+			Phase: reply, end: frozen,
+			Description: "process pause until the lease expires",
+			TypicalBug:  "continues a job that it no longer owns",
+		},
+		{
+			FaultID: "pause-after-call", Kind: faultkind.Pause,
+			At: anyCall, needs: mayFreezeAtCall,
+			Phase: reply, end: frozen,
+			Description: "process pause at the reply, until the lease expires",
+			TypicalBug:  "overwrites the result of the worker that took over",
+		},
+		{
+			FaultID: "pause-before-change", Kind: faultkind.Pause,
+			At: anyChange, needs: mayFollowCheck, adjust: takenOverAtItself,
+			Phase: request, meanwhile: during(frozenWhileHeld), end: released,
+			Description: "process pause before the write or call, until the lease expires",
+			TypicalBug:  "checks its lease, and then writes without a lock",
+		},
+		{
+			FaultID: "plain-hold", Kind: faultkind.Hold,
+			At:    anyChange,
+			Phase: request, meanwhile: during(consumersRun), end: released,
+			Description: "delay of a few seconds, while the process continues",
+			TypicalBug:  "overwrites what a webhook has saved meanwhile",
+		},
+		{
+			FaultID: "brief-network-outage", Kind: faultkind.ServiceOutage,
+			At:    atCall,
+			Phase: reply, meanwhile: during(briefSplit), end: severed,
+			Description: "lost reply, then two broken connections",
+			TypicalBug:  "treats a second missing reply as a rejection",
+		},
+		{
+			FaultID: "deployment-in-flight", Kind: faultkind.Deployment,
+			At: anyCall | atRead | atWrite, needs: mayBeInFlight, adjust: withGrace,
+			Phase: reply, end: outlastsGrace,
+			Description: "SIGTERM, and no reply within the grace period",
+			TypicalBug:  "marks unfinished work as cancelled",
+		},
+		{
+			FaultID: "idle-connections-close", Kind: faultkind.IdleClosed,
+			At:          atInput,
+			end:         connectionsClose,
+			Description: "idle connections close, as after a restart of the store",
+			TypicalBug:  "misses a notification while it reconnects",
+		},
+		{
+			FaultID: "idle-connections-close-early", Kind: faultkind.IdleClosed,
+			At:          atInput,
+			end:         connectionsCloseEarly,
+			Description: "idle connections close a minute earlier",
+			TypicalBug:  "never restores its LISTEN",
+		},
+		{
+			FaultID: "call-fails-for-hours", Kind: faultkind.RetriesRunOut,
+			At: atCall | atRead, needs: isDeclaredCall,
+			Phase: request, meanwhile: during(callFails), end: unavailable,
+			Description: "the call fails for four hours",
+			TypicalBug:  "drops the job when its retries run out",
+		},
+		{
+			FaultID: "lost-reply-for-hours", Kind: faultkind.RetriesRunOut,
+			At: atCall, needs: isDeclaredCall,
+			Phase: reply, meanwhile: during(callFails), end: severed,
+			Description: "lost reply, then the call fails for four hours",
+			TypicalBug:  "records a successful call as failed",
+		},
+		{
+			FaultID: "poison-job", Kind: faultkind.Poison,
+			At: atCall | atBatch | atRead, needs: mayBePoisoned, adjust: withJobFields,
+			Phase: request, end: poisoned,
+			Description: "crash at every attempt of this job",
+			TypicalBug:  "does not count attempts that end in a crash",
+		},
+		{
+			FaultID: "replica-lag", Kind: faultkind.ReplicaLag,
+			At: atWrite, needs: hasReplica,
+			Phase: request, meanwhile: during(replicaLags), end: released,
+			Description: "the replica gets this write only after 30 s",
+			TypicalBug:  "drops a job whose row it does not find",
+		},
+		{
+			FaultID: "crash-before-call", Kind: faultkind.Killed,
+			At:    anyCall,
+			Phase: request, end: killed,
+			Description: "crash before the call is sent",
+			TypicalBug:  "keeps its queue in memory",
+		},
+		{
+			FaultID: "expired-checkout", Kind: faultkind.Declined,
+			At: atBuyer, needs: getsExpiryWebhook,
+			end:         sessionExpires,
+			Description: "expiry of an unpaid checkout session",
+			TypicalBug:  "treats every webhook as a success",
+		},
+		{
+			FaultID: "unpaid-return", Kind: faultkind.Declined,
+			At: atBuyer, needs: opensPage,
+			end:         buyerDeclined,
+			Description: "return from checkout without payment",
+			TypicalBug:  "trusts the URL of the success page",
+		},
+		{
+			FaultID: "declined-buyer", Kind: faultkind.Declined,
+			At: atBuyer, needs: paysInShop,
+			end:         buyerDeclined,
+			Description: "declined card at checkout",
+			TypicalBug:  "treats every webhook as a success",
+		},
+	},
+	// Round 3.
+	{
+		{
+			FaultID: "second-worker-at-call", Kind: faultkind.SecondWorker,
+			At: anyCall, needs: allowsSecond,
+			Phase: request, meanwhile: during(secondWorker), end: released,
+			Description: "delay while a second worker starts",
+			TypicalBug:  "both workers take the job",
+		},
+		{
+			FaultID: "caller-timeout", Kind: faultkind.SlowCallee,
+			At: atCall | atWrite, needs: isCalled,
+			Phase: request, meanwhile: during(callerGivesUp), end: released,
+			Description: "delay until the caller times out",
+			TypicalBug:  "the retry overtakes the first call",
+		},
+		{
+			FaultID: "rate-limit", Kind: faultkind.RateLimit,
+			At: atCall, needs: speaksHTTP,
+			Phase: request, end: rateLimited,
+			Description: "rate limit (HTTP 429 with Retry-After)",
+			TypicalBug:  "does not retry",
+		},
+		{
+			FaultID: "slow-commit", Kind: faultkind.Hang,
+			At:    atWrite,
+			Phase: reply, meanwhile: during(almostTimesOut), end: released,
+			Description: "commit acknowledged only after half a minute",
+			TypicalBug:  "treats its own timeout as a failure",
+		},
+		{
+			FaultID: "late-payment", Kind: faultkind.LatePayment,
+			At: atBuyer, needs: paysInShop,
+			end:         buyerPaysLate,
+			Description: "payment delayed by hours",
+			TypicalBug:  "has already cancelled the order",
+		},
+		{
+			FaultID: "client-stops", Kind: faultkind.Abandoned,
+			At: atRequest, needs: both(isNoWebhook, followsChange), adjust: dropsLaterRequests,
+			Phase: request, end: clientStops,
+			Description: "client that stops between two requests",
+			TypicalBug:  "only the second request sends the queued message",
+		},
+		{
+			FaultID: "duplicate-webhooks", Kind: faultkind.Duplicate,
+			At:          atWebhooks,
+			end:         webhooksRepeat,
+			Description: "duplicate delivery of every webhook",
+			TypicalBug:  "processes a webhook twice",
+		},
+		{
+			FaultID: "subscription-cancelled", Kind: faultkind.Stripe,
+			At: atSubscription, needs: subscribes,
+			end:         endsByCancellation,
+			Description: "cancellation of the subscription in the customer portal",
+			TypicalBug:  "the customer keeps access",
+		},
+		{
+			FaultID: "second-card-reordered", Kind: faultkind.SecondCard,
+			At: atBuyer, needs: getsDeclineWebhook,
+			end:         secondCardReordered,
+			Description: "payment with a second card, with the decline's webhook last",
+			TypicalBug:  "the decline overwrites the payment",
+		},
+		{
+			FaultID: "rebalance", Kind: faultkind.Rebalance,
+			At: anyChange, needs: mayLosePartition,
+			Phase: request, meanwhile: during(rebalance, secondWorker), end: released,
+			Description: "partition rebalance to a second worker",
+			TypicalBug:  "keeps processing a partition that it no longer owns",
+		},
+		{
+			FaultID: "subscription-unpaid", Kind: faultkind.Stripe,
+			At: atSubscription, needs: subscribes,
+			end:         endsByDecline,
+			Description: "failed renewals until the subscription ends",
+			TypicalBug:  "the customer keeps access",
+		},
+		{
+			FaultID: "return-during-webhook", Kind: faultkind.Overlap,
+			At: anyChange, needs: keepsBuyerWaiting,
+			Phase: request, meanwhile: during(buyerReturns), end: released,
+			Description: "buyer's return concurrent with the webhook",
+			TypicalBug:  "both handlers create the order",
+		},
+		{
+			FaultID: "redelivery", Kind: faultkind.Redelivered,
+			At: atWrite, needs: isAcknowledgement,
+			Phase: reply, meanwhile: during(redelivery), end: released,
+			Description: "redelivery of an acknowledged message",
+			TypicalBug:  "does not deduplicate messages",
+		},
+		{
+			FaultID: "brief-service-outage", Kind: faultkind.ServiceOutage,
+			At:    atCall,
+			Phase: reply, meanwhile: during(briefOutage), end: severed,
+			Description: "lost reply, then two rejected attempts",
+			TypicalBug:  "records a successful call as failed",
+		},
+		{
+			FaultID: "deployment-just-in-time", Kind: faultkind.Deployment,
+			At: anyCall | atRead | atWrite, needs: mayBeInFlight, adjust: withGrace,
+			Phase: reply, end: endsJustInTime,
+			Description: "SIGTERM, and the reply just before the grace period ends",
+			TypicalBug:  "requeues a job that it then completes",
+		},
+	},
+	// Round 4.
+	{
+		{
+			FaultID: "store-outage", Kind: faultkind.Outage,
+			At:    atWrite,
+			Phase: request, meanwhile: during(outage), end: severed,
+			Description: "outage of the data store",
+			TypicalBug:  "drops the job, or never reconnects",
+		},
+		{
+			FaultID: "failed-read", Kind: faultkind.ReadFails,
+			At:    atStoreRead,
+			Phase: request, end: readFails,
+			Description: "read error",
+			TypicalBug:  `treats the error as "not found"`,
+		},
+		{
+			FaultID: "second-worker-at-write", Kind: faultkind.SecondWorker,
+			At: atWrite | inTransaction, needs: allowsSecond,
+			Phase: request, meanwhile: during(secondWorker), end: released,
+			Description: "delay while a second worker starts",
+			TypicalBug:  "the claim is not atomic",
+		},
+		{
+			FaultID: "deployment", Kind: faultkind.Deployment,
+			At: atCall, needs: keepsRunning,
+			Phase: request, end: terminated,
+			Description: "SIGTERM, then SIGKILL after 30 s",
+			TypicalBug:  "each deployment loses or repeats a job",
+		},
+		{
+			FaultID: "gateway-timeout", Kind: faultkind.ErrorAfter,
+			At: anyCall, needs: speaksHTTP,
+			Phase: reply, end: gatewayTimesOut,
+			Description: "HTTP 504 although the call succeeded",
+			TypicalBug:  "treats an unknown outcome as a failure",
+		},
+		{
+			FaultID: "reset-before-call", Kind: faultkind.ConnectionReset,
+			At:    anyCall,
+			Phase: request, end: severed,
+			Description: "connection reset before the call arrives",
+			TypicalBug:  "never retries the call",
+		},
+	},
+	// Round 5 has variations of a failed write.
+	{
+		{
+			FaultID: "disconnect-before-commit", Kind: faultkind.ClientDisconnect,
+			At: atWrite, needs: keepsClientWaiting,
+			Phase: request, meanwhile: during(clientDisconnects), end: released,
+			Description: "client disconnect before the commit",
+			TypicalBug:  "a cancelled context leaves partial state",
+		},
+		{
+			FaultID: "read-only-store", Kind: faultkind.ReadOnly,
+			At: atWrite | inTransaction, needs: mayBeReadOnly,
+			Phase: request, meanwhile: during(failover), end: refusedAsReadOnly,
+			Description: "failover that leaves the data store read-only",
+			TypicalBug:  "repeats a call on every attempt and records none",
+		},
+	},
+})

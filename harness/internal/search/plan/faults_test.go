@@ -1,21 +1,18 @@
 package plan
 
 import (
-	"maps"
+	"slices"
 	"testing"
-
-	"lostreply/harness/internal/planner"
 )
 
-func TestEachRowOfASearchHasSteps(t *testing.T) {
-	unused := maps.Clone(refinements)
-	for _, f := range planner.Faults {
-		if f.IsOfSearch() && !f.HasActions() && refinements[f.FaultID].inject == nil {
-			t.Errorf("%s needs actions in the table, or inject in its refinement", f.FaultID)
+// The IDs of planned faults derive from those of their rows, and a search drops a fault whose ID it has seen.
+func TestEachRowHasItsOwnIDAndSteps(t *testing.T) {
+	for i, f := range Faults {
+		if slices.ContainsFunc(Faults[:i], func(other Fault) bool { return other.FaultID == f.FaultID }) {
+			t.Errorf("two rows have the ID %s", f.FaultID)
 		}
-		delete(unused, f.FaultID)
-	}
-	for id := range unused {
-		t.Errorf("the refinement %s has no row", id)
+		if f.end.write == nil {
+			t.Errorf("%s has no action under end", f.FaultID)
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario/yaml"
 )
@@ -30,14 +29,15 @@ type rivalry struct {
 }
 
 // sendsRival lists the rows in which a request or a webhook comes while a handler is held.
-var sendsRival = []planner.FaultID{
-	planner.ConcurrentRequest, "concurrent-webhook", "return-during-webhook", "expired-lock", planner.SideDuringSide,
+var sendsRival = []FaultID{
+	concurrentRequest, "concurrent-webhook", "return-during-webhook", "expired-lock", sideDuringSide,
+	rowAfterRow,
 }
 
-func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
-	r.isUnseen = pl.HasEmbeddedStore()
-	r.allowsSecond = slices.Contains(sendsRival, f.FaultID) && pl.AllowsSecondServer(p.Point)
-	both, _ := raceOf(pl.Workload, p)
+func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
+	r.isUnseen = pl.hasEmbeddedStore()
+	r.allowsSecond = slices.Contains(sendsRival, f.FaultID) && pl.allowsSecondServer(p)
+	sides, _ := raceOf(pl.Workload, p)
 	for _, op := range pl.History.Operations {
 		if !op.IsInput() || !op.Replied() {
 			continue
@@ -47,18 +47,18 @@ func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
 			r.lasts = max(r.lasts, op.Reply.Time-op.Request.Time)
 		}
 	}
-	if f.FaultID != planner.SideDuringSide {
+	if f.FaultID != sideDuringSide {
 		return r
 	}
-	for _, side := range []int{both.first, both.second} { // the second one may have had nothing left to do
-		r.lasts = max(r.lasts, pl.History.Steps[side+1].Time-pl.History.Steps[side].Time)
+	for _, side := range []int{sides.first, sides.second} { // the second one may have had nothing left to do
+		if !pl.isTimerSide(side) {
+			r.lasts = max(r.lasts, pl.History.Steps[side+1].Time-pl.History.Steps[side].Time)
+		}
 	}
-	switch other := pl.steps[both.second].Action.(type) {
-	case *step.Send:
+	if other, isSend := pl.steps[sides.second].Action.(*step.Send); isSend {
 		r.statuses = other.Status
-	case *step.Run:
-		r.worker = planner.NameOf(step.StartOf(other))
 	}
+	r.worker = pl.commandOf(sides.second)
 	return r
 }
 
@@ -66,7 +66,7 @@ func (pl *Plan) rivalryOf(f planner.Fault, p Point) (r rivalry) {
 // if it has caused none. Other kinds of fault are about timeouts, so such a run must not be judged.
 func (p Planned) WithShorterHold(h history.History) (Planned, bool) {
 	release, hold, exists := h.Release()
-	if !exists || !p.Family.Overlaps() || p.NeedsClock {
+	if !exists || p.rival == noRival || p.passesTime {
 		return p, false
 	}
 	p.shorterHold = 0
@@ -112,7 +112,7 @@ func (p Planned) mayBeTimeout(op *history.Operation) bool {
 // false unless a request has failed after a longer hold, as one does that notices its deadline only then.
 func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
 	release, hold, exists := h.Release()
-	if !exists || !p.Family.Overlaps() || p.NeedsClock {
+	if !exists || p.rival == noRival || p.passesTime {
 		return p, false
 	}
 	hasFailed := h.Any(func(op *history.Operation) bool {
@@ -132,23 +132,32 @@ func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
 	return p, hasFailed && p.shorterHold+step.BriefQuiet < release.Time-hold.Time
 }
 
+// holdIn returns the hold of p in the run h, or false if that has not been released.
+func (p Planned) holdIn(h history.History) (history.Hold, bool) {
+	if p.PointKind == atInsert {
+		return p.holdOfRow(h)
+	}
+	_, hold, exists := h.Release()
+	return hold, exists
+}
+
 // WithSecondInstance returns the fault that sends the rival request to a second instance of the held server, or false
 // if the run h shows no need for it.
 func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
-	_, hold, exists := h.Release()
-	if !exists || !p.rivalry.allowsSecond || p.hasSecondInstance || !hold.MayBeDecidedInProcess() {
+	hold, exists := p.holdIn(h)
+	if !exists || !p.rivalry.allowsSecond || p.needsSecondServer || !hold.MayBeDecidedInProcess() {
 		return p, false
 	}
-	p.hasSecondInstance, p.shorterHold = true, 0
+	p.needsSecondServer, p.shorterHold = true, 0
 	return p, true
 }
 
 // SecondInstance returns the worker of which the fault starts another instance, or "".
 func (p Planned) SecondInstance() string {
 	switch {
-	case p.hasSecondInstance:
+	case p.needsSecondServer:
 		return p.Worker
-	case p.HasTwoWorkers:
+	case p.hasTwoWorkers:
 		return p.Origin
 	}
 	return ""
@@ -156,7 +165,7 @@ func (p Planned) SecondInstance() string {
 
 // NeedsSecondWorker reports whether every fault of a kind starts a second instance of a worker.
 func NeedsSecondWorker(kind string) bool {
-	return !slices.ContainsFunc(planner.Faults, func(f planner.Fault) bool { return f.Name == kind && !f.HasTwoWorkers })
+	return !slices.ContainsFunc(Faults, func(f Fault) bool { return f.Kind == kind && !f.hasTwoWorkers })
 }
 
 // HasOnlyWaited reports whether the rival request of p has waited inside the held server throughout the run h, without
@@ -185,7 +194,7 @@ func (p Planned) IsStandby(h history.History) bool {
 // WhyNoRival says why the second worker of p has had no effect in the run h, or returns "". isImpossible is true if
 // the program rules that effect out.
 func (p Planned) WhyNoRival(h history.History) (why string, isImpossible bool) {
-	if !p.HasTwoWorkers || p.rivalry.isUnseen {
+	if !p.hasTwoWorkers || p.rivalry.isUnseen {
 		return "", false
 	}
 	second := history.WorkerID{Worker: p.workload.unusedName(p.Origin), Incarnation: 1}
@@ -209,7 +218,7 @@ func (p Planned) WhyNoRival(h history.History) (why string, isImpossible bool) {
 		return fmt.Sprintf("the second worker ended (%s) without using a store", own.Operations[0].Verb), false
 	case p.rivalry.isServer:
 		return "a second server does nothing without a request", true
-	case lasted < planner.MaxHold:
+	case lasted < maxHold:
 		return "a timeout or a lease ends the hold before the second worker uses a store", true
 	}
 	return "the second worker used no store in " + yaml.DurationText(lasted), false
@@ -219,7 +228,8 @@ func (p Planned) WhyNoRival(h history.History) (why string, isImpossible bool) {
 func (s *script) startSecondServer(worker string) {
 	second := s.secondStart(worker)
 	second.Preferred = true
-	s.Add("start", second)
+	s.add("start", second)
+	s.hasSecondServer = true
 }
 
 // WhyUnreachable returns why the fault itself may keep its point from being reached, or "".

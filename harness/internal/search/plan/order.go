@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/scenario"
 )
 
@@ -14,9 +13,7 @@ import (
 
 // InTableOrder sorts faults by their row in the fault table, in which plain and frequent causes of bugs come first.
 func InTableOrder(all []Planned) []Planned {
-	return slices.SortedStableFunc(slices.Values(all), func(a, b Planned) int {
-		return planner.ByPosition(a.Fault, b.Fault)
-	})
+	return slices.SortedStableFunc(slices.Values(all), func(a, b Planned) int { return a.index - b.index })
 }
 
 // BreadthFirst returns the indexes of faults that are InTableOrder, in the order in which they should run. Each row of
@@ -24,7 +21,7 @@ func InTableOrder(all []Planned) []Planned {
 // Start-up and housekeeping come last.
 func BreadthFirst(all []Planned) []int {
 	type group struct {
-		row            planner.FaultID
+		row            FaultID
 		isHousekeeping bool
 		line           int
 	}
@@ -40,8 +37,7 @@ func BreadthFirst(all []Planned) []int {
 	for _, i := range order {
 		own := group{row: all[i].FaultID, isHousekeeping: all[i].isHousekeeping}
 		seen[own]++
-		round, _ := all[i].Position()
-		turns[i] = seen[own] * int(round)
+		turns[i] = seen[own] * all[i].Round
 	}
 	rank := func(i int) int {
 		if all[i].isHousekeeping {
@@ -74,15 +70,16 @@ func (pl *Plan) markHousekeeping(points []Point) {
 	for _, e := range pl.History.Effects {
 		changed[e.Object], changed[history.KeyPattern(e.Object)] = true, true
 	}
-	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
+	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
 	for i, p := range points {
-		if !p.IsOperation() || p.Kind != history.Query {
+		if !p.isOperation() || p.Kind != history.Query {
 			continue
 		}
 		fingerprint := pl.book.fingerprintOf(p.At(history.Reply))
-		isPeriodic := fingerprint != "" && len(minutes[fingerprint]) >= periodicMinutes && !p.IsServed()
+		isPeriodic := fingerprint != "" && len(minutes[fingerprint]) >= periodicMinutes && !p.isServed()
 		isChanged := func(name string) bool { return changed[name] }
-		readsConstants := p.IsRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
-		points[i].isHousekeeping = p.Routine || p.before <= firstInput || isPeriodic || readsConstants
+		readsConstants := p.isRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
+		points[i].isPeriodic = isPeriodic
+		points[i].isHousekeeping = p.isStartUp() || p.before <= firstInput || isPeriodic || readsConstants
 	}
 }

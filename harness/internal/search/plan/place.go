@@ -8,7 +8,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 )
 
 // This file names injection points for users. A name says what the operation does, and has no number, so that it
@@ -29,9 +28,9 @@ type Place struct {
 }
 
 // The names of the points that are no single operation.
-var wholeJobNames = map[planner.PointKind]string{
-	planner.AtJob: "concurrently", planner.AtQueue: "messages", planner.AtBuyer: "buyer",
-	planner.AtWebhooks: "webhooks", planner.AtSubscription: "subscription",
+var wholeJobNames = map[PointKind]string{
+	atSides: "concurrently", atQueue: "messages", atBuyer: "buyer",
+	atWebhooks: "webhooks", atSubscription: "subscription",
 }
 
 // change is what a transaction does to a table.
@@ -133,8 +132,11 @@ func changesIn(e history.Effect) (all []change) {
 }
 
 // placeOf returns the names of p.
-func (pl *Plan) placeOf(p planner.Point) Place {
-	if p.PointKind == planner.AtInput {
+func (pl *Plan) placeOf(p Point) Place {
+	if table := p.row.table; p.PointKind == atInsert {
+		return Place{Names: []string{"new rows of " + table}, Data: []string{table}}
+	}
+	if p.PointKind == atInput {
 		return Place{Names: []string{"connections to " + p.To, "connections"}}
 	}
 	if name, isWholeJob := wholeJobNames[p.PointKind]; isWholeJob {
@@ -142,14 +144,14 @@ func (pl *Plan) placeOf(p planner.Point) Place {
 	}
 	place := Place{Program: pl.instancesOf(p)[0]}
 	switch {
-	case p.PointKind == planner.AtRequest:
-		route := planner.LabelOf(p.Operation)
+	case p.PointKind == atRequest:
+		route := labelOf(p.Operation)
 		place.Program, place.Names = p.To, []string{"request " + route, route}
 	case p.Kind == history.PeerCall:
-		place.Names, place.Data = []string{planner.LabelOf(p.Operation)}, []string{p.To}
+		place.Names, place.Data = []string{labelOf(p.Operation)}, []string{p.To}
 	case p.Kind == history.ServiceCall:
-		place.Names, place.Data = []string{p.Event, planner.LabelOf(p.Operation)}, []string{p.To}
-		if _, isDeclared := pl.Loaded().Call(p.Event); !isDeclared {
+		place.Names, place.Data = []string{p.Event, labelOf(p.Operation)}, []string{p.To}
+		if _, isDeclared := pl.scenario.System.Call(p.Event); !isDeclared {
 			slices.Reverse(place.Names) // the name stands for several routes
 		}
 	case p.Has(history.CommitName):
@@ -160,7 +162,7 @@ func (pl *Plan) placeOf(p planner.Point) Place {
 	return place
 }
 
-func (pl *Plan) nameCommit(place *Place, p planner.Point) {
+func (pl *Plan) nameCommit(place *Place, p Point) {
 	commit := cmp.Or(pl.commits[p.ID], &commitOf{})
 	place.Data = slices.Clone(commit.tables)
 	for _, op := range pl.book.statementsOf(p.At(history.Reply)) { // the change log may be unknown
@@ -177,8 +179,8 @@ func (pl *Plan) nameCommit(place *Place, p planner.Point) {
 	place.Names = append(place.Names, p.Names...)
 }
 
-func (pl *Plan) nameQuery(place *Place, p planner.Point) {
-	main := planner.MainCommandOf(p.Operation)
+func (pl *Plan) nameQuery(place *Place, p Point) {
+	main := mainCommandOf(p.Operation)
 	place.Data = slices.Clone(p.Writes)
 	if target := cmp.Or(main.Object, history.KeyPattern(p.Item)); target != "" {
 		main.Object = target
@@ -242,11 +244,11 @@ func (pl *Plan) labelPlaces(points []Point) {
 	alike := map[string][]*Point{}
 	for i, p := range points {
 		label := p.Place.Names[0]
-		if p.Kind != history.Query && p.PointKind&planner.AtWholeJob == 0 {
+		if p.Kind != history.Query && p.PointKind&atWholeJob == 0 {
 			p.Nth = 0
-			label = p.Site()
+			label = p.site()
 		}
-		if p.Incarnation > 1 && p.PointKind != planner.AtRequest {
+		if p.Incarnation > 1 && p.PointKind != atRequest {
 			label += fmt.Sprint(" in its start ", p.Incarnation)
 		}
 		points[i].Place.label = label

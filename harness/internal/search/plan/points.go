@@ -1,10 +1,14 @@
-// Package plan turns a searching scenario into ordinary ones: a run without a fault, and then one for each fault of
-// package planner at each injection point of that run.
+// Package plan turns a searching scenario into ordinary ones: a run without a fault, and then one for each row of the
+// fault table at each injection point of that run. It runs nothing, and judges nothing.
 //
 //   - workload.go makes the scenario's steps repeatable, and points.go finds the injection points in their history.
+//     point.go defines a point, and relations.go says what its worker does before and after it.
 //   - address.go says where a breakpoint finds a point again, and place.go what users call it.
-//   - faults.go combines them with the fault table. sides.go has the faults that rearrange the steps.
-//   - script.go writes the steps of a run, and order.go decides which runs come first.
+//   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
+//     requests.go, payments.go, subscriptions.go and incidents.go have those of their subjects. sides.go, timers.go and
+//     late_commit.go have the faults that rearrange the steps.
+//   - planned.go combines rows and points, script.go writes the steps of a run, and order.go decides which come first.
+//   - rivals.go decides how long an operation is held, and holds.go whether that has had its effect.
 package plan
 
 import (
@@ -14,17 +18,15 @@ import (
 	"strings"
 	"time"
 
-	"lostreply/harness/fault"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file finds the injection points of a searching scenario. Unlike `try`, a search has no run without the job, and
-// needs none: everything that the programs do is a point, apart from idle polls.
+// This file finds the injection points of a searching scenario. Everything that the programs do is a point, apart from
+// idle polls.
 
 // The further reasons why an operation gets no fault in a search.
 const (
@@ -42,9 +44,12 @@ const (
 
 // Plan has the injection points of a workload. Create one with [New].
 type Plan struct {
-	planner.Plan
 	*Workload
-	points []Point
+	History  history.History // of the run without a fault
+	Requests []*ClientRequest
+	points   []Point
+	// Changes has the points at operations, except the reads of stores.
+	Changes []Point
 	// polls has the operations of the baseline that found nothing.
 	polls history.History
 	book  *addressBook
@@ -54,34 +59,12 @@ type Plan struct {
 	reasons map[int]string
 }
 
-// Point is an injection point, and its place among the steps of the workload.
-type Point struct {
-	planner.Point
-	before    int    // the number of steps that precede the breakpoint
-	window    window // the steps around the point
-	line      int    // of the user's step during or after which the point comes
-	iteration int    // which execution of its statement it is in a loop, from 1
-
-	// Place has the names of the point.
-	Place          Place
-	address        fault.Address // where a fault holds the operation; zero if it holds none
-	plainAddress   fault.Address // see Planned.WithoutState
-	instances      []string      // see Plan.instancesOf
-	isHousekeeping bool
-
-	comesEarly bool  // one of the point's webhooks comes hours before the window ends
-	otherSend  int   // the index of the `send` step that is reordered with the point's request
-	laterSends []int // the indexes of the steps that a client leaves out
-	// otherSideLasts is the quiet period after which the other side of a race has finished or blocks.
-	otherSideLasts time.Duration
-}
-
 // New returns the plan for a workload, given the history of its run without a fault.
 func New(w *Workload, baseline history.History) *Plan {
 	book := newAddressBook(baseline)
 	baseline = baseline.WithKnownReads()
 	pl := &Plan{
-		Plan:     planner.Plan{History: baseline, Loaded: func() *scenario.System { return w.scenario.System }},
+		History:  baseline,
 		Workload: w,
 		polls:    baseline.Where(func(op *history.Operation) bool { return op.Reply.Idle }),
 		book:     book,
@@ -89,11 +72,13 @@ func New(w *Workload, baseline history.History) *Plan {
 		reasons:  map[int]string{},
 	}
 	pl.Requests = pl.searchedRequests()
-	pl.points = slices.Concat(pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.inputPoints(), pl.paymentPoints())
+	pl.points = slices.Concat(
+		pl.operationPoints(), pl.requestPoints(), pl.queuePoints(), pl.inputPoints(), pl.paymentPoints(), pl.insertPoints(),
+	)
 	for i, p := range pl.points {
-		isAmbiguous := func(other Point) bool { return p.IsAmbiguousWith(other.Point) }
+		isAmbiguous := func(other Point) bool { return p.isAmbiguousWith(other) }
 		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
-		pl.points[i].Place = pl.placeOf(p.Point)
+		pl.points[i].Place = pl.placeOf(p)
 	}
 	pl.labelPlaces(pl.points)
 	qualifyPlaces(pl.points)
@@ -137,28 +122,28 @@ func (pl *Plan) windowAt(index int) window {
 
 // operationPoints returns the points at writes, calls and reads, and sets pl.Changes.
 func (pl *Plan) operationPoints() (points []Point) {
-	var all []*planner.Point
+	var all []*Point
 	var loops []string
-	calls, total := planner.CallShapes{}, map[string]int{}
+	calls, total := callShapes{}, map[string]int{}
 	isSearched := map[string]bool{} // by loop and updated rows
 	operations, iterations := pl.withoutLongLoops(pl.searchedOperations())
 	for _, each := range operations {
-		p, shape := pl.PointAt(each.Operation, pl.polls, history.History{}), each.Shape
+		p, shape := pl.pointAt(each.Operation), each.Shape
 		if p.Kind != history.Query {
-			shape = calls.ShapeOf(p)
+			shape = calls.shapeOf(p)
 		}
 		if pl.isStartingUp(p.Operation) {
-			if p.PointKind != planner.AtWrite {
+			if p.PointKind != atWrite {
 				pl.reasons[p.ID] = isOfStartUp
 				continue
 			}
-			p.PointKind, p.Routine = planner.AtStartUp, true
+			p.PointKind = atStartUp
 		}
 		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
 		if commit := pl.commits[p.ID]; commit != nil && commit.updated != "" {
 			if isSearched[loop+commit.updated] { // the stages of one row are no loop, even if they are numbers
 				loop += fmt.Sprint(" stage ", p.ID)
-			} else if total[loop] < planner.MaxPointsPerShape {
+			} else if total[loop] < maxPointsPerShape {
 				isSearched[loop+commit.updated] = true
 			}
 		}
@@ -166,21 +151,18 @@ func (pl *Plan) operationPoints() (points []Point) {
 		total[loop]++
 	}
 	findsData := func(op *history.Operation) bool { return isStoreRead(op) && !op.Reply.Idle }
-	pl.Relate(all, pl.History.Where(findsData).Operations)
-	for _, r := range pl.Requests {
-		r.Repeatable = r.Changes
-	}
+	pl.relate(all, pl.History.Where(findsData).Operations)
 	seen := map[string]int{}
 	for i, each := range all {
-		p := Point{Point: *each}
-		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.KeepInLoop(seen[loops[i]], total[loops[i]]) {
-			pl.reasons[p.ID] = planner.IsInLoop
+		p := *each
+		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.keepInLoop(seen[loops[i]], total[loops[i]]) {
+			pl.reasons[p.ID] = isInLoop
 			continue
 		}
 		pl.place(&p)
 		p.iteration = iterations[p.ID]
-		if points = append(points, p); p.PointKind != planner.AtStoreRead {
-			pl.Changes = append(pl.Changes, p.Point)
+		if points = append(points, p); p.PointKind != atStoreRead {
+			pl.Changes = append(pl.Changes, p)
 		}
 	}
 	slices.SortStableFunc(points, func(a, b Point) int { return a.ID - b.ID })
@@ -192,19 +174,19 @@ func isStoreRead(op *history.Operation) bool {
 }
 
 // searchedRequests returns the requests of `send` steps and of clients, without their retries and duplicates.
-func (pl *Plan) searchedRequests() (requests []*planner.ClientRequest) {
+func (pl *Plan) searchedRequests() (requests []*ClientRequest) {
 	for _, attempts := range pl.History.ClientRequests(func(history.WorkerID) bool { return true }) {
 		if op := attempts[0]; op.Sending > 0 && op.Sent != nil && op.Replied() {
-			requests = planner.AddRequest(requests, op, pl.History)
+			requests = addRequest(requests, op, pl.History)
 		}
 	}
 	return requests
 }
 
 // searchedOperations returns the writes, calls and reads that get faults, apart from the limits for loops.
-func (pl *Plan) searchedOperations() (all []planner.Change) {
+func (pl *Plan) searchedOperations() (all []Change) {
 	baseline := pl.History
-	all = slices.DeleteFunc(planner.ChangesOf(baseline, planner.Heartbeats{}), func(c planner.Change) bool {
+	all = slices.DeleteFunc(ChangesOf(baseline), func(c Change) bool {
 		return c.Kind != history.Query
 	})
 	idle := map[string]int{}
@@ -215,20 +197,20 @@ func (pl *Plan) searchedOperations() (all []planner.Change) {
 		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
 		isOfProgram := op.Sending == 0 && !isOfService
 		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
-		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.MayFail(op)
+		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.mayFail(op)
 		isPoll := op.Reply.Idle && idle[op.Shape()] > 1 && !pl.isInHandler(op)
 		if isCall || isRead && !isPoll {
-			all = append(all, planner.Change{Operation: op, Shape: op.Shape()})
+			all = append(all, Change{Operation: op, Shape: op.Shape()})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b planner.Change) int {
+	slices.SortStableFunc(all, func(a, b Change) int {
 		return max(a.Request.Sequence, a.Reply.Sequence) - max(b.Request.Sequence, b.Reply.Sequence)
 	})
 	lastSearched := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
 	isSearched := map[string]bool{}
-	return slices.DeleteFunc(all, func(c planner.Change) bool {
+	return slices.DeleteFunc(all, func(c Change) bool {
 		switch {
-		case !slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return planner.NameOf(w) == c.Worker }):
+		case !slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker }):
 		case pl.isOfClientJob(c.Worker):
 			pl.reasons[c.ID] = onlySubmits
 		case pl.stepOf(beginOf(c.Operation)) < pl.begins:
@@ -236,11 +218,11 @@ func (pl *Plan) searchedOperations() (all []planner.Change) {
 				pl.reasons[c.ID] = precedesFault
 			}
 		case c.Request.Time > lastSearched && isSearched[c.Shape]:
-			pl.reasons[c.ID] = planner.IsInLoop
+			pl.reasons[c.ID] = isInLoop
 		case c.Request.Time > lastSearched:
 			pl.reasons[c.ID] = isNearHorizon
 		case c.BypassesBreakpoints():
-			pl.reasons[c.ID] = planner.IsUnseen
+			pl.reasons[c.ID] = isUnseen
 		default:
 			isSearched[c.Shape] = true
 			return false
@@ -252,9 +234,9 @@ func (pl *Plan) searchedOperations() (all []planner.Change) {
 // isOfClientJob reports whether a worker runs the command of a job that only submits work. After a crash, running that
 // command again would submit a second job.
 func (pl *Plan) isOfClientJob(worker string) bool {
-	for _, each := range pl.Loaded().Jobs.Entries {
+	for _, each := range pl.scenario.System.Jobs.Entries {
 		runsIt := func(w *step.Start) bool {
-			return planner.NameOf(w) == worker && w.Program.Value == scenario.ProgramOfJob(each.Name)
+			return nameOf(w) == worker && w.Program.Value == scenario.ProgramOfJob(each.Name)
 		}
 		if !each.Value.Works && slices.ContainsFunc(workersOf(pl.steps), runsIt) {
 			return true
@@ -265,7 +247,7 @@ func (pl *Plan) isOfClientJob(worker string) bool {
 
 // isInHandler reports whether op's worker is handling a client's request.
 func (pl *Plan) isInHandler(op *history.Operation) bool {
-	_, inRequest := planner.CauseOf(op, pl.Requests)
+	_, inRequest := causeOf(op, pl.Requests)
 	return inRequest
 }
 
@@ -282,11 +264,11 @@ func (pl *Plan) loopOf(op *history.Operation) string {
 	return ""
 }
 
-// withoutLongLoops drops the operations in the middle of a loop, which KeepInLoop would drop later. A day of timer
+// withoutLongLoops drops the operations in the middle of a loop, which keepInLoop would drop later. A day of timer
 // work can have too many to look at each. It also returns the iteration of each operation, by its ID.
-func (pl *Plan) withoutLongLoops(all []planner.Change) (_ []planner.Change, iterations map[int]int) {
+func (pl *Plan) withoutLongLoops(all []Change) (_ []Change, iterations map[int]int) {
 	total, iterations := map[string]int{}, map[int]int{}
-	loopOf := func(c planner.Change) string {
+	loopOf := func(c Change) string {
 		worker := append(pl.rivalsOf(c.Worker), c.Worker)[0]
 		return fmt.Sprintln(worker, c.To, c.Shape, pl.loopOf(c.Operation))
 	}
@@ -295,11 +277,11 @@ func (pl *Plan) withoutLongLoops(all []planner.Change) (_ []planner.Change, iter
 		total[loop]++
 		iterations[each.ID] = total[loop]
 	}
-	return slices.DeleteFunc(all, func(c planner.Change) bool {
-		if nth := iterations[c.ID]; nth <= planner.MaxCallsInLoop || nth >= total[loopOf(c)]-1 || pl.wantsEvery(c.Operation) {
+	return slices.DeleteFunc(all, func(c Change) bool {
+		if nth := iterations[c.ID]; nth <= maxCallsInLoop || nth >= total[loopOf(c)]-1 || pl.wantsEvery(c.Operation) {
 			return false
 		}
-		pl.reasons[c.ID] = planner.IsInLoop
+		pl.reasons[c.ID] = isInLoop
 		return true
 	}), iterations
 }
@@ -313,9 +295,9 @@ func (pl *Plan) wantsEvery(op *history.Operation) bool {
 // dataOf returns the names by which the key `every` can refer to op.
 func (pl *Plan) dataOf(op *history.Operation) []string {
 	if op.Kind != history.Query {
-		return append([]string{op.To, planner.LabelOf(op)}, op.Names...)
+		return append([]string{op.To, labelOf(op)}, op.Names...)
 	}
-	names := []string{op.LabelWithoutIDs(), planner.MainCommandOf(op).Object, history.KeyPattern(op.Item)}
+	names := []string{op.LabelWithoutIDs(), mainCommandOf(op).Object, history.KeyPattern(op.Item)}
 	names = append(names, op.Writes...)
 	if commit := pl.commits[op.ID]; commit != nil {
 		names = append(names, commit.tables...)
@@ -341,7 +323,7 @@ func (pl *Plan) isStartingUp(op *history.Operation) bool {
 		return false
 	}
 	program, _ := yaml.Get(pl.scenario.System.Programs, start.Program.Value)
-	isInput := func(each scenario.Step) bool { return slices.Contains(inputSteps, each.Kind) }
+	isInput := func(each scenario.Step) bool { return each.Has(scenario.GivesWork) }
 	return program.Ready != nil && !slices.ContainsFunc(pl.steps[:at], isInput)
 }
 
@@ -356,12 +338,12 @@ func (pl *Plan) place(p *Point) {
 func (pl *Plan) requestPoints() (points []Point) {
 	seen := map[string]int{}
 	for _, r := range pl.Requests {
-		p := Point{Point: r.Point()}
+		p := r.Point()
 		pl.place(&p)
 		at := pl.stepOf(r.Request.Sequence)
-		loop := fmt.Sprintln(at, planner.LabelOf(r.Operation), r.Sent.Document)
+		loop := fmt.Sprintln(at, labelOf(r.Operation), r.Sent.Document)
 		seen[loop]++
-		if at >= pl.begins && (seen[loop] == 1 || r.WorkerID != history.TestClient && seen[loop] <= planner.MaxPointsPerShape) {
+		if at >= pl.begins && (seen[loop] == 1 || r.WorkerID != history.TestClient && seen[loop] <= maxPointsPerShape) {
 			points = append(points, p)
 		}
 	}
@@ -384,7 +366,7 @@ func (pl *Plan) queuePoints() (points []Point) {
 			return other.To == op.To && other.Handling == history.Publishes && pl.stepOf(other.Request.Sequence) < at
 		}
 		if at >= pl.begins && pl.History.Any(isWaiting) {
-			points = append(points, Point{Point: planner.Point{Operation: op, PointKind: planner.AtQueue}, before: at})
+			points = append(points, Point{Operation: op, PointKind: atQueue, before: at})
 		}
 	}
 	return points
@@ -394,20 +376,20 @@ func (pl *Plan) queuePoints() (points []Point) {
 // then.
 func (pl *Plan) inputPoints() (points []Point) {
 	for at := pl.begins; at < len(pl.steps); at++ {
-		if !slices.Contains(inputSteps, pl.steps[at].Kind) {
+		if !pl.steps[at].Has(scenario.GivesWork) {
 			continue
 		}
 		daemons, _ := supervised(pl.steps[:at])
-		for _, store := range pl.Loaded().Stores() {
+		for _, store := range pl.scenario.System.Stores() {
 			isUsed := pl.History.Any(func(op *history.Operation) bool {
 				isEarlier := op.Request.Sequence <= pl.History.Steps[at].After
 				return op.To == store.Name && !op.Observed && isEarlier && slices.Contains(daemons.Values(), op.Worker)
 			})
 			// A pool may have opened a connection without a query.
 			if isUsed || len(daemons) > 0 && store.Kind.SQL && !store.Kind.Embedded {
-				p := planner.WholeJobPoint(planner.AtInput, "")
-				p.To = store.Name
-				points = append(points, Point{Point: p, before: at, line: pl.steps[at].At.Line})
+				p := wholeJobPoint(atInput, "")
+				p.To, p.before, p.line = store.Name, at, pl.steps[at].At.Line
+				points = append(points, p)
 			}
 		}
 	}
@@ -420,19 +402,19 @@ const briefSettling = 6 * time.Minute
 // paymentPoints returns the points of the buyer and of a subscription, and one for the webhooks of each window.
 func (pl *Plan) paymentPoints() (points []Point) {
 	whole := window{pl.begins, len(pl.steps)}
-	if purchase, ok := pl.PurchasePoint(); ok && pl.stepOf(purchase.Request.Sequence) >= pl.begins {
-		p := Point{Point: purchase}
+	if p, ok := pl.purchasePoint(); ok && pl.stepOf(p.Request.Sequence) >= pl.begins {
 		pl.place(&p)
 		p.window = whole
 		points = append(points, p)
 	}
 	if len(pl.History.Subscriptions()) > 0 {
-		p := planner.WholeJobPoint(planner.AtSubscription, planner.NameOf(workersOf(pl.steps)[0]))
-		points = append(points, Point{Point: p, window: whole})
+		p := wholeJobPoint(atSubscription, nameOf(workersOf(pl.steps)[0]))
+		p.window = whole
+		points = append(points, p)
 	}
-	for _, op := range planner.Deliveries(pl.History) {
+	for _, op := range deliveriesIn(pl.History) {
 		at := pl.stepOf(op.Request.Sequence)
-		p := Point{Point: planner.Point{Operation: op, PointKind: planner.AtWebhooks}, window: pl.windowAt(at)}
+		p := Point{Operation: op, PointKind: atWebhooks, window: pl.windowAt(at)}
 		early := pl.History.Steps[p.window.to].Time - op.Request.Time // before the fault would end
 		switch {
 		case at < pl.begins:
@@ -444,7 +426,7 @@ func (pl *Plan) paymentPoints() (points []Point) {
 			pl.reasons[op.ID] = isWebhookInAdvance
 		}
 		last := len(points) - 1
-		if last < 0 || points[last].PointKind != planner.AtWebhooks || points[last].window != p.window {
+		if last < 0 || points[last].PointKind != atWebhooks || points[last].window != p.window {
 			points = append(points, p)
 		}
 		own := &points[len(points)-1]
@@ -470,7 +452,7 @@ func (pl *Plan) Omitted() (lines []string) {
 		}
 		label := op.LabelWithoutIDs()
 		if op.Kind != history.Query {
-			label = planner.LabelOf(op)
+			label = labelOf(op)
 		}
 		labels[why][label] = true
 	}
@@ -479,7 +461,7 @@ func (pl *Plan) Omitted() (lines []string) {
 		if len(names) > shown+1 {
 			names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
 		}
-		if why == planner.IsInLoop {
+		if why == isInLoop {
 			why += " (`every` includes it)"
 		}
 		lines = append(lines, strings.Join(names, ", ")+": "+why)

@@ -4,82 +4,118 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// script builds the steps of one run of a search. It implements planner.Workload.
+// script builds the steps of one run of a search.
 type script struct {
-	planner.Script
 	of     *Workload
-	window window // the steps that Open adds, and where the fault begins
+	window window // the steps that open adds, and where the fault begins
+	steps  []scenario.Step
+	later  []scenario.Step // the workload's remaining steps, to be added after the fault
+	furtherRun
+	hasSecondServer bool // it has been started, and takes the next request
 }
 
-func newScript(w *Workload, around window) *script {
-	s := &script{of: w, window: around}
-	s.Workload = s
-	return s
+// furtherRun modifies the steps of a fault whose first run has not had its effect.
+type furtherRun struct {
+	slowFor           time.Duration // see Planned.WithExactTimers
+	shorterHold       time.Duration // see Planned.WithShorterHold
+	needsSecondServer bool          // see Planned.WithSecondInstance
 }
+
+func newScript(w *Workload, around window) *script { return &script{of: w, window: around} }
 
 func text(value string) yaml.Text { return yaml.Text{Value: value} }
 
-func (s *script) Open() { s.openUpTo(cmp.Or(s.window.to, len(s.of.steps))) }
+// open appends the workload's steps up to the end of the window, and leaves the others for later.
+func (s *script) open() { s.openUpTo(cmp.Or(s.window.to, len(s.of.steps))) }
 
-func (s *script) InsertFirst(kind string, action scenario.Action) {
-	s.Steps = slices.Insert(s.Steps, s.window.from, scenario.Step{Kind: kind, Action: action})
+// insertFirst inserts a step where the window begins.
+func (s *script) insertFirst(kind string, action scenario.Action) {
+	s.steps = slices.Insert(s.steps, s.window.from, scenario.Step{Kind: kind, Action: action})
 }
 
-func (s *script) Settle(settle *step.Settle) {
-	s.AddAll(s.Later)
-	s.Later = nil
-	settle.Worker, settle.Jobs = supervised(s.Steps)
-	s.Add("settle", settle)
+// openAfter appends the steps of the workload, with an extra step, such as declining the card, just before its work.
+func (s *script) openAfter(kind string, action scenario.Action) {
+	s.open()
+	s.insertFirst(kind, action)
 }
 
-func (s *script) Workers() []*step.Start { return workersOf(s.of.steps) }
+// nameOf returns the name of the worker that a step starts.
+func nameOf(start *step.Start) string { return start.As.Or(start.Program)[0].Value }
 
-func (s *script) ClientOf(p planner.Point) yaml.Text {
+// add appends a step with a copy of action.
+func (s *script) add(kind string, action scenario.Action) {
+	s.steps = append(s.steps, scenario.Step{Kind: kind, Action: action}.Clone())
+}
+
+// addAll appends a copy of each step.
+func (s *script) addAll(steps []scenario.Step) {
+	for _, each := range steps {
+		s.steps = append(s.steps, each.Clone())
+	}
+}
+
+// awaitQuiescence appends a step that waits until the workers are quiescent, unless the last step is already a wait.
+func (s *script) awaitQuiescence() {
+	if last := len(s.steps) - 1; last < 0 || s.steps[last].Kind != "wait" || s.steps[last].IsOfWorkload {
+		s.add("wait", &step.Wait{Rest: true, Quiet: step.FirstQuiet})
+	}
+}
+
+// pause appends a step that moves the clock in one jump.
+func (s *script) pause(length time.Duration) {
+	s.add("advance", &step.Advance{By: length, Pause: true})
+}
+
+// waitBriefly adds a step that lets the programs finish all work that is not blocked by the held event.
+func (s *script) waitBriefly() { s.add("wait", &step.Wait{Rest: true, Quiet: briefWait}) }
+
+// drain adds a step that waits for in-flight operations, so that the next step does not race with them.
+func (s *script) drain() { s.add("wait", &step.Wait{Rest: true, Quiet: step.BriefQuiet}) }
+
+// webhooks appends a step that acts on the webhooks, such as step.Repeat.
+func (s *script) webhooks(do string) { s.add("webhooks", &step.Webhooks{Action: do}) }
+
+// settleBriefly appends a step that lets a few minutes pass, and restarts the workers that must keep running.
+func (s *script) settleBriefly() {
+	settle := &step.Settle{Briefly: true}
+	settle.Worker, settle.Jobs = supervised(s.steps)
+	s.add("settle", settle)
+}
+
+// clientOf returns the name of the worker that sends the request that caused p. It is empty for a `send` step.
+func clientOf(p Point) yaml.Text {
 	if p.ClientRequest.WorkerID == history.TestClient {
 		return yaml.Text{}
 	}
 	return text(p.ClientRequest.Worker)
 }
 
-// Disconnect allows for a response that does not wait for the held event, such as a write to an audit log. The client
-// may have ended then, which has closed its connection too.
-func (s *script) Disconnect(client yaml.Text) {
-	s.Add("kill", &step.Kill{Target: step.Target{Worker: client}, IfRunning: true})
-}
-
-func (s *script) Dismiss(client string) {
-	s.Add("kill", &step.Kill{Target: step.Target{Worker: text(client)}, Final: true})
-}
-
-// Restart and RunCronJobs leave their work to the supervisor.
-func (s *script) Restart(string) {}
-func (s *script) RunCronJobs()   {}
-
-func (s *script) SecondOf(worker string) scenario.Names {
+// secondOf returns an unused name for a second instance of a worker.
+func (s *script) secondOf(worker string) scenario.Names {
 	return scenario.Names{text(s.of.unusedName(worker))}
 }
 
-// StartSecond does not wait until the worker is ready, because a standby never is.
-func (s *script) StartSecond(worker string) {
+// startSecond does not wait until the worker is ready, because a standby never is.
+func (s *script) startSecond(worker string) {
 	second := s.secondStart(worker)
 	second.Early = true
-	s.Add("start", second)
+	s.add("start", second)
 }
 
 func (s *script) secondStart(worker string) *step.Start {
-	started := workersOf(s.Steps)
+	started := workersOf(s.steps)
 	second := *started[slices.IndexFunc(started, func(start *step.Start) bool {
-		return planner.NameOf(start) == worker
+		return nameOf(start) == worker
 	})]
-	second.As = s.SecondOf(worker)
+	second.As = s.secondOf(worker)
 	return &second
 }
 
@@ -88,35 +124,35 @@ func (s *script) secondStart(worker string) *step.Start {
 func (s *script) holdAt(p Point, phase history.Phase) {
 	s.openUpTo(p.before)
 	if p.WorkerID != history.TestClient {
-		s.Add("breakpoint", p.breakpoint(phase, len(s.of.scenario.System.Databases.Entries) > 1))
+		s.add("breakpoint", p.breakpoint(phase))
 	}
 }
 
 // Steps returns the steps of the run that injects this fault.
 func (p Planned) Steps() []scenario.Step {
 	s := newScript(p.workload, p.window)
-	s.SlowFor, s.ShorterHold, s.ShortensHolds = p.slowFor, p.shorterHold, true
-	s.Options.SecondServer = p.hasSecondInstance
-	if p.HoldsPoint() {
+	s.furtherRun = p.furtherRun
+	if p.holdsPoint() {
 		s.holdAt(p.Point, p.Phase)
+		if p.needsSecondServer {
+			s.startSecondServer(p.Worker)
+		}
 	}
-	if p.hasSecondInstance {
-		s.startSecondServer(p.Worker)
-	}
-	if p.inject != nil {
-		p.inject(s, p)
-	} else {
-		p.writeActions(s)
-	}
-	s.AwaitRedelivery(p.Fault)
-	s.AddAll(s.Later)
+	p.writeActions(s)
+	s.awaitRedelivery(p.Fault)
+	s.addAll(s.later)
 	s.awaitResponses()
-	s.Steps, s.Later = inInjectSteps(s.Steps, p), nil
+	s.steps, s.later = inInjectSteps(s.steps, p), nil
 	return s.toHorizon()
 }
 
-// writeActions appends the steps that the fault table prescribes.
-func (p Planned) writeActions(s *script) { p.WriteActions(&s.Script, p.Point.Point) }
+// writeActions appends the steps that the fault table prescribes. If the fault holds its point, the script must
+// end with that breakpoint.
+func (p Planned) writeActions(s *script) {
+	for _, each := range p.actions() {
+		each.write(s, p.Point)
+	}
+}
 
 // awaitResponses appends a wait for each request that no step waits for, because only a wait retries it. It leaves out
 // those before a fault that a step places.
@@ -127,7 +163,7 @@ func (s *script) awaitResponses() {
 			continue
 		}
 		isPending := false
-		for _, other := range s.Steps {
+		for _, other := range s.steps {
 			if wait, isWait := other.Action.(*step.Wait); isWait && wait.Reply.Value == send.As.Value {
 				isPending = false
 			} else if other.Kind == "send" && other.At == each.At {
@@ -135,7 +171,7 @@ func (s *script) awaitResponses() {
 			}
 		}
 		if isPending {
-			s.Steps = append(s.Steps, waitStep(each.At, &step.Wait{At: each.At, Reply: send.As}))
+			s.steps = append(s.steps, waitStep(each.At, &step.Wait{At: each.At, Reply: send.As}))
 		}
 	}
 }
@@ -145,8 +181,8 @@ func (s *script) toHorizon() []scenario.Step {
 	search := s.of.scenario
 	end := &step.Settle{Horizon: search.HorizonOf()}
 	end.At = search.Faults.At
-	end.Worker, end.Jobs = supervised(s.Steps)
-	return append(s.of.withEarlierFault(s.Steps), scenario.Step{At: end.At, Kind: "settle", Action: end})
+	end.Worker, end.Jobs = supervised(s.steps)
+	return append(s.of.withEarlierFault(s.steps), scenario.Step{At: end.At, Kind: "settle", Action: end})
 }
 
 // inInjectSteps moves the steps of a fault into `inject` steps. A breakpoint always begins a new one. A mark begins
@@ -165,7 +201,7 @@ func inInjectSteps(steps []scenario.Step, p Planned) (all []scenario.Step) {
 			continue
 		}
 		if open == nil || each.Kind == "breakpoint" {
-			open = &step.Inject{At: at, Kind: text(p.Name)}
+			open = &step.Inject{At: at, Kind: text(p.Kind)}
 			all = append(all, scenario.Step{At: at, Kind: "inject", Action: open})
 		}
 		if each.Kind == "breakpoint" && p.Incarnation > 1 {
@@ -183,43 +219,44 @@ func inInjectSteps(steps []scenario.Step, p Planned) (all []scenario.Step) {
 type window struct{ from, to int }
 
 // changeWorkload adds an empty `inject` step, for a fault that only changes the order or number of the next steps.
-func (s *script) changeWorkload() { s.Add("inject", &step.Inject{}) }
+func (s *script) changeWorkload() { s.add("inject", &step.Inject{}) }
 
 // openUpTo appends the workload's steps before the given index, and leaves the others for later.
 func (s *script) openUpTo(index int) {
-	s.AddAll(s.of.steps[:index])
-	s.Later = slices.Clone(s.of.steps[index:])
+	s.addAll(s.of.steps[:index])
+	s.later = slices.Clone(s.of.steps[index:])
 }
 
 // begin starts an input step of the workload now, without waiting for it. In its place among the later steps,
 // the run then only waits for its end. A second server takes the request in place of the held one.
 func (s *script) begin(index int, held Point) {
-	at := index - (len(s.of.steps) - len(s.Later))
-	own := s.Later[at]
+	at := index - (len(s.of.steps) - len(s.later))
+	own := s.later[at]
 	wait := &step.Wait{At: own.At}
 	switch action := own.Action.(type) {
 	case *step.Send:
 		named := *action
-		named.As = text(cmp.Or(action.As.Value, fmt.Sprint("line-", own.At.Line)))
-		if s.Options.SecondServer && named.To.Value == held.Worker {
-			named.To = s.SecondOf(held.Worker)[0]
+		named.As = text(cmp.Or(action.As.Value, fmt.Sprint("step-", index+1)))
+		if s.hasSecondServer && named.To.Value == held.Worker {
+			named.To = s.secondOf(held.Worker)[0]
 		}
 		wait.Reply = named.As
-		s.Add("send", &named)
+		s.add("send", &named)
 	case *step.Run:
 		start := step.StartOf(action)
-		if s.Options.SecondServer && start.To.Value == held.Worker {
-			start.To = s.SecondOf(held.Worker)[0]
+		if s.hasSecondServer && start.To.Value == held.Worker {
+			start.To = s.secondOf(held.Worker)[0]
 		}
 		start.Early, wait.Worker, wait.Exit = true, start.As.Or(start.Program), action.Exit
-		s.Add("start", start)
+		s.add("start", start)
 	case *step.SQL:
 		early := *action
+		early.Session = fmt.Sprint("step ", index+1) // both sides may be in the background
 		early.Background, wait.Rest, wait.Quiet = true, true, step.BriefQuiet
-		s.Add("sql", &early)
+		s.add("sql", &early)
 	default:
 		wait.Rest, wait.Quiet = true, step.BriefQuiet
-		s.Add(own.Kind, action)
+		s.add(own.Kind, action)
 	}
-	s.Later[at] = waitStep(own.At, wait)
+	s.later[at] = waitStep(own.At, wait)
 }

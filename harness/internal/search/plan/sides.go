@@ -10,7 +10,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -38,6 +37,8 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	switch {
 	case p.BlocksReads:
 		pl.reasons[p.ID] = blocksOtherSide
+	case pl.isTimerSide(r.second):
+		return pl.precedesTimer(r, p)
 	case other.Kind == "sql" && p.Observed:
 		pl.reasons[p.ID] = blocksSQL
 	case pl.History.Steps[r.second+1].Time-pl.History.Steps[r.second].Time > time.Hour:
@@ -55,15 +56,19 @@ const briefRace = 2 * time.Second
 // waitsForOtherSide adjusts p, so that it is held longer if a side has delayed background work.
 func waitsForOtherSide(pl *Plan, p Point) Point {
 	r, _ := raceOf(pl.Workload, p)
+	if pl.isTimerSide(r.second) {
+		p.otherSideLasts = pl.untilTimer(r, p)
+		return p
+	}
 	p.otherSideLasts = briefRace
 	for _, op := range pl.History.Operations {
 		at := pl.stepOf(op.Request.Sequence)
 		for _, side := range []int{r.first, r.second} { // in the baseline, the second side may have nothing left to do
-			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2
-			if (at == side || at == side+1) && isLate && planner.IsChange(op) {
+			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2 && !pl.isTimerSide(side)
+			if (at == side || at == side+1) && isLate && isChange(op) {
 				p.otherSideLasts = pl.quietOfSides()
 				if pl.lateWork > 0 {
-					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.MaxHold))
+					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.maxHold))
 				}
 			}
 		}
@@ -76,16 +81,20 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 // slow.
 func (pl *Plan) WithLateWork() (*Workload, bool) {
 	var latest time.Duration
-	work := items.Filter(pl.points, func(p Point) bool { return p.IsOperation() && !p.IsRead() && !p.isHousekeeping })
+	work := items.Filter(pl.points, func(p Point) bool { return p.isOperation() && !p.isRead() && !p.isHousekeeping })
 	for _, r := range pl.races {
-		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return slices.Contains(inputSteps, s.Kind) })
+		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
 		// If the first side seems to cause nothing, its work may have come during the second one.
 		lastInTime := r.second + 1
 		if !slices.ContainsFunc(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 }) {
 			lastInTime = r.second
 		}
+		began := pl.History.Steps[r.first].Time
+		if pl.isTimerSide(r.first) {
+			began, lastInTime = pl.History.Steps[r.second].Time, r.second+1
+		}
 		for _, p := range work {
-			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-pl.History.Steps[r.first].Time
+			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-began
 			isBeforeNextInput := next < 0 || at <= r.second+next
 			if r.first >= pl.begins && at > lastInTime && isBeforeNextInput && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
@@ -107,26 +116,18 @@ func (w *Workload) Races() (all []yaml.Position) {
 
 // Race returns the position of the `concurrently` step of which the fault holds a side. It is zero for any other fault.
 func (p Planned) Race() yaml.Position {
-	if p.FaultID != planner.SideDuringSide {
+	if p.rival != otherSide {
 		return yaml.Position{}
 	}
 	r, _ := raceOf(p.workload, p.Point)
 	return r.at
 }
 
-// runOtherSide starts the second side of a race, and lets it run until it finishes or blocks.
-func runOtherSide(s *script, p Planned) {
-	r, _ := raceOf(s.of, p.Point)
-	s.begin(r.second, p.Point)
-	s.AwaitRival(p.Point.Point, text(p.rivalry.worker), p.otherSideLasts)
-	s.Release(p.Point.Point)
-}
-
 // NotesOnRaces describes the races of a baseline that may not test what their author expects.
 func (pl *Plan) NotesOnRaces() (notes []string) {
 	for _, r := range pl.races {
 		hasSQL := pl.steps[r.first].Kind == "sql" || pl.steps[r.second].Kind == "sql"
-		if r.first < pl.begins || hasSQL || pl.HasEmbeddedStore() { // those queries are no operations
+		if r.first < pl.begins || hasSQL || pl.hasEmbeddedStore() { // those queries are no operations
 			continue
 		}
 		first, second := pl.dataOfSide(r.first), pl.dataOfSide(r.second)
@@ -149,7 +150,7 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 		if at := pl.stepOf(beginOf(op)); !op.UsesServer() || at != index && at != index+1 {
 			continue
 		}
-		names := append(slices.Clone(op.Writes), cmp.Or(op.Item, planner.MainCommandOf(op).Object))
+		names := append(slices.Clone(op.Writes), cmp.Or(op.Item, mainCommandOf(op).Object))
 		if op.Kind == history.ServiceCall {
 			names = []string{op.To}
 		}
@@ -170,14 +171,14 @@ func (pl *Plan) isChanged(table string) bool {
 	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool { return e.Object == table })
 }
 
-func reverseSides(s *script, _ Planned) {
+func reverseSides(s *script, _ Point) {
 	s.openUpTo(s.of.races[0].first)
 	s.changeWorkload()
 }
 
 // sendOf returns the index of the `send` step of a request, or -1 if a client sends it, or if the step sends it several
 // times or does not wait for its response.
-func (pl *Plan) sendOf(r *planner.ClientRequest) int {
+func (pl *Plan) sendOf(r *ClientRequest) int {
 	if r == nil || r.WorkerID != history.TestClient {
 		return -1
 	}
@@ -189,7 +190,7 @@ func (pl *Plan) sendOf(r *planner.ClientRequest) int {
 }
 
 // canMove reports whether a fault can change when r is sent, given that it moves relative to other.
-func (pl *Plan) canMove(r, other *planner.ClientRequest) bool {
+func (pl *Plan) canMove(r, other *ClientRequest) bool {
 	if r.WorkerID != history.TestClient {
 		return true
 	}
@@ -202,18 +203,17 @@ func canMoveNextRequest(pl *Plan, p Point) bool {
 }
 
 func canMoveOvertaker(pl *Plan, p Point) bool {
-	return pl.canMove(pl.Overtaker(p.ClientRequest), p.ClientRequest)
+	return pl.canMove(pl.overtaker(p.ClientRequest), p.ClientRequest)
 }
 
 // sendNext sends the client's next request while p is held.
-func sendNext(s *script, p Planned) {
-	if p.ClientRequest.Next.WorkerID != history.TestClient {
-		p.writeActions(s)
-		return
+func sendNext(s *script, p Point) {
+	if p.ClientRequest.Next.WorkerID == history.TestClient {
+		s.begin(p.otherSend, p)
+	} else {
+		s.add("send", nextRequestOf(p))
 	}
-	s.begin(p.otherSend, p.Point)
-	s.WaitBriefly()
-	s.Release(p.Point.Point)
+	s.waitBriefly()
 }
 
 // movesNextRequest adjusts p for a fault that sends the next request early.
@@ -224,33 +224,34 @@ func movesNextRequest(pl *Plan, p Point) Point {
 
 // followsOvertaker adjusts p for a fault that postpones its request.
 func followsOvertaker(pl *Plan, p Point) Point {
-	p.otherSend = pl.sendOf(pl.Overtaker(p.ClientRequest))
+	p.otherSend = pl.sendOf(pl.overtaker(p.ClientRequest))
 	return p
 }
 
 // postpone lets the next request overtake that at p. If the last step sends it, it moves that step.
-func postpone(s *script, p Planned) {
+func postpone(s *script, p Point) {
 	if p.WorkerID != history.TestClient {
-		p.writeActions(s)
+		s.add("postpone", &step.Postpone{HeldEvent: held(p)})
 		return
 	}
-	last, between := len(s.Steps)-1, p.otherSend+1-p.before
-	own := s.Steps[last]
-	s.Steps = s.Steps[:last]
+	last, between := len(s.steps)-1, p.otherSend+1-p.before
+	own := s.steps[last]
+	s.steps = s.steps[:last]
 	s.changeWorkload()
-	s.AddAll(s.Later[:between])
-	s.Later = s.Later[between:]
-	s.Steps = append(s.Steps, waitStep(own.At, &step.Wait{Rest: true, Quiet: planner.BriefWait}), own)
+	s.addAll(s.later[:between])
+	s.later = s.later[between:]
+	s.steps = append(s.steps, waitStep(own.At, &step.Wait{Rest: true, Quiet: briefWait}), own)
 }
 
 // stopClient makes the client send neither the request at p nor any later one.
-func stopClient(s *script, p Planned) {
-	s.dropLaterRequests(p.Point)
+func stopClient(s *script, p Point) {
+	s.dropLaterRequests(p)
 	if p.WorkerID != history.TestClient {
-		p.writeActions(s)
+		leave(s, p)
+		s.waitBriefly()
 		return
 	}
-	s.Steps = s.Steps[:len(s.Steps)-1]
+	s.steps = s.steps[:len(s.steps)-1]
 	s.changeWorkload()
 }
 
@@ -258,7 +259,7 @@ func stopClient(s *script, p Planned) {
 func (s *script) dropLaterRequests(p Point) {
 	var names []string
 	var kept []scenario.Step
-	for i, each := range append(s.of.steps[p.before-1:p.before:p.before], s.Later...) {
+	for i, each := range append(s.of.steps[p.before-1:p.before:p.before], s.later...) {
 		isDropped := slices.Contains(p.laterSends, p.before-1+i)
 		if send, isSend := each.Action.(*step.Send); isSend && isDropped && send.As.Value != "" {
 			names = append(names, send.As.Value)
@@ -268,7 +269,7 @@ func (s *script) dropLaterRequests(p Point) {
 			kept = append(kept, each)
 		}
 	}
-	s.Later = kept
+	s.later = kept
 }
 
 // dropsLaterRequests adjusts p for a fault in which the client sends no further request, apart from webhooks.
@@ -283,4 +284,23 @@ func dropsLaterRequests(pl *Plan, p Point) Point {
 		}
 	}
 	return p
+}
+
+// runOtherSide starts the second side of a race, and lets it run until it finishes or blocks.
+func runOtherSide(s *script, p Point) {
+	r, _ := raceOf(s.of, p)
+	if s.of.isTimerSide(r.second) {
+		awaitTimer(s, p)
+		return
+	}
+	s.begin(r.second, p)
+	s.awaitRival(p, text(s.of.commandOf(r.second)), p.otherSideLasts)
+}
+
+// commandOf returns the worker of a `run` step, or "" for any other step.
+func (w *Workload) commandOf(index int) string {
+	if run, isRun := w.steps[index].Action.(*step.Run); isRun {
+		return nameOf(step.StartOf(run))
+	}
+	return ""
 }

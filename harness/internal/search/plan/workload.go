@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/planner"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -23,6 +23,8 @@ type Workload struct {
 	begins int
 	// isReversed is true if the sides of its only race are in the opposite order from the file.
 	isReversed bool
+	// timer is set if the second side of that race is an `advance` step.
+	timer timer
 	// lateWork is how long after a side its background work may come, or 0: see Plan.WithLateWork.
 	lateWork time.Duration
 	// after is the fault that its steps contain, or nil: see Planned.Compensation.
@@ -36,16 +38,6 @@ type race struct {
 	isSymmetric   bool // the sides are equal, so their order makes no difference
 }
 
-// exactSteps are the steps that place a fault by hand. They rely on the exact state of a worker, which an earlier fault
-// would change.
-var exactSteps = []string{
-	"blackhole", "breakpoint", "continue", "delay", "fail", "kill", "poison", "postpone", "refuse", "release", "rival",
-	"schedule", "sever", "signal", "stop", "takeover", "terminate",
-}
-
-// inputSteps are the steps that give the programs work.
-var inputSteps = []string{"concurrently", "run", "send", "sql", history.StripeStep}
-
 // WorkloadOf returns the workload of a valid searching scenario.
 func WorkloadOf(s *scenario.Scenario) *Workload { return workloadOf(s, 0) }
 
@@ -57,14 +49,14 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 	}
 	firstSearched := 0
 	for i, each := range s.Steps {
-		if slices.Contains(exactSteps, each.Kind) || isSince(each) {
+		if each.Has(scenario.PlacesFault) || isSince(each) {
 			firstSearched = i + 1
 		}
 	}
 	for i, each := range s.Steps {
 		// Otherwise the step races with what the programs still do, such as the first poll after their start, and the
 		// numbers of their events differ from run to run.
-		mayRace := slices.Contains(inputSteps, each.Kind) || each.Kind == "start" || each.Kind == history.MarkStep
+		mayRace := each.Has(scenario.GivesWork) || each.Kind == "start" || each.Kind == history.MarkStep
 		if mayRace && !skipsHours(each) && i >= firstSearched || isSince(each) {
 			w.addWait(&step.Wait{Rest: true, Quiet: step.BriefQuiet}, each.At)
 		}
@@ -122,7 +114,7 @@ func (w *Workload) addRace(both *step.Concurrently) {
 	r := race{at: both.At, first: len(w.steps), second: len(w.steps) + 2}
 	r.isSymmetric = yaml.Print(yaml.Encode(first)) == yaml.Print(yaml.Encode(second))
 	if run, isRun := second.Action.(*step.Run); isRun && first.Kind == second.Kind {
-		if name := planner.NameOf(step.StartOf(run)); name == planner.NameOf(step.StartOf(first.Action)) {
+		if name := nameOf(step.StartOf(run)); name == nameOf(step.StartOf(first.Action)) {
 			renamed := *run
 			renamed.As = scenario.Names{text(w.unusedName(name))}
 			second.Action = &renamed
@@ -148,7 +140,7 @@ func (w *Workload) unusedName(worker string) string {
 		taken = append(taken, id.Worker)
 	}
 	for _, start := range workersOf(w.steps) {
-		taken = append(taken, planner.NameOf(start))
+		taken = append(taken, nameOf(start))
 	}
 	for n := 2; ; n++ {
 		if name := fmt.Sprint(worker, "-", n); !slices.Contains(taken, name) {
@@ -159,17 +151,26 @@ func (w *Workload) unusedName(worker string) string {
 
 // Reversals returns a copy of the workload for each `concurrently` step, with its sides in the opposite order. Only
 // such a run shows what the second side does when it comes first.
-func (w *Workload) Reversals() (all []*Workload) {
-	for _, r := range w.races {
-		if r.isSymmetric || r.first < w.begins {
-			continue
+func (pl *Plan) Reversals() (all []*Workload) {
+	for _, r := range pl.races {
+		switch {
+		case r.isSymmetric || r.first < pl.begins:
+		case pl.isTimerSide(r.first):
+			for _, t := range pl.timersOf(r) {
+				all = append(all, pl.justBefore(t, r))
+			}
+		default:
+			all = append(all, pl.reversed(r))
 		}
-		reversed := *w
-		reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
-		reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
-		all = append(all, &reversed)
 	}
 	return all
+}
+
+func (w *Workload) reversed(r race) *Workload {
+	reversed := *w
+	reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
+	reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
+	return &reversed
 }
 
 // workersOf returns a start step for each worker that the steps start or run.
@@ -181,7 +182,7 @@ func workersOf(steps []scenario.Step) (workers []*step.Start) {
 		}
 		for _, name := range start.As.Or(start.Program) {
 			workers = slices.DeleteFunc(workers, func(other *step.Start) bool {
-				return planner.NameOf(other) == name.Value
+				return nameOf(other) == name.Value
 			})
 			workers = append(workers, &step.Start{Program: start.Program, As: scenario.Names{name}, Args: start.Args})
 		}
@@ -236,7 +237,7 @@ func (w *Workload) rivalsOf(worker string) []string {
 	tellsApart := func(each scenario.Step) bool {
 		action, hasWorker := each.Action.(step.WithWorker)
 		start := step.StartOf(each.Action)
-		return slices.Contains(exactSteps, each.Kind) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
+		return each.Has(scenario.PlacesFault) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
 			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
 	}
 	if len(names) < 2 || slices.ContainsFunc(w.steps, tellsApart) {
@@ -248,22 +249,24 @@ func (w *Workload) rivalsOf(worker string) []string {
 // Baseline returns the steps of the run without a fault.
 func (w *Workload) Baseline() []scenario.Step {
 	s := newScript(w, window{to: len(w.steps)})
-	s.Open()
+	s.open()
 	return s.toHorizon()
 }
 
 // Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has
 // no row in the fault table, as its run is the baseline for the faults of the second side.
 func (w *Workload) Reversal() Planned {
+	const reversalRound = 4
+	p := wholeJobPoint(atSides, "")
+	p.Place.Names = []string{wholeJobNames[atSides]}
 	return Planned{
-		Fault: planner.Fault{
-			FaultID: "reversed-sides", Name: scenario.RaceKind, At: planner.AtJob,
+		Fault: Fault{
+			FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides,
+			end:         action{write: reverseSides},
 			Description: "sides in the opposite order",
+			Round:       reversalRound,
 		},
-		Point: Point{
-			Point: planner.WholeJobPoint(planner.AtJob, ""), Place: Place{Names: []string{wholeJobNames[planner.AtJob]}},
-		},
-		inject:   reverseSides,
+		Point:    p,
 		workload: w,
 	}
 }

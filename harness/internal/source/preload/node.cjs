@@ -58,23 +58,10 @@ function stack() {
   }
 }
 
-// An origin is { place, callers, files, sent, isDeferred }: a line at one moment, its callers, the project's files that have led to it, and the requests
+// An origin is { place, callers, sent, isDeferred }: a line at one moment, its callers, and the requests
 // that it has led to.
 const origins = new WeakMap(), owners = new Map(), places = new Map();
 let waiter; // the origin for which a pool runs a callback now
-
-// The project's files among some frames, and among those of the callers who wait for them.
-function filesOf(frames, inherited) {
-  const files = new Set(inherited?.files);
-  for (const frame of frames) {
-    const name = frame.getFileName();
-    if (!name || name === __filename || cached(owners, name, () => ownerOf(pathOf(name))) !== 'project') continue;
-    const line = frame.getLineNumber(), column = frame.getColumnNumber();
-    const place = cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column));
-    if (place?.owner === 'project') files.add(place.file ?? pathOf(name));
-  }
-  return files;
-}
 
 const placeOfFrame = (frame, name = frame.getFileName(), line = frame.getLineNumber(), column = frame.getColumnNumber()) =>
   name && name !== __filename ? cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column)) : undefined;
@@ -112,9 +99,9 @@ function origin(isForPromise) {
     isMaker = false;
     if (place?.owner === 'project') {
       const callers = callersOf(frame, frames);
-      return { place, callers: callers.length ? callers : [inherited?.place], files: filesOf(frames, inherited), sent: {} };
+      return { place, callers: callers.length ? callers : [inherited?.place], sent: {} };
     }
-    if (place?.owner) inPackage ??= { place, files: inherited?.files, sent: {} };
+    if (place?.owner) inPackage ??= { place, sent: {} };
   }
   return inherited?.place.owner === 'project' && !inherited.isDeferred ? inherited : inPackage ?? inherited;
 }
@@ -124,7 +111,7 @@ function note(text, from = origin()) {
   const place = from?.isDeferred && from.sent.last !== text ? undefined : from?.place;
   if (place) from.sent.last = text;
   const hex = Buffer.from(text).subarray(0, MAX_BYTES).toString('hex');
-  const fields = [hex, place?.owner ?? '', place?.line ?? 0, place?.file ?? '', ...(place && from.files) ?? []];
+  const fields = [hex, place?.owner ?? '', place?.line ?? 0, place?.file ?? ''];
   if (place) fields.push(...[quietly(libraryLine), ...from.callers ?? []].map((other) => `>${other?.line ?? 0}:${other?.file ?? ''}`));
   fs.appendFileSync(path.join(__dirname, 'notes'), fields.join('\t') + '\n');
 }

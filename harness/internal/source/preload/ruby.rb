@@ -45,8 +45,7 @@ module LostreplySource
 
   def self.note
     text = yield or return
-    files = caller_locations.map(&:absolute_path).compact.uniq.select { |file| owner_of(file) == 'project' }
-    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place, *files, *other_lines].join("\t")}\n", mode: 'a')
+    File.binwrite(NOTES, "#{[text.byteslice(0, MAX_BYTES).unpack1('H*'), *place, *other_lines].join("\t")}\n", mode: 'a')
   rescue StandardError
     nil # a mistake here must not reach the program
   end

@@ -90,14 +90,6 @@ def place():
     return found
 
 
-def files_on_stack():
-    frame, files = sys._getframe(), set()
-    while frame:
-        files.add(os.path.join(START, frame.f_code.co_filename))
-        frame = frame.f_back
-    return sorted(file for file in files if owner_of(file) == "project")
-
-
 def other_lines():
     """Returns the innermost line of the library that the project's innermost line has called, and then its callers."""
     frame, frames = sys._getframe(), []
@@ -115,7 +107,7 @@ def other_lines():
 
 def note(text):
     data = text.encode() if isinstance(text, str) else text
-    line = "\t".join(map(str, [bytes(data[:MAX_BYTES]).hex(), *place(), *files_on_stack(), *other_lines()])) + "\n"
+    line = "\t".join(map(str, [bytes(data[:MAX_BYTES]).hex(), *place(), *other_lines()])) + "\n"
     with open(FOLDER + "/notes", "ab", buffering=0) as notes:  # a daemon would close a file that stays open
         notes.write(line.encode())
 

@@ -261,6 +261,8 @@ func (p *protocol) Failure(name string, _ *proxy.Request) (errorReply, substitut
 				Value: m.body.Lookup("txnNumber"),
 			},
 			{Key: "autocommit", Value: false},
+			// By default, the server would wait for its journal, and so for a clock that stands still during a fault.
+			{Key: "writeConcern", Value: bson.M{"w": 1}},
 			{Key: "$db", Value: "admin"},
 		})
 	}

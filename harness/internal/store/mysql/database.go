@@ -26,7 +26,7 @@ type Database struct {
 	driver *driver
 	spec   store.Spec
 	slot   *slot
-	polls  sample.Polls // they are noted only if the scenario is DiscoveryOnly
+	polls  sample.Polls // they are noted only with Scenario.NotesPolls
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
 	sessions map[string]*client
 	threads  sync.Map // by a worker's session, the server's number for that connection

@@ -263,7 +263,7 @@ func (p *protocol) namesOf(statement sqltext.Statement, e *exchange) (names []st
 }
 
 func (p *protocol) notePoll(statement sqltext.Statement, e *exchange) {
-	if !p.database.spec.Scenario.DiscoveryOnly {
+	if !p.database.spec.Scenario.NotesPolls {
 		return
 	}
 	p.database.polls.Note(statement.Text)

@@ -3,10 +3,7 @@ package mysql
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -121,31 +118,4 @@ func columnOf(row []string) sample.Column {
 			dataType == "double"
 	}
 	return c
-}
-
-// SkipIDs advances each AUTO_INCREMENT counter: see store.Sequences.
-func (d *Database) SkipIDs(ctx context.Context, count int) error {
-	rows, err := d.texts(ctx, tablesSQL)
-	counters := countersOf(rows)
-	for i, table := range slices.Sorted(maps.Keys(counters)) {
-		if next, notNumber := strconv.Atoi(counters[table]); notNumber == nil && err == nil {
-			_, err = d.Exec(ctx, "", fmt.Sprintf("alter table %s auto_increment = %d", table, next+count*(i+1)))
-		}
-	}
-	return err
-}
-
-const definitionsSQL = `SELECT table_name, view_definition FROM information_schema.views
-		WHERE table_schema NOT IN ('mysql', 'sys')
-	UNION ALL SELECT routine_name, routine_definition FROM information_schema.routines
-		WHERE routine_schema NOT IN ('mysql', 'sys')`
-
-// Definitions returns the SQL of the views and routines: see store.Definer.
-func (d *Database) Definitions(ctx context.Context) (map[string]string, error) {
-	rows, err := d.texts(ctx, definitionsSQL)
-	all := map[string]string{}
-	for _, row := range rows {
-		all[row[0]] += row[1] + "\n"
-	}
-	return all, err
 }

@@ -32,7 +32,7 @@ type database struct {
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
 	sessions   map[string]*pgx.Conn
 	inSnapshot bool         // the default session has a snapshot open
-	polls      sample.Polls // they are noted only if the scenario is DiscoveryOnly
+	polls      sample.Polls // they are noted only with Scenario.NotesPolls
 	store.Valve
 
 	mutex  sync.Mutex      // guards the fields below

@@ -43,7 +43,7 @@ func (d *database) listen(ctx context.Context, client store.Client, beforeQuery 
 		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
 			beforeQuery()
-			if d.spec.Scenario.DiscoveryOnly {
+			if d.spec.Scenario.NotesPolls {
 				d.polls.Note(statement.Text)
 			}
 		},
@@ -52,7 +52,7 @@ func (d *database) listen(ctx context.Context, client store.Client, beforeQuery 
 				d.polls.NoteParameter(each.Statement.Text, each.Param, each.Text)
 			}
 		},
-		WantsParams: func() bool { return d.spec.Scenario.DiscoveryOnly },
+		WantsParams: func() bool { return d.spec.Scenario.NotesPolls },
 		Dial:        d.dial, Terminate: d.terminate, Wrote: d.wrote,
 	})
 	return listener{proxy, d}, err

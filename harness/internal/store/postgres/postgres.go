@@ -31,17 +31,18 @@ import (
 // Kind describes the PostgreSQL store.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name:       "PostgreSQL",
-		Server:     "postgres",
-		Noun:       "the database",
-		SQL:        true,
-		Standby:    true,
-		Superuser:  true,
-		ReadOnly:   "25006",
-		ReadFails:  "57014",
-		Deadlock:   "40P01",
-		HoldInsert: holdInsert,
-		Fields:     []string{"host", "name", "password", "port", "url", "user"},
+		Name:        "PostgreSQL",
+		Server:      "postgres",
+		Noun:        "the database",
+		SQL:         true,
+		Standby:     true,
+		Superuser:   true,
+		ReadOnly:    "25006",
+		ReadFails:   "57014",
+		Deadlock:    "40P01",
+		HoldInsert:  holdInsert,
+		InsertWaits: insertWaits,
+		Fields:      []string{"host", "name", "password", "port", "url", "user"},
 	},
 	Ports:         []uint16{5432, 6432, 6543}, // the last two are those of poolers
 	Images:        slices.Concat(plainImages, slices.Sorted(maps.Keys(extensions))),
@@ -62,22 +63,30 @@ var Kind = &store.Kind{
 	NewDriver: func(host store.Host) store.Driver { return &driver{host: host, versions: map[versionKey]*version{}} },
 }
 
-// holdInsert returns SQL that blocks the nth INSERT into table. prepare installs a trigger that waits for an advisory
+// holdInsert returns SQL that blocks the nth new row of table. prepare installs a trigger that waits for an advisory
 // lock, and hold acquires that lock. It implements scenario.StoreKind.HoldInsert.
 func holdInsert(table string, nth int) (prepare, hold string) {
 	const trigger = `create sequence public.lostreply_inserts;
-create function lostreply_hold() returns trigger language plpgsql security definer as $$ begin
+create function public.lostreply_hold() returns trigger language plpgsql security definer as $$ begin
   if nextval('public.lostreply_inserts') = %d then perform pg_advisory_xact_lock(7357, 1); end if;
   return null;
 end $$;
 do $$ declare target regclass; begin
   for target in select oid from pg_class where relname = '%s' and relkind in ('r', 'p') loop
-    execute 'create trigger lostreply_hold after insert on ' || target || ' execute function lostreply_hold()';
+    execute 'create trigger lostreply_hold after insert on ' || target ||
+      ' for each row execute function public.lostreply_hold()';
   end loop;
 end $$`
 	name := strings.ReplaceAll(table[strings.LastIndex(table, ".")+1:], "'", "''")
 	return fmt.Sprintf(trigger, nth, name), "begin; select pg_advisory_xact_lock(7357, 1)"
 }
+
+const insertWaits = `do $$ begin
+  if not exists (select from pg_locks where locktype = 'advisory' and classid = 7357 and not granted
+      and database = (select oid from pg_database where datname = current_database())) then
+    raise 'no row waits';
+  end if;
+end $$`
 
 var plainImages = []string{"pgautoupgrade", "postgres", "postgresql"}
 

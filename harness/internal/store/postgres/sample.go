@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	_ "embed" // sample.sql
-	"fmt"
 	"slices"
 	"strings"
 
@@ -74,27 +73,3 @@ func columnOf(row []any) sample.Column {
 }
 
 func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
-// SkipIDs advances each sequence: see store.Sequences.
-func (d *database) SkipIDs(ctx context.Context, count int) error {
-	_, err := d.Exec(ctx, "", fmt.Sprintf(`select setval(format('%%I.%%I', schemaname, sequencename)::regclass, next)
-		from (select *, row_number() over (order by schemaname, sequencename) as nth from pg_sequences) s,
-		lateral (select coalesce(last_value, start_value)::numeric + %d * nth * increment_by) n(wanted),
-		lateral (select least(greatest(wanted, min_value), max_value)::bigint) m(next)`, count))
-	return err
-}
-
-const definitionsSQL = `SELECT viewname::text, definition FROM pg_views
-		WHERE schemaname NOT IN ('pg_catalog', 'information_schema')
-	UNION ALL SELECT proname::text, pg_get_functiondef(p.oid) FROM pg_proc p JOIN pg_language l ON l.oid = prolang
-		WHERE p.oid >= 16384 AND prokind IN ('f', 'p') AND lanname IN ('sql', 'plpgsql')`
-
-// Definitions returns the SQL of the views and functions: see store.Definer.
-func (d *database) Definitions(ctx context.Context) (map[string]string, error) {
-	found, err := d.Query(ctx, definitionsSQL)
-	all := map[string]string{}
-	for _, row := range found.Rows {
-		all[fmt.Sprint(row[0])] += fmt.Sprintln(row[1]) // functions may share a name
-	}
-	return all, err
-}

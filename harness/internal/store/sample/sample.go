@@ -4,11 +4,8 @@ package sample
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-
-	"lostreply/harness/internal/store"
 )
 
 // Schema describes a store's tables and its SQL dialect.
@@ -42,11 +39,6 @@ type Column struct {
 // Row returns the statements that insert the nth sample row into a table, or "" if there is no such sample: see
 // store.Sampler.
 func (s Schema) Row(table string, nth int, polls *Polls) string {
-	if nth == store.SameAmountSample && !slices.ContainsFunc(s.Columns, func(c Column) bool {
-		return c.Table == table && c.Needed && c.isAmount()
-	}) {
-		return ""
-	}
 	name := Unquoted(table[strings.LastIndex(table, ".")+1:])
 	wanted := polls.conditions(name, func(c Conditions) int { return s.defaultsIn(table, c) })
 	return strings.Join(sampler{Schema: s, nth: nth, begun: map[string]bool{}}.insert(table, wanted), "; ")
@@ -120,21 +112,12 @@ var realistic = map[string][]string{
 	"country": {"DE"}, "url": {"https://example.com/"}, "locale": {"en"}, "language": {"en"}, "timezone": {"UTC"},
 }
 
-// amountName matches the names of numeric columns, such as price, in which two distinct jobs may have the same value.
-// Other numeric columns might identify the job.
-var amountName = regexp.MustCompile(`(?i)(amount|cents|price|total|sum|cost|fee|credits|quantity)$`)
-
-func (c Column) isAmount() bool { return c.Number && amountName.MatchString(Unquoted(c.Name)) }
-
 // value is SQL for a value that a column accepts.
 func (s sampler) value(c Column) string {
 	switch {
 	case c.Value != "":
 		return c.Value
 	case c.Number:
-		if s.nth == store.SameAmountSample && c.isAmount() {
-			s.nth = 1
-		}
 		number := strconv.Itoa(4500 + 400*s.nth)
 		if c.Length > 0 {
 			number = number[:min(len(number), c.Length)]

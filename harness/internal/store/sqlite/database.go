@@ -9,9 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -216,41 +214,3 @@ func (noopListener) IdleConnections() []fault.Connection        { return nil }
 func (noopListener) Activity() store.Activity                   { return store.Activity{} }
 func (noopListener) Problems() store.Problems                   { return store.Problems{} }
 func (noopListener) Close(context.Context) error                { return nil }
-
-// SkipIDs advances the counters of the tables whose key is a rowid: see store.Sequences.
-func (d *database) SkipIDs(ctx context.Context, count int) error {
-	tables, err := d.Query(ctx, `select name, sql from sqlite_schema t where type = 'table' and sql like 'create table%'
-		and not (select wr from pragma_table_list(t.name))
-		and (select group_concat(type) from pragma_table_info(t.name) where pk) like 'integer'`)
-	if err != nil || len(tables.Rows) == 0 {
-		return nil // the programs may not have made the file yet
-	}
-	var schema, counters string
-	for _, row := range tables.Rows {
-		name, definition := fmt.Sprint(row[0]), fmt.Sprint(row[1])
-		schema += fmt.Sprintf("update sqlite_schema set sql = %s where name = %s;",
-			literal(withCounter(definition)), literal(name))
-		counters += fmt.Sprintf(`insert into sqlite_sequence select %s, (select coalesce(max(rowid), 0) from %s)
-			where %[1]s not in (select name from sqlite_sequence);`, literal(name), quoted(name))
-	}
-	// The temporary table makes SQLite create sqlite_sequence. Dropping it makes other connections read the schema
-	// again.
-	_, err = d.Exec(ctx, "", "create table lostreply_counter (id integer primary key autoincrement);"+counters+
-		"update sqlite_sequence set seq = seq + rowid * "+strconv.Itoa(count)+";"+
-		"pragma writable_schema = on;"+schema+"pragma writable_schema = reset; drop table lostreply_counter")
-	return err
-}
-
-// primaryKey matches a primary key of one column, as a table constraint or as a column constraint.
-var primaryKey = regexp.MustCompile(`(?i)primary\s+key(\s*\([^)]*|(\s+(asc|desc))?(\s+on\s+conflict\s+\w+)?)`)
-
-// withCounter adds AUTOINCREMENT to a table's definition. Without it, a new rowid is the highest one plus 1, and can't
-// be advanced. The file's format is the same: https://sqlite.org/autoinc.html.
-func withCounter(definition string) string {
-	keys := primaryKey.FindAllString(definition, -1)
-	if len(keys) != 1 || strings.Contains(strings.ToLower(definition), "autoincrement") ||
-		strings.Contains(strings.ToLower(keys[0]), " desc") {
-		return definition
-	}
-	return primaryKey.ReplaceAllString(definition, "$0 autoincrement")
-}

@@ -47,7 +47,7 @@ func isNamed(name yaml.Text, s *scenario.Scenario) bool {
 	return name.Value == s.ID.Value || name.Value == s.Name()
 }
 
-// UnknownScenarios reports the scenarios that the variant names, but that do not exist or are saved tests.
+// UnknownScenarios reports the scenarios that the variant names, but that do not exist.
 func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	var valid []string
 	for _, s := range all {
@@ -63,13 +63,6 @@ func (v Variant) UnknownScenarios(all []*scenario.Scenario) yaml.Problems {
 	for _, f := range v.Fails {
 		if !slices.Contains(valid, f.Scenario.Value) {
 			unknown(f.Scenario)
-		}
-		isSavedTest := func(s *scenario.Scenario) bool {
-			return s.Finding != nil && s.System.File == v.System.File && isNamed(f.Scenario, s)
-		}
-		if slices.ContainsFunc(all, isSavedTest) {
-			problem := yaml.Problem{At: f.Scenario.At, Message: scenario.ErrSavedTestInVariant.Error()}
-			problems = append(problems, problem)
 		}
 	}
 	for _, also := range v.Also {

@@ -42,7 +42,7 @@ type Operation struct {
 }
 
 // descriptions caches a func() (*Description, error) for each OpenAPI file. Parsing a large one takes seconds, and
-// `try` reloads system.yaml many times.
+// `init` reloads system.yaml many times.
 var descriptions sync.Map
 
 // Read reads a description in JSON or YAML. It reads each file only once.

@@ -1,1 +1,0 @@
-require('@vendure/core').bootstrap(require('./config'));

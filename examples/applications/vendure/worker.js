@@ -1,1 +1,0 @@
-require('@vendure/core').bootstrapWorker(require('./config')).then((worker) => worker.startJobQueue());

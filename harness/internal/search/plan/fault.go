@@ -1,0 +1,124 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"lostreply/harness/history"
+)
+
+// Fault is one row of the fault table, [Faults]. Most faults hold a worker at an injection point, run some actions
+// meanwhile, and then end the hold. For example, a lost reply holds a call at its reply and then resets the connection.
+type Fault struct {
+	FaultID FaultID
+	// Kind is what a scenario, --only and --skip select, such as "killed". Several rows may share a kind.
+	Kind string
+	At   PointKind
+	// needs selects the points at which the fault is possible. Nil selects every point of the kinds in At.
+	needs predicate
+	// adjust completes a point with what the fault's steps need. It may be nil.
+	adjust func(*Plan, Point) Point
+
+	// Phase is where the operation is held: at the Request, before the server sees it, or at the Reply, after the
+	// server has processed it. If Phase is empty, the actions place themselves among the steps of the workload.
+	Phase     history.Phase
+	meanwhile []action
+	end       action
+
+	// Description is a noun phrase for reports, such as "crash before the reply arrives". TypicalBug is an example of
+	// what the fault reveals, for the docs. Both are for display only.
+	Description, TypicalBug string
+
+	// Round, from 1, and index say where the row is in the table. The traits are those of its actions.
+	Round, index int
+	traits
+}
+
+// FaultID uniquely identifies a row of the fault table, such as "crash-after-call". The IDs of planned faults derive
+// from it, so it must not change when the row is moved or reworded.
+type FaultID string
+
+// predicate reports whether an injection point satisfies a condition of the fault table.
+type predicate func(pl *Plan, p Point) bool
+
+func both(first, second predicate) predicate {
+	return func(pl *Plan, p Point) bool { return first(pl, p) && second(pl, p) }
+}
+
+// action is a building block of a fault, such as starting a second worker or resetting a connection. It runs while a
+// worker's operation is blocked, or resolves that operation.
+type action struct {
+	// write appends the action's scenario steps to a script.
+	write func(*script, Point)
+	traits
+}
+
+// traits are the properties of an action that affect where it is possible, and how its run is judged.
+type traits struct {
+	crashes bool // a program is killed
+	rival   rivalKind
+	// passesTime is true if the rival needs a timeout or an expiry, so that the hold must not be shortened.
+	passesTime bool
+	// outlivesLease is true if a reply is held until a second worker takes over the job: see Planned.WithExactTimers.
+	outlivesLease bool
+	hasTwoWorkers bool // a second instance of the worker is started
+	actsOnRequest bool // the client's latest request is duplicated or cut off
+}
+
+// rivalKind says what runs while an operation is held.
+type rivalKind int
+
+const (
+	noRival   rivalKind = iota
+	sameWork            // another worker or request does the same work
+	otherSide           // the other side of a `concurrently` step
+)
+
+// and merges the traits of two actions.
+func (t traits) and(next traits) traits {
+	return traits{
+		crashes:       t.crashes || next.crashes,
+		rival:         cmp.Or(next.rival, t.rival),
+		passesTime:    t.passesTime || next.passesTime,
+		outlivesLease: t.outlivesLease || next.outlivesLease,
+		hasTwoWorkers: t.hasTwoWorkers || next.hasTwoWorkers,
+		actsOnRequest: t.actsOnRequest || next.actsOnRequest,
+	}
+}
+
+// inRounds returns the rows of all rounds, with the fields that follow from their place and their actions.
+func inRounds(rounds [][]Fault) (all []Fault) {
+	for i, rows := range rounds {
+		for _, row := range rows {
+			row.Round, row.index = i+1, len(all)
+			for _, each := range row.actions() {
+				row.traits = row.and(each.traits)
+			}
+			all = append(all, row)
+		}
+	}
+	return all
+}
+
+// holdsPoint reports whether the fault holds a worker at its injection point.
+func (f Fault) holdsPoint() bool { return f.Phase != "" }
+
+func (f Fault) actions() []action { return append(slices.Clip(f.meanwhile), f.end) }
+
+// appliesAt reports whether the fault is possible at p.
+func (f Fault) appliesAt(pl *Plan, p Point) bool {
+	needsNoConnection := f.crashes || f.FaultID == sideDuringSide
+	fitsSQLite := p.isCommit() && needsNoConnection
+	switch {
+	case f.At&p.PointKind == 0:
+		return false
+	case f.hasTwoWorkers && pl.hasOneInstance(p.Origin):
+		return false
+	case p.Observed && p.PointKind != atBuyer && !fitsSQLite:
+		return false // an SQLite commit has no connection to break, and blocks all other writers while it is held
+	}
+	return (f.needs == nil || f.needs(pl, p)) && pl.canInject(f, p)
+}
+
+// isAtWholeJob reports whether the fault targets no single operation.
+func (f Fault) isAtWholeJob() bool { return f.At&atWholeJob != 0 }

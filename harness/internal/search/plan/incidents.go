@@ -1,0 +1,117 @@
+package plan
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
+)
+
+// This file defines the actions and predicates of deployments, outages of a service, poison jobs and lagging replicas.
+
+var (
+	outlastsGrace  = action{terminateHeld(time.Second), killed.traits}
+	endsJustInTime = action{terminateHeld(-time.Second), killed.traits}
+
+	briefOutage = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects})}
+	briefSplit  = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})}
+	callFails   = action{write: failForHours}
+
+	connectionsClose      = action{write: closeConnections}
+	connectionsCloseEarly = action{write: closeConnectionsEarly}
+	poisoned              = action{poison, killed.traits}
+	replicaLags           = action{write: lag}
+)
+
+const (
+	// briefOutageRejects lets the fourth attempt of a call succeed. That exhausts the retries of the SDKs of Stripe,
+	// OpenAI and AWS, which make three attempts, but not those of a job queue.
+	briefOutageRejects = 2
+	// longOutage is how long a call fails if its program never gives up. The horizon follows, and most of it must
+	// lie within the day for which a provider remembers an idempotency key.
+	longOutage = 4 * time.Hour
+	// replicaLag exceeds the pause with which programs cover an ordinary lag.
+	replicaLag = 30 * time.Second
+)
+
+// terminateHeld returns an action that sends SIGTERM, and keeps the event held until the grace period's end plus
+// offset.
+func terminateHeld(offset time.Duration) func(*script, Point) {
+	return func(s *script, p Point) {
+		s.waitBriefly()
+		s.add("terminate", &step.Terminate{HeldEvent: held(p), HoldFor: max(p.Params.Grace+offset, p.Params.Grace/2)})
+	}
+}
+
+func mayBeInFlight(pl *Plan, p Point) bool { return keepsRunning(pl, p) && !p.Observed }
+
+func withGrace(pl *Plan, p Point) Point {
+	program, _ := yaml.Get(pl.scenario.System.Programs, pl.History.ProgramOf(p.Worker))
+	p.Params.Grace = program.GracePeriod()
+	return p
+}
+
+// isDeclaredCall selects a call that a step can name.
+func isDeclaredCall(pl *Plan, p Point) bool {
+	_, isDeclared := pl.scenario.System.Call(p.Event)
+	return isDeclared && p.Call != nil
+}
+
+// failForHours fails only the call at p, so that a program can still undo its work, or report it, at the same service.
+func failForHours(s *script, p Point) {
+	s.add("outage", &step.Outage{Of: text(p.Event), For: longOutage})
+}
+
+func closeConnections(s *script, p Point) {
+	s.openUpTo(p.before)
+	s.add("disconnect", &step.Disconnect{From: text(p.To)})
+	s.drain()
+}
+
+// closeConnectionsEarly lets the programs reconnect before their work comes. Otherwise a worker that no longer listens
+// still finds that work, since it looks once after it has connected.
+func closeConnectionsEarly(s *script, p Point) {
+	closeConnections(s, p)
+	s.pause(time.Minute)
+	s.awaitQuiescence()
+}
+
+// mayBePoisoned selects the calls of a job that can be told from the other jobs. A job's queries are left out: no
+// program survives a crash at each attempt to count the attempts, or to give up.
+func mayBePoisoned(pl *Plan, p Point) bool {
+	isOnlyCall := len(pl.History.Calls(p.Event)) == 1
+	return isDeclaredCall(pl, p) && !p.isAwaited() && (isOnlyCall || len(withJobFields(pl, p).Params.JobFields) > 0)
+}
+
+// withJobFields adjusts p with the fields in which its call differs from all others of that name. Their values may be
+// generated anew in each run.
+func withJobFields(pl *Plan, p Point) Point {
+	own, others := p.CallValues(), 0
+	for _, other := range pl.History.Calls(p.Event) {
+		if other.ID != p.ID {
+			values := other.CallValues()
+			maps.DeleteFunc(own, func(name, value string) bool { return values[name] == value })
+			others++
+		}
+	}
+	if others > 0 {
+		p.Params.JobFields = slices.Sorted(maps.Keys(own))
+	}
+	return p
+}
+
+func poison(s *script, p Point) {
+	s.waitBriefly()
+	s.add("poison", &step.Poison{HeldEvent: held(p), Job: scenario.Strings(p.Params.JobFields)})
+}
+
+func hasReplica(pl *Plan, p Point) bool {
+	store, _ := pl.scenario.System.StoreOf(text(p.To))
+	return p.Kind == history.Query && store.Kind.Standby && len(store.Replica) > 0
+}
+
+func lag(s *script, p Point) { s.add("lag", &step.Lag{Of: text(p.To), For: replicaLag}) }

@@ -1,0 +1,160 @@
+package plan
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario/yaml"
+)
+
+// Planned is a fault combined with the injection point at which one run injects it.
+type Planned struct {
+	Fault
+	Point
+	workload *Workload
+	rivalry  rivalry
+	furtherRun
+}
+
+// String describes the fault for users, such as "worker, at POST /charges: crash before the reply arrives".
+func (p Planned) String() string {
+	text := p.Description
+	if !p.isAtWholeJob() || p.PointKind&(atInput|atInsert) != 0 {
+		text = p.Site() + ": " + text
+	}
+	if due := p.workload.timer.due; due > 0 {
+		text += ", just before the timer at " + yaml.DurationText(due.Round(time.Second))
+	}
+	if p.workload.after != nil {
+		text += ", after " + p.workload.after.String()
+	}
+	return text
+}
+
+// Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
+func (p Planned) Site() string {
+	if p.PointKind == atInput {
+		return fmt.Sprint(p.Place.Names[0], " before line ", p.line)
+	} else if p.PointKind == atInsert {
+		return fmt.Sprintf("new row %d of %s in line %d", p.row.nth, p.row.table, p.line)
+	} else if p.isAtWholeJob() {
+		return p.Place.Names[0]
+	}
+	return p.Place.Program + ", at " + p.Place.label
+}
+
+// ID identifies the fault in all searches of its scenario, as long as the program has the same statement in that step.
+func (p Planned) ID() string {
+	a := p.address
+	return checksum(p.Group(), a.Statement, a.Contains, a.Nth, p.Incarnation)
+}
+
+// Group is equal for the faults of one row at the events of one name in one step. Even if chance changes how often a
+// statement runs, or which state it writes, each search puts a fault in the same group.
+func (p Planned) Group() string {
+	where := fmt.Sprint(p.address.Step, p.Event)
+	if p.isAtWholeJob() {
+		where = fmt.Sprintln(p.before, p.window, p.Event, p.To)
+	} else if p.address.Step == 0 {
+		where = fmt.Sprintln(p.before, p.window, p.To, p.Sending, p.Event, p.Nth, p.Params.Word)
+	}
+	reversed := -1
+	if p.workload.isReversed {
+		reversed = p.workload.races[0].first
+	}
+	if nth := p.workload.timer.nth; nth > 0 {
+		where += fmt.Sprint(" timer ", nth)
+	}
+	if p.workload.after != nil {
+		where += " after " + p.workload.after.Group()
+	}
+	return checksum(p.FaultID, p.Place.Program, where, reversed)
+}
+
+func checksum(parts ...any) string {
+	sum := sha256.Sum256(fmt.Appendln(nil, parts...))
+	return hex.EncodeToString(sum[:5])
+}
+
+// Faults combines each fault that the scenario selects with each point where it applies, in the order of the table.
+func (pl *Plan) Faults() (all []Planned) {
+	for _, fault := range Faults {
+		if !pl.scenario.Faults.Selects(fault.Kind) || pl.isReversed && fault.rival != otherSide {
+			continue
+		}
+		seen := map[string]bool{}
+		for _, p := range pl.points {
+			if !fault.appliesAt(pl, p) {
+				continue
+			}
+			if fault.adjust != nil {
+				p = fault.adjust(pl, p)
+			}
+			if !pl.locate(&p, fault) {
+				continue
+			}
+			planned := Planned{Fault: fault, Point: p.asFirstInstance(), workload: pl.Workload}
+			if id := planned.ID(); !seen[id] {
+				seen[id] = true
+				if fault.rival != noRival {
+					planned.rivalry = pl.rivalryOf(fault, p)
+				}
+				all = append(all, planned)
+			}
+		}
+	}
+	return all
+}
+
+// canInject reports whether the steps of a search can reach p, and do there what the fault needs.
+func (pl *Plan) canInject(f Fault, p Point) bool {
+	daemons, _ := supervised(pl.steps[:p.before])
+	if f.hasTwoWorkers && !slices.Contains(daemons.Values(), p.Origin) {
+		return false // a second run of a command is another job: `concurrently` races those
+	}
+	isLaterRequest := func(r *ClientRequest) bool {
+		return p.InRequest && r.WorkerID == p.ClientRequest.WorkerID && p.ClientRequest.ID < r.ID && r.ID < p.ID
+	}
+	return !f.actsOnRequest || !slices.ContainsFunc(pl.Requests, isLaterRequest)
+}
+
+// asFirstInstance attributes p to the first of its rivals, whose name the held worker takes.
+func (p Point) asFirstInstance() Point {
+	if len(p.instances) > 1 {
+		op := *p.Operation
+		op.Worker = p.instances[0]
+		p.Operation, p.Origin = &op, op.Worker
+	}
+	return p
+}
+
+// WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
+// is held, the clock jumps until another worker takes over, which keeps the held worker from renewing its lease. In the
+// confirmation, the same time passes with all timers firing.
+func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
+	if !p.outlivesLease || p.slowFor > 0 {
+		return p, false
+	}
+	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })
+	if at < 0 {
+		return p, false
+	}
+	begin, end := h.Steps[at], h.Steps[at+1]
+	p.slowFor = (end.Time - begin.Time).Truncate(time.Second)
+	return p, p.slowFor > 0 && h.Any(func(op *history.Operation) bool {
+		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
+		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
+	})
+}
+
+// WithoutState returns p with an address that does not contain the state that it writes, or false if its address has
+// none. That is for a run that has not reached p, since the word may be a generated one after all.
+func (p Planned) WithoutState() (Planned, bool) {
+	exists := p.address.Contains != "" && p.plainAddress.Nth > 0
+	p.address = p.plainAddress
+	return p, exists
+}

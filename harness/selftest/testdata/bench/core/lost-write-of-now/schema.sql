@@ -1,1 +1,0 @@
-create table orders (id int primary key, status text not null default 'due'); create table subs (id int primary key, access_until timestamptz); insert into subs values (1,'2035-01-01'),(2,'2035-01-01');

@@ -1,1 +1,0 @@
-create table tickets (seat text primary key, buyer text not null);

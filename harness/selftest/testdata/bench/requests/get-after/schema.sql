@@ -1,1 +1,0 @@
-create table orders (ref text primary key, cents int);

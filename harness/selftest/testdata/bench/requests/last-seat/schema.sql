@@ -1,1 +1,0 @@
-create table bookings (guest text primary key, cents int);

@@ -1,1 +1,0 @@
-create table orders (id serial primary key, ref text unique, page text, cents int);

@@ -1,2 +1,0 @@
-create table orders (id int primary key, status text not null default 'due');
-create table ledger (id serial primary key, order_id int, cents int);

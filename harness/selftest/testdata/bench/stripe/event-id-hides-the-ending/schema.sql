@@ -1,2 +1,0 @@
-create table accounts (name text primary key, customer text not null, plan text not null default 'free', last_event text);
-insert into accounts (name, customer) values ('user1', 'cus_ann'), ('user2', 'cus_bob');

@@ -1,2 +1,0 @@
-create table orders (id int primary key, status text not null default 'due', expires_at timestamptz);
-

@@ -1,0 +1,6 @@
+system: listens-once
+databases: {main: {schema: schema.sql}}
+needs: {python: [psycopg2]}
+programs: {worker: {command: ["${python}", app.py]}}
+facts: {jobs: {sql: select state from jobs}}
+variants: {fixed: {env: {VARIANT: fixed}}}

@@ -1,0 +1,10 @@
+scenario: once
+title: a top-up is credited once
+system: requests
+faults: transient
+horizon: 10m
+steps:
+  - start: {program: ledger}
+  - send: {to: ledger, post: /topups/abc}
+expect:
+  - check: {fact: balance, column: [100]}

@@ -1,0 +1,2 @@
+create table events (step int primary key);
+create table parcels (id int primary key, step int not null);
