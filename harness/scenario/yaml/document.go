@@ -76,9 +76,21 @@ func Parse(file string, source []byte) (*Document, Problems) {
 			"a second YAML document: expected exactly one in a file",
 		)
 	}
+	detachAliases(root)
 	c := &Context{file: file}
 	c.reportUnsupported(root)
 	return &Document{file: file, root: root}, c.problems.Sorted()
+}
+
+// detachAliases makes each alias stand for nothing. Aliases are refused, but the document is still decoded for its other
+// errors, and one that contains itself would never end.
+func detachAliases(node *yaml.Node) {
+	if node.Kind == yaml.AliasNode {
+		node.Alias = &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!null"}
+	}
+	for _, inner := range node.Content {
+		detachAliases(inner)
+	}
 }
 
 // readNodes reads the first document, and the second one if there is one. It does not expand aliases.
