@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,8 @@ type Client struct {
 	Work       *realtime.Work
 	// AnyDown reports whether a program of the run is down or starting again.
 	AnyDown func() bool
+	// BusyFor returns how long to wait if a response other than a 5xx calls for a retry: see RetryAfter. It may be nil.
+	BusyFor func(*http.Response) (time.Duration, bool)
 	// Webhooks lists the application's webhook endpoints. A POST to one of them counts as an event delivery.
 	Webhooks []*url.URL
 
@@ -123,9 +126,33 @@ type clientReply struct {
 
 func (r *clientReply) effectiveStatus() int { return cmp.Or(r.standsFor, r.StatusCode) }
 
-// isFinal reports whether the response ends the retries: it is not nil, and not a 5xx.
-func (r *clientReply) isFinal() bool {
-	return r != nil && r.effectiveStatus() < http.StatusInternalServerError
+// retryDelay reports whether a response, which may be nil, calls for a retry, and how long the server asks to wait.
+func (c *Client) retryDelay(r *clientReply) (_ time.Duration, isNeeded bool) {
+	if r == nil || r.effectiveStatus() >= http.StatusInternalServerError {
+		return 0, true
+	}
+	if c.BusyFor == nil {
+		return 0, false
+	}
+	return c.BusyFor(r.Response)
+}
+
+// maxRetryAfter is the longest Retry-After for which a client waits.
+const maxRetryAfter = time.Hour
+
+// RetryAfter returns the delay of a 409 or 429 with the header Retry-After (RFC 9110, section 10.2.3), which is how a
+// server says that an idempotency key is still in use. It returns false for any other response, and for nil.
+func RetryAfter(response *http.Response, now time.Time) (time.Duration, bool) {
+	if response == nil || response.StatusCode != http.StatusConflict && response.StatusCode != http.StatusTooManyRequests {
+		return 0, false
+	}
+	value := response.Header.Get("Retry-After")
+	if seconds, err := strconv.ParseUint(value, 10, 16); err == nil {
+		delay := time.Duration(seconds) * time.Second
+		return delay, delay <= maxRetryAfter
+	}
+	date, err := http.ParseTime(value)
+	return date.Sub(now), err == nil && date.Sub(now) <= maxRetryAfter
 }
 
 // describePeerCall returns the history operation for an HTTP request to another program under test.
@@ -308,17 +335,19 @@ func goTracked(work *realtime.Work, task func()) {
 	}()
 }
 
-// retryUntilFinal retries a request until it gets a response other than a 5xx or runs out of retries, and returns the
+// retryUntilFinal retries a request until it gets a final response or runs out of retries, and returns the
 // last response. reply is the first attempt's response, or nil. The caller must have called Work.Begin.
 //
 // If ctx is cancelled, the worker has stopped waiting, and the retries continue in the background: a test command with
 // a short timeout still represents a client that retries.
 func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, reply *clientReply) *clientReply {
-	for i := 0; i < s.Client.MaxRetries && !reply.isFinal(); i++ {
-		if s.Client.awaitRetry(ctx, i); ctx.Err() == nil {
+	delay, isNeeded := s.Client.retryDelay(reply)
+	for i := 0; i < s.Client.MaxRetries && isNeeded; i++ {
+		if s.Client.awaitRetry(ctx, i, delay); ctx.Err() == nil {
 			reply = s.sendCopy(ctx, request)
+			delay, isNeeded = s.Client.retryDelay(reply)
 		}
-		if ctx.Err() != nil && !reply.isFinal() && s.ctx.Err() == nil {
+		if ctx.Err() != nil && isNeeded && s.ctx.Err() == nil {
 			goTracked(s.Client.Work, func() { s.retryUntilFinal(s.ctx, request, nil) })
 		}
 		if ctx.Err() != nil {
@@ -334,8 +363,8 @@ func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, re
 // A reverse proxy responds for a program that is down, so Route.Dial would not block, and the client would use up its
 // retries. awaitRetry therefore also waits until all programs are up. The first of several retries does not wait: it
 // shows what a caller does while its callee is down.
-func (c *Client) awaitRetry(ctx context.Context, earlier int) {
-	c.Time.Sleep(initialRetryDelay<<earlier, ctx.Done())
+func (c *Client) awaitRetry(ctx context.Context, earlier int, least time.Duration) {
+	c.Time.Sleep(max(initialRetryDelay<<earlier, least), ctx.Done())
 	for (earlier > 0 || c.MaxRetries == 1) && ctx.Err() == nil && c.AnyDown() {
 		c.Time.Sleep(initialRetryDelay, ctx.Done())
 	}

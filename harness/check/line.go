@@ -83,6 +83,8 @@ type Line struct {
 	Vacuous string `json:"-"`
 	// Outcome names the outcome of an `any` step to which the check belongs, if any.
 	Outcome string `json:"-"`
+	// IsOfResponses marks a failure that is only about the responses to requests, and not about the final state.
+	IsOfResponses bool `json:"-"`
 	// IsFinal marks a failure that no later event can repair: a journal, which only grows, has too many calls.
 	IsFinal bool `json:"-"`
 }

@@ -90,6 +90,16 @@ func (s *shardResults) save(dir string, end report.End) error {
 	return nil
 }
 
+// isValid reports whether the content of a file is one that save can have written.
+func (s *shardResults) isValid() bool {
+	for _, state := range s.Searches {
+		if state == nil || !state.IsValid() {
+			return false
+		}
+	}
+	return 1 <= s.Index && s.Index <= s.Count && len(s.Scenarios) > 0
+}
+
 // readShards returns the shard files below a directory, sorted. If there are any, they must be all shards of one run.
 func readShards(dir string) (all []*shardResults, err error) {
 	err = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
@@ -99,7 +109,7 @@ func readShards(dir string) (all []*shardResults, err error) {
 		each := &shardResults{}
 		if data, err := input.ReadFile(path); err != nil {
 			return err
-		} else if json.Unmarshal(data, each) != nil || each.Count < 1 || len(each.Scenarios) == 0 {
+		} else if json.Unmarshal(data, each) != nil || !each.isValid() {
 			return fmt.Errorf("%s is damaged: run that shard again", path)
 		}
 		all = append(all, each)

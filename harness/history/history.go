@@ -65,6 +65,8 @@ type Worker struct {
 	// Competes marks a worker that ran concurrently with others without a breakpoint, or raced them for one. The order
 	// of its events is not deterministic, so evidence files omit them.
 	Competes bool `json:"competes,omitempty"`
+	// HasConnected is true if the worker has connected to a store, even if none of its requests was an event.
+	HasConnected bool `json:"has_connected,omitempty"`
 	// LastLines is the tail of the worker's output.
 	LastLines []string `json:"last_lines,omitzero"`
 	// Output is the worker's whole output, up to a size limit. It is kept only on request, such as when results are
@@ -116,7 +118,7 @@ type Step struct {
 	// Kind is the step's YAML key, such as "kill".
 	Kind string `json:"kind"`
 	// IsUntraced is true if a trace omits the step.
-	IsUntraced bool `json:"-"`
+	IsUntraced bool `json:"untraced,omitempty"`
 	// Worker is the name of the worker that the step acted on, if any.
 	Worker string `json:"worker,omitempty"`
 	// After is the number of events that were recorded before the step began.

@@ -69,7 +69,6 @@ func filled(text string) history.History {
 	// These are never saved.
 	op.Connection, op.Shown, op.Parameters = 0, false, nil
 	op.Source, op.Callers, op.Library = nil, nil, nil
-	h.Steps[0].IsUntraced = false
 	return h
 }
 

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"net/http"
 	"slices"
 )
 
@@ -153,25 +152,30 @@ func answerOf(op *Operation) string {
 	return op.Reply.Detail + content + op.Reply.Values
 }
 
-// MayBeDecidedInProcess reports whether the held server may have stopped a concurrent request by itself, as a mutex, a
-// set of pending IDs or a single thread does. The request then waited without a blocked query, was rejected, or wrote
-// nothing. A read does not show that a store has decided: most servers authenticate first.
-func (h Hold) MayBeDecidedInProcess() bool {
-	meanwhile := h.Meanwhile()
-	requests := meanwhile.Where(func(op *Operation) bool {
-		return op.IsInput() && (op.To == h.Worker || op.WorkerID != TestClient && op.To == h.History.ProgramOf(h.Worker))
-	})
-	work := meanwhile.Of(h.WorkerID).Where(func(op *Operation) bool { return op.Kind != Exit && !op.waitsForWork() })
-	if requests.Any(h.IsOpen) {
-		return !work.Any(h.IsOpen)
+// OnlyRepeats reports whether each operation of h is one of other's, with the same answer. No store has then told the
+// two apart.
+func (h History) OnlyRepeats(other History) bool {
+	seen := map[[2]string]bool{}
+	exchangeOf := func(op *Operation) [2]string { return [2]string{requestOf(op), answerOf(op) + op.Reply.ErrorCode} }
+	for _, op := range other.Operations {
+		seen[exchangeOf(op)] = true
 	}
-	isRejected := func(request *Operation) bool { return request.EffectiveStatus() >= http.StatusBadRequest }
-	hasWritten := work.Where((*Operation).MayChange).Any(func(op *Operation) bool {
-		return requests.Any(func(request *Operation) bool {
-			return request.Request.Sequence < op.Request.Sequence && op.Request.Sequence < request.Reply.Sequence
-		})
-	})
-	return requests.Any(isRejected) || len(requests.Operations) > 0 && !hasWritten
+	return !h.Any(func(op *Operation) bool { return !seen[exchangeOf(op)] })
+}
+
+// KeepsRequestWaiting reports whether a request that came during the hold waits inside the held server, and not for a
+// store. A mutex or a single thread has that effect.
+func (h Hold) KeepsRequestWaiting() bool {
+	meanwhile := h.Meanwhile()
+	requests := meanwhile.Where(func(op *Operation) bool { return h.History.IsInputOf(op, h.Worker) })
+	work := meanwhile.Of(h.WorkerID).Where(func(op *Operation) bool { return op.Kind != Exit && !op.waitsForWork() })
+	return requests.Any(h.IsOpen) && !work.Any(h.IsOpen)
+}
+
+// IsInputOf reports whether op is a request or a webhook that may reach a worker. Only a `send` step names one instance
+// of a program.
+func (h History) IsInputOf(op *Operation, worker string) bool {
+	return op.IsInput() && (op.To == worker || op.WorkerID != TestClient && op.To == h.ProgramOf(worker))
 }
 
 // ProgramOf returns the program that a worker runs, or "" if no worker has that name.

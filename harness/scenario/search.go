@@ -161,6 +161,7 @@ func (p *Plan) PlanInjected(steps []Step, name string, incarnation int) {
 	for _, worker := range p.workers {
 		before[worker] = *worker
 		worker.Alive, worker.ExitReleased, worker.Scheduled, worker.Held = true, false, false, nil
+		worker.actedOn = false // a search has made sure that its rivals may swap names
 	}
 	p.PlanSteps(steps)
 	p.reportHeld()

@@ -255,9 +255,14 @@ func TestSearchBenchmarkIsValid(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range searchCases(t) {
-		lint := exec.Command(binary, "lint", ".")
+		lint := exec.Command(binary, "lint")
 		for _, line := range c.lines {
-			lint.Args = append(lint.Args, line.arguments[len(line.arguments)-1])
+			if !slices.Contains(line.statuses, 2) {
+				lint.Args = append(lint.Args, line.arguments[len(line.arguments)-1])
+			}
+		}
+		if len(lint.Args) == 2+len(c.lines) { // no file is meant to be invalid
+			lint.Args = append(lint.Args, ".")
 		}
 		lint.Dir = c.copy(t)
 		if output, err := lint.CombinedOutput(); err != nil {

@@ -114,25 +114,64 @@ func (r Run) validateTypes(ctx context.Context, q Query) error {
 	return ctx.Err()
 }
 
-var notInSubquery = regexp.MustCompile(`(?i)\bnot\s+in\s*(\()\s*select\b`)
+// errNotIn is the error for a query in which Query.ignoringNulls does not work.
+var errNotIn = errors.New("a NULL would hide every row, as `not in` ignores NULLs only in a subquery with one column. " +
+	"For `(a, b) not in (select x, y from t)`, write `not exists (select * from t where x = a and y = b)`")
 
-// ignoringNulls returns the query with the NULLs removed from each subquery after NOT IN. In SQL, a single NULL there
-// keeps the condition from ever being true, and a fault often leaves one behind.
+var (
+	inSubquery = regexp.MustCompile(`(?i)(\bnot\s+)?\bin\s*(\()\s*(?:select|with|values)\b`)
+	inTable    = regexp.MustCompile(`(?i)\bin\s+(\w+\b|"[^"]+")\s*(\()?`)
+	// keywordAtEnd matches the words after which a parenthesis begins no arguments of a function.
+	keywordAtEnd = regexp.MustCompile(`(?i)(^|[^\w\s]|\b(where|and|or|not|on|having|when|then|else|select))\s*$`)
+)
+
+// withoutLiterals returns a text of the same length, with spaces in place of its literals and comments.
+func withoutLiterals(text string) string {
+	return literalOrComment.ReplaceAllStringFunc(text, func(each string) string { return strings.Repeat(" ", len(each)) })
+}
+
+// ignoringNulls returns the query with the NULLs removed from each subquery or table after IN. In SQL, a single NULL
+// there keeps the negated condition from ever being true, and a fault often leaves one behind. The result is invalid if
+// NOT IN compares several columns.
 func (q Query) ignoringNulls() Query {
 	text := string(q)
-	code := literalOrComment.ReplaceAllStringFunc(text, func(each string) string { return strings.Repeat(" ", len(each)) })
-	match := notInSubquery.FindStringSubmatchIndex(code)
-	if match == nil {
-		return q
-	}
-	begin, depth := match[3], 0
-	for end := begin; end < len(code); end++ {
-		if depth += strings.Count(code[end:end+1], "(") - strings.Count(code[end:end+1], ")"); depth < 0 {
-			return Query(fmt.Sprintf("%swith listed(item) as (%s\n) select item from listed where item is not null%s",
-				text[:begin], Query(text[begin:end]).ignoringNulls(), Query(text[end:]).ignoringNulls()))
+	for _, match := range slices.Backward(inTable.FindAllStringSubmatchIndex(withoutLiterals(text), -1)) {
+		if isFunction := match[4] >= 0; !isFunction {
+			text = text[:match[2]] + "(select * from " + text[match[2]:match[3]] + ")" + text[match[3]:]
 		}
 	}
-	return q
+	for _, match := range slices.Backward(inSubquery.FindAllStringSubmatchIndex(withoutLiterals(text), -1)) {
+		code, isNegated, begin := withoutLiterals(text), match[2] >= 0, match[5]
+		if end := closingParenthesis(code, begin); end >= 0 && (isNegated || !endsWithRowValue(code[:match[0]])) {
+			text = fmt.Sprintf("%swith listed(item) as (%s\n) select item from listed where item is not null%s",
+				text[:begin], text[begin:end], text[end:])
+		}
+	}
+	return Query(text)
+}
+
+// closingParenthesis returns the index of the parenthesis that closes the one before begin, or -1.
+func closingParenthesis(code string, begin int) int {
+	for end, depth := begin, 0; end < len(code); end++ {
+		if depth += strings.Count(code[end:end+1], "(") - strings.Count(code[end:end+1], ")"); depth < 0 {
+			return end
+		}
+	}
+	return -1
+}
+
+// endsWithRowValue reports whether some code ends with a list such as (a, b).
+func endsWithRowValue(code string) bool {
+	code = strings.TrimSpace(code)
+	hasComma := false
+	for i, depth := len(code)-1, 0; i >= 0; i-- {
+		depth += strings.Count(code[i:i+1], ")") - strings.Count(code[i:i+1], "(")
+		if depth == 0 {
+			return hasComma && keywordAtEnd.MatchString(code[:i])
+		}
+		hasComma = hasComma || depth == 1 && code[i] == ','
+	}
+	return false
 }
 
 // withUnquotedNumbers returns a copy of some rows in whose JSON documents "7" has become 7.

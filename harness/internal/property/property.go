@@ -24,7 +24,7 @@ import (
 
 // Run is what a query can read.
 type Run struct {
-	// History needs its Start. It needs the effects in the stores only for a query that ReadsChanges.
+	// History needs its Start and its Steps. It needs the effects in the stores only for a query that ReadsChanges.
 	History history.History
 	// Faults is empty in a run without an injected fault.
 	Faults []scenario.InjectedFault
@@ -83,6 +83,11 @@ func (q Query) Validate(system *scenario.System) error {
 	} else if len(run.Facts) == 0 || !strings.Contains(err.Error(), "column") {
 		return err
 	}
+	if rewritten, err := prepare(db, q.ignoringNulls(), nil); err == nil {
+		_ = rewritten.Close()
+	} else if strings.Contains(err.Error(), "table listed has") {
+		return errNotIn
+	}
 	return q.validateNames(system)
 }
 
@@ -90,13 +95,41 @@ func (q Query) Validate(system *scenario.System) error {
 // ends, and if the query finds nothing only because it compares a text with a number.
 func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
 	violations, err := r.rowsOf(ctx, never.ignoringNulls())
-	if err != nil && ctx.Err() == nil { // a subquery has several columns, or the error is the user's
-		violations, err = r.rowsOf(ctx, never)
+	if err != nil && ctx.Err() == nil {
+		if _, own := r.rowsOf(ctx, never); own != nil { // without our rewrite in the message
+			return check.Table{}, own
+		}
+		return check.Table{}, errNotIn
 	}
 	if err != nil || len(violations.Rows) > 0 {
 		return violations, err
 	}
 	return violations, r.validateTypes(ctx, never)
+}
+
+// ReadsOnlyResponses reports whether a valid query reads no table of the run but requests, attempts and fault.
+func (r Run) ReadsOnlyResponses(q Query) bool {
+	db, err := r.open(q)
+	if err != nil {
+		return false
+	}
+	defer db.Close()
+	others := []string{calls.name, changes.name}
+	for name := range r.Facts {
+		others = append(others, name)
+	}
+	readsOthers := false
+	err = db.SetAuthorizer(func(action sqlite3.AuthorizerActionCode, table, _, _, _ string) sqlite3.AuthorizerReturnCode {
+		isOther := slices.ContainsFunc(others, func(name string) bool { return strings.EqualFold(name, table) })
+		readsOthers = readsOthers || action == sqlite3.AUTH_READ && isOther
+		return sqlite3.AUTH_OK
+	})
+	if err != nil {
+		return false
+	}
+	statement, err := prepare(db, q, nil)
+	_ = statement.Close()
+	return err == nil && !readsOthers
 }
 
 // HasRows reports whether a query has rows.

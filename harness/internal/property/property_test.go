@@ -66,7 +66,11 @@ func TestViolations(t *testing.T) {
 		{`select 1 from changes where substr('/7', 2) = new ->> 'id'`, "", "does not equal the number 7"},
 		{`select 1 from calls where fields ->> 'order' not in (select substr('/7', 2))`, "", "[]"},
 		{`select ')' where 1 not in (select null union select 2 where 2 not in (select null))`, "", "[[)]]"},
-		{`select 1 where (1, 2) not in (select 1, 3)`, "", "[[1]]"},
+		{`select 1 where (1, 2) not in (select 1, 3)`, "", "write `not exists"},
+		{`select 1 where not (coalesce(1, 2) in (select null))`, "", "[[1]]"},
+		{`with t(a) as (select null) select 1 where 1 not in t`, "", "[[1]]"},
+		{`select 1 where (1, 2) in (select 1, 2) and 3 not in (select null)`, "", "[[1]]"},
+		{`select 1 where 1 not in (with t(a) as (select null) select a from t)`, "", "[[1]]"},
 		{`select 1 from calls where fields ->> 'order' <> '7'`, "", "[]"},
 		{"select action from changes where old ->> 'status' = 'paid'", "", "[[update]]"},
 		{"select status from orders join changes using (id) where action = 'insert'", "", "[[new]]"}, // '7' equals 7
@@ -107,5 +111,22 @@ func TestAQueryWithoutEndHasALimit(t *testing.T) {
 func TestABeginningOfANameIsNoMistake(t *testing.T) {
 	if got := Query("call = 'partner.' || x or call in ('a.b', 'c')").textsComparedWith("call"); fmt.Sprint(got) != "[a.b c]" {
 		t.Errorf("the query compares call with %q", got)
+	}
+}
+
+func TestReadsOnlyResponses(t *testing.T) {
+	for query, want := range map[Query]bool{
+		"attempts": true,
+		"select count(*) as calls from requests, fault":                     true,
+		"select * from requests, json_each(body)":                           true,
+		"select * from requests r join calls c on c.path = r.path":          false,
+		"select * from requests where (select count(*) from calls) > 1":     false,
+		"with paid as (select id from ORDERS) select * from attempts, paid": false,
+		"select * from requests where exists (select 1 from changes)":       false,
+		"select * from nothing":                                             false,
+	} {
+		if got := sample().ReadsOnlyResponses(query); got != want {
+			t.Errorf("%s: got %t, want %t", query, got, want)
+		}
 	}
 }

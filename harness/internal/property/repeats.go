@@ -2,6 +2,7 @@ package property
 
 import (
 	"math"
+	"net/http"
 	"slices"
 
 	"lostreply/harness/history"
@@ -30,10 +31,12 @@ var (
 // repeatsAfter returns how often a correct program may repeat a call without an idempotency key in the run h, which has
 // a fault of some kind.
 func repeatsAfter(kind string, h history.History) float64 {
+	// Whatever its kind is, a hold loses the reply if the worker does not wait for it.
+	losesReply := slices.Contains(losesOnce, kind) || slices.ContainsFunc(h.Steps, func(s history.Step) bool { return s.GivenUp })
 	switch {
 	case slices.Contains(refusesWrites, kind):
 		return math.Inf(1)
-	case slices.Contains(losesLater, kind), slices.Contains(losesOnce, kind) && hasCallInDoubt(h):
+	case slices.Contains(losesLater, kind), losesReply && hasCallInDoubt(h):
 		return 1
 	}
 	return 0
@@ -54,7 +57,8 @@ func hasCallInDoubt(h history.History) bool {
 		return op.Fault == "kill" || op.Kind == history.Exit && op.Verb != "exit 0" && op.Verb != "signal KILL"
 	})
 	return h.Any(func(op *history.Operation) bool {
-		hasEffect := op.Call != nil && op.Call.Accepted && op.MayChange()
+		// A call to a language model changes nothing, but is billed.
+		hasEffect := op.Call != nil && op.Call.Accepted && (op.MayChange() || op.Verb == http.MethodPost)
 		return hasEffect && (op.Request.Sequence <= sequence || hasCrashed && op.WorkerID == held.WorkerID)
 	})
 }

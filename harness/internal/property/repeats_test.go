@@ -22,6 +22,9 @@ func TestRepeatsAfter(t *testing.T) {
 		want       float64
 	}{
 		{"the call's reply is lost", faultkind.LostReply, func(b *builder, w *worker) { b.Inject("sever", send(w)) }, 1},
+		{"so is that of a language model", faultkind.LostReply, func(b *builder, w *worker) {
+			b.Inject("sever", send(w)).Access = history.Reads
+		}, 1},
 		{"the write after the call fails", faultkind.ConnectionReset, func(b *builder, w *worker) {
 			send(w)
 			b.Inject("sever", save(w))
@@ -51,6 +54,9 @@ func TestRepeatsAfter(t *testing.T) {
 			send(w)
 		}, 1},
 		{"a second worker", faultkind.SecondWorker, func(b *builder, w *worker) { b.StepAt("release", send(w).At(history.Reply)) }, 0},
+		{"a call times out while it is held", faultkind.SecondWorker, func(b *builder, w *worker) {
+			b.StepAt("release", send(w).At(history.Request)).GivenUp = true
+		}, 1},
 		{"an outage", faultkind.Outage, func(b *builder, w *worker) { b.Inject("sever", save(w)) }, math.Inf(1)},
 	} {
 		b := historytest.New()

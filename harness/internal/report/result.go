@@ -107,9 +107,9 @@ func (r *Result) Lines() []check.Line {
 	return lines
 }
 
-// Conceal removes secrets: it calls hide on each text that a worker, a service or a database may have written. This one
-// place is enough, because every format is made from results. The names of workers, events and checks are not changed:
-// they come from the project's own files, and evidence compares them.
+// Conceal removes secrets: it calls hide on each text that a worker, a service or a database may have written, and on
+// the titles, which may contain a placeholder's value. This one place is enough, because every format is made from
+// results. The names of workers and events are not changed: they come from the project's own files.
 func (r *Result) Conceal(hide func(string) string) {
 	hideAll := func(texts []string) (hidden []string) { // a new slice: other results may share the old one
 		for _, text := range texts {
@@ -122,12 +122,13 @@ func (r *Result) Conceal(hide func(string) string) {
 		if entry.Kind != Held { // the text of a held event has only names
 			entry.Text = hide(entry.Text)
 		}
+		entry.Line.Title, entry.Line.Vacuous = hide(entry.Line.Title), hide(entry.Line.Vacuous)
 		entry.Line.Expected, entry.Line.Actual = hide(entry.Line.Expected), hide(entry.Line.Actual)
 		entry.Line.Why, entry.Line.Difference = hide(entry.Line.Why), hideAll(entry.Line.Difference)
 		entry.Line.Columns, entry.Line.Value = hideAll(entry.Line.Columns), hide(entry.Line.Value)
 		entry.Step, entry.Facts, entry.Context = hideAll(entry.Step), hideAll(entry.Facts), hideAll(entry.Context)
 	}
-	r.History = r.History.Final(hide)
+	r.Title, r.History = hide(r.Title), r.History.Final(hide)
 }
 
 // Story returns a human-readable timeline of the run.

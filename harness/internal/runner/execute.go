@@ -268,6 +268,7 @@ func (e *execution) runStep(ctx context.Context, s scenario.Step, role role) err
 		e.hooks.Step(s)
 	}
 	r.History.Steps = append(r.History.Steps, describeStep(ctx, fx, s, r))
+	fx.Steps = r.History.Steps
 	if role != injecting && s.Kind != "inject" {
 		e.begun++
 		fx.Faults.BeginStep(e.begun)

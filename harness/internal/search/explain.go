@@ -58,6 +58,9 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 				t.Explanation.Notes = append(t.Explanation.Notes, x.secrets.Redact(entry.Text))
 			}
 		}
+		if t.Outcome == report.FaultFailed && t.ShorterHold > 0 {
+			t.Explanation.Notes = append(t.Explanation.Notes, sideGaveUp)
+		}
 		if t.Outcome == report.FaultFailed && x.failureIn(run.Result).IsUnfinished && ranToTheEnd(run.History) {
 			t.Explanation.Notes = append(t.Explanation.Notes, skippedTimers)
 		}
@@ -68,9 +71,13 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	return first
 }
 
+// sideGaveUp is the note for a failure in a run whose hold has caused a timeout.
+const sideGaveUp = "a side gave up while the fault held an operation. That may explain an error response, but the " +
+	"final state must still be right"
+
 // skippedTimers is the note for unfinished work, which a timer might have completed.
-const skippedTimers = "the clock skipped timers. If recovery is due less often than hourly and not at a full hour, " +
-	"or counts many ticks, end the steps with an `advance` that covers it"
+const skippedTimers = "the clock skipped timers. That matters only if one of them would finish this work, and it fires " +
+	"just within one minute, less often than hourly, or after many ticks. Then end the steps with an `advance` that covers it"
 
 // ranToTheEnd reports whether a worker still ran at the horizon, so that it may have had timers.
 func ranToTheEnd(h history.History) bool {

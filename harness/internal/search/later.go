@@ -47,7 +47,7 @@ func (r *Runner) hintAtLaterPass(ctx context.Context, s *scenario.Scenario, resu
 }
 
 func laterHint(s *scenario.Scenario) string {
-	hint := fmt.Sprintf("this check would pass a day later. If your program may take that long, as when a lease must "+
+	hint := fmt.Sprintf("this check would pass after clock jumps of a day. If your program may take that long, as when a lease must "+
 		"expire, raise the scenario's `quiet` (now %s)", yaml.DurationText(s.QuietPeriod()))
 	if s.ClockOf().IsFrozen() {
 		hint += ", or add an `advance` step if it waits for the frozen now()"

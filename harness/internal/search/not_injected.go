@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/known"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
 
@@ -62,7 +63,7 @@ func (s *State) notInjected() []report.Entry {
 	if narrower, isLeft := s.selectionWithout(missed); isLeft {
 		context = append(context, "to search without them, write:", "  "+narrower.String())
 	}
-	text := fmt.Sprintf("%d of %d faults could not be injected in %d attempts", len(missed), len(s.Trials), maxAttempts)
+	text := fmt.Sprintf("%d of %d faults could not be injected in %d attempts", len(missed), len(s.Trials), plan.MaxAttempts)
 	return []report.Entry{{Kind: report.Inconclusive, At: s.At, Text: text, Context: context}}
 }
 
@@ -70,7 +71,7 @@ func (s *State) notInjected() []report.Entry {
 // false if no conclusive search would be left.
 func (s *State) selectionWithout(missed []*Trial) (Selection, bool) {
 	narrower := s.Selection
-	injected := s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed, report.FaultInconclusive)
+	injected := s.injected()
 	with := func(words []string, word string) []string {
 		if slices.Contains(words, word) {
 			return words

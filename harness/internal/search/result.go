@@ -37,7 +37,7 @@ func (s *State) Result() report.Result {
 		for _, entry := range items.Filter(result.Entries, isPassed) {
 			held = append(held, entry.Line.Title)
 		}
-		if result.Entries = items.Without(result.Entries, isPassed); len(held) > 0 {
+		if result.Entries = items.Without(result.Entries, isPassed); len(held) > 0 && len(s.injected()) > 0 {
 			notes = append([]string{report.HeldSoFar + strings.Join(held, "; ")}, notes...)
 		}
 	}
@@ -185,9 +185,14 @@ func (s *State) gaps() (entries []report.Entry) {
 	return entries
 }
 
+// injected returns the trials whose fault has had its effect.
+func (s *State) injected() []*Trial {
+	return s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed, report.FaultInconclusive)
+}
+
 // count returns the line that counts the faults.
 func (s *State) count() string {
-	injected := s.with(report.FaultPassed, report.FaultKnown, report.FaultFailed, report.FaultInconclusive)
+	injected := s.injected()
 	kinds := map[string]bool{}
 	for _, t := range injected {
 		kinds[t.Kind] = true
@@ -207,7 +212,7 @@ func (s *State) count() string {
 			text += fmt.Sprintf("; %d %s", count, outcome)
 		}
 	}
-	if text += "; each run lasts " + yaml.DurationText(s.Horizon); s.SkipsTime {
+	if text += "; each run lasts " + yaml.DurationText(s.Horizon) + " with clock jumps"; s.SkipsTime {
 		text += ", plus the time that its steps skip"
 	}
 	return text
@@ -218,11 +223,14 @@ func (s *State) missed() (notes []string) {
 	if s.Shard.Count > 0 {
 		notes = append(notes, fmt.Sprintf("this is shard %d of %d: only `join` judges the whole search", s.Shard.Index, s.Shard.Count))
 	}
-	impossible, seen := s.with(report.FaultImpossible), map[string]bool{}
-	for _, t := range impossible {
-		alike := items.Filter(impossible, func(other *Trial) bool { return other.reason() == t.reason() })
+	untested, seen := s.with(report.FaultImpossible), map[string]bool{}
+	if len(s.with(report.FaultNotRun)) > 0 { // otherwise they have an entry: see State.notInjected
+		untested = append(untested, s.with(report.FaultNotInjected)...)
+	}
+	for _, t := range untested {
+		alike := items.Filter(untested, func(other *Trial) bool { return other.reason() == t.reason() })
 		if !seen[t.reason()] {
-			notes = append(notes, fmt.Sprintf("impossible: %d such as %s (%s)", len(alike), t.Text, t.reason()))
+			notes = append(notes, fmt.Sprintf("%s: %d such as %s (%s)", t.Outcome, len(alike), t.Text, t.reason()))
 		}
 		seen[t.reason()] = true
 	}

@@ -2,6 +2,7 @@
 // and then once for each fault that package plan finds in that run. Only the scenario's own checks judge the runs.
 //
 //   - runner.go runs any scenario, and search.go executes the runs of one search.
+//   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
 //   - state.go has the outcomes of its runs. result.go and groups.go judge them, and run nothing.
 //   - explain.go and story.go explain a failing run.

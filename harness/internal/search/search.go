@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -70,6 +69,7 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 		FirstExpected: len(known.ChecksOf(s, s.Steps)),
 		FirstImplied:  len(known.ChecksOf(s, slices.Concat(s.Steps, s.Expect))),
 	}
+	x.state.Header.Conceal(x.secrets.Redact)
 	for _, each := range s.System.Programs.Entries {
 		if each.Value.OneInstance {
 			x.state.SinglePrograms = append(x.state.SinglePrograms, each.Name)
@@ -77,7 +77,7 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	}
 	x.state.Implied = map[string]string{}
 	for _, c := range step.ChecksIn(x.expectations()[len(s.Expect):]) {
-		x.state.Implied[cmp.Or(c.Invariants.Value, c.Title)] = keysOf(c)
+		x.state.Implied[x.secrets.Redact(cmp.Or(c.Invariants.Value, c.Title))] = x.secrets.Redact(keysOf(c))
 	}
 	for _, race := range plan.WorkloadOf(s).Races() {
 		x.state.Races = append(x.state.Races, positionOf(race))
@@ -156,7 +156,7 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 		},
 	}))
 	x.state.Header.Entries, x.state.Header.Skipped = x.concealed(x.baseline.Entries), x.baseline.Skipped
-	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0)
+	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0, plan.Review{})
 	if x.state.Baseline.Outcome == report.FaultPassed && x.baseline.Verdict != check.Pass { // nothing was checked
 		x.state.Baseline.Outcome = report.FaultInconclusive
 	}
@@ -253,8 +253,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		t.Order = order[t.ID]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
 			t.Run, x.runs[t] = run.outcome, run.faultRun
-		} else if saved, hasRun := x.checkpoint.Runs[t.ID]; hasRun && saved.Outcome != report.FaultInconclusive &&
-			saved.Outcome != report.FaultNotInjected {
+		} else if saved := x.checkpoint.Runs[t.ID]; saved.isFinal() && x.state.isValid(saved) {
 			t.Run = saved
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
@@ -291,7 +290,7 @@ func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []pl
 			continue
 		}
 		run := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
-		if x.outcomeOf(run, x.state.FirstExpected).Outcome == report.FaultPassed {
+		if x.outcomeOf(run, x.state.FirstExpected, plan.Review{}).Outcome == report.FaultPassed {
 			further = append(further, plan.New(workload, workload.WithoutInjection(run.History)).FaultsBeyond(pl)...)
 		} else { // each further fault would repeat that failure
 			x.state.Notes = append(x.state.Notes,
@@ -396,44 +395,6 @@ func (x *search) record(t *Trial, run faultRun, outcome Run) {
 	if realtime.Since(x.savedAt) > checkpointInterval {
 		x.saveCheckpoint()
 	}
-}
-
-// outcomeOf judges a run by the checks from the given index on.
-func (x *search) outcomeOf(result report.Result, firstCheck int) Run {
-	if result.Skipped != "" {
-		return Run{Outcome: report.FaultNotInjected, Problem: report.Entry{Kind: report.Note, Text: result.Skipped}}
-	}
-	run, entries := Run{Outcome: report.FaultPassed}, x.concealed(result.Entries)
-	var problems []report.Entry
-	for i, id := range x.state.lineIDs(entries) {
-		entry := entries[i]
-		if name := entry.Line.Outcome; name != "" && isPassed(entry) && !slices.Contains(run.Alternatives, name) {
-			run.Alternatives = append(run.Alternatives, name)
-		}
-		switch {
-		case isPassed(entry) && entry.Line.Vacuous != "":
-			run.Vacuous = append(run.Vacuous, Vacuity{id, entry.Line.Vacuous})
-		case isPassed(entry):
-		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
-			run.Outcome = report.FaultFailed
-			run.Failures = append(run.Failures, Failure{id, known.ValueOf(entry.Line), entry})
-		case entry.Kind == report.Check, entry.Kind == report.Inconclusive:
-			problems = append(problems, entry)
-		}
-	}
-	// For example, a call without a fake is refused, which may have caused every failure.
-	if len(problems) > 0 {
-		run = Run{Outcome: report.FaultInconclusive, Problem: problems[0]}
-	}
-	for _, each := range problems {
-		if errors.Is(each.Err, runner.ErrNotInjected) {
-			run.Outcome, run.Problem = report.FaultNotInjected, each
-			if errors.Is(each.Err, step.ErrNoSuchMessages) || errors.Is(each.Err, step.ErrNoConnections) {
-				run.Outcome = report.FaultImpossible
-			}
-		}
-	}
-	return run
 }
 
 // isOfAny reports whether an entry is the line of one of the checks among the steps.

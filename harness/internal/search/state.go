@@ -82,6 +82,8 @@ type Run struct {
 	Alternatives []string `json:",omitempty"`
 	// Problem says why the fault was not injected or is impossible, or why its run is inconclusive.
 	Problem report.Entry `json:",omitzero"`
+	// ShorterHold is the length of a hold that would not have made a side time out. It is 0 if none has.
+	ShorterHold time.Duration `json:",omitempty"`
 	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.
 	AddedInstance string `json:",omitempty"`
 	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
@@ -132,9 +134,7 @@ func (s *State) lineIDs(entries []report.Entry) []LineID {
 
 // entriesFor returns the known entries that cover a failure of a trial or of the baseline.
 func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
-	isOfBaseline := slices.ContainsFunc(s.Baseline.Failures, func(other Failure) bool {
-		return other.Line == f.Line && other.Value == f.Value
-	})
+	isOfBaseline := s.Baseline.hasFailure(f)
 	entries := s.Checks[f.Line.Check].Entries
 	for i, e := range entries {
 		if e.HasValue(f.Line.Title, f.Value) && (e.HasFault(t.Kind, t.Names) || len(e.Points) == 0 && isOfBaseline) {
@@ -169,6 +169,31 @@ func (s *State) passesWithoutFault() bool {
 	return outcome == report.FaultPassed || outcome == report.FaultKnown
 }
 
+// IsValid reports whether a state that was read from a file is one that a search can have saved. The other methods may
+// panic if it is not.
+func (s *State) IsValid() bool {
+	isInvalid := func(t *Trial) bool { return t == nil || len(t.Names) == 0 || !s.isValid(t.Run) }
+	isSkipped := s.Header.Skipped != "" && s.Baseline.Outcome == "" && len(s.Baseline.Failures) == 0
+	return (isSkipped || s.isValid(s.Baseline.Run)) && !slices.ContainsFunc(slices.Concat(s.Trials, s.Excluded), isInvalid)
+}
+
+// isValid reports whether a run that was read from a file has an outcome that fits its failures, and the state's checks.
+func (s *State) isValid(r Run) bool {
+	hasNoCheck := func(f Failure) bool { return f.Line.Check < 0 || f.Line.Check >= len(s.Checks) }
+	switch r.Outcome {
+	case report.FaultFailed:
+		return len(r.Failures) > 0 && !slices.ContainsFunc(r.Failures, hasNoCheck)
+	case report.FaultPassed, report.FaultImpossible, report.FaultInconclusive, report.FaultNotInjected, report.FaultNotRun:
+		return len(r.Failures) == 0
+	}
+	return false
+}
+
+// isFinal reports whether --continue keeps the outcome. It makes the other runs again.
+func (r Run) isFinal() bool {
+	return r.Outcome == report.FaultPassed || r.Outcome == report.FaultFailed || r.Outcome == report.FaultImpossible
+}
+
 // ErrShards is wrapped by the errors of [Merge].
 var ErrShards = errors.New("the shards don't fit together")
 
@@ -180,7 +205,8 @@ func Merge(shards []*State) (*State, error) {
 		switch {
 		case each.Shard != Shard{i + 1, len(shards)}:
 			return nil, fmt.Errorf("%w: %s has %d of %d shards", ErrShards, first.Scenario, len(shards), each.Shard.Count)
-		case each.Header.Version != first.Version || each.Header.Variant != first.Variant:
+		case each.Header.Version != first.Version || len(each.Checks) != len(shards[0].Checks) ||
+			each.Header.Variant != first.Variant:
 			return nil, fmt.Errorf("%w: shards 1 and %d ran different versions of %s", ErrShards, i+1, first.Scenario)
 		}
 	}
@@ -239,6 +265,11 @@ func (s *State) addUncovered(shards []*State, uncovered map[string]bool) {
 }
 
 func inOrder(a, b *Trial) int { return cmp.Or(a.Order-b.Order, cmp.Compare(a.ID, b.ID)) }
+
+// hasFailure reports whether the run has failed in the same line with the same value.
+func (r Run) hasFailure(f Failure) bool {
+	return slices.ContainsFunc(r.Failures, func(own Failure) bool { return own.Line == f.Line && own.Value == f.Value })
+}
 
 // reason says why a fault was not injected, or why its run is inconclusive. It is empty for other outcomes.
 func (r Run) reason() string {

@@ -13,63 +13,43 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file injects one fault. That takes further runs if the first one has not had its effect.
-
-// maxAttempts is how often a fault is tried before it counts as not injected, and how often a hold is shortened.
-const maxAttempts = 3
+// This file injects one fault, which may take several runs.
 
 // run injects one fault, and returns the run that decides its outcome. The caller must have acquired a slot.
 func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	run, outcome := x.runWithoutTimeout(ctx, fault)
+	run, outcome := x.runUntilInjected(ctx, fault)
 	switch outcome.Outcome {
 	case report.FaultPassed, report.FaultImpossible:
 		if second, isNeeded := run.WithSecondInstance(run.History); isNeeded {
-			again, its := x.runWithoutTimeout(ctx, second)
-			if its.Outcome != report.FaultNotInjected || !again.IsStandby(again.History) {
+			if again, its := x.runUntilInjected(ctx, second); its.Outcome != report.FaultImpossible {
 				return again, its
 			}
 		}
 	case report.FaultFailed:
 		if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
-			if run, outcome = x.runOnceWith(ctx, exact); outcome.Outcome == report.FaultNotInjected {
-				outcome.Outcome = report.FaultInconclusive // the failure is neither confirmed nor refuted
+			again, its := x.runUntilInjected(ctx, exact)
+			if its.Outcome != report.FaultNotInjected && its.Outcome != report.FaultImpossible {
+				return again, its
 			}
 		}
+		if shorter, exists := run.Again(outcome.ShorterHold); exists && outcome.ShorterHold > 0 {
+			_, its := x.runUntilInjected(ctx, shorter) // it can only add failures, which a known one must not hide
+			outcome.Failures = append(outcome.Failures, items.Without(its.Failures, outcome.hasFailure)...)
+		}
 	}
 	return run, outcome
 }
 
-// runWithoutTimeout shortens the hold of a fault until neither side times out.
-func (x *search) runWithoutTimeout(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	for range maxAttempts + 1 {
-		run, outcome := x.runUntilInjected(ctx, fault)
-		shorter, hasTimedOut := run.WithShorterHold(run.History)
-		if !hasTimedOut && outcome.Outcome == report.FaultFailed {
-			shorter, hasTimedOut = run.WithLeastHold(run.History)
-		}
-		if !hasTimedOut || outcome.Outcome == report.FaultNotRun {
+// runUntilInjected repeats a run that has missed its point, or in which a side has timed out without any damage.
+func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faultRun, Run) {
+	for {
+		run, outcome := x.runOnceWith(ctx, fault)
+		next, exists := fault.Again(outcome.ShorterHold)
+		if outcome.Outcome != report.FaultNotInjected || !exists {
 			return run, outcome
 		}
-		fault = shorter
+		fault = next
 	}
-	return faultRun{Planned: fault}, without(report.FaultNotInjected, "a side times out, however short the hold is")
-}
-
-// runUntilInjected repeats a run that has missed its point, which chance may decide. Such a run has judged nothing.
-func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	run, outcome := x.runOnceWith(ctx, fault)
-	for i := 1; i < maxAttempts && outcome.Outcome == report.FaultNotInjected; i++ {
-		if plain, exists := fault.WithoutState(); exists && i == maxAttempts-1 {
-			fault = plain
-		}
-		run, outcome = x.runOnceWith(ctx, fault)
-	}
-	isHeld := func(e report.Entry) bool { return e.Kind == report.Held }
-	isUnreached := outcome.Outcome == report.FaultNotInjected && !slices.ContainsFunc(run.Entries, isHeld)
-	if why := fault.WhyUnreachable(); why != "" && isUnreached {
-		outcome = without(report.FaultImpossible, why)
-	}
-	return run, outcome
 }
 
 func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun, Run) {
@@ -78,30 +58,14 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 	if ctx.Err() != nil {
 		return run, Run{Outcome: report.FaultNotRun}
 	}
-	outcome := x.outcomeOf(run.Result, x.state.FirstExpected)
-	if outcome.Outcome == report.FaultPassed {
-		if why, isImpossible := fault.WhyNoRival(run.History); isImpossible {
-			outcome = without(report.FaultImpossible, why)
-		} else if why != "" {
-			outcome = without(report.FaultNotInjected, why)
-		} else if fault.HasOnlyWaited(run.History) {
-			outcome = without(report.FaultImpossible, "the other request waits inside the only instance")
-		} else if why := fault.WhyNotOvertaken(run.History); why != "" {
-			outcome = without(report.FaultImpossible, why)
-		}
-	}
-	if worker := fault.SecondInstance(); worker != "" && outcome.Outcome != report.FaultPassed && fault.HasAdded(run.History) {
-		outcome.AddedInstance = run.History.ProgramOf(worker)
+	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
+	if outcome.Outcome != report.FaultPassed {
+		outcome.AddedInstance = fault.AddedInstance(run.History)
 	}
 	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
 		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
 	})
 	return run, outcome
-}
-
-// without returns the outcome of a fault that has had no effect.
-func without(outcome report.FaultOutcome, why string) Run {
-	return Run{Outcome: outcome, Problem: report.Entry{Kind: report.Note, Text: why}}
 }
 
 // oneInstanceAdvice prints the line that keeps a search from adding an instance of a program.

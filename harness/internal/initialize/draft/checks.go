@@ -108,6 +108,8 @@ func (d *drafter) restate(r *run, q quantity, value float64, mayCrash bool) []ch
 		return d.restateCalls(r, q, value, mayCrash)
 	case d.varying()[q.group] && q.measure != days:
 		b, comment = atLeast(min(value, 1)), "the number varies without a fault"
+	case r.copiesWebhooks(q.group):
+		b, comment = atLeast(value), "a webhook may be delivered again"
 	case q.measure == messages && mayCrash:
 		b, comment = atLeast(value), "a crash can repeat a message, so its consumer must deduplicate"
 	case q.measure == updated:
@@ -115,7 +117,7 @@ func (d *drafter) restate(r *run, q quantity, value float64, mayCrash bool) []ch
 	case q.measure == deleted:
 		b = atLeast(value)
 	case q.measure == records && mayCrash:
-		comment = fmt.Sprintf("if this logs attempts, allow more: {min: %v}", value)
+		comment = "delete this if it only logs attempts"
 	}
 	if b == atLeast(0) {
 		return nil
@@ -144,6 +146,8 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 		checks = []check{d.check(q, atLeast(value), "a repeated "+method+" is harmless")}
 	case lacksKey && mayCrash:
 		checks = []check{d.check(q, atLeast(value), "if a crash may lose it instead of repeating it, write max"), d.noNeedlessRepeat(q, value)}
+	case lacksKey: // a call that is held for a race may time out
+		checks = []check{d.check(q, atLeast(value), ""), d.noNeedlessRepeat(q, value)}
 	default:
 		return []check{d.check(q, exactly(value), "")}
 	}
@@ -194,10 +198,10 @@ func (d *drafter) undone(r *run, since history.Step, traces []quantity) (checks 
 	return checks
 }
 
-// faultIs returns the check that a run has a fault of one kind.
-func faultIs(kind, title string) check {
+// faultIs returns the check that a run has a fault of one of some kinds.
+func faultIs(title string, kinds ...string) check {
 	return check{
 		Title: title, Of: "select 1",
-		Never: fmt.Sprintf("select count(*) as faults from fault where kind = %s having faults = 0", literal(kind)),
+		Never: fmt.Sprintf("select count(*) as faults from fault where %s having faults = 0", isOneOf("kind", kinds)),
 	}
 }

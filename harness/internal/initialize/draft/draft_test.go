@@ -66,6 +66,7 @@ func newJob(run history.History) Job {
 func runOf(do func(*worker)) history.History {
 	b := historytest.New()
 	b.Seed("accounts", 1, fields{"cents": 5, "plan": "free", "active": false, "seen": "2030-03-01", "until": "2031-01-01"})
+	b.Seed("members", 1, fields{"status": "active", "cents": 5})
 	b.Insert("orders", 1, fields{"status": "new", "cents": 4900, "attempts": 0})
 	b.Mark(submittedMark)
 	if w := b.Start("worker"); do != nil {
@@ -184,6 +185,14 @@ func TestChecks(t *testing.T) {
 		},
 		"a term that is extended": {
 			run: updates("accounts", fields{"until": "2031-02-01"}), want: []string{"days by which accounts.until moves"},
+		},
+		"the status that an existing row keeps": {
+			run: func(w *worker) {
+				w.Update("members", 1, fields{"cents": 6})
+			},
+			want: []string{
+				`{effects: main.members, with: {cents: "6"}, count: 1}`, "{effects: main.members, with: {status: active}, count: 1}",
+			},
 		},
 		"a small step in a new row": {
 			run: updates("orders", fields{"attempts": 1}), want: []string{`# {effects: main.orders, with: {attempts: "1"}, count: 1}`},

@@ -74,7 +74,9 @@ func (j Job) Steps(system *scenario.System) []scenario.Step {
 // workloadOf returns the workload of a search for some kinds of fault.
 func workloadOf(system *scenario.System, steps []scenario.Step, kinds []string) *plan.Workload {
 	search := &scenario.Search{Only: names(kinds...), Since: text(PreparedMark)}
-	return plan.WorkloadOf(&scenario.Scenario{System: system, File: system.File, Faults: search, Steps: lenient(system, steps)})
+	s := &scenario.Scenario{System: system, File: system.File, Faults: search, Steps: lenient(system, steps)}
+	s.Prepare()
+	return plan.WorkloadOf(s)
 }
 
 // lenient returns copies of some steps as the loader would expand them, in which a command may end with any status.

@@ -3,18 +3,18 @@ package draft
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/entity"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
 
 // This file drafts the searches for the kinds that change what a payment or a subscription should lead to.
 
-const declinedKind = "declined"
-
-// payment drafts the search in which the card is declined, or the buyer pays and never returns to the shop.
+// payment drafts the search in which the card is declined, or the buyer pays late or never returns to the shop.
 func (d *drafter) payment() (*file, string) {
 	r, steps := d.first, d.job.steps(d.System, 1)
 	var charge quantity // the last, as a capture follows its authorization
@@ -26,7 +26,7 @@ func (d *drafter) payment() (*file, string) {
 	if charge.group == "" {
 		return nil, ""
 	}
-	kinds := kindsOf(d.faultsIn(r, steps, declinedKind, "no-return"))
+	kinds := kindsOf(d.faultsIn(r, steps, faultkind.Declined, faultkind.NoReturn, faultkind.LatePayment))
 	f := &file{
 		title: "the " + d.job.description() + " is done if it is paid, and only then", steps: steps,
 		faults: scenario.Search{Only: names(kinds...)}, checks: d.done(r, true),
@@ -34,7 +34,8 @@ func (d *drafter) payment() (*file, string) {
 	if len(kinds) == 0 {
 		return nil, ""
 	}
-	if !slices.Contains(kinds, declinedKind) {
+	unpaidKinds := items.Without(kinds, func(kind string) bool { return kind == faultkind.NoReturn })
+	if len(unpaidKinds) == 0 {
 		return f, ""
 	}
 	since := r.markBefore(r.effectsOf(charge.group)[int(r.prepared().value(charge))])
@@ -45,26 +46,59 @@ func (d *drafter) payment() (*file, string) {
 	if states := items.Filter(traces, func(q quantity) bool { return len(q.columns()) > 0 }); len(states) > 0 {
 		traces = states
 	}
-	unpaid := []check{faultIs(declinedKind, "the card is declined")}
+	unpaid := []check{faultIs("the card is declined, or the buyer is too late", unpaidKinds...)}
 	unpaid = append(unpaid, d.undone(r, since, append([]quantity{charge}, traces...))...)
 	f.checks, f.outcomes = nil, []outcome{
 		{name: "unpaid", checks: unpaid, comment: "delete the states that a declined payment reaches too"},
 		{name: "paid", checks: f.checks},
 	}
+	if refund, exists := d.refundOf(charge); exists && slices.Contains(kinds, faultkind.LatePayment) {
+		refunded := []check{faultIs("the buyer is too late", faultkind.LatePayment)}
+		for _, q := range []quantity{charge, refund} {
+			refunded = append(refunded, d.check(q, exactly(r.prepared().value(q)+1), ""))
+		}
+		f.outcomes = append(f.outcomes, outcome{name: "refunded", checks: append(refunded, d.undone(r, since, traces)...)})
+	}
 	return f, ""
+}
+
+// refundOf returns the calls with which the service of a charge returns money, or false if it has none.
+func (d *drafter) refundOf(charge quantity) (quantity, bool) {
+	service, _, _ := strings.Cut(charge.group, ".")
+	for _, name := range d.System.CallNames() {
+		if call, _ := d.System.Call(name); strings.HasPrefix(name, service+".") && call.Does == scenario.DoesRefund {
+			return quantity{measure: calls, group: name}, true
+		}
+	}
+	return quantity{}, false
 }
 
 // onlyRecordsWebhooks reports whether a quantity counts new records that have the ID of a webhook, and no amount. A
 // decline has webhooks too, which the program records and handles in the same way.
 func (r *run) onlyRecordsWebhooks(q quantity) bool {
-	isEvent := func(value string) bool {
-		return r.Any(func(op *history.Operation) bool { return op.Webhook != nil && op.Webhook.ID == value })
-	}
 	isOther := func(e *entity.Entity) bool {
-		return !e.Added || !slices.ContainsFunc(slices.Collect(maps.Values(e.States[0])), isEvent)
+		return !e.Added || !slices.ContainsFunc(slices.Collect(maps.Values(e.States[0])), r.isEventID)
 	}
 	hasAmount := slices.ContainsFunc(q.columns(), func(column string) bool { return isNumber(q.state[column]) })
 	return !hasAmount && !slices.ContainsFunc(r.groups[q.group], isOther)
+}
+
+func (r *run) isEventID(value string) bool {
+	return r.Any(func(op *history.Operation) bool { return op.Webhook != nil && op.Webhook.ID == value })
+}
+
+// copiesWebhooks reports whether each record of a group is new, and has a webhook's whole body. A program may keep one
+// for each delivery. What it does for a duplicate shows in its other data.
+func (r *run) copiesWebhooks(group string) bool {
+	isOther := func(e *entity.Entity) bool {
+		for field, value := range e.States[0] {
+			if e.Added && strings.Contains(field, ".") && r.isEventID(value) {
+				return false
+			}
+		}
+		return true
+	}
+	return len(r.groups[group]) > 0 && !slices.ContainsFunc(r.groups[group], isOther)
 }
 
 // subscription drafts the search in which Stripe renews the subscription that the job starts, or ends it.

@@ -59,6 +59,9 @@ func (d *drafter) quantitiesOf(r *run, whole, own *entity.Entity, input []string
 	if len(inDoubt) > 0 {
 		add(inState, func(q *quantity) { q.state, q.mayCountAttempts = inDoubt, true })
 	}
+	if kept := d.keptStatus(whole, own); isRow && !own.Added && len(kept) > 0 {
+		add(inState, func(q *quantity) { q.state = kept })
+	}
 	for _, column := range dates {
 		add(days, func(q *quantity) { q.column = column })
 	}
@@ -96,6 +99,22 @@ func (d *drafter) finalState(
 		}
 	}
 	return sure, inDoubt, dates
+}
+
+// keptStatus returns the status that an existing row keeps while the job changes its other columns. A member who cancels
+// must stay active until the new end date.
+func (d *drafter) keptStatus(whole, own *entity.Entity) entity.State {
+	kept := entity.State{}
+	if !slices.ContainsFunc(own.Fields(), func(column string) bool { return own.ChangeCount(column) > 0 }) {
+		return kept
+	}
+	for column, value := range own.Final() {
+		isColumn := !strings.Contains(column, ".") && !d.varying()[whole.Group+"."+column]
+		if isColumn && isStatus(column, value) && own.ChangeCount(column) == 0 && d.Parameterize(value) == value {
+			kept[column] = value
+		}
+	}
+	return kept
 }
 
 // isTerm reports whether a date has been set so far ahead that it can't be the time of an attempt, or a lease.

@@ -243,3 +243,16 @@ func TestSameRequestTwiceIsNoValidOutcome(t *testing.T) {
 		t.Errorf("races %q, want %q", got, want)
 	}
 }
+
+func TestEachDeliveryOfAWebhookMayBeKept(t *testing.T) {
+	r := newRun(shopRun(func(s *shop) {
+		s.server.Request("worker", "POST /hook").Webhook = &history.Webhook{ID: "evt_1"}
+		s.server.Insert("deliveries", 1, fields{"body": fields{"id": "evt_1", "type": "charge.succeeded"}})
+		s.server.Insert("donations", 1, fields{"event": "evt_1"})
+	}))
+	for group, want := range map[string]bool{"main.deliveries": true, "main.donations": false, "main.nothing": false} {
+		if got := r.copiesWebhooks(group); got != want {
+			t.Errorf("%s copies webhooks: %t, want %t", group, got, want)
+		}
+	}
+}

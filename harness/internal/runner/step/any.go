@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/check"
+	"lostreply/harness/history"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -61,7 +62,15 @@ func (s *Any) Plan(p *scenario.Plan) {
 // Do evaluates the outcomes in order, and returns the lines of the first that holds, or else of the closest one.
 func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	var all [][]report.Entry
+	canJudge := func(outcome yaml.Entry[[]Check]) bool { return lacksValue(fx, outcome.Value) == nil }
+	hasJudgeable := slices.ContainsFunc(s.Outcomes.Entries, canJudge)
+	var unjudged []string
 	for _, outcome := range s.Outcomes.Entries {
+		// Its check would not apply, and so let the outcome hold in place of those that can be checked.
+		if err := lacksValue(fx, outcome.Value); err != nil && hasJudgeable && fx.Supervisor.HasBegun() {
+			unjudged = append(unjudged, fmt.Sprintf("the outcome %s can't hold, as %v", outcome.Name, err))
+			continue
+		}
 		var entries []report.Entry
 		for i := range outcome.Value {
 			own, err := outcome.Value[i].Do(ctx, fx)
@@ -86,10 +95,37 @@ func (s *Any) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 	failed := &all[chosen][firstUnpassed(all[chosen])]
 	for i, other := range all {
 		if i != chosen {
-			failed.Context = append(failed.Context, fmt.Sprintf("nor does %s hold", other[firstUnpassed(other)].Line.Title))
+			failed.Context = append(failed.Context, "another outcome fails too, at "+other[firstUnpassed(other)].Line.Title)
 		}
 	}
+	failed.Context = append(failed.Context, unjudged...)
+	// Only an error that a client was left with can be what keeps a valid final state from fitting its outcome.
+	isOfResponses := slices.ContainsFunc(all, failsOnlyInResponses) && hasUnacknowledged(fx.History())
+	for i := range all[chosen] {
+		all[chosen][i].Line.IsOfResponses = isOfResponses
+	}
 	return all[chosen], nil
+}
+
+// lacksValue returns an error if one of the checks needs a value that has not been captured.
+func lacksValue(fx *fixture.Fixture, checks []Check) error {
+	for i := range checks {
+		if _, err := withCaptures(fx, &checks[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func hasUnacknowledged(h history.History) bool {
+	requests := h.ClientRequests(func(history.WorkerID) bool { return true })
+	return slices.ContainsFunc(requests, func(r history.ClientRequest) bool { return r.Outcome() != history.Acknowledged })
+}
+
+func failsOnlyInResponses(entries []report.Entry) bool {
+	return !slices.ContainsFunc(entries, func(e report.Entry) bool {
+		return e.Line.Verdict != check.Pass && !e.Line.IsOfResponses
+	})
 }
 
 func firstUnpassed(entries []report.Entry) int {

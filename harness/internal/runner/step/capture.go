@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -201,4 +202,20 @@ func withCaptures[T scenario.Action](fx *fixture.Fixture, action T) (T, error) {
 		return action, fixture.Inconclusive{Reason: "the value " + missing[0] + " was not captured"}
 	}
 	return expanded.(T), nil
+}
+
+// withoutValue returns the line of a check that lacks a captured value after a fault. A correct server answers the
+// retries of a request once a transient fault has ended, so the check fails if one has not. Otherwise the fault may
+// rightly have prevented the work, and the check does not apply.
+func withoutValue(fx *fixture.Fixture, title string, missing error) check.Line {
+	isNamed := func(f scenario.InjectedFault) bool { return !faultkind.IsTransient(f.Kind) }
+	sent := fx.FailedRequest()
+	if sent == "" || slices.ContainsFunc(fx.Scenario().InjectedFaults(), isNamed) {
+		return check.Line{Verdict: check.Pass, Title: title, Vacuous: missing.Error()}
+	}
+	return check.Line{
+		Verdict: check.Fail, Title: title, Expected: "a captured value", Actual: sent, Value: sent,
+		Why:     missing.Error() + ". If that is a correct response after all retries, add it to the `status` of the send",
+		IsFinal: true,
+	}
 }

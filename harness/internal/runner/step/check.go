@@ -149,13 +149,12 @@ func lastLinesOf(fx *fixture.Fixture, names scenario.Names) []string {
 	return lines
 }
 
-// evaluate reads the subject once, and compares it. A check does not apply if a fault has kept a value that it needs
-// from being captured.
+// evaluate reads the subject once, and compares it.
 func evaluate(ctx context.Context, fx *fixture.Fixture, step *Check) ([]check.Line, error) {
 	expanded, err := withCaptures(fx, step)
 	title := cmp.Or(step.Title, subjectName(&step.Subject))
 	if err != nil && fx.Supervisor.HasBegun() {
-		return []check.Line{{Verdict: check.Pass, Title: title, Vacuous: err.Error()}}, nil
+		return []check.Line{withoutValue(fx, title, err)}, nil
 	} else if err != nil {
 		return nil, err
 	}
@@ -214,7 +213,7 @@ func compareTable(
 	}
 	lines := check.Compare(name, table, expectation)
 	for i := range lines {
-		lines[i].Vacuous = vacuous
+		lines[i].Vacuous, lines[i].IsOfResponses = vacuous, step.Requests.Value != ""
 	}
 	return lines, nil
 }

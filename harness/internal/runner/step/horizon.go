@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -16,6 +17,9 @@ import (
 // This file implements `settle` with a horizon, with which every run of a search ends. The checks are evaluated a
 // fixed time after the fault has ended, whatever they say earlier. Otherwise a later event, such as next month's
 // charge, could make up for lost work.
+//
+// A timer may do damage as well as repair it, so every run stops at the full hours of its first day. A run whose checks
+// fail gets further timers, after which all checks are evaluated again.
 
 // horizon is the state of one execution of a `settle` step with a horizon.
 type horizon struct {
@@ -28,7 +32,12 @@ type horizon struct {
 	needsTime func() bool
 	// isEarly is true during the jumps of the first hours.
 	isEarly bool
+	// faultEnd is fixture.Supervisor.FaultEnd when the jumps began.
+	faultEnd time.Duration
 }
+
+// errNewFault ends the jumps when a fault has been injected during them. They then begin again.
+var errNewFault = errors.New("a fault was injected")
 
 // left returns the time until the end, which moves if a fault is injected meanwhile.
 func (h *horizon) left() time.Duration {
@@ -38,13 +47,22 @@ func (h *horizon) left() time.Duration {
 // reachHorizon lets the workers run, between growing clock jumps, until the horizon.
 func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 	h := &horizon{settling: state, length: s.Horizon, begin: state.fx.Skipped + state.fx.Advanced}
-	h.needsTime, h.isEarly = func() bool { return s.hasFailingCheck(ctx, h.fx) }, true
+	h.needsTime = func() bool { return s.hasFailingCheck(ctx, h.fx) }
+	for {
+		if err := h.reach(ctx); !errors.Is(err, errNewFault) {
+			return err
+		}
+	}
+}
+
+func (h *horizon) reach(ctx context.Context) error {
+	h.isEarly = true
 	if err := h.passHours(ctx); err != nil {
 		return err
 	}
 	h.isEarly = false
 	if h.left() == 0 && !h.fx.Supervisor.HasBegun() { // after a fault, the checks judge a program that hangs
-		reason := fmt.Sprintf("the steps take longer than the horizon of %s: raise it", yaml.DurationText(s.Horizon))
+		reason := fmt.Sprintf("the steps take longer than the horizon of %s: raise it", yaml.DurationText(h.length))
 		return fixture.Inconclusive{Reason: reason}
 	}
 	// A jump fires a periodic timer only once, and may skip the exact minute of a cron entry. So before a check is
@@ -53,7 +71,7 @@ func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 		return err
 	}
 	// The last minutes are for work that follows the last long jump.
-	reserve := min((maxExtraPauses+1)*extraPause, s.Horizon/10)
+	reserve := min((maxExtraPauses+1)*extraPause, h.length/10)
 	if err := h.passFullMinutes(ctx, reserve); err != nil {
 		return err
 	}
@@ -72,19 +90,16 @@ func (s *Settle) reachHorizon(ctx context.Context, state settling) error {
 	return h.runUntilQuiet(ctx, laterQuiet)
 }
 
-// passHours makes the jumps of the first hours, which let typical timeouts and leases expire. If a fault is injected
-// meanwhile, they begin again.
+// passHours makes the jumps of the first hours, which let typical timeouts and leases expire.
 func (h *horizon) passHours(ctx context.Context) error {
 	h.extras = maxExtraPauses
-	hadFault := h.fx.Supervisor.HasBegun()
 	if err := h.runUntilQuiet(ctx, FirstQuiet); err != nil {
 		return err
 	}
 	if err := h.outlastOutages(ctx); err != nil {
 		return err
 	}
-	hasFault := func() bool { return !hadFault && h.fx.Supervisor.HasBegun() }
-	hadFault = h.fx.Supervisor.HasBegun()
+	h.faultEnd = h.fx.Supervisor.FaultEnd
 	for i, pause := range pauses {
 		if pause.length > maxTakeover {
 			break
@@ -95,9 +110,6 @@ func (h *horizon) passHours(ctx context.Context) error {
 		}
 		if err := h.jump(ctx, min(pause.length, h.left()/2), pause.restarts); err != nil {
 			return err
-		}
-		if hasFault() {
-			return h.passHours(ctx)
 		}
 	}
 	return nil
@@ -125,7 +137,53 @@ func (h *horizon) jumpOnce(ctx context.Context, length time.Duration, restarts b
 		}
 		length = min(length, h.left()/2)
 	}
-	return h.pause(ctx, min(length, h.left()), restarts)
+	end := h.fx.Time.Elapsed() + min(length, h.left())
+	for isLast := false; !isLast; {
+		stop, err := h.nextStop(ctx, end)
+		if err != nil {
+			return false, err
+		}
+		isLast = stop == end
+		own, err := h.pause(ctx, max(0, stop-h.fx.Time.Elapsed()), restarts && isLast)
+		if err == nil && h.fx.Supervisor.FaultEnd != h.faultEnd {
+			err = errNewFault
+		}
+		if progressed = progressed || own; err != nil {
+			return false, err
+		}
+	}
+	return progressed, nil
+}
+
+// nextStop returns the elapsed time at which a jump that lasts until end stops next, so that hourly and daily cron
+// entries fire: see firstStop. Before a full hour, it restarts the daemons that have crashed.
+func (h *horizon) nextStop(ctx context.Context, end time.Duration) (time.Duration, error) {
+	stop := func() time.Duration {
+		return firstStop(h.fx.Time.Start, h.fx.Time.Elapsed(), end, max(h.begin, h.fx.Supervisor.FaultEnd))
+	}
+	if stop() == end || h.fx.Time.IsReal() { // a jump fires no timer of the real clock
+		return end, nil
+	}
+	restarted, err := h.restart(ctx, func(w history.Worker) bool {
+		return !w.Succeeded() && slices.Contains(h.Worker.Values(), w.Worker)
+	})
+	if err == nil && restarted {
+		err = h.runUntilQuiet(ctx, laterQuiet)
+	}
+	if !restarted && len(h.fx.Running()) == 0 {
+		return end, err
+	}
+	return stop(), err
+}
+
+// firstStop returns the first full hour in a jump from now to end, or end if there is none within a day after begin. All
+// of these are elapsed times of a run that has started at start.
+func firstStop(start time.Time, now, end, begin time.Duration) time.Duration {
+	fullHour := start.Add(now).Truncate(time.Hour).Add(time.Hour).Sub(start)
+	if fullHour > begin+day {
+		return end
+	}
+	return min(fullHour, end)
 }
 
 // passFullMinutes stops the clock just before each minute of an hour while a check fails, so that an hourly cron entry
@@ -147,8 +205,8 @@ func (h *horizon) passFullMinutes(ctx context.Context, reserve time.Duration) er
 	return nil
 }
 
-// passFullHours stops the clock at each full hour of the next day while a check fails, so that hourly and daily cron
-// entries fire. Before each, it restarts the workers that have crashed. It leaves reserve until the horizon.
+// passFullHours runs the clock through each full hour of the next day while a check fails, for the schedulers that
+// ignore a late timer. Before each, it restarts all workers that have failed. It leaves reserve until the horizon.
 func (h *horizon) passFullHours(ctx context.Context, reserve time.Duration) error {
 	// A scheduler may set a timer for the exact second, or look at the clock now and then during that minute.
 	const early, withinMinute = time.Second, 30 * time.Second

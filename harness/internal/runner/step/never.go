@@ -41,7 +41,7 @@ func evaluateNever(
 	ctx context.Context, fx *fixture.Fixture, title string, never, of yaml.Text, fresh bool,
 ) (check.Table, check.Line, error) {
 	run := property.Run{History: fx.History(), Faults: fx.Scenario().InjectedFaults(), Facts: map[string]check.Table{}}
-	run.History.Start = fx.Time.Start
+	run.History.Start, run.History.Steps = fx.Time.Start, fx.Steps
 	violations, required := property.Query(never.Value), property.Query(of.Value)
 	for _, name := range yaml.Names(fx.System().Facts) {
 		if violations.Mentions(name) || required.Mentions(name) {
@@ -84,7 +84,7 @@ func evaluateNever(
 		}
 	}
 	line := check.CompareViolations(title, table)
-	line.Vacuous = vacuous
+	line.Vacuous, line.IsOfResponses = vacuous, len(table.Rows) > 0 && run.ReadsOnlyResponses(violations)
 	return table, line, nil
 }
 

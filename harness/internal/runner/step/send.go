@@ -53,6 +53,7 @@ type Send struct {
 
 	method   string
 	target   *url.URL
+	title    string // the method and the path before captured values are in place, so that it is the same in each run
 	fromFile string // the content of File
 }
 
@@ -105,6 +106,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 		if *target != (yaml.Text{}) {
 			s.method = method
 			s.parseURL(p, *target)
+			s.title, _, _ = strings.Cut(method+" "+target.Value, "?")
 		}
 	}
 	if s.File.Value != "" {
@@ -268,7 +270,8 @@ func (s *Send) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	var entries []report.Entry
 	for range max(s.Times, 1) {
 		sent, err := fx.Send(ctx, s.To.Value, fixture.Request{
-			Build: build, Label: s.Label, Session: s.Session, NeverRetries: s.Retry != nil && !*s.Retry,
+			Build: build, Title: s.title, Label: s.Label, Session: s.Session, Statuses: s.Status,
+			NeverRetries: s.Retry != nil && !*s.Retry,
 		})
 		if err != nil {
 			return entries, err

@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"slices"
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
@@ -17,6 +18,7 @@ type Start struct {
 	Args      yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
 	Early     bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
 	Preferred bool                 `key:"preferred" doc:"Route further connections and webhooks to this instance, as a load balancer may. Default: to the oldest."`
+	Rival     yaml.Text            `key:"rival" doc:"The name of a further instance, which starts as soon as the others are idle. The step does not wait until it is ready, as a standby never is."`
 	Client
 }
 
@@ -37,13 +39,27 @@ func (s *Start) StoryText() string {
 // Plan marks the workers as running.
 func (s *Start) Plan(p *scenario.Plan) {
 	s.plan(p)
-	p.MarkStarted(s.At, s.Program, s.As, s.Args, true)
+	p.MarkStarted(s.At, s.Program, s.withRival(), s.Args, true)
+}
+
+// withRival returns the names of all workers that the step starts.
+func (s *Start) withRival() scenario.Names {
+	if s.Rival.Value == "" {
+		return s.As.Or(s.Program)
+	}
+	return append(slices.Clip(s.As.Or(s.Program)), s.Rival)
 }
 
 // Do starts the workers.
 func (s *Start) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	s.configure(fx, s.As.Or(s.Program))
-	workers, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, s.Early)
+	s.configure(fx, s.withRival())
+	workers, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, true)
+	if err == nil && s.Rival.Value != "" {
+		err = fx.LaunchRival(ctx, s.Program.Value, s.Rival.Value, s.Args)
+	}
+	if err == nil && !s.Early {
+		err = fixture.AwaitReady(ctx, workers)
+	}
 	if err == nil && s.Preferred {
 		workers[0].Prefer()
 	}

@@ -26,15 +26,16 @@ var (
 	failover = action{write: beginOutage(step.Outage{Rejects: fixture.MaxRefusals, ReadOnly: true})}
 
 	requestRepeats    = action{write: resend}
-	duplicateRequest  = action{resendMeanwhile, traits{rival: sameWork, actsOnRequest: true}}
-	lockExpires       = action{outliveLock, traits{rival: sameWork, passesTime: true, actsOnRequest: true}}
+	duplicateRequest  = action{resendMeanwhile, traits{rival: sameWork, sendsRequest: true, actsOnRequest: true}}
+	lockExpires       = action{outliveLock, traits{rival: sameWork, passesTime: true, sendsRequest: true, actsOnRequest: true}}
 	callerGivesUp     = action{outliveCaller, traits{rival: sameWork, passesTime: true}}
 	nextWebhook       = action{write: sendNext}
 	clientDisconnects = action{disconnectClient, traits{actsOnRequest: true}}
-	otherSideRuns     = action{runOtherSide, traits{rival: otherSide}}
+	otherSideRuns     = action{runOtherSide, traits{rival: otherSide, sendsRequest: true}}
 
 	secondWorker    = action{overtake, traits{rival: sameWork, hasTwoWorkers: true}}
-	takeover        = action{awaitTakeover, traits{rival: sameWork, passesTime: true, hasTwoWorkers: true}}
+	runningWorker   = action{overtake, secondWorker.and(traits{hasEarlyRival: true})}
+	takeover        = action{awaitTakeover, runningWorker.and(traits{passesTime: true})}
 	frozenWhileHeld = action{freezeWhileHeld, takeover.traits}
 	leaseExpires    = action{outliveLease, takeover.and(traits{outlivesLease: true})}
 
@@ -75,7 +76,7 @@ var (
 var (
 	permanentlyRejected = action{write: reject}
 	messagesReversed    = action{write: reverseMessages}
-	rowCommitsLate      = action{commitLate, traits{rival: otherSide, passesTime: true}}
+	rowCommitsLate      = action{commitLate, traits{rival: otherSide, passesTime: true, sendsRequest: true}}
 )
 
 const (
@@ -181,17 +182,13 @@ func beginOutage(like step.Outage) func(*script, Point) {
 	}
 }
 
-// overtake starts a second worker and lets it run as far as it can while the first one is held.
-func overtake(s *script, p Point) {
-	s.startSecond(p.Origin)
-	s.awaitRival(p, s.secondOf(p.Origin)[0], 0)
-}
+// overtake lets a second worker run as far as it can while the first one is held.
+func overtake(s *script, p Point) { s.awaitRival(p, s.rivalsAt(p)[0], 0) }
 
-// awaitTakeover starts a second worker and advances time until it takes over the held worker's job.
+// awaitTakeover advances time until a second worker takes over the held worker's job.
 func awaitTakeover(s *script, p Point) {
-	s.startSecond(p.Origin)
 	wait := &step.Takeover{Until: text(p.TakeoverEvent)}
-	wait.Worker = s.secondOf(p.Worker)
+	wait.Worker = s.rivalsAt(p)
 	s.add("takeover", wait)
 }
 
@@ -216,8 +213,8 @@ func outliveLease(s *script, p Point) {
 		awaitTakeover(s, p)
 		return
 	}
+	s.rivalsAt(p)
 	s.add("advance", &step.Advance{By: s.slowFor})
-	s.startSecond(p.Origin)
 	s.awaitQuiescence()
 }
 

@@ -144,7 +144,7 @@ func (pl *Plan) locate(p *Point, f Fault) bool {
 	}
 	a := pl.addressOf(*p, phase)
 	// In a race, holding the empty query lets the other side run just as well.
-	if a.isHidden && f.FaultID != sideDuringSide {
+	if a.isHidden && !f.holdsSide() {
 		pl.reasons[p.ID] = followsEmptyQuery
 		return false
 	}

@@ -32,6 +32,8 @@ type Fault struct {
 	// Round, from 1, and index say where the row is in the table. The traits are those of its actions.
 	Round, index int
 	traits
+	// hasSecondServer is true if a new instance of the held server gets the rival request: see Fault.atSecondServer.
+	hasSecondServer bool
 }
 
 // FaultID uniquely identifies a row of the fault table, such as "crash-after-call". The IDs of planned faults derive
@@ -61,7 +63,10 @@ type traits struct {
 	passesTime bool
 	// outlivesLease is true if a reply is held until a second worker takes over the job: see Planned.WithExactTimers.
 	outlivesLease bool
-	hasTwoWorkers bool // a second instance of the worker is started
+	hasTwoWorkers bool // the rival is a second instance of the worker
+	// hasEarlyRival is true if that instance runs from the start where it can: see Plan.withEarlyRivals.
+	hasEarlyRival bool
+	sendsRequest  bool // the rival is a request or a webhook, which may come while a handler is held
 	actsOnRequest bool // the client's latest request is duplicated or cut off
 }
 
@@ -82,6 +87,8 @@ func (t traits) and(next traits) traits {
 		passesTime:    t.passesTime || next.passesTime,
 		outlivesLease: t.outlivesLease || next.outlivesLease,
 		hasTwoWorkers: t.hasTwoWorkers || next.hasTwoWorkers,
+		hasEarlyRival: t.hasEarlyRival || next.hasEarlyRival,
+		sendsRequest:  t.sendsRequest || next.sendsRequest,
 		actsOnRequest: t.actsOnRequest || next.actsOnRequest,
 	}
 }
@@ -94,11 +101,34 @@ func inRounds(rounds [][]Fault) (all []Fault) {
 			for _, each := range row.actions() {
 				row.traits = row.and(each.traits)
 			}
-			all = append(all, row)
+			if all = append(all, row); row.sendsRequest && row.holdsPoint() {
+				all = append(all, row.atSecondServer())
+			}
 		}
 	}
 	return all
 }
+
+// atCommitOrCall has the points at which a rival request always goes to a second server too. A check-then-act that
+// only one process guards shows there, and each such fault costs the start of a server.
+const atCommitOrCall = anyCall | atBatch | atWrite
+
+// atSecondServer returns the row that follows f in the table, in which the rival request goes to another instance.
+// Nothing in the run of f can show that this is needless: a lock in memory may reject the request, or accept it and do
+// nothing, just as a store would.
+func (f Fault) atSecondServer() Fault {
+	f.FaultID += "-at-second-server"
+	f.Description += ", on a second instance"
+	f.TypicalBug = "relies on a lock in its memory"
+	f.At &= atCommitOrCall
+	f.needs = both(f.needs, f.reachesSecondServer)
+	f.hasSecondServer = true
+	f.index++
+	return f
+}
+
+// holdsSide reports whether the fault holds one side of a race at a breakpoint.
+func (f Fault) holdsSide() bool { return f.rival == otherSide && f.holdsPoint() }
 
 // holdsPoint reports whether the fault holds a worker at its injection point.
 func (f Fault) holdsPoint() bool { return f.Phase != "" }
@@ -107,7 +137,7 @@ func (f Fault) actions() []action { return append(slices.Clip(f.meanwhile), f.en
 
 // appliesAt reports whether the fault is possible at p.
 func (f Fault) appliesAt(pl *Plan, p Point) bool {
-	needsNoConnection := f.crashes || f.FaultID == sideDuringSide
+	needsNoConnection := f.crashes || f.holdsSide()
 	fitsSQLite := p.isCommit() && needsNoConnection
 	switch {
 	case f.At&p.PointKind == 0:

@@ -5,13 +5,6 @@ import (
 	"lostreply/harness/internal/faultkind"
 )
 
-// The rows that code outside the table treats specially.
-const (
-	concurrentRequest FaultID = "concurrent-request"
-	sideDuringSide    FaultID = "side-during-side"
-	rowAfterRow       FaultID = "row-after-row"
-)
-
 // Abbreviations for the fault table.
 const (
 	request, reply = history.Request, history.Reply
@@ -23,7 +16,7 @@ const (
 func during(actions ...action) []action { return actions }
 
 // Faults is the fault table. To add a fault, add a row with a new ID to one of the rounds. The rows of an earlier round
-// get their turn more often: see BreadthFirst.
+// get their turn more often: see BreadthFirst. A row whose rival is a request also gets one for a second server.
 var Faults = inRounds([][]Fault{
 	// Round 1 tests each call and write once.
 	{
@@ -77,7 +70,7 @@ var Faults = inRounds([][]Fault{
 			TypicalBug:  "assumes that the write succeeded",
 		},
 		{
-			FaultID: concurrentRequest, Kind: faultkind.ConcurrentDuplicate,
+			FaultID: "concurrent-request", Kind: faultkind.ConcurrentDuplicate,
 			At: anyChange, needs: isInRequest,
 			Phase: request, meanwhile: during(duplicateRequest), end: released,
 			Description: "concurrent duplicate request",
@@ -91,7 +84,7 @@ var Faults = inRounds([][]Fault{
 			TypicalBug:  "check-then-act without a lock",
 		},
 		{
-			FaultID: sideDuringSide, Kind: faultkind.Race,
+			FaultID: "side-during-side", Kind: faultkind.Race,
 			At: anyChange | atBatch | atRead | atStoreRead, needs: isOfFirstSide, adjust: waitsForOtherSide,
 			Phase: request, meanwhile: during(otherSideRuns), end: released,
 			Description: "delay while the other side runs",
@@ -241,7 +234,7 @@ var Faults = inRounds([][]Fault{
 			TypicalBug:  "a queue or message is not durable",
 		},
 		{
-			FaultID: rowAfterRow, Kind: faultkind.LateCommit,
+			FaultID: "row-after-row", Kind: faultkind.LateCommit,
 			At:          atInsert,
 			end:         rowCommitsLate,
 			Description: "commit after the other side's row, which has a higher ID",
@@ -433,11 +426,18 @@ var Faults = inRounds([][]Fault{
 	// Round 3.
 	{
 		{
+			FaultID: "running-worker-at-call", Kind: faultkind.SecondWorker,
+			At: anyCall, needs: hasEarlyRivals,
+			Phase: request, meanwhile: during(runningWorker), end: released,
+			Description: "delay while a second worker runs",
+			TypicalBug:  "each instance runs the scheduled job",
+		},
+		{
 			FaultID: "second-worker-at-call", Kind: faultkind.SecondWorker,
 			At: anyCall, needs: allowsSecond,
 			Phase: request, meanwhile: during(secondWorker), end: released,
 			Description: "delay while a second worker starts",
-			TypicalBug:  "both workers take the job",
+			TypicalBug:  "takes all running jobs for abandoned when it starts",
 		},
 		{
 			FaultID: "caller-timeout", Kind: faultkind.SlowCallee,
@@ -553,6 +553,13 @@ var Faults = inRounds([][]Fault{
 			Phase: request, end: readFails,
 			Description: "read error",
 			TypicalBug:  `treats the error as "not found"`,
+		},
+		{
+			FaultID: "running-worker-at-write", Kind: faultkind.SecondWorker,
+			At: atWrite | inTransaction, needs: hasEarlyRivals,
+			Phase: request, meanwhile: during(runningWorker), end: released,
+			Description: "delay while a second worker runs",
+			TypicalBug:  "both workers take the job",
 		},
 		{
 			FaultID: "second-worker-at-write", Kind: faultkind.SecondWorker,

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -8,10 +9,15 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file checks that a hold has had its effect, and derives the further runs that it needs otherwise.
+// This file reads from the history of a run whether its fault has had its effect, and derives the further runs that it
+// needs otherwise. It never looks at a check.
+
+// MaxAttempts is how often a fault is tried before it counts as not injected, and how often a hold is shortened.
+const MaxAttempts = 3
 
 // rivalry is what a fault knows about the work that runs while its point is held.
 type rivalry struct {
@@ -24,19 +30,17 @@ type rivalry struct {
 	// worker runs the rival, if that is a command. isServer is true if the held worker gets requests.
 	worker   string
 	isServer bool
+	// ownsPartition is true if the held worker has its job from a broker that gives each partition to one consumer.
+	ownsPartition bool
 	// isUnseen is true if a worker may use a store without an event.
 	isUnseen bool
 }
 
-// sendsRival lists the rows in which a request or a webhook comes while a handler is held.
-var sendsRival = []FaultID{
-	concurrentRequest, "concurrent-webhook", "return-during-webhook", "expired-lock", sideDuringSide,
-	rowAfterRow,
-}
-
 func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
 	r.isUnseen = pl.hasEmbeddedStore()
-	r.allowsSecond = slices.Contains(sendsRival, f.FaultID) && pl.allowsSecondServer(p)
+	r.allowsSecond = f.sendsRequest && pl.allowsSecondServer(p)
+	received := cmp.Or(p.Past.Received, &p)
+	r.ownsPartition = received.Store != nil && received.Store.Rebalances
 	sides, _ := raceOf(pl.Workload, p)
 	for _, op := range pl.History.Operations {
 		if !op.IsInput() || !op.Replied() {
@@ -47,7 +51,7 @@ func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
 			r.lasts = max(r.lasts, op.Reply.Time-op.Request.Time)
 		}
 	}
-	if f.FaultID != sideDuringSide {
+	if !f.holdsSide() {
 		return r
 	}
 	for _, side := range []int{sides.first, sides.second} { // the second one may have had nothing left to do
@@ -62,29 +66,74 @@ func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
 	return r
 }
 
-// WithShorterHold returns the fault with a hold that ends before the timeout that p has caused in the run h, or false
-// if it has caused none. Other kinds of fault are about timeouts, so such a run must not be judged.
-func (p Planned) WithShorterHold(h history.History) (Planned, bool) {
-	release, hold, exists := h.Release()
-	if !exists || p.rival == noRival || p.passesTime {
-		return p, false
+// Review is what the history of a run shows about its fault.
+type Review struct {
+	// Missed says why the rival has not had its turn, although the fault's steps have run. Impossible says so instead if
+	// the history shows that the programs rule it out.
+	Missed, Impossible string
+	// Unreachable says what in the history has kept the fault's steps from running. It is empty if chance may have.
+	Unreachable string
+
+	// ShorterHold is a length of the hold that avoids the timeout of a side, or 0 if the hold has caused none.
+	ShorterHold time.Duration
+	// LeastHold is a length after which the rival had got as far as it could. It is 0 unless a request has failed after a
+	// longer hold, as one does that notices its deadline only then.
+	LeastHold time.Duration
+	// HasFailedRequest is true if a request that overlaps the hold has a response that a timeout can cause.
+	HasFailedRequest bool
+}
+
+// Review returns what the run h of p shows.
+func (p Planned) Review(h history.History) (r Review) {
+	r.Unreachable = p.whyUnreachable(h)
+	if r.Missed, r.Impossible = p.whyNoSecondWorker(h); r.Missed == "" {
+		r.Impossible = cmp.Or(r.Impossible, p.whyOnlyWaited(h), p.whyNotOvertaken(h))
 	}
-	p.shorterHold = 0
+	// The other faults with a rival are about timeouts, so their responses are judged too.
+	if release, hold, exists := h.Release(); exists && p.rival != noRival && !p.passesTime {
+		r.ShorterHold, r.LeastHold = p.shorterHoldIn(release, hold), p.leastHoldIn(release, hold)
+		r.HasFailedRequest = h.Any(func(op *history.Operation) bool {
+			overlaps := op.Request.Sequence <= hold.End && (!op.Replied() || op.Reply.Sequence > hold.Sequence)
+			return op.IsInput() && overlaps && p.mayBeTimeout(op)
+		})
+	}
+	return r
+}
+
+// Again returns the next attempt at p, or false if there is none. If shorterHold is not 0, a side has timed out.
+// Otherwise the run has missed its point, which chance may decide.
+func (p Planned) Again(shorterHold time.Duration) (Planned, bool) {
+	if shorterHold > 0 {
+		p.shorterHold = shorterHold
+		p.shortenings++
+		return p, p.shortenings <= MaxAttempts
+	}
+	// The last attempt does not look for the state that the statement writes, since that word may be a generated one.
+	if p.misses++; p.isLastAttempt() && p.address.Contains != "" && p.plainAddress.Nth > 0 {
+		p.address = p.plainAddress
+	}
+	return p, p.misses < MaxAttempts
+}
+
+func (p Planned) isLastAttempt() bool { return p.misses == MaxAttempts-1 }
+
+// shorterHoldIn returns Review.ShorterHold.
+func (p Planned) shorterHoldIn(release history.Step, hold history.Hold) (shorter time.Duration) {
 	shorten := func(to time.Duration) {
-		if to = max(to.Truncate(time.Millisecond), time.Millisecond); p.shorterHold == 0 || to < p.shorterHold {
-			p.shorterHold = to
+		if to = max(to.Truncate(time.Millisecond), time.Millisecond); shorter == 0 || to < shorter {
+			shorter = to
 		}
 	}
 	if release.GivenUp {
 		shorten((release.Time - hold.Time) / 2)
 	}
-	for _, op := range h.Operations {
+	for _, op := range hold.History.Operations {
 		began, hasFailed := p.failureOf(op, hold)
 		if waited := op.Reply.Time - began - p.rivalry.lasts; hasFailed && waited >= step.BriefQuiet {
 			shorten(min(p.rivalry.lasts+waited/2, op.Reply.Time-hold.Time-waited/2))
 		}
 	}
-	return p, p.shorterHold > 0
+	return shorter
 }
 
 // failureOf reports whether op shows that one side has failed during the hold, and returns when that side began.
@@ -101,21 +150,16 @@ func (p Planned) failureOf(op *history.Operation, hold history.Hold) (began time
 // mayBeTimeout reports whether the response to a request may say that it has waited too long.
 func (p Planned) mayBeTimeout(op *history.Operation) bool {
 	status := op.EffectiveStatus()
-	if len(p.rivalry.statuses) > 0 {
+	if len(p.rivalry.statuses) > 0 && !scenario.IsSuccess(status) {
 		return !slices.Contains(p.rivalry.statuses, op.Status)
 	}
 	return status == 0 || status >= http.StatusInternalServerError ||
 		slices.Contains([]int{http.StatusRequestTimeout, http.StatusLocked, http.StatusTooManyRequests}, status)
 }
 
-// WithLeastHold returns the fault with a hold that ends as soon as the rival has got as far as in the run h. It returns
-// false unless a request has failed after a longer hold, as one does that notices its deadline only then.
-func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
-	release, hold, exists := h.Release()
-	if !exists || p.rival == noRival || p.passesTime {
-		return p, false
-	}
-	hasFailed := h.Any(func(op *history.Operation) bool {
+// leastHoldIn returns Review.LeastHold.
+func (p Planned) leastHoldIn(release history.Step, hold history.Hold) time.Duration {
+	failsAfterRelease := hold.History.Any(func(op *history.Operation) bool {
 		return op.IsInput() && op.Request.Sequence <= hold.End && hold.IsOpen(op) && p.mayBeTimeout(op)
 	})
 	last, seen := hold.Time, map[string]bool{}
@@ -128,8 +172,11 @@ func (p Planned) WithLeastHold(h history.History) (Planned, bool) {
 			last = max(last, op.Reply.Time)
 		}
 	}
-	p.shorterHold = (last - hold.Time + step.BriefQuiet).Truncate(time.Millisecond)
-	return p, hasFailed && p.shorterHold+step.BriefQuiet < release.Time-hold.Time
+	least := (last - hold.Time + step.BriefQuiet).Truncate(time.Millisecond)
+	if !failsAfterRelease || least+step.BriefQuiet >= release.Time-hold.Time {
+		return 0
+	}
+	return least
 }
 
 // holdIn returns the hold of p in the run h, or false if that has not been released.
@@ -141,101 +188,119 @@ func (p Planned) holdIn(h history.History) (history.Hold, bool) {
 	return hold, exists
 }
 
-// WithSecondInstance returns the fault that sends the rival request to a second instance of the held server, or false
-// if the run h shows no need for it.
+// WithSecondInstance returns the fault that sends the rival request to a second instance of the held server. It returns
+// false unless that request could not run in h, and no row of the table does the same: see Fault.atSecondServer.
 func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
 	hold, exists := p.holdIn(h)
-	if !exists || !p.rivalry.allowsSecond || p.needsSecondServer || !hold.MayBeDecidedInProcess() {
+	hasOwnRow := p.PointKind&atCommitOrCall != 0
+	if !exists || !p.rivalry.allowsSecond || hasOwnRow || p.needsSecondServer || !hold.KeepsRequestWaiting() {
 		return p, false
 	}
-	p.needsSecondServer, p.shorterHold = true, 0
+	p.furtherRun = furtherRun{needsSecondServer: true}
 	return p, true
 }
 
-// SecondInstance returns the worker of which the fault starts another instance, or "".
-func (p Planned) SecondInstance() string {
+// WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
+// is held, the clock jumps until another worker takes over, which keeps the held worker from renewing its lease. In the
+// confirmation, the same time passes with all timers firing.
+func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
+	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })
+	if !p.outlivesLease || p.slowFor > 0 || at < 0 {
+		return p, false
+	}
+	begin, end := h.Steps[at], h.Steps[at+1]
+	p.furtherRun = furtherRun{slowFor: (end.Time - begin.Time).Truncate(time.Second)}
+	return p, p.slowFor > 0 && h.Any(func(op *history.Operation) bool {
+		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
+		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
+	})
+}
+
+// AddedInstance returns the program of which p has started a further instance in the run h, or "".
+func (p Planned) AddedInstance(h history.History) string {
 	switch {
 	case p.needsSecondServer:
-		return p.Worker
+		return h.ProgramOf(p.workload.unusedName(p.Worker))
 	case p.hasTwoWorkers:
-		return p.Origin
+		return h.ProgramOf(p.workload.unusedName(p.Origin))
 	}
 	return ""
 }
 
-// NeedsSecondWorker reports whether every fault of a kind starts a second instance of a worker.
+// NeedsSecondWorker reports whether every fault of a kind needs a second instance of a worker.
 func NeedsSecondWorker(kind string) bool {
 	return !slices.ContainsFunc(Faults, func(f Fault) bool { return f.Kind == kind && !f.hasTwoWorkers })
 }
 
-// HasOnlyWaited reports whether the rival request of p has waited inside the held server throughout the run h, without
-// a query, and no second instance can take it.
-func (p Planned) HasOnlyWaited(h history.History) bool {
+// whyOnlyWaited returns a reason if the rival request of p has waited inside the held server throughout the run h,
+// without a query, and no second instance can take it.
+func (p Planned) whyOnlyWaited(h history.History) string {
 	_, hold, exists := h.Release()
-	if !exists || !slices.Contains(sendsRival, p.FaultID) || p.rivalry.allowsSecond || p.rivalry.isUnseen {
-		return false
+	if !exists || !p.sendsRequest || p.rivalry.allowsSecond || p.rivalry.isUnseen {
+		return ""
 	}
 	meanwhile := hold.Meanwhile()
-	return meanwhile.Where((*history.Operation).IsInput).Any(hold.IsOpen) && !meanwhile.Any((*history.Operation).UsesServer)
-}
-
-// HasAdded reports whether the run h has got as far as starting the second instance.
-func (p Planned) HasAdded(h history.History) bool {
-	return h.ProgramOf(p.workload.unusedName(p.SecondInstance())) != ""
-}
-
-// IsStandby reports whether the instance that p has added in the run h has used a store. If it did not get ready, then
-// it waits for a lock there.
-func (p Planned) IsStandby(h history.History) bool {
-	second := p.workload.unusedName(p.SecondInstance())
-	return h.Any(func(op *history.Operation) bool { return op.Worker == second && op.Kind == history.Query })
-}
-
-// WhyNoRival says why the second worker of p has had no effect in the run h, or returns "". isImpossible is true if
-// the program rules that effect out.
-func (p Planned) WhyNoRival(h history.History) (why string, isImpossible bool) {
-	if !p.hasTwoWorkers || p.rivalry.isUnseen {
-		return "", false
+	if !meanwhile.Where((*history.Operation).IsInput).Any(hold.IsOpen) || meanwhile.Any((*history.Operation).UsesServer) {
+		return ""
 	}
-	second := history.WorkerID{Worker: p.workload.unusedName(p.Origin), Incarnation: 1}
+	return "the other request waits inside the only instance"
+}
+
+// whyNoSecondWorker returns Review.Missed and Review.Impossible for a fault whose rival is a worker.
+func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string) {
 	begin := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "breakpoint" })
-	end := slices.IndexFunc(h.Steps[begin+1:], func(s history.Step) bool {
-		return s.Kind == "release" || s.Kind == "continue"
-	})
-	if begin < 0 || end < 0 {
-		return "", false
+	endsHold := func(s history.Step) bool { return s.Kind == "release" || s.Kind == "continue" }
+	length := slices.IndexFunc(h.Steps[begin+1:], endsHold)
+	if !p.hasTwoWorkers || p.rivalry.isUnseen || begin < 0 || length < 0 {
+		return "", ""
 	}
-	last := h.Steps[begin+1+end]
-	own := h.Of(second).Where(func(op *history.Operation) bool {
-		return op.Request.Sequence <= last.After && (op.Kind != history.Exit || op.Reply.Sequence <= last.After)
-	})
-	if own.Any(func(op *history.Operation) bool { return op.Kind != history.Exit }) {
-		return "", false
+	first, last := h.Steps[begin], h.Steps[begin+1+length]
+	rivals := p.earlyRivals
+	if len(rivals) == 0 {
+		rivals = []string{p.workload.unusedName(p.Origin)}
 	}
-	lasted := (last.Time - h.Steps[begin].Time).Round(time.Second)
+	own := h.Where(func(op *history.Operation) bool { return slices.Contains(rivals, op.Worker) })
+	exits := own.Where(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= last.After })
+	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
+	untilRelease := work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= last.After })
+	isDuringHold := func(op *history.Operation) bool { return !op.Replied() || op.Reply.Sequence > first.After }
+	hasFailed := func(exit *history.Operation) bool { return exit.Verb != "exit 0" }
+	hasConnected := func(w history.Worker) bool { return slices.Contains(rivals, w.Worker) && w.HasConnected }
+	lasted := yaml.DurationText((last.Time - first.Time).Round(time.Second))
 	switch {
-	case len(own.Operations) > 0:
-		return fmt.Sprintf("the second worker ended (%s) without using a store", own.Operations[0].Verb), false
+	case p.slowFor > 0 && !untilRelease.Any(isDuringHold): // only a rival that has run can refute the earlier failure
+		return "the second worker used no store in " + lasted, ""
+	case len(exits.Operations) > 0 && len(untilRelease.Operations) == 0:
+		return fmt.Sprintf("the second worker ended (%s) without using a store", exits.Operations[0].Verb), ""
+	case exits.Any(hasFailed) && untilRelease.OnlyRepeats(h.Of(p.WorkerID)):
+		return fmt.Sprintf("the second worker ended (%s), although no store had refused it", exits.Operations[0].Verb), ""
+	case len(untilRelease.Operations) > 0:
+		return "", ""
+	case p.rivalry.ownsPartition && slices.ContainsFunc(h.Workers, hasConnected): // joining a group is no event
+		return "", "the second consumer has connected, but the broker gave it no message during the hold"
 	case p.rivalry.isServer:
-		return "a second server does nothing without a request", true
-	case lasted < maxHold:
-		return "a timeout or a lease ends the hold before the second worker uses a store", true
+		return "", "the second server got no request, and used no store"
+	case len(p.earlyRivals) == 0 && len(work.Operations) > 0:
+		// Its start is what this fault tests, and its later work shows that it has started. A rival that runs from the
+		// start tests its timers.
+		return "", ""
 	}
-	return "the second worker used no store in " + yaml.DurationText(lasted), false
+	return "the second worker used no store in " + lasted, ""
 }
 
-// startSecondServer routes further requests to a new instance of the held server.
-func (s *script) startSecondServer(worker string) {
-	second := s.secondStart(worker)
-	second.Preferred = true
-	s.add("start", second)
-	s.hasSecondServer = true
-}
-
-// WhyUnreachable returns why the fault itself may keep its point from being reached, or "".
-func (p Planned) WhyUnreachable() string {
-	if p.FaultID == "webhooks-after-commit" {
+// whyUnreachable returns Review.Unreachable.
+func (p Planned) whyUnreachable(h history.History) string {
+	isHeld := slices.ContainsFunc(h.Steps, func(s history.Step) bool { return s.Kind == "breakpoint" })
+	if p.FaultID == "webhooks-after-commit" && !isHeld && p.isLastAttempt() {
 		return "while the webhooks are delayed, no request makes that write"
 	}
-	return ""
+	if !p.needsSecondServer || len(h.Steps) == 0 || h.Steps[len(h.Steps)-1].Kind != "start" {
+		return ""
+	}
+	second := h.Where(func(op *history.Operation) bool { return op.Worker == p.workload.unusedName(p.Worker) })
+	hasCrashed := second.Any(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Verb != "signal KILL" })
+	if hasCrashed || !second.Any(func(op *history.Operation) bool { return op.Kind == history.Query }) {
+		return ""
+	}
+	return "the second instance uses a store, and does not get ready while the first one is held"
 }

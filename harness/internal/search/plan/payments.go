@@ -20,8 +20,8 @@ import (
 var (
 	webhooksCome     = action{write: advanceBy(webhookTime)}
 	lateWebhooksCome = action{sendWithheld, traits{rival: sameWork, passesTime: true}}
-	duplicateWebhook = action{whileHeld(step.Repeat), traits{rival: sameWork}}
-	buyerReturns     = action{whileHeld(step.Overtake), traits{rival: sameWork}}
+	duplicateWebhook = action{whileHeld(step.Repeat), traits{rival: sameWork, sendsRequest: true}}
+	buyerReturns     = action{whileHeld(step.Overtake), traits{rival: sameWork, sendsRequest: true}}
 	buyerLeaves      = action{write: leave}
 	hoursPass        = action{write: stayOnPage}
 	cardDeclined     = action{write: declineCall}
@@ -208,10 +208,11 @@ func declineCall(s *script, p Point) { s.add("decline", &step.Decline{Call: text
 
 func declineBuyer(s *script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
 
-// passHours jumps the clock forward and lets the workers run their overdue timers.
+// passHours jumps the clock forward and lets the workers run their overdue timers. A command that cron runs is one too.
 func (s *script) passHours(length time.Duration) {
 	s.awaitQuiescence()
-	s.pause(length)
+	daemons, _ := supervised(s.steps)
+	s.add("advance", &step.Advance{By: length, Pause: true, Restart: daemons})
 	s.awaitQuiescence()
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -97,7 +96,11 @@ func (pl *Plan) Faults() (all []Planned) {
 			if !pl.locate(&p, fault) {
 				continue
 			}
-			planned := Planned{Fault: fault, Point: p.asFirstInstance(), workload: pl.Workload}
+			if p = p.asFirstInstance(); fault.hasEarlyRival {
+				p = pl.withEarlyRivals(p)
+			}
+			planned := Planned{Fault: fault, Point: p, workload: pl.Workload}
+			planned.needsSecondServer = fault.hasSecondServer
 			if id := planned.ID(); !seen[id] {
 				seen[id] = true
 				if fault.rival != noRival {
@@ -130,31 +133,4 @@ func (p Point) asFirstInstance() Point {
 		p.Operation, p.Origin = &op, op.Worker
 	}
 	return p
-}
-
-// WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
-// is held, the clock jumps until another worker takes over, which keeps the held worker from renewing its lease. In the
-// confirmation, the same time passes with all timers firing.
-func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
-	if !p.outlivesLease || p.slowFor > 0 {
-		return p, false
-	}
-	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })
-	if at < 0 {
-		return p, false
-	}
-	begin, end := h.Steps[at], h.Steps[at+1]
-	p.slowFor = (end.Time - begin.Time).Truncate(time.Second)
-	return p, p.slowFor > 0 && h.Any(func(op *history.Operation) bool {
-		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
-		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
-	})
-}
-
-// WithoutState returns p with an address that does not contain the state that it writes, or false if its address has
-// none. That is for a run that has not reached p, since the word may be a generated one after all.
-func (p Planned) WithoutState() (Planned, bool) {
-	exists := p.address.Contains != "" && p.plainAddress.Nth > 0
-	p.address = p.plainAddress
-	return p, exists
 }

@@ -84,10 +84,14 @@ type Point struct {
 	iteration int    // which execution of its statement it is in a loop, from 1
 
 	// Place has the names of the point.
-	Place          Place
-	address        fault.Address // where a fault holds the operation; zero if it holds none
-	plainAddress   fault.Address // see Planned.WithoutState
-	instances      []string      // see Plan.instancesOf
+	Place        Place
+	address      fault.Address // where a fault holds the operation; zero if it holds none
+	plainAddress fault.Address // see Planned.Again
+	instances    []string      // see Plan.instancesOf
+	// earlyRivals are the workers that run beside the held one from its start. addsEarlyRival is true if the scenario
+	// has none, so that the fault adds one.
+	earlyRivals    []string
+	addsEarlyRival bool
 	isHousekeeping bool
 	isPeriodic     bool
 

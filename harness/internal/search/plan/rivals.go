@@ -11,7 +11,7 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file decides how long an operation is held for a rival, and who can be one.
+// This file decides who can be the rival of a held operation, and how long that is held for it.
 
 // maxHold is the longest that an operation is held for a rival.
 const maxHold = 5 * time.Minute
@@ -112,4 +112,103 @@ func (pl *Plan) hasOneInstance(worker string) bool {
 // allowsSecondServer reports whether a request that comes while p is held could go to a second instance of its server.
 func (pl *Plan) allowsSecondServer(p Point) bool {
 	return p.isServed() && !p.isCalled() && !pl.hasEmbeddedStore() && !pl.hasOneInstance(p.Worker)
+}
+
+// reachesSecondServer selects the points at which the rival request of f would go to the held server, although it
+// could go to another instance.
+func (f Fault) reachesSecondServer(pl *Plan, p Point) bool {
+	if !f.holdsSide() {
+		return pl.allowsSecondServer(p)
+	}
+	r, _ := raceOf(pl.Workload, p)
+	if run, isRun := pl.steps[r.second].Action.(*step.Run); isRun && run.To.Value != "" && run.To.Value != p.Worker {
+		return false
+	}
+	return pl.allowsSecondServer(p) && pl.History.Any(func(op *history.Operation) bool {
+		at := pl.stepOf(op.Request.Sequence)
+		return (at == r.second || at == r.second+1) && pl.History.IsInputOf(op, p.Worker)
+	})
+}
+
+// startSecondServer routes further requests to a new instance of the held server.
+func (s *script) startSecondServer(worker string) {
+	second := s.secondStart(worker)
+	second.Preferred = true
+	s.add("start", second)
+	s.hasSecondServer = true
+}
+
+// hasEarlyRivals selects the background work that another worker, which has run from the start, could take too.
+func hasEarlyRivals(pl *Plan, p Point) bool {
+	return !p.isAwaited() && len(pl.withEarlyRivals(p).earlyRivals) > 0
+}
+
+// withEarlyRivals adjusts p with the workers that run beside its own from the start: those that the scenario has, or
+// else a new one. Instances that were deployed together have their timers at the same moments, whereas one that starts
+// during the hold may do nothing until that has ended.
+func (pl *Plan) withEarlyRivals(p Point) Point {
+	if p.earlyRivals = pl.siblingsOf(p); len(p.earlyRivals) == 0 && pl.allowsEarlyRival(p) {
+		p.earlyRivals, p.addsEarlyRival = []string{pl.unusedName(p.Worker)}, true
+		p.instances = []string{p.Worker, p.earlyRivals[0]} // either may get the job
+	}
+	return p
+}
+
+// siblingsOf returns the other daemons that have been started like the worker of p before it.
+func (pl *Plan) siblingsOf(p Point) (names []string) {
+	commandOf := func(start *step.Start) string { return start.Program.Value + yaml.Print(yaml.Encode(start.Args)) }
+	daemons, _ := supervised(pl.steps[:p.before])
+	started := workersOf(pl.steps[:p.before])
+	own := slices.IndexFunc(started, func(start *step.Start) bool { return nameOf(start) == p.Worker })
+	for i, other := range started {
+		isAlike := own >= 0 && i != own && commandOf(other) == commandOf(started[own])
+		if isAlike && slices.Contains(daemons.Values(), nameOf(other)) {
+			names = append(names, nameOf(other))
+		}
+	}
+	return names
+}
+
+// allowsEarlyRival reports whether the step that starts the worker of p can start a rival too, and whether that differs
+// from starting it during the hold.
+func (pl *Plan) allowsEarlyRival(p Point) bool {
+	at := startOf(pl.steps[:p.before], p.Worker)
+	if at < 0 || p.Incarnation > 1 || pl.hasEmbeddedStore() {
+		return false
+	}
+	// Such a step may need what only the worker that gets the job does.
+	dependsOnWorker := func(each scenario.Step) bool {
+		wait, isWait := each.Action.(*step.Wait)
+		return each.Has(scenario.PlacesFault) || isWait && slices.Contains(wait.Worker.Values(), p.Worker)
+	}
+	comesAtStart := max(p.Request.Time, p.Reply.Time)-pl.History.Steps[at].Time < step.BriefQuiet
+	return !comesAtStart && !slices.ContainsFunc(pl.steps[at:], dependsOnWorker)
+}
+
+// startOf returns the index of the first `start` step of a worker, or -1.
+func startOf(steps []scenario.Step, worker string) int {
+	return slices.IndexFunc(steps, func(each scenario.Step) bool {
+		start, isStart := each.Action.(*step.Start)
+		return isStart && slices.Contains(start.As.Or(start.Program).Values(), worker)
+	})
+}
+
+// addEarlyRival changes the step that starts the worker of p, so that the other steps keep their numbers.
+func (s *script) addEarlyRival(p Point) {
+	s.steps[startOf(s.steps, p.Worker)].Action.(*step.Start).Rival = text(p.earlyRivals[0])
+}
+
+// rivalsAt returns the workers that compete with the one that is held at p. If none runs yet, it starts one, and does
+// not wait until that is ready, because a standby never is.
+func (s *script) rivalsAt(p Point) (names scenario.Names) {
+	for _, name := range p.earlyRivals {
+		names = append(names, text(name))
+	}
+	if len(names) > 0 {
+		return names
+	}
+	second := s.secondStart(p.Origin)
+	second.Early = true
+	s.add("start", second)
+	return second.As
 }

@@ -22,11 +22,13 @@ type script struct {
 	hasSecondServer bool // it has been started, and takes the next request
 }
 
-// furtherRun modifies the steps of a fault whose first run has not had its effect.
+// furtherRun modifies the steps of a fault whose first run has not decided its outcome.
 type furtherRun struct {
 	slowFor           time.Duration // see Planned.WithExactTimers
-	shorterHold       time.Duration // see Planned.WithShorterHold
+	shorterHold       time.Duration // see Planned.Again
 	needsSecondServer bool          // see Planned.WithSecondInstance
+	// misses counts the earlier runs that have missed the point, and shortenings those in which a side has timed out.
+	misses, shortenings int
 }
 
 func newScript(w *Workload, around window) *script { return &script{of: w, window: around} }
@@ -103,13 +105,6 @@ func (s *script) secondOf(worker string) scenario.Names {
 	return scenario.Names{text(s.of.unusedName(worker))}
 }
 
-// startSecond does not wait until the worker is ready, because a standby never is.
-func (s *script) startSecond(worker string) {
-	second := s.secondStart(worker)
-	second.Early = true
-	s.add("start", second)
-}
-
 func (s *script) secondStart(worker string) *step.Start {
 	started := workersOf(s.steps)
 	second := *started[slices.IndexFunc(started, func(start *step.Start) bool {
@@ -134,6 +129,9 @@ func (p Planned) Steps() []scenario.Step {
 	s.furtherRun = p.furtherRun
 	if p.holdsPoint() {
 		s.holdAt(p.Point, p.Phase)
+		if p.addsEarlyRival {
+			s.addEarlyRival(p.Point)
+		}
 		if p.needsSecondServer {
 			s.startSecondServer(p.Worker)
 		}

@@ -89,8 +89,8 @@ func awaitTimer(s *script, p Point) {
 	}
 }
 
-// WhyNotOvertaken says why the timer or the poll for which p is held has not come meanwhile in the run h, or returns "".
-func (p Planned) WhyNotOvertaken(h history.History) string {
+// whyNotOvertaken says why the timer or the poll for which p is held has not come meanwhile in the run h, or returns "".
+func (p Planned) whyNotOvertaken(h history.History) string {
 	shapes, why := p.workload.timer.shapes, "the timer does not run during the hold"
 	if p.PointKind == atInsert {
 		shapes, why = []string{p.row.poll.Shape()}, "nothing polls the table while the row is held"

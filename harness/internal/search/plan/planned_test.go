@@ -1,0 +1,101 @@
+package plan
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"lostreply/harness/internal/historytest"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+)
+
+// planOf returns the plan for a search whose worker does its work a delay after the last step. program has further keys
+// of its definition, and steps has the scenario's.
+func planOf(t *testing.T, program, steps string, delay time.Duration, work func(*worker)) *Plan {
+	t.Helper()
+	system, err := scenario.LoadDraft(t.TempDir(),
+		[]byte("system: s\ndatabases: {main: {}}\nfacts: {jobs: {sql: select 1}}\nprograms: {w: {command: [w]"+program+"}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := "scenario: s\ntitle: t\nsystem: s\nfaults: transient\nsteps: [" + steps + "]\nexpect: [check: {fact: jobs, count: 1}]"
+	s, err := scenario.LoadText(step.All(), filepath.Join(t.TempDir(), "s.yaml"), []byte(text), system)
+	if err != nil {
+		t.Fatal(err)
+	}
+	workload, b := WorkloadOf(s), historytest.New()
+	b.Seed("jobs", 1, historytest.Fields{"state": "new"})
+	var first *worker
+	for _, each := range workload.Baseline() {
+		start, isStart := each.Action.(*step.Start)
+		if !isStart {
+			b.Step(each.Kind, "")
+		} else if w := b.StartAs(nameOf(start), "w"); first == nil {
+			first = w
+		}
+	}
+	b.Wait(delay)
+	work(first)
+	return New(workload, b.History())
+}
+
+const startsFirst, insertsFirst = "start: {program: w}, sql: {run: select 1}", "sql: {run: select 1}, start: {program: w}"
+
+func sets(states ...string) func(*worker) {
+	return func(w *worker) {
+		for _, state := range states {
+			w.Update("jobs", 1, historytest.Fields{"state": state})
+		}
+	}
+}
+
+func TestAddresses(t *testing.T) {
+	for _, c := range []struct {
+		name, steps string
+		work        func(*worker)
+		want        string // the workers, the step and the number of each address
+	}{
+		{"it counts from the step that gives work", startsFirst, sets("done"), "[w] 3#1"},
+		{"or from the start", insertsFirst, sets("done"), "[w] 2#1"},
+		{"instances count together", "start: {program: w, as: [a, b]}, sql: {run: select 1}", sets("done"), "[a b] 3#1"},
+		{"a repeated statement has a number", startsFirst, sets("1", "2"), "[w] 3#1, [w] 3#2"},
+		{"another statement does not shift it", startsFirst, func(w *worker) { w.Select("jobs"); sets("done")(w) }, "[w] 3#1"},
+	} {
+		var got []string
+		for _, p := range planOf(t, "", c.steps, 0, c.work).Faults() {
+			if p.FaultID == "crash-after-commit" {
+				got = append(got, fmt.Sprintf("%v %d#%d", p.instances, p.address.Step, p.address.Nth))
+			}
+		}
+		if strings.Join(got, ", ") != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestEarlyRivals(t *testing.T) {
+	for _, c := range []struct {
+		name, program, steps string
+		delay                time.Duration
+		want                 string // the rivals, and the workers that the breakpoint covers
+	}{
+		{"one is added", "", startsFirst, time.Minute, "[w-2] [w w-2]"},
+		{"the scenario has one", "", "start: {program: w, as: [a, b]}, sql: {run: select 1}", time.Minute, "[b] [a b]"},
+		{"the work comes at the start", "", insertsFirst, 0, ""},
+		{"the work comes later", "", insertsFirst, time.Minute, "[w-2] [w w-2]"},
+		{"a step waits for the worker", "", startsFirst + ", wait: {worker: w, line: done}", time.Minute, ""},
+		{"it never has two instances", ", one_instance: true", startsFirst, time.Minute, ""},
+	} {
+		faults, got := planOf(t, c.program, c.steps, c.delay, sets("done")).Faults(), ""
+		if at := slices.IndexFunc(faults, func(p Planned) bool { return p.FaultID == "running-worker-at-write" }); at >= 0 {
+			got = fmt.Sprint(faults[at].earlyRivals, faults[at].instances)
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,1 @@
+create table tickets (guest text primary key); create table seen (guest text primary key);
