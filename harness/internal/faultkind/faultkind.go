@@ -49,6 +49,7 @@ var (
 var (
 	Abandoned     = named("abandoned")
 	Declined      = named("declined")
+	EarlyWebhook  = named("early-webhook")
 	LatePayment   = named("late-payment")
 	NoReturn      = named("no-return")
 	Poison        = named("poison")

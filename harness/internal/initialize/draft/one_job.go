@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
@@ -18,6 +19,9 @@ func (d *drafter) oneJob() (*file, string) {
 		faults: scenario.Search{Only: names(scenario.Transient)},
 		steps:  d.job.steps(d.System, 1),
 		checks: noRequestFails(r),
+	}
+	if d.reportsEventTwice(r, f.steps) {
+		f.faults.Only = names(scenario.Transient, faultkind.EarlyWebhook)
 	}
 	duplicates := d.duplicates()
 	for _, q := range d.own(r) {

@@ -2,6 +2,7 @@ package draft
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
 
@@ -60,6 +62,23 @@ func (d *drafter) payment() (*file, string) {
 		f.outcomes = append(f.outcomes, outcome{name: "refunded", checks: append(refunded, d.undone(r, since, traces)...)})
 	}
 	return f, ""
+}
+
+// reference matches a word that may be an ID from another system, such as pay_29QQoUBi66xm2f.
+var reference = regexp.MustCompile(`[A-Za-z][\w-]{3,}\d[\w-]*`)
+
+// reportsEventTwice guesses whether a request and the webhook after it tell the program the same news, as a buyer's
+// callback and the provider do: both have the same reference, and the request creates no row that the webhook may need.
+func (d *drafter) reportsEventTwice(r *run, steps []scenario.Step) bool {
+	return slices.ContainsFunc(d.faultsIn(r, steps, faultkind.EarlyWebhook), func(f plan.Planned) bool {
+		request := f.ClientRequest
+		isInWebhook := func(word string) bool { return strings.Contains(request.Next.Sent.Body, word) }
+		createsRow := func(e history.Effect) bool {
+			return e.Before == nil && request.ID < e.Operation && e.Operation < request.Next.ID && e.Kind == history.RowEffect
+		}
+		return slices.ContainsFunc(reference.FindAllString(request.Sent.Body, -1), isInWebhook) &&
+			!slices.ContainsFunc(r.Effects, createsRow)
+	})
 }
 
 // refundOf returns the calls with which the service of a charge returns money, or false if it has none.

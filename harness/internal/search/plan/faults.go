@@ -178,6 +178,13 @@ var Faults = inRounds([][]Fault{
 			TypicalBug:  "drops a webhook for an order that does not exist yet",
 		},
 		{
+			FaultID: "next-webhook-before-commit", Kind: faultkind.EarlyWebhook,
+			At: atWrite, needs: both(isFollowedByWebhook, canMoveNextRequest), adjust: movesNextRequest,
+			Phase: request, meanwhile: during(nextWebhook), end: released,
+			Description: "next webhook delivered before the commit",
+			TypicalBug:  "the buyer's callback and the webhook both complete the order",
+		},
+		{
 			FaultID: "crash-at-startup", Kind: faultkind.Killed,
 			At:    atStartUp,
 			Phase: reply, end: killed,

@@ -137,16 +137,20 @@ func hasLaterEvent(pl *Plan, p Point) bool {
 // precedesWebhook selects the last call to a service before the job sends a webhook on that service's behalf. Earlier
 // calls are excluded, because the webhook may depend on any of the calls.
 func precedesWebhook(pl *Plan, p Point) bool {
+	isLaterCall := func(op *history.Operation) bool {
+		isBetween := p.ID < op.ID && op.ID < p.ClientRequest.Next.ID
+		return isBetween && op.To == p.To && isServiceChange(op)
+	}
+	return isFollowedByWebhook(pl, p) && !pl.History.Any(isLaterCall)
+}
+
+// isFollowedByWebhook selects the points in a request after which the same client sends a webhook.
+func isFollowedByWebhook(pl *Plan, p Point) bool {
 	if !keepsClientWaiting(pl, p) {
 		return false
 	}
 	next := p.ClientRequest.Next
-	isLaterCall := func(op *history.Operation) bool {
-		isBetween := p.ID < op.ID && op.ID < next.ID
-		return isBetween && op.To == p.To && isServiceChange(op)
-	}
-	isOfSameSender := next != nil && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
-	return isOfSameSender && !pl.History.Any(isLaterCall)
+	return next != nil && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
 }
 
 func keepsClientWaiting(_ *Plan, p Point) bool { return p.InRequest && !p.ClientRequest.Sent.IsEvent }

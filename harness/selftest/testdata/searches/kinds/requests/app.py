@@ -37,6 +37,11 @@ def top_up(db, name, has_left):
             credit(db)
     elif VARIANT == "needs-receipt":
         record(db, name)
+    elif VARIANT == "trusts-check":
+        if not is_known(db, name):
+            with transaction(db):
+                credit(db)
+                record(db, name)
     elif not is_known(db, name):
         with transaction(db):
             if record(db, name):
@@ -58,7 +63,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             status = forward(self.path)
         else:
             with contextlib.closing(connect()) as db:
-                if route == "topups":
+                if route in ("topups", "webhooks"):
                     status = top_up(db, name, lambda: select.select([self.connection], [], [], 0)[0])
                 elif is_known(db, name) and VARIANT == "needs-receipt":
                     credit(db)

@@ -12,3 +12,4 @@ variants:
   lock-expires: {env: {VARIANT: lock-expires}}
   cancels: {env: {VARIANT: cancels}}
   needs-receipt: {env: {VARIANT: needs-receipt}}
+  trusts-check: {env: {VARIANT: trusts-check}}
