@@ -83,7 +83,9 @@ func (s *session) findMode(ctx context.Context, job draft.Job) (draft.Job, error
 	}
 	err = s.checkJob(job, r)
 	isIgnored, hasOthers := errors.As(err, new(ignoredJob)), len(s.system.Jobs.Entries) > 1
-	mayBeSlow := !job.IsSlow && job.IsAdded() && job.Guessed == "" && !r.RealTime && !s.idle.exits()
+	isGivenByUser := job.IsAdded() && job.Guessed == ""
+	canWaitLonger := !job.IsSlow && !r.RealTime && !s.idle.exits()
+	mayBeSlow := isGivenByUser && canWaitLonger
 	switch {
 	case (isIgnored || err == nil && hasOthers) && commandDoesWork(job, hasOthers):
 		s.logf("%sits command does the work itself, so faults are injected into that command", prefixOf(job.Name))

@@ -18,7 +18,9 @@ import (
 // neither is a COMMIT, apart from its statements.
 func isChange(op *history.Operation) bool {
 	isCommit := op.Has(history.CommitName) && len(op.Then) == 0 && !op.Observed
-	if op.Kind == history.Exit || op.Kind == history.PeerCall || op.RollsBack || isCommit || !op.Replied() {
+	reachesServer := op.Kind != history.Exit && op.Kind != history.PeerCall
+	endsTransaction := op.RollsBack || isCommit
+	if !reachesServer || endsTransaction || !op.Replied() {
 		return false
 	}
 	return !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
@@ -39,7 +41,8 @@ func (s *session) changesOf(job draft.Job) []*history.Operation {
 	return job.Run.Where(func(op *history.Operation) bool {
 		isOfService := op.Call != nil && op.Call.ByService
 		isOfCommand := commandOf(job)(history.Worker{Program: job.Run.ProgramOf(op.Worker)})
-		return isChange(op) && isOwn(job, op) && !isOfService && !isOfCommand && !isPeriodic(op)
+		isOfWorker := isOwn(job, op) && !isOfService && !isOfCommand
+		return isOfWorker && isChange(op) && !isPeriodic(op)
 	}).Operations
 }
 

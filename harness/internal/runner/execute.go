@@ -222,10 +222,13 @@ func addGeneralProblems(fx *fixture.Fixture, r *report.Result) {
 	for _, note := range fx.Notes() {
 		r.Entries = append(r.Entries, report.Entry{Kind: report.Note, Text: note, At: fileAndLine(start)})
 	}
-	if isInconclusive(r) {
-		return
+	var reasons []fixture.Inconclusive
+	if !isInconclusive(r) {
+		reasons = fx.WhyInconclusive()
+	} else if fx.Scenario().IsRunOfSearch { // a fault that was not injected is tried again, which must not hide these
+		reasons = fx.WhyUnobserved()
 	}
-	for _, why := range fx.WhyInconclusive() {
+	for _, why := range reasons {
 		r.Entries = append(r.Entries, report.Entry{
 			Kind:        report.Inconclusive,
 			Text:        why.Reason,

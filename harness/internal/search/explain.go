@@ -36,9 +36,10 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	}
 	for _, t := range x.shown() {
 		run, isAtHand := x.runs[t]
-		if !isAtHand && t.Explanation == nil && ctx.Err() == nil { // it ran before --continue
+		fault, isPlanned := x.planned[t]
+		if !isAtHand && isPlanned && t.Explanation == nil && ctx.Err() == nil { // it ran before --continue
 			release := x.limiter.Acquire()
-			again, outcome := x.run(ctx, x.planned[t])
+			again, outcome := x.run(ctx, fault)
 			release()
 			hasSameValue := func(a, b Failure) bool { return a.Line == b.Line && a.Value == b.Value }
 			run = again

@@ -67,7 +67,7 @@ func (s *State) withCoverage(entries []report.Entry) []report.Entry {
 		for _, t := range runs {
 			if at := slices.IndexFunc(t.Vacuous, func(v Vacuity) bool { return v.Line == id }); at >= 0 {
 				why = t.Vacuous[at].Why
-			} else if id.Check >= s.FirstExpected || t == &s.Baseline {
+			} else if t == &s.Baseline || s.hasEvaluated(t, id) {
 				applied++
 			}
 		}
@@ -84,6 +84,17 @@ func (s *State) withCoverage(entries []report.Entry) []report.Entry {
 		}
 	}
 	return entries
+}
+
+// hasEvaluated reports whether the run of a fault has a line of the run without one. It lacks the checks among the steps,
+// and those of an outcome of `any` that it has not reached.
+func (s *State) hasEvaluated(t *Trial, id LineID) bool {
+	isItsOutcome := func(name string) bool { return strings.HasPrefix(id.Title, name+": ") }
+	hasFailed := slices.ContainsFunc(t.Failures, func(f Failure) bool { return f.Line == id })
+	if slices.ContainsFunc(s.Baseline.Alternatives, isItsOutcome) {
+		return hasFailed || slices.ContainsFunc(t.Alternatives, isItsOutcome)
+	}
+	return id.Check >= s.FirstExpected
 }
 
 // otherOutcomes counts the passed runs that have ended with another outcome of `any` than the run without a fault,

@@ -73,7 +73,7 @@ func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options)
 // something that its outcomes depend on has changed since.
 func (r *Runner) CanContinue(ctx context.Context, s *scenario.Scenario) (bool, error) {
 	saved, err := r.newSearch(s).readCheckpoint(ctx)
-	return saved.Runs != nil, err
+	return saved.Trials != nil, err
 }
 
 // Run executes a scenario, and returns its result. If ctx ends, a search reports the failures that it

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,7 +26,7 @@ type checkpoint struct {
 	Stamp prepare.Stamp
 	// Version and System are checksums of the scenario and of system.yaml, which the stamp leaves out.
 	Version, System string
-	Runs            map[string]Run // by Trial.ID
+	Trials          map[string]*Trial // those that have run, by their ID
 }
 
 // ErrChanged is wrapped by the error of [Runner.CanContinue].
@@ -50,11 +51,11 @@ func (x *search) newCheckpoint() checkpoint {
 	system, _ := input.ReadFile(x.scenario.System.File) // it has just been loaded
 	return checkpoint{
 		Version: fmt.Sprint(x.scenario.Version, len(x.state.Checks)), System: fmt.Sprintf("%x", sha256.Sum256(system)),
-		Runs: map[string]Run{},
+		Trials: map[string]*Trial{},
 	}
 }
 
-// readCheckpoint returns the checkpoint of the last search with these options, or one without Runs if there is none.
+// readCheckpoint returns the checkpoint of the last search with these options, or one without Trials if there is none.
 func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 	var saved checkpoint
 	if !readJSON(x.checkpointFile(), &saved) {
@@ -73,6 +74,25 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 	return saved, nil
 }
 
+// resume gives the trials the outcomes that an earlier part of the search has saved. A saved failure always counts, even
+// if its fault has passed since, or if chance has left it out of this plan.
+func (s *State) resume(saved map[string]*Trial) {
+	for _, id := range slices.Sorted(maps.Keys(saved)) {
+		earlier := saved[id]
+		if !s.isValidTrial(earlier) || !earlier.isFinal() {
+			continue
+		}
+		at := slices.IndexFunc(s.Trials, func(t *Trial) bool { return t.ID == id })
+		switch hasFailed := earlier.Outcome == report.FaultFailed; {
+		case at < 0 && hasFailed:
+			s.Trials = append(s.Trials, earlier)
+		case at < 0, s.Trials[at].Outcome == report.FaultFailed:
+		case hasFailed, s.Trials[at].Outcome == report.FaultNotRun:
+			s.Trials[at].Run = earlier.Run
+		}
+	}
+}
+
 // saveCheckpoint needs x.mutex while runs are in progress.
 func (x *search) saveCheckpoint() {
 	if !x.options.SavesCheckpoints {
@@ -80,7 +100,7 @@ func (x *search) saveCheckpoint() {
 	}
 	for _, t := range x.state.Trials {
 		if t.Outcome != report.FaultNotRun {
-			x.checkpoint.Runs[t.ID] = t.Run
+			x.checkpoint.Trials[t.ID] = t
 		}
 	}
 	x.savedAt = realtime.Now()

@@ -120,7 +120,7 @@ func (x *search) execute(ctx context.Context) {
 	if x.options.Continue {
 		x.checkpoint, _ = x.readCheckpoint(ctx) // see Runner.CanContinue
 	}
-	if x.checkpoint.Runs == nil && x.options.SavesCheckpoints && !x.options.DryRun {
+	if x.checkpoint.Trials == nil && x.options.SavesCheckpoints && !x.options.DryRun {
 		x.checkpoint = x.newCheckpoint()
 		x.checkpoint.Stamp = x.shared.StampOf(ctx, x.scenario.System)
 	}
@@ -253,11 +253,10 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		t.Order = order[t.ID]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
 			t.Run, x.runs[t] = run.outcome, run.faultRun
-		} else if saved := x.checkpoint.Runs[t.ID]; saved.isFinal() && x.state.isValid(saved) {
-			t.Run = saved
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
 	}
+	x.state.resume(x.checkpoint.Trials)
 	for _, i := range plan.BreadthFirst(selected) {
 		if t := x.state.Trials[i]; t.Outcome == report.FaultNotRun {
 			pending = append(pending, t)

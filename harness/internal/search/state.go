@@ -172,10 +172,12 @@ func (s *State) passesWithoutFault() bool {
 // IsValid reports whether a state that was read from a file is one that a search can have saved. The other methods may
 // panic if it is not.
 func (s *State) IsValid() bool {
-	isInvalid := func(t *Trial) bool { return t == nil || len(t.Names) == 0 || !s.isValid(t.Run) }
+	isInvalid := func(t *Trial) bool { return !s.isValidTrial(t) }
 	isSkipped := s.Header.Skipped != "" && s.Baseline.Outcome == "" && len(s.Baseline.Failures) == 0
 	return (isSkipped || s.isValid(s.Baseline.Run)) && !slices.ContainsFunc(slices.Concat(s.Trials, s.Excluded), isInvalid)
 }
+
+func (s *State) isValidTrial(t *Trial) bool { return t != nil && len(t.Names) > 0 && s.isValid(t.Run) }
 
 // isValid reports whether a run that was read from a file has an outcome that fits its failures, and the state's checks.
 func (s *State) isValid(r Run) bool {
@@ -225,6 +227,11 @@ func Merge(shards []*State) (*State, error) {
 	for _, each := range ran {
 		merged.Trials = append(merged.Trials, each.Trials...)
 		merged.IsNarrowed = merged.IsNarrowed || each.IsNarrowed
+		for _, problem := range each.Problems {
+			if !slices.ContainsFunc(merged.Problems, problem.HasSameText) {
+				merged.Problems = append(slices.Clip(merged.Problems), problem)
+			}
+		}
 		merged.Header.Duration = max(merged.Header.Duration, each.Header.Duration)
 		for _, group := range each.Groups {
 			planned[group] = true

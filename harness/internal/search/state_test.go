@@ -63,6 +63,10 @@ func TestResult(t *testing.T) {
 	for _, each := range []*Trial{&applies.Baseline, applies.Trials[0], &never.Baseline, never.Trials[0]} {
 		each.Vacuous = []Vacuity{{LineID{0, "orders", 1}, "orders is empty"}}
 	}
+	elsewhere := stateOf(nil, "killed p passed")
+	elsewhere.Header.Entries[0].Line.Title = "done: orders"
+	elsewhere.Baseline.Vacuous = []Vacuity{{LineID{0, "done: orders", 1}, "orders is empty"}}
+	elsewhere.Baseline.Alternatives, elsewhere.Trials[0].Alternatives = []string{"done"}, []string{"refused"}
 	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State
@@ -94,12 +98,13 @@ func TestResult(t *testing.T) {
 		"all are impossible": {
 			stateOf(nil, "pause p impossible"), "ok orders; INCONCLUSIVE every fault is impossible, so none was injected",
 		},
-		"excluded is not fixed":     {excluded, "ok orders"},
-		"a variant is cut short":    {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
-		"only one fault reaches it": {applies, "ok orders"},
-		"no run reaches it":         {never, "INCONCLUSIVE orders"},
-		"narrowed":                  {narrowed, "ok orders"},
-		"one shard":                 {shard, "ok orders"},
+		"excluded is not fixed":               {excluded, "ok orders"},
+		"a variant is cut short":              {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
+		"only one fault reaches it":           {applies, "ok orders"},
+		"no run reaches it":                   {never, "INCONCLUSIVE orders"},
+		"the other runs have another outcome": {elsewhere, "INCONCLUSIVE done: orders"},
+		"narrowed":                            {narrowed, "ok orders"},
+		"one shard":                           {shard, "ok orders"},
 		"cut short": {
 			stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short",
 		},
@@ -180,6 +185,11 @@ func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 	if _, err := Merge(shards[1:]); err == nil {
 		t.Error("two of three shards were merged")
 	}
+	shards[0].Problems = []report.Entry{{Kind: report.Inconclusive, Text: "no such loop"}}
+	if merged, _ := Merge(shards); !strings.Contains(brief(merged.Result()), "INCONCLUSIVE no such loop") {
+		t.Errorf("the problem of the last shard was lost: %s", brief(merged.Result()))
+	}
+	shards[0].Problems = nil
 	shards[2].Header.Skipped = "no clock"
 	if merged, _ := Merge(shards); !strings.Contains(brief(merged.Result()), "×1; INCONCLUSIVE shard 1") {
 		t.Errorf("with a skipped shard: %s", brief(merged.Result()))
@@ -187,5 +197,22 @@ func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 	shards[0].Baseline.Outcome = report.FaultInconclusive
 	if merged, _ := Merge(shards); merged.passesWithoutFault() {
 		t.Error("the failed baseline of one shard was lost")
+	}
+}
+
+func TestContinueKeepsEveryFailure(t *testing.T) {
+	earlier := stateOf(nil, "race p [a]", "race q passed", "killed p passed", "killed q not injected", "pause p [b]")
+	s := stateOf(nil, "race p passed", "race q [c]", "killed p not run", "killed q not run")
+	saved := map[string]*Trial{"damaged": nil}
+	for _, each := range earlier.Trials {
+		saved[each.ID] = each
+	}
+	s.resume(saved)
+	var got []report.FaultOutcome
+	for _, each := range s.Trials {
+		got = append(got, each.Outcome)
+	}
+	if want := "[failed failed passed not run failed]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
 	}
 }

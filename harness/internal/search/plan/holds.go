@@ -193,7 +193,8 @@ func (p Planned) holdIn(h history.History) (history.Hold, bool) {
 func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
 	hold, exists := p.holdIn(h)
 	hasOwnRow := p.PointKind&atCommitOrCall != 0
-	if !exists || !p.rivalry.allowsSecond || hasOwnRow || p.needsSecondServer || !hold.KeepsRequestWaiting() {
+	mayAddServer := p.rivalry.allowsSecond && !p.needsSecondServer && !hasOwnRow
+	if !exists || !mayAddServer || !hold.KeepsRequestWaiting() {
 		return p, false
 	}
 	p.furtherRun = furtherRun{needsSecondServer: true}

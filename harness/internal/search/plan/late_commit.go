@@ -91,7 +91,8 @@ func (pl *Plan) firstPollFor(row history.Effect, commit *history.Operation) *his
 		isOfWriter := commit != nil && op.WorkerID == commit.WorkerID && op.Session == commit.Session
 		isOfDaemon := slices.Contains(daemons.Values(), op.Worker) && !pl.isInHandler(op)
 		addsToIt := op.Verb == "insert" && op.Object == table
-		if isOfDaemon && !isOfWriter && !addsToIt && op.Replied() && !op.Reply.Idle && op.Mentions(table) {
+		findsRows := op.Replied() && !op.Reply.Idle && op.Mentions(table) && !addsToIt
+		if isOfDaemon && !isOfWriter && findsRows {
 			return op
 		}
 	}

@@ -343,7 +343,11 @@ func (pl *Plan) requestPoints() (points []Point) {
 		at := pl.stepOf(r.Request.Sequence)
 		loop := fmt.Sprintln(at, labelOf(r.Operation), r.Sent.Document)
 		seen[loop]++
-		if at >= pl.begins && (seen[loop] == 1 || r.WorkerID != history.TestClient && seen[loop] <= maxPointsPerShape) {
+		limit := maxPointsPerShape
+		if r.WorkerID == history.TestClient { // the copies that one `send` step makes are alike
+			limit = 1
+		}
+		if at >= pl.begins && seen[loop] <= limit {
 			points = append(points, p)
 		}
 	}

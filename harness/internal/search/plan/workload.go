@@ -57,10 +57,12 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 		// Otherwise the step races with what the programs still do, such as the first poll after their start, and the
 		// numbers of their events differ from run to run.
 		mayRace := each.Has(scenario.GivesWork) || each.Kind == "start" || each.Kind == history.MarkStep
-		if mayRace && !skipsHours(each) && i >= firstSearched || isSince(each) {
+		isSearched := i >= firstSearched
+		racesUnderFaults := isSearched && mayRace && !skipsHours(each)
+		if racesUnderFaults || isSince(each) {
 			w.addWait(&step.Wait{Rest: true, Quiet: step.BriefQuiet}, each.At)
 		}
-		if skipsHours(each) && i >= firstSearched { // lets the pending webhooks arrive
+		if isSearched && skipsHours(each) { // lets the pending webhooks arrive
 			w.addWait(&step.Wait{Rest: true, Quiet: step.FirstQuiet}, each.At)
 		}
 		if i == step.FinalChecksStart(s.Steps) {
@@ -237,8 +239,9 @@ func (w *Workload) rivalsOf(worker string) []string {
 	tellsApart := func(each scenario.Step) bool {
 		action, hasWorker := each.Action.(step.WithWorker)
 		start := step.StartOf(each.Action)
-		return each.Has(scenario.PlacesFault) || start != nil && slices.Contains(names.Values(), start.To.Value) ||
-			hasWorker && slices.Contains(names.Values(), action.TargetWorker())
+		sendsToOne := start != nil && slices.Contains(names.Values(), start.To.Value)
+		actsOnOne := hasWorker && slices.Contains(names.Values(), action.TargetWorker())
+		return each.Has(scenario.PlacesFault) || sendsToOne || actsOnOne
 	}
 	if len(names) < 2 || slices.ContainsFunc(w.steps, tellsApart) {
 		return nil
