@@ -157,7 +157,8 @@ func mayPrecedeWebhook(pl *Plan, p Point) bool {
 	deliveries := deliveriesIn(afterPreparation(pl.History))
 	if !p.InDelivery {
 		return p.InRequest && slices.ContainsFunc(deliveries, func(d *history.Operation) bool {
-			return d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
+			canBeDelayed := pl.stepOf(d.Request.Sequence) >= pl.begins
+			return canBeDelayed && d.Webhook.Cause != 0 && d.Webhook.Cause < p.ID
 		})
 	}
 	isLaterRequest := func(r *ClientRequest) bool { return r.ID > p.ID && r.Reaches && r.To == p.Worker }
