@@ -35,10 +35,12 @@ func (c *joinCommand) Run() error {
 		return err
 	}
 	summary := tally{Summary: check.Summary{NotRun: end.NotRun}}
+	var last lastRun
 	for _, result := range results {
 		summary.add(result)
-		reporters.addResult(result)
+		reporters.addResult(last.add(result))
 	}
+	last.save()
 	if end.NotRun > 0 {
 		end.Notes = []string{fmt.Sprintf("%s did not run in every shard", pluralise(end.NotRun, "scenario"))}
 	}

@@ -60,7 +60,9 @@ func (c *runCommand) Run(ctx context.Context) error {
 		return err
 	}
 	var summary tally
+	var last lastRun
 	runs := &repeats{times: c.Repeat, show: func(r report.Result) {
+		r = last.add(r)
 		summary.add(r)
 		progress.above(func() { reporters.addResult(r) })
 		if shard != nil {
@@ -76,6 +78,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 	} else if errors.Is(err, context.Canceled) {
 		err = nil
 	}
+	last.save()
 	notRun := (len(chosen.scenarios) - reported) / c.Repeat
 	end := report.End{Notes: c.notes(chosen, notRun, summary), NotRun: notRun, Took: realtime.Since(started)}
 	summary.NotRun = notRun
@@ -102,7 +105,8 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	index, count, _ := parseShard(c.Shard) // the selection has validated it
 	c.searches = search.Options{
 		FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
-		SavesCheckpoints: true, Shard: search.Shard{Index: index, Count: count},
+		RepeatsFailures: c.Repeat == 1 && !c.DryRun && !c.Keep, SavesCheckpoints: true,
+		Shard: search.Shard{Index: index, Count: count},
 	}
 	if c.Time > 0 {
 		c.searches.Deadline = realtime.Now().Add(c.Time)

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -87,6 +88,8 @@ func (l *loader) loadPath(path string) error {
 	}
 	if filepath.Base(path) == SystemFile {
 		path = filepath.Dir(path)
+	} else if filepath.Ext(path) == known.Extension { // as in lostreply-tests/*
+		return nil
 	} else if !info.IsDir() {
 		l.loadFile(path)
 		return nil
@@ -116,7 +119,9 @@ func (l *loader) loadFile(path string) {
 		l.problems.addf(yaml.StartOf(path), "can't be read: %v", err)
 		return
 	}
+	earlier := len(l.suite.Scenarios)
 	l.loadText(path, source)
+	l.loadKnown(path, l.suite.Scenarios[earlier:])
 }
 
 // LoadText parses a scenario from memory, as if it were stored at path. It returns a yaml.Problems error if the text is

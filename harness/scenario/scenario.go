@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -57,6 +58,8 @@ type Scenario struct {
 	// MustFail are the titles of the checks that must fail. It is set if the scenario is a copy that runs against a
 	// variant (see variantCases). All other checks must pass.
 	MustFail []string `key:"-"`
+	// Known has the accepted failures of this case, from the file beside the scenario.
+	Known []known.Entry `key:"-"`
 	// NotesPolls makes the stores keep the workers' queries, from which `init` generates a job.
 	NotesPolls bool `key:"-"`
 	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.
@@ -212,7 +215,7 @@ func collectNames(names map[string]bool, node *yaml.Node) {
 			names[name] = true
 		}
 	}
-	for _, inner := range withoutKnown(node) {
+	for _, inner := range node.Content {
 		collectNames(names, inner)
 	}
 }
@@ -220,7 +223,7 @@ func collectNames(names map[string]bool, node *yaml.Node) {
 // digest writes a node to the hash.
 func digest(sum io.Writer, node *yaml.Node) {
 	fmt.Fprintf(sum, "%d %s %q [", node.Kind, node.ShortTag(), node.Value) // writing to a hash can't fail
-	for _, inner := range withoutKnown(node) {
+	for _, inner := range node.Content {
 		digest(sum, inner)
 	}
 	fmt.Fprint(sum, "]")

@@ -59,6 +59,8 @@ type searchLine struct {
 	covers []string
 	// isComplete runs it without --fail-fast.
 	isComplete, isQuick bool
+	// accepts first runs the scenario without flags, and accepts its failures.
+	accepts bool
 	// A known miss has a reason, and the exit status that it gets instead. A flaky one is sometimes right.
 	miss       string
 	missStatus int
@@ -136,6 +138,8 @@ func (l *searchLine) set(key, value string) error {
 		l.isQuick = true
 	case key == "complete" && value == "":
 		l.isComplete = true
+	case key == "accepts" && value == "":
+		l.accepts = true
 	case key == "covers" && value != "":
 		if !slices.Equal(l.statuses, []int{0}) && !slices.Equal(l.statuses, []int{1}) {
 			return errors.New("covers needs the status 0 or 1")
@@ -155,7 +159,7 @@ func (l *searchLine) set(key, value string) error {
 	case key == "unsafe" && value != "":
 		l.unsafe = value
 	default:
-		return errors.New("expected quick, complete, covers NAMES, says REGEXP, miss, flaky, or unsafe REASON")
+		return errors.New("expected quick, complete, accepts, covers NAMES, says REGEXP, miss, flaky, or unsafe REASON")
 	}
 	return nil
 }
@@ -205,11 +209,22 @@ func (c searchCase) run(t *testing.T, line searchLine) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), searchLimit)
 	defer cancel()
-	command := exec.CommandContext(ctx, binary, append(arguments, line.arguments...)...)
-	command.Dir = c.copy(t)
-	command.Env = slices.Concat(os.Environ(), installed.Environment(c.needs...), []string{"NO_COLOR=1"})
-	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) } // so that it stops its servers
-	command.WaitDelay = 20 * time.Second
+	project := c.copy(t)
+	commandOf := func(arguments ...string) *exec.Cmd {
+		command := exec.CommandContext(ctx, binary, arguments...)
+		command.Dir = project
+		command.Env = slices.Concat(os.Environ(), installed.Environment(c.needs...), []string{"NO_COLOR=1"})
+		command.Cancel = func() error { return command.Process.Signal(os.Interrupt) } // so that it stops its servers
+		command.WaitDelay = 20 * time.Second
+		return command
+	}
+	if file := line.arguments[len(line.arguments)-1]; line.accepts {
+		first, _ := commandOf("run", file).CombinedOutput() // it fails, or `accept` writes nothing
+		if output, err := commandOf("accept", file).CombinedOutput(); err != nil || !strings.HasPrefix(string(output), "wrote") {
+			t.Fatalf("%s\naccept: %v\n%s", first, err, output)
+		}
+	}
+	command := commandOf(append(arguments, line.arguments...)...)
 	output, err := command.CombinedOutput()
 	t.Logf("lostreply %s\n%s", strings.Join(command.Args[1:], " "), output)
 	if command.ProcessState == nil || ctx.Err() != nil {

@@ -18,7 +18,3 @@ expect:
       title: the handler runs once
       fact: handled
       count: 1
-      known:
-        - was: 2
-          at: [savepoint before commit of new djstripe_event, release before commit of new djstripe_event]
-          reason: the handlers also run for an event that another request has saved meanwhile

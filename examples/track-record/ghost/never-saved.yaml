@@ -13,4 +13,3 @@ expect:
   - check:
       journal: mailgun.mail
       count: {effects: 1}
-      known: [{was: 0, at: [commit of posts.status → published], reason: the post is committed before its newsletter}]

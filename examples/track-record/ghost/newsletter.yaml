@@ -15,20 +15,10 @@ expect:
       title: no newsletter stays submitting
       never: select * from emails where status = 'submitting'
       of: select * from changes where name = 'emails' and new ->> 'status' = 'submitting'
-      known:
-        - was: [{status: submitting}]
-          at: [commit of emails.status → submitting]
-          kinds: [lost-reply]
-          reason: the retry of emailJob takes its own lock for another job's, and only a restart resumes the newsletter
   - check:
       title: no newsletter stays pending
       never: select * from emails where status = 'pending'
       of: select * from changes where name = 'emails' and new ->> 'status' = 'pending'
-      known:
-        - was: [{status: pending}]
-          at: [insert emails, select emails]
-          kinds: [lost-reply, read-fails]
-          reason: the saved newsletter is never scheduled, and only a restart resumes it
   - check:
       title: a submitted newsletter was sent
       never: select * from emails where status = 'submitted' and not exists (select * from calls where effect)
@@ -36,12 +26,3 @@ expect:
   - check:
       journal: mailgun.mail
       count: {effects: {max: 1}}
-      known:
-        - was: 2
-          at: [mailgun.mail]
-          kinds: [lost-reply, timeout, slow, service-outage, error-after]
-          reason: Ghost retries a batch that Mailgun has accepted, without an idempotency key
-        - was: 2
-          at: [insert email_batches]
-          kinds: [pause, second-worker]
-          reason: a second instance resumes a newsletter that the first still sends

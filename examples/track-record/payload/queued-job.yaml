@@ -13,9 +13,4 @@ expect:
       title: the job is completed
       fact: jobs
       column: [true]
-      known:
-        - was: [false]
-          at: [select payload_jobs, insert payload_jobs_log]
-          kinds: [deadlock]
-          reason: an error while the task's log is saved fails the job for good, although it has retries left
   - check: {journal: partner.ship, count: {effects: {min: 1}}}

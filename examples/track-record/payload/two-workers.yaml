@@ -14,4 +14,3 @@ expect:
   - check:
       journal: partner.ship
       count: {effects: 1}
-      known: [{was: 2, at: [update payload_jobs.processing_token], reason: a completed job is claimed again}]

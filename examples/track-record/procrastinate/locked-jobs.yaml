@@ -16,10 +16,3 @@ expect:
       title: both jobs succeed
       fact: jobs
       column: [succeeded, succeeded]
-      known:
-        - was: [doing, todo]
-          at: [select procrastinate_finish_job_v1, commit of procrastinate_jobs.status → succeeded]
-          reason: a result that can't be saved is not retried
-        - was: [succeeded, doing]
-          at: [select procrastinate_finish_job_v1, commit of procrastinate_jobs.status → succeeded]
-          reason: the same, for the second job

@@ -16,7 +16,3 @@ expect:
   - check:
       fact: discounted
       count: 1
-      known:
-        - was: 0
-          at: [commit of order.active → false]
-          reason: unsetActiveOrder updates the session cache before the commit, so a guest's retry finds no order

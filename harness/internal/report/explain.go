@@ -139,8 +139,13 @@ func explanation(r Result, entry Entry, rerun Rerun) []string {
 // output. It omits what was already shown for the previous failed check.
 func details(r Result, entry Entry) []string {
 	if entry.Cause != nil { // r.History may be that of another fault
-		return slices.Concat(
-			check.Explain(entry.Line), entry.Cause.lines(nil), factLines(entry), entry.Context, entry.Proposal)
+		previous := previousFailure(r, entry)
+		told := map[string]bool{entry.Cause.ID: previous != nil && previous.Cause != nil && previous.Cause.ID == entry.Cause.ID}
+		lines := slices.Concat(check.Explain(entry.Line), causeLines(entry, told), factLines(entry), entry.Context)
+		if entry.Hint != "" {
+			lines = append(lines, entry.Hint)
+		}
+		return lines
 	}
 	if entry.Kind != Check {
 		return entry.Context
@@ -164,7 +169,7 @@ func details(r Result, entry Entry) []string {
 	if len(entry.Context) == 0 && previous == nil {
 		lines = append(lines, lastLines(r.History.Workers, earlier)...)
 	}
-	return append(lines, entry.Proposal...)
+	return lines
 }
 
 func factLines(entry Entry) (lines []string) {
@@ -182,7 +187,7 @@ func previousFailure(r Result, entry Entry) *Entry {
 	var previous *Entry
 	for _, o := range notPassed(r) {
 		if o.entry.At == entry.At && o.entry.Line.Title == entry.Line.Title &&
-			o.entry.After == entry.After && o.entry.Text == entry.Text {
+			o.entry.After == entry.After && o.entry.Text == entry.Text && o.entry.Failure == entry.Failure {
 			return previous
 		}
 		if o.entry.Kind == Check {

@@ -145,6 +145,24 @@ func (c Rerun) showCommandFor(r Result, fault string) string {
 	return c.command("show", []string{"--fault " + fault}, r)
 }
 
+// acceptLines says how to accept the failures of a result, if that is possible.
+func (c Rerun) acceptLines(r Result) []string {
+	accept := cmp.Or(c.Command, "lostreply") + " accept "
+	switch numbers := r.Failures(); {
+	case r.Known == nil || r.Verdict != check.Fail:
+		return nil
+	case len(r.Known.Add) == 0 && len(r.Known.Remove) > 0:
+		return []string{"to remove what is fixed: " + accept + ShellWord(r.File)}
+	case len(r.Known.Add) == 0:
+		return nil
+	case len(numbers) == 1:
+		return []string{fmt.Sprintf("to fix it later, accept it: %s%d --reason TEXT", accept, numbers[0])}
+	default:
+		return []string{fmt.Sprintf("to fix them later, accept them: %s%s --reason TEXT   (or one by its number: accept %d)",
+			accept, ShellWord(r.File), numbers[0])}
+	}
+}
+
 // command returns a command line for one scenario. It leaves out the name of the command if it has no flags.
 func (c Rerun) command(name string, flags []string, r Result) string {
 	if c.Variant != "" {

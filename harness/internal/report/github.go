@@ -72,9 +72,9 @@ func (a *annotations) commands(r Result) []string {
 	for _, o := range notPassed(r) {
 		run := story.Text(r.Story())
 		if o.entry.Cause != nil {
-			run = o.entry.Cause.lines(nil)
+			run = causeLines(o.entry, nil)
 		}
-		text := slices.Concat([]string{o.describe()}, o.reasons(), run, o.entry.Proposal)
+		text := slices.Concat([]string{o.describe()}, o.reasons(), run)
 		text = append(text, "run it again: "+a.options.Rerun.CommandFor(r))
 		file, line := splitPosition(o.entry.At)
 		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)
@@ -169,6 +169,9 @@ func (s *stepSummary) Close(end End) error {
 // explanation returns the short report of one result, cut to a length that leaves room for the others.
 func (s *stepSummary) explanation(r Result) string {
 	lines := append(ShortReport(r), "run it again: "+s.options.Rerun.CommandFor(r))
+	if r.Known != nil && r.Verdict == check.Fail {
+		lines = append(lines, "to accept this as known, download the artifact, and run: lostreply accept DIR --reason TEXT")
+	}
 	const maxBytes = 12_000
 	text := strings.Join(lines, "\n")
 	if len(text) > maxBytes {

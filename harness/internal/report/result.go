@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report/picture"
 	"lostreply/harness/internal/report/story"
 )
@@ -51,12 +52,12 @@ type Entry struct {
 	WorkerEnded bool `json:"worker_ended,omitempty"`
 	// Context is shown below an entry that did not pass, such as the last lines of a worker.
 	Context []string `json:"context,omitempty"`
-	// Hint says why the scenario itself may have caused a failed check.
+	// Hint says more about a failed check, such as why the scenario itself may have caused it.
 	Hint string `json:"hint,omitempty"`
 	// IsAboutFile marks a failure that needs no events to explain it, such as a known entry that is fixed.
-	IsAboutFile bool `json:"-"`
-	// Proposal has the lines that say how to mark a failed check as known.
-	Proposal []string `json:"proposal,omitempty"`
+	IsAboutFile bool `json:"about_file,omitempty"`
+	// Failure numbers a new failure within a command's output, from 1. Checks that fail under the same faults share it.
+	Failure int `json:"failure,omitempty"`
 	// Cause is set if the entry comes from a run of a search with a fault.
 	Cause *Cause `json:"cause,omitempty"`
 	// Err is the error behind an inconclusive entry, for errors.Is. It may contain secrets: print Text instead.
@@ -85,6 +86,8 @@ type Result struct {
 	History history.History `json:"history"`
 	// Search is set for a searching scenario.
 	Search *Search `json:"search,omitempty"`
+	// Known is what `accept` would change. It is nil if that can't take the result.
+	Known *known.Changes `json:"known_changes,omitempty"`
 	// Reproduction is set for a search that has a failing run. History is then that of this run.
 	Reproduction *Reproduction `json:"-"`
 	// Attempts is how many times the scenario ran: more than once only with --repeat.
@@ -105,6 +108,39 @@ func (r *Result) Lines() []check.Line {
 		}
 	}
 	return lines
+}
+
+// Failures returns the different numbers of the new failures, sorted.
+func (r Result) Failures() (numbers []int) {
+	for _, entry := range r.Entries {
+		numbers = append(numbers, entry.Failure)
+	}
+	if r.Known != nil { // a result lists only the first values of a check
+		for _, each := range r.Known.Add {
+			numbers = append(numbers, each.Failure)
+		}
+	}
+	slices.Sort(numbers)
+	return slices.DeleteFunc(slices.Compact(numbers), func(number int) bool { return number == 0 })
+}
+
+// NumberedAfter returns a copy of the result whose first failure has the number after last.
+func (r Result) NumberedAfter(last int) Result {
+	numbers := map[int]int{}
+	for i, old := range r.Failures() {
+		numbers[old] = last + i + 1
+	}
+	r.Entries = slices.Clone(r.Entries)
+	for i, entry := range r.Entries {
+		r.Entries[i].Failure = numbers[entry.Failure]
+	}
+	if r.Known != nil {
+		r.Known = &known.Changes{Add: slices.Clone(r.Known.Add), Remove: r.Known.Remove}
+		for i, each := range r.Known.Add {
+			r.Known.Add[i].Failure = numbers[each.Failure]
+		}
+	}
+	return r
 }
 
 // Conceal removes secrets: it calls hide on each text that a worker, a service or a database may have written, and on
@@ -173,9 +209,6 @@ func ShortReport(r Result) []string {
 		}
 		if o.entry.Hint != "" {
 			lines = append(lines, "     "+o.entry.Hint)
-		}
-		if r.Search != nil {
-			lines = append(lines, indented(o.entry.Proposal)...)
 		}
 	}
 	for _, o := range outcomes(r) {

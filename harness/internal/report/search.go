@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -46,7 +47,7 @@ type SearchedFault struct {
 // FailedCheck is a check that has failed under a fault.
 type FailedCheck struct {
 	Title string `json:"title"`
-	// Value is the actual value, or the rows that violate a property, without times and generated IDs.
+	// Value is the actual value, or the rows that violate a property.
 	Value   string `json:"value"`
 	IsKnown bool   `json:"known,omitempty"`
 }
@@ -67,7 +68,7 @@ const (
 
 // Cause describes the faults of a search under which an entry does not pass.
 type Cause struct {
-	// ID, Kind and Text are those of the first such fault. The entry comes from its run.
+	// ID, Kind and Text are those of one such fault. The entry comes from its run.
 	ID   string `json:"id"`
 	Kind string `json:"kind"`
 	Text string `json:"text"`
@@ -75,11 +76,11 @@ type Cause struct {
 	Count  int      `json:"count"`
 	Kinds  []string `json:"kinds"`
 	Points []string `json:"points"`
-	// Value is the FailedCheck.Value that all of them have. It is empty for an inconclusive entry.
+	// Value is what all of them have, without what looks like an ID or a time. It is empty for an inconclusive entry.
 	Value string `json:"value,omitempty"`
 	// IsPartial is true if the search is not complete, so that further faults may fail.
 	IsPartial bool `json:"-"`
-	// Story is the timeline of the first fault's run, and empty after a check's first few values. Notes are the
+	// Story is the timeline of that fault's run, and empty after the first few failures. Notes are the
 	// warnings that only this run has.
 	Story []string `json:"story"`
 	Notes []string `json:"notes,omitempty"`
@@ -114,19 +115,23 @@ func firstOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// lines explains the cause of an entry. It leaves out the story of a fault in told, and adds its own fault to that.
+// causeLines explains the cause of an entry. It leaves out the story of a fault in told, and adds its own fault to that.
 // told may be nil.
-func (c *Cause) lines(told map[string]bool) []string {
-	lines := []string{c.summary() + ". The first:", fmt.Sprintf("%s   (fault %s)", c.Text, c.ID)}
-	if c.Count == 1 {
-		lines[0] = c.summary() + ":"
+func causeLines(e Entry, told map[string]bool) []string {
+	c, heading := e.Cause, e.Cause.summary()
+	if e.Failure > 0 {
+		heading = fmt.Sprintf("failure %d, %s", e.Failure, heading)
+	}
+	if c.Count > 1 {
+		heading += ". For example"
 	}
 	if told[c.ID] {
-		return []string{lines[0] + " the run of fault " + c.ID + " above"}
+		return []string{heading + ": the run of fault " + c.ID + " above"}
 	}
 	if told != nil {
 		told[c.ID] = len(c.Story) > 0
 	}
+	lines := []string{heading + ":", fmt.Sprintf("%s   (fault %s)", c.Text, c.ID)}
 	for _, line := range c.Story {
 		lines = append(lines, "  "+line)
 	}
@@ -137,20 +142,27 @@ func (c *Cause) lines(told map[string]bool) []string {
 }
 
 // searchReport is the ShortReport of a search that has injected faults: a line for each check that holds and for each
-// value with which one fails, and the first failing run below that.
+// value with which one fails, and one run below the lines of each failure.
 func searchReport(r Result) (lines []string) {
-	told := map[string]bool{}
-	for _, o := range outcomes(r) {
+	told, all := map[string]bool{}, outcomes(r)
+	var hints []string
+	for i, o := range all {
 		if o.verdict == check.Pass {
 			lines = append(lines, o.passed())
 			continue
 		}
 		lines = append(lines, fmt.Sprintf("%s %s   %s", o.word(), o.describe(), o.entry.At))
 		lines = append(lines, indented(o.reasons())...)
-		if cause := o.entry.Cause; cause != nil {
-			lines = append(lines, indented(cause.lines(told))...)
+		if hint := "note " + o.entry.Hint; o.entry.Hint != "" && !slices.Contains(hints, hint) {
+			hints = append(hints, hint)
 		}
-		lines = append(lines, indented(o.entry.Proposal)...)
+		if continues := i+1 < len(all) && o.entry.Failure > 0 && all[i+1].entry.Failure == o.entry.Failure; continues {
+			continue
+		}
+		if o.entry.Cause != nil {
+			lines = append(lines, indented(causeLines(o.entry, told))...)
+		}
+		lines, hints = append(lines, indented(hints)...), nil
 	}
 	return append(lines, coverageLines(r)...)
 }

@@ -47,6 +47,7 @@ func (t *textReport) Result(r Result) {
 				t.options.Rerun.showCommandFor(r, fault))
 		}
 		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
+		t.printLines(indented(t.options.Rerun.acceptLines(r))...)
 		return
 	}
 	if r.Verdict != check.Pass && !r.HasSearched() {
@@ -57,6 +58,9 @@ func (t *textReport) Result(r Result) {
 	}
 	for _, limit := range r.Limits {
 		fmt.Fprintf(t.out, "  note not proved: %s\n", limit)
+	}
+	if r.Verdict != check.Pass {
+		t.printLines(indented(t.options.Rerun.acceptLines(r))...)
 	}
 	if t.options.Verbose && r.Search != nil {
 		t.printLines(faultLines(r.Search)...)

@@ -11,7 +11,6 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/runner/timeline"
@@ -89,10 +88,6 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 	}
 	r.Conceal(secrets.Redact)
 	r.Duration = realtime.Since(started)
-	if !hooks.KeepSecrets { // a value is shortened and masked, after which a secret in it is not recognized
-		known.Apply(&r, s)
-	}
-	ExpectedFailuresOf(s).Invert(&r)
 	r.Judge()
 	return r
 }

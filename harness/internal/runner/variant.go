@@ -37,7 +37,7 @@ func (f ExpectedFailures) Invert(r *report.Result) {
 			continue
 		}
 		judged[line.Title] = true
-		line.Exposes, r.Entries[i].Proposal = report.FailsAt(f.Variant, line.Title), nil
+		line.Exposes, r.Entries[i].Failure = report.FailsAt(f.Variant, line.Title), 0
 		switch line.Verdict {
 		case check.Fail:
 			line.Verdict = check.Pass

@@ -37,13 +37,13 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	for _, t := range x.shown() {
 		run, isAtHand := x.runs[t]
 		fault, isPlanned := x.planned[t]
-		if !isAtHand && isPlanned && t.Explanation == nil && ctx.Err() == nil { // it ran before --continue
+		if !isAtHand && isPlanned && t.Explanation == nil && ctx.Err() == nil { // it ran before --continue, or was dropped
 			release := x.limiter.Acquire()
 			again, outcome := x.run(ctx, fault)
 			release()
-			hasSameValue := func(a, b Failure) bool { return a.Line == b.Line && a.Value == b.Value }
+			hasSameShape := func(a, b Failure) bool { return a.Line == b.Line && a.Value.Shape(x.start) == b.Value.Shape(x.start) }
 			run = again
-			isAtHand = outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameValue)
+			isAtHand = outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameShape)
 		}
 		if !isAtHand {
 			continue

@@ -4,91 +4,159 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner/known"
 )
 
-// This file groups the failures of a search by their value, and judges the known entries.
+// This file groups the failures of a search, so that one bug looks like one. It decides no verdict.
 
-// A check's line lists its first groups, and tells the story of fewer.
-const maxGroups, maxStories = 10, 3
+const (
+	// maxGroups is how many values a result lists for one line of a check.
+	maxGroups = 10
+	// maxStories is how many failures get their story.
+	maxStories = 5
+)
 
-// group is the failures of one line of a check that have the same value, and the same known entry or none.
+// group is the failures of one line of a check that have values of one shape, and are all new or known for one reason.
 type group struct {
-	Failure // that of the first trial
+	Failure // that of the first member
+	shape   string
 	known   *known.Entry
-	trials  []*Trial
+	members []member
 	// rank is the number of earlier groups of the line that are not known.
 	rank int
 }
 
-func (g *group) hasStory() bool { return g.known == nil && g.rank < maxStories }
+// member is a failure in the run of a trial.
+type member struct {
+	Failure
+	trial *Trial
+}
+
+func (g *group) trials() (trials []*Trial) {
+	for _, each := range g.members {
+		trials = append(trials, each.trial)
+	}
+	return slices.Compact(trials)
+}
 
 // groups returns the groups of failures in the order of their first trials. The baseline counts as the first trial.
 func (s *State) groups() (all []*group) {
 	type key struct {
-		line  LineID
-		value string
-		known *known.Entry
+		line          LineID
+		shape, reason string
+		isKnown       bool
 	}
 	byKey, ranks := map[key]*group{}, map[LineID]int{}
 	for _, t := range append([]*Trial{&s.Baseline}, s.Trials...) {
 		for _, f := range t.Failures {
-			own := key{line: f.Line, value: f.Value}
-			if entries := s.entriesFor(t, f); len(entries) > 0 {
-				own.known = entries[0]
+			g, value := &group{Failure: f, rank: ranks[f.Line]}, f.Value
+			own := key{line: f.Line}
+			if value.Text = cmp.Or(f.Was, value.Text); len(s.entriesFor(t, f)) > 0 {
+				g.known = s.entriesFor(t, f)[0]
+				own.isKnown, own.reason, value.Text = true, g.known.Reason, g.known.Was
 			}
-			if byKey[own] == nil {
-				byKey[own] = &group{Failure: f, known: own.known, rank: ranks[f.Line]}
-				all = append(all, byKey[own])
-				if own.known == nil {
+			g.shape = value.Shape(s.Start)
+			if own.shape = g.shape; byKey[own] == nil {
+				byKey[own], all = g, append(all, g)
+				if !own.isKnown {
 					ranks[f.Line]++
 				}
 			}
-			byKey[own].trials = append(byKey[own].trials, t)
+			byKey[own].members = append(byKey[own].members, member{f, t})
 		}
 	}
 	return all
 }
 
+// distinctFailure is the new groups that have the same faults, and so probably one cause.
+type distinctFailure struct {
+	number int // from 1
+	groups []*group
+	trials []*Trial
+	// example is the trial whose run the result shows.
+	example  *Trial
+	hasStory bool
+}
+
+// failures returns the distinct failures in the order of their first trials.
+func (s *State) failures() (all []*distinctFailure) {
+	for _, g := range items.Filter(s.groups(), func(g *group) bool { return g.known == nil }) {
+		trials := g.trials()
+		at := slices.IndexFunc(all, func(f *distinctFailure) bool { return slices.Equal(f.trials, trials) })
+		if at < 0 {
+			at, all = len(all), append(all, &distinctFailure{number: len(all) + 1, trials: trials, example: trials[0]})
+		}
+		all[at].groups = append(all[at].groups, g)
+	}
+	chooseStories(all)
+	return all
+}
+
+// chooseStories gives the stories to different points first. One cause often leaves different values under the faults
+// at one point, and must not take the story of another cause.
+func chooseStories(all []*distinctFailure) {
+	var told []string
+	isUntold := func(t *Trial) bool { return len(t.Names) > 0 && !slices.Contains(told, t.Names[0]) }
+	stories := 0
+	for _, f := range all {
+		if at := slices.IndexFunc(f.trials, isUntold); at >= 0 && stories < maxStories && f.isListed() {
+			f.example, f.hasStory, told = f.trials[at], true, append(told, f.trials[at].Names[0])
+			stories++
+		}
+	}
+	for _, f := range all {
+		if !f.hasStory && stories < maxStories && f.isListed() {
+			f.hasStory = true
+			stories++
+		}
+	}
+}
+
+func (f *distinctFailure) isListed() bool {
+	return slices.ContainsFunc(f.groups, func(g *group) bool { return g.rank < maxGroups })
+}
+
 // shown returns the trials whose stories the result tells, in the order in which it tells them.
 func (s *State) shown() (trials []*Trial) {
-	groups := s.groups()
-	slices.SortStableFunc(groups, func(a, b *group) int { return a.Line.Check - b.Line.Check })
-	for _, g := range groups {
-		if g.hasStory() && !slices.Contains(trials, g.trials[0]) {
-			trials = append(trials, g.trials[0])
+	for _, f := range s.failures() {
+		if f.hasStory && !slices.Contains(trials, f.example) {
+			trials = append(trials, f.example)
 		}
 	}
 	inconclusive := s.with(report.FaultInconclusive)
 	return append(trials, inconclusive[:min(1, len(inconclusive))]...)
 }
 
-// judgedEntries returns the entries of the baseline, in which the line of each failed check is replaced by its groups.
+// judgedEntries returns the entries of the baseline without the checks that have failed, then the known failures, and
+// then the new ones. A check that has only known failures under some faults also counts as passed, as it holds otherwise.
 func (s *State) judgedEntries() (entries []report.Entry) {
-	ids, groups := s.lineIDs(s.Header.Entries), s.groups()
-	lines := slices.Clone(s.Header.Entries)
-	for _, g := range groups {
-		if !slices.Contains(ids, g.Line) { // another part of `any`
-			ids, lines = append(ids, g.Line), append(lines, g.Entry)
-			lines[len(lines)-1].At = s.Checks[g.Line.Check].At
+	groups := s.groups()
+	for i, id := range s.lineIDs(s.Header.Entries) {
+		doesNotHold := func(g *group) bool { return g.Line == id && (g.known == nil || g.members[0].trial == &s.Baseline) }
+		if !slices.ContainsFunc(groups, doesNotHold) {
+			entries = append(entries, s.Header.Entries[i])
 		}
 	}
-	slices.SortStableFunc(groups, func(a, b *group) int { return s.positionOf(a) - s.positionOf(b) })
-	for i, id := range ids {
-		own := items.Filter(groups, func(g *group) bool { return g.Line == id })
-		if len(own) == 0 {
-			entries = append(entries, lines[i])
-		}
-		for _, g := range own {
-			if g.known != nil || g.rank < maxGroups {
-				entries = append(entries, s.entryOf(g, known.TitleAmong(lines, lines[i])))
+	// The file's order keeps evidence from depending on which fault meets a known failure first.
+	accepted := items.Filter(groups, func(g *group) bool { return g.known != nil })
+	slices.SortStableFunc(accepted, func(a, b *group) int { return a.known.Line - b.known.Line })
+	for _, g := range accepted {
+		entry := s.entryOf(g, g.members[0].trial, false)
+		entries = append(entries, report.Entry{
+			Kind: report.Check, At: entry.At, Line: setAside(entry.Line, g.known), Cause: entry.Cause,
+		})
+	}
+	for _, failure := range s.failures() {
+		for _, g := range failure.groups {
+			if g.rank < maxGroups {
+				entry := s.entryOf(g, failure.example, failure.hasStory)
+				entry.Failure, entry.Hint = failure.number, s.hintFor(g)
+				entries = append(entries, entry)
 			} else if g.rank == maxGroups {
-				text := fmt.Sprintf("%s fails with further values, which -v lists", id.Title)
+				text := fmt.Sprintf("%s fails with further values, which -v lists", g.Line.Title)
 				entries = append(entries, report.Entry{Kind: report.Note, Text: text})
 			}
 		}
@@ -96,49 +164,40 @@ func (s *State) judgedEntries() (entries []report.Entry) {
 	return entries
 }
 
-// positionOf sorts known groups after the others, in the order of their entries, so that evidence does not depend on
-// which fault meets them first.
-func (s *State) positionOf(g *group) int {
-	for i := range s.Checks[g.Line.Check].Entries {
-		if g.known == &s.Checks[g.Line.Check].Entries[i] {
-			return i + 1
-		}
-	}
-	return 0
-}
-
-// entryOf returns the line of a group. title is for the proposed entry: see known.Check.Proposal.
-func (s *State) entryOf(g *group, title string) report.Entry {
-	c, entry := s.Checks[g.Line.Check], g.Entry
-	entry.At = c.At
-	faults := items.Without(g.trials, func(t *Trial) bool { return t == &s.Baseline })
-	var points []string
-	if len(faults) == len(g.trials) {
-		entry.Cause = s.causeOf(faults, g.hasStory())
-		entry.Cause.Value, points = g.Value, entry.Cause.Points
-	}
-	if g.known != nil {
-		return report.Entry{Kind: report.Check, At: c.At, Line: g.known.SetAside(entry.Line), Cause: entry.Cause}
-	}
-	entry.Proposal = c.Proposal(title, g.Value, points)
-	if g.Line.Check >= s.FirstImplied {
-		entry.Proposal = known.ProposalForImplied(s.Implied[g.Line.Title], g.Value, points)
+// entryOf returns the line of a group, as the run of one of its trials has it.
+func (s *State) entryOf(g *group, example *Trial, withStory bool) report.Entry {
+	entry := g.members[slices.IndexFunc(g.members, func(m member) bool { return m.trial == example })].Entry
+	entry.At = s.Checks[g.Line.Check]
+	if trials := g.trials(); trials[0] != &s.Baseline {
+		entry.Cause = s.causeOf(trials, example, withStory)
+		entry.Cause.Value = g.shape
 	}
 	return entry
 }
 
-// causeOf describes the faults under which an entry does not pass.
-func (s *State) causeOf(trials []*Trial, withStory bool) *report.Cause {
-	first := trials[0]
+// hintFor says what a user should know before accepting a new group.
+func (s *State) hintFor(g *group) string {
+	if alike := s.entryLike(g.Failure); alike != nil {
+		return fmt.Sprintf("this value is known under other faults: %s. Accept it only if this is the same bug, and no worse",
+			cmp.Or(alike.Reason, "no reason given"))
+	}
+	if slices.ContainsFunc(g.members, func(m member) bool { return m.IsFlaky }) {
+		return "this failure is flaky: a repeat of the same fault passed, or left another value"
+	}
+	return ""
+}
+
+// causeOf describes the faults under which an entry does not pass. The entry is from the run of example.
+func (s *State) causeOf(trials []*Trial, example *Trial, withStory bool) *report.Cause {
 	cause := &report.Cause{
-		ID: first.ID, Kind: first.Kind, Text: first.Text, Count: len(trials), Story: []string{},
+		ID: example.ID, Kind: example.Kind, Text: example.Text, Count: len(trials), Story: []string{},
 		IsPartial: !s.isComplete(),
 	}
-	if withStory && first.Explanation != nil {
-		cause.Story, cause.Notes = append(cause.Story, first.Explanation.Story...), first.Explanation.Notes
+	if withStory && example.Explanation != nil {
+		cause.Story, cause.Notes = append(cause.Story, example.Explanation.Story...), example.Explanation.Notes
 	}
 	if !slices.ContainsFunc(trials, func(t *Trial) bool { return t.AddedInstance == "" }) {
-		cause.Notes = append(slices.Clip(cause.Notes), oneInstanceAdvice(first.AddedInstance))
+		cause.Notes = append(slices.Clip(cause.Notes), oneInstanceAdvice(example.AddedInstance))
 	}
 	for _, t := range trials {
 		if !slices.Contains(cause.Kinds, t.Kind) {
@@ -154,57 +213,4 @@ func (s *State) causeOf(trials []*Trial, withStory bool) *report.Cause {
 // isComplete reports whether every fault of the scenario has run.
 func (s *State) isComplete() bool {
 	return s.Shard.Count == 0 && !s.IsNarrowed && len(s.with(report.FaultNotRun)) == 0 && s.passesWithoutFault()
-}
-
-// unmetEntries returns a failure for each known entry that a complete search has not met, and a note for each point of
-// the others.
-func (s *State) unmetEntries() (entries []report.Entry) {
-	if !s.isComplete() || len(s.MustFail.Titles) > 0 { // a variant's bugs may hide the known one
-		return nil
-	}
-	metAt := map[*known.Entry][]string{}
-	for _, t := range append([]*Trial{&s.Baseline}, s.Trials...) {
-		for _, f := range t.Failures {
-			for _, e := range s.entriesFor(t, f) {
-				metAt[e] = append(metAt[e], known.WithAnyPoint(t.Names)...)
-			}
-		}
-	}
-	untested := append(s.with(report.FaultInconclusive, report.FaultNotInjected), s.Excluded...)
-	for index, c := range s.Checks {
-		for i, e := range c.Entries {
-			names, isMet := metAt[&c.Entries[i]]
-			unmet := items.Without(e.Points, func(name string) bool { return slices.Contains(names, name) })
-			isUntested := func(t *Trial) bool { return e.HasFault(t.Kind, t.Names) }
-			note := report.Entry{Kind: report.Note, At: e.At}
-			switch {
-			case e.IsFlaky || isMet && len(unmet) == 0:
-			case isMet:
-				note.Text = fmt.Sprintf("%s: the known failure no longer occurs at %s", e.At, strings.Join(unmet, ", "))
-				entries = append(entries, note)
-			case slices.ContainsFunc(untested, isUntested):
-				note.Text = e.At + ": the known failure may be fixed, but its faults were not all tested"
-				entries = append(entries, note)
-			default:
-				entries = append(entries, s.unmet(index, e))
-			}
-		}
-	}
-	return entries
-}
-
-// unmet returns the failure for an entry of a check that covers nothing. It calls the bug fixed only if its value is
-// gone, or if other entries cover that.
-func (s *State) unmet(index int, e known.Entry) report.Entry {
-	entry := e.Fixed()
-	for _, g := range s.groups() {
-		if g.Line.Check == index && g.known == nil && e.HasValue(g.Line.Title, g.Value) {
-			entry.Line = check.Line{
-				Verdict: check.Fail, Title: "this matches no failure: correct or remove " + e.Lines,
-				Why: fmt.Sprintf("the check still fails with %s, but not at %s", e.Was,
-					cmp.Or(strings.Join(e.Points, ", "), "the run without a fault, which an entry without `at` is for")),
-			}
-		}
-	}
-	return entry
 }

@@ -2,13 +2,14 @@ package search
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
@@ -33,13 +34,28 @@ func (s Selection) String() string {
 		words []string
 	}{{"only", s.Only}, {"skip", s.Skip}, {"at", s.At}, {"not_at", s.NotAt}, {"every", s.Every}} {
 		if len(each.words) > 0 {
-			keys = append(keys, each.key+": "+known.ListOf(each.words))
+			var words []string
+			for _, word := range each.words {
+				words = append(words, inFlow(word))
+			}
+			keys = append(keys, each.key+": ["+strings.Join(words, ", ")+"]")
 		}
 	}
 	if len(s.Since) > 0 {
-		keys = append(keys, "since: "+known.Scalar(strings.Join(s.Since, " ")))
+		keys = append(keys, "since: "+inFlow(strings.Join(s.Since, " ")))
 	}
 	return "faults: {" + strings.Join(keys, ", ") + "}"
+}
+
+// plain matches a string that needs no quotes in YAML's flow style.
+var plain = regexp.MustCompile(`^[\pL/_]([\pL\pN/_.@+*→ -]|:[\pL\pN*])*$`)
+
+// inFlow returns a text as a YAML scalar that is valid within braces.
+func inFlow(text string) string {
+	if plain.MatchString(text) {
+		return text
+	}
+	return strconv.Quote(text)
 }
 
 // notInjected returns an inconclusive entry if some faults were not injected.

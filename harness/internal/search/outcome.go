@@ -7,9 +7,9 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 )
@@ -52,7 +52,8 @@ func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review
 
 // collect returns what the checks of a run say, without an outcome, and the entries that keep it from having a verdict.
 func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, problems []report.Entry) {
-	for i, id := range s.lineIDs(entries) {
+	ids := s.lineIDs(entries)
+	for i, id := range ids {
 		entry := entries[i]
 		if name := entry.Line.Outcome; name != "" && isPassed(entry) && !slices.Contains(run.Alternatives, name) {
 			run.Alternatives = append(run.Alternatives, name)
@@ -62,7 +63,8 @@ func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, proble
 			run.Vacuous = append(run.Vacuous, Vacuity{id, entry.Line.Vacuous})
 		case isPassed(entry):
 		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
-			run.Failures = append(run.Failures, Failure{id, known.ValueOf(entry.Line), entry})
+			value := known.ValueOf(entry.Line.Value, entry.Line.HasViolations, s.Start)
+			run.Failures = append(run.Failures, Failure{Line: id, Check: s.nameOf(id, ids), Value: value, Entry: entry})
 		case entry.Kind == report.Check, entry.Kind == report.Inconclusive:
 			problems = append(problems, entry)
 		}

@@ -10,13 +10,12 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 )
 
 func TestJudge(t *testing.T) {
-	s := &State{Checks: []known.Check{{At: "step"}, {At: "state"}, {At: "responses"}}}
+	s := &State{Checks: []string{"step", "state", "responses"}}
 	line := func(at string, verdict check.Verdict) report.Entry {
 		own := check.Line{Title: at, Verdict: verdict, IsOfResponses: at == "responses"}
 		return report.Entry{Kind: report.Check, At: at, Line: own}
@@ -86,7 +85,7 @@ func TestJudge(t *testing.T) {
 
 // A shard's file may be damaged or edited. Whatever IsValid accepts must be safe to judge.
 func FuzzSavedState(f *testing.F) {
-	s := stateOf([]known.Entry{{Was: "[a]", Points: []string{"p"}}}, "killed p [a]", "pause q [b]", "slow q not injected")
+	s := stateOf([]string{"killed p [a]"}, "killed p [a]", "pause q [b]", "slow q not injected")
 	s.Shard = Shard{1, 1}
 	saved, err := json.Marshal(s)
 	if err != nil {

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,7 +20,7 @@ func (s *State) Result() report.Result {
 	if result.Skipped != "" {
 		return result
 	}
-	result.Entries = s.judgedEntries()
+	result.Entries, result.Known = s.judgedEntries(), s.changes()
 	result.Search = &report.Search{Horizon: s.Horizon, Faults: s.faults()}
 	count := fmt.Sprintf("none injected, as the steps must pass without a fault first; that run lasts %s",
 		yaml.DurationText(s.Horizon))
@@ -27,7 +28,7 @@ func (s *State) Result() report.Result {
 	if s.passesWithoutFault() {
 		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
 		result.Entries = s.withCoverage(result.Entries)
-		result.Entries = slices.Concat(result.Entries, s.unmetEntries(), s.inconclusive(), s.Problems, s.gaps())
+		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps())
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
 		if len(s.with(report.FaultFailed)) > 0 {
@@ -123,7 +124,7 @@ func (s *State) faults() []report.SearchedFault {
 			Outcome: s.outcomeOf(t), Why: t.reason(),
 		}
 		for _, f := range t.Failures {
-			failed := report.FailedCheck{Title: f.Line.Title, Value: f.Value, IsKnown: len(s.entriesFor(t, f)) > 0}
+			failed := report.FailedCheck{Title: f.Line.Title, Value: cmp.Or(f.Was, f.Value.Text), IsKnown: len(s.entriesFor(t, f)) > 0}
 			fault.Failed = append(fault.Failed, failed)
 		}
 		faults = append(faults, fault)
@@ -140,7 +141,7 @@ func (s *State) inconclusive() []report.Entry {
 	problem := trials[0].Problem
 	entry := report.Entry{
 		Kind: report.Inconclusive, At: problem.At, Text: trials[0].reason(), Context: problem.Context,
-		Cause: s.causeOf(trials, true),
+		Cause: s.causeOf(trials, trials[0], true),
 	}
 	if problem.Kind == report.Check {
 		entry.Context = check.Explain(problem.Line)

@@ -4,9 +4,9 @@
 //   - runner.go runs any scenario, and search.go executes the runs of one search.
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
-//   - state.go has the outcomes of its runs. result.go and groups.go judge them, and run nothing.
+//   - state.go has the outcomes of its runs. result.go, known.go and groups.go judge them, and run nothing.
 //   - explain.go and story.go explain a failing run.
-//   - later.go finds out whether an ordinary scenario has only checked too early.
+//   - ordinary.go runs a scenario that does not search, and later.go finds out whether that has only checked too early.
 package search
 
 import (
@@ -25,6 +25,8 @@ type Options struct {
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
 	OnlyVerdicts bool
+	// RepeatsFailures runs each new failure again, so that the result has what `accept` needs.
+	RepeatsFailures bool
 	// DryRun only plans the faults of a search.
 	DryRun bool
 	// Only and Skip select the faults of a search by kind, ID, point, program, table, key or service.
@@ -82,11 +84,7 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) report.Result {
 	if s.Faults != nil {
 		return r.search(ctx, s)
 	}
-	result := r.runOnce(ctx, s, runner.Hooks{})
-	if !r.options.OnlyVerdicts {
-		r.hintAtLaterPass(ctx, s, &result)
-	}
-	return result
+	return r.runOrdinary(ctx, s)
 }
 
 // runOnce executes one run as soon as the limiter allows it, and tells the limiter what the run has needed.

@@ -3,15 +3,14 @@ package search
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"lostreply/harness/internal/cache"
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/prepare"
@@ -38,8 +37,7 @@ const checkpointInterval = 5 * time.Second
 // fileFor returns the path of a file in the cache for this scenario and some further keys.
 func (x *search) fileFor(keys ...any) string {
 	file, _ := filepath.Abs(x.scenario.File)
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", file, x.scenario.Name(), fmt.Sprint(keys...)))
-	return filepath.Join(x.shared.CacheDir(), "searches", fmt.Sprintf("%x.json", sum[:12]))
+	return cache.FileFor(x.shared.CacheDir(), "searches", file, x.scenario.Name(), keys)
 }
 
 func (x *search) checkpointFile() string {
@@ -58,7 +56,7 @@ func (x *search) newCheckpoint() checkpoint {
 // readCheckpoint returns the checkpoint of the last search with these options, or one without Trials if there is none.
 func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 	var saved checkpoint
-	if !readJSON(x.checkpointFile(), &saved) {
+	if !cache.ReadJSON(x.checkpointFile(), &saved) {
 		return checkpoint{}, nil
 	}
 	now, changed := x.newCheckpoint(), x.shared.WhatChanged(ctx, saved.Stamp, x.scenario.System)
@@ -104,7 +102,7 @@ func (x *search) saveCheckpoint() {
 		}
 	}
 	x.savedAt = realtime.Now()
-	writeJSON(x.checkpointFile(), x.checkpoint)
+	cache.WriteJSON(x.checkpointFile(), x.checkpoint)
 }
 
 // remembered is a fault that has failed.
@@ -114,7 +112,7 @@ type remembered struct{ ID, Group string }
 // another address, so the faults of the same group follow.
 func (x *search) failuresFirst(order []*Trial) []*Trial {
 	var memory []remembered
-	readJSON(x.fileFor("failures"), &memory)
+	cache.ReadJSON(x.fileFor("failures"), &memory)
 	rank := func(t *Trial) int {
 		if at := slices.IndexFunc(memory, func(r remembered) bool { return r.ID == t.ID }); at >= 0 {
 			return at
@@ -133,45 +131,20 @@ func (x *search) failuresFirst(order []*Trial) []*Trial {
 	return slices.SortedStableFunc(slices.Values(order), func(a, b *Trial) int { return ranks[a] - ranks[b] })
 }
 
-// rememberFailures saves the faults that have failed, beginning with one of each group of failures. It keeps the
+// rememberFailures saves the faults that have failed, beginning with one of each distinct failure. It keeps the
 // earlier ones that have not run this time.
 func (x *search) rememberFailures() {
 	var earlier, first, others []remembered
-	for _, g := range x.state.groups() {
-		if g.known != nil {
-			continue
-		}
-		first = append(first, remembered{g.trials[0].ID, g.trials[0].Group})
-		for _, t := range g.trials[1:] {
+	for _, failure := range x.state.failures() {
+		first = append(first, remembered{failure.trials[0].ID, failure.trials[0].Group})
+		for _, t := range failure.trials[1:] {
 			others = append(others, remembered{t.ID, t.Group})
 		}
 	}
-	readJSON(x.fileFor("failures"), &earlier)
+	cache.ReadJSON(x.fileFor("failures"), &earlier)
 	earlier = slices.DeleteFunc(earlier, func(r remembered) bool {
 		hasRun := func(t *Trial) bool { return t.ID == r.ID && t.Outcome != report.FaultNotRun }
 		return x.state.isComplete() || slices.ContainsFunc(x.state.Trials, hasRun)
 	})
-	writeJSON(x.fileFor("failures"), slices.Concat(first, earlier, others))
-}
-
-// readJSON reports whether it could read a file.
-func readJSON(path string, into any) bool {
-	data, err := os.ReadFile(path)
-	return err == nil && json.Unmarshal(data, into) == nil
-}
-
-// writeJSON replaces a file atomically. It ignores errors, because a search without these files only takes longer.
-func writeJSON(path string, value any) {
-	data, err := json.Marshal(value)
-	if err != nil || os.MkdirAll(filepath.Dir(path), 0o700) != nil {
-		return
-	}
-	file, err := os.CreateTemp(filepath.Dir(path), "partial")
-	if err != nil {
-		return
-	}
-	defer os.Remove(file.Name())
-	if _, err := file.Write(data); errors.Join(err, file.Close()) == nil {
-		_ = os.Rename(file.Name(), path)
-	}
+	cache.WriteJSON(x.fileFor("failures"), slices.Concat(first, earlier, others))
 }

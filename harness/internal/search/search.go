@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,10 +13,10 @@ import (
 	"lostreply/harness/history"
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/search/plan"
@@ -61,28 +60,40 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x := &search{
 		Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{},
 	}
-	x.state = &State{
-		Header: runner.NewResult(r.shared, s), At: positionOf(s.Faults.At), Horizon: s.HorizonOf(),
-		SkipsTime: slices.ContainsFunc(s.Steps, movesClock), MustFail: runner.ExpectedFailuresOf(s),
-		Selection: selectionOf(s.Faults), Shard: r.options.Shard,
-		Checks:        known.ChecksOf(s, slices.Concat(s.Steps, x.expectations())),
-		FirstExpected: len(known.ChecksOf(s, s.Steps)),
-		FirstImplied:  len(known.ChecksOf(s, slices.Concat(s.Steps, s.Expect))),
-	}
+	x.state = r.newState(s, slices.Concat(s.Steps, x.expectations()))
+	x.state.At, x.state.Selection, x.state.Shard = positionOf(s.Faults.At), selectionOf(s.Faults), r.options.Shard
+	x.state.Horizon, x.state.SkipsTime = s.HorizonOf(), slices.ContainsFunc(s.Steps, movesClock)
+	x.state.FirstExpected = len(positionsOfChecks(s.Steps))
 	x.state.Header.Conceal(x.secrets.Redact)
 	for _, each := range s.System.Programs.Entries {
 		if each.Value.OneInstance {
 			x.state.SinglePrograms = append(x.state.SinglePrograms, each.Name)
 		}
 	}
-	x.state.Implied = map[string]string{}
-	for _, c := range step.ChecksIn(x.expectations()[len(s.Expect):]) {
-		x.state.Implied[x.secrets.Redact(cmp.Or(c.Invariants.Value, c.Title))] = x.secrets.Redact(keysOf(c))
-	}
 	for _, race := range plan.WorkloadOf(s).Races() {
 		x.state.Races = append(x.state.Races, positionOf(race))
 	}
 	return x
+}
+
+// newState returns the state of a scenario that has not run, whose checks are among the given steps.
+func (r *Runner) newState(s *scenario.Scenario, steps []scenario.Step) *State {
+	isVariant := len(s.MustFail) > 0 || r.shared.VariantOf(s) != s.Variant.Value
+	return &State{
+		Header: runner.NewResult(r.shared, s), Checks: positionsOfChecks(steps), MustFail: runner.ExpectedFailuresOf(s),
+		Known: s.Known, KnownFile: known.FileOf(s.File), Case: s.MatrixCase(),
+		IsVariant: isVariant, CanAccept: r.options.RepeatsFailures && !isVariant,
+	}
+}
+
+// positionsOfChecks returns the different lines in which the checks among some steps begin.
+func positionsOfChecks(steps []scenario.Step) (all []string) {
+	for _, c := range step.ChecksIn(steps) {
+		if at := positionOf(c.At); !slices.Contains(all, at) {
+			all = append(all, at)
+		}
+	}
+	return all
 }
 
 func movesClock(s scenario.Step) bool {
@@ -157,6 +168,10 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	}))
 	x.state.Header.Entries, x.state.Header.Skipped = x.concealed(x.baseline.Entries), x.baseline.Skipped
 	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0, plan.Review{})
+	x.state.Baseline.Run = x.state.withRepeats(&x.state.Baseline, x.state.Baseline.Run, func() (Run, bool) {
+		again := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
+		return x.outcomeOf(again, 0, plan.Review{}), ctx.Err() == nil
+	})
 	if x.state.Baseline.Outcome == report.FaultPassed && x.baseline.Verdict != check.Pass { // nothing was checked
 		x.state.Baseline.Outcome = report.FaultInconclusive
 	}
@@ -170,10 +185,9 @@ func (x *search) concealed(entries []report.Entry) []report.Entry {
 	return result.Entries
 }
 
-// scenarioOf returns the ordinary scenario that executes one run of the search. It has no known entries, because they
-// depend on the fault.
+// scenarioOf returns the ordinary scenario that executes one run of the search.
 func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
-	s := x.scenario.WithSteps(step.WithoutKnown(steps), step.WithoutKnown(x.expectations()))
+	s := x.scenario.WithSteps(steps, x.expectations())
 	s.Clock.Start, s.Deadline = x.start, max(s.StepTimeout(), minDeadline)
 	s.IsRunOfSearch = true
 	return s
@@ -182,15 +196,6 @@ func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
 // settleOf returns the last step of a run.
 func settleOf(s *scenario.Scenario) *step.Settle {
 	return s.Steps[len(s.Steps)-1].Action.(*step.Settle)
-}
-
-// keysOf returns the keys of an implied check as a user would write them.
-func keysOf(c *step.Check) string {
-	if c.Invariants.Value != "" {
-		return "invariants: " + known.Scalar(c.Invariants.Value)
-	}
-	return fmt.Sprintf("title: %s, never: %s, of: %s",
-		known.Scalar(c.Title), known.Scalar(c.Never.Value), known.Scalar(c.Of.Value))
 }
 
 // expectations returns the steps under `expect`, and the checks that they leave out: one for each invariant, and those
@@ -243,16 +248,14 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
 	}
-	all, order := append(reversals, plan.InTableOrder(faults)...), map[string]int{}
-	for i, f := range all {
-		order[f.ID()] = i
-	}
-	selected := x.selectFrom(all)
+	all := append(reversals, plan.InTableOrder(faults)...)
+	selected, trials := x.selectFrom(all), x.trialsOf(all)
 	for _, f := range selected {
-		t := x.trialOf(f)
-		t.Order = order[t.ID]
+		t := trials[f.ID()]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
-			t.Run, x.runs[t] = run.outcome, run.faultRun
+			release := x.limiter.Acquire()
+			t.Run, x.runs[t] = x.withRepeats(ctx, t, f, run.outcome), run.faultRun
+			release()
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
 	}
@@ -263,6 +266,19 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		}
 	}
 	return pending
+}
+
+// trialsOf returns the trials of a whole plan by their IDs. Their descriptions differ, since known failures name them.
+func (x *search) trialsOf(all []plan.Planned) map[string]*Trial {
+	trials, seen := map[string]*Trial{}, map[string]int{}
+	for i, f := range all {
+		t := x.trialOf(f)
+		if seen[t.fault()]++; seen[t.fault()] > 1 {
+			t.Text += fmt.Sprintf(" (%d)", seen[t.fault()])
+		}
+		t.Order, trials[t.ID] = i, t
+	}
+	return trials
 }
 
 // trialOf returns the trial of a fault that has not run.
@@ -351,6 +367,7 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 		running.Go(func() {
 			defer release()
 			run, outcome := x.run(ctx, x.planned[t])
+			outcome = x.withRepeats(ctx, t, x.planned[t], outcome)
 			x.mutex.Lock()
 			defer x.mutex.Unlock()
 			done++

@@ -10,7 +10,6 @@ import (
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner/known"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
@@ -34,10 +33,15 @@ func patternsOf(words []string) (all []pattern) {
 		if !hasKind || !slices.Contains(faultkind.All(), kind) {
 			kind, name = "", word
 		}
-		expression := strings.ReplaceAll(regexp.QuoteMeta(known.PointName(name)), `\*`, ".*")
+		expression := strings.ReplaceAll(regexp.QuoteMeta(pointName(name)), `\*`, ".*")
 		all = append(all, pattern{word, regexp.MustCompile("^" + expression + "$").MatchString, kind})
 	}
 	return all
+}
+
+// pointName returns the name of an injection point as lostreply prints it, given what a user has typed.
+func pointName(typed string) string {
+	return strings.Join(strings.Fields(strings.ReplaceAll(typed, "->", " → ")), " ")
 }
 
 func (p pattern) isKind() bool {

@@ -9,9 +9,9 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
-	"lostreply/harness/internal/runner/known"
 )
 
 // State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can
@@ -25,12 +25,20 @@ type State struct {
 	Horizon time.Duration
 	// SkipsTime is true if the steps make a run longer than its horizon.
 	SkipsTime bool
-	// Checks has the scenario's checks. Those from FirstExpected on judge the runs with a fault, and those from
-	// FirstImplied on are those that the search adds. Implied has their keys, by the title of their line.
-	Checks                      []known.Check
-	FirstExpected, FirstImplied int
-	Implied                     map[string]string
-	MustFail                    runner.ExpectedFailures
+	// Checks has the positions of the scenario's checks, as in report.Entry.At. Those from FirstExpected on judge the runs
+	// with a fault.
+	Checks        []string
+	FirstExpected int
+	MustFail      runner.ExpectedFailures
+
+	// Known has the accepted failures, which KnownFile lists for the Case of the scenario's matrix.
+	Known           []known.Entry
+	KnownFile, Case string
+	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and new
+	// failures are repeated, so that `accept` can take the result.
+	IsVariant, CanAccept bool
+	// StartsNow is true if the runs begin at the current time.
+	StartsNow bool
 
 	// Races has the position of each `concurrently` step that gets faults. A complete search must have tested them
 	// all, and each kind that the Selection names.
@@ -104,9 +112,14 @@ type Explanation struct{ Story, Notes []string }
 // Failure is a line of a check that has failed in a run.
 type Failure struct {
 	Line LineID
-	// Value is in the form of known.ValueOf.
-	Value string
-	Entry report.Entry
+	// Check names the line as known.Entry does.
+	Check string
+	Value known.Value
+	// Was is what `accept` records for the value, and IsFlaky is true if a run of the same fault lacks the failure. They are
+	// set only if the run was repeated.
+	Was     string `json:",omitempty"`
+	IsFlaky bool   `json:",omitempty"`
+	Entry   report.Entry
 }
 
 // LineID identifies the line of a check in all runs of a scenario.
@@ -123,7 +136,7 @@ func (s *State) lineIDs(entries []report.Entry) []LineID {
 	for i, entry := range entries {
 		id := LineID{Check: -1}
 		if entry.Kind == report.Check {
-			id.Check = slices.IndexFunc(s.Checks, func(c known.Check) bool { return c.At == entry.At })
+			id.Check = slices.Index(s.Checks, entry.At)
 			id.Title = entry.Line.Title
 		}
 		seen[id]++
@@ -132,22 +145,20 @@ func (s *State) lineIDs(entries []report.Entry) []LineID {
 	return ids
 }
 
-// entriesFor returns the known entries that cover a failure of a trial or of the baseline.
-func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
-	isOfBaseline := s.Baseline.hasFailure(f)
-	entries := s.Checks[f.Line.Check].Entries
-	for i, e := range entries {
-		if e.HasValue(f.Line.Title, f.Value) && (e.HasFault(t.Kind, t.Names) || len(e.Points) == 0 && isOfBaseline) {
-			covering = append(covering, &entries[i])
-		}
+// nameOf returns the title of a line, with a number if it is not the first of a run's lines that have this title. The
+// checks under `expect` are counted first, since a run with a fault has no others.
+func (s *State) nameOf(id LineID, all []LineID) string {
+	alike := items.Filter(all, func(other LineID) bool { return other.Title == id.Title && other.Check >= 0 })
+	isExpected := func(other LineID) bool { return other.Check >= s.FirstExpected }
+	if at := slices.Index(append(items.Filter(alike, isExpected), items.Without(alike, isExpected)...), id); at > 0 {
+		return fmt.Sprintf("%s (%d)", id.Title, at+1)
 	}
-	return covering
+	return id.Title
 }
 
 // outcomeOf returns the outcome of a trial, given the known entries.
 func (s *State) outcomeOf(t *Trial) report.FaultOutcome {
-	isNew := func(f Failure) bool { return len(s.entriesFor(t, f)) == 0 }
-	if t.Outcome == report.FaultFailed && !slices.ContainsFunc(t.Failures, isNew) {
+	if t.Outcome == report.FaultFailed && !s.hasNewFailure(t, t.Run) {
 		return report.FaultKnown
 	}
 	return t.Outcome

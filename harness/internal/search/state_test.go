@@ -8,28 +8,40 @@ import (
 	"testing"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner/known"
 )
 
-// stateOf returns a search of one check. Each trial is "KIND POINT RESULT", where the result is a failing value in
-// brackets or an outcome.
-func stateOf(entries []known.Entry, trials ...string) *State {
+// stateOf returns a search of one check. Each trial and each known entry is "KIND POINT RESULT", where the result is a
+// failing value in brackets or an outcome. An entry with a ? after its value is flaky.
+func stateOf(entries []string, trials ...string) *State {
 	line := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Pass, Title: "orders"}}
 	s := &State{
-		Header: report.Result{Entries: []report.Entry{line}}, Checks: []known.Check{{At: line.At, Entries: entries}},
-		FirstImplied: 1, Baseline: Trial{Run: Run{Outcome: report.FaultPassed}},
+		Header: report.Result{Entries: []report.Entry{line}}, Checks: []string{line.At}, CanAccept: true,
+		Baseline: Trial{Run: Run{Outcome: report.FaultPassed}},
+	}
+	for _, each := range entries {
+		words := strings.Fields(each)
+		was, isFlaky := strings.CutSuffix(words[2], "?")
+		s.Known = append(s.Known, known.Entry{Check: "orders", Was: was, Fault: words[0] + ": " + words[1], IsFlaky: isFlaky})
 	}
 	for i, each := range trials {
 		words := strings.SplitN(each, " ", 3)
-		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Names: []string{words[1]}}
-		if t.Outcome = report.FaultOutcome(words[2]); strings.HasPrefix(words[2], "[") {
-			line.Line.Verdict, line.Line.Actual = check.Fail, words[2]
-			t.Outcome, t.Failures = report.FaultFailed, []Failure{{LineID{0, "orders", 1}, words[2], line}}
-		}
+		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Names: []string{words[1]}}
+		t.Run = runOf(words[2])
 		s.Trials = append(s.Trials, t)
 	}
 	return s
+}
+
+// runOf returns a run with an outcome, or with a failing value in brackets.
+func runOf(result string) Run {
+	if !strings.HasPrefix(result, "[") {
+		return Run{Outcome: report.FaultOutcome(result)}
+	}
+	entry := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Fail, Title: "orders", Actual: result}}
+	failure := Failure{Line: LineID{0, "orders", 1}, Check: "orders", Value: known.Value{Text: result}, Was: result, Entry: entry}
+	return Run{Outcome: report.FaultFailed, Failures: []Failure{failure}}
 }
 
 // brief returns the lines of a result that have a verdict, with the number of their faults.
@@ -48,17 +60,12 @@ func brief(r report.Result) string {
 }
 
 func TestResult(t *testing.T) {
-	entry := known.Entry{Was: "[a]", Points: []string{"p"}, Lines: "line 12"}
-	with := func(change func(*known.Entry)) []known.Entry {
-		changed := entry
-		change(&changed)
-		return []known.Entry{changed}
-	}
-	one := []known.Entry{entry}
+	one := []string{"killed p [a]"}
+	both := []string{"killed p [a]", "pause p [a]"}
 	narrowed, shard := stateOf(one, "killed p passed"), stateOf(one, "killed p passed")
 	named := stateOf(nil, "killed p passed")
-	excluded, variant := stateOf(one, "killed q passed"), stateOf(nil, "killed p [a]", "pause p not run")
-	excluded.Excluded, variant.MustFail.Titles = stateOf(nil, "killed p not run").Trials, []string{"orders"}
+	variant, mended := stateOf(nil, "killed p [a]", "pause p not run"), stateOf(one, "killed p passed")
+	variant.MustFail.Titles, mended.IsVariant = []string{"orders"}, true
 	applies, never := stateOf(nil, "killed p passed", "killed q passed"), stateOf(nil, "killed p passed")
 	for _, each := range []*Trial{&applies.Baseline, applies.Trials[0], &never.Baseline, never.Trials[0]} {
 		each.Vacuous = []Vacuity{{LineID{0, "orders", 1}, "orders is empty"}}
@@ -72,24 +79,16 @@ func TestResult(t *testing.T) {
 		state *State
 		want  string
 	}{
-		"holds":         {stateOf(nil, "killed p passed"), "ok orders"},
-		"two values":    {stateOf(nil, "killed p [a]", "pause p [b]", "pause q [a]"), "FAIL orders [a] ×2; FAIL orders [b] ×1"},
-		"known":         {stateOf(one, "killed p [a]", "pause p [a]"), "known orders [a] ×2"},
-		"another value": {stateOf(one, "killed p [a]", "pause p [b]"), "FAIL orders [b] ×1; known orders [a] ×1"},
-		"another point": {stateOf(one, "killed p [a]", "killed q [a]"), "FAIL orders [a] ×1; known orders [a] ×1"},
-		"another kind": {
-			stateOf(with(func(e *known.Entry) { e.Kinds = []string{"killed"} }), "killed p [a]", "pause p [a]"),
-			"FAIL orders [a] ×1; known orders [a] ×1",
-		},
-		"any point": {
-			stateOf(with(func(e *known.Entry) { e.Points = []string{"*"} }), "killed q [a]"), "known orders [a] ×1",
-		},
-		"no point covers no fault": {
-			stateOf(with(func(e *known.Entry) { e.Points = nil }), "killed p [a]"),
-			"FAIL orders [a] ×1; FAIL this matches no failure: correct or remove line 12",
-		},
-		"fixed": {stateOf(one, "killed p passed"), "ok orders; FAIL this is fixed: remove line 12"},
-		"flaky": {stateOf(with(func(e *known.Entry) { e.IsFlaky = true }), "killed p passed"), "ok orders"},
+		"holds":                {stateOf(nil, "killed p passed"), "ok orders"},
+		"two values":           {stateOf(nil, "killed p [a]", "pause p [b]", "pause q [a]"), "FAIL orders [a] ×2; FAIL orders [b] ×1"},
+		"known":                {stateOf(both, "killed p [a]", "pause p [a]"), "ok orders; known orders [a] ×2"},
+		"another value":        {stateOf(one, "killed p [b]"), "FAIL orders [b] ×1"},
+		"another point":        {stateOf(one, "killed p [a]", "killed q [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
+		"another kind":         {stateOf(one, "killed p [a]", "pause p [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
+		"renamed is not fixed": {stateOf(one, "killed q [a]"), "FAIL orders [a] ×1"},
+		"partly fixed":         {stateOf(both, "killed p passed", "pause p [a]"), "ok orders; known orders [a] ×1"},
+		"fixed":                {stateOf(both, "killed p passed"), "ok orders; FAIL this is fixed: orders was [a]"},
+		"flaky":                {stateOf([]string{"killed p [a]?"}, "killed p passed"), "ok orders"},
 		"missed is neither fixed nor passed": {
 			stateOf(one, "killed q passed", "pause p passed", "killed p not injected"),
 			"ok orders; INCONCLUSIVE 1 of 3 faults could not be injected in 3 attempts",
@@ -98,7 +97,7 @@ func TestResult(t *testing.T) {
 		"all are impossible": {
 			stateOf(nil, "pause p impossible"), "ok orders; INCONCLUSIVE every fault is impossible, so none was injected",
 		},
-		"excluded is not fixed":               {excluded, "ok orders"},
+		"a variant fixes nothing":             {mended, "ok orders"},
 		"a variant is cut short":              {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
 		"only one fault reaches it":           {applies, "ok orders"},
 		"no run reaches it":                   {never, "INCONCLUSIVE orders"},
@@ -161,7 +160,7 @@ func TestShardsMustCoverThePlanOfOneOfThem(t *testing.T) {
 }
 
 func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
-	entries := []known.Entry{{Was: "[a]", Points: []string{"p"}}, {Was: "[gone]", Points: []string{"p"}}}
+	entries := []string{"killed p [a]", "hang p [gone]"}
 	whole := stateOf(entries, "killed p [a]", "killed q [b]", "pause p [b]", "pause q passed", "hang q [a]")
 	var shards []*State
 	for index := 3; index > 0; index-- {
@@ -191,7 +190,7 @@ func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 	}
 	shards[0].Problems = nil
 	shards[2].Header.Skipped = "no clock"
-	if merged, _ := Merge(shards); !strings.Contains(brief(merged.Result()), "×1; INCONCLUSIVE shard 1") {
+	if merged, _ := Merge(shards); !strings.Contains(brief(merged.Result()), "INCONCLUSIVE shard 1") {
 		t.Errorf("with a skipped shard: %s", brief(merged.Result()))
 	}
 	shards[0].Baseline.Outcome = report.FaultInconclusive
@@ -214,5 +213,80 @@ func TestContinueKeepsEveryFailure(t *testing.T) {
 	}
 	if want := "[failed failed passed not run failed]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+func TestWhatAcceptChanges(t *testing.T) {
+	entries := []string{"killed p [a]", "killed q [a]", "killed r [a]?", "killed gone [a]"}
+	for name, row := range map[string]struct {
+		trials     []string
+		isNarrowed bool
+		want       string
+	}{
+		"complete": {
+			trials: []string{"killed p [b]", "killed q passed", "killed r passed", "pause p [b]"},
+			want:   "+killed: p [b] +pause: p [b] -killed: p [a] -killed: q [a] -killed: gone [a]",
+		},
+		"narrowed":     {trials: []string{"killed q passed"}, isNarrowed: true, want: "-killed: q [a]"},
+		"cut short":    {trials: []string{"killed p not run", "killed q [a]"}},
+		"inconclusive": {trials: []string{"killed p inconclusive", "killed q not injected"}},
+	} {
+		s := stateOf(entries, row.trials...)
+		s.IsNarrowed = row.isNarrowed
+		var got []string
+		for _, e := range s.changes().Add {
+			got = append(got, "+"+e.Fault+" "+e.Was)
+		}
+		for _, e := range s.changes().Remove {
+			got = append(got, "-"+e.Fault+" "+e.Was)
+		}
+		if strings.Join(got, " ") != row.want {
+			t.Errorf("%s: got %s, want %s", name, got, row.want)
+		}
+	}
+}
+
+func TestRepeats(t *testing.T) {
+	for runs, want := range map[string]string{
+		"passed":                                 "",
+		"[known]":                                "[known]",
+		"[2] [2]":                                "[2]",
+		"[a1b2c3d4] [z9y8x7w6]":                  "[<id>]",
+		"[ABCDEFGH] [ZYXWVUTS] [KLMNOPQR]":       "[<id>]",
+		"[2] [3] [2]":                            "[2]? [3]?",
+		"[2] passed passed":                      "[2]?",
+		"[2] inconclusive [2]":                   "[2]?",
+		"[2] interrupted":                        "[2]",
+		"[a1b2c3d4,2] [z9y8x7w6,3] [q1w2e3r4,2]": "[<id>, 2]? [<id>, 3]?",
+	} {
+		s, left := stateOf([]string{"killed p [known]"}, "killed p not run"), strings.Fields(runs)
+		next := func() (Run, bool) {
+			result := left[0]
+			left = left[1:]
+			run := runOf(result)
+			for i := range run.Failures {
+				run.Failures[i].Value = known.ValueOf(result, false, s.Start)
+			}
+			return run, result != "interrupted"
+		}
+		first, _ := next()
+		var got []string
+		for _, f := range s.withRepeats(s.Trials[0], first, next).Failures {
+			got = append(got, f.Was+map[bool]string{true: "?"}[f.IsFlaky])
+		}
+		if strings.Join(got, " ") != want || len(left) > 0 {
+			t.Errorf("%s: got %s, and %d runs are left; want %s", runs, got, len(left), want)
+		}
+	}
+}
+
+func TestStoriesGoToDifferentPointsFirst(t *testing.T) {
+	var trials []string
+	for i := range maxStories + 1 {
+		trials = append(trials, fmt.Sprintf("killed p [%d]", i))
+	}
+	s := stateOf(nil, append(trials, "killed p [other]", "killed q [other]")...)
+	if shown := s.shown(); len(shown) != maxStories || shown[len(shown)-1].Text != "q" {
+		t.Errorf("the last of %d stories is at %s", len(shown), shown[len(shown)-1].Text)
 	}
 }

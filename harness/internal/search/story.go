@@ -15,7 +15,6 @@ import (
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
-	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
@@ -173,7 +172,7 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 		}
 		all = append(all, names)
 	}
-	for _, each := range step.WithoutKnown(checks) {
+	for _, each := range checks {
 		add(each)
 		for _, invariant := range system.Invariants.Entries {
 			if isCheckOf(invariant.Name, each) {

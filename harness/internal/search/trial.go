@@ -40,6 +40,14 @@ func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	return run, outcome
 }
 
+// withRepeats is State.withRepeats for a fault. The caller must have acquired a slot.
+func (x *search) withRepeats(ctx context.Context, t *Trial, fault plan.Planned, first Run) Run {
+	return x.state.withRepeats(t, first, func() (Run, bool) {
+		_, outcome := x.run(ctx, fault)
+		return outcome, ctx.Err() == nil
+	})
+}
+
 // runUntilInjected repeats a run that has missed its point, or in which a side has timed out without any damage.
 func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	for {

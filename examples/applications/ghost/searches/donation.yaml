@@ -12,4 +12,3 @@ expect:
   - check:
       fact: donations
       count: 1
-      known: [{was: 2, at: [webhooks], reason: the handler does not deduplicate}]

@@ -15,5 +15,3 @@ expect:
         select status from gifts
         where status = 'purchased' and not exists (select * from calls where call = 'smtp.send' and ref like 'reader-%')
       of: select * from gifts where status = 'purchased'
-      known:
-        - {was: [{status: purchased}], at: [commit of gifts.status → purchased], reason: a redelivery returns before the email}

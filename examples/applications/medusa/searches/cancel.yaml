@@ -16,7 +16,3 @@ expect:
         select new ->> 'status' as status from changes
         where name = 'order' and old ->> 'status' = 'canceled' and status <> 'canceled'
       of: select * from changes where name = 'order' and new ->> 'status' = 'canceled'
-      known:
-        - was: [{status: completed}]
-          at: [commit of order.status → canceled]
-          reason: no workflow locks the order

@@ -15,10 +15,3 @@ expect:
         select refunded, booked, credit_lines from orders
         where email = 'paid@example.com' and (refunded, booked, credit_lines) <> (11, 89, 1)
       of: select * from orders where email = 'paid@example.com'
-      known:
-        - was: [{booked: 89, credit_lines: 1, refunded: 0}]
-          at: [commit of payment_collection.raw_refunded_amount]
-          reason: the retry does not update the payment collection
-        - was: [{booked: 89, credit_lines: 0, refunded: 11}]
-          at: [commit of order_change.status → confirmed]
-          reason: the retry stops once the transaction exists

@@ -17,7 +17,3 @@ expect:
         select new ->> 'state' as state from changes
         where name = 'pretixbase_orderpayment' and old ->> 'state' = 'confirmed' and state <> 'confirmed'
       of: select * from changes where name = 'pretixbase_orderpayment' and new ->> 'state' = 'confirmed'
-      known:
-        - was: [{state: canceled}]
-          at: [commit of pretixbase_orderpayment.state → confirmed]
-          reason: the cancellation reads the payments without a lock

@@ -12,4 +12,3 @@ expect:
   - check:
       journal: smtp.send
       count: {effects: {min: 1}}
-      known: [{was: 0, at: [smtp.send], reason: the list of temporary errors lacks 451}]

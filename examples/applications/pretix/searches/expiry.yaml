@@ -18,7 +18,3 @@ expect:
         select new ->> 'status' as status from changes
         where name = 'pretixbase_order' and old ->> 'status' = 'p' and status <> 'p'
       of: select * from changes where name = 'pretixbase_order' and new ->> 'status' = 'p'
-      known:
-        - was: [{status: e}]
-          at: [update pretixbase_order.status → e]
-          reason: the expiry does not recheck the status

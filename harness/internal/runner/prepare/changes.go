@@ -2,7 +2,9 @@ package prepare
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -84,7 +86,7 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 	if err == nil && !time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(w.since.Began) {
 		return nil
 	}
-	if w.own.has(path, entry) {
+	if then, isHashed := w.since.Contents[path]; w.own.has(path, entry) || isHashed && then == w.own.contentOf(path, entry) {
 		return nil
 	}
 	if !entry.IsDir() {
@@ -95,6 +97,52 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 		w.dir = path
 	}
 	return nil
+}
+
+// The limits of ownPaths.contents, which keep it under a second.
+const (
+	maxHashedFiles = 20_000
+	maxHashedSize  = 1 << 20 // bytes
+)
+
+// contents returns the hash of each file and directory that an editor or Git may write again without a change. It leaves
+// out installed packages, large files and symlinks, for which any write counts.
+func (own ownPaths) contents() map[string]string {
+	contents := map[string]string{}
+	visit := func(path string, entry fs.DirEntry, err error) error {
+		if err != nil || len(contents) >= maxHashedFiles {
+			return fs.SkipAll
+		}
+		isInstalled := slices.Contains([]string{".git", ".cache", "node_modules", "site-packages", "vendor"}, entry.Name())
+		if entry.IsDir() && (isInstalled || contents[path] != "" || own.isReserved(path)) {
+			return fs.SkipDir
+		}
+		if hash := own.contentOf(path, entry); hash != "" {
+			contents[path] = hash
+		}
+		return nil
+	}
+	for _, source := range own.sources {
+		_ = filepath.WalkDir(source, visit) // what is left out counts as changed if it is written
+	}
+	return contents
+}
+
+// contentOf returns a hash of a directory's listing, or of a file's mode and content. It returns "" for anything else.
+func (own ownPaths) contentOf(path string, entry fs.DirEntry) string {
+	if entry.IsDir() {
+		return own.listing(path)
+	}
+	info, err := entry.Info()
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxHashedSize {
+		return ""
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return ""
+	}
+	sum := sha256.Sum256(text)
+	return fmt.Sprintf("%o %x", info.Mode(), sum[:12])
 }
 
 var pathInCommand = regexp.MustCompile(`[\pL\d_./+-]+`)

@@ -52,7 +52,7 @@ func TestChangedFile(t *testing.T) {
 	yaml.Set(&second.Env, "NODE_PATH", yaml.Text{Value: "${env.ROOT}/declared"})
 	yaml.Set(&system.Programs, "second", second)
 	for file, want := range counts {
-		since := files{write("init.log"), shared.ownPathsOf(system).listings()}
+		since := files{Began: write("init.log"), Listings: shared.ownPathsOf(system).listings()}
 		for changed := since.Began; !changed.After(since.Began); { // file times are coarse
 			changed = write(file)
 		}
@@ -78,11 +78,14 @@ func TestWhatChanged(t *testing.T) {
 		"nothing":               {},
 		"a variable":            {debug: "hunter2", want: "the variable DEBUG"},
 		"a new file":            {written: "app/new.json", text: "{}", want: "the file app/new.json"},
+		"the same content":      {written: "app/tasks.py"},
+		"another content":       {written: "app/tasks.py", text: "x", want: "the file app/tasks.py"},
+		"accepted failures":     {written: "tests/pay.known", text: "x"},
 		"a removed file":        {removed: "app/tasks.py", want: "the directory app"},
 		"the cache":             {written: "app/.cache/lostreply/setup/a"},
 		"a nested output":       {out: "app/build/out", written: "app/build/out/junit.xml"},
 		"output to the project": {out: ".", written: "shop/a.json", text: result},
-		"code among the output": {out: ".", written: "app/tasks.py", want: "the file app/tasks.py"},
+		"code among the output": {out: ".", written: "app/tasks.py", text: "x", want: "the file app/tasks.py"},
 		"an earlier output":     {out: "second", written: "first/shop/a.json", text: result},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -99,6 +102,7 @@ func TestWhatChanged(t *testing.T) {
 			for !writeFile(t, clock, "x").After(stamp.Began) { // file times are coarse
 			}
 			t.Setenv("DEBUG", c.debug)
+			t.Setenv("TMUX_PANE", name)
 			if c.written != "" {
 				writeFile(t, c.written, c.text)
 			}

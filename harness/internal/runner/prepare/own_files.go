@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario"
 )
 
@@ -72,6 +73,8 @@ func (own ownPaths) has(path string, entry fs.DirEntry) bool {
 		return false
 	case ownFiles.MatchString(entry.Name()):
 		return dir == own.tests || slices.Contains(own.outputs, dir)
+	case filepath.Ext(path) == known.Extension && isWithin(dir, own.tests):
+		return true
 	case filepath.Ext(path) == ".yaml" && dir == own.tests:
 		text, _ := input.ReadFile(path) // an unreadable file counts as the user's
 		return scenarioKey.Match(text)

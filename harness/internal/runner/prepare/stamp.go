@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -31,17 +32,21 @@ type Stamp struct {
 type files struct {
 	Began    time.Time         // in real time
 	Listings map[string]string // see ownPaths.listings
+	// Contents has the hashes of files and directories that count as unchanged even if they were written: see ownPaths.contents.
+	Contents map[string]string `json:",omitempty"`
 }
 
 func (shared *Shared) filesNow(system *scenario.System) files {
-	return files{realtime.Now(), shared.ownPathsOf(system).listings()}
+	return files{Began: realtime.Now(), Listings: shared.ownPathsOf(system).listings()}
 }
 
 // StampOf returns the current fingerprint of the system's project.
 func (shared *Shared) StampOf(ctx context.Context, system *scenario.System) Stamp {
 	in := shared.inputsOf(ctx, system)
 	shared.remember(in.checksum(), in)
-	return Stamp{shared.filesNow(system), in.checksum()}
+	stamp := Stamp{shared.filesNow(system), in.checksum()}
+	stamp.Contents = shared.ownPathsOf(system).contents()
+	return stamp
 }
 
 // WhatChanged names what has changed since stamp was taken, such as "the file app/tasks.py", "the variable DEBUG" or
@@ -74,13 +79,18 @@ func (shared *Shared) addContainer(ctx context.Context, in inputs, system *scena
 	}
 }
 
+// ofTerminal matches the variables with which a terminal, a login session or a shell describes itself.
+var ofTerminal = regexp.MustCompile(`^(_|OLDPWD|SHLVL|SHELL|PS[0-4]|PROMPT_COMMAND|HIST(FILE|SIZE|FILESIZE|CONTROL)|LINES|COLUMNS|` +
+	`TERM|TERMCAP|TERMINFO|COLORTERM|COLORFGBG|LS_COLORS|DISPLAY|WAYLAND_DISPLAY|WINDOWID|WINDOW|STY|TMUX|ZELLIJ|GPG_TTY|` +
+	`DBUS_SESSION_BUS_ADDRESS|SSH_(TTY|CLIENT|CONNECTION|AUTH_SOCK|AGENT_PID)|XDG_(SESSION_\w+|VTNR|SEAT)|` +
+	`(TERM|TMUX|ZELLIJ|ITERM|KITTY|WEZTERM|ALACRITTY|GHOSTTY|KONSOLE|GNOME_TERMINAL|VTE|VSCODE|WT|WSL|STARSHIP|ATUIN)_\w+)$`)
+
 // addEnvironment adds lostreply's build ID and environment variables.
 func (in inputs) addEnvironment() {
 	in["lostreply itself"] = ownBuild()
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		isSetByShell := name == "_" || name == "OLDPWD" || name == "SHLVL"
-		if !isSetByShell {
+		if !ofTerminal.MatchString(name) {
 			in["the variable "+name] = value
 		}
 	}

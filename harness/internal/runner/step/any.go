@@ -171,22 +171,3 @@ func ChecksIn(steps []scenario.Step) (checks []*Check) {
 	}
 	return checks
 }
-
-// WithoutKnown returns a copy of some steps whose checks have no known failures.
-func WithoutKnown(steps []scenario.Step) (copies []scenario.Step) {
-	for _, each := range steps {
-		each = each.Clone()
-		if alternatives, isAny := each.Action.(*Any); isAny {
-			outcomes := slices.Clone(alternatives.Outcomes.Entries)
-			for i := range outcomes {
-				outcomes[i].Value = slices.Clone(outcomes[i].Value)
-			}
-			alternatives.Outcomes.Entries = outcomes
-		}
-		copies = append(copies, each)
-	}
-	for _, c := range ChecksIn(copies) {
-		c.Known = nil
-	}
-	return copies
-}

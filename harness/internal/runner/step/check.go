@@ -36,9 +36,8 @@ type Check struct {
 	Exposes string        `key:"exposes" doc:"In a negative control: the anomaly that this check expects, such as a second charge."`
 	scenario.Subject
 	scenario.Comparison
-	Never      yaml.Text          `key:"never" one:"subject" min:"1" doc:"In place of a subject and a comparison: a query over the run, which must return no rows."`
-	Invariants yaml.Text          `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
-	Known      scenario.KnownList `key:"known" doc:"Failures to set aside for now. A failure prints the entry to paste."`
+	Never      yaml.Text `key:"never" one:"subject" min:"1" doc:"In place of a subject and a comparison: a query over the run, which must return no rows."`
+	Invariants yaml.Text `key:"invariants" one:"subject" min:"1" doc:"In place of a subject and a comparison: all, or the name of one invariant of the system."`
 }
 
 // Traits returns the step's properties.
@@ -56,14 +55,13 @@ func (s *Check) extraTime() time.Duration { return s.Within }
 // Plan checks the comparison, and tells the plan that the scenario has a check.
 func (s *Check) Plan(p *scenario.Plan) {
 	p.CountCheck(s.Line != nil)
-	p.ValidateKnown(s.At, s.Known)
 	if s.Invariants.Value != "" {
 		s.planInvariants(p)
 		return
 	}
 	if s.Never.Value != "" {
 		planNever(p, s.Never, s.Of)
-		allowed := Check{At: s.At, Title: s.Title, Within: s.Within, Of: s.Of, Never: s.Never, Known: s.Known}
+		allowed := Check{At: s.At, Title: s.Title, Within: s.Within, Of: s.Of, Never: s.Never}
 		if !reflect.DeepEqual(*s, allowed) {
 			p.Problemf(s.At, "never must return no rows: leave out all other keys but title, of, within and known")
 		}

@@ -15,7 +15,7 @@ import (
 func (s *Check) planInvariants(p *scenario.Plan) {
 	p.ValidateInvariants(s.Invariants)
 	planNevers(p)
-	if !reflect.DeepEqual(*s, Check{At: s.At, Within: s.Within, Invariants: s.Invariants, Known: s.Known}) {
+	if !reflect.DeepEqual(*s, Check{At: s.At, Within: s.Within, Invariants: s.Invariants}) {
 		p.Problemf(s.At, "each invariant has its own name and comparison: leave out all other keys but within and known")
 	}
 }

@@ -51,7 +51,7 @@ func (pl *Plan) insertPoints() (points []Point) {
 			}
 			otherTakes := pl.timeOf(others[other]) - pl.History.Steps[r.second].Time
 			p := wholeJobPoint(atInsert, "")
-			p.before, p.line = r.first+1, pl.lineOf(r.first)
+			p.before, p.step = r.first+1, pl.stepUpTo(r.first)
 			p.To, p.Event = e.Place, fmt.Sprint(e.Object, " ", seen[table])
 			p.row = lateRow{
 				table: e.Object, nth: seen[table], poll: poll,

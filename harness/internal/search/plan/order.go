@@ -23,12 +23,12 @@ func BreadthFirst(all []Planned) []int {
 	type group struct {
 		row            FaultID
 		isHousekeeping bool
-		line           int
+		step           string
 	}
 	order, turns := make([]int, len(all)), make([]int, len(all))
 	seen := map[group]int{}
 	for i, p := range all {
-		own := group{p.FaultID, p.isHousekeeping, p.line}
+		own := group{p.FaultID, p.isHousekeeping, p.step}
 		seen[own]++
 		order[i], turns[i] = i, seen[own]
 	}

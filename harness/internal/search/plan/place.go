@@ -5,9 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file names injection points for users. A name says what the operation does, and has no number, so that it
@@ -69,6 +73,15 @@ type commitOf struct {
 	changes []change // sorted by kind
 	// updated identifies the rows in which it changes more than a date.
 	updated string
+}
+
+// isTelling reports whether a change may name its transaction. One of several columns that get numbers or dates does
+// not: which of them change is often chance, as in a heartbeat.
+func (c *commitOf) isTelling(own change) bool {
+	isRival := func(other change) bool {
+		return other != own && other.table == own.table && toOther <= other.kind && other.kind <= own.kind
+	}
+	return own.kind < toOther || !slices.ContainsFunc(c.changes, isRival)
 }
 
 // commitsByOperation returns the transaction of each write and commit, by the operation's ID.
@@ -170,10 +183,10 @@ func (pl *Plan) nameCommit(place *Place, p Point) {
 			place.Data = append(place.Data, op.Writes...)
 		}
 	}
-	for _, each := range commit.changes {
+	for _, each := range items.Filter(commit.changes, commit.isTelling) {
 		place.add("commit of ", each)
 	}
-	for _, table := range place.Data {
+	for _, table := range slices.Sorted(slices.Values(place.Data)) {
 		place.Names = append(place.Names, "commit of "+table)
 	}
 	place.Names = append(place.Names, p.Names...)
@@ -190,11 +203,11 @@ func (pl *Plan) nameQuery(place *Place, p Point) {
 	}
 	if commit := pl.commits[p.ID]; commit != nil && len(place.Data) == 0 { // a savepoint, for example
 		place.Data = commit.tables
-		for _, each := range commit.changes {
+		for _, each := range items.Filter(commit.changes, commit.isTelling) {
 			place.Names = append(place.Names, main.Verb+" before commit of "+each.String())
 		}
 	} else if commit != nil && p.MayChange() {
-		for _, each := range items.Filter(commit.changes, func(c change) bool { return c.column != "" }) {
+		for _, each := range items.Filter(commit.changes, func(c change) bool { return c.column != "" && commit.isTelling(c) }) {
 			hasWord := each.kind == toWord && p.Contains(each.value)
 			isNamed := each.table == main.Object && p.Mentions(each.column) && (each.kind != toWord || hasWord)
 			isOnlyWrite := each.value != "" && !p.Reply.InTransaction || len(p.Writes) == 0 && hasWord
@@ -239,7 +252,8 @@ func qualifyPlaces(points []Point) {
 	}
 }
 
-// labelPlaces describes each point. Only those that would look alike get a word of their statement, a number or a line.
+// labelPlaces describes each point. Only those that would look alike get a name from their statement, a number or
+// their step. Known failures keep the labels, so they have no line and no checksum.
 func (pl *Plan) labelPlaces(points []Point) {
 	alike := map[string][]*Point{}
 	for i, p := range points {
@@ -249,7 +263,7 @@ func (pl *Plan) labelPlaces(points []Point) {
 			label = p.site()
 		}
 		if p.Incarnation > 1 && p.PointKind != atRequest {
-			label += fmt.Sprint(" in its start ", p.Incarnation)
+			label += fmt.Sprint(" after restart ", p.Incarnation-1)
 		}
 		points[i].Place.label = label
 		alike[p.Place.Program+label] = append(alike[p.Place.Program+label], &points[i])
@@ -257,22 +271,44 @@ func (pl *Plan) labelPlaces(points []Point) {
 	for _, all := range alike {
 		seen := map[string]int{}
 		for _, p := range all {
-			word := pl.wordOnlyIn(p, items.Filter(all, func(other *Point) bool { return other.line == p.line }))
-			if word != "" {
-				p.Place.label += " with " + word
-			}
-			key := fmt.Sprint(word, " ", p.line)
+			detail := pl.detailOf(p, items.Filter(all, func(other *Point) bool { return other.step == p.step }))
+			p.Place.label += detail
+			key := detail + " " + p.step
 			if seen[key]++; seen[key] > 1 {
-				p.Place.label += fmt.Sprint(" #", max(seen[key], p.iteration))
+				p.Place.label += fmt.Sprintf(" (%s time)", ordinal(max(seen[key], p.iteration)))
 			}
-			if slices.ContainsFunc(all, func(other *Point) bool { return other.line != p.line }) {
-				p.Place.label += fmt.Sprintf(" (line %d)", p.line)
+			if slices.ContainsFunc(all, func(other *Point) bool { return other.step != p.step }) {
+				p.Place.label += " in " + p.step
 			}
 		}
 	}
 }
 
-// wordOnlyIn returns a word of p's statement that the different statements among some points lack, or "".
+func ordinal(n int) string {
+	if last := n % 10; 1 <= last && last <= 3 && n%100/10 != 1 {
+		return fmt.Sprint(n, []string{"st", "nd", "rd"}[last-1])
+	}
+	return fmt.Sprint(n, "th")
+}
+
+// detailOf returns what tells p's statement from the different ones among some points, such as " for update", or "".
+func (pl *Plan) detailOf(p *Point, all []*Point) string {
+	locks := func(p *Point) bool { return p.Kind == history.Query && p.Transactional && p.Access == history.Locks }
+	if len(all) > 1 && locks(p) && len(items.Filter(all, locks)) == 1 {
+		return " for update"
+	} else if word := pl.wordOnlyIn(p, all); word != "" {
+		return " using " + word
+	}
+	return ""
+}
+
+// keywords are the frequent words of SQL that say nothing by themselves.
+var keywords = strings.Fields(`all and any array as asc begin between by case cast coalesce commit conflict count default
+	delete desc distinct do else end exists false first for from group having ilike in inner insert interval into is join key
+	last left like limit locked max min no not nothing now nowait null nulls of offset on only or order outer returning right
+	select set share skip sum text then true union update using values when where with`)
+
+// wordOnlyIn returns a name in p's statement that the different statements among some points lack, or "".
 func (pl *Plan) wordOnlyIn(p *Point, all []*Point) string {
 	wordsOf := func(p *Point) (words []string) {
 		for _, op := range pl.book.statementsOf(p.At(history.Reply)) {
@@ -284,7 +320,8 @@ func (pl *Plan) wordOnlyIn(p *Point, all []*Point) string {
 		return ""
 	}
 	own := wordsOf(p)
-	left, hasOthers := slices.Clone(own), false
+	isKeyword := func(word string) bool { return word == "" || slices.Contains(keywords, strings.ToLower(word)) }
+	left, hasOthers := items.Without(own, isKeyword), false
 	for _, other := range all {
 		if words := wordsOf(other); !slices.Equal(words, own) {
 			left, hasOthers = items.Without(left, func(word string) bool { return slices.Contains(words, word) }), true
@@ -296,12 +333,32 @@ func (pl *Plan) wordOnlyIn(p *Point, all []*Point) string {
 	return left[0]
 }
 
-// lineOf returns the line of the user's last step up to the one at index.
-func (pl *Plan) lineOf(index int) int {
+// stepUpTo names the user's last step up to the one at index.
+func (pl *Plan) stepUpTo(index int) string {
 	for _, each := range slices.Backward(pl.steps[:min(index+1, len(pl.steps))]) {
 		if each.Kind != "wait" && each.Kind != history.MarkStep {
-			return each.At.Line
+			return pl.stepAt(each.At)
 		}
 	}
-	return 0
+	return "step 1"
+}
+
+// stepAt names the user's step at a position, such as "step 3" or "step 3, side 2".
+func (w *Workload) stepAt(at yaml.Position) string {
+	var seen []yaml.Position // a `submit` has become several steps with one position
+	name := "step 1"
+	for _, each := range w.scenario.Steps {
+		if cmp.Or(each.At.Line-at.Line, each.At.Column-at.Column) > 0 {
+			break
+		} else if !slices.Contains(seen, each.At) {
+			seen = append(seen, each.At)
+		}
+		name = fmt.Sprint("step ", len(seen))
+		if both, isRace := each.Action.(*step.Concurrently); isRace {
+			if side := slices.IndexFunc(both.Sides, func(s scenario.Step) bool { return s.At == at }); side >= 0 {
+				return fmt.Sprint(name, ", side ", side+1)
+			}
+		}
+	}
+	return name
 }

@@ -27,6 +27,8 @@ func (p Planned) String() string {
 	}
 	if due := p.workload.timer.due; due > 0 {
 		text += ", just before the timer at " + yaml.DurationText(due.Round(time.Second))
+	} else if p.workload.isReversed && p.PointKind != atSides {
+		text += ", with the sides swapped"
 	}
 	if p.workload.after != nil {
 		text += ", after " + p.workload.after.String()
@@ -37,9 +39,9 @@ func (p Planned) String() string {
 // Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
 func (p Planned) Site() string {
 	if p.PointKind == atInput {
-		return fmt.Sprint(p.Place.Names[0], " before line ", p.line)
+		return fmt.Sprint(p.Place.Names[0], " before ", p.step)
 	} else if p.PointKind == atInsert {
-		return fmt.Sprintf("new row %d of %s in line %d", p.row.nth, p.row.table, p.line)
+		return fmt.Sprintf("new row %d of %s in %s", p.row.nth, p.row.table, p.step)
 	} else if p.isAtWholeJob() {
 		return p.Place.Names[0]
 	}

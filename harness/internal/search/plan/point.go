@@ -80,7 +80,7 @@ type Point struct {
 
 	before    int    // the number of steps that precede the breakpoint
 	window    window // the steps around the point
-	line      int    // of the user's step during or after which the point comes
+	step      string // names the user's step during or after which the point comes
 	iteration int    // which execution of its statement it is in a loop, from 1
 
 	// Place has the names of the point.

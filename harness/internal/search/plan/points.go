@@ -331,7 +331,7 @@ func (pl *Plan) isStartingUp(op *history.Operation) bool {
 func (pl *Plan) place(p *Point) {
 	at := pl.stepOf(beginOf(p.Operation))
 	p.before, p.window = min(at+1, len(pl.steps)), pl.windowAt(at)
-	p.line = pl.lineOf(at)
+	p.step = pl.stepUpTo(at)
 }
 
 // requestPoints returns a point for each `send` step, and for the first requests of a client to each route.
@@ -392,7 +392,7 @@ func (pl *Plan) inputPoints() (points []Point) {
 			// A pool may have opened a connection without a query.
 			if isUsed || len(daemons) > 0 && store.Kind.SQL && !store.Kind.Embedded {
 				p := wholeJobPoint(atInput, "")
-				p.To, p.before, p.line = store.Name, at, pl.steps[at].At.Line
+				p.To, p.before, p.step = store.Name, at, pl.stepAt(pl.steps[at].At)
 				points = append(points, p)
 			}
 		}

@@ -1,0 +1,165 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/scenario"
+)
+
+// acceptCommand records the failures of an earlier run as known. It runs nothing.
+type acceptCommand struct {
+	What   []string `arg:"" optional:"" help:"Numbers of failures, scenarios or their directories, or the --out directory or JSON report of a run. Default: all failures of the last run."`
+	Reason string   `help:"Why they are accepted, such as the number of an issue." placeholder:"TEXT"`
+	Flaky  bool     `help:"Mark their faults as flaky, so that they may also pass, or have the values that they had before."`
+}
+
+// knownFile is the change of one scenario file's known failures.
+type knownFile struct {
+	path          string
+	before, after []known.Entry
+}
+
+func (c *acceptCommand) Run() error {
+	choice := known.Choice{Reason: c.Reason, IsFlaky: c.Flaky}
+	var paths []string
+	for _, word := range c.What {
+		if number, err := strconv.Atoi(word); err == nil {
+			choice.Failures = append(choice.Failures, number)
+		} else {
+			paths = append(paths, word)
+		}
+	}
+	results, err := earlierResults(paths)
+	if err == nil {
+		results, err = withFailures(results, choice.Failures)
+	}
+	if err != nil {
+		return usageError{err}
+	}
+	var files []*knownFile
+	var left []string
+	for _, r := range results { // nothing is written unless all can be accepted
+		s, cases, err := scenarioOf(r)
+		if err != nil {
+			return usageError{err}
+		} else if s == nil {
+			continue
+		}
+		path := known.FileOf(s.File)
+		at := slices.IndexFunc(files, func(f *knownFile) bool { return f.path == path })
+		if at < 0 {
+			entries, _ := known.Read(path) // the scenario's loader has reported any problem
+			hasCase := func(e known.Entry) bool { return slices.Contains(cases, e.Case) }
+			at, files = len(files), append(files, &knownFile{path, entries, items.Filter(entries, hasCase)})
+		}
+		if r.Known != nil {
+			files[at].after = r.Known.Apply(files[at].after, choice)
+		}
+		left = append(left, unacceptable(r)...)
+	}
+	return writeKnown(files, left)
+}
+
+// withFailures returns the results that have one of the numbered failures, or all if there are no numbers.
+func withFailures(results []report.Result, numbers []int) ([]report.Result, error) {
+	if len(numbers) == 0 {
+		return results, nil
+	}
+	var all []int
+	for _, r := range results {
+		all = append(all, r.Failures()...)
+	}
+	for _, number := range numbers {
+		if len(all) == 0 {
+			return nil, fmt.Errorf("there is no failure %d, as that run has no new failure", number)
+		} else if !slices.Contains(all, number) {
+			return nil, fmt.Errorf("there is no failure %d: that run has %d to %d", number, slices.Min(all), slices.Max(all))
+		}
+	}
+	return items.Filter(results, func(r report.Result) bool {
+		return slices.ContainsFunc(r.Failures(), func(number int) bool { return slices.Contains(numbers, number) })
+	}), nil
+}
+
+// scenarioOf returns the scenario of a result, and the cases of its file. It returns nil for a result that says nothing
+// about known failures, and an error for one that may not describe the scenario as it is.
+func scenarioOf(r report.Result) (_ *scenario.Scenario, cases []string, _ error) {
+	if r.Skipped != "" {
+		return nil, nil, nil
+	}
+	file := relative(r.File)
+	if _, err := os.Stat(file); err != nil {
+		return nil, nil, fmt.Errorf("the run had the scenario %s, which does not exist: run accept in the directory of that run", file)
+	}
+	_, suite, err := loadTarget(file)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, each := range suite.Scenarios {
+		cases = append(cases, each.MatrixCase())
+	}
+	again := fmt.Sprintf("`%s run %s`", commandName(), report.ShellWord(file))
+	at := slices.IndexFunc(suite.Scenarios, func(s *scenario.Scenario) bool { return s.Name() == r.Scenario })
+	switch {
+	case at < 0 || suite.Scenarios[at].Version != r.Version:
+		return nil, nil, fmt.Errorf("%s has changed since that run: first run %s", file, again)
+	case !isOriginal(suite.Scenarios[at]):
+		return nil, nil, nil
+	case suite.Scenarios[at].Variant.Value != r.Variant:
+		return nil, nil, fmt.Errorf("that run of %s had --variant %s, whose failures can't be accepted: first run %s",
+			r.Scenario, r.Variant, again)
+	}
+	return suite.Scenarios[at], cases, nil
+}
+
+// unacceptable describes what keeps a result from passing although all its failures are accepted.
+func unacceptable(r report.Result) (lines []string) {
+	for _, e := range r.Entries {
+		isAdded := func(a known.Addition) bool { return a.Failure == e.Failure }
+		switch {
+		case e.Kind == report.Inconclusive, e.Kind == report.Check && e.Line.Verdict == check.Inconclusive:
+			lines = append(lines, fmt.Sprintf("%s is inconclusive, which can't be accepted: %s%s", r.Scenario, e.Text, e.Line.Title))
+		case e.Kind != report.Check || e.Line.Verdict != check.Fail:
+		case r.Known == nil || !e.IsAboutFile && !slices.ContainsFunc(r.Known.Add, isAdded):
+			lines = append(lines, fmt.Sprintf("%s has a failure that can't be accepted, as it is no check of a "+
+				"conclusive run that was repeated: %s", r.Scenario, e.Line.Title))
+		}
+	}
+	if r.Search != nil && !r.HasSearched() && r.Known != nil && len(r.Known.Add) > 0 {
+		fmt.Printf("note %s has failed without a fault, so its faults have yet to run\n", r.Scenario)
+	}
+	return lines
+}
+
+// writeKnown writes the files that have changed. left describes what remains, which is an error if nothing has changed.
+func writeKnown(files []*knownFile, left []string) error {
+	changed := items.Without(files, func(f *knownFile) bool { return slices.Equal(f.before, f.after) })
+	if len(changed) == 0 && len(left) > 0 {
+		return usageError{errors.New(left[0])}
+	} else if len(changed) == 0 {
+		fmt.Println("nothing to accept: that run has no new failure, and no known one is fixed")
+	}
+	for _, f := range changed {
+		if err := known.Write(f.path, f.after); err != nil {
+			return usageError{fmt.Errorf("write the known failures: %w", err)}
+		}
+		if len(f.after) == 0 {
+			fmt.Printf("deleted %s, as no known failure is left\n", f.path)
+			continue
+		}
+		fmt.Printf("wrote %s: %d added, %d removed, %d in all. Review and commit it\n", f.path,
+			known.Missing(f.after, f.before), known.Missing(f.before, f.after), len(f.after))
+	}
+	for _, line := range left {
+		fmt.Println("note " + line)
+	}
+	return nil
+}

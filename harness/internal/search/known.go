@@ -1,0 +1,183 @@
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
+)
+
+// This file compares the failures of a scenario with its known ones, and says what `accept` would change.
+
+// fault returns the form in which known.Entry names the trial.
+func (t *Trial) fault() string {
+	if t.Kind == "" {
+		return known.WithoutFault
+	}
+	return t.Kind + ": " + t.Text
+}
+
+// entriesFor returns the known entries that cover a failure of a trial or of the baseline. What still fails without any
+// fault is known under every fault.
+func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
+	for i, e := range s.Known {
+		isOfBaseline := e.Fault == known.WithoutFault && slices.ContainsFunc(s.Baseline.Failures, func(own Failure) bool {
+			return own.is(e)
+		})
+		if (e.Fault == t.fault() || isOfBaseline) && f.is(e) {
+			covering = append(covering, &s.Known[i])
+		}
+	}
+	return covering
+}
+
+// is reports whether a failure has the check and the value of an entry.
+func (f Failure) is(e known.Entry) bool { return f.Check == e.Check && f.Value.Matches(e.Was) }
+
+// hasNewFailure reports whether a run of a trial has a failure that is not known.
+func (s *State) hasNewFailure(t *Trial, run Run) bool {
+	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return len(s.entriesFor(t, f)) == 0 })
+}
+
+// withRepeats repeats a run that has a new failure, to see what `accept` must record. If two runs have different values,
+// a third tells a generated one from a state or an amount. No repeat can remove a failure, and each may add some.
+//
+// again makes a further run, and returns false if that was interrupted.
+func (s *State) withRepeats(t *Trial, first Run, again func() (Run, bool)) Run {
+	const mostRuns = 3
+	if !s.CanAccept || !s.hasNewFailure(t, first) {
+		return first
+	}
+	runs, merged := []Run{first}, first
+	for len(runs) < mostRuns {
+		run, hasEnded := again()
+		if !hasEnded {
+			return first
+		}
+		runs = append(runs, run)
+		merged.Failures = failuresOf(runs)
+		if !slices.ContainsFunc(merged.Failures, func(f Failure) bool { return f.IsFlaky }) {
+			break
+		}
+	}
+	return merged
+}
+
+// failuresOf returns the different failures in several runs of one fault, with their Was and IsFlaky.
+func failuresOf(runs []Run) (all []Failure) {
+	for i, run := range runs {
+		for _, f := range run.Failures {
+			var others []known.Value
+			for _, other := range slices.Concat(runs[:i], runs[i+1:]) {
+				if at := slices.IndexFunc(other.Failures, func(o Failure) bool { return o.Line == f.Line }); at >= 0 {
+					others = append(others, other.Failures[at].Value)
+				}
+			}
+			f.Was = f.Value.Masked(others)
+			isAlike := func(other Failure) bool { return other.Line == f.Line && other.Value.Matches(f.Was) }
+			f.IsFlaky = slices.ContainsFunc(runs, func(r Run) bool { return !slices.ContainsFunc(r.Failures, isAlike) })
+			isListed := func(earlier Failure) bool { return earlier.Line == f.Line && f.Value.Matches(earlier.Was) }
+			if !slices.ContainsFunc(all, isListed) {
+				all = append(all, f)
+			}
+		}
+	}
+	return all
+}
+
+// changes returns what `accept` would do, or nil if it can't take this result.
+func (s *State) changes() *known.Changes {
+	if !s.CanAccept {
+		return nil
+	}
+	changes := &known.Changes{Remove: s.staleEntries()}
+	for _, failure := range s.failures() {
+		for _, g := range failure.groups {
+			for _, each := range g.members {
+				if each.Was == "" { // its repeat was interrupted
+					continue
+				}
+				entry := known.Entry{Case: s.Case, Check: each.Check, Was: each.Was, Fault: each.trial.fault(), IsFlaky: each.IsFlaky}
+				if s.StartsNow {
+					entry.Was = known.WithoutTimes(entry.Was)
+				}
+				if alike := s.entryLike(each.Failure); alike != nil {
+					entry.Reason = alike.Reason
+				}
+				changes.Add = append(changes.Add, known.Addition{Entry: entry, Failure: failure.number})
+			}
+		}
+	}
+	return changes
+}
+
+// entryLike returns an entry of another fault that has the check and the value of a new failure, or nil.
+func (s *State) entryLike(f Failure) *known.Entry {
+	if at := slices.IndexFunc(s.Known, f.is); at >= 0 {
+		return &s.Known[at]
+	}
+	return nil
+}
+
+// staleEntries returns the known entries whose fault has run without that failure, or does not exist.
+func (s *State) staleEntries() []known.Entry {
+	// The points after a named fault, and those of a reversed race, are missing if its own run has no verdict.
+	hasWholePlan := s.isComplete() && len(s.Trials) > 0 && len(s.Problems) == 0 &&
+		len(s.with(report.FaultInconclusive, report.FaultNotInjected)) == 0
+	trials := append([]*Trial{&s.Baseline}, s.Trials...)
+	return items.Filter(s.Known, func(e known.Entry) bool {
+		at := slices.IndexFunc(trials, func(t *Trial) bool { return t.fault() == e.Fault })
+		if at < 0 {
+			return hasWholePlan
+		}
+		isMet := slices.ContainsFunc(trials[at].Failures, func(f Failure) bool { return f.is(e) })
+		return trials[at].isFinal() && !isMet && !e.IsFlaky
+	})
+}
+
+// reportStale returns a line for each known failure that has stale entries. It is a failure if the bug is fixed: the
+// search is complete, none of its faults is left, and the check has no new failure that may be the same bug.
+func (s *State) reportStale() (lines []report.Entry) {
+	if s.IsVariant { // a variant's code may lack the bug, or hide it
+		return nil
+	}
+	shapeOf := func(e known.Entry) string { return known.Value{Text: e.Was}.Shape(s.Start) }
+	stale := s.staleEntries()
+	for i, e := range stale {
+		isOfSameFailure := func(other known.Entry) bool {
+			return other.Check == e.Check && other.Reason == e.Reason && shapeOf(other) == shapeOf(e)
+		}
+		if slices.ContainsFunc(stale[:i], isOfSameFailure) {
+			continue
+		}
+		own, all := items.Filter(stale, isOfSameFailure), items.Filter(s.Known, isOfSameFailure)
+		failsAnew := slices.ContainsFunc(s.groups(), func(g *group) bool { return g.known == nil && g.Check == e.Check })
+		isFlaky := slices.ContainsFunc(own, func(e known.Entry) bool { return e.IsFlaky })
+		name := strings.TrimSuffix(fmt.Sprintf("%s was %s (%s)", e.Check, check.Shorten(e.Was), e.Reason), " ()")
+		line := report.Entry{Kind: report.Note, At: fmt.Sprintf("%s:%d", s.KnownFile, e.Line)}
+		if s.isComplete() && len(own) == len(all) && !failsAnew && !isFlaky {
+			line.Kind, line.IsAboutFile = report.Check, true
+			line.Line = check.Line{
+				Verdict: check.Fail, Title: "this is fixed: " + name,
+				Why: "it no longer fails, so it must not stay known: run `accept` to remove it",
+			}
+		} else {
+			line.Text = fmt.Sprintf("%s: %d of its %d known faults no longer fail like that, such as %s. `accept` removes them",
+				name, len(own), len(all), e.Fault)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// setAside returns a failed line as a known failure, which counts as a pass.
+func setAside(line check.Line, e *known.Entry) check.Line {
+	line.Verdict, line.Known, line.Actual = check.Pass, cmp.Or(e.Reason, "no reason given"), check.Shorten(e.Was)
+	line.Why, line.Columns, line.Difference = "", nil, nil
+	return line
+}

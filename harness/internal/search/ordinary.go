@@ -1,0 +1,57 @@
+package search
+
+import (
+	"context"
+	"slices"
+
+	"lostreply/harness/check"
+	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner"
+	"lostreply/harness/internal/search/plan"
+	"lostreply/harness/scenario"
+)
+
+// runOrdinary runs a scenario without the key `faults`. Its known failures are those of a search's run without a fault.
+func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.Result {
+	result := r.runOnce(ctx, s, runner.Hooks{})
+	if result.Skipped != "" {
+		return result
+	}
+	state := r.newState(s, slices.Concat(s.Steps, s.Expect))
+	state.Start = result.History.Start
+	state.StartsNow = s.ClockOf().Start.IsZero() || result.History.RealTime
+	state.Baseline.Run = state.judge(result.Entries, 0, plan.Review{})
+	state.Baseline.Run = state.withRepeats(&state.Baseline, state.Baseline.Run, func() (Run, bool) {
+		return state.judge(r.runOnce(ctx, s, runner.Hooks{}).Entries, 0, plan.Review{}), ctx.Err() == nil
+	})
+	state.applyKnown(&result)
+	runner.ExpectedFailuresOf(s).Invert(&result)
+	result.Judge()
+	if !r.options.OnlyVerdicts {
+		r.hintAtLaterPass(ctx, s, &result)
+	}
+	return result
+}
+
+// applyKnown sets aside the known failures in the result of an ordinary scenario.
+func (s *State) applyKnown(result *report.Result) {
+	run, _ := s.collect(result.Entries, 0) // the outcome of an inconclusive run has no failures
+	ids := s.lineIDs(result.Entries)
+	for _, f := range run.Failures {
+		entry := &result.Entries[slices.Index(ids, f.Line)]
+		if covering := s.entriesFor(&s.Baseline, f); len(covering) > 0 {
+			*entry = report.Entry{Kind: report.Check, At: entry.At, After: entry.After, Line: setAside(entry.Line, covering[0])}
+		}
+	}
+	for _, failure := range s.failures() {
+		for _, g := range failure.groups {
+			if at := slices.Index(ids, g.Line); at >= 0 && result.Entries[at].Line.Verdict == check.Fail {
+				result.Entries[at].Failure = failure.number
+			} else { // only a repeat has it
+				result.Entries = append(result.Entries, g.Entry)
+				result.Entries[len(result.Entries)-1].Failure = failure.number
+			}
+		}
+	}
+	result.Entries, result.Known = append(result.Entries, s.reportStale()...), s.changes()
+}
