@@ -1,6 +1,9 @@
 name: lostreply
 description: A deterministic fault-injection test harness. Finds work that is lost or duplicated after a crash or a lost reply.
 inputs:
+  quick:
+    description: If true, inject only the faults that find most bugs. Use it for pull requests, and run all faults at night.
+    default: "false"
   shard:
     description: Run only this part of the faults, such as 2/4. The artifact gets the part's number, and is the input of join.
     default: ""
@@ -52,12 +55,18 @@ runs:
       shell: bash
       env:
         ARGUMENTS: ${{ inputs.arguments }}
+        QUICK: ${{ inputs.quick }}
         SHARD: ${{ inputs.shard }}
         LOSTREPLY_SETUP_KEY: ${{ inputs.setup-cache-key }}
       run: |
-        lostreply=$GITHUB_ACTION_PATH/run.sh
-        if [ -n "$ARGUMENTS" ] && [ -n "$SHARD" ]; then
-          echo "::error::The inputs arguments and shard exclude each other. Give each a job of its own."
+        lostreply=$GITHUB_ACTION_PATH/run.sh run=(run)
+        case ${QUICK:-false} in
+          true) run+=(--quick) ;;
+          false) QUICK= ;;
+          *) echo "::error::The input quick must be true or false." && exit 2 ;;
+        esac
+        if [ -n "$ARGUMENTS" ] && [ -n "$SHARD$QUICK" ]; then
+          echo "::error::The inputs arguments and shard or quick exclude each other. Put --shard or --quick into the arguments."
           exit 2
         fi
         if [ -n "$ARGUMENTS" ]; then # xargs splits quoted words, and expands nothing
@@ -66,9 +75,9 @@ runs:
           exec "$lostreply" "${words[@]}"
         fi
         if [ -n "$SHARD" ]; then
-          exec "$lostreply" run --shard "$SHARD" --out "lostreply-out/${SHARD%/*}"
+          exec "$lostreply" "${run[@]}" --shard "$SHARD" --out "lostreply-out/${SHARD%/*}"
         fi
-        exec "$lostreply" run --no-skips --format github,html --out lostreply-out
+        exec "$lostreply" "${run[@]}" --no-skips --format github,html --out lostreply-out
     - uses: actions/upload-artifact@v4
       if: always()
       with:

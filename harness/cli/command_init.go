@@ -37,7 +37,7 @@ func (c *initCommand) Run(ctx context.Context) error {
 	for _, note := range files.Notes {
 		fmt.Println("note   " + note)
 	}
-	run := commandName()
+	run := commandName() + " run --quick"
 	if c.Out != "" {
 		run += " " + report.ShellWord(c.Out)
 	}

@@ -29,11 +29,12 @@ type runCommand struct {
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
 	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines. For a search, list every fault."`
 
+	Quick    bool          `help:"Inject only the faults of a search that find most bugs, for a pull request."`
 	Only     []string      `help:"Inject only the faults of a search that have one of these kinds, and are at one of these points, programs, tables, keys or services." placeholder:"NAME"`
 	Skip     []string      `help:"Like --only, but the faults to leave out." placeholder:"NAME"`
 	Time     time.Duration `help:"Begin no fault of a search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
 	Continue bool          `help:"Resume the last search with the same --variant, --only, --skip and --shard. It is refused if a file has changed."`
-	DryRun   bool          `help:"List the injection points and the kinds of each search, and estimate its time."`
+	DryRun   bool          `help:"List the injection points and the kinds of each search, and estimate its time. With -v, list the faults in order."`
 }
 
 func (c *runCommand) Run(ctx context.Context) error {
@@ -104,7 +105,7 @@ func (c *runCommand) Run(ctx context.Context) error {
 func (c *runCommand) setSearchOptions(chosen selected) error {
 	index, count, _ := parseShard(c.Shard) // the selection has validated it
 	c.searches = search.Options{
-		FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
+		Quick: c.Quick, FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
 		RepeatsFailures: c.Repeat == 1 && !c.DryRun && !c.Keep, SavesCheckpoints: true,
 		Shard: search.Shard{Index: index, Count: count},
 	}
@@ -154,7 +155,7 @@ func (c *runCommand) dryRun(ctx context.Context, chosen selected) error {
 				text.Result(r)
 				return
 			}
-			fmt.Printf("CASE %s :: %s\n  %s\n", r.Scenario, r.Title, strings.Join(report.DryRun(r), "\n  "))
+			fmt.Printf("CASE %s :: %s\n  %s\n", r.Scenario, r.Title, strings.Join(report.DryRun(r, c.Verbose), "\n  "))
 		})
 	})
 	if ctx.Err() != nil {

@@ -20,6 +20,9 @@ type Worker struct {
 	uncommitted   []history.Effect
 }
 
+// Builder returns the builder of the worker's history.
+func (w *Worker) Builder() *Builder { return w.b }
+
 // Start starts a worker named after its program. Starting the same name again creates the next incarnation.
 func (b *Builder) Start(program string) *Worker { return b.StartAs(program, program) }
 

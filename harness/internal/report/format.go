@@ -136,6 +136,9 @@ func (c Rerun) CommandFor(r Result) string {
 	if c.GoTest != "" {
 		return "go test -run " + ShellWord(testPattern(c.GoTest))
 	}
+	if r.Search != nil && r.Search.IsQuick {
+		return c.command("run", []string{"--quick"}, r)
+	}
 	return c.command("run", nil, r)
 }
 

@@ -155,6 +155,8 @@ func (s *stepSummary) Close(end End) error {
 		title := r.Title
 		if r.Skipped != "" {
 			title += ": " + r.Skipped
+		} else if size := r.Search.Size(); size != "" {
+			title += " (" + size + ")"
 		}
 		fmt.Fprintf(&page, "| %s | %s | %s | %s | %d of %d | %s s | %d |\n", verdictWord(r), escapeCell(r.System),
 			escapeCell(r.Scenario), escapeCell(title), Count(r).Passed, len(outcomes(r)), seconds(r.Duration),

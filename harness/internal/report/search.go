@@ -18,8 +18,20 @@ type Search struct {
 	Horizon time.Duration `json:"horizon_ns"`
 	// Faults is in the order of the fault table. It is empty if the run without a fault did not pass.
 	Faults []SearchedFault `json:"faults"`
-	// Estimate is how long all faults may take, judging by the run without one.
+	// IsQuick is true if it has only the faults of --quick. Quick counts those, and Total all that the scenario selects.
+	IsQuick bool `json:"quick,omitempty"`
+	Quick   int  `json:"quick_faults"`
+	Total   int  `json:"all_faults"`
+	// Estimate is how long one fault may add to the search, judging by the run without one.
 	Estimate time.Duration `json:"-"`
+}
+
+// Size returns a text such as "quick: 74 of 263 faults", or "" for a complete search. s may be nil.
+func (s *Search) Size() string {
+	if s == nil || !s.IsQuick {
+		return ""
+	}
+	return fmt.Sprintf("quick: %d of %d faults", s.Quick, s.Total)
 }
 
 // HasSearched reports whether r is that of a search that has planned faults.
@@ -42,6 +54,12 @@ type SearchedFault struct {
 	Failed  []FailedCheck `json:"failed,omitempty"`
 	// Why says why the fault is impossible or was not injected, or why its run is inconclusive.
 	Why string `json:"why,omitempty"`
+	// IsQuick is true if --quick injects it. Took is the real time of all its runs.
+	IsQuick bool          `json:"quick,omitempty"`
+	Took    time.Duration `json:"duration_ns,omitempty"`
+	// Data has the tables, keys or services at the point. Turn is the fault's place in the order of runs.
+	Data []string `json:"-"`
+	Turn int      `json:"-"`
 }
 
 // FailedCheck is a check that has failed under a fault.
@@ -188,23 +206,28 @@ func firstFault(r Result) string {
 // HeldSoFar begins the note with the checks that no fault of an unfinished search has failed.
 const HeldSoFar = "held so far: "
 
-// DryRun lists the injection points and the kinds of a search that has only planned its faults.
-func DryRun(r Result) (lines []string) {
-	for _, list := range []struct {
-		word string
-		key  func(SearchedFault) string
-	}{
-		{"point", func(f SearchedFault) string { return f.Site }}, {"kind", func(f SearchedFault) string { return f.Kind }},
-	} {
-		var keys []string
-		counts := map[string]int{}
-		for _, f := range r.Search.Faults {
-			if counts[list.key(f)]++; counts[list.key(f)] == 1 {
-				keys = append(keys, list.key(f))
-			}
+// DryRun describes a search that has only planned its faults: its points in the order of their first faults, its kinds,
+// its most expensive tables, and its size. If verbose, it also lists each fault in order.
+func DryRun(r Result, verbose bool) (lines []string) {
+	const mostTables = 5
+	faults := slices.SortedStableFunc(slices.Values(r.Search.Faults), func(a, b SearchedFault) int { return a.Turn - b.Turn })
+	for i, f := range faults {
+		if verbose {
+			lines = append(lines, fmt.Sprintf("fault %4d %s %s: %s", i+1, f.ID, f.Kind, f.Text))
 		}
-		for _, key := range keys {
-			lines = append(lines, fmt.Sprintf("%-5s %4d faults  %s", list.word, counts[key], key))
+	}
+	tables := tally(faults, func(f SearchedFault) []string { return f.Data })
+	slices.SortStableFunc(tables, func(a, b tallied) int { return b.all - a.all })
+	for _, list := range []struct {
+		word   string
+		counts []tallied
+	}{
+		{"point", tally(faults, func(f SearchedFault) []string { return []string{f.Site} })},
+		{"kind", tally(faults, func(f SearchedFault) []string { return []string{f.Kind} })},
+		{"most", tables[:min(len(tables), mostTables)]},
+	} {
+		for _, each := range list.counts {
+			lines = append(lines, fmt.Sprintf("%-5s %4d faults %4d quick  %s", list.word, each.all, each.quick, each.key))
 		}
 	}
 	for _, entry := range r.Entries {
@@ -212,8 +235,34 @@ func DryRun(r Result) (lines []string) {
 			lines = append(lines, "note "+entry.Text)
 		}
 	}
-	return append(lines, fmt.Sprintf("faults %d, which take about %s if none fails", len(r.Search.Faults),
-		RoughDuration(r.Search.Estimate)))
+	about := func(count int) string { return RoughDuration(r.Search.Estimate * time.Duration(count)) }
+	if s := r.Search; len(faults) != s.Total && (!s.IsQuick || len(faults) != s.Quick) {
+		lines = append(lines, fmt.Sprintf("faults %d with these flags, which take about %s", len(faults), about(len(faults))))
+	}
+	return append(lines, fmt.Sprintf("faults %d, which take about %s if none fails; %d with --quick, which take about %s",
+		r.Search.Total, about(r.Search.Total), r.Search.Quick, about(r.Search.Quick)))
+}
+
+// tallied counts the faults that have a key.
+type tallied struct {
+	key        string
+	all, quick int
+}
+
+// tally returns the keys of some faults in the order in which they first occur.
+func tally(faults []SearchedFault, keysOf func(SearchedFault) []string) (counts []tallied) {
+	for _, f := range faults {
+		for _, key := range keysOf(f) {
+			at := slices.IndexFunc(counts, func(each tallied) bool { return each.key == key })
+			if at < 0 {
+				at, counts = len(counts), append(counts, tallied{key: key})
+			}
+			if counts[at].all++; f.IsQuick {
+				counts[at].quick++
+			}
+		}
+	}
+	return counts
 }
 
 // RoughDuration formats an estimate, such as "40s" or "12m".
@@ -227,7 +276,7 @@ func RoughDuration(d time.Duration) string {
 // faultLines lists every fault of a search with its outcome.
 func faultLines(search *Search) (lines []string) {
 	for _, f := range search.Faults {
-		line := fmt.Sprintf("fault %s %-12s %s: %s", f.ID, f.Outcome, f.Kind, f.Text)
+		line := fmt.Sprintf("fault %s %5.1fs %-12s %s: %s", f.ID, f.Took.Seconds(), f.Outcome, f.Kind, f.Text)
 		var values []string
 		for _, failed := range f.Failed {
 			values = append(values, failed.Title+" was "+failed.Value)

@@ -191,7 +191,7 @@ func (s *State) hintFor(g *group) string {
 func (s *State) causeOf(trials []*Trial, example *Trial, withStory bool) *report.Cause {
 	cause := &report.Cause{
 		ID: example.ID, Kind: example.Kind, Text: example.Text, Count: len(trials), Story: []string{},
-		IsPartial: !s.isComplete(),
+		IsPartial: !s.isComplete() || s.IsQuick,
 	}
 	if withStory && example.Explanation != nil {
 		cause.Story, cause.Notes = append(cause.Story, example.Explanation.Story...), example.Explanation.Notes
@@ -210,7 +210,7 @@ func (s *State) causeOf(trials []*Trial, example *Trial, withStory bool) *report
 	return cause
 }
 
-// isComplete reports whether every fault of the scenario has run.
+// isComplete reports whether every fault of the scenario has run, or with --quick every quick one.
 func (s *State) isComplete() bool {
 	return s.Shard.Count == 0 && !s.IsNarrowed && len(s.with(report.FaultNotRun)) == 0 && s.passesWithoutFault()
 }

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search/plan"
+	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -21,12 +22,15 @@ func (s *State) Result() report.Result {
 		return result
 	}
 	result.Entries, result.Known = s.judgedEntries(), s.changes()
-	result.Search = &report.Search{Horizon: s.Horizon, Faults: s.faults()}
+	result.Search = &report.Search{Horizon: s.Horizon, Faults: s.faults(), IsQuick: s.IsQuick, Quick: s.Quick, Total: s.Total}
 	count := fmt.Sprintf("none injected, as the steps must pass without a fault first; that run lasts %s",
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
 	if s.passesWithoutFault() {
-		count, notes = s.count(), slices.Concat(s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
+		count, notes = s.count(), slices.Concat(s.unguarded(), s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
+		if s.IsQuick {
+			count = result.Search.Size() + "; " + count
+		}
 		result.Entries = s.withCoverage(result.Entries)
 		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps())
 	}
@@ -98,6 +102,25 @@ func (s *State) hasEvaluated(t *Trial, id LineID) bool {
 	return id.Check >= s.FirstExpected
 }
 
+// unguarded returns a note if a quick search would show none of the faults of a failure, and so would not guard its fix.
+func (s *State) unguarded() []string {
+	wider := s.Selection
+	if wider.Only = slices.Clone(wider.Only); len(wider.Only) == 0 {
+		wider.Only = []string{scenario.Transient}
+	}
+	before := len(wider.Only)
+	for _, failure := range s.failures() {
+		isGuarded := func(t *Trial) bool { return t.IsQuick || slices.Contains(wider.Only, t.Kind) }
+		if !slices.ContainsFunc(failure.trials, isGuarded) && len(s.MustFail.Titles) == 0 {
+			wider.Only = append(wider.Only, failure.example.Kind)
+		}
+	}
+	if len(wider.Only) == before {
+		return nil
+	}
+	return []string{"--quick would miss a failure. To guard its fix in pull requests, name its kind: " + wider.String()}
+}
+
 // otherOutcomes counts the passed runs that have ended with another outcome of `any` than the run without a fault,
 // since the result has only the lines of that one.
 func (s *State) otherOutcomes() (notes []string) {
@@ -121,7 +144,7 @@ func (s *State) faults() []report.SearchedFault {
 	for _, t := range s.Trials {
 		fault := report.SearchedFault{
 			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Target: t.Target, Text: t.Text, Site: t.Site,
-			Outcome: s.outcomeOf(t), Why: t.reason(),
+			Outcome: s.outcomeOf(t), Why: t.reason(), IsQuick: t.IsQuick, Took: t.Took, Data: t.Data, Turn: t.Turn,
 		}
 		for _, f := range t.Failures {
 			failed := report.FailedCheck{Title: f.Line.Title, Value: cmp.Or(f.Was, f.Value.Text), IsKnown: len(s.entriesFor(t, f)) > 0}
@@ -190,7 +213,9 @@ func (s *State) gaps() (entries []report.Entry) {
 	if len(trials) > 0 && len(s.with(report.FaultImpossible)) == len(trials) && len(s.Races) == 0 {
 		add("every fault is impossible, so none was injected")
 	}
-	if len(trials) == 0 && len(entries)+len(s.Problems) == 0 {
+	if len(trials) == 0 && s.Total > 0 && s.IsQuick {
+		add("none of the faults is a quick one, so none was injected", "run it without --quick, or name a kind under faults")
+	} else if len(trials) == 0 && len(entries)+len(s.Problems) == 0 {
 		add("the run has no injection point, so no fault was injected",
 			"lostreply saw no write and no call of your programs. `lostreply show` prints what they did")
 	}

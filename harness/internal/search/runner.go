@@ -27,6 +27,8 @@ type Options struct {
 	OnlyVerdicts bool
 	// RepeatsFailures runs each new failure again, so that the result has what `accept` needs.
 	RepeatsFailures bool
+	// Quick injects only the faults that are Trial.IsQuick.
+	Quick bool
 	// DryRun only plans the faults of a search.
 	DryRun bool
 	// Only and Skip select the faults of a search by kind, ID, point, program, table, key or service.
@@ -54,6 +56,8 @@ type Progress struct {
 	Done, Total, Failed int
 	// Left estimates the real time until the end. It is 0 if that is unknown.
 	Left time.Duration
+	// Finishing describes the faults that still run. It is set only once, when Options.Deadline passes.
+	Finishing []string
 }
 
 // Runner runs scenarios. It is safe for concurrent use.

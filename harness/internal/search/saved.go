@@ -80,6 +80,9 @@ func (s *State) resume(saved map[string]*Trial) {
 		if !s.isValidTrial(earlier) || !earlier.isFinal() {
 			continue
 		}
+		if needsTimers := earlier.LacksTimers && !s.IsQuick; needsTimers && s.outcomeOf(earlier) == report.FaultKnown {
+			continue
+		}
 		at := slices.IndexFunc(s.Trials, func(t *Trial) bool { return t.ID == id })
 		switch hasFailed := earlier.Outcome == report.FaultFailed; {
 		case at < 0 && hasFailed:
@@ -144,7 +147,7 @@ func (x *search) rememberFailures() {
 	cache.ReadJSON(x.fileFor("failures"), &earlier)
 	earlier = slices.DeleteFunc(earlier, func(r remembered) bool {
 		hasRun := func(t *Trial) bool { return t.ID == r.ID && t.Outcome != report.FaultNotRun }
-		return x.state.isComplete() || slices.ContainsFunc(x.state.Trials, hasRun)
+		return x.state.isComplete() && !x.state.IsQuick || slices.ContainsFunc(x.state.Trials, hasRun)
 	})
 	cache.WriteJSON(x.fileFor("failures"), slices.Concat(first, earlier, others))
 }

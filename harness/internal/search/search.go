@@ -63,7 +63,7 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x.state = r.newState(s, slices.Concat(s.Steps, x.expectations()))
 	x.state.At, x.state.Selection, x.state.Shard = positionOf(s.Faults.At), selectionOf(s.Faults), r.options.Shard
 	x.state.Horizon, x.state.SkipsTime = s.HorizonOf(), slices.ContainsFunc(s.Steps, movesClock)
-	x.state.FirstExpected = len(positionsOfChecks(s.Steps))
+	x.state.FirstExpected, x.state.IsQuick = len(positionsOfChecks(s.Steps)), r.options.Quick
 	x.state.Header.Conceal(x.secrets.Redact)
 	for _, each := range s.System.Programs.Entries {
 		if each.Value.OneInstance {
@@ -120,7 +120,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	result := x.state.Result()
 	result.History, result.Reproduction = first.History.Final(x.secrets.Redact), first.Reproduction
 	if result.Search != nil {
-		result.Search.Estimate = x.timeFor(len(x.state.Trials))
+		result.Search.Estimate = x.timeFor(1)
 	}
 	return result
 }
@@ -223,7 +223,7 @@ func isCheckOf(invariant string, s scenario.Step) bool {
 	return isCheck && (c.Invariants.Value == scenario.AllInvariants || c.Invariants.Value == invariant)
 }
 
-// plan adds the selected faults to the state, and returns those that have yet to run, breadth first.
+// plan adds the selected faults to the state, and returns those that have yet to run, in their order.
 func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*Trial) {
 	pl := plan.New(workload, x.baseline.History)
 	faults := pl.Faults()
@@ -249,7 +249,8 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		faults = append(faults, runs[each.ID()].further...)
 	}
 	all := append(reversals, plan.InTableOrder(faults)...)
-	selected, trials := x.selectFrom(all), x.trialsOf(all)
+	trials := x.trialsOf(all)
+	selected := x.selectFrom(all, trials)
 	for _, f := range selected {
 		t := trials[f.ID()]
 		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
@@ -260,8 +261,9 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
 	}
 	x.state.resume(x.checkpoint.Trials)
-	for _, i := range plan.BreadthFirst(selected) {
-		if t := x.state.Trials[i]; t.Outcome == report.FaultNotRun {
+	for turn, i := range plan.RunOrder(selected) {
+		t := x.state.Trials[i]
+		if t.Turn = turn; t.Outcome == report.FaultNotRun {
 			pending = append(pending, t)
 		}
 	}
@@ -276,7 +278,8 @@ func (x *search) trialsOf(all []plan.Planned) map[string]*Trial {
 		if seen[t.fault()]++; seen[t.fault()] > 1 {
 			t.Text += fmt.Sprintf(" (%d)", seen[t.fault()])
 		}
-		t.Order, trials[t.ID] = i, t
+		isKnown := slices.ContainsFunc(x.state.Known, func(e known.Entry) bool { return e.Fault == t.fault() })
+		t.Order, t.IsQuick, trials[t.ID] = i, f.IsQuick() || isKnown, t
 	}
 	return trials
 }
@@ -289,6 +292,9 @@ func (x *search) trialOf(f plan.Planned) *Trial {
 	}
 	for _, name := range f.Place.Names {
 		t.Names = append(t.Names, x.secrets.Redact(name))
+	}
+	for _, name := range f.Place.Data {
+		t.Data = append(t.Data, x.secrets.Redact(name))
 	}
 	if race := f.Race(); race != (yaml.Position{}) {
 		t.Race = positionOf(race)
@@ -347,16 +353,26 @@ func (x *search) runReversals(
 func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	var running sync.WaitGroup
 	began, done := realtime.Now(), 0
-	progress := func() {
+	active := map[*Trial]bool{}
+	progress := func() Progress {
 		total, left := len(x.state.Trials), len(pending)-done
 		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left)}
 		now.Failed = len(x.state.with(report.FaultFailed))
 		if done >= 2*x.limiter.Parallel() {
 			now.Left = realtime.Since(began) / time.Duration(done) * time.Duration(left)
 		}
-		x.report(now)
+		return now
 	}
-	progress()
+	x.report(progress())
+	defer x.atDeadline(ctx, func() {
+		x.mutex.Lock()
+		defer x.mutex.Unlock()
+		now := progress()
+		for _, t := range items.Filter(pending, func(t *Trial) bool { return active[t] }) {
+			now.Finishing = append(now.Finishing, t.Text)
+		}
+		x.report(now)
+	})()
 	for i, t := range pending {
 		release := x.limiter.Acquire()
 		isLate := i > 0 && !x.options.Deadline.IsZero() && realtime.Now().After(x.options.Deadline)
@@ -366,16 +382,31 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 		}
 		running.Go(func() {
 			defer release()
+			x.mutex.Lock()
+			active[t] = true
+			x.mutex.Unlock()
+			started := realtime.Now()
 			run, outcome := x.run(ctx, x.planned[t])
 			outcome = x.withRepeats(ctx, t, x.planned[t], outcome)
+			outcome.Took = realtime.Since(started)
 			x.mutex.Lock()
 			defer x.mutex.Unlock()
-			done++
+			done, active[t] = done+1, false
 			x.record(t, run, outcome)
-			progress()
+			x.report(progress())
 		})
 	}
 	running.Wait()
+}
+
+// atDeadline calls notify from another goroutine when Options.Deadline passes, unless stop was called before.
+func (x *search) atDeadline(ctx context.Context, notify func()) (stop func()) {
+	if x.options.Deadline.IsZero() {
+		return func() {}
+	}
+	over, cancel := realtime.WithDeadline(context.WithoutCancel(ctx), x.options.Deadline.Sub(realtime.Now()))
+	unregister := context.AfterFunc(over, notify)
+	return func() { unregister(); cancel() }
 }
 
 // timeFor estimates how long some runs with a fault take. Runs beyond the number of cores slow the others down.

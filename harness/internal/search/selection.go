@@ -14,7 +14,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// This file selects among the planned faults: by the scenario's `at` and `not_at`, by --only and --skip, and by shard.
+// This file selects among the planned faults: by the scenario's `at` and `not_at`, by --quick, --only and --skip, and by
+// shard.
 
 // pattern is a word with which a user selects faults. In it, * stands for any text.
 type pattern struct {
@@ -169,7 +170,7 @@ const NothingSelected = "--only and --skip select none of its faults: --dry-run 
 	"A fault's ID changes with the steps"
 
 // selectFrom returns the faults that this search injects, and notes in the state what it leaves out.
-func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
+func (x *search) selectFrom(all []plan.Planned, trials map[string]*Trial) []plan.Planned {
 	faults, state := x.scenario.Faults, x.state
 	own := filter{patternsOf(faults.Points.Values()), patternsOf(faults.NotAt.Values()), "at", "not_at"}
 	for _, word := range unmatched(own.only, all) {
@@ -182,13 +183,17 @@ func (x *search) selectFrom(all []plan.Planned) []plan.Planned {
 	notes = append(notes, x.notesOnAbsentKinds(all)...)
 	for _, f := range all {
 		if !own.selects(f) || own.skips(f) {
-			state.Excluded = append(state.Excluded, x.trialOf(f))
+			state.Excluded = append(state.Excluded, trials[f.ID()])
 		}
 	}
 	if len(wanted) == 0 && len(all) > 0 && len(state.Problems) == 0 {
 		state.Problems = []report.Entry{
 			{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"},
 		}
+	}
+	quick := items.Filter(wanted, func(f plan.Planned) bool { return trials[f.ID()].IsQuick })
+	if state.Quick, state.Total = len(quick), len(wanted); state.IsQuick {
+		wanted = quick
 	}
 	flags := x.options.flags()
 	kept, further := flags.apply(wanted)

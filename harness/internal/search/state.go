@@ -51,6 +51,10 @@ type State struct {
 	Problems []report.Entry
 	// IsNarrowed is true if the command line has excluded faults.
 	IsNarrowed bool
+	// IsQuick is true if the search has only the quick faults. Quick counts those, and Total all faults, before the
+	// command line narrows or shards them.
+	IsQuick      bool
+	Quick, Total int
 	// Excluded has the faults that the scenario's `at` and `not_at` leave out.
 	Excluded []*Trial
 	// Groups has the Trial.Group of the faults of all shards, as this one has planned them.
@@ -76,6 +80,11 @@ type Trial struct {
 	// Names are those of plan.Place. Race is the position of the `concurrently` step of which the fault holds a side.
 	Names []string
 	Race  string
+	// IsQuick is true if a quick search injects the fault: see plan.Planned.IsQuick. A known failure's faults are too.
+	IsQuick bool
+	// Data is that of plan.Place, and Turn is the fault's index in plan.RunOrder. Only a dry run shows them.
+	Data []string `json:"-"`
+	Turn int      `json:"-"`
 
 	Run
 }
@@ -96,6 +105,10 @@ type Run struct {
 	AddedInstance string `json:",omitempty"`
 	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
 	SpareServices []string `json:",omitempty"`
+	// Took is the real time of all runs of the fault.
+	Took time.Duration `json:",omitempty"`
+	// LacksTimers is true if a quick search has ended the run early, since it had a known failure.
+	LacksTimers bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
 }
@@ -218,6 +231,8 @@ func Merge(shards []*State) (*State, error) {
 		switch {
 		case each.Shard != Shard{i + 1, len(shards)}:
 			return nil, fmt.Errorf("%w: %s has %d of %d shards", ErrShards, first.Scenario, len(shards), each.Shard.Count)
+		case each.IsQuick != shards[0].IsQuick:
+			return nil, fmt.Errorf("%w: only one of shards 1 and %d ran with --quick", ErrShards, i+1)
 		case each.Header.Version != first.Version || len(each.Checks) != len(shards[0].Checks) ||
 			each.Header.Variant != first.Variant:
 			return nil, fmt.Errorf("%w: shards 1 and %d ran different versions of %s", ErrShards, i+1, first.Scenario)

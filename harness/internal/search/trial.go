@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/search/plan"
@@ -62,18 +65,36 @@ func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faul
 
 func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
-	run := faultRun{fault, runner.RunScenario(ctx, x.shared, x.scenarioOf(fault.Steps()), hooks)}
+	s, lacksTimers := x.scenarioOf(fault.Steps()), false
+	if x.options.Quick {
+		settleOf(s).IsKnown = func(line check.Line) bool {
+			isKnown := x.isKnownUnder(fault, line)
+			lacksTimers = lacksTimers || isKnown
+			return isKnown
+		}
+	}
+	run := faultRun{fault, runner.RunScenario(ctx, x.shared, s, hooks)}
 	if ctx.Err() != nil {
 		return run, Run{Outcome: report.FaultNotRun}
 	}
 	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
-	if outcome.Outcome != report.FaultPassed {
+	if outcome.LacksTimers = lacksTimers; outcome.Outcome != report.FaultPassed {
 		outcome.AddedInstance = fault.AddedInstance(run.History)
 	}
 	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
 		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
 	})
 	return run, outcome
+}
+
+// isKnownUnder reports whether a line, with its secrets, has failed with a value that is known under a fault. It only
+// decides whether the run gets further timers. The line's title lacks the name of its outcome of `any`.
+func (x *search) isKnownUnder(fault plan.Planned, line check.Line) bool {
+	name, title := x.trialOf(fault).fault(), x.secrets.Redact(line.Title)
+	value := known.ValueOf(x.secrets.Redact(line.Value), line.HasViolations, x.start)
+	return line.Verdict == check.Fail && slices.ContainsFunc(x.state.Known, func(e known.Entry) bool {
+		return e.Fault == name && (e.Check == title || strings.HasSuffix(e.Check, ": "+title)) && value.Matches(e.Was)
+	})
 }
 
 // oneInstanceAdvice prints the line that keeps a search from adding an instance of a program.

@@ -109,9 +109,15 @@ func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
 	before, rest, _ := strings.Cut(read(t, "docs/reference/FAULTS.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	table := "| kind | round | at | fault | typical bug |\n|---|---|---|---|---|\n"
+	table := "| kind | quick | at | fault | typical bug |\n|---|---|---|---|---|\n"
 	for _, f := range plan.Faults {
-		table += fmt.Sprintf("| `%s` | %d | %s | %s | %s |\n", f.Kind, f.Round, f.At, f.Description, f.TypicalBug)
+		quick := "no"
+		if f.QuickAt&f.At == f.At {
+			quick = "yes"
+		} else if f.QuickAt != 0 {
+			quick = "not at a " + (f.At &^ f.QuickAt).String()
+		}
+		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s |\n", f.Kind, quick, f.At, f.Description, f.TypicalBug)
 	}
 	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+table+"\n"+end+after))
 }

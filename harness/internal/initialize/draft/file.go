@@ -20,6 +20,8 @@ type file struct {
 	// checks must always hold, and so must all checks of one of the outcomes, if there are any.
 	checks   []check
 	outcomes []outcome
+	// routine has the tables and keys that also change without a job.
+	routine []string
 }
 
 // outcome is one way in which a run may end.
@@ -57,8 +59,13 @@ const header = `# A draft by "lostreply init". Its checks restate runs without a
 // text returns the content of the file, without secrets.
 func (f *file) text(app Application, name string) string {
 	lines := []string{
-		"scenario: " + name, "title: " + flow(f.title), "system: " + flow(app.System.Name), "faults: " + f.faultsText(), "steps:",
+		"scenario: " + name, "title: " + flow(f.title), "system: " + flow(app.System.Name), "faults: " + f.faultsText(),
 	}
+	if narrower := *f; len(f.routine) > 0 {
+		narrower.faults.NotAt = names(f.routine...)
+		lines = append(lines, "# faults: "+narrower.faultsText()+" # faster, but leaves untested what also changes without a job")
+	}
+	lines = append(lines, "steps:")
 	for _, each := range f.steps {
 		lines = append(lines, indent(2, stepLines(app, each))...)
 	}

@@ -23,6 +23,7 @@ func (d *drafter) oneJob() (*file, string) {
 	if d.reportsEventTwice(r, f.steps) {
 		f.faults.Only = names(scenario.Transient, faultkind.EarlyWebhook)
 	}
+	f.routine = d.routineData()
 	duplicates := d.duplicates()
 	for _, q := range d.own(r) {
 		value := r.value(q)
@@ -40,6 +41,21 @@ func (d *drafter) oneJob() (*file, string) {
 		}
 	}
 	return f, ""
+}
+
+// routineData returns the tables and keys that change without a job, unless a check reads them.
+func (d *drafter) routineData() (all []string) {
+	objectsOf := func(r *run, wanted func(history.Effect) bool) (objects []string) {
+		for _, e := range items.Filter(r.Effects, wanted) {
+			objects = append(objects, history.KeyPattern(e.Object))
+		}
+		return objects
+	}
+	isData := func(e history.Effect) bool { return e.Kind == history.RowEffect || e.Kind == history.KeyEffect }
+	all = slices.Compact(slices.Sorted(slices.Values(objectsOf(d.restart, isData))))
+	return items.Without(all, func(object string) bool {
+		return slices.ContainsFunc(d.own(d.first), func(q quantity) bool { return q.table == object && !d.isRoutine(q) })
+	})
 }
 
 // refusal returns the checks that the job is refused with nothing done, or none if it has no client to tell.

@@ -256,6 +256,9 @@ func (s *Settle) hasFailingCheck(ctx context.Context, fx *fixture.Fixture) bool 
 	return !s.IgnoresChecks && slices.ContainsFunc(fx.Scenario().Expect, func(each scenario.Step) (needsTime bool) {
 		for _, outcome := range outcomesOf(each) {
 			lines, err := evaluateNow(ctx, fx, outcome)
+			if s.IsKnown != nil {
+				lines = slices.DeleteFunc(lines, s.IsKnown)
+			}
 			if err == nil && allPass(lines) {
 				return false
 			}

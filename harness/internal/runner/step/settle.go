@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/report"
@@ -29,6 +30,8 @@ type Settle struct {
 
 	// IgnoresChecks is for a run that judges nothing, so that a failing check costs no extra real time.
 	IgnoresChecks bool `key:"-"`
+	// IsKnown, if it is not nil, reports whether a line has an accepted failure. That gets no extra time either.
+	IsKnown func(check.Line) bool `key:"-"`
 }
 
 // Supervised names the workers that a step restarts when they exit.

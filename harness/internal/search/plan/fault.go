@@ -14,6 +14,8 @@ type Fault struct {
 	// Kind is what a scenario, --only and --skip select, such as "killed". Several rows may share a kind.
 	Kind string
 	At   PointKind
+	// QuickAt has the kinds of points at which a quick search injects the fault.
+	QuickAt PointKind
 	// needs selects the points at which the fault is possible. Nil selects every point of the kinds in At.
 	needs predicate
 	// adjust completes a point with what the fault's steps need. It may be nil.
@@ -29,8 +31,8 @@ type Fault struct {
 	// what the fault reveals, for the docs. Both are for display only.
 	Description, TypicalBug string
 
-	// Round, from 1, and index say where the row is in the table. The traits are those of its actions.
-	Round, index int
+	// index is the place of the row in the table. The traits are those of its actions.
+	index int
 	traits
 	// hasSecondServer is true if a new instance of the held server gets the rival request: see Fault.atSecondServer.
 	hasSecondServer bool
@@ -93,17 +95,15 @@ func (t traits) and(next traits) traits {
 	}
 }
 
-// inRounds returns the rows of all rounds, with the fields that follow from their place and their actions.
-func inRounds(rounds [][]Fault) (all []Fault) {
-	for i, rows := range rounds {
-		for _, row := range rows {
-			row.Round, row.index = i+1, len(all)
-			for _, each := range row.actions() {
-				row.traits = row.and(each.traits)
-			}
-			if all = append(all, row); row.sendsRequest && row.holdsPoint() {
-				all = append(all, row.atSecondServer())
-			}
+// completed returns the rows with the fields that follow from their place and their actions.
+func completed(rows []Fault) (all []Fault) {
+	for _, row := range rows {
+		row.index = len(all)
+		for _, each := range row.actions() {
+			row.traits = row.and(each.traits)
+		}
+		if all = append(all, row); row.sendsRequest && row.holdsPoint() {
+			all = append(all, row.atSecondServer())
 		}
 	}
 	return all

@@ -36,6 +36,11 @@ func (p Planned) String() string {
 	return text
 }
 
+// IsQuick reports whether a quick search injects the fault: its row says so, or the scenario names its kind.
+func (p Planned) IsQuick() bool {
+	return p.QuickAt&p.PointKind != 0 || p.workload.scenario.Faults.Names(p.Kind)
+}
+
 // Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
 func (p Planned) Site() string {
 	if p.PointKind == atInput {

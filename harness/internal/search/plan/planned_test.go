@@ -99,3 +99,62 @@ func TestEarlyRivals(t *testing.T) {
 		}
 	}
 }
+
+// names returns the faults in the order in which they run, each as its row and its point.
+func names(faults []Planned, wanted func(Planned) bool) (all []string) {
+	faults = InTableOrder(faults)
+	for _, i := range RunOrder(faults) {
+		if wanted(faults[i]) {
+			all = append(all, fmt.Sprintf("%s at %s", faults[i].FaultID, faults[i].Place.label))
+		}
+	}
+	return all
+}
+
+func TestQuickFaultsComeFirstAndPointsTakeTurns(t *testing.T) {
+	faults := planOf(t, "", startsFirst, 0, sets("taken", "done")).Faults()
+	var want []string
+	for _, row := range []string{"crash-after-commit", "reset-before-commit", "reset-after-commit", "store-outage"} {
+		want = append(want, row+" at update jobs of jobs.state → taken", row+" at update jobs of jobs.state → done")
+	}
+	quick, all := names(faults, Planned.IsQuick), names(faults, func(Planned) bool { return true })
+	if !slices.Equal(quick, want) || !slices.Equal(all[:len(want)], want) || !strings.HasPrefix(all[len(all)-1], "plain-hold") {
+		t.Errorf("the quick faults are %q, and all are %q", quick, all)
+	}
+}
+
+func TestPeriodicStatements(t *testing.T) {
+	beats := 0
+	beat := func(w *worker, times int) {
+		for range times {
+			beats++
+			w.Update("servers", 1, historytest.Fields{"load": beats, "free": beats})
+			w.Builder().Wait(time.Minute)
+		}
+	}
+	pl := planOf(t, "", startsFirst, 0, func(w *worker) {
+		w.Builder().Seed("servers", 1, historytest.Fields{"load": 0, "free": 0})
+		beat(w, 3)
+		sets("taken")(w)
+		beat(w, 1)
+		sets("done")(w)
+		for id := 2; id < 8; id++ { // the queue's own jobs have the same statements
+			beat(w, 1)
+			w.Insert("jobs", id, historytest.Fields{"state": "new"})
+			w.Update("jobs", id, historytest.Fields{"state": "done"})
+		}
+	})
+	var got []string
+	for _, p := range pl.points {
+		if p.isOperation() {
+			got = append(got, fmt.Sprint(p.Place.label, " ", p.isPeriodic))
+		}
+	}
+	want := []string{
+		"update servers true", "update jobs of jobs.state → taken false", "update servers (4th time) true",
+		"update jobs of jobs.state → done false", "insert jobs true", "update jobs of jobs.state → done (3rd time) true",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q\nwant %q", got, want)
+	}
+}

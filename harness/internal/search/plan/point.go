@@ -94,6 +94,7 @@ type Point struct {
 	addsEarlyRival bool
 	isHousekeeping bool
 	isPeriodic     bool
+	isRepeat       bool // an earlier point of its step has the same statement
 
 	comesEarly bool  // one of the point's webhooks comes hours before the window ends
 	otherSend  int   // the index of the `send` step that is reordered with the point's request

@@ -2,7 +2,8 @@
 // fault table at each injection point of that run. It runs nothing, and judges nothing.
 //
 //   - workload.go makes the scenario's steps repeatable, and points.go finds the injection points in their history.
-//     point.go defines a point, and relations.go says what its worker does before and after it.
+//     point.go defines a point, relations.go says what its worker does before and after it, and periodic.go
+//     whether it is housekeeping.
 //   - address.go says where a breakpoint finds a point again, and place.go what users call it.
 //   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
 //     requests.go, payments.go, subscriptions.go and incidents.go have those of their subjects. sides.go, timers.go and
@@ -83,6 +84,7 @@ func New(w *Workload, baseline history.History) *Plan {
 	pl.labelPlaces(pl.points)
 	qualifyPlaces(pl.points)
 	pl.markHousekeeping(pl.points)
+	pl.points = pl.withoutIdleRepeats(pl.points)
 	return pl
 }
 

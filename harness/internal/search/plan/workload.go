@@ -259,15 +259,13 @@ func (w *Workload) Baseline() []scenario.Step {
 // Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has
 // no row in the fault table, as its run is the baseline for the faults of the second side.
 func (w *Workload) Reversal() Planned {
-	const reversalRound = 4
 	p := wholeJobPoint(atSides, "")
 	p.Place.Names = []string{wholeJobNames[atSides]}
 	return Planned{
 		Fault: Fault{
-			FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides,
+			FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides, QuickAt: everywhere,
 			end:         action{write: reverseSides},
 			Description: "sides in the opposite order",
-			Round:       reversalRound,
 		},
 		Point:    p,
 		workload: w,

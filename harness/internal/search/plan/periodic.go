@@ -1,0 +1,114 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/scenario"
+)
+
+// This file tells a program's housekeeping, such as its heartbeats, from the work that the scenario gives it.
+
+// periodicMinutes is in how many different minutes of a run something must occur to count as periodic.
+const periodicMinutes = 4
+
+// occurrences has the minutes in which each of some things occurs.
+type occurrences map[string]map[time.Duration]bool
+
+func (o occurrences) add(key string, at time.Duration) {
+	if o[key] == nil {
+		o[key] = map[time.Duration]bool{}
+	}
+	o[key][at.Truncate(time.Minute)] = true
+}
+
+func (o occurrences) isPeriodic(key string) bool { return key != "" && len(o[key]) >= periodicMinutes }
+
+// periodicOperations returns the IDs of the queries that recur whatever the workload is.
+//
+// A queue's worker claims and finishes the workload's job with the same statements as its own periodic jobs. Those
+// executions are not periodic, since they change a row that neither keeps changing nor comes from a periodic statement.
+func (pl *Plan) periodicOperations() map[int]bool {
+	statements, periodic := occurrences{}, map[int]bool{}
+	replies := slices.DeleteFunc(slices.Clone(pl.book.events), func(e history.Event) bool {
+		return e.Phase != history.Reply || e.Kind != history.Query
+	})
+	for _, e := range replies {
+		if !e.Idle {
+			statements.add(pl.book.fingerprintOf(e), e.Time)
+		}
+	}
+	for _, e := range replies {
+		periodic[e.ID] = statements.isPeriodic(pl.book.fingerprintOf(e))
+	}
+	rows, isRoutine, commits := occurrences{}, map[string]bool{}, pl.History.Commits()
+	rowOf := func(e history.Effect) string { return fmt.Sprintln(e.Place, e.Object, e.ID) }
+	for _, e := range pl.History.Effects {
+		if commit := commits.Of(e.Place, e.Transaction).Operation; commit != nil && e.Kind == history.RowEffect {
+			rows.add(rowOf(e), commit.Request.Time)
+			isRoutine[rowOf(e)] = isRoutine[rowOf(e)] || e.Before == nil && periodic[commit.ID] && !pl.isInHandler(commit)
+		}
+	}
+	for _, e := range pl.History.Effects {
+		commit := commits.Of(e.Place, e.Transaction)
+		if commit.Operation != nil && e.Kind == history.RowEffect && !isRoutine[rowOf(e)] && !rows.isPeriodic(rowOf(e)) {
+			for _, op := range append(slices.Clip(commit.Statements), commit.Operation) {
+				delete(periodic, op.ID)
+			}
+		}
+	}
+	return periodic
+}
+
+// markHousekeeping marks the points that are unlikely to be about the workload: those before the programs get work,
+// periodic statements, and reads of data that nothing changes. It also marks the repeats of a statement.
+func (pl *Plan) markHousekeeping(points []Point) {
+	periodic, changed, seen := pl.periodicOperations(), map[string]bool{}, map[string]bool{}
+	for _, e := range pl.History.Effects {
+		changed[e.Object], changed[history.KeyPattern(e.Object)] = true, true
+	}
+	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
+	for i, p := range points {
+		if !p.isOperation() || p.Kind != history.Query {
+			continue
+		}
+		isChanged := func(name string) bool { return changed[name] }
+		readsConstants := p.isRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
+		points[i].isPeriodic = periodic[p.ID] && !p.isServed()
+		points[i].isHousekeeping = p.isStartUp() || p.before <= firstInput || points[i].isPeriodic || readsConstants
+		statement := fmt.Sprintln(pl.statementOf(p), p.Place.Names[0], p.step)
+		points[i].isRepeat, seen[statement] = seen[statement], true
+	}
+}
+
+func (pl *Plan) statementOf(p Point) string {
+	return p.Place.Program + " " + pl.book.fingerprintOf(p.At(history.Reply))
+}
+
+// withoutIdleRepeats keeps only the first point of each periodic statement outside the workload's work. That one stays,
+// because a heartbeat thread that dies at its first error makes a later job run twice.
+func (pl *Plan) withoutIdleRepeats(points []Point) []Point {
+	const lead = time.Second // the tick that begins some work precedes its first change
+	isWork := func(p Point) bool { return p.isOperation() && !p.isRead() && !p.isHousekeeping }
+	isDuringWork := func(p Point) bool {
+		isOfStep := func(other Point) bool { return isWork(other) && other.before == p.before }
+		hasBegun := func(other Point) bool { return isOfStep(other) && other.Request.Time <= p.Request.Time+lead }
+		goesOn := func(other Point) bool { return isOfStep(other) && other.Request.Time >= p.Request.Time }
+		return slices.ContainsFunc(points, hasBegun) && slices.ContainsFunc(points, goesOn)
+	}
+	var kept []Point
+	seen := map[string]bool{}
+	for _, p := range points {
+		if p.isPeriodic && !isDuringWork(p) && !pl.wantsEvery(p.Operation) {
+			if seen[pl.statementOf(p)] {
+				pl.reasons[p.ID] = isInLoop
+				continue
+			}
+			seen[pl.statementOf(p)] = true
+		}
+		kept = append(kept, p)
+	}
+	return kept
+}
