@@ -34,6 +34,13 @@ var Faults = completed([]Fault{
 		TypicalBug:  "retries without an idempotency key",
 	},
 	{
+		FaultID: "reset-after-call", Kind: faultkind.LostReply, QuickAt: everywhere,
+		At:    anyCall,
+		Phase: reply, end: severed,
+		Description: "lost reply",
+		TypicalBug:  "retries with a new idempotency key",
+	},
+	{
 		FaultID: "crash-after-commit", Kind: faultkind.Killed, QuickAt: everywhere,
 		At:    atWrite,
 		Phase: reply, end: killed,
@@ -137,13 +144,6 @@ var Faults = completed([]Fault{
 		end:         recovers,
 		Description: "failed renewal that is paid on retry",
 		TypicalBug:  "the customer does not regain access",
-	},
-	{
-		FaultID: "reset-after-call", Kind: faultkind.LostReply, QuickAt: everywhere,
-		At:    anyCall,
-		Phase: reply, end: severed,
-		Description: "lost reply",
-		TypicalBug:  "retries with a new idempotency key",
 	},
 	{
 		FaultID: "crash-before-commit", Kind: faultkind.Killed,
