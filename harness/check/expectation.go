@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -103,12 +104,13 @@ func mergeLines(subject string, lines []Line, exposes string) Line {
 	}
 	merged := Line{Title: subject, Exposes: exposes}
 	var verdicts []Verdict
-	var expected, actual, reasons []string
+	var expected, actual, values, reasons []string
 	for _, line := range lines {
 		part := strings.TrimPrefix(line.Title, subject+" ")
 		verdicts = append(verdicts, line.Verdict)
 		expected = append(expected, part+": "+line.Expected)
 		actual = append(actual, part+": "+line.Actual)
+		values = append(values, part+": "+cmp.Or(line.Value, line.Actual))
 		if line.Why != "" {
 			reasons = append(reasons, part+": "+line.Why)
 		}
@@ -117,7 +119,7 @@ func mergeLines(subject string, lines []Line, exposes string) Line {
 	merged.Verdict = Worst(verdicts...)
 	merged.Expected = "{" + strings.Join(expected, ", ") + "}"
 	merged.Actual = "{" + strings.Join(actual, ", ") + "}"
-	merged.Value = merged.Actual
+	merged.Value = "{" + strings.Join(values, ", ") + "}"
 	merged.Why = strings.Join(reasons, "; ")
 	return merged
 }

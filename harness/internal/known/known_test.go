@@ -37,7 +37,8 @@ func TestMasked(t *testing.T) {
 		// Only a third run tells these from states and amounts.
 		{"PAY-NKQDJYDX | PAY-ABCDEFGH", "PAY-NKQDJYDX", "PAY-NKQDJYDX", "PAY-ABCDEFGH"},
 		{"PAY-NKQDJYDX | PAY-ABCDEFGH | PAY-ZZTOPWAS", "PAY-<id>", "PAY-N47QDJYD", "NKQDJYDX"},
-		{"483920 | 118274 | 907355", "<id>", "000001", "null"},
+		{"4839205512 | 9182746003 | 7073550968", "<id>", "0000010000", "undefined"},
+		{"48392 | 11827 | 90735", "48392", "48392", "-5"},
 		{"pending | refused | pending", "pending", "pending", "refused"},
 		{"3ds_pending | 3ds_declined | step2_failed", "3ds_pending", "3ds_pending", "3ds_declined"},
 		{"125000 | 250000 | 375000", "125000", "125000", "250000"},

@@ -128,7 +128,7 @@ func (v Value) Matches(was string) bool {
 	return true
 }
 
-// matcherOf returns a function that compares a text with one that has masks. A mask never stands for null.
+// matcherOf returns a function that compares a text with one that has masks. A mask never stands for a missing value.
 func matcherOf(was string) func(string) bool {
 	masks := strings.NewReplacer(idMask, "("+wordPattern+")", timeMask, timePattern)
 	if masks.Replace(was) == was {
@@ -137,8 +137,13 @@ func matcherOf(was string) func(string) bool {
 	pattern := regexp.MustCompile("^" + masks.Replace(regexp.QuoteMeta(strings.ToValidUTF8(was, "?"))) + "$")
 	return func(text string) bool {
 		match := pattern.FindStringSubmatch(text)
-		return match != nil && !slices.Contains(match[1:], "null")
+		return match != nil && !slices.ContainsFunc(match[1:], isMissing)
 	}
+}
+
+// isMissing reports whether a word is what a database or a language prints for no value.
+func isMissing(word string) bool {
+	return slices.Contains([]string{"null", "nil", "none", "undefined", "nan"}, strings.ToLower(word))
 }
 
 // Masked returns the text of v as an accepted value. It masks the times and the generated IDs that differ in the values
@@ -206,7 +211,7 @@ func maskOf(column string, words []string) string {
 	distinct := slices.Compact(slices.Sorted(slices.Values(words)))
 	isNoTime := func(word string) bool { return anyTime.FindString(word) != word }
 	switch {
-	case len(words) > 1 && len(distinct) == 1, slices.Contains(words, "null"):
+	case len(words) > 1 && len(distinct) == 1, slices.ContainsFunc(words, isMissing):
 		return words[0]
 	case !slices.ContainsFunc(words, isNoTime):
 		if len(words) == 1 {
@@ -266,8 +271,10 @@ func affixesOf(words []string) (prefix, suffix string) {
 }
 
 const (
-	// minRandomLength is the length of the shortest text that may be generated, such as a one-time code.
+	// minRandomLength is the length of the shortest text that may be generated.
 	minRandomLength = 5
+	// maxAmountLength is the length up to which a number that differs in every run is still taken for an amount.
+	maxAmountLength = 9
 	// minSerialLength is the number of digits that no count or amount has, as in a Snowflake ID.
 	minSerialLength = 15
 )
@@ -285,7 +292,9 @@ func areRandom(texts []string) bool {
 		return false
 	case slices.ContainsFunc(texts, looksRandom):
 		return true
-	case len(texts) < 3 || shortest != longest || strings.Contains(texts[0], "."):
+	case len(texts) < 3 || shortest != longest:
+		return false
+	case slices.ContainsFunc(texts, amount.MatchString) && shortest <= maxAmountLength:
 		return false
 	}
 	common := 0
@@ -296,6 +305,8 @@ func areRandom(texts []string) bool {
 	}
 	return common <= shortest/minRandomLength
 }
+
+var amount = regexp.MustCompile(`^-?[\d.]+$`)
 
 // alternates matches a text in which letters and digits change places at least three times, unlike in step2_failed.
 var alternates = regexp.MustCompile(`\d.*\pL.*\d.*\pL|\pL.*\d.*\pL.*\d`)

@@ -182,7 +182,8 @@ func (s *State) hintFor(g *group) string {
 			cmp.Or(alike.Reason, "no reason given"))
 	}
 	if slices.ContainsFunc(g.members, func(m member) bool { return m.IsFlaky }) {
-		return "this failure is flaky: a repeat of the same fault passed, or left another value"
+		return "this failure is flaky: a repeat of the same fault passed, or left another value. If that is a random number, " +
+			"leave it out of the check"
 	}
 	return ""
 }

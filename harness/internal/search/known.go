@@ -54,14 +54,15 @@ func (s *State) withRepeats(t *Trial, first Run, again func() (Run, bool)) Run {
 		return first
 	}
 	runs, merged := []Run{first}, first
-	for len(runs) < mostRuns {
+	for range mostRuns - 1 {
 		run, hasEnded := again()
 		if !hasEnded {
 			return first
+		} else if run.isFinal() { // a run without a verdict does not show that the failure is flaky
+			runs = append(runs, run)
 		}
-		runs = append(runs, run)
 		merged.Failures = failuresOf(runs)
-		if !slices.ContainsFunc(merged.Failures, func(f Failure) bool { return f.IsFlaky }) {
+		if len(runs) > 1 && !slices.ContainsFunc(merged.Failures, func(f Failure) bool { return f.IsFlaky }) {
 			break
 		}
 	}
@@ -157,22 +158,48 @@ func (s *State) reportStale() (lines []report.Entry) {
 		}
 		own, all := items.Filter(stale, isOfSameFailure), items.Filter(s.Known, isOfSameFailure)
 		failsAnew := slices.ContainsFunc(s.groups(), func(g *group) bool { return g.known == nil && g.Check == e.Check })
-		isFlaky := slices.ContainsFunc(own, func(e known.Entry) bool { return e.IsFlaky })
+		mayRemain := slices.ContainsFunc(own, func(e known.Entry) bool { return e.IsFlaky || s.isLeftOut(e) })
 		name := strings.TrimSuffix(fmt.Sprintf("%s was %s (%s)", e.Check, check.Shorten(e.Was), e.Reason), " ()")
 		line := report.Entry{Kind: report.Note, At: fmt.Sprintf("%s:%d", s.KnownFile, e.Line)}
-		if s.isComplete() && len(own) == len(all) && !failsAnew && !isFlaky {
+		if s.isComplete() && len(own) == len(all) && !failsAnew && !mayRemain {
 			line.Kind, line.IsAboutFile = report.Check, true
 			line.Line = check.Line{
 				Verdict: check.Fail, Title: "this is fixed: " + name,
 				Why: "it no longer fails, so it must not stay known: run `accept` to remove it",
 			}
 		} else {
-			line.Text = fmt.Sprintf("%s: %d of its %d known faults no longer fail like that, such as %s. `accept` removes them",
+			line.Text = fmt.Sprintf("%s: %d of its %d known faults no longer fail like that or are not injected, such as %s. "+
+				"`accept` removes them",
 				name, len(own), len(all), e.Fault)
 		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// isLeftOut reports whether the scenario no longer selects the fault of an entry, which says nothing about its bug.
+func (s *State) isLeftOut(e known.Entry) bool {
+	return slices.Contains(s.UnselectedKinds, kindOf(e)) ||
+		slices.ContainsFunc(s.Excluded, func(t *Trial) bool { return t.fault() == e.Fault })
+}
+
+func kindOf(e known.Entry) string {
+	kind, _, _ := strings.Cut(e.Fault, ": ")
+	return kind
+}
+
+// markKnownAsQuick adds the faults of known failures to a quick search. If a whole plan lacks one, its point may only
+// have a new name, so all faults of its kind are added. Otherwise its bug would look fixed.
+func (s *State) markKnownAsQuick(all []*Trial) {
+	for _, e := range s.Known {
+		own := items.Filter(all, func(t *Trial) bool { return t.fault() == e.Fault })
+		if len(own) == 0 {
+			own = items.Filter(all, func(t *Trial) bool { return t.Kind == kindOf(e) })
+		}
+		for _, t := range own {
+			t.IsQuick = true
+		}
+	}
 }
 
 // setAside returns a failed line as a known failure, which counts as a pass.

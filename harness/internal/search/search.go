@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -64,6 +65,7 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x.state.At, x.state.Selection, x.state.Shard = positionOf(s.Faults.At), selectionOf(s.Faults), r.options.Shard
 	x.state.Horizon, x.state.SkipsTime = s.HorizonOf(), slices.ContainsFunc(s.Steps, movesClock)
 	x.state.FirstExpected, x.state.IsQuick = len(positionsOfChecks(s.Steps)), r.options.Quick
+	x.state.UnselectedKinds = items.Without(faultkind.All(), s.Faults.Selects)
 	x.state.Header.Conceal(x.secrets.Redact)
 	for _, each := range s.System.Programs.Entries {
 		if each.Value.OneInstance {
@@ -278,9 +280,9 @@ func (x *search) trialsOf(all []plan.Planned) map[string]*Trial {
 		if seen[t.fault()]++; seen[t.fault()] > 1 {
 			t.Text += fmt.Sprintf(" (%d)", seen[t.fault()])
 		}
-		isKnown := slices.ContainsFunc(x.state.Known, func(e known.Entry) bool { return e.Fault == t.fault() })
-		t.Order, t.IsQuick, trials[t.ID] = i, f.IsQuick() || isKnown, t
+		t.Order, t.IsQuick, trials[t.ID] = i, f.IsQuick(), t
 	}
+	x.state.markKnownAsQuick(slices.Collect(maps.Values(trials)))
 	return trials
 }
 

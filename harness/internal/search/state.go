@@ -55,8 +55,10 @@ type State struct {
 	// command line narrows or shards them.
 	IsQuick      bool
 	Quick, Total int
-	// Excluded has the faults that the scenario's `at` and `not_at` leave out.
-	Excluded []*Trial
+	// Excluded has the faults that the scenario's `at` and `not_at` leave out, and UnselectedKinds the kinds that it
+	// does not ask for.
+	Excluded        []*Trial
+	UnselectedKinds []string
 	// Groups has the Trial.Group of the faults of all shards, as this one has planned them.
 	Groups []string
 	// Shard is the part of the faults that this state has.

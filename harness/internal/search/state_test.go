@@ -74,6 +74,8 @@ func TestResult(t *testing.T) {
 	elsewhere.Header.Entries[0].Line.Title = "done: orders"
 	elsewhere.Baseline.Vacuous = []Vacuity{{LineID{0, "done: orders", 1}, "orders is empty"}}
 	elsewhere.Baseline.Alternatives, elsewhere.Trials[0].Alternatives = []string{"done"}, []string{"refused"}
+	skipped := stateOf(one, "pause p passed")
+	skipped.UnselectedKinds = []string{"killed"}
 	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined"}
 	for name, row := range map[string]struct {
 		state *State
@@ -98,6 +100,7 @@ func TestResult(t *testing.T) {
 			stateOf(nil, "pause p impossible"), "ok orders; INCONCLUSIVE every fault is impossible, so none was injected",
 		},
 		"a variant fixes nothing":             {mended, "ok orders"},
+		"skipped is not fixed":                {skipped, "ok orders"},
 		"a variant is cut short":              {variant, "ok orders [a] ×1; INCONCLUSIVE the search was cut short"},
 		"only one fault reaches it":           {applies, "ok orders"},
 		"no run reaches it":                   {never, "INCONCLUSIVE orders"},
@@ -255,7 +258,7 @@ func TestRepeats(t *testing.T) {
 		"[ABCDEFGH] [ZYXWVUTS] [KLMNOPQR]":       "[<id>]",
 		"[2] [3] [2]":                            "[2]? [3]?",
 		"[2] passed passed":                      "[2]?",
-		"[2] inconclusive [2]":                   "[2]?",
+		"[2] inconclusive [2]":                   "[2]",
 		"[2] interrupted":                        "[2]",
 		"[a1b2c3d4,2] [z9y8x7w6,3] [q1w2e3r4,2]": "[<id>, 2]? [<id>, 3]?",
 	} {
@@ -288,5 +291,13 @@ func TestStoriesGoToDifferentPointsFirst(t *testing.T) {
 	s := stateOf(nil, append(trials, "killed p [other]", "killed q [other]")...)
 	if shown := s.shown(); len(shown) != maxStories || shown[len(shown)-1].Text != "q" {
 		t.Errorf("the last of %d stories is at %s", len(shown), shown[len(shown)-1].Text)
+	}
+}
+
+func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
+	s := stateOf([]string{"pause p [a]", "deadlock old [a]"}, "pause p not run", "pause q not run", "deadlock new not run")
+	s.markKnownAsQuick(s.Trials)
+	if got := fmt.Sprint(s.Trials[0].IsQuick, s.Trials[1].IsQuick, s.Trials[2].IsQuick); got != "true false true" {
+		t.Errorf("got %s", got)
 	}
 }

@@ -86,14 +86,15 @@ func (w *changeWalk) visit(path string, entry fs.DirEntry, err error) error {
 	if err == nil && !time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix()).After(w.since.Began) {
 		return nil
 	}
-	if then, isHashed := w.since.Contents[path]; w.own.has(path, entry) || isHashed && then == w.own.contentOf(path, entry) {
+	then, isHashed := w.since.Contents[path]
+	if w.own.has(path, entry) || isHashed && then == w.own.contentOf(path, entry) {
 		return nil
 	}
 	if !entry.IsDir() {
 		w.file = path
 		return fs.SkipAll
 	}
-	if w.dir == "" && w.since.Listings[path] != w.own.listing(path) {
+	if w.dir == "" && (isHashed || w.since.Listings[path] != w.own.listing(path)) {
 		w.dir = path
 	}
 	return nil
@@ -128,12 +129,12 @@ func (own ownPaths) contents() map[string]string {
 	return contents
 }
 
-// contentOf returns a hash of a directory's listing, or of a file's mode and content. It returns "" for anything else.
+// contentOf returns a hash of a directory's inode and listing, or of a file's mode and content. It returns "" for anything else.
 func (own ownPaths) contentOf(path string, entry fs.DirEntry) string {
-	if entry.IsDir() {
-		return own.listing(path)
-	}
 	info, err := entry.Info()
+	if err == nil && entry.IsDir() { // the files in a directory that was moved here look unchanged
+		return fmt.Sprint(info.Sys().(*syscall.Stat_t).Ino, own.listing(path))
+	}
 	if err != nil || !info.Mode().IsRegular() || info.Size() > maxHashedSize {
 		return ""
 	}

@@ -74,13 +74,14 @@ func writeFile(t *testing.T, file, text string) (changed time.Time) {
 
 func TestWhatChanged(t *testing.T) {
 	const result = "{\n  \"scenario\": \"a\",\n  \"title\": \"\",\n  \"system\": \"shop\"\n}"
-	for name, c := range map[string]struct{ out, written, text, removed, debug, want string }{
+	for name, c := range map[string]struct{ out, written, text, removed, swapped, debug, want string }{
 		"nothing":               {},
 		"a variable":            {debug: "hunter2", want: "the variable DEBUG"},
 		"a new file":            {written: "app/new.json", text: "{}", want: "the file app/new.json"},
 		"the same content":      {written: "app/tasks.py"},
 		"another content":       {written: "app/tasks.py", text: "x", want: "the file app/tasks.py"},
 		"accepted failures":     {written: "tests/pay.known", text: "x"},
+		"another directory":     {swapped: "app", want: "the directory app"},
 		"a removed file":        {removed: "app/tasks.py", want: "the directory app"},
 		"the cache":             {written: "app/.cache/lostreply/setup/a"},
 		"a nested output":       {out: "app/build/out", written: "app/build/out/junit.xml"},
@@ -95,6 +96,9 @@ func TestWhatChanged(t *testing.T) {
 			writeFile(t, "app/tasks.py", "")
 			writeFile(t, "app/models.py", "")
 			writeFile(t, "tests/system.yaml", "")
+			other := t.TempDir()
+			writeFile(t, other+"/new/tasks.py", "x")
+			writeFile(t, other+"/new/models.py", "")
 			shared := &Shared{cache: "app/.cache/lostreply", options: Options{Out: c.out}}
 			system := &scenario.System{File: "tests/system.yaml", Folder: "tests"}
 			yaml.Set(&system.Programs, "worker", scenario.Program{Folder: yaml.Text{Value: ".."}})
@@ -105,6 +109,11 @@ func TestWhatChanged(t *testing.T) {
 			t.Setenv("TMUX_PANE", name)
 			if c.written != "" {
 				writeFile(t, c.written, c.text)
+			}
+			if c.swapped != "" {
+				if err := errors.Join(os.Rename(c.swapped, other+"/old"), os.Rename(other+"/new", c.swapped)); err != nil {
+					t.Fatal(err)
+				}
 			}
 			if c.removed != "" {
 				if err := os.Remove(c.removed); err != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/scenario"
 )
 
@@ -26,40 +27,62 @@ func (o occurrences) add(key string, at time.Duration) {
 
 func (o occurrences) isPeriodic(key string) bool { return key != "" && len(o[key]) >= periodicMinutes }
 
-// periodicOperations returns the IDs of the queries that recur whatever the workload is.
+// periodicOperations returns the IDs of the queries that recur whatever the workload is. Slow work recurs too, such as
+// a retry with backoff, but it ends before the run does.
 //
 // A queue's worker claims and finishes the workload's job with the same statements as its own periodic jobs. Those
-// executions are not periodic, since they change a row that neither keeps changing nor comes from a periodic statement.
+// executions are not periodic: see Plan.rowsOfWorkload.
 func (pl *Plan) periodicOperations() map[int]bool {
-	statements, periodic := occurrences{}, map[int]bool{}
-	replies := slices.DeleteFunc(slices.Clone(pl.book.events), func(e history.Event) bool {
-		return e.Phase != history.Reply || e.Kind != history.Query
+	lastTenth := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()*9/10
+	statements, goesOn, periodic := occurrences{}, map[string]bool{}, map[int]bool{}
+	replies := items.Filter(pl.book.events, func(e history.Event) bool {
+		return e.Phase == history.Reply && e.Kind == history.Query
 	})
-	for _, e := range replies {
-		if !e.Idle {
-			statements.add(pl.book.fingerprintOf(e), e.Time)
-		}
+	for _, e := range items.Without(replies, func(e history.Event) bool { return e.Idle }) {
+		fingerprint := pl.book.fingerprintOf(e)
+		statements.add(fingerprint, e.Time)
+		goesOn[fingerprint] = e.Time >= lastTenth
 	}
 	for _, e := range replies {
-		periodic[e.ID] = statements.isPeriodic(pl.book.fingerprintOf(e))
+		periodic[e.ID] = statements.isPeriodic(pl.book.fingerprintOf(e)) && goesOn[pl.book.fingerprintOf(e)]
 	}
-	rows, isRoutine, commits := occurrences{}, map[string]bool{}, pl.History.Commits()
-	rowOf := func(e history.Effect) string { return fmt.Sprintln(e.Place, e.Object, e.ID) }
+	commits := pl.History.Commits()
+	isOfWorkload := pl.rowsOfWorkload(commits, periodic)
 	for _, e := range pl.History.Effects {
-		if commit := commits.Of(e.Place, e.Transaction).Operation; commit != nil && e.Kind == history.RowEffect {
-			rows.add(rowOf(e), commit.Request.Time)
-			isRoutine[rowOf(e)] = isRoutine[rowOf(e)] || e.Before == nil && periodic[commit.ID] && !pl.isInHandler(commit)
-		}
-	}
-	for _, e := range pl.History.Effects {
-		commit := commits.Of(e.Place, e.Transaction)
-		if commit.Operation != nil && e.Kind == history.RowEffect && !isRoutine[rowOf(e)] && !rows.isPeriodic(rowOf(e)) {
+		if commit := commits.Of(e.Place, e.Transaction); commit.Operation != nil && isOfWorkload[rowOf(e)] {
 			for _, op := range append(slices.Clip(commit.Statements), commit.Operation) {
 				delete(periodic, op.ID)
 			}
 		}
 	}
 	return periodic
+}
+
+func rowOf(e history.Effect) string { return fmt.Sprintln(e.Place, e.Object, e.ID) }
+
+// rowsOfWorkload returns the rows that a step or a request has added, and those that neither keep changing nor come from
+// a periodic statement.
+func (pl *Plan) rowsOfWorkload(commits history.Commits, periodic map[int]bool) map[string]bool {
+	changes, isInput, isRoutine := occurrences{}, map[string]bool{}, map[string]bool{}
+	for _, e := range pl.History.Effects {
+		commit := commits.Of(e.Place, e.Transaction).Operation
+		switch {
+		case e.Kind != history.RowEffect:
+			continue
+		case e.Before == nil && (commit == nil || pl.isInHandler(commit)):
+			isInput[rowOf(e)] = true
+		case e.Before == nil && periodic[commit.ID]:
+			isRoutine[rowOf(e)] = true
+		}
+		if commit != nil {
+			changes.add(rowOf(e), commit.Request.Time)
+		}
+	}
+	rows := map[string]bool{}
+	for row := range changes {
+		rows[row] = isInput[row] || !isRoutine[row] && !changes.isPeriodic(row)
+	}
+	return rows
 }
 
 // markHousekeeping marks the points that are unlikely to be about the workload: those before the programs get work,

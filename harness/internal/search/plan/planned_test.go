@@ -123,6 +123,18 @@ func TestQuickFaultsComeFirstAndPointsTakeTurns(t *testing.T) {
 	}
 }
 
+func TestSlowWorkIsNotPeriodic(t *testing.T) {
+	pl := planOf(t, "", startsFirst, 0, func(w *worker) {
+		for instalment := range 6 {
+			w.Update("jobs", 1, historytest.Fields{"paid": instalment})
+			w.Builder().Wait(time.Minute)
+		}
+	})
+	if got := names(pl.Faults(), func(p Planned) bool { return p.FaultID == "crash-after-commit" }); len(got) != 6 {
+		t.Errorf("only these instalments get a crash: %q", got)
+	}
+}
+
 func TestPeriodicStatements(t *testing.T) {
 	beats := 0
 	beat := func(w *worker, times int) {
@@ -139,6 +151,7 @@ func TestPeriodicStatements(t *testing.T) {
 		beat(w, 1)
 		sets("done")(w)
 		for id := 2; id < 8; id++ { // the queue's own jobs have the same statements
+			w.Builder().Wait(4 * time.Hour)
 			beat(w, 1)
 			w.Insert("jobs", id, historytest.Fields{"state": "new"})
 			w.Update("jobs", id, historytest.Fields{"state": "done"})
