@@ -64,6 +64,13 @@ func TestMasked(t *testing.T) {
 	}
 }
 
+func TestAHugeValueIsAChecksum(t *testing.T) {
+	runs := valuesOf("[{" + strings.Repeat("a: 1}, {", 10_000) + "a: 2}] | [{" + strings.Repeat("a: 1}, {", 10_000) + "a: 3}]")
+	if was := runs[0].Masked(runs[1:]); !strings.HasPrefix(was, "10001 rows") || !runs[0].Matches(was) || runs[1].Matches(was) {
+		t.Errorf("got %.80s", was)
+	}
+}
+
 func TestShape(t *testing.T) {
 	for text, want := range map[string]string{
 		`[{id: 3, at: "2027-01-13 00:05:01", ref: ord_642ca6bd, n: 2}]`: `[{id: <id>, at: "<time>", ref: <id>, n: 2}]`,

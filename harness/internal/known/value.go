@@ -1,6 +1,8 @@
 package known
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -39,6 +41,12 @@ var (
 // nearStart is how far from the start of a run a number may be to count as a Unix time.
 const nearStart = 400 * 24 * time.Hour
 
+// A larger value is replaced by its checksum: nobody could review it, and comparing rows takes quadratic time.
+const (
+	maxRows   = 100
+	maxLength = 20_000 // bytes
+)
+
 // ValueOf returns the value of a check in a run that has begun at start. It drops seconds, in which two runs may agree
 // by chance while a third does not.
 func ValueOf(text string, isUnordered bool, start time.Time) Value {
@@ -50,7 +58,12 @@ func ValueOf(text string, isUnordered bool, start time.Time) Value {
 		return number
 	})
 	v := Value{longWord.ReplaceAllString(seconds.ReplaceAllString(text, "$1"), "$1"), isUnordered}
-	v.Text = v.join(v.rows())
+	rows := v.rows()
+	if v.Text = v.join(rows); len(rows) > maxRows || len(v.Text) > maxLength {
+		// The checksum has spaces, so that no part of it looks like an ID.
+		sum := sha256.Sum256([]byte(v.Text))
+		return Value{Text: fmt.Sprintf("%d rows with the checksum % x", len(rows), sum[:6])}
+	}
 	return v
 }
 
