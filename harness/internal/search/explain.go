@@ -41,7 +41,9 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 			release := x.limiter.Acquire()
 			again, outcome := x.run(ctx, fault)
 			release()
-			hasSameShape := func(a, b Failure) bool { return a.Line == b.Line && a.Value.Shape(x.start) == b.Value.Shape(x.start) }
+			hasSameShape := func(a, b Failure) bool {
+				return a.Line == b.Line && a.Value.Shape(x.start) == b.Value.Shape(x.start)
+			}
 			run = again
 			isAtHand = outcome.Outcome == t.Outcome && slices.EqualFunc(outcome.Failures, t.Failures, hasSameShape)
 		}

@@ -103,7 +103,9 @@ func (s *State) changes() *known.Changes {
 				if each.Was == "" { // its repeat was interrupted
 					continue
 				}
-				entry := known.Entry{Case: s.Case, Check: each.Check, Was: each.Was, Fault: each.trial.fault(), IsFlaky: each.IsFlaky}
+				entry := known.Entry{
+					Case: s.Case, Check: each.Check, Was: each.Was, Fault: each.trial.fault(), IsFlaky: each.IsFlaky,
+				}
 				if s.StartsNow {
 					entry.Was = known.WithoutTimes(entry.Was)
 				}

@@ -147,7 +147,8 @@ func (s *State) faults() []report.SearchedFault {
 			Outcome: s.outcomeOf(t), Why: t.reason(), IsQuick: t.IsQuick, Took: t.Took, Data: t.Data, Turn: t.Turn,
 		}
 		for _, f := range t.Failures {
-			failed := report.FailedCheck{Title: f.Line.Title, Value: cmp.Or(f.Was, f.Value.Text), IsKnown: len(s.entriesFor(t, f)) > 0}
+			failed := report.FailedCheck{Title: f.Line.Title, Value: cmp.Or(f.Was, f.Value.Text)}
+			failed.IsKnown = len(s.entriesFor(t, f)) > 0
 			fault.Failed = append(fault.Failed, failed)
 		}
 		faults = append(faults, fault)

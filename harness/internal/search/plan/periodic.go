@@ -111,7 +111,8 @@ func (pl *Plan) statementOf(p Point) string {
 }
 
 // withoutIdleRepeats keeps only the first point of each periodic statement outside the workload's work. That one stays,
-// because a heartbeat thread that dies at its first error makes a later job run twice.
+// because a heartbeat thread that dies at its first error makes a later job run twice. So does the second one if it
+// precedes the work: a server that has never had a heartbeat may not count as dead.
 func (pl *Plan) withoutIdleRepeats(points []Point) []Point {
 	const lead = time.Second // the tick that begins some work precedes its first change
 	isWork := func(p Point) bool { return p.isOperation() && !p.isRead() && !p.isHousekeeping }
@@ -122,14 +123,14 @@ func (pl *Plan) withoutIdleRepeats(points []Point) []Point {
 		return slices.ContainsFunc(points, hasBegun) && slices.ContainsFunc(points, goesOn)
 	}
 	var kept []Point
-	seen := map[string]bool{}
+	seen := map[string]int{}
 	for _, p := range points {
 		if p.isPeriodic && !isDuringWork(p) && !pl.wantsEvery(p.Operation) {
-			if seen[pl.statementOf(p)] {
+			precedesWork := slices.ContainsFunc(points, func(other Point) bool { return isWork(other) && other.ID > p.ID })
+			if seen[pl.statementOf(p)]++; seen[pl.statementOf(p)] > 1+oneIf(precedesWork) {
 				pl.reasons[p.ID] = isInLoop
 				continue
 			}
-			seen[pl.statementOf(p)] = true
 		}
 		kept = append(kept, p)
 	}

@@ -164,7 +164,7 @@ func TestPeriodicStatements(t *testing.T) {
 		}
 	}
 	want := []string{
-		"update servers true", "update jobs of jobs.state → taken false", "update servers (4th time) true",
+		"update servers true", "update servers (2nd time) true", "update jobs of jobs.state → taken false", "update servers (4th time) true",
 		"update jobs of jobs.state → done false", "insert jobs true", "update jobs of jobs.state → done (3rd time) true",
 	}
 	if !slices.Equal(got, want) {
