@@ -230,18 +230,13 @@ func TestASnapshotCopiesNothing(t *testing.T) {
 	}
 }
 
-func TestALongHistoryKeepsTheLatestTexts(t *testing.T) {
-	const events = 40_000
-	kept := 0
-	for _, e := range recordOf(events).Snapshot().History().Final(strings.Clone).Events() {
-		if e.Text != "" {
-			kept++
-		} else if kept > 0 {
-			t.Fatalf("event %d has lost its text, but an earlier event has not", e.Sequence)
+func TestALongHistoryKeepsTheFirstAndTheLatestTexts(t *testing.T) {
+	const events, kept = 40_000, 16 << 10
+	all := recordOf(events).Snapshot().History().Final(strings.Clone).Events()
+	for i, e := range all {
+		if isKept := i < kept || i >= len(all)-kept; isKept != (e.Text != "") {
+			t.Fatalf("event %d of %d has the text %q", e.Sequence, len(all), e.Text)
 		}
-	}
-	if kept != 16<<10 {
-		t.Errorf("%d events of %d have their text", kept, events)
 	}
 }
 

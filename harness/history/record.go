@@ -40,10 +40,12 @@ func (r *Record) AddEvent(op Operation, phase Phase) Event {
 	message, text := op.At(phase).Message, new(evictableText)
 	text.raw.Store(new(message.Raw))
 	message.Sequence, message.Raw = r.events, text
-	if at := (r.events - 1) % keptTexts; at < len(r.texts) {
+	switch at := (r.events - 1) % keptTexts; {
+	case r.events <= keptTexts:
+	case at < len(r.texts):
 		r.texts[at].raw.Store(nil)
 		r.texts[at] = text
-	} else {
+	default:
 		r.texts = append(r.texts, text)
 	}
 	return r.Put(op).At(phase)
@@ -67,8 +69,8 @@ func (s Snapshot) History() History {
 	return h
 }
 
-// keptTexts is how many of the latest events keep their Message.Raw. Older ones drop it to save memory, so reports show
-// them without their Text.
+// keptTexts is how many of the first events and of the latest keep their Message.Raw. The first have the work and the
+// fault, which hours of polls may follow. The others drop it to save memory, so reports show them without their Text.
 const keptTexts = 16 << 10
 
 // evictableText is a Message.Raw that the record can drop while other goroutines read it.
