@@ -143,6 +143,7 @@ func TestWrappers(t *testing.T) {
 		"a direct query besides":     {"a15 b16 a7", "567"},
 		"an outer wrapper used once": {"a15 c129", "59"},
 		"a function with its query":  {"a157 a158 b16", "556"},
+		"a wrapper without callers":  {"a1 b1 c1 d1 e1 a2", "000002"},
 		"get or create":              {"a15 b15 a16", "111"},
 	} {
 		run, got := Run{Lines: Lines{}}, ""
@@ -153,7 +154,7 @@ func TestWrappers(t *testing.T) {
 				stack = append(stack, &history.Source{Location: at, Text: map[int]string{9: "UPDATE c"}[at.Line]})
 			}
 			op := query(i, "")
-			op.Verb, op.Object, op.Callers = "update", each[:1], stack[1:]
+			op.Verb, op.Object, op.Source, op.Callers = "update", each[:1], stack[0], stack[1:]
 			run.Operations, run.Lines[i] = append(run.Operations, op), stack[0]
 		}
 		replaceHelpers(run)

@@ -6,14 +6,15 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 )
 
-// replaceHelpers attributes each query to its most informative stack frame. It skips wrappers such as query(sql), and
+// replaceHelpers attributes each query and call to its most informative stack frame. It skips wrappers such as query(sql), and
 // lines that delegate all work to a library.
 func replaceHelpers(run Run) {
 	byStore := map[string][]*history.Operation{}
 	for _, op := range run.Operations {
-		if op.Kind == history.Query && run.Lines[op.ID] != nil {
+		if op.UsesServer() && run.Lines[op.ID] != nil {
 			byStore[op.To] = append(byStore[op.To], op)
 		}
 	}
@@ -21,12 +22,31 @@ func replaceHelpers(run Run) {
 		skipWrappers(run.Lines, queries)
 		byWorker := map[string][]*history.Operation{}
 		for _, op := range queries {
-			if op.Object != "" {
+			if op.Object != "" && op.Kind == history.Query {
 				byWorker[op.Worker] = append(byWorker[op.Worker], op)
 			}
 		}
 		for _, own := range byWorker {
 			useLibrary(run.Lines, own)
+			dropWrappers(run.Lines, own)
+		}
+	}
+}
+
+// dropWrappers removes a line that sends statements for many tables, if its callers are unknown. That happens with an ORM
+// whose promises hide the stack, and the line then says nothing.
+func dropWrappers(lines Lines, queries []*history.Operation) {
+	const mostTables = 4
+	queries = items.Filter(queries, func(op *history.Operation) bool { return len(op.Callers) == 0 && lines[op.ID] == op.Source })
+	tables := map[history.Location][]string{}
+	for _, op := range queries {
+		if at := op.Source.Location; !slices.Contains(tables[at], op.Object) {
+			tables[at] = append(tables[at], op.Object)
+		}
+	}
+	for _, op := range queries {
+		if len(tables[op.Source.Location]) > mostTables {
+			delete(lines, op.ID)
 		}
 	}
 }
@@ -51,7 +71,7 @@ func skipWrappers(lines Lines, queries []*history.Operation) {
 			if sent[inner][outer] == nil {
 				sent[inner][outer] = statements{}
 			}
-			sent[inner][outer][op.Command] = true
+			sent[inner][outer][history.Command{Verb: op.Verb, Object: history.PathPattern(op.Object)}] = true
 		}
 	}
 	for _, op := range queries {

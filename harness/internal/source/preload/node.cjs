@@ -66,10 +66,10 @@ let waiter; // the origin for which a pool runs a callback now
 const placeOfFrame = (frame, name = frame.getFileName(), line = frame.getLineNumber(), column = frame.getColumnNumber()) =>
   name && name !== __filename ? cached(places, `${name}:${line}:${column}`, () => placeOf(name, line, column)) : undefined;
 
-// The project's lines above a frame.
-const callersOf = (frame, frames) => frames.slice(frames.indexOf(frame) + 1)
+// The lines of an owner above a frame.
+const callersOf = (frame, frames, owner) => frames.slice(frames.indexOf(frame) + 1)
   .filter((each) => !each.getFileName()?.startsWith('node:'))
-  .map((each) => placeOfFrame(each)).filter((place) => place?.owner === 'project');
+  .map((each) => placeOfFrame(each)).filter((place) => place?.owner === owner);
 
 // The innermost line of the library that does the work now. A driver is no such library.
 function libraryLine() {
@@ -98,10 +98,10 @@ function origin(isForPromise) {
     if (place && isMaker && place.line === at(frame.getEnclosingLineNumber(), frame.getEnclosingColumnNumber())?.line) place = { owner: place.owner };
     isMaker = false;
     if (place?.owner === 'project') {
-      const callers = callersOf(frame, frames);
+      const callers = callersOf(frame, frames, place.owner);
       return { place, callers: callers.length ? callers : [inherited?.place], sent: {} };
     }
-    if (place?.owner) inPackage ??= { place, sent: {} };
+    if (place?.owner) inPackage ??= { place, callers: callersOf(frame, frames, place.owner), sent: {} };
   }
   return inherited?.place.owner === 'project' && !inherited.isDeferred ? inherited : inPackage ?? inherited;
 }
@@ -112,7 +112,7 @@ function note(text, from = origin()) {
   if (place) from.sent.last = text;
   const hex = Buffer.from(text).subarray(0, MAX_BYTES).toString('hex');
   const fields = [hex, place?.owner ?? '', place?.line ?? 0, place?.file ?? ''];
-  if (place) fields.push(...[quietly(libraryLine), ...from.callers ?? []].map((other) => `>${other?.line ?? 0}:${other?.file ?? ''}`));
+  if (place) fields.push(...[quietly(libraryLine), place, ...from.callers ?? []].map((other) => `>${other?.line ?? 0}:${other?.file ?? ''}`));
   fs.appendFileSync(path.join(__dirname, 'notes'), fields.join('\t') + '\n');
 }
 
