@@ -223,6 +223,7 @@ func (h History) Final(hide func(string) string) History {
 		op.Writes, op.Parameters = mapped(op.Writes, text), nil
 		for _, m := range []*Message{&op.Request, &op.Reply} {
 			content, _ := m.Content()
+			m.Table = m.table(text)
 			m.Text, m.Raw, m.Values, m.Detail = text(content), nil, "", text(m.Detail)
 		}
 		if op.Call != nil {

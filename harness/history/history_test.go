@@ -67,7 +67,7 @@ func filled(text string) history.History {
 	fill(reflect.ValueOf(&h).Elem())
 	op := h.Operations[0]
 	// These are never saved.
-	op.Connection, op.Shown, op.Parameters = 0, false, nil
+	op.Connection, op.Parameters, op.Request.Table, op.Reply.Table = 0, nil, nil, nil
 	op.Source, op.Callers, op.Library = nil, nil, nil
 	return h
 }
@@ -263,5 +263,14 @@ func TestFinalRedactsWhatAServiceFileLocates(t *testing.T) {
 	got := h.Final(strings.NewReplacer("secret", "*").Replace).Operations[0].Call
 	if got.Recipient != "*" || got.Parents[0] != "*" || call.Parents[0] != "secret" {
 		t.Errorf("got %+v from %+v", got, call)
+	}
+}
+
+func TestFinalRedactsTheRowsOfAReply(t *testing.T) {
+	t.Parallel()
+	reply := history.Message{Table: &history.Table{Columns: []string{"secret"}, Rows: [][]string{{"a secret"}}}}
+	h := history.History{Operations: []*history.Operation{{Reply: reply}}}
+	if got := fmt.Sprint(*h.Final(strings.NewReplacer("secret", "*").Replace).Operations[0].Reply.Table); got != "{[*] [[a *]]}" {
+		t.Errorf("the rows are %s", got)
 	}
 }

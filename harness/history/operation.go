@@ -109,9 +109,6 @@ type Operation struct {
 	Callers []*Source `json:"-"`
 	// Library is the stack frame of the library that Source called, or nil.
 	Library *Source `json:"-"`
-
-	// Shown makes a report include a read or a failed query, which it would otherwise omit. It is never serialized.
-	Shown bool `json:"-"`
 }
 
 // Webhook identifies the event that a service delivers in a webhook.
@@ -346,6 +343,8 @@ type Message struct {
 	// Values contains the message's arguments if the protocol keeps no Text, so that a repeated request can be
 	// distinguished from new work during the run. It is empty if the arguments are too long.
 	Values string `json:"-"`
+	// Table has the first rows of a reply, for the story of a race. It is nil if they are unknown: see Tabular.
+	Table *Table `json:"-"`
 }
 
 // RolledBack is the Message.ErrorCode of a COMMIT whose transaction had already failed. PostgreSQL has no error code
@@ -358,14 +357,19 @@ func (m *Message) FailedOrAwaitsSync() bool { return m.ErrorCode != "" || m.Awai
 // Content returns the full text of the message, and also works during the run. The result known is false if the
 // protocol keeps no text, or if the text was evicted: see keptTexts.
 func (m *Message) Content() (text string, known bool) {
-	raw := m.Raw
-	if kept, ok := raw.(*evictableText); ok {
-		raw = kept.load()
-	}
+	raw := m.raw()
 	if raw == nil {
 		return m.Text, m.Text != ""
 	}
 	return raw.String(), true
+}
+
+// raw returns what the protocol has set as Raw, or nil.
+func (m *Message) raw() fmt.Stringer {
+	if kept, ok := m.Raw.(*evictableText); ok {
+		return kept.load()
+	}
+	return m.Raw
 }
 
 // RawText adapts a string for use as Message.Raw.

@@ -7,8 +7,8 @@ import (
 )
 
 var (
-	// Colour matches an ANSI colour sequence, as escaped by process.Line.Printable.
-	Colour = regexp.MustCompile(`\\x1b\[[\d;]*[A-Za-z]`)
+	// Colour matches a terminal escape, such as a colour or a link, as escaped by process.Line.Printable.
+	Colour = regexp.MustCompile(`\\x1b(\[[\d;:?]*[A-Za-z]|\([A-Z]|\].*?(\\a|\\x07|\\x1b\\))`)
 	// statedError matches a line that states an error: the level in a log, or the name of an exception before its
 	// message.
 	statedError = regexp.MustCompile(

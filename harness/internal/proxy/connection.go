@@ -260,7 +260,7 @@ func (c *connection) reportReply(op history.Operation, parsed *Reply, size int) 
 	r := &c.reply
 	op.Reply = history.Message{
 		Idle: parsed.Idle, EmptyWrite: parsed.EmptyWrite, InTransaction: parsed.InTransaction, ErrorCode: parsed.Error,
-		Raw: parsed.Raw, Values: parsed.Values,
+		Raw: parsed.Raw, Values: parsed.Values, Table: parsed.Table,
 	}
 	op.Reply.Detail = cmp.Or(parsed.Detail, op.Request.Detail)
 	var err error

@@ -120,10 +120,11 @@ type Reply struct {
 	Error string
 	// Detail is extra text for reports.
 	Detail string
-	// EmptyWrite, InTransaction, Raw and Values are copied to the history.Message.
+	// EmptyWrite, InTransaction, Raw, Values and Table are copied to the history.Message.
 	EmptyWrite, InTransaction bool
 	Raw                       fmt.Stringer
 	Values                    string
+	Table                     *history.Table
 }
 
 // peer is the Protocol for traffic other than HTTP/1 between two programs under test. It wraps another Protocol, and

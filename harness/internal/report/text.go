@@ -46,6 +46,9 @@ func (t *textReport) Result(r Result) {
 			fmt.Fprintf(t.out, "       a fault's run in full: %s   (add --scenario to save it)\n",
 				t.options.Rerun.showCommandFor(r, fault))
 		}
+		if r.HasSearched() && len(r.Failures()) > 0 {
+			fmt.Fprintln(t.out, "       usual causes and their fixes: docs/guides/FIXING.md")
+		}
 		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
 		t.printLines(indented(t.options.Rerun.acceptLines(r))...)
 		return

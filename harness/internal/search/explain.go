@@ -30,7 +30,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	}
 	if !x.state.passesWithoutFault() {
 		first.Reproduction = &report.Reproduction{
-			Story: x.storyOf(x.baseline, nil), Scenario: x.print(x.workload.Baseline(), "no fault"),
+			Story: x.storyOf(faultRun{Result: x.baseline}, nil).Lines, Scenario: x.print(x.workload.Baseline(), "no fault"),
 		}
 		return first
 	}
@@ -50,9 +50,8 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		if !isAtHand {
 			continue
 		}
-		run.Reproduction = &report.Reproduction{
-			Story: x.storyOf(run.Result, x.sourceLines(ctx, run)), Scenario: x.print(run.Steps(), t.Text),
-		}
+		told := x.storyOf(run, x.sourceLines(ctx, run))
+		run.Reproduction = &report.Reproduction{Story: told.Lines, Scenario: x.print(run.Steps(), t.Text)}
 		var cause report.Cause
 		cause.SetStory(run.Reproduction.Story)
 		t.Explanation = &Explanation{Story: cause.Story}
@@ -64,7 +63,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		if t.Outcome == report.FaultFailed && t.ShorterHold > 0 {
 			t.Explanation.Notes = append(t.Explanation.Notes, sideGaveUp)
 		}
-		if t.Outcome == report.FaultFailed && x.failureIn(run.Result).IsUnfinished && ranToTheEnd(run.History) {
+		if t.Outcome == report.FaultFailed && told.IsUnfinished && ranToTheEnd(run.History) {
 			t.Explanation.Notes = append(t.Explanation.Notes, skippedTimers)
 		}
 		if first.Reproduction == nil {

@@ -15,13 +15,12 @@ import (
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
-	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file tells the story of a failing run: its fault, its calls, and its changes to the data that the checks read.
+// This file tells the story of a failing run: it finds what its failed checks read, and its source lines.
 
 // watchLanguages sets x.canLocate. A command such as ./start does not reveal the runtime, so it inspects the processes
 // at the first request of each kind.
@@ -55,69 +54,48 @@ func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
 		},
 	})
 	h := run.History
+	const locatedPolls = 20 // of one statement: a story folds the later ones, and each takes time
+	empty := map[string]int{}
 	lines, _ := locator.Result(again.History).Match(h, h.Where(func(op *history.Operation) bool {
-		return source.CanLocate(op) && !op.Reply.Idle
+		if op.Reply.Idle {
+			empty[op.String()]++
+		}
+		return source.CanLocate(op) && (!op.Reply.Idle || empty[op.String()] <= locatedPolls)
 	}).Operations)
 	return lines
 }
 
-// repeatsShown is how often a story shows a write that changes nothing that a check reads, such as a heartbeat.
-const repeatsShown = 2
-
-// failureIn returns the changes that the failed checks of a run read, with secrets, and whether work is left undone.
-func (x *search) failureIn(run report.Result) story.Failure {
+// storyOf explains a run, without secrets. The run without a fault has no Planned. known may be nil.
+func (x *search) storyOf(run faultRun, known source.Lines) story.Explanation {
 	checks := items.Filter(x.expectations(), func(each scenario.Step) bool {
 		return slices.ContainsFunc(run.Entries, func(e report.Entry) bool {
 			return e.Line.Verdict == check.Fail && isOfAny(e, []scenario.Step{each})
 		})
 	})
-	h, baseline := run.History, x.baseline.History
-	f := story.Failure{Checked: x.effectsReadBy(checks, h)}
-	f.IsEvidence = len(f.Checked) > 0
-	f.IsUnfinished = len(f.Checked) < len(x.effectsReadBy(checks, baseline)) ||
-		!f.IsEvidence && acceptedCalls(h) < acceptedCalls(baseline)
-	return f
-}
-
-// storyOf returns the timeline of a run, without secrets. known may be nil.
-func (x *search) storyOf(run report.Result, known source.Lines) []story.Line {
-	h, baseline, f := run.History, x.baseline.History, x.failureIn(run)
-	if !f.IsEvidence {
-		f.Checked = x.effectsReadBy(x.expectations(), h)
+	if len(checks) == 0 {
+		checks = x.expectations()
+	}
+	f := story.Failure{Run: run.History.Final(x.secrets.Redact)}
+	names := x.namesIn(checks, f.Run)
+	f.Reads = func(e history.Effect, column string) bool {
+		return slices.ContainsFunc(names, func(c checkedNames) bool { return c.reads(e, column) })
+	}
+	f.Counts = func(op *history.Operation) bool {
+		return slices.ContainsFunc(names, func(c checkedNames) bool { return c.counts(op) })
 	}
 	if x.state.passesWithoutFault() { // otherwise it is the run to explain, and its preparation may be the cause
-		f.Baseline = baseline.Final(x.secrets.Redact)
-		f.Since = h.Marked(x.scenario.Faults.Since.Value).After
-	}
-	checked := f.Checked
-	f.Routine = routineOf(h, checked)
-	f.Checked = history.History{Effects: checked}.Final(x.secrets.Redact).Effects
-	lines := story.Explain(h.Final(x.secrets.Redact), f)
-	for i, line := range lines {
-		if found := known.Of(story.SendersOf(line, h, checked)...); found != nil {
-			lines[i].Location = history.Location{File: x.secrets.Redact(found.File), Line: found.Line}
+		f.Baseline, f.Since = new(x.baseline.History.Final(x.secrets.Redact)), x.scenario.Faults.Since.Value
+		if f.Step = x.secrets.Redact(run.StepText()); x.options.Fault == "" {
+			f.AllChanges = "`show --fault " + run.ID() + "`"
 		}
 	}
-	return lines
-}
-
-func acceptedCalls(h history.History) int {
-	return len(h.Where(func(op *history.Operation) bool {
-		return op.Call != nil && op.Call.Accepted && !op.Call.Replayed
-	}).Operations)
-}
-
-// routineOf returns the IDs of the writes that keep repeating, and change nothing that a check reads.
-func routineOf(h history.History, checked []history.Effect) map[int]bool {
-	routine, seen := map[int]bool{}, map[string]int{}
-	for _, each := range plan.ChangesOf(h) {
-		seen[each.Shape]++
-		routine[each.ID] = each.Kind == history.Query && seen[each.Shape] > repeatsShown
+	told := story.Explain(f)
+	for i, line := range told.Lines {
+		if found := known.Of(story.SendersOf(line, f.Run)...); found != nil {
+			told.Lines[i].Location = history.Location{File: x.secrets.Redact(found.File), Line: found.Line}
+		}
 	}
-	for _, e := range checked {
-		delete(routine, e.Operation)
-	}
-	return routine
+	return told
 }
 
 // checkedNames has the identifiers in one check or invariant, and those in the queries of its facts, in lower case.
@@ -128,6 +106,8 @@ type checkedNames struct {
 }
 
 var (
+	// title matches the key of a check whose words are no names.
+	title      = regexp.MustCompile(`\btitle: ("[^"]*"|'[^']*'|[^,}\n]*)`)
 	equalsText = regexp.MustCompile(`(\w+)"?\s*=\s*'([^']*)'`)
 	// widens matches SQL in which a row may count although it fails a comparison.
 	widens = regexp.MustCompile(`(?i)\b(or|not|case|union|filter|join)\b|\(\s*select\b`)
@@ -153,12 +133,11 @@ func kindsIn(query string, h history.History) map[string][]string {
 	return kinds
 }
 
-// effectsReadBy returns the changes in h to the data that some checks seem to read.
-func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []history.Effect {
+// namesIn returns the names in some checks, and in their invariants.
+func (x *search) namesIn(checks []scenario.Step, h history.History) (all []checkedNames) {
 	system := x.scenario.System
-	var all []checkedNames
 	add := func(value any) {
-		names := checkedNames{own: identifiersIn(yaml.Print(yaml.Encode(value)))}
+		names := checkedNames{own: identifiersIn(title.ReplaceAllString(yaml.Print(yaml.Encode(value)), ""))}
 		var queries []string
 		for _, fact := range system.Facts.Entries {
 			if slices.Contains(names.own, strings.ToLower(fact.Name)) {
@@ -180,9 +159,16 @@ func (x *search) effectsReadBy(checks []scenario.Step, h history.History) []hist
 			}
 		}
 	}
-	return story.RelevantEffects(h, func(e history.Effect, column string) bool {
-		return slices.ContainsFunc(all, func(c checkedNames) bool { return c.reads(e, column) })
-	})
+	return all
+}
+
+// counts guesses whether the check counts or reads a call to a service, or a request to a program.
+func (c checkedNames) counts(op *history.Operation) bool {
+	has := func(name string) bool { return slices.Contains(c.own, strings.ToLower(name)) }
+	if op.IsInput() {
+		return (has("requests") || has("attempts")) && !has("journal")
+	}
+	return op.Call != nil && (has(op.To) || has("calls"))
 }
 
 // reads guesses whether the check reads a column of a changed row. An empty column stands for the row's existence. If
@@ -222,5 +208,6 @@ func textOf(column string, rows ...map[string]any) (text string, isText bool) {
 func identifiersIn(text string) []string {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(" \t\n,.;()[]{}'\"`=<>!", r) }
 	text = strings.ReplaceAll(strings.ToLower(text), "count(*)", "")
-	return strings.FieldsFunc(strings.NewReplacer(": ", " ", "::", " ").Replace(text), isSeparator)
+	words := strings.FieldsFunc(strings.NewReplacer(": ", " ", "::", " ").Replace(text), isSeparator)
+	return items.Without(words, func(word string) bool { return word == "from" }) // the table of emails has such a column
 }

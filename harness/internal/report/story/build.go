@@ -1,6 +1,6 @@
 // Package story turns a history into a short, human-readable timeline (a story): what each worker did, where a fault
 // was injected, and what happened twice. build.go produces the lines for operations, steps.go those for scenario steps,
-// and line.go formats them. explain.go chooses the lines for a failing run of a search.
+// and line.go formats them. explain.go tells how a failing run of a search differs from the one without a fault.
 package story
 
 import (
@@ -16,28 +16,22 @@ import (
 )
 
 // Build converts a history into timeline lines, in event order.
-func Build(h history.History) []Line { return newBuilder(h).build(h) }
+func Build(h history.History) []Line { return newBuilder(h).build() }
 
 func newBuilder(h history.History) *builder {
 	t := &builder{
-		realTime:      h.RealTime,
-		workers:       h.Workers,
-		events:        h.Events(),
-		steps:         h.Steps,
-		stepAt:        map[int]history.Step{},
-		known:         map[string]*history.Call{},
-		accepted:      map[string]bool{},
-		lostReplies:   map[string]bool{},
-		queues:        map[string]bool{},
-		uncommitted:   map[session]changes{},
-		refused:       map[history.WorkerID]bool{},
-		late:          map[int]Line{},
-		updatesNumber: map[int]bool{},
-		hasValues:     map[int]bool{},
-	}
-	for _, e := range h.Effects {
-		t.hasValues[e.Operation] = true
-		t.updatesNumber[e.Operation] = t.updatesNumber[e.Operation] || UpdatesNumber(e)
+		realTime:    h.RealTime,
+		workers:     h.Workers,
+		events:      h.Events(),
+		steps:       h.Steps,
+		stepAt:      map[int]history.Step{},
+		known:       map[string]*history.Call{},
+		accepted:    map[string]bool{},
+		lostReplies: map[string]bool{},
+		queues:      map[string]bool{},
+		uncommitted: map[session]writes{},
+		refused:     map[history.WorkerID]bool{},
+		late:        map[int]Line{},
 	}
 	for _, step := range h.Steps {
 		if step.Event != 0 {
@@ -55,21 +49,14 @@ func newBuilder(h history.History) *builder {
 	return t
 }
 
-func (t *builder) build(h history.History) []Line {
+func (t *builder) build() []Line {
 	for _, e := range t.events {
-		t.addLogged(e.Sequence)
 		t.addSteps(e.Sequence)
 		t.setTime(e.Time)
-		t.side = t.sides[e.ID]
 		t.addEvent(e)
-		t.side = ""
-		if e.Sequence <= t.since {
-			t.lines = nil
-		}
+		t.after = e.Sequence
 	}
-	t.addLogged(math.MaxInt)
 	t.addSteps(math.MaxInt)
-	addValues(t.lines, h)
 	return t.lines
 }
 
@@ -79,12 +66,12 @@ type builder struct {
 	events  []history.Event
 	lines   []Line
 
-	// Only Explain sets these.
-	explains bool
-	since    int            // see Failure.Since
-	logged   []loggedError  // those that addLogged has not reached yet
-	sides    map[int]string // see sidesOf
-	side     string         // of the current event
+	after int // the number of events so far
+
+	// A detailed timeline merges no lines, and also has the operations without an effect: see detailer.timeline.
+	isDetailed bool
+	changes    map[int][]change // see changesOf
+	abandoned  map[int]bool     // see abandonedTransactions
 
 	steps  []history.Step       // the steps that addSteps has not reached yet
 	late   map[int]Line         // the line of a client's held request, by the event's sequence number
@@ -94,19 +81,16 @@ type builder struct {
 	now, lineTime time.Duration // of the current event or step, and of the last line
 	advanced      time.Duration // by steps, since the last line
 
-	known           map[string]*history.Call  // by name, a call that has arrived at its service
-	accepted        map[string]bool           // the requests that services carried out, to detect repeats
-	queues          map[string]bool           // the lists from which a program asks for jobs
-	lostReplies     map[string]bool           // the texts of requests whose reply was lost
-	uncommitted     map[session]changes       // what each session has written since its last COMMIT
-	committed       changes                   // the changes in the last line, if it is a commit
-	committedBy     uint32                    // their session
-	commitHasValues bool                      // that line will show values
-	hasValues       map[int]bool              // the IDs of the operations with an effect: see addValues
-	updatesNumber   map[int]bool              // those among them for which UpdatesNumber holds
-	postponed       string                    // the request that a step has postponed, as accepted names it
-	hasClient       bool                      // there has been a request of a client
-	refused         map[history.WorkerID]bool // workers that got an error from a database
+	known       map[string]*history.Call  // by name, a call that has arrived at its service
+	accepted    map[string]bool           // the requests that services carried out, to detect repeats
+	queues      map[string]bool           // the lists from which a program asks for jobs
+	lostReplies map[string]bool           // the texts of requests whose reply was lost
+	uncommitted map[session]writes        // what each session has written since its last COMMIT
+	committed   writes                    // the changes in the last line, if it is a commit
+	committedBy uint32                    // their session
+	postponed   string                    // the request that a step has postponed, as accepted names it
+	hasClient   bool                      // there has been a request of a client
+	refused     map[history.WorkerID]bool // workers that got an error from a database
 }
 
 // session is one connection of a worker to a store.
@@ -128,38 +112,9 @@ func (t *builder) queryText(op *history.Operation) string {
 	return QueryText(op)
 }
 
-const findsNothing = ", and finds nothing"
-
-// addShown adds a line for a read or a failed query. The timeline omits such queries unless Operation.Shown is set.
-func (t *builder) addShown(e history.Event) {
-	line := arrowLine(e, "reads "+cmp.Or(e.Object, e.Item))
-	writesWhatItReads := func(write history.Event) bool {
-		return write.Shown && len(write.Writes) > 0 && e.Mentions(write.Writes[0])
-	}
-	if at := slices.IndexFunc(t.events, writesWhatItReads); at >= 0 && t.events[at].Writes[0] != e.Object {
-		if cmp.Or(e.Object, e.Item) != "" { // a select from a subquery has no table of its own
-			line.What += " with "
-		}
-		line.What += t.events[at].Writes[0]
-	}
-	if e.ErrorCode != "" {
-		line.What, line.Refused = QueryText(e.Operation), e.ErrorCode+errorNames[e.ErrorCode]
-		if !e.InTransaction {
-			delete(t.uncommitted, sessionOf(e))
-		}
-	} else if e.Idle {
-		line.What += findsNothing
-	} else if t.explains && slices.ContainsFunc(t.lines, func(l Line) bool {
-		return l.WorkerID == e.WorkerID && l.side == t.side && l.What == line.What+findsNothing
-	}) {
-		line.What += ", and now finds something"
-	}
-	t.add(line)
-}
-
 // noteLine returns a timeline line about the event's worker. It has no destination, so diagrams draw no arrow for it.
 func noteLine(e history.Event, what string) Line {
-	return Line{WorkerID: e.WorkerID, What: what, Events: []int{e.Sequence}}
+	return Line{WorkerID: e.WorkerID, What: what, Events: []int{e.Sequence}, op: e.Operation}
 }
 
 // arrowLine returns a timeline line for a request, which diagrams draw as an arrow from the worker to the store or
@@ -177,31 +132,40 @@ func QueryText(op *history.Operation) string {
 
 // add appends a line to the timeline. If noticeable time has passed, it first appends a line such as "… 15 min later".
 func (t *builder) add(line Line) {
-	if passed := t.timePassed(); passed > 0 && (len(t.lines) > 0 || !t.explains) {
+	if passed := t.timePassed(); passed > 0 {
 		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true, passed: passed})
 	}
-	line.side, line.time = cmp.Or(line.side, t.side), t.now
+	line.time, line.after = t.now, t.after
 	t.lines = append(t.lines, line)
 	t.lineTime, t.advanced = t.now, 0
 }
 
+// addHeld adds the line of a request that a breakpoint holds, and that has had no effect yet.
+func (t *builder) addHeld(line Line) {
+	line.Step = "breakpoint"
+	t.add(line)
+}
+
 // repeatsLastLine reports whether the last line has the same worker and the same words as a new one.
 func (t *builder) repeatsLastLine(line Line) bool {
-	if len(t.lines) == 0 {
+	if len(t.lines) == 0 || t.isDetailed {
 		return false
 	}
 	last := t.lines[len(t.lines)-1]
-	return last.WorkerID == line.WorkerID && last.side == t.side && last.What == line.What
+	return last.WorkerID == line.WorkerID && last.What == line.What
 }
 
 // addEvent adds the lines of one event, and of the step that acted on it.
 func (t *builder) addEvent(e history.Event) {
+	if t.hasQueryLine(e) {
+		line := arrowLine(e, "")
+		line.isQuery = true
+		t.add(line)
+	}
 	switch {
-	case e.Shown && e.Phase == history.Reply && changesNothing(e):
-		t.addShown(e)
 	case e.Idle && hasRolledBack(e):
 		delete(t.uncommitted, sessionOf(e))
-	case e.Idle: // an empty poll
+	case e.Idle && len(t.changes[e.ID]) == 0: // an empty poll
 	case e.Webhook != nil:
 		t.addWebhook(e)
 	case e.Sending > 0:
@@ -220,11 +184,6 @@ func (t *builder) addEvent(e history.Event) {
 	if step, held := t.stepAt[e.Sequence]; held {
 		t.addStepAt(e, step)
 	}
-}
-
-// changesNothing reports whether a query only reads or has failed, and takes no job.
-func changesNothing(e history.Event) bool {
-	return (!e.MayChange() || e.ErrorCode != "") && !e.TakesJob()
 }
 
 // hasRolledBack reports whether an event is the reply to a rollback of a whole transaction.
@@ -267,6 +226,10 @@ func (t *builder) addClientRequest(e history.Event) {
 // one.
 func (t *builder) addResponse(e history.Event) {
 	line, status := noteLine(e, "gets "+e.StatusText()), e.StatusText()
+	if line.status = status; t.isDetailed { // see withResponses
+		t.add(line)
+		return
+	}
 	for i, earlier := range slices.Backward(t.lines) {
 		isRequest := slices.Contains(earlier.Events, e.Request.Sequence)
 		if isRequest && earlier.sends && i == len(t.lines)-1 {
@@ -274,13 +237,12 @@ func (t *builder) addResponse(e history.Event) {
 			return
 		}
 		if earlier.sends && earlier.WorkerID == e.WorkerID {
-			if !isRequest && t.side == "" {
+			if !isRequest {
 				line.What += " for its earlier " + e.Label()
 			}
 			break
 		}
 	}
-	line.status = status
 	t.add(line)
 }
 
@@ -288,16 +250,19 @@ func (t *builder) addResponse(e history.Event) {
 func (t *builder) addWebhook(e history.Event) {
 	line := noteLine(e, "gets "+e.Webhook.Type+" from "+e.Worker)
 	line.WorkerID = t.peerLine(e, "").Receiver
-	if t.explains {
+	if t.isDetailed {
 		line.What = fmt.Sprintf("gets %s (%s) from %s", e.Webhook.Type, e.Webhook.ID, e.Worker)
 	}
 	switch {
-	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices && !t.explains:
+	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices && !t.isDetailed:
 		return
 	case e.Phase == history.Reply:
 		line.What = fmt.Sprint("replies with ", e.Status, " to ", e.Worker)
+		if t.isDetailed {
+			line.status = e.StatusText()
+		}
 	case t.accepted[e.Webhook.ID+e.Object]:
-		line.What += " again"
+		line.What, line.isRetry = line.What+" again", true
 	}
 	t.accepted[e.Webhook.ID+e.Object] = true
 	t.add(line)
@@ -372,7 +337,7 @@ func (t *builder) addExit(e history.Event) {
 	default:
 		return
 	}
-	if why := worker.ExitReason(); why != "" {
+	if why := exitReason(worker); why != "" {
 		line.What += ": " + why
 	}
 	t.add(line)
@@ -396,9 +361,9 @@ func (t *builder) addCall(e history.Event) {
 		line.RequestLost = e.Call == nil
 		t.add(line)
 	case atRequest && delayed && e.Call.ByBuyer:
-		t.add(noteLine(e, "opens the payment page"))
+		t.addHeld(noteLine(e, "opens the payment page"))
 	case atRequest && delayed:
-		t.add(noteLine(e, "about to call "+e.Server)) // no arrow: that comes with the call
+		t.addHeld(noteLine(e, "about to call "+e.Server)) // no arrow: that comes with the call
 	case atRequest || delayed:
 		t.addOutcome(e)
 	}
@@ -425,7 +390,7 @@ const deduplicated = "deduplicated: no new effect"
 func (t *builder) addOutcome(e history.Event) {
 	call, line := e.Call, t.callLine(e)
 	if call.Does != "" {
-		line.What = WithMoney(line.What, call)
+		line.What = withMoney(line.What, call)
 	}
 	line.Key = call.Key
 	fingerprint := strings.Join([]string{e.To, call.Name, call.Ref, call.Body}, "\n")
@@ -456,8 +421,8 @@ func (t *builder) addOutcome(e history.Event) {
 	}
 }
 
-// WithMoney appends the call's amount to a description: "charges 49.00 EUR", or "makes a payment of 49.00 EUR".
-func WithMoney(does string, call *history.Call) string {
+// withMoney appends the call's amount to a description: "charges 49.00 EUR", or "makes a payment of 49.00 EUR".
+func withMoney(does string, call *history.Call) string {
 	switch money := call.Money().String(); {
 	case money == "":
 		return does
@@ -475,8 +440,8 @@ func isRandom(key string) bool {
 	return len(key) > longestWithMeaning
 }
 
-// changes are what a worker writes in a transaction.
-type changes struct {
+// writes are what a worker writes in a transaction.
+type writes struct {
 	tables []string
 	events []int // the sequence numbers of the statements
 }
@@ -485,24 +450,24 @@ const unknownTables = "its work"
 
 // with returns c plus the tables that the statement of e writes. If e commits a write but no table is known, as when an
 // SQL function did the writing, it records the placeholder unknownTables.
-func (c changes) with(e history.Event) changes {
+func (c writes) with(e history.Event) writes {
 	switch {
 	case e.Idle: // it matched no row
 		return c
 	case len(e.Writes) > 0:
-		return c.concat(changes{e.Writes, []int{e.Sequence}})
+		return c.concat(writes{e.Writes, []int{e.Sequence}})
 	case e.Has(history.CommitName) && len(c.tables) == 0, e.IsHTTPQuery() && e.MayChange():
-		return changes{tables: []string{unknownTables}}
+		return writes{tables: []string{unknownTables}}
 	}
 	return c
 }
 
-func (c changes) concat(more changes) changes {
-	return changes{slices.Concat(c.tables, more.tables), slices.Concat(c.events, more.events)}
+func (c writes) concat(more writes) writes {
+	return writes{slices.Concat(c.tables, more.tables), slices.Concat(c.events, more.events)}
 }
 
 // String lists the tables: "jobs and orders".
-func (c changes) String() string {
+func (c writes) String() string {
 	tables := slices.Compact(slices.Sorted(slices.Values(c.tables)))
 	if len(tables) > 1 {
 		tables = slices.DeleteFunc(tables, func(table string) bool { return table == unknownTables })
@@ -514,8 +479,7 @@ func (c changes) String() string {
 }
 
 // addCommit accumulates a transaction's writes, and adds a timeline line when it commits. Consecutive commits of one
-// worker usually share a line, unless merging could hide an updated number, such as a balance, or a statement with an
-// injected fault.
+// worker share a line, unless the timeline is detailed.
 func (t *builder) addCommit(e history.Event) {
 	id := e.WorkerID
 	t.refused[id] = t.refused[id] || e.ErrorCode != ""
@@ -534,30 +498,24 @@ func (t *builder) addCommit(e history.Event) {
 		return
 	}
 	delete(t.uncommitted, sessionOf(e))
-	if len(written.tables) == 0 {
+	_, isHeld := t.stepAt[e.Sequence]
+	seemsEmpty := len(written.tables) == 0 || t.isDetailed && written.isOpaque() && !isHeld
+	if seemsEmpty && len(t.changes[e.ID]) == 0 {
 		return
 	}
 	// For a write outside a transaction, `with` has added this event already. Compact removes the repetition.
 	written.events = slices.Compact(append(written.events, e.Sequence))
 	done := "saved"
 	last := len(t.lines) - 1
-	followsOwnSave := last >= 0 && t.lines[last].isCommit() && t.lines[last].WorkerID == id &&
-		t.lines[last].side == t.side
-	_, isHeld := t.stepAt[e.Sequence]
-	hasValues := t.hasValues[e.ID]
-	if t.explains && written.isOpaque() && !hasValues && !isHeld {
-		return
-	}
-	needsOwnLine := t.commitHasValues && (t.updatesNumber[e.ID] || isHeld) && written.String() != t.committed.String()
-	if followsOwnSave && t.timePassed() == 0 && !needsOwnLine {
+	followsOwnSave := last >= 0 && t.lines[last].isCommit() && t.lines[last].WorkerID == id
+	if followsOwnSave && t.timePassed() == 0 && !t.isDetailed {
 		if t.hasClient && e.Session != t.committedBy && written.String() == t.committed.String() {
 			done += " again" // for another request
 		} else {
 			t.lines, written = t.lines[:last], t.committed.concat(written)
-			hasValues = hasValues || t.commitHasValues
 		}
 	}
-	t.committed, t.committedBy, t.commitHasValues = written, e.Session, hasValues
+	t.committed, t.committedBy = written, e.Session
 	line := arrowLine(e, "saves "+written.String())
 	line.Done, line.Events = done, written.events
 	t.add(line)
@@ -590,6 +548,7 @@ func (t *builder) addChange(e history.Event) {
 	isHeld := isReplyHeld || t.stepAt[e.Request.Sequence].Kind != ""
 	queuesJob := e.PushesTo != "" || e.Handling == history.Publishes
 	if taken >= 0 && queuesJob && !isHeld {
+		line.time, line.after = t.lines[taken].time, t.lines[taken].after
 		t.lines = slices.Insert(t.lines, taken, line)
 		return
 	}

@@ -3,13 +3,14 @@ package story
 import (
 	"fmt"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"lostreply/harness/history"
 )
 
 // columns holds the column widths of a printed timeline, in characters.
-type columns struct{ who, sentence, result, location int }
+type columns struct{ mark, who, sentence, result, location int }
 
 const gap = "   "
 
@@ -23,13 +24,16 @@ func columnsOf(lines []Line) (c columns) {
 			continue
 		}
 		c.who, c.sentence = max(c.who, width(each.Who())), max(c.sentence, width(each.sentence()))
+		if each.isNew {
+			c.mark = len(newMark)
+		}
 		if each.Location.File != "" {
 			c.result = max(c.result, width(each.result()))
 			c.location = max(c.location, width(shortLocation(each.Location)))
 		}
 	}
 	c.sentence = min(c.sentence, maxWidth)
-	if tooMuch := c.who + 2 + c.sentence + c.result + c.location + 2*len(gap) - lineWidth; tooMuch > 0 {
+	if tooMuch := c.mark + c.who + 2 + c.sentence + c.result + c.location + 2*len(gap) - lineWidth; tooMuch > 0 {
 		shorter := min(tooMuch, max(0, c.result-usualResult))
 		c.result, c.sentence = c.result-shorter, c.sentence-(tooMuch-shorter)
 	}
@@ -39,7 +43,7 @@ func columnsOf(lines []Line) (c columns) {
 // roomFor returns how many characters remain for the description in l, after its worker name, result and source
 // location.
 func (c columns) roomFor(l Line) int {
-	room := lineWidth - c.who - 2
+	room := lineWidth - c.mark - c.who - 2
 	if l.Location.File != "" {
 		room -= c.location + len(gap)
 	}
@@ -49,20 +53,52 @@ func (c columns) roomFor(l Line) int {
 	return room
 }
 
-// format aligns a line to the columns, truncating its sentence if necessary.
-func (c columns) format(l Line) string {
-	start, result, location := fmt.Sprintf("%-*s  ", c.who, l.Who()), l.result(), shortLocation(l.Location)
-	room := c.roomFor(l)
-	text := fmt.Sprintf("%s%-*s%s%s", start, min(c.sentence, room), Cut(l.sentence(), room), gap, result)
-	if text = strings.TrimRight(text, " "); location == "" {
-		return text
+// format aligns a line to the columns. A long sentence continues in a second line.
+func (c columns) format(l Line) []string {
+	mark := strings.Repeat(" ", c.mark)
+	if l.isNew {
+		mark = newMark
 	}
-	return fmt.Sprintf("%-*s%s%s", width(start)+c.sentence+len(gap)+c.result, text, gap, location)
+	start, result, location := fmt.Sprintf("%s%-*s  ", mark, c.who, l.Who()), l.result(), shortLocation(l.Location)
+	room := c.roomFor(l)
+	parts := wrap(l.sentence(), room, lineWidth-width(start))
+	text := strings.TrimRight(fmt.Sprintf("%s%-*s%s%s", start, min(c.sentence, room), parts[0], gap, result), " ")
+	if location != "" {
+		text = fmt.Sprintf("%-*s%s%s", width(start)+c.sentence+len(gap)+c.result, text, gap, location)
+	}
+	if len(parts) == 1 {
+		return []string{text}
+	}
+	return []string{text, strings.Repeat(" ", width(start)) + parts[1]}
 }
 
-// Cut shortens a string to a number of characters, with "…" at its end. If it can, it cuts a list after one of its
+// wrap breaks a text at a space into at most two lines with the given widths. The second one is indented.
+func wrap(text string, first, second int) []string {
+	if text = printable(text); width(text) <= first {
+		return []string{text}
+	}
+	head := string([]rune(text)[:max(first, 1)])
+	if at := strings.LastIndex(head, ", "); at > len(head)/2 {
+		head = head[:at+1]
+	} else if at := strings.LastIndex(head, " "); at > 0 {
+		head = head[:at]
+	}
+	return []string{head, cut("  "+strings.TrimSpace(text[len(head):]), second)}
+}
+
+// printable replaces control characters, with which a stored value could add lines or move a terminal's cursor.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, text)
+}
+
+// cut shortens a string to a number of characters, with "…" at its end. If it can, it cuts a list after one of its
 // items.
-func Cut(text string, most int) string {
+func cut(text string, most int) string {
 	if width(text) <= most {
 		return text
 	}

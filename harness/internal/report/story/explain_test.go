@@ -13,122 +13,182 @@ import (
 	"lostreply/harness/internal/report/story"
 )
 
-// explained returns the story of a run whose failed check reads the column status, with single spaces.
-func explained(h history.History, f story.Failure) (lines []string) {
-	f.IsEvidence = true
-	f.Checked = story.RelevantEffects(h, func(_ history.Effect, column string) bool { return column == "status" })
-	for _, line := range story.Text(story.Explain(h, f)) {
+type fields = historytest.Fields
+
+const legend = "(+ marks what happens only with the fault)"
+
+// failureOf records a program with and without its fault. The failed check reads the column status, and counts calls.
+func failureOf(program func(b *historytest.Builder, hasFault bool)) story.Failure {
+	record := func(hasFault bool) history.History {
+		b := historytest.New()
+		program(b, hasFault)
+		b.Step("check", "")
+		return b.History()
+	}
+	return story.Failure{
+		Run: record(true), Baseline: new(record(false)), Since: "ready", AllChanges: "show",
+		Reads: func(e history.Effect, column string) bool {
+			return column == "status" || column == "" && e.Object == "jobs"
+		},
+		Counts: func(op *history.Operation) bool { return op.Call != nil },
+	}
+}
+
+// told returns a story with single spaces.
+func told(f story.Failure) (lines []string) {
+	for _, line := range story.Text(story.Explain(f).Lines) {
 		lines = append(lines, strings.Join(strings.Fields(line), " "))
 	}
 	return lines
 }
 
-func expectLines(t *testing.T, got []string, want ...string) {
+func expectLines(t *testing.T, f story.Failure, want ...string) {
 	t.Helper()
-	if difference := cmp.Diff(want, got); difference != "" {
+	if difference := cmp.Diff(want, told(f)); difference != "" {
 		t.Errorf("-want +got:\n%s", difference)
 	}
 }
 
-func TestStuckWorkEndsTheStory(t *testing.T) {
-	b := historytest.New()
-	worker := b.Start("worker")
-	worker.Insert("jobs", 1, historytest.Fields{"status": "todo"})
-	b.Mark("ready")
-	b.Wait(time.Minute)
-	worker.Kill(worker.Update("jobs", 1, historytest.Fields{"status": "doing"}))
-	restarted := b.Start("worker")
-	for i := range 23 {
-		b.Wait(time.Hour)
-		restarted.Insert("heartbeats", i, historytest.Fields{"at": i})
+func expectTexts(t *testing.T, f story.Failure, counts map[string]int) {
+	t.Helper()
+	text := strings.Join(told(f), "\n")
+	for part, want := range counts {
+		if got := strings.Count(text, part); got != want {
+			t.Errorf("the story has %q %d times, want %d:\n%s", part, got, want, text)
+		}
 	}
-	b.Step("check", "")
-	h := b.History()
-	expectLines(t, explained(h, story.Failure{Since: h.Marked("ready").After, IsUnfinished: true}),
+}
+
+func TestStuckWorkShowsThePollAndTheMissingWrite(t *testing.T) {
+	f := failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		worker.Insert("jobs", 1, fields{"status": "todo"})
+		b.Mark("ready")
+		if claim := worker.Update("jobs", 1, fields{"status": "doing"}); hasFault {
+			worker.Kill(claim)
+			worker = b.Start("worker")
+		} else {
+			worker.Update("jobs", 1, fields{"status": "done"})
+		}
+		for i := range 23 {
+			b.Wait(time.Hour)
+			worker.Insert("heartbeats", i, fields{"at": i})
+			poll := historytest.Statement("select", "jobs", "select * from jobs where \"jobs\".\"status\" = $1 limit 1\n$1 = todo")
+			poll.Reply.Idle = true
+			worker.Do(poll)
+		}
+	})
+	f.Step = "step 2"
+	expectLines(t, f,
+		"the fault comes in or after step 2",
 		"worker saves jobs.status: todo → doing ✓ saved",
 		"✗ killed before it hears that this is saved",
-		"… worker is restarted, and the work makes no further progress for 23 h",
+		"… 1 h later",
+		"restarted 23 times: finds no row in jobs where status = todo",
+		"… the work makes no further progress for 23 h",
+		"only without the fault: worker saves jobs.status: doing → done",
 	)
 }
 
-func TestAWorkerThatHangsIsNotRestarted(t *testing.T) {
-	b := historytest.New()
-	b.Inject("blackhole", b.Start("worker").Insert("jobs", 1, historytest.Fields{"status": "doing"}))
-	b.Wait(2 * time.Hour)
-	b.Start("worker").Exit(0)
-	b.Step("check", "")
-	h := b.History()
-	h.Workers[0].Output, h.Workers[0].OutputAfter = []string{"job 1 begins", "job 1 timed out"}, []int{2, 2}
-	baseline := history.History{Workers: []history.Worker{{Output: []string{"job 7 begins"}}}}
-	expectLines(t, explained(h, story.Failure{IsUnfinished: true, Baseline: baseline}),
-		"worker saves a new row in jobs (status doing) ✓ saved",
-		"✗ gets no more replies, although this is saved",
-		"worker logs job 1 timed out",
-		"… the work makes no further progress for 2 h",
-	)
-}
-
-func TestARaceShowsBothSides(t *testing.T) {
-	b := historytest.New()
-	server, client := b.Start("web"), b.Start("client")
-	do := func(session uint32, verb, table string, reply history.Message) *history.Operation {
-		op := historytest.Statement(verb, table, verb+" "+table)
-		op.Session, op.Reply = session, reply
-		return server.Do(op)
-	}
-	first := client.Request("web", "POST /grants")
-	do(1, "select", "settings", history.Message{})
-	held := do(1, "select", "oauth2_grant", history.Message{Idle: true})
-	second := client.Request("web", "POST /grants")
-	do(2, "select", "settings", history.Message{})
-	do(2, "select", "oauth2_grant", history.Message{Idle: true})
-	do(2, "insert", "oauth2_grant", history.Message{})
-	b.Respond(second, 201, "")
-	b.StepAt("release", held.At(history.Reply))
-	failed := do(1, "insert", "oauth2_grant", history.Message{ErrorCode: "23505"})
-	b.Respond(first, 500, "")
-	h := b.History()
-	h.Workers[0].Output = []string{"ERROR in handler", "Traceback:", "db.IntegrityError: duplicate key"}
-	h.Workers[0].OutputAfter = []int{failed.Reply.Sequence, failed.Reply.Sequence, failed.Reply.Sequence}
-	expectLines(t, explained(h, story.Failure{}),
-		"client [A] sends POST /grants",
-		"web [A] reads oauth2_grant, and finds nothing",
+func TestARaceShowsWhatEachSideRead(t *testing.T) {
+	expectLines(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		server, client := b.Start("web"), b.Start("client")
+		server.Insert("seats", 1, fields{"status": "free"})
+		b.Mark("ready")
+		read := func(status string) *history.Operation {
+			server.Do(historytest.Statement("select", "settings", "select * from settings"))
+			op := historytest.Statement("select", "seats", "select * from seats")
+			op.Reply.Table = &history.Table{Columns: []string{"a", "b", "c", "Seat_status"}, Rows: [][]string{{"1", "2", "3", status}}}
+			return server.Do(op)
+		}
+		first := client.Request("web", "POST /book")
+		held := read("free")
+		if !hasFault {
+			server.Update("seats", 1, fields{"status": "ann"})
+			b.Respond(first, 200, "")
+			second := client.Request("web", "POST /book")
+			read("ann")
+			b.Respond(second, 409, "")
+			return
+		}
+		second := client.Request("web", "POST /book")
+		read("free")
+		server.Update("seats", 1, fields{"status": "bob"})
+		b.Respond(second, 200, "")
+		b.StepAt("release", held.At(history.Reply))
+		server.Update("seats", 1, fields{"status": "ann"})
+		b.Respond(first, 200, "")
+	}),
+		"client [A] sends POST /book",
+		"web [A] reads seats, and gets Seat_status free",
 		"✗ its reply is withheld while others run",
-		"client [B] sends POST /grants",
-		"web [B] reads oauth2_grant, and finds nothing",
-		"web [B] saves oauth2_grant ✓ saved",
-		"client [B] gets 201",
-		"web [A] sends insert oauth2_grant to PostgreSQL refused: 23505 (unique violation)",
-		"web logs db.IntegrityError: duplicate key",
-		"client [A] gets 500",
+		"client [B] sends POST /book",
+		"+ web [B] reads seats, and gets Seat_status free",
+		"+ web [B] saves seats.status: free → bob ✓ saved",
+		"client [B] gets 200",
+		"+ web [A] saves seats.status: bob → ann ✓ saved",
+		"+ client [A] gets 200",
+		"only without the fault: web saves seats.status: free → ann",
+		"only without the fault: client gets 409 for POST /book",
+		legend,
 	)
 }
 
-func TestALongStoryKeepsItsResponses(t *testing.T) {
-	b := historytest.New()
-	server, client := b.Start("web"), b.Start("client")
-	server.Kill(server.Insert("orders", 1, historytest.Fields{"status": "new"}))
-	b.Start("web").Update("orders", 1, historytest.Fields{"status": "paid"})
-	for i := range story.MaxLines {
-		b.Respond(client.Request("web", fmt.Sprint("POST /", i)), 200, "")
-	}
-	text := strings.Join(explained(b.History(), story.Failure{}), "\n")
-	if strings.Count(text, "gets 200") != story.MaxLines || !strings.Contains(text, "restarted web saves orders") {
-		t.Errorf("the story is:\n%s", text)
-	}
+func TestDuplicatesSurviveWhatBothRunsHave(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		worker.Call("stripe.pay", "a", fields{"amount": 4900})
+		var last *history.Operation
+		for letter := 'a'; letter <= 'z'; letter++ {
+			last = worker.Insert(string(letter), fmt.Sprint("id7", hasFault), fields{"token": fmt.Sprint("x9", hasFault)})
+		}
+		if hasFault {
+			worker.Kill(last)
+			restarted := b.Start("worker")
+			for i := range 5 {
+				restarted.Call("stripe.pay", fmt.Sprint(i), fields{"amount": 4900})
+			}
+		}
+	}), map[string]int{"at stripe": 2, "+ restarted 5 times: ": 1, "row in a ": 0, "+ worker": 0, "only without": 0})
 }
 
-func TestALongStoryKeepsTheFirstOfTwoCharges(t *testing.T) {
-	b := historytest.New()
-	first, second, client := b.Start("first"), b.Start("second"), b.Start("client")
-	order := historytest.Fields{"amount": 4900}
-	first.Call("stripe.pay", "a", order)
-	for i := range story.MaxLines {
-		b.Respond(client.Request("first", fmt.Sprint("POST /", i)), 200, "")
-	}
-	second.Kill(second.Call("stripe.pay", "b", order))
-	text := strings.Join(explained(b.History(), story.Failure{}), "\n")
-	if strings.Count(text, "at stripe") != 2 {
-		t.Errorf("the story is:\n%s", text)
+func TestManyCheckedChangesKeepTheFirstAndTheLast(t *testing.T) {
+	f := failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		if first := worker.Insert("jobs", 1, fields{"status": "new"}); hasFault {
+			b.Inject("sever", first)
+			for letter := 'a'; letter <= 'z'; letter++ {
+				worker.Update("jobs", 1, fields{"status": string(letter)})
+			}
+		}
+	})
+	expectTexts(t, f, map[string]int{"new → a": 1, "y → z": 1, "m → n": 0, "16 more of the checked changes and calls: show": 1})
+	f.AllChanges = ""
+	expectTexts(t, f, map[string]int{"→": 26})
+	f.Baseline = nil
+	expectTexts(t, f, map[string]int{"→": 26, "+": 0})
+}
+
+func TestLogsShowTheirMessage(t *testing.T) {
+	for want, output := range map[string][]string{
+		"job 1 timed out":                         {"job 1 begins", `\x1b[?25l\x1b[31m2027-01-12 23:50:01,123 job 1 timed out\x1b[0m`},
+		"KeyError: 'options'":                     {"Traceback (most recent call last):", `  File "app.py", line 3`, "KeyError: 'options'"},
+		"job failed: socket hang up":              {`{"level":50,"time":1,"pid":7,"msg":"job failed","err":{"message":"socket hang up"}}`},
+		"http: panic serving a: nil":              {"2027/01/12 23:50:01 http: panic serving a: nil", "goroutine 7 [running]:"},
+		"thread 'a' panicked at m.rs:2:5: no row": {"thread 'a' panicked at m.rs:2:5:", "no row"},
+	} {
+		f := failureOf(func(b *historytest.Builder, hasFault bool) {
+			if write := b.Start("worker").Insert("jobs", 1, fields{"status": "doing"}); hasFault {
+				b.Inject("blackhole", write)
+			}
+		})
+		f.Baseline.Workers[0].Output = []string{"job 7 begins"}
+		f.Run.Workers[0].Output, f.Run.Workers[0].OutputAfter = output, []int{2, 2, 2}
+		expectLines(t, f,
+			"worker saves a new row in jobs (status doing) ✓ saved",
+			"✗ gets no more replies, although this is saved",
+			"+ worker logs "+want,
+			legend,
+		)
 	}
 }

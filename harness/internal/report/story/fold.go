@@ -3,7 +3,6 @@ package story
 import (
 	"cmp"
 	"fmt"
-	"slices"
 )
 
 // longestRound is the maximum length of a repeating group of lines that folded collapses.
@@ -19,14 +18,9 @@ func folded(all []Line) (lines []Line) {
 			continue
 		}
 		more := Line{WorkerID: all[0].WorkerID, What: fmt.Sprintf("does the same %d more times", times)}
-		more.name = all[0].name
 		for _, each := range all[:end] {
 			more.Main = more.Main || each.Main
-			more.Needed = more.Needed || each.Needed
-			more.Essential = more.Essential || each.Essential
-			more.pinned = more.pinned || each.pinned
 			more.status = cmp.Or(each.status, more.status)
-			more.implied = slices.Concat(more.implied, each.Events, each.implied)
 		}
 		if all[0].sends && round == 1 && all[0].isRetry {
 			round, times = 0, times+1

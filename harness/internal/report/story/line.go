@@ -23,9 +23,6 @@ type Line struct {
 	Database bool
 	// What is the text without the outcome: "charges 49.00 EUR".
 	What string
-	// values lists all changes that the operation committed. What may show only the first few.
-	values        []string
-	updatesNumber bool // see UpdatesNumber
 	// Key is the call's idempotency key, or the end of a long one.
 	Key string
 	// Done describes a successful outcome, such as "charged". It is empty if the request was rejected, or if the
@@ -50,21 +47,20 @@ type Line struct {
 	isReplay bool // the service deduplicated the call
 	// Main marks a line that the function Text must keep when it shortens a story, such as a call that was made twice.
 	Main bool
-	// Needed marks a line that Text drops only to stay within MaxLines. Among such lines, it drops Essential ones last.
-	Needed, Essential bool
-	// pinned marks an Essential line that Text keeps even beyond MaxLines: see Explain.
-	pinned bool
-	// side is the letter of the request that the line belongs to in a race, and name replaces the result of Who.
-	side, name string
-	time       time.Duration // since the start of the run
+	// name replaces the result of Who.
+	name string
+	// op is the operation that the line is about. It is nil for most steps, and for a log line.
+	op    *history.Operation
+	time  time.Duration // since the start of the run
+	after int           // the number of events before the line
 	// Step is the kind of scenario step that produced the line, such as "kill". It is empty for a worker's own action.
 	Step string
 	// Events are the sequence numbers of the events that the line stands for.
 	Events []int
-	// implied lists further events that the line's text is derived from.
-	implied []int
 	// Location is the source line that sent the request, or zero if it is unknown.
 	Location history.Location
+
+	detail
 }
 
 // Shape says how a line is drawn.
@@ -116,10 +112,14 @@ func (l Line) Who() string {
 
 // Request returns the text for an arrow in a picture: "charges 49.00 EUR, key …2fde". The arrow shows the service.
 func (l Line) Request() string {
-	if l.Key == "" {
-		return l.What
+	text := l.What
+	if l.Key != "" {
+		text += ", key " + l.Key
 	}
-	return l.What + ", key " + l.Key
+	if l.repeats > 0 {
+		text = fmt.Sprintf("%d times: %s", l.repeats+1, text)
+	}
+	return text
 }
 
 // Outcome returns the label at the end of a diagram's arrow: "✓ charged", "✗ 503", "✓" for a commit, or "".
@@ -139,69 +139,53 @@ func (l Line) Outcome() string {
 func (l Line) isCommit() bool { return l.Database && l.Done != "" }
 
 const (
-	// usualLines is how many lines Text prints, unless more are needed.
+	// usualLines is how many lines Text prints of a whole timeline.
 	usualLines = 9
-	// continuedLines is the story length up to which a long commit may wrap onto further lines.
-	continuedLines = 10
-	// MaxLines is the maximum number of lines that Text returns, including the count of omitted lines.
-	MaxLines = 12
 	// maxWidth is the greatest width of the column before the outcomes, and lineWidth that of a whole line, in
 	// characters. A reader has 120, and stories are indented.
 	maxWidth, lineWidth = 70, 117
 )
 
-// Text formats a timeline for a terminal, in at most MaxLines lines, unless Explain needs more. The last one counts any
-// omitted lines.
-func Text(all []Line) []string {
-	texts, _ := Located(all)
-	return texts
-}
+// newMark precedes a line that the baseline lacks.
+const newMark = "+ "
 
-// Located is like Text, but also returns the source location of each line, or nil for a line without one. The slice
-// locations is nil if no line has one.
-func Located(all []Line) (texts []string, locations []*history.Location) {
-	lines, omitted := condensed(all)
+// Text formats a timeline for a terminal. It has all lines of an Explanation. Of any other timeline it has a few, and then
+// the number of omitted lines.
+func Text(lines []Line) (texts []string) {
+	omitted := 0
+	if len(lines) > 0 && !lines[0].isChosen {
+		lines, omitted = condensed(lines)
+	}
 	widths := columnsOf(lines)
-	lines = withAllValues(lines, widths, continuedLines-len(lines)-min(omitted, 1))
 	for i, each := range lines {
-		hasSameLocation := func(earlier Line) bool { return earlier.Location == each.Location }
-		if width(each.sentence()) > widths.roomFor(each) && slices.ContainsFunc(lines[:i], hasSameLocation) {
-			each.Location = history.Location{} // already shown, so use the space for the text
-			lines[i] = each
-		}
 		followsSameWorker := i > 0 && lines[i-1].Who() == each.Who()
 		switch {
 		case !each.Fault && each.Worker == "":
-			texts = append(texts, each.What)
+			texts = append(texts, wrap(each.What, lineWidth, lineWidth)...)
 		case each.Fault && each.Worker != "" && !followsSameWorker:
-			texts = append(texts, Mark+each.Who()+": "+each.What)
+			texts = append(texts, Mark+each.Who()+": "+each.Request())
 		case each.Fault:
-			texts = append(texts, Mark+each.What)
+			texts = append(texts, Mark+each.Request())
 		default:
-			texts = append(texts, widths.format(each))
+			texts = append(texts, widths.format(each)...)
 		}
 	}
-	if omitted == 1 {
+	switch {
+	case omitted == 1:
 		texts = append(texts, "… 1 line omitted")
-	} else if omitted > 0 {
+	case omitted > 0:
 		texts = append(texts, fmt.Sprintf("… %d lines omitted", omitted))
+	case widths.mark > 0:
+		texts = append(texts, "("+newMark+"marks what happens only with the fault)")
 	}
-	for i, each := range lines {
-		if each.Location.File == "" {
-			continue
-		} else if locations == nil {
-			locations = make([]*history.Location, len(texts))
-		}
-		locations[i] = &each.Location
-	}
-	return texts, locations
+	return texts
 }
 
 // sentence is like Line.Request, but also names the service, because plain text has no arrow to show it: "charges 49.00
 // EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is omitted.
 func (l Line) sentence() string {
 	hasName := l.To != "" && !strings.HasPrefix(l.To, "the ")
-	if hasName && !l.Database && !strings.Contains(l.What, l.To) {
+	if hasName && !l.Database && !strings.Contains(l.What, l.To) && len(l.changes) == 0 {
 		l.What += " at " + l.To
 	}
 	return l.Request()
@@ -236,18 +220,13 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		for j, earlier := range lines[:i] {
 			if each.Again && earlier.What == each.What && earlier.To == each.To {
 				lines[i].Main, lines[j].Main = true, true
-				if each.pinned { // a duplicate makes no sense without the first one
-					lines[j].pinned, lines[j].Essential, lines[j].Needed = true, true, true
-				}
 			}
 		}
 	}
 	for len(lines) > usualLines {
 		at := slices.IndexFunc(lines, func(l Line) bool { return (l.isCommit() || l.status != "") && !l.Main })
 		if at < 0 {
-			if at = leastNeeded(lines); at < 0 {
-				break
-			}
+			at = farthest(lines)
 			omitted++
 		}
 		lines = slices.Delete(lines, at, at+1)
@@ -258,46 +237,12 @@ func condensed(all []Line) (lines []Line, omitted int) {
 			lines = slices.Delete(lines, at-1, at)
 		}
 	}
-	if len(lines) > 1 && lines[0].TimePasses && lines[1].pinned { // what came before it is omitted
-		lines = lines[1:]
-	}
 	return lines, omitted
 }
 
-// leastNeeded returns the index of the line to omit next, or -1 if the story is short enough.
-func leastNeeded(lines []Line) int {
-	at := farthest(lines, func(l Line) bool { return l.Needed })
-	if at >= 0 || len(lines) < MaxLines {
-		return at
-	}
-	matters := func(l Line) bool { return l.Essential || l.updatesNumber || l.Done != "" && !l.Database }
-	if at = farthest(lines, matters); at >= 0 {
-		return at
-	}
-	if at = farthest(lines, func(l Line) bool { return l.Essential }); at >= 0 {
-		return at
-	}
-	if slices.ContainsFunc(lines, func(l Line) bool { return l.pinned }) {
-		if at = farthest(lines, func(l Line) bool { return l.pinned }); at >= 0 || len(lines) <= maxPinned {
-			return at
-		}
-		const ending = 4
-		return farthest(lines[:len(lines)-ending], func(l Line) bool { return l.Fault })
-	}
-	if at = slices.IndexFunc(lines[:len(lines)-1], func(l Line) bool { return l.status != "" }); at >= 0 {
-		return at // an early reply says less than what the program does
-	}
-	for i := len(lines) - 2; i >= 0; i-- { // the last line shows how it ends
-		if !lines[i].Fault && !lines[i+1].Fault { // a fault refers to the line above it
-			return i
-		}
-	}
-	return len(lines) - 2
-}
-
-// farthest returns the index of the line that is farthest from any fault, and need not stay. In a tie, it is the last
-// such line. A line that is Main and not Needed has the distance 0. The result is -1 if all lines must stay.
-func farthest(lines []Line, mustStay func(Line) bool) int {
+// farthest returns the index of the line that is farthest from any fault. In a tie, it is the last such line. A line that
+// is Main has the distance 0.
+func farthest(lines []Line) int {
 	at, maxDistance := -1, -1
 	for i, each := range lines {
 		distance := len(lines)
@@ -306,11 +251,10 @@ func farthest(lines []Line, mustStay func(Line) bool) int {
 				distance = min(distance, max(i-j, j-i))
 			}
 		}
-		if each.Main && !each.Needed {
+		if each.Main {
 			distance = 0
 		}
-		tellsTime := each.TimePasses && i+1 < len(lines) && mustStay(lines[i+1])
-		if distance >= maxDistance && !mustStay(each) && !tellsTime {
+		if distance >= maxDistance {
 			at, maxDistance = i, distance
 		}
 	}

@@ -1,9 +1,9 @@
 package story
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -28,25 +28,27 @@ func holdsOf(h history.History) (holds []hold) {
 	return holds
 }
 
-// isOpenAt reports whether a request was waiting for its response at an event.
-func isOpenAt(request *history.Operation, sequence int) bool {
-	return request.Request.Sequence < sequence && request.Replied() && sequence < request.Reply.Sequence
-}
-
-// serves reports whether an operation comes from the worker to which a request went.
-func serves(op, request *history.Operation, h history.History) bool {
-	return op.Worker == request.To || slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
-		return w.WorkerID == op.WorkerID && w.Program == request.To
+// mayServe reports whether an operation comes from the worker to which a request went, before the response. A request
+// without one lasts as long as its client waits, and is lost if that worker is restarted.
+func mayServe(op, request *history.Operation, h history.History) bool {
+	hasEnded := request.Reply.Sequence <= op.Request.Sequence
+	if !request.Replied() {
+		hasEnded = op.Request.Time >= request.Request.Time+history.ClientTimeout
+	}
+	if hasEnded || op.Request.Sequence <= request.Request.Sequence {
+		return false
+	}
+	return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+		isReceiver := w.Worker == request.To || w.Program == request.To
+		return w.WorkerID == op.WorkerID && isReceiver && (request.Replied() || w.After < request.Request.Sequence)
 	})
 }
 
-// sidesOf returns a letter for each request that overlaps with a held one, and for the operations that serve it, by
-// their IDs. The protocols don't say which request a query serves. So an operation has no letter unless only one
-// request can run, or its session has served one that is still open.
-func sidesOf(h history.History) map[int]string {
-	requests := items.Filter(h.Operations, func(op *history.Operation) bool {
-		return op.Sending > 0 || op.Webhook != nil
-	})
+// requestsServedBy returns the request or webhook whose handler has sent each operation, by the operation's ID. The
+// protocols don't say that. So an operation has none unless only one request can run, or its session has served one that
+// is still open.
+func requestsServedBy(h history.History) map[int]*history.Operation {
+	requests := items.Filter(h.Operations, (*history.Operation).IsInput)
 	holds, served, bySession := holdsOf(h), map[int]*history.Operation{}, map[session]*history.Operation{}
 	for _, op := range h.Operations {
 		sequence, own := op.Request.Sequence, session{op.WorkerID, op.Session}
@@ -54,7 +56,7 @@ func sidesOf(h history.History) map[int]string {
 			isHeld := slices.ContainsFunc(holds, func(each hold) bool {
 				return served[each.ID] == r && each.Sequence < sequence && sequence <= each.release.After
 			})
-			return isOpenAt(r, sequence) && serves(op, r, h) && !isHeld
+			return mayServe(op, r, h) && !isHeld
 		})
 		switch {
 		case len(open) == 1:
@@ -66,11 +68,18 @@ func sidesOf(h history.History) map[int]string {
 			bySession[own] = served[op.ID]
 		}
 	}
-	sides := map[int]string{}
-	for _, each := range holds {
+	return served
+}
+
+// sidesOf returns a letter for each request that overlaps with a held one, and for the operations that serve it, by
+// their IDs.
+func sidesOf(h history.History, served map[int]*history.Operation) map[int]string {
+	requests, sides := items.Filter(h.Operations, (*history.Operation).IsInput), map[int]string{}
+	for _, each := range holdsOf(h) {
 		held := served[each.ID]
 		rivals := items.Filter(requests, func(r *history.Operation) bool {
-			return held != nil && r.To == held.To && (r == held || isOpenAt(held, r.Request.Sequence))
+			comesDuringHold := each.Sequence < r.Request.Sequence && r.Request.Sequence <= each.release.After
+			return held != nil && (r == held || comesDuringHold)
 		})
 		for _, r := range rivals {
 			if len(rivals) > 1 && sides[r.ID] == "" && len(sides) < 'Z'-'A' {
@@ -86,51 +95,117 @@ func sidesOf(h history.History) map[int]string {
 	return sides
 }
 
-// racingOperations returns the IDs of the reads and writes, around a hold, of the data that one side writes and another
-// uses. It leaves out a read that tells its side nothing new.
-func racingOperations(h history.History, sides map[int]string) map[int]bool {
-	holds := holdsOf(h)
-	racing := items.Filter(h.Operations, func(op *history.Operation) bool {
+// party names the side of a race to which a line belongs.
+func (l Line) party() string { return l.Worker + " " + l.side }
+
+// racingLines returns the indexes of the queries and commits of the sides of a race. If those are not requests, they are
+// whatever the workers do around the hold.
+func (d *difference) racingLines(holds []hold) (racing []int) {
+	hasSides := slices.ContainsFunc(d.lines, func(l Line) bool { return l.side != "" })
+	for i, l := range d.lines {
 		isNear := slices.ContainsFunc(holds, func(each hold) bool {
-			return op.Request.Time >= each.Time-time.Second && op.Request.Time <= each.release.Time+time.Second
+			return l.time >= each.Time-time.Second && l.time <= each.release.Time+time.Second
 		})
-		return op.Kind == history.Query && op.Replied() && (sides[op.ID] != "" || len(sides) == 0 && isNear)
-	})
-	party := func(op *history.Operation) string { return op.Worker + " " + sides[op.ID] }
-	users, isWritten := map[string]map[string]bool{}, map[string]bool{}
-	for _, op := range racing {
-		data := dataOf(op)
-		if users[data] == nil {
-			users[data] = map[string]bool{}
-		}
-		users[data][party(op)] = true
-		isWritten[data] = isWritten[data] || op.Access == history.Changes && !op.Reply.Idle
-	}
-	shown, seen, lastWriter, versions := map[int]bool{}, map[string]bool{}, map[string]string{}, map[string]int{}
-	for _, op := range racing {
-		data := dataOf(op)
-		if data == "" || len(users[data]) < 2 || !isWritten[data] {
-			continue
-		}
-		read := fmt.Sprint(party(op), data, op.Reply.Idle, versions[data])
-		if op.MayChange() {
-			shown[op.ID] = !op.Reply.Idle
-			if lastWriter[data] != party(op) { // so the other side may read something new
-				lastWriter[data] = party(op)
-				versions[data]++
-				seen[fmt.Sprint(party(op), data, false, versions[data])] = true // the writer knows it
-			}
-		} else if !seen[read] {
-			shown[op.ID], seen[read] = true, true
+		if l.isAction() && l.op.Kind == history.Query && (l.side != "" || !hasSides && isNear) {
+			racing = append(racing, i)
 		}
 	}
-	return shown
+	return racing
 }
 
-// dataOf returns the table or the key of a query, or "".
-func dataOf(op *history.Operation) string {
-	if len(op.Writes) > 0 {
-		return op.Writes[0]
+// rankRace ranks the locks of a race, the reads of what another side writes, and those writes.
+func (d *difference) rankRace() {
+	holds := holdsOf(d.Run)
+	racing := d.racingLines(holds)
+	commits := items.Filter(racing, func(i int) bool { return len(d.lines[i].changes) > 0 })
+	// The baseline runs the sides one after the other. A read whose result differs from there has missed a write.
+	differs, seen := map[string]bool{}, map[string]bool{}
+	for _, l := range d.missing {
+		differs[l.shape] = true
 	}
-	return cmp.Or(op.Object, op.Item)
+	var reads []int
+	best := map[string]rank{}
+	for _, i := range racing {
+		l := &d.lines[i]
+		own := fmt.Sprintln(l.party(), l.What)
+		if seen[own] {
+			continue
+		}
+		seen[own] = true
+		if (takesLock(l.op) || l.op.LocksFor > 0) && !d.periodic[l.shape] {
+			d.raise(i, novel)
+		}
+		if slices.ContainsFunc(holds, func(each hold) bool { return each.blocks(l.op) }) {
+			l.What = "after waiting, " + l.What
+		}
+		if l.isQuery {
+			d.rankSharedRead(i, commits, differs[l.shape])
+			reads = append(reads, i)
+			best[l.shape] = max(best[l.shape], l.rank)
+		}
+	}
+	for _, i := range reads { // a side whose rival commits nothing has still made the same read
+		d.raise(i, min(best[d.lines[i].shape], novel))
+	}
+}
+
+// blocks reports whether another query has waited for the end of the hold.
+func (h hold) blocks(op *history.Operation) bool {
+	return op.ID != h.ID && !op.TakesJob() && op.Request.Sequence <= h.release.After && h.release.After < op.Reply.Sequence
+}
+
+// rankSharedRead ranks a read, and the commits of other sides that change what it reads.
+func (d *difference) rankSharedRead(index int, commits []int, differs bool) {
+	read := &d.lines[index]
+	tables := d.tablesOf(read)
+	conflicts := items.Filter(commits, func(i int) bool {
+		isRead := func(c change) bool { return slices.Contains(tables, c.Object) && c.mayAffect(read.op) }
+		return d.lines[i].party() != read.party() && slices.ContainsFunc(d.lines[i].changes, isRead)
+	})
+	if len(conflicts) == 0 {
+		return
+	}
+	isChecked := func(i int) bool { return d.lines[i].isChecked }
+	its := related
+	switch {
+	case slices.ContainsFunc(commits, isChecked) && !slices.ContainsFunc(conflicts, isChecked):
+		if !differs { // a session or a setting, unless it guards the checked commit
+			its = repeated
+		}
+	case differs && !d.periodic[read.shape]:
+		its = checked
+	case read.isChecked || read.op.Reply.Idle:
+		its = novel
+	}
+	d.raise(index, its)
+	d.raise(conflicts[max(0, slices.IndexFunc(conflicts, isChecked))], its)
+	// Under snapshot isolation, the first read of a transaction decides what the later ones see.
+	if first := d.firstReadOfTransaction(index); differs && first < conflicts[0] && conflicts[0] < index {
+		const note = ", as the first read of its transaction"
+		d.raise(first, its)
+		d.lines[first].What = strings.TrimSuffix(d.lines[first].What, note) + note
+	}
+}
+
+// mayAffect reports whether the change may alter the result of a read of its table. A new row alters an empty result, and
+// a sum or a count, but not the row that an ORM fetches by its ID.
+func (c change) mayAffect(read *history.Operation) bool {
+	if c.Kind == history.RowEffect && c.Before == nil {
+		return read.Reply.Table == nil || len(read.Reply.Table.Columns) <= narrowResult || c.isChecked
+	}
+	return c.After == nil || len(c.columns) > 0
+}
+
+// firstReadOfTransaction returns the index of the first read in the transaction of the read at an index.
+func (d *difference) firstReadOfTransaction(index int) int {
+	read, began := d.lines[index].op, 0
+	isOfSession := func(op *history.Operation) bool {
+		return op.WorkerID == read.WorkerID && op.To == read.To && op.Session == read.Session
+	}
+	for _, op := range d.Run.Operations {
+		if op.ID < read.ID && isOfSession(op) && !op.Reply.InTransaction {
+			began = op.ID
+		}
+	}
+	return slices.IndexFunc(d.lines, func(l Line) bool { return l.isQuery && l.op.ID > began && isOfSession(l.op) })
 }

@@ -1,7 +1,6 @@
 package story
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -11,24 +10,21 @@ import (
 // This file finds the operations behind a line of a story, whose source location can stand next to it.
 
 // SendersOf returns the operations whose source location may be shown next to a line of a run's printed timeline.
-// effects lists the data changes that the timeline shows.
-func SendersOf(line Line, h history.History, effects []history.Effect) (senders []*history.Operation) {
+func SendersOf(line Line, h history.History) (senders []*history.Operation) {
 	if line.Fault || len(line.Events) == 0 {
 		return nil
 	}
 	own := h.Where(func(op *history.Operation) bool {
 		return slices.Contains(line.Events, op.Request.Sequence) || slices.Contains(line.Events, op.Reply.Sequence)
 	})
-	if !line.Database {
+	if !line.Database || line.isQuery {
 		return own.Operations
 	}
-	for _, e := range effects {
-		if line.Done != "" && own.Any(func(op *history.Operation) bool { return op.ID == e.Operation }) {
-			return WritersOf(e, h)
-		}
+	if len(line.changes) > 0 {
+		return writersOf(line.changes[0], line.op, h)
 	}
 	for _, op := range narrowed(own.Operations, func(op *history.Operation) bool { return op.Fault != "" }) {
-		senders = append(senders, StatementsOf(op, h)...)
+		senders = append(senders, statementsOf(op, h)...)
 	}
 	// The line only lists tables, alphabetically. Use the first write to the first table.
 	senders = narrowed(senders, func(op *history.Operation) bool { return len(op.Writes) > 0 })
@@ -36,8 +32,8 @@ func SendersOf(line Line, h history.History, effects []history.Effect) (senders 
 	return senders[:min(1, len(senders))]
 }
 
-// StatementsOf returns the writes of the transaction if last is a COMMIT, and otherwise last itself.
-func StatementsOf(last *history.Operation, h history.History) (writes []*history.Operation) {
+// statementsOf returns the writes of the transaction if last is a COMMIT, and otherwise last itself.
+func statementsOf(last *history.Operation, h history.History) (writes []*history.Operation) {
 	commits := last.Verb == history.CommitName || last.Has(history.CommitName)
 	if !last.Transactional || len(last.Writes) > 0 || !commits {
 		return []*history.Operation{last}
@@ -55,10 +51,9 @@ func StatementsOf(last *history.Operation, h history.History) (writes []*history
 	return narrowed(writes, func(op *history.Operation) bool { return len(op.Writes) > 0 })
 }
 
-// WritersOf returns the statements that may have caused e. e.Operation must be set.
-func WritersOf(e history.Effect, h history.History) []*history.Operation {
-	last := OperationWithID(e.Operation, h)
-	writers := slices.DeleteFunc(StatementsOf(last, h), func(op *history.Operation) bool {
+// writersOf returns the statements that may have caused a change, given the operation that has committed it.
+func writersOf(e change, last *history.Operation, h history.History) []*history.Operation {
+	writers := slices.DeleteFunc(statementsOf(last, h), func(op *history.Operation) bool {
 		return op != last && len(op.Writes) > 0 && !slices.Contains(op.Writes, e.Object)
 	})
 	writers = narrowed(writers, func(op *history.Operation) bool {
@@ -72,8 +67,8 @@ func WritersOf(e history.Effect, h history.History) []*history.Operation {
 		}
 		return true
 	})
-	if columns, _ := e.After.(map[string]any); len(columns) > 0 && e.Before != nil {
-		first := slices.Min(slices.Collect(maps.Keys(columns)))
+	if len(e.columns) > 0 && e.isUpdate() {
+		first := e.columns[0].name
 		namesColumn := func(op *history.Operation) bool { return strings.Contains(op.Request.Text, first) }
 		writers = narrowed(writers, namesColumn)
 	}
@@ -90,10 +85,4 @@ func narrowed(all []*history.Operation, match func(*history.Operation) bool) []*
 		return some
 	}
 	return all
-}
-
-// OperationWithID returns the operation with the given ID. It panics if h has none.
-func OperationWithID(id int, h history.History) *history.Operation {
-	at := slices.IndexFunc(h.Operations, func(op *history.Operation) bool { return op.ID == id })
-	return h.Operations[at]
 }

@@ -227,7 +227,7 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 		if isWaiting && (canLoseChanges || changesAtOnce(e)) {
 			request.To = "" // no arrow: it has not gone out yet
 		}
-		t.add(request)
+		t.addHeld(request)
 	}
 	if canLoseChanges && lostRequest {
 		delete(t.uncommitted, sessionOf(e)) // the database rolls the transaction back
@@ -261,17 +261,16 @@ func (t *builder) heldRequest(e history.Event, canLoseChanges bool) (line Line, 
 	case e.Kind == history.PeerCall:
 		return t.peerCallLine(e), isAlwaysShown(e)
 	case e.Kind == history.ServiceCall:
-		return t.callLine(e), e.MayChange()
-	case t.explains && e.Shown && isReply && changesNothing(e) && !canLoseChanges:
+		return t.callLine(e), e.MayChange() || t.hasQueryLine(e)
+	case t.hasQueryLine(e) && !canLoseChanges:
 		return arrowLine(e, t.queryText(e.Operation)), true
 	case canLoseChanges:
 		unsaved := t.uncommitted[sessionOf(e)].with(e)
 		line = arrowLine(e, "about to save "+unsaved.String())
-		line.implied = unsaved.events
 		neverCommits := e.InTransaction && e.Fault != ""
 		return line, isReply && !neverCommits
 	}
-	return arrowLine(e, t.queryText(e.Operation)), isReply && changesAtOnce(e) && !e.Idle
+	return arrowLine(e, t.queryText(e.Operation)), isReply && (changesAtOnce(e) && !e.Idle || len(t.changes[e.ID]) > 0)
 }
 
 // rejectedAfter returns a clause with the number of requests that an outage of a search has rejected, or "".
@@ -280,7 +279,7 @@ func (t *builder) rejectedAfter(outage history.Step) string {
 		return e.Phase == history.Request && e.Fault == history.OutageFault && e.Sequence > outage.After
 	}))
 	switch {
-	case count == 0 || !t.explains:
+	case count == 0 || !t.isDetailed:
 		return ""
 	case count == 1:
 		return ", and rejects 1 attempt"

@@ -1,229 +1,269 @@
 package story
 
 import (
+	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
+	"unicode"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
 )
 
+// This file describes what a commit has changed, with the old and the new values.
+
+// change is an effect on a row or a key, with the columns that a story shows.
+type change struct {
+	history.Effect
+	// isChecked is true if a failed check reads one of the columns, or counts the row.
+	isChecked bool
+	columns   []column
+	// hasSiblings is true if the run changes other rows of the table too, so that a reader needs the row's ID.
+	hasSiblings bool
+}
+
+// column is a changed column of a row, a field of a hash, or without a name the value of a key.
+type column struct {
+	name      string
+	old, new  any
+	isChecked bool
+}
+
 const (
-	maxValues     = 3  // in one line of a picture
-	maxValueBytes = 24 // of each
+	maxColumns    = 3  // of one change
+	maxValueBytes = 24 // of one value
 )
 
-// addValues adds the changed values to the timeline's lines, as in "saves orders.status: due → paid". It uses only the
-// effects whose Operation field is set.
-func addValues(lines []Line, h history.History) {
-	sequences := map[int]int{} // of the reply, by operation
-	for _, op := range h.Operations {
-		sequences[op.ID] = op.Reply.Sequence
+func isOfStore(e history.Effect) bool {
+	return e.Kind == history.RowEffect || e.Kind == history.KeyEffect
+}
+
+func (c change) isUpdate() bool {
+	return c.Kind == history.KeyEffect || c.Before != nil && c.After != nil
+}
+
+// table returns the name of the table, or the key without its IDs.
+func (c change) table() string {
+	if c.Kind == history.KeyEffect {
+		return history.KeyPattern(c.Object)
 	}
-	for i, line := range lines {
-		effects := items.Filter(h.Effects, func(e history.Effect) bool {
-			isOfLine := e.Operation != 0 && slices.Contains(line.Events, sequences[e.Operation])
-			return e.Kind != history.CallEffect && isOfLine
-		})
-		if len(effects) == 0 || line.Done == "" {
+	return c.Object
+}
+
+// changeOf chooses the columns of an effect. The checked ones come first, and plain values before generated ones. An
+// update also shows its other columns, since a claim or a lock often explains why a checked one stays as it is.
+func changeOf(e history.Effect, reads func(history.Effect, string) bool) change {
+	c := change{Effect: e}
+	before, after := fieldsOf(e.Before), fieldsOf(e.After)
+	for _, name := range items.Keys(before, after) {
+		own := column{name, before[name], after[name], reads(e, name) || e.Kind == history.KeyEffect && reads(e, "")}
+		if fmt.Sprint(own.old) == fmt.Sprint(own.new) {
 			continue
 		}
-		values := slices.Concat(valuesOf(effects), tablesLacking(effects, line, h))
-		lines[i].values, lines[i].updatesNumber = values, slices.ContainsFunc(effects, UpdatesNumber)
-		if len(values) > maxValues {
-			values = append(values[:maxValues:maxValues], "…")
-		}
-		if line.Database {
-			lines[i].What = "saves " + strings.Join(values, ", ")
-		} else {
-			lines[i].What += ", " + strings.Join(values, ", ")
+		onlyMovesTime := isTime(own.old) && isTime(own.new)
+		looksSame := valueText(own.old) == valueText(own.new)
+		if own.isChecked || c.isUpdate() && !onlyMovesTime && !looksSame {
+			c.columns, c.isChecked = append(c.columns, own), c.isChecked || own.isChecked
 		}
 	}
+	slices.SortStableFunc(c.columns, func(a, b column) int { return a.place() - b.place() })
+	c.columns = c.columns[:min(len(c.columns), maxColumns)]
+	c.isChecked = c.isChecked || !c.isUpdate() && reads(e, "")
+	return c
 }
 
-// withAllValues wraps each commit line whose changed values don't fit its width. It adds at most spare lines in total.
-func withAllValues(all []Line, widths columns, spare int) (lines []Line) {
-	for _, each := range all {
-		if !each.isCommit() || len(each.values) == 0 {
-			lines = append(lines, each)
-			continue
-		}
-		each.What = "saves " + each.values[0]
-		for _, value := range each.values[1:] {
-			if longer := each.What + ", " + value; spare <= 0 || width(longer) <= widths.roomFor(each) {
-				each.What = longer
-				continue
-			}
-			lines, spare = append(lines, each), spare-1
-			each = Line{WorkerID: each.WorkerID, name: each.name, What: "  and " + value}
-		}
-		lines = append(lines, each)
+// place orders the columns of a change.
+func (c column) place() (place int) {
+	if !c.isChecked {
+		place += 2
 	}
-	return lines
+	if stableValue(c.name, c.new) == generated {
+		place++
+	}
+	return place
 }
 
-// tablesLacking returns the tables that the line must mention, because the diagnosis refers to them, but that none of
-// its effects names.
-func tablesLacking(effects []history.Effect, line Line, h history.History) (tables []string) {
-	for _, op := range h.Operations {
-		if !op.Shown || len(op.Writes) == 0 || !line.covers(op) {
-			continue
-		}
-		isNamed := slices.ContainsFunc(effects, func(e history.Effect) bool { return e.Object == op.Writes[0] })
-		if !isNamed && !slices.Contains(tables, op.Writes[0]) {
-			tables = append(tables, op.Writes[0])
-		}
+// fieldsOf returns the columns of a row or the fields of a hash. Any other value is one field without a name.
+func fieldsOf(value any) map[string]any {
+	if fields, hasFields := value.(map[string]any); hasFields || value == nil {
+		return fields
 	}
-	return tables
+	return map[string]any{"": value}
 }
 
-// valuesOf describes effects. A value that changes several times is one chain: due → busy → paid.
-func valuesOf(effects []history.Effect) (texts []string) {
-	places := map[string]int{} // in texts, by the row and the column
-	change := func(row, name string, from, to any) {
-		if at, known := places[row+name]; known {
-			texts[at] = strings.TrimSuffix(texts[at], " → "+valueText(to)) + " → " + valueText(to)
-			return
-		}
-		places[row+name] = len(texts)
-		texts = append(texts, fmt.Sprintf("%s: %s → %s", name, valueText(from), valueText(to)))
-	}
-	for i, e := range effects {
-		count := len(texts)
-		before, _ := e.Before.(map[string]any)
-		after, hasFields := e.After.(map[string]any)
-		names := slices.Sorted(maps.Keys(after))
-		switch {
-		case e.After == nil:
-			texts = append(texts, "one row less in "+e.Object)
-		case !hasFields:
-			change(e.ID, e.Object, e.Before, e.After)
-		case e.Before == nil:
-			text := "a new row in " + e.Object
-			for i, name := range names {
-				names[i] = name + " " + valueText(after[name])
-			}
-			if len(names) > 0 {
-				text += " (" + strings.Join(names, ", ") + ")"
-			}
-			texts = append(texts, text)
-		default:
-			for _, name := range names {
-				field := e.Object + "." + name
-				if e.Kind == history.KeyEffect {
-					field = e.Object + "[" + name + "]"
-				}
-				change(e.ID, field, before[name], after[name])
-			}
-		}
-		if len(texts) > count && count > 0 && e.Operation != effects[i-1].Operation { // it is another commit
-			texts[count] = "then " + texts[count]
+// changesOf returns the changes of a run, by the ID of the operation that has committed them, or 0 if that is unknown.
+func changesOf(h history.History, reads func(history.Effect, string) bool) map[int][]change {
+	commits, effects := h.Commits(), items.Filter(h.Effects, isOfStore)
+	firstRow, hasSiblings := map[string]string{}, map[string]bool{}
+	for _, e := range effects {
+		if id, exists := firstRow[e.Object]; !exists {
+			firstRow[e.Object] = e.ID
+		} else if id != e.ID {
+			hasSiblings[e.Object] = true
 		}
 	}
-	return texts
-}
-
-func valueText(value any) string {
-	if value == nil {
-		return "empty"
-	}
-	return history.Truncate(strings.Join(strings.Fields(fmt.Sprint(value)), " "), maxValueBytes)
-}
-
-// RelevantEffects returns the effects whose values a report should show, each linked to its commit and reduced to the
-// columns for which matters returns true. For an inserted or deleted row, or a whole key, matters is called with an
-// empty column.
-func RelevantEffects(
-	h history.History,
-	matters func(e history.Effect, column string) bool,
-) (relevant []history.Effect) {
-	commits := h.Commits()
-	for _, e := range h.Effects {
+	all, lastOfRow := map[int][]change{}, map[[2]string]change{}
+	for _, e := range effects {
 		commit := commits.Of(e.Place, e.Transaction)
-		if commit.Operation == nil || e.Kind != history.RowEffect && e.Kind != history.KeyEffect {
+		if commit.Operation == nil {
+			all[0] = append(all[0], changeOf(e, reads))
 			continue
 		}
 		e.Operation = commit.ID
-		before, _ := e.Before.(map[string]any)
-		after, hasFields := e.After.(map[string]any)
-		if _, isList := e.After.([]any); e.Kind == history.KeyEffect && !hasFields {
-			if matters(e, "") && !isList && e.After != nil {
-				relevant = append(relevant, e)
-			}
-			continue
+		c, row := changeOf(e, reads), [2]string{e.Object, e.ID}
+		if last := lastOfRow[row]; len(c.columns) == 0 && c.isUpdate() && last.isUpdate() {
+			c.overwrite(last, commit)
 		}
-		overwrites := func(column string) bool {
-			return !changesWhatMatters(e, matters) && overwritesOther(e, column, relevant, commits)
-		}
-		isWorthShowing := func(column string) bool {
-			return fmt.Sprint(after[column]) != fmt.Sprint(before[column]) || overwrites(column)
-		}
-		old, now := map[string]any{}, map[string]any{}
-		for name, value := range after {
-			_, isDocument := value.(map[string]any)
-			if matters(e, name) && !isDocument && isWorthShowing(name) {
-				old[name], now[name] = before[name], value
-			}
-		}
-		isUpdate := e.Before != nil && e.After != nil
-		if len(now) == 0 && (!matters(e, "") || isUpdate) {
-			continue
-		}
-		if e.Before != nil || e.Kind == history.KeyEffect {
-			e.Before = old
-		}
-		if e.After != nil {
-			e.After = now
-		}
-		relevant = append(relevant, e)
+		c.hasSiblings, lastOfRow[row] = hasSiblings[e.Object], c
+		all[commit.ID] = append(all[commit.ID], c)
 	}
-	return relevant
+	return all
 }
 
-// UpdatesNumber reports whether an effect from RelevantEffects updates a numeric column, such as a balance or a stock
-// level. Such lines take priority when a timeline is shortened.
-func UpdatesNumber(e history.Effect) bool {
-	before, _ := e.Before.(map[string]any)
-	for _, value := range before {
-		if _, err := strconv.ParseFloat(fmt.Sprint(value), 64); err == nil && e.After != nil {
-			return true
+// overwrite gives an update that has changed nothing the columns that it writes again after the row's last change. That
+// is how a lost update looks.
+func (c *change) overwrite(last change, commit history.Commit) {
+	for _, each := range last.columns {
+		writesIt := func(op *history.Operation) bool {
+			assignments, _, _ := strings.Cut(strings.ToLower(op.Request.Text), "where")
+			return slices.Contains(op.Writes, c.Object) && slices.Contains(history.NamesIn(assignments), strings.ToLower(each.name))
+		}
+		if last.Operation != c.Operation && slices.ContainsFunc(commit.Statements, writesIt) {
+			each.old = each.new
+			c.columns, c.isChecked = append(c.columns, each), c.isChecked || each.isChecked
 		}
 	}
-	return false
 }
 
-// changesWhatMatters reports whether an effect gives a new value to a column that matters.
-func changesWhatMatters(e history.Effect, matters func(e history.Effect, column string) bool) bool {
-	before, _ := e.Before.(map[string]any)
-	after, _ := e.After.(map[string]any)
-	for name := range after {
-		if matters(e, name) && fmt.Sprint(after[name]) != fmt.Sprint(before[name]) {
-			return true
+// describeChanges completes the line of a commit or another write, as in "saves orders.status: due → paid".
+func (l *Line) describeChanges(all []change) {
+	isChecked := func(c change) bool { return c.isChecked }
+	others := items.Without(all, isChecked)
+	hasValues := func(c change) bool { return len(c.columns) > 0 }
+	l.changes = slices.Concat(items.Filter(all, isChecked), items.Filter(others, hasValues), items.Without(others, hasValues))
+	l.isChecked = len(others) < len(all)
+	keys := []string{history.WithoutIDs(l.What)}
+	var texts []string
+	for _, c := range l.changes {
+		saysNothing := len(texts) > 0 && c.isUpdate() && !hasValues(c)
+		if keys = append(keys, c.key()); c.isChecked || !saysNothing && !slices.Contains(texts, c.String()) {
+			texts = append(texts, c.String())
 		}
 	}
-	return false
+	switch {
+	case len(texts) == 0 && !l.Database && l.op.Reply.Table != nil: // a script, whose result may tell a claim from a poll
+		got := l.op.Reply.Table.Rows[0][0]
+		l.What, keys = l.What+", and gets "+valueText(got), append(keys, fmt.Sprint(got == "null"))
+	case len(texts) == 0:
+	case l.Database:
+		l.What, keys = "saves "+strings.Join(texts, ", "), keys[1:]
+	default:
+		l.What += ", " + strings.Join(texts, ", ")
+	}
+	slices.Sort(keys)
+	l.key = strings.Join(slices.Compact(keys), "\n")
+	l.shape = history.WithoutIDs(l.key)
 }
 
-// overwritesOther reports whether e writes a column that another session changed in an earlier effect. In a lost
-// update, such a write matters even if it stores the value that is already there.
-func overwritesOther(e history.Effect, column string, earlier []history.Effect, commits history.Commits) bool {
-	commit := commits.Of(e.Place, e.Transaction)
-	isOthersChange := func(other history.Effect) bool {
-		values, _ := other.After.(map[string]any)
-		isSameRow := other.Object == e.Object && other.ID == e.ID
-		updatesColumn := isSameRow && other.Before != nil && values[column] != nil
-		return updatesColumn && commits.Of(other.Place, other.Transaction).Session != commit.Session
+// key returns the text by which the changes of two runs are compared. Only a checked number is part of it, as any other
+// may count heartbeats.
+func (c change) key() string {
+	key := fmt.Sprint(c.table(), c.isChecked, c.Before == nil, c.After == nil)
+	for _, each := range c.columns {
+		values := stableValue(each.name, each.old) + " " + stableValue(each.name, each.new)
+		if each.isChecked || !history.HasDigit(values) {
+			key += fmt.Sprintln("", history.WithoutIDs(each.name), values)
+		}
 	}
-	writesColumn := func(op *history.Operation) bool {
-		return op.Shown && slices.Contains(op.Writes, e.Object) && op.Mentions(column)
-	}
-	return slices.ContainsFunc(earlier, isOthersChange) && slices.ContainsFunc(commit.Statements, writesColumn)
+	return key
 }
 
-func (l Line) covers(op *history.Operation) bool {
-	events := slices.Concat(l.Events, l.implied)
-	return slices.Contains(events, op.Request.Sequence) || slices.Contains(events, op.Reply.Sequence)
+// String describes the change, such as "orders.status: due → paid" or "a new row in orders (status due)".
+func (c change) String() string {
+	var texts []string
+	for _, each := range c.columns {
+		switch name := valueText(each.name); {
+		case c.Kind == history.KeyEffect && each.name != "":
+			texts = append(texts, fmt.Sprintf("[%s]: %s → %s", name, valueText(each.old), valueText(each.new)))
+		case c.isUpdate():
+			texts = append(texts, fmt.Sprintf("%s: %s → %s", each.name, valueText(each.old), valueText(each.new)))
+		case c.After == nil:
+			texts = append(texts, each.name+" "+valueText(each.old))
+		default:
+			texts = append(texts, each.name+" "+valueText(each.new))
+		}
+	}
+	values, row := strings.Join(texts, ", "), c.Object
+	if c.hasSiblings && c.ID != "" {
+		row += "[" + valueText(c.ID) + "]"
+	}
+	switch {
+	case c.Kind == history.KeyEffect:
+		return shortIDs(c.Object) + values
+	case c.isUpdate() && values == "":
+		return c.Object
+	case c.isUpdate():
+		return row + "." + values
+	case c.After == nil:
+		return strings.TrimSuffix("one row less in "+c.Object+" ("+values+")", " ()")
+	}
+	return strings.TrimSuffix("a new row in "+c.Object+" ("+values+")", " ()")
+}
+
+func isTime(value any) bool { return !history.DateOf(fmt.Sprint(value)).IsZero() }
+
+// generated stands for a value that may differ between two runs that do the same.
+const generated = "#"
+
+// stableValue returns a column's value if that is null, a state, a flag, a count or an amount, and otherwise generated.
+func stableValue(name string, value any) string {
+	if list, isList := value.([]any); isList {
+		return fmt.Sprint(len(list))
+	}
+	text := fmt.Sprint(value)
+	isID := name == "id" || strings.HasSuffix(name, "_id") || strings.HasSuffix(name, "Id")
+	isAmount := history.IsNumber(text) && !isID && !isTime(text)
+	if isWord := !history.HasDigit(text) && len(text) <= maxValueBytes; isWord || isAmount {
+		return text
+	}
+	return generated
+}
+
+// valueText returns a short form of a value, in which the part that tells it from others survives.
+func valueText(value any) string {
+	text := fmt.Sprint(value)
+	switch value := value.(type) {
+	case nil:
+		return "empty"
+	case []any:
+		if len(value) == 1 {
+			return "1 item"
+		}
+		return fmt.Sprint(len(value), " items")
+	case map[string]any:
+		encoded, _ := json.Marshal(value) // it was decoded from JSON
+		text = string(encoded)
+	}
+	if text == "" {
+		return `""`
+	} else if date := history.DateOf(text); !date.IsZero() && !history.IsNumber(text) && len(text) > len(time.DateOnly) {
+		return date.Format(time.DateTime)
+	}
+	return history.Truncate(shortIDs(strings.Join(strings.Fields(text), " ")), maxValueBytes)
+}
+
+// shortIDs replaces each long generated word in a text by its end, such as …2fde.
+func shortIDs(text string) string {
+	const shortestGenerated, shown = 20, 4
+	endsWord := func(r rune) bool {
+		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-'
+	}
+	for _, word := range strings.FieldsFunc(text, endsWord) {
+		if len(word) >= shortestGenerated && history.HasDigit(word) && !history.IsNumber(word) {
+			text = strings.Replace(text, word, "…"+word[len(word)-shown:], 1)
+		}
+	}
+	return text
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/scenario/yaml"
@@ -51,6 +52,18 @@ func (p Planned) Site() string {
 		return p.Place.Names[0]
 	}
 	return p.Place.Program + ", at " + p.Place.label
+}
+
+// StepText names the user's step during or after which the fault comes, with the first line of its YAML. It is empty for a
+// fault that spans several steps.
+func (p Planned) StepText() string {
+	source := p.workload.scenario.Source
+	for _, each := range p.workload.steps {
+		if line := each.At.Line; line > 0 && line <= len(source) && each.Kind != "wait" && p.workload.stepAt(each.At) == p.step {
+			return fmt.Sprintf("%s (%s)", p.step, strings.Trim(source[line-1], " -:"))
+		}
+	}
+	return p.step
 }
 
 // ID identifies the fault in all searches of its scenario, as long as the program has the same statement in that step.

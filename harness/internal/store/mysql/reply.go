@@ -31,8 +31,18 @@ type reply struct {
 	columns     []column
 	rows        int // found or changed
 	lines       []string
+	table       *history.Table
 	errorCode   string
 }
+
+// replyText is the history.Message.Raw of a reply.
+type replyText struct {
+	history.RawText
+	table *history.Table
+}
+
+// Table implements history.Tabular.
+func (r replyText) Table() *history.Table { return r.table }
 
 // Reply reads all packets of the reply to a command.
 func (p *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, error) {
@@ -133,7 +143,7 @@ func (p *protocol) outcome(req *proxy.Request, e *exchange) proxy.Reply {
 			result.Detail = fmt.Sprint(e.statements[len(e.statements)-1].Command, " ", r.rows)
 		}
 		text := strings.TrimSpace(strings.Join(append(r.lines, result.Detail), "\n"))
-		result.Raw = history.RawText(history.Truncate(text, history.MaxShownBytes))
+		result.Raw = replyText{history.RawText(history.Truncate(text, history.MaxShownBytes)), r.table}
 	}
 	if !t.open || req.Verb == "begin" && len(e.statements) == 1 {
 		*t = transaction{open: t.open}
@@ -181,6 +191,12 @@ func (r *reply) showRow(f *fields, isBinary bool) {
 		r.lines = append(r.lines, strings.Join(names, "  "))
 	}
 	r.lines = append(r.lines, strings.Join(cells, "  "))
+	if r.table == nil {
+		r.table = &history.Table{Columns: names}
+	}
+	if len(r.table.Rows) < history.TableRows && slices.Equal(r.table.Columns, names) {
+		r.table.Rows = append(r.table.Rows, cells)
+	}
 }
 
 // readBinary reads a parameter of a prepared statement, or a value in its result.

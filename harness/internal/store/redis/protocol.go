@@ -288,6 +288,9 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 	if req.Blocking {
 		r.endWait()
 	}
+	if req.Access == history.Reads || req.Access == history.Unknown {
+		reply.Table = scalarOf(data)
+	}
 	empty := isEmpty(data)
 	switch {
 	case req.Blocking || req.Polls:
@@ -298,6 +301,24 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 		reply.Error = "EXEC" // nothing was done, as a watched key had changed
 	}
 	return reply, size, nil
+}
+
+// scalarOf returns a reply that is null, a number or a short string. It returns nil for any other.
+func scalarOf(data []byte) *history.Table {
+	const longestScalar = 300 // bytes
+	head, rest, _ := bytes.Cut(data, crlf)
+	var value string
+	switch {
+	case isEmpty(data):
+		value = "null"
+	case head[0] == ':':
+		value = string(head[1:])
+	case head[0] == '$' && len(rest) <= longestScalar:
+		value = string(bytes.TrimSuffix(rest, crlf))
+	default:
+		return nil
+	}
+	return &history.Table{Columns: []string{""}, Rows: [][]string{{value}}}
 }
 
 // isExec reports whether a request is the EXEC of a transaction. A script's label can begin with "exec", too.

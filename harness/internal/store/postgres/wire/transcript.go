@@ -117,6 +117,37 @@ func (r *replyText) String() string {
 	return history.Truncate(text.String(), history.MaxShownBytes) + string(r.outcome)
 }
 
+// Table implements history.Tabular.
+func (r *replyText) Table() (table *history.Table) {
+	var columns []pgproto3.FieldDescription
+	index := 0
+	for f := range frames(r.replies) {
+		switch {
+		case f.kind == msgRowDescription:
+			columns = columnsOf(f)
+		case f.kind == msgDataRow:
+			var formats []int16
+			if index < len(r.executed) {
+				formats = (*transcript)(r).binds()[index].ResultFormatCodes
+				if columns == nil { // an earlier round trip has described the statement: see String
+					columns = r.executed[index].columns
+				}
+			}
+			if table == nil {
+				table = &history.Table{Columns: namesOf(columns)}
+			}
+			if table.Rows = append(table.Rows, cells(f, columns, formats)); len(table.Rows) == history.TableRows {
+				return table
+			}
+		case endsStatement(f.kind) && table != nil:
+			return table
+		case endsStatement(f.kind):
+			index, columns = index+1, nil
+		}
+	}
+	return table
+}
+
 // columnsOf reads a RowDescription.
 func columnsOf(f frame) []pgproto3.FieldDescription {
 	var description pgproto3.RowDescription

@@ -1,6 +1,7 @@
 package wire_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -45,6 +46,20 @@ func TestRoundTripRecordsSQLAndResult(t *testing.T) {
 			if got := events[len(events)-1].Text; got != c.got {
 				t.Errorf("%s, %s: got\n%s\nwant\n%s", c.sql, when, got, c.got)
 			}
+		}
+	}
+}
+
+func TestRoundTripRecordsItsFirstRows(t *testing.T) {
+	b := open(t, nil)
+	worker := b.connect(t)
+	for _, when := range []string{"prepared for it", "prepared before"} {
+		if _, err := worker.Exec(b.ctx, "select n, null x from generate_series(1, $1::int) n", 5); err != nil {
+			t.Fatal(err)
+		}
+		events := b.gate.History().Final(strings.Clone).Events()
+		if got := fmt.Sprint(events[len(events)-1].Table); got != "&{[n x] [[1 null] [2 null] [3 null]]}" {
+			t.Errorf("%s: the rows are %s", when, got)
 		}
 	}
 }

@@ -1,0 +1,233 @@
+package story
+
+import (
+	"slices"
+	"time"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+)
+
+// This file compares the timeline of a failing run with that of the baseline, and ranks its lines.
+
+// rank says how much a line explains. A story drops the lowest ranks first.
+type rank int
+
+const (
+	unranked rank = iota // a heartbeat, or a read that both runs have: it is never shown
+	common               // a write, a call or a request that both runs have
+	repeated             // this run has it more often, as after a restart, or it is a checked change of both
+	logged               // a log line that only this run has
+	related              // it uses what a check reads, or what the other side of a race writes
+	novel                // only this run has it
+	checked              // a change of what a check reads that differs, or the one before it
+	fault                // the fault, and the operation that it hit
+)
+
+// difference is the comparison of a failing run with the baseline.
+type difference struct {
+	*detailer
+	lines, baseline []Line
+	// faultAt is the index of the fault's first line.
+	faultAt int
+	// usual has the lines of the baseline by their keys.
+	usual map[string][]Line
+	// periodic has the shapes that the baseline keeps repeating, such as heartbeats and polls.
+	periodic map[string]bool
+	// missing has the lines of the baseline without a counterpart in the run.
+	missing []Line
+	// isUnfinished is that of Explanation.
+	isUnfinished bool
+}
+
+func compare(f Failure) *difference {
+	d := &difference{detailer: newDetailer(f), usual: map[string][]Line{}}
+	d.lines = withLogs(d.timeline(f.Run), f)
+	if d.baseline = d.lines; f.Baseline != nil {
+		d.baseline = d.timeline(*f.Baseline)
+	}
+	d.baseline = items.Filter(d.baseline, Line.isAction)
+	d.faultAt = faultIn(d.lines, f)
+	d.periodic = periodicShapes(d.baseline)
+	for _, l := range d.baseline {
+		d.usual[l.key] = append(d.usual[l.key], l)
+	}
+	d.subtract()
+	// The preparation has been compared too, since a restart repeats a part of it.
+	since := f.Run.Marked(f.Since).After
+	d.isUnfinished = len(items.Filter(d.lines, Line.isCheckedEffect)) < len(items.Filter(d.baseline, Line.isCheckedEffect))
+	d.lines = items.Filter(d.lines, func(l Line) bool { return l.after >= since })
+	d.faultAt = faultIn(d.lines, f)
+	return d
+}
+
+// subtract marks the new lines, and finds the missing ones.
+func (d *difference) subtract() {
+	count, continues := map[string]int{}, map[string]bool{}
+	diverges := 0 // the number of the baseline's events that precede the fault's point
+	for i, l := range d.lines {
+		if !l.isAction() {
+			continue
+		}
+		if usual := d.usual[l.key]; i < d.faultAt && count[l.key] < len(usual) && !d.periodic[l.shape] {
+			diverges = usual[count[l.key]].after
+		}
+		count[l.key]++
+		continues[l.shape] = i >= d.faultAt
+		// A fault makes a run longer, so it has more heartbeats.
+		isFurtherTick := d.periodic[l.shape] && len(d.usual[l.key]) > 1
+		d.lines[i].isNew = count[l.key] > len(d.usual[l.key]) && !isFurtherTick
+	}
+	for _, l := range d.baseline {
+		goesOn := d.periodic[l.shape] && continues[l.shape] && !l.isCheckedEffect()
+		isChance := l.after < diverges && l.Done != "" && !l.isChecked
+		if count[l.key]--; count[l.key] < 0 && !goesOn && !isChance {
+			d.missing = append(d.missing, l)
+		}
+	}
+}
+
+// faultIn returns the index of the first line of a fault after the preparation, or 0 if there is none.
+func faultIn(lines []Line, f Failure) int {
+	since := f.Run.Marked(f.Since).After
+	return max(0, slices.IndexFunc(lines, func(l Line) bool { return l.Fault && l.after >= since }))
+}
+
+// periodicShapes returns the shapes that a program repeats by itself in several different minutes.
+func periodicShapes(lines []Line) map[string]bool {
+	const leastMinutes = 4
+	periodic, minutes, last := map[string]bool{}, map[string]int{}, map[string]time.Duration{}
+	for _, l := range lines {
+		if l.request != nil || l.op.IsInput() || minutes[l.shape] > 0 && l.time < last[l.shape]+time.Minute {
+			continue
+		}
+		minutes[l.shape]++
+		periodic[l.shape], last[l.shape] = minutes[l.shape] >= leastMinutes, l.time
+	}
+	return periodic
+}
+
+// raise gives a line at least this rank. It ignores the index -1.
+func (d *difference) raise(index int, to rank) {
+	if index >= 0 {
+		d.lines[index].rank = max(d.lines[index].rank, to)
+	}
+}
+
+// lastBefore returns the index of the last line before end that matches, or -1.
+func (d *difference) lastBefore(end int, matches func(*Line) bool) int {
+	for i := end - 1; i >= 0; i-- {
+		if matches(&d.lines[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+func (d *difference) rankLines() {
+	stuck := d.stuckTables()
+	for i, l := range d.lines {
+		d.raise(i, d.rankOf(l))
+		switch {
+		case l.Fault && l.op != nil:
+			d.raise(d.lastBefore(i, func(other *Line) bool { return other.op == l.op }), fault)
+		case l.isNew && l.Done != "":
+			d.raise(d.lastBefore(i, l.follows), min(d.lines[i].rank, checked))
+		case l.isQuery && i > d.faultAt && (l.isNew || d.periodic[l.shape] && d.isUnfinished):
+			// This is how the programs look for the work that they never finish.
+			if slices.ContainsFunc(d.tablesOf(&l), func(table string) bool { _, isStuck := stuck[table]; return isStuck }) {
+				d.raise(i, related)
+			}
+		}
+	}
+	for table, isChecked := range stuck {
+		isOfTable := func(c change) bool { return c.table() == table }
+		changesIt := func(l *Line) bool { return slices.ContainsFunc(l.changes, isOfTable) }
+		d.raise(d.lastBefore(d.faultAt, func(l *Line) bool { return changesIt(l) && (l.isChecked || !d.periodic[l.shape]) }), novel)
+		if isChecked {
+			d.raise(d.lastBefore(len(d.lines), func(l *Line) bool { return changesIt(l) && l.isChecked }), checked)
+		}
+	}
+	d.rankRace()
+	d.rankRequests()
+}
+
+// rankOf returns the rank that a line has by itself.
+func (d *difference) rankOf(l Line) rank {
+	if l.Fault {
+		return fault
+	} else if l.Step != "" {
+		return novel
+	} else if !l.isAction() {
+		return l.rank
+	}
+	isNovel := l.isNew && len(d.usual[l.key]) == 0
+	usesChangedData := l.isQuery && len(d.tablesOf(&l)) > 0
+	hasFailed := l.hasFailed() || l.op.Reply.EmptyWrite && usesChangedData
+	switch {
+	case l.isChecked && !l.isQuery && (l.isNew || d.Baseline == nil):
+		return checked
+	case l.isNew && !l.isQuery && (isNovel || l.op.Kind != history.Query):
+		return novel
+	case hasFailed && (isNovel || d.Baseline == nil && !d.periodic[l.shape]):
+		return novel
+	case l.isNew && (l.isChecked || hasFailed && usesChangedData):
+		return related
+	case isNovel && usesChangedData && (l.request != nil || d.periodic[l.shape]):
+		return repeated
+	case l.isQuery || d.periodic[l.shape] || l.Worker == "":
+		return unranked
+	case l.isNew || l.isCheckedEffect():
+		return repeated
+	}
+	return common
+}
+
+// hasFailed reports whether the line is an error, a crash or an abandoned transaction.
+func (l Line) hasFailed() bool {
+	return l.Refused != "" || l.op.Kind == history.Exit || l.op.Access == history.Begins
+}
+
+// follows reports whether an earlier line has changed a row that l changes, or has made the same call.
+func (l Line) follows(earlier *Line) bool {
+	if earlier.Done == "" {
+		return false
+	}
+	if call, first := l.op.Call, earlier.op.Call; call != nil && first != nil {
+		isSameRequest := !l.Again || call.Ref == first.Ref && call.Recipient == first.Recipient
+		return l.To == earlier.To && call.Name == first.Name && isSameRequest
+	}
+	return slices.ContainsFunc(l.changes, func(own change) bool {
+		return own.isChecked == l.isChecked && slices.ContainsFunc(earlier.changes, func(other change) bool {
+			areInserts := own.Before == nil && other.Before == nil
+			return other.Object == own.Object && (other.ID == own.ID || areInserts) && other.isChecked == own.isChecked
+		})
+	})
+}
+
+// stuckTables returns the tables in which a change is missing: the checked ones, and those of the first missing commit.
+// The value is true for the former.
+func (d *difference) stuckTables() map[string]bool {
+	tables := map[string]bool{}
+	for i, l := range items.Filter(d.missing, func(l Line) bool { return len(l.changes) > 0 }) {
+		for _, c := range l.changes {
+			if c.isChecked || i == 0 && d.isUnfinished {
+				tables[c.table()] = tables[c.table()] || c.isChecked
+			}
+		}
+	}
+	return tables
+}
+
+// rankRequests gives a request and its response the rank of what its handler does, up to that of a novel line.
+func (d *difference) rankRequests() {
+	ranks := map[*history.Operation]rank{}
+	for _, l := range d.lines {
+		if l.request != nil && l.rank >= related {
+			ranks[l.request] = max(ranks[l.request], min(l.rank, novel))
+		}
+	}
+	for i, l := range d.lines {
+		d.raise(i, ranks[l.op])
+	}
+}

@@ -1,0 +1,129 @@
+package story
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+)
+
+// This file finds the log lines that only the failing run has.
+
+var (
+	// exceptionLine matches the line of a stack trace that has the type and the message of an exception or a panic.
+	exceptionLine = regexp.MustCompile(`^(Caused by: |Exception in thread "[^"]*" )?[\w.:$]*(Error|Exception)\b( \[\w+\])?: |` +
+		`^(\w+\.)+[A-Z]\w+: |\bpanic(:| serving|ked at) `)
+	failureLine = regexp.MustCompile(`^(\S.*)?(\b[Ff]ailed:|[a-z](Error|Exception)\()`)
+	leadingTime = regexp.MustCompile(`^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z| ?[-+][\d:]{4,5})?\]?\s*`)
+)
+
+// messageAt returns a line of a program's output without terminal escapes and its timestamp. Of a JSON object, it returns
+// only the messages.
+func messageAt(output []string, index int) string {
+	text := strings.TrimSpace(history.Colour.ReplaceAllString(output[index], ""))
+	if strings.Contains(text, " panicked at ") && index+1 < len(output) { // Rust has the message in the next line
+		text += " " + output[index+1]
+	}
+	var record map[string]any
+	if json.Unmarshal([]byte(text), &record) == nil {
+		fields, messages := map[string]string{}, []string{}
+		history.Flatten(fields, "log", record)
+		for _, name := range []string{"msg", "message", "err", "error", "err.message", "error.message"} {
+			if message := fields["log."+name]; message != "" {
+				messages = append(messages, message)
+			}
+		}
+		if len(messages) > 0 {
+			text = printable(strings.Join(slices.Compact(messages), ": "))
+		}
+	}
+	return history.Truncate(leadingTime.ReplaceAllString(text, ""), history.MaxErrorLine)
+}
+
+// exitReason returns the message of the exception or panic with which a worker has crashed, or else one of its last lines.
+func exitReason(w history.Worker) string {
+	const longestTrace = 60 // lines
+	for i := len(w.Output) - 1; i >= max(0, len(w.Output)-longestTrace); i-- {
+		if text := messageAt(w.Output, i); exceptionLine.MatchString(text) {
+			return text
+		}
+	}
+	return history.Colour.ReplaceAllString(w.ExitReason(), "")
+}
+
+// The kinds of log lines, from the most to the least telling.
+const (
+	exceptionLog = iota
+	errorLog
+	otherLog
+)
+
+// withLogs adds the first distinct lines that the programs print from the fault on, but not in the baseline.
+func withLogs(lines []Line, f Failure) []Line {
+	seen, since := map[string]bool{"": true}, 0
+	if f.Baseline != nil {
+		for _, w := range f.Baseline.Workers {
+			for i := range w.Output {
+				seen[history.WithoutIDs(messageAt(w.Output, i))] = true
+			}
+		}
+	}
+	if len(lines) > 0 && f.Baseline != nil {
+		since = lines[faultIn(lines, f)].after
+	}
+	var byKind [otherLog + 1][]Line
+	for _, w := range f.Run.Workers {
+		if w.Crashed() { // the line of its exit has it
+			seen[history.WithoutIDs(exitReason(w))] = true
+		}
+		// A plain line may be the only sign of a timeout. But that of a new process is mostly about its start.
+		isClient := f.Run.Of(w.WorkerID).Any((*history.Operation).IsInput) // it prints responses
+		mayReact := f.Baseline != nil && w.After <= since && !w.Crashed() && !isClient
+		for i, after := range w.OutputAfter[:min(len(w.OutputAfter), len(w.Output))] {
+			text := messageAt(w.Output, i)
+			kind, shape := kindOfLog(w.Output[i], text), history.WithoutIDs(text)
+			isIndented := strings.TrimLeft(w.Output[i], " \t") != w.Output[i]
+			if isNoise := kind == otherLog && (isIndented || !mayReact); after < since || seen[shape] || isNoise {
+				continue
+			}
+			line := Line{WorkerID: w.WorkerID, What: "logs " + text, after: after}
+			line.rank, line.isNew, seen[shape] = logged, f.Baseline != nil, true
+			byKind[kind] = append(byKind[kind], line)
+		}
+	}
+	return withMostTelling(lines, byKind)
+}
+
+func kindOfLog(raw, message string) int {
+	switch {
+	case exceptionLine.MatchString(message):
+		return exceptionLog
+	case len(history.Worker{Output: []string{raw}}.ErrorLines()) > 0, failureLine.MatchString(raw):
+		return errorLog
+	}
+	return otherLog
+}
+
+// withMostTelling inserts the log lines for which a story has room. The other lines around an exception are its trace.
+func withMostTelling(lines []Line, byKind [otherLog + 1][]Line) []Line {
+	for _, logs := range byKind {
+		slices.SortStableFunc(logs, func(a, b Line) int { return a.after - b.after })
+	}
+	logs := slices.Concat(byKind[exceptionLog], byKind[errorLog])
+	if len(byKind[exceptionLog]) == 0 {
+		logs = append(logs, byKind[otherLog]...)
+	}
+	for _, log := range logs[:min(len(logs), roomOf[logged].most)] {
+		at := slices.IndexFunc(lines, func(l Line) bool { return l.after >= log.after && l.rank != logged || l.after > log.after })
+		if at < 0 {
+			at = len(lines)
+		}
+		if at > 0 {
+			log.time = lines[at-1].time
+		}
+		lines = slices.Insert(lines, at, log)
+	}
+	return lines
+}
