@@ -107,6 +107,9 @@ func (g *gatedCall) Fail(code string) {
 		status = http.StatusInternalServerError
 	}
 	reply := refusal(status, "this call fails, as the scenario says")
+	if status == http.StatusOK {
+		reply.headers, reply.body = map[string]string{"Content-Type": "text/html; charset=utf-8"}, []byte(maintenancePage)
+	}
 	if status == http.StatusTooManyRequests {
 		reply.headers = map[string]string{"Retry-After": retryAfter}
 	}
@@ -116,6 +119,9 @@ func (g *gatedCall) Fail(code string) {
 	}
 	g.action = g.sendReply(reply)
 }
+
+// maintenancePage is the body of an injected 200. Like most pages, it is not well-formed XML.
+const maintenancePage = "<!DOCTYPE html>\n<html><head><meta charset=utf-8></head><body>We will be back soon.</body></html>\n"
 
 // retryAfter is the Retry-After header, in seconds, of an injected 429 response (RFC 6585, section 4).
 const retryAfter = "10"

@@ -16,6 +16,7 @@ var (
 	ErrorAfter          = transient("error-after")
 	Hang                = transient("hang")
 	Hold                = transient("hold")
+	HTMLReply           = transient("html-reply")
 	IdleClosed          = transient("idle-closed")
 	Killed              = transient("killed")
 	LateCommit          = transient("late-commit")

@@ -17,7 +17,7 @@ var (
 	losesOnce = []string{
 		faultkind.ConnectionReset, faultkind.Deadlock, faultkind.ErrorAfter, faultkind.Killed, faultkind.LockTimeout,
 		faultkind.LostReply, faultkind.ReadFails, faultkind.ServiceOutage, faultkind.Slow, faultkind.StoredError,
-		faultkind.Timeout,
+		faultkind.Timeout, faultkind.HTMLReply,
 	}
 	// After these, a program may still make its call, and only then be stopped or find its work taken over.
 	losesLater = []string{

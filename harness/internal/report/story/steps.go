@@ -239,6 +239,8 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 		line.What = "the buyer never comes back"
 	case step.Kind == "release" && e.Call != nil && e.Call.ByBuyer:
 		line.What = "the buyer stays on the page for a long time"
+	case step.Kind == "fail" && step.Text == "200":
+		line.What = "gets 200 with an HTML page in place of the reply"
 	case step.Kind == "fail" && step.Text != "":
 		line.What = strings.Replace(line.What, "an error", "error "+step.Text+errorNames[step.Text], 1)
 	case step.Kind == "delay" && e.Fault != "":

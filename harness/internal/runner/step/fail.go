@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
@@ -22,7 +24,7 @@ type Fail struct {
 	SQLState string `key:"sqlstate" one:"error" pattern:"^[0-9A-Z]{5}$" doc:"A PostgreSQL or MySQL error, such as 40001."`
 	Code     string `key:"code" one:"error" pattern:"^[A-Za-z0-9_]+$" doc:"The error code of any other server: one word, such as Redis's READONLY or MySQL's \"1205\"."`
 	// Status is checked by Plan.
-	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE. 429 comes with Retry-After: 10."`
+	Status scenario.Status `key:"status" one:"error" doc:"For a call, the HTTP status from 400 to 599, or gRPC status such as UNAVAILABLE. 429 comes with Retry-After: 10. 200 is an HTML page, as from a proxy."`
 }
 
 // Traits returns the step's properties.
@@ -50,12 +52,20 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.breakpoint.Address.Phase == history.Reply && !s.isCall(p.System) {
 		p.Problemf(s.At, "a query can fail only at its request: use phase: request in the breakpoint")
 	}
-	if s.Status != 0 && !s.Status.IsGRPC() && (s.Status < 400 || s.Status > 599) {
+	isError := s.Status.IsGRPC() || 400 <= s.Status && s.Status <= 599
+	if s.Status != 0 && !isError && !s.isPage(p.System) {
 		p.Problemf(s.At, "status %d is not an error: expected one from 400 to 599", s.Status)
 	}
 	if s.isCall(p.System) != (s.Status != 0) || s.Code != "" && !hasOtherServer(p.System) {
 		p.Problemf(s.At, "fail takes sqlstate for SQL, code for another server such as Redis, and status for a call")
 	}
+}
+
+// isPage reports whether the step sends an HTML page. For gRPC, the same status means OK.
+func (s *Fail) isPage(system *scenario.System) bool {
+	name, _, _ := strings.Cut(s.breakpoint.Address.Event, ".")
+	service, isService := yaml.Get(system.Services, name)
+	return s.Status == http.StatusOK && isService && service.Proto.File == "" && name != scenario.MailName
 }
 
 // hasOtherServer reports whether a system has a server whose errors have codes of their own.

@@ -63,6 +63,7 @@ var (
 	unavailable     = action{write: refuse}
 	rateLimited     = action{write: fail(http.StatusTooManyRequests)}
 	gatewayTimesOut = action{write: fail(http.StatusGatewayTimeout)}
+	getsPage        = action{write: fail(http.StatusOK)}
 	errorIsKept     = action{write: fail(http.StatusInternalServerError)}
 
 	deadlocked        = action{write: failWithDeadlock}

@@ -580,6 +580,13 @@ var Faults = completed([]Fault{
 		TypicalBug:  "treats an unknown outcome as a failure",
 	},
 	{
+		FaultID: "html-page", Kind: faultkind.HTMLReply,
+		At: atCall | atBatch | atRead | atLastRead, needs: both(getsDocument, isFirstOrLastCall),
+		Phase: reply, end: getsPage,
+		Description: "HTTP 200 with an HTML page in place of the reply",
+		TypicalBug:  "takes a reply that it can't parse for an empty list",
+	},
+	{
 		FaultID: "reset-before-call", Kind: faultkind.ConnectionReset,
 		At:    anyCall,
 		Phase: request, end: severed,

@@ -1,17 +1,22 @@
 package plan
 
 import (
+	"encoding/json"
 	"maps"
+	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file defines the actions and predicates of deployments, outages of a service, poison jobs and lagging replicas.
+// This file defines the actions and predicates of deployments, outages of a service, pages from a proxy, poison jobs and
+// lagging replicas.
 
 var (
 	outlastsGrace  = action{terminateHeld(time.Second), killed.traits}
@@ -59,6 +64,37 @@ func withGrace(pl *Plan, p Point) Point {
 func isDeclaredCall(pl *Plan, p Point) bool {
 	_, isDeclared := pl.scenario.System.Call(p.Event)
 	return isDeclared && p.Call != nil
+}
+
+// getsDocument selects a call to a service whose successful reply is JSON or XML. A program can tell an HTML page from
+// that, but not from a page or a text that it has asked for.
+func getsDocument(pl *Plan, p Point) bool {
+	if p.Call == nil || !scenario.IsSuccess(p.Call.Status) || !speaksHTTP(pl, p) || p.Contains("Content-Type: application/grpc") {
+		return false
+	}
+	return isDocument(p.Call.Reply)
+}
+
+func isDocument(body string) bool {
+	body = strings.TrimSpace(body)
+	if strings.HasPrefix(body, "<") {
+		return !strings.HasPrefix(http.DetectContentType([]byte(body)), "text/html")
+	}
+	return strings.IndexAny(body, "{[") == 0 && json.Valid([]byte(body))
+}
+
+// isSameCall reports whether two points are calls of one program with the same name. Undeclared reads share a name, so
+// their routes count.
+func (p Point) isSameCall(other *Point) bool {
+	hasSameName := other.Call != nil && other.Worker == p.Worker && other.Event == p.Event
+	return hasSameName && labelOf(other.Operation) == labelOf(p.Operation)
+}
+
+func isLastCall(p Point, later []*Point) bool { return !slices.ContainsFunc(later, p.isSameCall) }
+
+func isFirstOrLastCall(pl *Plan, p Point) bool {
+	alike := items.Filter(pl.points, func(other Point) bool { return p.isSameCall(&other) && getsDocument(pl, other) })
+	return p.ID == alike[0].ID || p.ID == alike[len(alike)-1].ID
 }
 
 // failForHours fails only the call at p, so that a program can still undo its work, or report it, at the same service.

@@ -20,6 +20,7 @@ const (
 	atBatch                              // such a call in a loop, after the first iteration
 	atPeer                               // a call to another of the user's programs that may have a side effect
 	atRead                               // a read-only call that the job causes
+	atLastRead                           // the last such call of a loop, such as the last page of a list
 	atWrite                              // a COMMIT, or a write outside a transaction
 	atStartUp                            // a committed write before a server is ready
 	inTransaction                        // an uncommitted write, which a crash would roll back
@@ -41,7 +42,8 @@ const atWholeJob = atSides | atQueue | atBuyer | atWebhooks | atSubscription | a
 func (p PointKind) String() string {
 	var names []string
 	for i, name := range []string{
-		"call", "call", "peer call", "read-only call", "write", "write during startup", "write", "request", "sides",
+		"call", "call", "peer call", "read-only call", "read-only call",
+		"write", "write during startup", "write", "request", "sides",
 		"messages", "payment", "store read", "webhooks", "subscription", "each input", "new row",
 	} {
 		if p&(1<<i) != 0 {
@@ -198,7 +200,7 @@ func (p Point) isCall() bool { return p.PointKind&(atCall|atBatch|atPeer) != 0 }
 func (p Point) isOperation() bool { return p.PointKind&(atRequest|atWholeJob) == 0 }
 
 // isRead reports whether p is a read of a store, or a call without a side effect.
-func (p Point) isRead() bool { return p.PointKind&(atRead|atStoreRead) != 0 }
+func (p Point) isRead() bool { return p.PointKind&(atRead|atLastRead|atStoreRead) != 0 }
 
 // labelOf returns an operation's method and path pattern, such as "GET /charges/{id}". --answer uses this form.
 func labelOf(op *history.Operation) string { return op.Verb + " " + history.PathPattern(op.Object) }

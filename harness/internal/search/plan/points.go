@@ -158,12 +158,14 @@ func (pl *Plan) operationPoints() (points []Point) {
 	for i, each := range all {
 		p := *each
 		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.keepInLoop(seen[loops[i]], total[loops[i]]) {
-			pl.reasons[p.ID] = isInLoop
-			continue
+			if pl.reasons[p.ID] = isInLoop; p.PointKind != atRead || !getsDocument(pl, p) || !isLastCall(p, all[i+1:]) {
+				continue
+			}
+			p.PointKind = atLastRead
 		}
 		pl.place(&p)
 		p.iteration = iterations[p.ID]
-		if points = append(points, p); p.PointKind != atStoreRead {
+		if points = append(points, p); p.PointKind&(atStoreRead|atLastRead) == 0 {
 			pl.Changes = append(pl.Changes, p)
 		}
 	}
