@@ -102,7 +102,7 @@ func completed(rows []Fault) (all []Fault) {
 		for _, each := range row.actions() {
 			row.traits = row.and(each.traits)
 		}
-		if all = append(all, row); row.sendsRequest && row.holdsPoint() {
+		if all = append(all, row); row.sendsRequest && row.holdsPoint() && row.At&atCommitOrCall != 0 {
 			all = append(all, row.atSecondServer())
 		}
 	}

@@ -97,6 +97,13 @@ var Faults = completed([]Fault{
 		TypicalBug:  "check-then-act without a lock",
 	},
 	{
+		FaultID: "side-during-transaction", Kind: faultkind.Race,
+		At: atBegin, needs: isOfFirstSide, adjust: waitsForOtherSide,
+		Phase: reply, meanwhile: during(otherSideRuns), end: released,
+		Description: "delay inside the transaction while the other side runs",
+		TypicalBug:  "holds a connection of its pool while it waits for a second one",
+	},
+	{
 		FaultID: "reversed-webhooks", Kind: faultkind.Reordered, QuickAt: everywhere,
 		At: atWebhooks, needs: both(hasSeveralWebhooks, mayBeWithheld),
 		end:         webhooksReversed,

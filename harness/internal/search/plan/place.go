@@ -169,6 +169,8 @@ func (pl *Plan) placeOf(p Point) Place {
 		}
 	case p.Has(history.CommitName):
 		pl.nameCommit(&place, p)
+	case p.PointKind == atBegin:
+		pl.nameBegin(&place, p)
 	default:
 		pl.nameQuery(&place, p)
 	}
@@ -190,6 +192,19 @@ func (pl *Plan) nameCommit(place *Place, p Point) {
 		place.Names = append(place.Names, "commit of "+table)
 	}
 	place.Names = append(place.Names, p.Names...)
+}
+
+// nameBegin names a BEGIN after the first statement of its transaction that has a table.
+func (pl *Plan) nameBegin(place *Place, p Point) {
+	at := slices.IndexFunc(pl.History.Operations, func(op *history.Operation) bool {
+		isOfSession := op.WorkerID == p.WorkerID && op.To == p.To && op.Session == p.Session
+		return op.ID > p.ID && isOfSession && op.Access != history.Configures && mainCommandOf(op).Object != ""
+	})
+	if at >= 0 {
+		first := mainCommandOf(pl.History.Operations[at])
+		place.Names, place.Data = []string{"begin before " + first.Label()}, []string{first.Object}
+	}
+	place.Names = append(place.Names, "begin")
 }
 
 func (pl *Plan) nameQuery(place *Place, p Point) {

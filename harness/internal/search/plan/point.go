@@ -33,6 +33,7 @@ const (
 	atSubscription                       // the life cycle of a Stripe subscription
 	atInput                              // the connections to a store, just before a step gives the programs work
 	atInsert                             // a row that one side of a race adds to a polled table
+	atBegin                              // the BEGIN of a transaction in a race
 )
 
 // atWholeJob has the kinds of points that are no single operation.
@@ -44,7 +45,7 @@ func (p PointKind) String() string {
 	for i, name := range []string{
 		"call", "call", "peer call", "read-only call", "read-only call",
 		"write", "write during startup", "write", "request", "sides",
-		"messages", "payment", "store read", "webhooks", "subscription", "each input", "new row",
+		"messages", "payment", "store read", "webhooks", "subscription", "each input", "new row", "BEGIN",
 	} {
 		if p&(1<<i) != 0 {
 			names = append(names, name)
@@ -199,8 +200,8 @@ func (p Point) isCall() bool { return p.PointKind&(atCall|atBatch|atPeer) != 0 }
 // isOperation reports whether p is a worker's call, write or read, as opposed to a client request or the whole job.
 func (p Point) isOperation() bool { return p.PointKind&(atRequest|atWholeJob) == 0 }
 
-// isRead reports whether p is a read of a store, or a call without a side effect.
-func (p Point) isRead() bool { return p.PointKind&(atRead|atLastRead|atStoreRead) != 0 }
+// isRead reports whether p is a read of a store, a BEGIN, or a call without a side effect.
+func (p Point) isRead() bool { return p.PointKind&(atRead|atLastRead|atStoreRead|atBegin) != 0 }
 
 // labelOf returns an operation's method and path pattern, such as "GET /charges/{id}". --answer uses this form.
 func labelOf(op *history.Operation) string { return op.Verb + " " + history.PathPattern(op.Object) }

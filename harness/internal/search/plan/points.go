@@ -165,7 +165,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 		}
 		pl.place(&p)
 		p.iteration = iterations[p.ID]
-		if points = append(points, p); p.PointKind&(atStoreRead|atLastRead) == 0 {
+		if points = append(points, p); p.PointKind&(atStoreRead|atLastRead|atBegin) == 0 {
 			pl.Changes = append(pl.Changes, p)
 		}
 	}
@@ -207,6 +207,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
 		}
 	}
+	all = append(all, pl.beginsInRaces(all)...)
 	slices.SortStableFunc(all, func(a, b Change) int {
 		return max(a.Request.Sequence, a.Reply.Sequence) - max(b.Request.Sequence, b.Reply.Sequence)
 	})

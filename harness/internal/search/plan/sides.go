@@ -49,6 +49,30 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	return false
 }
 
+// beginsInRaces returns the BEGIN of each transaction in which the first side of a race sends one of some statements. A
+// side that is held there has a connection of its pool, and no lock that would keep the other side from taking one too.
+func (pl *Plan) beginsInRaces(statements []Change) (begins []Change) {
+	shapes := map[int]string{}
+	for _, each := range statements {
+		shapes[each.ID] = each.Shape
+	}
+	open := map[string]*history.Operation{}
+	for _, op := range pl.History.Operations {
+		_, isInRace := raceOf(pl.Workload, Point{before: pl.stepOf(op.Request.Sequence) + 1})
+		switch session := fmt.Sprintln(op.WorkerID, op.To, op.Session); {
+		case !isInRace || op.Kind != history.Query:
+		case op.Access == history.Begins:
+			open[session] = op
+		case open[session] != nil && shapes[op.ID] != "":
+			begins = append(begins, Change{Operation: open[session], Shape: "begin " + shapes[op.ID]})
+			delete(open, session)
+		case !op.Reply.InTransaction:
+			delete(open, session)
+		}
+	}
+	return begins
+}
+
 // briefRace is the least time that the other side of a race gets, for the work that follows its response. It is shorter
 // than the usual timeouts for a lock, each of which would cost a further run.
 const briefRace = 2 * time.Second

@@ -40,8 +40,12 @@ var (
 )
 
 func main() {
-	var err error
-	if db, err = pgxpool.New(ctx, os.Getenv("DATABASE_URL")); err != nil {
+	config, err := pgxpool.ParseConfig(os.Getenv("DATABASE_URL"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Sscan(os.Getenv("POOL_SIZE"), &config.MaxConns) // without the variable, the default stays
+	if db, err = pgxpool.NewWithConfig(ctx, config); err != nil {
 		log.Fatal(err)
 	}
 	switch os.Args[1] {
@@ -50,6 +54,7 @@ func main() {
 	case "web":
 		http.HandleFunc("POST /orders", order)
 		http.HandleFunc("POST /bookings/{guest}", book)
+		http.HandleFunc("DELETE /bookings/{guest}", cancel)
 		http.HandleFunc("POST /logins/{email}", sendLink)
 		http.HandleFunc("GET /links/{token}", logIn)
 		http.HandleFunc("POST /webhooks", credit)
@@ -162,6 +167,23 @@ func book(w http.ResponseWriter, r *http.Request) {
 			return nil
 		}
 		_, err := tx.Exec(ctx, "insert into bookings values ($1)", r.PathValue("guest"))
+		return err
+	})
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+}
+
+func cancel(w http.ResponseWriter, r *http.Request) {
+	err := pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
+		exec := tx.Exec
+		if isBroken { // takes a second connection
+			exec = db.Exec
+		}
+		_, err := exec(ctx, "select from bookings where guest = $1", r.PathValue("guest"))
+		if err == nil {
+			_, err = tx.Exec(ctx, "delete from bookings where guest = $1", r.PathValue("guest"))
+		}
 		return err
 	})
 	if err != nil {
