@@ -24,6 +24,7 @@ type Search struct {
 	Points Names         `key:"at" doc:"Only the points with one of these names, programs, tables, keys or services. * stands for any text."`
 	NotAt  Names         `key:"not_at" doc:"Like at, but the points to leave out. KIND at POINT leaves out one kind there. A commit that also writes another table stays in."`
 	Every  Names         `key:"every" doc:"Tables, keys, services or calls whose loops get faults in every iteration, and not only in the first ones."`
+	Keys   Names         `key:"keys" doc:"The keys of Redis that the kind keys-lost deletes. * stands for any text. Default: all."`
 
 	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
 	invariants Step
@@ -75,6 +76,27 @@ func (p *Plan) validateSearch() {
 		}
 		return
 	}
+	p.validateSelection()
+	if p.result.exposes {
+		p.Problemf(s.Faults.At, "exposes expects the damage in every run: state what must hold instead, and list "+
+			"this scenario under `fails` of the variant")
+	}
+	if s.Ends != "" {
+		p.Problemf(s.At,
+			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed")
+	}
+	if len(s.System.Invariants.Entries) > 0 {
+		p.planStep(s.Faults.invariants)
+	}
+	isCheck := func(step Step) bool { return step.Kind != "note" }
+	if !slices.ContainsFunc(s.Expect, isCheck) && len(s.System.Invariants.Entries) == 0 {
+		p.Problemf(s.Faults.At, "only `expect` and the invariants judge a run with a fault: add a check under expect")
+	}
+}
+
+// validateSelection reports the errors within the key `faults`.
+func (p *Plan) validateSelection() {
+	s := p.Scenario
 	for _, kind := range s.Faults.Only {
 		if kind.Value != Transient {
 			p.ValidateFaultKind(kind)
@@ -94,24 +116,15 @@ func (p *Plan) validateSearch() {
 	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {
 		p.Problemf(since.At, "no step marks %[1]s: add `mark: {as: %[1]s}` where the search should begin", since.Value)
 	}
+	if len(s.Faults.Keys) > 0 && !s.Faults.Names(faultkind.KeysLost) {
+		p.Problemf(s.Faults.Keys[0].At, "keys is for the kind keys-lost: add only: [transient, keys-lost]")
+	}
+	if s.Faults.Names(faultkind.KeysLost) && s.System.Servers[RedisName] == nil {
+		p.Problemf(s.Faults.At, "the kind keys-lost needs Redis, but the system has none: add redis: {} to it")
+	}
 	isRace := func(step Step) bool { return step.Kind == "concurrently" }
 	if s.Faults.Names(faultkind.Race) && !slices.ContainsFunc(s.Steps, isRace) {
 		p.Problemf(s.Faults.At, "the kind race needs a step that says what races: concurrently: [A, B]")
-	}
-	if p.result.exposes {
-		p.Problemf(s.Faults.At, "exposes expects the damage in every run: state what must hold instead, and list "+
-			"this scenario under `fails` of the variant")
-	}
-	if s.Ends != "" {
-		p.Problemf(s.At,
-			"every run of a search lasts until its horizon: remove `ends`, and shorten `horizon` if needed")
-	}
-	if len(s.System.Invariants.Entries) > 0 {
-		p.planStep(s.Faults.invariants)
-	}
-	isCheck := func(step Step) bool { return step.Kind != "note" }
-	if !slices.ContainsFunc(s.Expect, isCheck) && len(s.System.Invariants.Entries) == 0 {
-		p.Problemf(s.Faults.At, "only `expect` and the invariants judge a run with a fault: add a check under expect")
 	}
 }
 

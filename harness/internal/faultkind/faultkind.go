@@ -51,6 +51,7 @@ var (
 	Abandoned     = named("abandoned")
 	Declined      = named("declined")
 	EarlyWebhook  = named("early-webhook")
+	KeysLost      = named("keys-lost")
 	LatePayment   = named("late-payment")
 	NoReturn      = named("no-return")
 	Poison        = named("poison")

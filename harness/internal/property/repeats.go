@@ -22,7 +22,7 @@ var (
 	// After these, a program may still make its call, and only then be stopped or find its work taken over.
 	losesLater = []string{
 		faultkind.BrokerRestart, faultkind.ClientDisconnect, faultkind.Deployment, faultkind.IdleClosed, faultkind.Pause,
-		faultkind.Rebalance, faultkind.RetriesRunOut, faultkind.SlowCallee, faultkind.SlowRequest,
+		faultkind.Rebalance, faultkind.RetriesRunOut, faultkind.SlowCallee, faultkind.SlowRequest, faultkind.KeysLost,
 	}
 	// During these, each attempt makes the call, and fails at the write.
 	refusesWrites = []string{faultkind.Outage, faultkind.ReadOnly}

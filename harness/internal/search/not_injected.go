@@ -17,12 +17,12 @@ import (
 // This file reports the faults that were not injected, with the line that leaves them out.
 
 // Selection is the scenario's key `faults`: see scenario.Search.
-type Selection struct{ Only, Skip, Since, At, NotAt, Every []string }
+type Selection struct{ Only, Skip, Since, At, NotAt, Every, Keys []string }
 
 func selectionOf(s *scenario.Search) Selection {
 	return Selection{
 		Only: s.Only.Values(), Skip: s.Skip.Values(), Since: strings.Fields(s.Since.Value),
-		At: s.Points.Values(), NotAt: s.NotAt.Values(), Every: s.Every.Values(),
+		At: s.Points.Values(), NotAt: s.NotAt.Values(), Every: s.Every.Values(), Keys: s.Keys.Values(),
 	}
 }
 
@@ -32,7 +32,7 @@ func (s Selection) String() string {
 	for _, each := range []struct {
 		key   string
 		words []string
-	}{{"only", s.Only}, {"skip", s.Skip}, {"at", s.At}, {"not_at", s.NotAt}, {"every", s.Every}} {
+	}{{"only", s.Only}, {"skip", s.Skip}, {"at", s.At}, {"not_at", s.NotAt}, {"every", s.Every}, {"keys", s.Keys}} {
 		if len(each.words) > 0 {
 			var words []string
 			for _, word := range each.words {

@@ -75,7 +75,8 @@ func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, proble
 // notInjected returns the outcome of a run in which a step of the fault could not be executed.
 func notInjected(problem report.Entry, review plan.Review) Run {
 	switch {
-	case errors.Is(problem.Err, step.ErrNoSuchMessages), errors.Is(problem.Err, step.ErrNoConnections):
+	case errors.Is(problem.Err, step.ErrNoSuchMessages), errors.Is(problem.Err, step.ErrNoConnections),
+		errors.Is(problem.Err, step.ErrNoKeys):
 		return Run{Outcome: report.FaultImpossible, Problem: problem}
 	case review.Unreachable != "":
 		return without(report.FaultImpossible, review.Unreachable)

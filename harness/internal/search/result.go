@@ -201,6 +201,8 @@ func (s *State) gaps() (entries []report.Entry) {
 		case len(own) == 0:
 			add("the run has no injection point for the kind "+kind,
 				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
+		case s.isUntested(kind):
+			add("every fault of the kind "+kind+" is impossible, so it was not tested", "remove it from faults, or add steps")
 		}
 	}
 	for _, race := range s.Races {
@@ -221,6 +223,12 @@ func (s *State) gaps() (entries []report.Entry) {
 			"lostreply saw no write and no call of your programs. `lostreply show` prints what they did")
 	}
 	return entries
+}
+
+// isUntested reports whether a kind that a scenario must name has had no effect in a search that has run all its faults.
+func (s *State) isUntested(kind string) bool {
+	hasKind := func(t *Trial) bool { return t.Kind == kind && t.Outcome != report.FaultImpossible }
+	return !faultkind.IsTransient(kind) && !s.IsNarrowed && !slices.ContainsFunc(s.Trials, hasKind)
 }
 
 // injected returns the trials whose fault has had its effect.

@@ -242,6 +242,11 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 			Kind: report.Inconclusive, At: x.state.At, Text: "every: the run has no statement, table, key, service or call " + name,
 		})
 	}
+	for _, pattern := range pl.UnknownKeys() {
+		x.state.Problems = append(x.state.Problems, report.Entry{
+			Kind: report.Inconclusive, At: x.state.At, Text: "keys: the run writes no key " + pattern,
+		})
+	}
 	if len(x.state.Problems) > 0 {
 		return nil
 	}

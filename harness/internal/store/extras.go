@@ -115,6 +115,13 @@ type Rebalancer interface {
 	Rebalance(ctx context.Context) (bool, error)
 }
 
+// Cache is a Store that may lose keys.
+type Cache interface {
+	// Evict atomically deletes the keys that match one of the patterns, in which * stands for any text. It returns false if
+	// there are none.
+	Evict(ctx context.Context, patterns []string) (bool, error)
+}
+
 // Locks is a Store that can report lock waits between sessions.
 type Locks interface {
 	// Blockers maps each of the given sessions that is waiting for a lock to the sessions that block it. It must be

@@ -21,7 +21,7 @@ func (t *builder) addSteps(sequence int) {
 		switch step.Kind {
 		case "advance":
 			t.advanced += step.By
-		case "database", "disconnect", "inserts", "lag", "broker", "webhooks":
+		case "database", "disconnect", "evict", "inserts", "lag", "broker", "webhooks":
 			line.What, line.Fault = step.Text, true
 		case "outage":
 			line.What, line.Fault = step.Text+t.rejectedAfter(step), true

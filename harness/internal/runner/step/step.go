@@ -65,6 +65,7 @@ func All() []yaml.Kind {
 		kind[Inserts]("inserts"),
 		kind[Kill]("kill"),
 		kind[Lag]("lag"),
+		kind[Evict]("evict"),
 		kind[Mark](history.MarkStep),
 		kind[Note]("note"),
 		kind[Outage]("outage"),

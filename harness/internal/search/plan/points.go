@@ -6,8 +6,8 @@
 //     whether it is housekeeping.
 //   - address.go says where a breakpoint finds a point again, and place.go what users call it.
 //   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
-//     requests.go, payments.go, subscriptions.go and incidents.go have those of their subjects. sides.go, timers.go and
-//     late_commit.go have the faults that rearrange the steps.
+//     requests.go, payments.go, subscriptions.go, keys.go and incidents.go have those of their subjects. sides.go,
+//     timers.go and late_commit.go have the faults that rearrange the steps.
 //   - planned.go combines rows and points, script.go writes the steps of a run, and order.go decides which come first.
 //   - rivals.go decides how long an operation is held, and holds.go whether that has had its effect.
 package plan

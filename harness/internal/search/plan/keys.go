@@ -1,0 +1,50 @@
+package plan
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+)
+
+// This file defines the actions and predicates with which Redis loses its keys. A lost lock does no harm by itself, so the
+// fault table also combines the loss with each kind of rival.
+
+var (
+	keysVanish      = action{write: evict}
+	keysVanishEarly = action{write: evictBeforeInput}
+)
+
+func evict(s *script, _ Point) { s.add("evict", &step.Evict{Keys: s.of.scenario.Faults.Keys}) }
+
+func evictBeforeInput(s *script, p Point) {
+	s.openUpTo(p.before)
+	evict(s, p)
+	s.drain()
+}
+
+func isAtRedis(_ *Plan, p Point) bool { return p.To == scenario.RedisName }
+
+func isInBackground(_ *Plan, p Point) bool { return !p.isAwaited() }
+
+// followsRedis selects the points before which a program has written to Redis. Of the reads, it selects only those of Redis.
+func followsRedis(pl *Plan, p Point) bool {
+	if p.PointKind == atStoreRead && !isAtRedis(pl, p) {
+		return false
+	}
+	return pl.History.Any(func(op *history.Operation) bool { return op.To == scenario.RedisName && op.ID < p.ID && isChange(op) })
+}
+
+// UnknownKeys returns the patterns under the scenario's key `keys` that match no key which the baseline writes.
+func (pl *Plan) UnknownKeys() []string {
+	return items.Without(pl.scenario.Faults.Keys.Values(), func(pattern string) bool {
+		expression := regexp.MustCompile("(?s)^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$")
+		return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool {
+			return e.Kind == history.KeyEffect && expression.MatchString(e.Object)
+		})
+	})
+}

@@ -1,0 +1,9 @@
+scenario: lock
+title: the bonus is granted once
+system: lost-lock
+faults: {only: keys-lost, keys: ["lock:*"]}
+steps:
+  - start: {program: web}
+  - send: {to: web, post: /bonus}
+expect:
+  - check: {fact: bonuses, count: 1}
