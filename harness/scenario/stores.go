@@ -43,6 +43,8 @@ type StoreKind struct {
 	HoldInsert func(table string, nth int) (prepare, hold string)
 	// InsertWaits is a statement that fails unless such a row is blocked.
 	InsertWaits string
+	// Columns returns the names of the columns that the query of a fact has. It is nil, or returns nil, if only a run shows them.
+	Columns func(query []string) []string
 	// Codes is true if the store has error codes other than an SQLSTATE.
 	Codes bool
 	// Broker is true for a message broker. Rebalances is true if it may reassign a consumer's partitions at any time.

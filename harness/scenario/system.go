@@ -147,7 +147,7 @@ type Fact struct {
 	At       yaml.Position `key:"-"`
 	Database yaml.Text     `key:"database" doc:"The store. Default: the only one."`
 	SQL      string        `key:"sql" one:"query" min:"1" doc:"The query. Use order by: rows are compared in order."`
-	Redis    Command       `key:"redis" one:"query" doc:"A Redis command that reads, such as LLEN jobs."`
+	Redis    Command       `key:"redis" one:"query" doc:"A Redis command that reads, such as LLEN jobs. Its column is named after it: llen."`
 	Query    string        `key:"query" one:"query" min:"1" doc:"For MongoDB, a command that reads, in JSON: {\"find\": \"orders\", \"$db\": \"shop\"}. For S3, BUCKET or BUCKET/PREFIX: each object is a row, with the columns key and text."`
 	Queue    string        `key:"queue" one:"query" min:"1" doc:"A queue of the broker. Each message that is left there is a row, with the column body."`
 }

@@ -59,18 +59,19 @@ func (q Query) Mentions(name string) bool {
 // ReadsChanges reports whether the query needs the effects in the stores.
 func (q Query) ReadsChanges() bool { return q.Mentions(changes.name) }
 
-// Validate returns an error if the query can't run on a system. The columns of a fact are known only in a run, so a
+// Validate returns an error if the query can't run on a system. The columns of most facts are known only in a run, so a
 // query that reads one may still fail there.
 func (q Query) Validate(system *scenario.System) error {
 	run := Run{Facts: map[string]check.Table{}}
-	for _, name := range yaml.Names(system.Facts) {
+	for _, fact := range system.Facts.Entries {
+		name := fact.Name
 		if !q.Mentions(name) {
 			continue
 		}
 		if slices.Contains(TableNames(), strings.ToLower(name)) {
 			return fmt.Errorf("%s is both a fact and a table of the run: rename the fact", name)
 		}
-		run.Facts[name] = check.Table{Columns: []string{"unknown"}}
+		run.Facts[name] = check.Table{Columns: columnsOf(fact.Value, system)}
 	}
 	db, err := run.open(q)
 	if err != nil {
@@ -80,7 +81,7 @@ func (q Query) Validate(system *scenario.System) error {
 	statement, err := prepare(db, q, yaml.Names(system.Facts))
 	if err == nil {
 		_ = statement.Close()
-	} else if len(run.Facts) == 0 || !strings.Contains(err.Error(), "column") {
+	} else if !run.mayHaveColumn(err) {
 		return err
 	}
 	if rewritten, err := prepare(db, q.ignoringNulls(), nil); err == nil {
@@ -89,6 +90,32 @@ func (q Query) Validate(system *scenario.System) error {
 		return errNotIn
 	}
 	return q.validateNames(system)
+}
+
+// unknownColumn stands for the columns of a fact before a run.
+const unknownColumn = "(unknown)"
+
+func columnsOf(fact scenario.Fact, system *scenario.System) []string {
+	name, query := system.QueryOf(fact)
+	if store, found := system.StoreOf(yaml.Text{Value: name}); found && store.Kind.Columns != nil && len(query) > 0 {
+		if columns := store.Kind.Columns(query); columns != nil {
+			return columns
+		}
+	}
+	return []string{unknownColumn}
+}
+
+// mayHaveColumn reports whether an error may only be due to a fact whose columns are not known yet.
+func (r Run) mayHaveColumn(err error) bool {
+	hasUnknown := false
+	for name, fact := range r.Facts {
+		if slices.Contains(fact.Columns, unknownColumn) {
+			hasUnknown = true
+		} else if strings.Contains(err.Error(), "no such column: "+name+".") {
+			return false
+		}
+	}
+	return hasUnknown && strings.Contains(err.Error(), "column")
 }
 
 // Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx
@@ -231,7 +258,7 @@ func prepare(db *sqlite3.Conn, q Query, facts []string) (*sqlite3.Stmt, error) {
 			return nil, fmt.Errorf("%w (the query is SQLite's: write cast(x as integer) for x::int)",
 				withoutPrefix(err))
 		}
-		return nil, fmt.Errorf("%w (the query is SQLite's, over the run%s)", withoutPrefix(err), q.columnHint())
+		return nil, fmt.Errorf("%w (the query is SQLite's, over the run%s)", withoutPrefix(err), columnHint(db))
 	}
 	hasTail := strings.TrimSpace(literalOrComment.ReplaceAllString(tail, "")) != ""
 	if statement == nil || hasTail || !statement.ReadOnly() || statement.ColumnCount() == 0 {
@@ -241,11 +268,17 @@ func prepare(db *sqlite3.Conn, q Query, facts []string) (*sqlite3.Stmt, error) {
 	return statement, nil
 }
 
-// columnHint lists the columns of the run's tables that the query mentions.
-func (q Query) columnHint() (hint string) {
-	for _, each := range tables {
-		if q.Mentions(each.name) {
-			hint += fmt.Sprintf("; %s has %s", each.name, strings.Join(each.columnNames(), ", "))
+// columnHint lists the columns of the tables and facts that a query mentions, which are those that its database has.
+func columnHint(db *sqlite3.Conn) (hint string) {
+	statement, _, err := db.Prepare(`select name, (select group_concat(c.name, ', ') from pragma_table_info(s.name) c)
+		from sqlite_schema s`)
+	if err != nil {
+		return ""
+	}
+	defer statement.Close()
+	for statement.Step() {
+		if columns := statement.ColumnText(1); columns != unknownColumn {
+			hint += fmt.Sprintf("; %s has %s", statement.ColumnText(0), columns)
 		}
 	}
 	return hint

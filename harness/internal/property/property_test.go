@@ -85,7 +85,7 @@ func TestViolations(t *testing.T) {
 		{"select count(*) from calls where 'ann' not in (select ref from calls)", "", "[[2]]"}, // no NULL
 		{"delete from orders", "", "expected a single SELECT"},
 		{"select 1; select 2", "", "expected a single SELECT"},
-		{"select stats from orders", "", "no such column: stats"},
+		{"select stats from orders", "", "no such column: stats (the query is SQLite's, over the run; orders has id"},
 	} {
 		table, err := sample().Violations(t.Context(), Query(c.never))
 		if err == nil && c.of != "" {

@@ -25,7 +25,29 @@ func (s *Server) Query(ctx context.Context, command ...string) (check.Table, err
 	if err != nil {
 		return check.Table{}, err
 	}
-	return tableOf(strings.ToLower(command[0]), value), nil
+	table := tableOf(strings.ToLower(command[0]), value)
+	if known := columnsOf(command); len(table.Rows) == 0 && known != nil {
+		table.Columns = known
+	}
+	return table, nil
+}
+
+// flatReplies lists the commands whose reply is a value, or a list of values.
+var flatReplies = strings.Fields(`dbsize exists get getrange hexists hget hkeys hlen hmget hvals keys lindex llen lrange mget
+	pfcount pttl scard sdiff sinter sismember smembers strlen sunion ttl type xlen zcard zcount zrange zrangebyscore zrevrange
+	zscore`)
+
+// columnsOf returns the columns that tableOf gives the reply to a command, or nil if they depend on the data.
+func columnsOf(command []string) []string {
+	name := strings.ToLower(command[0])
+	hasScores := slices.ContainsFunc(command, func(word string) bool { return strings.EqualFold(word, "withscores") })
+	switch {
+	case hasScores || name == "xrange" || name == "xrevrange":
+		return []string{name, name + "2"}
+	case slices.Contains(flatReplies, name):
+		return []string{name}
+	}
+	return nil
 }
 
 func tableOf(command string, value any) check.Table {

@@ -25,6 +25,7 @@ var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
 		Name: "Redis", Key: scenario.RedisName, Doc: "An empty Redis server for each scenario.", Noun: "Redis",
 		Codes: true, ReadOnly: "READONLY", ReadFails: "BUSY", Fields: []string{"host", "port", "url"},
+		Columns: columnsOf,
 	},
 	Images: []string{"dragonfly", "keydb", "redis", "redis-stack", "redis-stack-server", "valkey"},
 	Ports:  []uint16{6379, 6380}, // without TLS, and with it
