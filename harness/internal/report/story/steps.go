@@ -48,6 +48,9 @@ func (t *builder) addSteps(sequence int) {
 				line.What, line.Incarnation = wordings[step.Kind].plain, t.incarnationAt(step)
 				line.Fault = step.Kind != "continue"
 			}
+			if step.Kind == "kill" && step.Text != "" {
+				line.What, line.Fault = step.Text, false
+			}
 		}
 		if line.What != "" {
 			t.add(line)

@@ -14,12 +14,31 @@ import (
 type Kill struct {
 	Target
 	Early
-	Final     bool `key:"final" doc:"In a search: don't restart the worker."`
+	Final     bool `key:"final" doc:"In a search: don't restart the worker, as when a release is replaced. The earlier steps still get faults, unless a breakpoint holds it."`
 	IfRunning bool `key:"if_running" doc:"Ignore a worker that has ended."`
+
+	isHeld bool // by a breakpoint
 }
 
 // Traits returns the step's properties.
-func (*Kill) Traits() scenario.Traits { return scenario.PlacesFault }
+func (s *Kill) Traits() scenario.Traits {
+	if s.Retires() {
+		return 0
+	}
+	return scenario.PlacesFault
+}
+
+// Retires reports whether the step ends a worker for good, whatever state a fault has left it in. That is a part of the
+// workload, and no fault.
+func (s *Kill) Retires() bool { return s.Final && !s.isHeld }
+
+// StoryText describes a step that Retires. It is empty for any other.
+func (s *Kill) StoryText() string {
+	if s.Retires() {
+		return "is shut down for good"
+	}
+	return ""
+}
 
 // Doc returns the step's description for the language reference.
 func (*Kill) Doc() string {
@@ -28,7 +47,8 @@ func (*Kill) Doc() string {
 
 // Plan marks the worker as ended.
 func (s *Kill) Plan(p *scenario.Plan) {
-	if p.LiveWorker(s.Worker) != nil {
+	if worker := p.LiveWorker(s.Worker); worker != nil {
+		s.isHeld = len(worker.Held) > 0 || worker.Stopped
 		p.MarkKilled(s.Worker.Value)
 	}
 }
@@ -38,6 +58,9 @@ func (s *Kill) Ignores(worker *fixture.Worker) bool { return s.IfRunning && work
 
 // Do kills the worker.
 func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.Retires() {
+		return nil, s.retire(ctx, fx)
+	}
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
@@ -49,4 +72,19 @@ func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 		worker.Expected = check.Ending{Signal: "KILL"}.String()
 	}
 	return nil, worker.Kill(ctx)
+}
+
+func (s *Kill) retire(ctx context.Context, fx *fixture.Fixture) error {
+	worker, err := fx.Worker(s.Worker.Value)
+	if err != nil {
+		return err
+	}
+	if !worker.HasEnded() {
+		worker.Expected = check.Ending{Signal: "KILL"}.String()
+		return worker.Kill(ctx)
+	}
+	if fx.Supervisor.HasBegun() { // so that it is not restarted. Without a fault, its crash still counts
+		worker.Expected = worker.Ending().String()
+	}
+	return nil
 }

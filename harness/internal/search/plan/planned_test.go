@@ -171,3 +171,24 @@ func TestPeriodicStatements(t *testing.T) {
 		t.Errorf("got %q\nwant %q", got, want)
 	}
 }
+
+func TestAReleaseThatIsShutDownGetsFaultsAndTakesItsRivalAlong(t *testing.T) {
+	pl := planOf(t, "", startsFirst+", kill: {worker: w, final: true}", 0, func(*worker) {})
+	if pl.begins != 0 {
+		t.Errorf("the first %d steps get no faults", pl.begins)
+	}
+	s := newScript(pl.Workload, window{})
+	s.openUpTo(1)
+	s.add("start", s.secondStart("w"))
+	s.addAll(s.later)
+	s.retireRivals()
+	var killed []string
+	for _, each := range s.steps {
+		if kill, isKill := each.Action.(*step.Kill); isKill {
+			killed = append(killed, kill.Worker.Value)
+		}
+	}
+	if !slices.Equal(killed, []string{"w", "w-2"}) {
+		t.Errorf("the run ends the workers %v, want w and w-2", killed)
+	}
+}

@@ -212,3 +212,24 @@ func (s *script) rivalsAt(p Point) (names scenario.Names) {
 	s.add("start", second)
 	return second.As
 }
+
+// retireRivals ends the instance that a fault has added to a worker wherever the workload ends that worker for good.
+// Otherwise the previous release would outlive its deployment.
+func (s *script) retireRivals() {
+	for i := len(s.steps) - 1; i >= 0; i-- {
+		kill, isKill := s.steps[i].Action.(*step.Kill)
+		if !isKill || !kill.Retires() || !s.steps[i].IsOfWorkload {
+			continue
+		}
+		rival := s.secondOf(kill.Worker.Value)[0]
+		startsRival := func(each scenario.Step) bool {
+			start, isStart := each.Action.(*step.Start)
+			return isStart && (start.Rival.Value == rival.Value || nameOf(start) == rival.Value)
+		}
+		if slices.ContainsFunc(s.steps[:i], startsRival) {
+			second := s.steps[i].Clone()
+			second.Action.(*step.Kill).Worker = rival
+			s.steps = slices.Insert(s.steps, i+1, second)
+		}
+	}
+}

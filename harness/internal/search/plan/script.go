@@ -140,6 +140,7 @@ func (p Planned) Steps() []scenario.Step {
 	s.awaitRedelivery(p.Fault)
 	s.addAll(s.later)
 	s.awaitResponses()
+	s.retireRivals()
 	s.steps, s.later = inInjectSteps(s.steps, p), nil
 	return s.toHorizon()
 }

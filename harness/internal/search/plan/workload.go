@@ -56,7 +56,7 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 	for i, each := range s.Steps {
 		// Otherwise the step races with what the programs still do, such as the first poll after their start, and the
 		// numbers of their events differ from run to run.
-		mayRace := each.Has(scenario.GivesWork) || each.Kind == "start" || each.Kind == history.MarkStep
+		mayRace := each.Has(scenario.GivesWork) || slices.Contains([]string{"start", "kill", history.MarkStep}, each.Kind)
 		isSearched := i >= firstSearched
 		racesUnderFaults := isSearched && mayRace && !skipsHours(each)
 		if racesUnderFaults || isSince(each) {

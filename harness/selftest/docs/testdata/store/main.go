@@ -37,6 +37,8 @@ var (
 	ctx      = context.Background()
 	isBroken = os.Getenv("BROKEN") != ""
 	db       *pgxpool.Pool
+
+	firstStatus = "pending" // of an order; the previous release had another name for it
 )
 
 func main() {
@@ -59,6 +61,13 @@ func main() {
 		http.HandleFunc("GET /links/{token}", logIn)
 		http.HandleFunc("POST /webhooks", credit)
 		err = http.ListenAndServe(":3000", nil)
+	case "old-web":
+		firstStatus = "new"
+		err = http.ListenAndServe(":3000", http.HandlerFunc(order))
+	case "upgrade":
+		if !isBroken {
+			_, err = db.Exec(ctx, "update orders set status = 'pending' where status = 'new'")
+		}
 	case "worker":
 		err = poll(charge)
 	case "mailer":
@@ -85,7 +94,7 @@ func order(w http.ResponseWriter, r *http.Request) {
 	var body struct{ ID, Cents int }
 	err := json.NewDecoder(r.Body).Decode(&body)
 	if err == nil {
-		_, err = db.Exec(ctx, "insert into orders values ($1, $2) on conflict do nothing", body.ID, body.Cents)
+		_, err = db.Exec(ctx, "insert into orders values ($1, $2, $3) on conflict do nothing", body.ID, body.Cents, firstStatus)
 	}
 	if err != nil && !isBroken {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
