@@ -70,7 +70,7 @@ func TestArrowIsToldWithItsEnds(t *testing.T) {
 	}
 }
 
-// A text is cut only if it is wider than its place, by the same estimate that has chosen the place. Here it just fits.
+// A text is wrapped only if it is wider than its place, by the same estimate that has chosen the place. Here it just fits.
 func TestTextThatFitsIsWhole(t *testing.T) {
 	var lines []story.Line
 	for i, saves := range []string{"saves contract and outbox", "saves delivery", "saves delivery and inbox and ledger"} {
@@ -92,7 +92,7 @@ func TestTextThatFitsIsWhole(t *testing.T) {
 		)
 	}
 	if drawn := (picture.Picture{Lines: lines}).SVG(); strings.Count(drawn, "while others run</tspan>") != len(lines)/2 {
-		t.Errorf("a text is cut, although it fits:\n%s", drawn)
+		t.Errorf("a text is wrapped, although it fits:\n%s", drawn)
 	}
 }
 
@@ -128,5 +128,21 @@ func TestAClientsRequestIsAnArrowToItsServer(t *testing.T) {
 	}}.SVG()
 	if want := ">web</tspan>"; !strings.Contains(drawn, want) {
 		t.Errorf("the picture lacks %s:\n%s", want, drawn)
+	}
+}
+
+// The end of a label often has the value that matters.
+func TestLongLabelIsWrapped(t *testing.T) {
+	long := "saves " + strings.Repeat("x", 300) + " state: PROCESSING"
+	for name, line := range map[string]story.Line{
+		"arrow":         {WorkerID: a, To: database, What: long, Done: "saved"},
+		"worker's note": {WorkerID: a, What: long},
+		"general note":  {What: long},
+	} {
+		drawn := picture.Picture{Lines: []story.Line{line}}.SVG()
+		hasLongLine := regexp.MustCompile(`[^>]{140}</tspan>`).MatchString(drawn)
+		if hasLongLine || !strings.Contains(drawn, "PROCESSING</tspan>") {
+			t.Errorf("the %s is cut, or too wide:\n%s", name, drawn)
+		}
 	}
 }

@@ -64,13 +64,10 @@ func (d *drawing) text(x, y int, anchor string, spans ...span) {
 	d.out.WriteString("</text>\n")
 }
 
-// beside writes a label next to a lane, on the right if it fits there, and else on the side with more room.
-func (d *drawing) beside(x, y int, each span) {
-	right, left := d.width-x-textGap-textMargin, x-textGap-textMargin
-	if textWidth(each) <= right || right >= left {
-		d.text(x+textGap, y, "start", truncate(each, right))
-	} else {
-		d.text(x-textGap, y, "end", truncate(each, left))
+// label writes the lines of a row's text, the last of them at y.
+func (d *drawing) label(y int, l label) {
+	for i, line := range l.lines {
+		d.text(l.x, y-(len(l.lines)-1-i)*wrapHeight, l.anchor, line...)
 	}
 }
 
@@ -81,7 +78,7 @@ func (d *drawing) line(class string, fromX, fromY, toX, toY int) {
 // lane draws a lane with its name.
 func (d *drawing) lane(column lane) {
 	x := d.x[column]
-	d.text(x, d.top-36, "middle", truncate(span{"name", column.name()}, maxName))
+	d.text(x, d.top-36, "middle", span{"name", column.name()})
 	if column.worker.Incarnation > 1 {
 		d.text(x, d.top-21, "middle", span{"note", story.Restarted})
 	}
@@ -127,12 +124,12 @@ func (d *drawing) bars(column lane) {
 // bar marks a lane from one row to another.
 func (d *drawing) bar(class string, x, first, last int) {
 	fmt.Fprintf(&d.out, `<rect class="%s" x="%d" y="%d" width="8" height="%d" rx="3"/>`+"\n",
-		class, x-4, d.y(first)-10, (last-first)*rowHeight+24)
+		class, x-4, d.y[first]-10, d.y[last]-d.y[first]+24)
 }
 
 // row draws one row. The HTML report uses data-events to show the row's events when the user clicks on it.
 func (d *drawing) row(i int, each row) {
-	y, from, class := d.y(i), d.x[workerLane(each.Line)], "row"
+	y, from, class := d.y[i], d.x[workerLane(each.Line)], "row"
 	if each.highlighted {
 		class = "row new"
 	}
@@ -141,18 +138,13 @@ func (d *drawing) row(i int, each row) {
 		fmt.Fprintf(&d.out, ` aria-label="%s"`, html.EscapeString(each.String()))
 	}
 	d.out.WriteString(">\n")
-	if textWidth(arrowText(each.Line)...) > d.maxText {
-		fmt.Fprintf(&d.out, "<title>%s</title>\n", html.EscapeString(each.String()))
-	}
 	switch shape := each.Shape(); {
 	case each.isFold():
 		d.across(y, fmt.Sprintf("%d more lines, in which nothing went wrong", len(each.folded)))
 	case shape == story.TimeNote:
 		d.across(y, each.What)
-	case shape == story.GeneralNote:
-		d.text(textMargin, y+4, "start", truncate(each.note(), d.width-2*textMargin))
-	case shape == story.WorkerNote:
-		d.beside(from, y+4, each.note())
+	case shape == story.GeneralNote, shape == story.WorkerNote:
+		d.label(y+4, d.labelOf(each))
 	default:
 		d.arrow(from, d.x[otherLane(each.Line)], y, each)
 	}
@@ -170,11 +162,11 @@ func (d *drawing) across(y int, text string) {
 // arrow draws a row's arrow, with its text above. `from` and `to` are the x positions of the worker's lane and of the
 // other side's.
 func (d *drawing) arrow(from, to, y int, each row) {
-	direction, anchor := 1, "start"
+	direction := 1
 	if to < from {
-		direction, anchor = -1, "end"
+		direction = -1
 	}
-	d.text(from+textGap*direction, y, anchor, d.arrowText(each.Line)...)
+	d.label(y, d.labelOf(each))
 	y += arrowBelow
 	switch each.Shape() {
 	case story.LostReply:
@@ -205,11 +197,34 @@ func (r row) note() span {
 	return span{"note", r.What}
 }
 
-// arrowText returns the text above an arrow, as far as there is room. The outcome at its end always stays.
-func (l *layout) arrowText(line story.Line) []span {
-	all := arrowText(line)
-	all[0] = truncate(all[0], l.maxText-textWidth(all[1:]...))
-	return all
+// label is the text of a row, wrapped to the room that it has.
+type label struct {
+	x      int
+	anchor string
+	lines  [][]span
+}
+
+// labelOf places the text of a row. It has no lines if the row crosses all lanes. A worker's note is on the right of its
+// lane if it fits there, and else on the side with more room.
+func (l *layout) labelOf(r row) label {
+	x := l.x[workerLane(r.Line)]
+	right, left := l.width-x-textGap-textMargin, x-textGap-textMargin
+	switch shape := r.Shape(); {
+	case r.isFold(), shape == story.TimeNote:
+		return label{}
+	case shape == story.GeneralNote:
+		return label{textMargin, "start", wrappedSpans(l.width-2*textMargin, r.note())}
+	case shape == story.WorkerNote && (textWidth(r.note()) <= right || right >= left):
+		return label{x + textGap, "start", wrappedSpans(right, r.note())}
+	case shape == story.WorkerNote:
+		return label{x - textGap, "end", wrappedSpans(left, r.note())}
+	}
+	length := l.x[otherLane(r.Line)] - x
+	lines := wrappedSpans(max(l.maxText, max(length, -length)-2*textGap), arrowText(r.Line)...)
+	if length < 0 {
+		return label{x - textGap, "end", lines}
+	}
+	return label{x + textGap, "start", lines}
 }
 
 // arrowText returns the whole text above an arrow.
@@ -251,14 +266,14 @@ func footer(p Picture, width int) []span {
 // Sizes, in pixels.
 const (
 	minWidth     = 760
-	maxWidth     = 1000 // the texts of arrows are cut to stay below it
+	maxWidth     = 1000 // the texts of arrows are wrapped to stay below it
 	textMargin   = 12   // from the picture's border to a label
 	laneMargin   = 70   // from the picture's border to the outermost lane; more if that lane's name is long
 	minLaneGap   = 105  // between two lanes
 	textGap      = 10   // between a lane and a label beside it
-	maxName      = 240  // a lane's name is cut off at this width
 	headHeight   = 92   // a one-line title plus the lanes' names
 	lineHeight   = 20   // one line of the title or of the footer
+	wrapHeight   = 18   // each further line of a row
 	rowHeight    = 34
 	arrowBelow   = 7 // from a row's text down to its arrow
 	bottomMargin = 8 // below the lanes
@@ -287,20 +302,29 @@ func textWidth(spans ...span) int {
 	return int(width)
 }
 
-// truncate shortens a label to a width.
-func truncate(each span, width int) span {
-	if textWidth(each) <= width {
-		return each
+// wrappedSpans breaks texts that follow each other into lines.
+func wrappedSpans(width int, spans ...span) (lines [][]span) {
+	for _, each := range spans {
+		if last := len(lines) - 1; last >= 0 && textWidth(lines[last]...)+textWidth(each) <= width {
+			lines[last] = append(lines[last], each)
+			continue
+		}
+		for _, text := range wrapped(each.text, width, each.class) {
+			lines = append(lines, []span{{each.class, text}})
+		}
 	}
-	fits := max(int(float64(width)/letterWidth(each.class)), 1)
-	each.text = string([]rune(each.text)[:fits-1]) + "…"
-	return each
+	return lines
 }
 
-// wrapped breaks a label into lines at its spaces.
+// wrapped breaks a label into lines at its spaces, and within a word that is longer than a line.
 func wrapped(text string, width int, class string) []string {
-	var lines []string
+	var words, lines []string
 	for _, word := range strings.Fields(text) {
+		for part := range slices.Chunk([]rune(word), max(int(float64(width)/letterWidth(class)), 1)) {
+			words = append(words, string(part))
+		}
+	}
+	for _, word := range words {
 		last := len(lines) - 1
 		if last < 0 || textWidth(span{class, lines[last] + " " + word}) > width {
 			lines = append(lines, word)
@@ -316,6 +340,7 @@ type layout struct {
 	lanes         []lane
 	rows          []row
 	x             map[lane]int
+	y             []int // of the last line of each row
 	width, height int
 	maxText       int      // the width of the longest text above an arrow
 	title         []string // its lines
@@ -323,8 +348,6 @@ type layout struct {
 	top           int      // the y of the first row
 	lanesBottom   int      // the y at which the lanes end
 }
-
-func (l *layout) y(row int) int { return l.top + row*rowHeight }
 
 func layOut(p Picture) layout {
 	l := layout{lanes: lanes(p), rows: rows(p), x: map[lane]int{}}
@@ -349,7 +372,12 @@ func layOut(p Picture) layout {
 	l.title = wrapped(title, l.width-2*textMargin, "title")
 	l.footer = footer(p, l.width-2*textMargin)
 	l.top = headHeight + lineHeight*(len(l.title)-1)
-	l.height = l.top + rowHeight*len(l.rows)
+	l.height = l.top
+	for _, each := range l.rows {
+		l.height += wrapHeight * max(len(l.labelOf(each).lines)-1, 0)
+		l.y = append(l.y, l.height)
+		l.height += rowHeight
+	}
 	l.lanesBottom = l.height - bottomMargin
 	if len(l.footer) > 0 {
 		l.height += lineHeight*len(l.footer) + 2*bottomMargin
@@ -358,7 +386,7 @@ func layOut(p Picture) layout {
 }
 
 // halfName returns half the width of a lane's name, which is centred above the lane.
-func halfName(column lane) int { return min(textWidth(span{"name", column.name()}), maxName) / 2 }
+func halfName(column lane) int { return textWidth(span{"name", column.name()}) / 2 }
 
 // gaps returns the distance from each lane to the next; for the last lane, that is 0. Each arrow must be as long as its
 // text. If it is too short, the gap at the worker's end of the arrow grows.
@@ -373,7 +401,7 @@ func (l *layout) gaps() []int {
 		if from < 0 || to < 0 { // the row has no arrow
 			continue
 		}
-		missing := textWidth(l.arrowText(row.Line)...) + 2*textGap
+		missing := min(textWidth(arrowText(row.Line)...), l.maxText) + 2*textGap
 		for _, each := range gaps[min(from, to):max(from, to)] {
 			missing -= each
 		}
