@@ -18,6 +18,8 @@ type Search struct {
 	Horizon time.Duration `json:"horizon_ns"`
 	// Faults is in the order of the fault table. It is empty if the run without a fault did not pass.
 	Faults []SearchedFault `json:"faults"`
+	// LeftOut has the planned faults that the scenario's `at` and `not_at`, or the command line, exclude.
+	LeftOut []SearchedFault `json:"left_out,omitempty"`
 	// IsQuick is true if it has only the faults of --quick. Quick counts those, and Total all that the scenario selects.
 	IsQuick bool `json:"quick,omitempty"`
 	Quick   int  `json:"quick_faults"`
@@ -52,7 +54,7 @@ type SearchedFault struct {
 	Text    string        `json:"text"`
 	Outcome FaultOutcome  `json:"outcome"`
 	Failed  []FailedCheck `json:"failed,omitempty"`
-	// Why says why the fault is impossible or was not injected, or why its run is inconclusive.
+	// Why says why the fault is impossible, left out or not injected, or why its run is inconclusive.
 	Why string `json:"why,omitempty"`
 	// IsQuick is true if --quick injects it. Took is the real time of all its runs.
 	IsQuick bool          `json:"quick,omitempty"`
@@ -82,6 +84,7 @@ const (
 	FaultImpossible   FaultOutcome = "impossible"   // its run shows that the programs rule it out
 	FaultNotInjected  FaultOutcome = "not injected" // its run did not reach the injection point, for example
 	FaultNotRun       FaultOutcome = "not run"      // the search ended early
+	FaultLeftOut      FaultOutcome = "left out"     // only in Search.LeftOut
 )
 
 // Cause describes the faults of a search under which an entry does not pass.

@@ -22,7 +22,9 @@ func (s *State) Result() report.Result {
 		return result
 	}
 	result.Entries, result.Known = s.judgedEntries(), s.changes()
-	result.Search = &report.Search{Horizon: s.Horizon, Faults: s.faults(), IsQuick: s.IsQuick, Quick: s.Quick, Total: s.Total}
+	result.Search = &report.Search{
+		Horizon: s.Horizon, Faults: s.faults(s.Trials), LeftOut: s.leftOut(), IsQuick: s.IsQuick, Quick: s.Quick, Total: s.Total,
+	}
 	count := fmt.Sprintf("none injected, as the steps must pass without a fault first; that run lasts %s",
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
@@ -138,10 +140,35 @@ func (s *State) otherOutcomes() (notes []string) {
 	return notes
 }
 
-// faults lists each fault with its outcome.
-func (s *State) faults() []report.SearchedFault {
-	faults := []report.SearchedFault{}
+// leftOut lists the planned faults that are not among the trials. Another shard, or the search before --continue, may
+// have added one that this plan did not select.
+func (s *State) leftOut() []report.SearchedFault {
+	isTrial := map[string]bool{}
 	for _, t := range s.Trials {
+		isTrial[t.ID] = true
+	}
+	var faults []report.SearchedFault
+	for i, f := range s.faults(slices.Concat(s.Excluded, s.Unselected)) {
+		switch {
+		case isTrial[f.ID]:
+			continue
+		case i < len(s.Excluded):
+			f.Why = "by at or not_at"
+		case s.IsQuick && !f.IsQuick:
+			f.Why = "by --quick"
+		default:
+			f.Why = "by --only, --skip or --shard"
+		}
+		f.Outcome = report.FaultLeftOut
+		faults = append(faults, f)
+	}
+	return faults
+}
+
+// faults lists the fault of each trial with its outcome.
+func (s *State) faults(trials []*Trial) []report.SearchedFault {
+	faults := []report.SearchedFault{}
+	for _, t := range trials {
 		fault := report.SearchedFault{
 			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Target: t.Target, Text: t.Text, Site: t.Site,
 			Outcome: s.outcomeOf(t), Why: t.reason(), IsQuick: t.IsQuick, Took: t.Took, Data: t.Data, Turn: t.Turn,

@@ -181,11 +181,6 @@ func (x *search) selectFrom(all []plan.Planned, trials map[string]*Trial) []plan
 	}
 	wanted, notes := own.apply(all)
 	notes = append(notes, x.notesOnAbsentKinds(all)...)
-	for _, f := range all {
-		if !own.selects(f) || own.skips(f) {
-			state.Excluded = append(state.Excluded, trials[f.ID()])
-		}
-	}
 	if len(wanted) == 0 && len(all) > 0 && len(state.Problems) == 0 {
 		state.Problems = []report.Entry{
 			{Kind: report.Inconclusive, At: state.At, Text: "at and not_at exclude every fault"},
@@ -214,7 +209,19 @@ func (x *search) selectFrom(all []plan.Planned, trials map[string]*Trial) []plan
 	for _, f := range kept {
 		state.Groups = append(state.Groups, f.Group())
 	}
-	return items.Filter(kept, x.options.Shard.has)
+	kept = items.Filter(kept, x.options.Shard.has)
+	isKept := map[string]bool{}
+	for _, f := range kept {
+		isKept[f.ID()] = true
+	}
+	for _, f := range all {
+		if !own.selects(f) || own.skips(f) {
+			state.Excluded = append(state.Excluded, trials[f.ID()])
+		} else if !isKept[f.ID()] {
+			state.Unselected = append(state.Unselected, trials[f.ID()])
+		}
+	}
+	return kept
 }
 
 // notesOnAbsentKinds lists the selected kinds for which the plan has no fault. Those that the scenario names make the

@@ -59,6 +59,8 @@ type State struct {
 	// does not ask for.
 	Excluded        []*Trial
 	UnselectedKinds []string
+	// Unselected has the other faults that the command line leaves out.
+	Unselected []*Trial
 	// Groups has the Trial.Group of the faults of all shards, as this one has planned them.
 	Groups []string
 	// Shard is the part of the faults that this state has.
@@ -200,7 +202,8 @@ func (s *State) passesWithoutFault() bool {
 func (s *State) IsValid() bool {
 	isInvalid := func(t *Trial) bool { return !s.isValidTrial(t) }
 	isSkipped := s.Header.Skipped != "" && s.Baseline.Outcome == "" && len(s.Baseline.Failures) == 0
-	return (isSkipped || s.isValid(s.Baseline.Run)) && !slices.ContainsFunc(slices.Concat(s.Trials, s.Excluded), isInvalid)
+	all := slices.Concat(s.Trials, s.Excluded, s.Unselected)
+	return (isSkipped || s.isValid(s.Baseline.Run)) && !slices.ContainsFunc(all, isInvalid)
 }
 
 func (s *State) isValidTrial(t *Trial) bool { return t != nil && len(t.Names) > 0 && s.isValid(t.Run) }

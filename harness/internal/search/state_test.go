@@ -301,3 +301,17 @@ func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestResultListsWhatIsLeftOut(t *testing.T) {
+	s := stateOf(nil, "killed excluded not run", "killed slow not run", "killed skipped not run", "killed joined passed")
+	s.IsQuick, s.Trials[2].IsQuick = true, true
+	s.Excluded, s.Unselected, s.Trials = s.Trials[:1], s.Trials[1:], s.Trials[3:]
+	var got []string
+	for _, f := range s.Result().Search.LeftOut {
+		got = append(got, f.Point+" "+f.Why)
+	}
+	want := []string{"excluded by at or not_at", "slow by --quick", "skipped by --only, --skip or --shard"}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
