@@ -115,6 +115,15 @@ func chooseStories(all []*distinctFailure) {
 	}
 }
 
+// explained returns the example, or another trial if only that has a story: each shard chooses its own examples.
+func (f *distinctFailure) explained() *Trial {
+	at := slices.IndexFunc(f.trials, func(t *Trial) bool { return t.Explanation != nil })
+	if lacksStory := f.hasStory && f.example.Explanation == nil; lacksStory && at >= 0 {
+		return f.trials[at]
+	}
+	return f.example
+}
+
 func (f *distinctFailure) isListed() bool {
 	return slices.ContainsFunc(f.groups, func(g *group) bool { return g.rank < maxGroups })
 }
@@ -152,7 +161,7 @@ func (s *State) judgedEntries() (entries []report.Entry) {
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
 			if g.rank < maxGroups {
-				entry := s.entryOf(g, failure.example, failure.hasStory)
+				entry := s.entryOf(g, failure.explained(), failure.hasStory)
 				entry.Failure, entry.Hint = failure.number, s.hintFor(g)
 				entries = append(entries, entry)
 			} else if g.rank == maxGroups {

@@ -315,3 +315,11 @@ func TestResultListsWhatIsLeftOut(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestFailureTakesTheStoryThatAShardHasSaved(t *testing.T) {
+	s := stateOf(nil, "killed p [a]", "killed q [a]")
+	s.Trials[1].Explanation = &Explanation{Story: []string{"at q"}}
+	if cause := s.Result().Entries[0].Cause; cause.Text != "q" || len(cause.Story) != 1 {
+		t.Errorf("the failure shows the fault at %s, with the story %q", cause.Text, cause.Story)
+	}
+}
