@@ -72,6 +72,9 @@ func (c *runCommand) Run(ctx context.Context) error {
 	}}
 	started := realtime.Now()
 	c.saveResults, c.outDir = c.Out != "" || c.Verbose, c.Out
+	c.searches.OnFailure = func(r report.Result) {
+		progress.above(func() { logToStderr(report.Found(r, rerun)) })
+	}
 	reported, err := c.runScenarios(ctx, chosen, runs.addResult)
 	runs.flush()
 	if errors.Is(err, search.ErrChanged) {

@@ -73,6 +73,9 @@ type overview struct {
 	searches map[string]search.Progress
 	// logged is when a log last got a line about a search, or when the first search began.
 	logged time.Time
+	// onFailure gets a result that has failed without a fault while a search runs. Results are printed in order, so it
+	// may have to wait for that search. It may be nil.
+	onFailure func(report.Result)
 }
 
 // logInterval is the least time between two lines about a search in a log, where no line can change in place.
@@ -128,10 +131,19 @@ func (o *overview) update(s *scenario.Scenario, result *report.Result) {
 		at := slices.Index(o.running, s.Name())
 		o.running = slices.Delete(o.running, at, at+1)
 	}
+	failsWithoutFault := result != nil && result.Verdict == check.Fail && !result.HasSearched()
+	if failsWithoutFault && o.onFailure != nil && slices.ContainsFunc(o.running, o.isSearch) {
+		o.onFailure(*result)
+	}
 	if result != nil && o.failure == "" && result.Skipped == "" && result.Verdict != check.Pass {
 		o.failure = s.Name() + ", " + report.FirstFailure(*result)
 	}
 	progress.show(o.String())
+}
+
+func (o *overview) isSearch(name string) bool {
+	_, hasProgress := o.searches[name]
+	return hasProgress
 }
 
 // String is the overview on one line. The running scenarios come last: a narrow terminal cuts them off.

@@ -59,7 +59,7 @@ func (f *runFlags) runScenarios(
 		}
 		return 0, err
 	}
-	view := &overview{total: len(chosen.scenarios)}
+	view := &overview{total: len(chosen.scenarios), onFailure: f.searches.OnFailure}
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	options := f.searches

@@ -76,6 +76,22 @@ func (t *textReport) Result(r Result) {
 	}
 }
 
+// Found describes the failed checks of one run in a few lines, for a user who still waits for the results.
+func Found(r Result, rerun Rerun) string {
+	var lines []string
+	last := []string{"run it again: " + rerun.CommandFor(r)}
+	for _, o := range notPassed(r) {
+		lines = append(lines, fmt.Sprintf("found in %s: %s", r.Scenario, o.describe()))
+		if len(o.entry.Line.Difference) > 0 {
+			lines = append(lines, indented(o.reasons())...)
+		}
+		if cause := o.entry.Cause; cause != nil {
+			last = []string{cause.Text, "show it: " + rerun.showCommandFor(r, cause.ID)}
+		}
+	}
+	return strings.Join(append(lines, indented(last)...), "\n")
+}
+
 func (t *textReport) printLines(lines ...string) {
 	for _, line := range lines {
 		fmt.Fprintf(t.out, "  %s\n", t.coloured(line))

@@ -5,6 +5,7 @@
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
 //   - state.go has the outcomes of its runs. result.go, known.go and groups.go judge them, and run nothing.
+//   - found.go acts on a new failure while other runs are in progress.
 //   - explain.go and story.go explain a failing run.
 //   - ordinary.go runs a scenario that does not search, and later.go finds out whether that has only checked too early.
 package search
@@ -47,6 +48,9 @@ type Options struct {
 	// Progress is called from any goroutine when a search begins, when it has planned its faults, and
 	// after each of them. It may be nil.
 	Progress func(*scenario.Scenario, Progress)
+	// OnFailure is called from any goroutine when a fault causes failures that are neither known nor expected, and that
+	// the search has not had before. The result has only their entries, without a story. It may be nil.
+	OnFailure func(report.Result)
 	// OnState is called from any goroutine with the final state of each search. It may be nil.
 	OnState func(*State)
 }

@@ -49,6 +49,8 @@ type search struct {
 	runs       map[*Trial]faultRun
 	checkpoint checkpoint
 	savedAt    time.Time
+	// announced has the shapes of the values that Options.OnFailure has got.
+	announced map[LineID][]string
 }
 
 // faultRun is the run of a fault.
@@ -60,6 +62,7 @@ type faultRun struct {
 func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x := &search{
 		Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{},
+		announced: map[LineID][]string{},
 	}
 	x.state = r.newState(s, slices.Concat(s.Steps, x.expectations()))
 	x.state.At, x.state.Selection, x.state.Shard = positionOf(s.Faults.At), selectionOf(s.Faults), r.options.Shard
@@ -151,6 +154,9 @@ func (x *search) execute(ctx context.Context) {
 	pending := x.plan(ctx, workload)
 	if x.options.DryRun {
 		return
+	}
+	for _, t := range x.state.Trials { // a reversed race has run, and so have the faults before --continue
+		x.announce(t)
 	}
 	x.warmUp.Run(ctx, len(pending), func(ctx context.Context, hooks runner.Hooks) {
 		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
@@ -440,6 +446,7 @@ func (x *search) hasFailure() bool {
 // record notes the outcome of a trial, and drops the runs that the result won't show. It needs x.mutex.
 func (x *search) record(t *Trial, run faultRun, outcome Run) {
 	t.Run, x.runs[t] = outcome, run
+	x.announce(t)
 	shown := x.shown()
 	for each := range x.runs {
 		if !slices.Contains(shown, each) {
