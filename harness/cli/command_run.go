@@ -25,7 +25,7 @@ type runCommand struct {
 	runFlags    `embed:""`
 	outputFlags `embed:""`
 	Repeat      int  `help:"Run each scenario N times. Fail if the runs differ in a check's verdict, or in their named events." default:"1" placeholder:"N"`
-	FailFast    bool `help:"Stop at the first failure. A search then injects no further fault."`
+	FailFast    bool `help:"Stop all other runs and scenarios at the first new failure."`
 	NoSkips     bool `help:"Exit with status 3 if a scenario is skipped."`
 	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines. For a search, list every fault."`
 

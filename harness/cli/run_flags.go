@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/term"
 
-	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
@@ -60,24 +59,16 @@ func (f *runFlags) runScenarios(
 		return 0, err
 	}
 	view := &overview{total: len(chosen.scenarios), onFailure: f.searches.OnFailure}
-	running, stop := context.WithCancel(ctx)
-	defer stop()
 	options := f.searches
 	options.Progress = view.updateSearch
 	tests := search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options)
 	if f.searches.Continue {
-		if err := checkContinue(running, tests, chosen.scenarios); err != nil {
+		if err := checkContinue(ctx, tests, chosen.scenarios); err != nil {
 			return 0, err
 		}
 	}
-	onProgress := func(s *scenario.Scenario, result *report.Result) {
-		view.update(s, result)
-		if f.searches.FailFast && result != nil && result.Verdict == check.Fail {
-			stop()
-		}
-	}
-	run := func(s *scenario.Scenario) report.Result { return tests.Run(running, s) }
-	reported = runner.RunScenarios(running, chosen.scenarios, scenariosAtOnce(f.Parallel), run, onProgress, onResult)
+	run := func(s *scenario.Scenario) report.Result { return tests.Run(ctx, s) }
+	reported = runner.RunScenarios(ctx, chosen.scenarios, scenariosAtOnce(f.Parallel), run, view.update, onResult)
 	progress.show("")
 	if f.Keep {
 		waitForInterrupt(ctx, shared)

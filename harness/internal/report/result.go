@@ -81,6 +81,8 @@ type Result struct {
 	Verdict check.Verdict `json:"verdict"`
 	// Skipped says why the scenario did not run; empty if it ran.
 	Skipped string `json:"skipped,omitempty"`
+	// IsStopped is true if --fail-fast has ended the scenario before it had a verdict. It counts as not run.
+	IsStopped bool `json:"-"`
 
 	Entries []Entry         `json:"entries"`
 	History history.History `json:"history"`

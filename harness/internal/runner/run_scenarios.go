@@ -15,7 +15,7 @@ import (
 // nil when a scenario begins, and with the result when the scenario ends.
 //
 // When ctx ends, no further scenario begins. A scenario that is inconclusive because it was interrupted is
-// not reported, unless it is a search that has begun to inject faults.
+// not reported, unless it is a search that has begun to inject faults. Nor is one that is report.Result.IsStopped.
 func RunScenarios(
 	ctx context.Context, scenarios []*scenario.Scenario, parallel int, run func(*scenario.Scenario) report.Result,
 	onProgress func(*scenario.Scenario, *report.Result), onResult func(report.Result),
@@ -49,7 +49,7 @@ func RunScenarios(
 	for _, pending := range results {
 		result, started := <-pending
 		interrupted := ctx.Err() != nil && result.Verdict == check.Inconclusive && !result.HasSearched()
-		if started && !interrupted {
+		if started && !interrupted && !result.IsStopped {
 			reported++
 			onResult(result)
 		}

@@ -2,9 +2,13 @@ package search
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/runner"
+	"lostreply/harness/scenario"
 )
 
 // This file acts on a new failure as soon as it is found.
@@ -31,4 +35,37 @@ func (x *search) announce(t *Trial) {
 	if len(found.Entries) > 0 && x.options.OnFailure != nil {
 		x.options.OnFailure(found)
 	}
+}
+
+// failFast applies Options.FailFast to a run of a trial.
+func (r *Runner) failFast(s *State, t *Trial, run Run) {
+	if r.options.FailFast && slices.ContainsFunc(run.Failures, func(f Failure) bool { return s.isUnexpected(t, f) }) {
+		r.stop()
+	}
+}
+
+func (r *Runner) hasStopped() bool { return r.stopped.Err() != nil }
+
+// untilStopped returns the context for runs that look for a failure, which Options.FailFast cancels. The runs that
+// repeat or explain a failure keep ctx, so that it gets its story and can be accepted.
+func (r *Runner) untilStopped(ctx context.Context) (_ context.Context, release func()) {
+	if !r.options.FailFast {
+		return ctx, func() {}
+	}
+	looking, cancel := context.WithCancel(ctx)
+	unregister := context.AfterFunc(r.stopped, cancel)
+	return looking, func() { unregister(); cancel() }
+}
+
+// stoppedResult has no entries, because those of a canceled run say nothing about the programs.
+func (r *Runner) stoppedResult(s *scenario.Scenario) report.Result {
+	result := runner.NewResult(r.shared, s)
+	result.Verdict, result.IsStopped = check.Inconclusive, true
+	return result
+}
+
+// isOnlyCutShort reports whether the search has faults left, and nothing else to report.
+func (s *State) isOnlyCutShort() bool {
+	hasProblem := len(s.Problems)+len(s.with(report.FaultInconclusive)) > 0
+	return len(s.with(report.FaultNotRun)) > 0 && !hasProblem && s.Result().Verdict != check.Fail
 }

@@ -13,7 +13,12 @@ import (
 
 // runOrdinary runs a scenario without the key `faults`. Its known failures are those of a search's run without a fault.
 func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.Result {
-	result := r.runOnce(ctx, s, runner.Hooks{})
+	looking, release := r.untilStopped(ctx)
+	defer release()
+	result := r.runOnce(looking, s, runner.Hooks{})
+	if r.hasStopped() {
+		return r.stoppedResult(s)
+	}
 	if result.Skipped != "" {
 		return result
 	}
@@ -21,6 +26,7 @@ func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.R
 	state.Start = result.History.Start
 	state.StartsNow = s.ClockOf().Start.IsZero() || result.History.RealTime
 	state.Baseline.Run = state.judge(result.Entries, 0, plan.Review{})
+	r.failFast(state, &state.Baseline, state.Baseline.Run)
 	state.Baseline.Run = state.withRepeats(&state.Baseline, state.Baseline.Run, func() (Run, bool) {
 		return state.judge(r.runOnce(ctx, s, runner.Hooks{}).Entries, 0, plan.Review{}), ctx.Err() == nil
 	})

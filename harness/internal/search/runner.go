@@ -14,6 +14,7 @@ import (
 	"context"
 	"time"
 
+	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/prepare"
@@ -22,7 +23,7 @@ import (
 
 // Options configure a Runner.
 type Options struct {
-	// FailFast ends a search at its first failing fault.
+	// FailFast cancels all other runs of the Runner at the first failure that is neither known nor expected.
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
 	OnlyVerdicts bool
@@ -69,6 +70,9 @@ type Runner struct {
 	shared  *prepare.Shared
 	options Options
 	limiter *runner.Limiter
+	// stopped ends when Options.FailFast calls stop.
+	stopped context.Context
+	stop    context.CancelFunc
 }
 
 // NewRunner returns a runner whose runs use the given servers and builds.
@@ -76,7 +80,8 @@ func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options)
 	if options.Fault != "" {
 		options.Only = []string{options.Fault}
 	}
-	return &Runner{shared: shared, limiter: limiter, options: options}
+	stopped, stop := context.WithCancel(context.Background())
+	return &Runner{shared: shared, limiter: limiter, options: options, stopped: stopped, stop: stop}
 }
 
 // CanContinue reports whether an earlier search of a scenario has left a checkpoint. The error wraps ErrChanged if
@@ -88,11 +93,19 @@ func (r *Runner) CanContinue(ctx context.Context, s *scenario.Scenario) (bool, e
 
 // Run executes a scenario, and returns its result. If ctx ends, a search reports the failures that it
 // has found so far, or is inconclusive.
-func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) report.Result {
-	if s.Faults != nil {
-		return r.search(ctx, s)
+func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) (result report.Result) {
+	switch {
+	case r.hasStopped():
+		result = r.stoppedResult(s)
+	case s.Faults != nil:
+		result = r.search(ctx, s)
+	default:
+		result = r.runOrdinary(ctx, s)
 	}
-	return r.runOrdinary(ctx, s)
+	if r.options.FailFast && result.Verdict == check.Fail { // a failure may belong to no run, such as "this is fixed"
+		r.stop()
+	}
+	return result
 }
 
 // runOnce executes one run as soon as the limiter allows it, and tells the limiter what the run has needed.

@@ -42,6 +42,8 @@ type search struct {
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
 	planned   map[*Trial]plan.Planned
+	// lacksPlan is true if Options.FailFast has stopped a run that the plan depends on.
+	lacksPlan bool
 
 	mutex sync.Mutex
 	state *State
@@ -113,7 +115,14 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	if x.state.Header.Skipped, _ = r.shared.WhySkipped(ctx, s); x.state.Header.Skipped == "" { // a run reports an error
 		x.execute(ctx)
 	}
-	first := x.explainShown(ctx)
+	if x.lacksPlan {
+		return r.stoppedResult(s)
+	}
+	var first report.Result
+	isStopped := r.hasStopped() && x.state.isOnlyCutShort()
+	if !isStopped {
+		first = x.explainShown(ctx)
+	}
 	x.state.Header.Duration = realtime.Since(began)
 	if len(x.state.Trials) > 0 && !r.options.DryRun {
 		x.saveCheckpoint()
@@ -121,6 +130,9 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	}
 	if r.options.OnState != nil {
 		r.options.OnState(x.state)
+	}
+	if isStopped {
+		return r.stoppedResult(s)
 	}
 	result := x.state.Result()
 	result.History, result.Reproduction = first.History.Final(x.secrets.Redact), first.Reproduction
@@ -148,17 +160,23 @@ func (x *search) execute(ctx context.Context) {
 			x.runBaseline(ctx, workload)
 		}
 	}
-	if !x.state.passesWithoutFault() {
+	if x.lacksPlan || !x.state.passesWithoutFault() {
 		return
 	}
 	pending := x.plan(ctx, workload)
-	if x.options.DryRun {
+	if x.lacksPlan || x.options.DryRun {
 		return
 	}
 	for _, t := range x.state.Trials { // a reversed race has run, and so have the faults before --continue
 		x.announce(t)
+		x.failFast(x.state, t, t.Run)
 	}
-	x.warmUp.Run(ctx, len(pending), func(ctx context.Context, hooks runner.Hooks) {
+	if x.hasStopped() {
+		return
+	}
+	looking, release := x.untilStopped(ctx)
+	defer release()
+	x.warmUp.Run(looking, len(pending), func(ctx context.Context, hooks runner.Hooks) {
 		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
 	})
 	x.runAll(ctx, x.failuresFirst(pending))
@@ -167,15 +185,21 @@ func (x *search) execute(ctx context.Context) {
 func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	x.start, x.workload = x.shared.StartOf(x.scenario), workload
 	x.state.Start = x.start
-	x.baseline = x.runOnce(ctx, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
+	looking, release := x.untilStopped(ctx)
+	defer release()
+	x.baseline = x.runOnce(looking, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
 			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
 			return nil
 		},
 	}))
+	if x.lacksPlan = x.hasStopped(); x.lacksPlan {
+		return
+	}
 	x.state.Header.Entries, x.state.Header.Skipped = x.concealed(x.baseline.Entries), x.baseline.Skipped
 	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0, plan.Review{})
+	x.failFast(x.state, &x.state.Baseline, x.state.Baseline.Run)
 	x.state.Baseline.Run = x.state.withRepeats(&x.state.Baseline, x.state.Baseline.Run, func() (Run, bool) {
 		again := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
 		return x.outcomeOf(again, 0, plan.Review{}), ctx.Err() == nil
@@ -256,8 +280,13 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	if len(x.state.Problems) > 0 {
 		return nil
 	}
-	faults = append(faults, x.compensationFaults(ctx, pl, faults)...)
-	reversals, runs := x.runReversals(ctx, pl)
+	looking, stopLooking := x.untilStopped(ctx)
+	defer stopLooking()
+	faults = append(faults, x.compensationFaults(looking, pl, faults)...)
+	reversals, runs := x.runReversals(looking, pl)
+	if x.lacksPlan = x.hasStopped(); x.lacksPlan {
+		return nil
+	}
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
 	}
@@ -364,6 +393,8 @@ func (x *search) runReversals(
 
 // runAll begins the trials in the given order, until the search is cut short.
 func (x *search) runAll(ctx context.Context, pending []*Trial) {
+	looking, stopLooking := x.untilStopped(ctx)
+	defer stopLooking()
 	var running sync.WaitGroup
 	began, done := realtime.Now(), 0
 	active := map[*Trial]bool{}
@@ -389,7 +420,7 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	for i, t := range pending {
 		release := x.limiter.Acquire()
 		isLate := i > 0 && !x.options.Deadline.IsZero() && realtime.Now().After(x.options.Deadline)
-		if ctx.Err() != nil || isLate || x.options.FailFast && x.hasFailure() {
+		if ctx.Err() != nil || isLate || x.hasStopped() {
 			release()
 			break
 		}
@@ -399,7 +430,7 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 			active[t] = true
 			x.mutex.Unlock()
 			started := realtime.Now()
-			run, outcome := x.run(ctx, x.planned[t])
+			run, outcome := x.run(looking, x.planned[t])
 			outcome = x.withRepeats(ctx, t, x.planned[t], outcome)
 			outcome.Took = realtime.Since(started)
 			x.mutex.Lock()
@@ -432,15 +463,6 @@ func (x *search) report(progress Progress) {
 	if x.options.Progress != nil {
 		x.options.Progress(x.scenario, progress)
 	}
-}
-
-// hasFailure reports whether a fault has caused a failure that is neither known nor expected.
-func (x *search) hasFailure() bool {
-	x.mutex.Lock()
-	defer x.mutex.Unlock()
-	return slices.ContainsFunc(x.state.groups(), func(g *group) bool {
-		return g.known == nil && !slices.Contains(x.state.MustFail.Titles, g.Line.Title)
-	})
 }
 
 // record notes the outcome of a trial, and drops the runs that the result won't show. It needs x.mutex.

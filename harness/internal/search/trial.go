@@ -37,14 +37,18 @@ func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 		}
 		if shorter, exists := run.Again(outcome.ShorterHold); exists && outcome.ShorterHold > 0 {
 			_, its := x.runUntilInjected(ctx, shorter) // it can only add failures, which a known one must not hide
+			if its.Outcome == report.FaultNotRun {     // or --continue would never make that run
+				return run, its
+			}
 			outcome.Failures = append(outcome.Failures, items.Without(its.Failures, outcome.hasFailure)...)
 		}
 	}
 	return run, outcome
 }
 
-// withRepeats is State.withRepeats for a fault. The caller must have acquired a slot.
+// withRepeats is State.withRepeats for a fault, after Runner.failFast. The caller must have acquired a slot.
 func (x *search) withRepeats(ctx context.Context, t *Trial, fault plan.Planned, first Run) Run {
+	x.failFast(x.state, t, first)
 	return x.state.withRepeats(t, first, func() (Run, bool) {
 		_, outcome := x.run(ctx, fault)
 		return outcome, ctx.Err() == nil
