@@ -23,7 +23,8 @@ var keyFormats = regexp.MustCompile(`\b(` + strings.Join([]string{
 // headerLine matches a line of a request or a response, in escaped HTML.
 var headerLine = regexp.MustCompile(`(?m)^[A-Z][\w-]*: [^<\n]*`)
 
-// maskCredentials hides credential headers and well-known key formats in a rendered page.
+// maskCredentials hides credential headers and well-known key formats in a rendered page, or in a text that the page
+// will have in another form.
 func maskCredentials(page string) string {
 	return keyFormats.ReplaceAllString(headerLine.ReplaceAllStringFunc(page, trace.MaskHeader), "${1}…")
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -146,6 +147,14 @@ func (c Rerun) CommandFor(r Result) string {
 func (c Rerun) showCommandFor(r Result, fault string) string {
 	c.Repeat = 0
 	return c.command("show", []string{"--fault " + fault}, r)
+}
+
+// acceptCommandFor returns the command that accepts one failure of a result, or "" if that is not possible.
+func (c Rerun) acceptCommandFor(r Result, failure int) string {
+	if r.Known == nil || !slices.ContainsFunc(r.Known.Add, func(a known.Addition) bool { return a.Failure == failure }) {
+		return ""
+	}
+	return fmt.Sprintf("%s accept %d --reason TEXT", cmp.Or(c.Command, "lostreply"), failure)
 }
 
 // acceptLines says how to accept the failures of a result, if that is possible.

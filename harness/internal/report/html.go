@@ -1,12 +1,7 @@
 package report
 
 import (
-	"bytes"
-	"compress/flate"
 	_ "embed" // the template
-	"encoding/base64"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"html/template"
 	"io"
@@ -15,6 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report/picture"
+	"lostreply/harness/internal/report/story"
 )
 
 //go:embed page.html
@@ -38,30 +34,38 @@ type htmlPage struct {
 
 type htmlResult struct {
 	ID, Verdict, System, Scenario, Title string
-	File, Variant, Skipped               string
+	Variant, Skipped                     string
 	Passed, Total                        int
 	Took, Again                          string
-	Picture                              template.HTML
-	Messages                             string // see packMessages
-	NotPassed, Others                    []htmlEntry
-	Limits                               []string
-	Printed                              []htmlOutput
+	Gaps, Notes, Limits                  []string
+	Table                                *faultTable
+	Failures                             []*htmlFailure
+	Known, Others                        []htmlEntry
+	Recording                            *Recording // nil if there are failures, which have their own
 }
 
-// htmlEntry is the template data for one check or note. If it did not pass, Open is true, Lines is the diff of expected
-// and actual values, and More contains further diagnostics.
+// htmlFailure is the entries that did not pass in one run.
+type htmlFailure struct {
+	ID           string
+	Number       int // 0 if it is no new failure
+	Entries      []htmlEntry
+	Cause        *Cause // nil for a run without a fault
+	Faults       string
+	Story        []string
+	Recording    *Recording
+	Show, Accept string // commands
+}
+
+// htmlEntry is the template data for one check or note. If it did not pass, Lines is the diff of expected and actual
+// values, and More contains further diagnostics.
 type htmlEntry struct {
 	Class, Word, Text string
-	Open              bool
-	At, More          string
+	At, Hint, More    string
 	Lines             []htmlLine
 }
 
 // htmlLine is a line of a difference. Change is its sign, "-" or "+", if it has one.
 type htmlLine struct{ Change, Text string }
-
-// htmlOutput is what a worker printed last.
-type htmlOutput struct{ Worker, Text string }
 
 // newHTML writes one page with a picture of each scenario.
 func newHTML(out io.Writer, options Options) Reporter {
@@ -72,50 +76,74 @@ func (h *htmlReport) Result(r Result) {
 	h.summary = h.summary.Plus(Count(r))
 	view := htmlResult{
 		ID: fmt.Sprintf("result-%d", len(h.results)+1), Verdict: verdictWord(r), System: r.System,
-		Scenario: r.Scenario, Title: r.Title, File: r.File, Variant: r.Variant, Skipped: r.Skipped,
+		Scenario: r.Scenario, Title: r.Title, Variant: r.Variant, Skipped: r.Skipped,
 		Passed: Count(r).Passed, Total: len(outcomes(r)),
-		Took: seconds(r.Duration), Limits: r.Limits,
+		Took: seconds(r.Duration), Limits: r.Limits, Gaps: gapsOf(r), Again: h.options.Rerun.CommandFor(r),
 	}
-	if diagram := r.Picture(); len(diagram.Lines) > 0 {
-		diagram.Title, diagram.Failed, diagram.Passed = "", nil, 0 // the page shows them elsewhere
-		view.Picture, view.Messages = template.HTML(diagram.Inline()), packMessages(r)
+	if view.Failures = h.failuresOf(r, view.ID); len(view.Failures) == 0 {
+		view.Recording = Record(r.Story(), r.History)
+		view.Recording.Trace = "" // those of all passed scenarios would make the page too large
 	}
-	for _, worker := range r.History.Workers {
-		name := fmt.Sprintf("%s, %s", worker.WorkerID, worker.Ending)
-		view.Printed = append(view.Printed, htmlOutput{name, strings.Join(worker.Printed(), "\n")})
-	}
-	if r.Skipped == "" && r.Verdict != check.Pass {
-		view.Again = h.options.Rerun.CommandFor(r)
+	if r.HasSearched() {
+		view.Table = tableOf(r, view.Failures)
 	}
 	for _, entry := range r.Entries {
-		item := htmlEntryOf(r, entry)
-		if item.Open {
-			view.NotPassed = append(view.NotPassed, item)
-		} else {
-			view.Others = append(view.Others, item)
+		o := outcomeOf(entry)
+		switch {
+		case entry.Kind == Note, entry.Kind == Faults:
+			view.Notes = append(view.Notes, entry.Text)
+		case entry.Kind == Held, entry.Kind == Sent:
+			view.Others = append(view.Others, htmlEntry{Word: string(entry.Kind), Text: entry.Text})
+		case entry.Line.Known != "":
+			view.Known = append(view.Known, htmlEntry{Class: "known", Word: o.word(), Text: o.passed()[len(o.word())+1:]})
+		case o.verdict == check.Pass:
+			view.Others = append(view.Others, htmlEntry{Class: "pass", Word: entry.Line.Word(), Text: entry.Line.Statement()})
 		}
 	}
 	h.results = append(h.results, view)
 }
 
-func htmlEntryOf(r Result, entry Entry) htmlEntry {
-	item := htmlEntry{Word: string(entry.Kind), Text: entry.Text}
-	switch entry.Kind {
-	case Check:
-		item.Word, item.Text = entry.Line.Word(), entry.Line.Statement()
-		item.Class, item.Open = entry.Line.Verdict.String(), entry.Line.Verdict != check.Pass
-		if entry.Line.Known != "" {
-			item.Text = strings.TrimPrefix(outcomeOf(entry).passed(), item.Word+" ")
+// failuresOf groups the entries that did not pass. Those of a scenario that has not searched all come from one run.
+func (h *htmlReport) failuresOf(r Result, resultID string) (all []*htmlFailure) {
+	for _, o := range notPassed(r) {
+		entry, last := o.entry, len(all)-1
+		continues := last >= 0 && (!r.HasSearched() || entry.Failure > 0 && entry.Failure == all[last].Number)
+		if !continues {
+			all = append(all, h.newFailure(r, entry.Cause, fmt.Sprintf("%s-failure-%d", resultID, len(all)+1)))
 		}
-	case Inconclusive:
-		item.Word, item.Class, item.Open = "INCONCLUSIVE", check.Inconclusive.String(), true
+		failure := all[len(all)-1]
+		failure.Entries = append(failure.Entries, htmlEntryOf(r, o))
+		if entry.Failure > 0 {
+			failure.Number, failure.Accept = entry.Failure, h.options.Rerun.acceptCommandFor(r, entry.Failure)
+		}
 	}
-	if !item.Open {
-		return item
+	return all
+}
+
+// newFailure returns a failure without entries. cause may be nil.
+func (h *htmlReport) newFailure(r Result, cause *Cause, id string) *htmlFailure {
+	failure := &htmlFailure{ID: id, Cause: cause}
+	if cause != nil {
+		failure.Faults, failure.Story, failure.Recording = cause.summary(), cause.Story, cause.Recording
+		failure.Show = h.options.Rerun.showCommandFor(r, cause.ID)
+	} else if !r.HasSearched() { // otherwise it is about the whole search, and has no run
+		lines := r.Story()
+		failure.Story, failure.Recording = story.Text(lines), Record(lines, r.History)
 	}
-	diff := check.Explain(entry.Line)
-	item.At, item.Text = entry.At, outcomeOf(entry).describe()
-	item.More = strings.Join(append(entry.Step, details(r, entry)[len(diff):]...), "\n")
+	return failure
+}
+
+func htmlEntryOf(r Result, o outcome) htmlEntry {
+	entry := o.entry
+	item := htmlEntry{Class: o.verdict.String(), Word: o.word(), Text: o.describe(), At: entry.At, Hint: entry.Hint}
+	entry.Hint = "" // details would repeat it
+	diff, more := check.Explain(entry.Line), slices.Concat(factLines(entry), entry.Context)
+	if entry.Kind != Check { // its context says what to do, so it must not be folded
+		diff, more = entry.Context, nil
+	} else if entry.Cause == nil {
+		more = details(r, entry)[len(diff):]
+	}
+	item.More = strings.Join(slices.Concat(entry.Step, more), "\n")
 	for _, line := range diff {
 		view := htmlLine{Text: line}
 		if len(line) > 1 && line[1] == ' ' {
@@ -124,25 +152,6 @@ func htmlEntryOf(r Result, entry Entry) htmlEntry {
 		item.Lines = append(item.Lines, view)
 	}
 	return item
-}
-
-// packMessages returns the requests and replies in full, by the sequence number of each event. They are compressed JSON
-// in Base64, which the page unpacks when the user clicks on a line of the picture.
-func packMessages(r Result) string {
-	texts := map[int]string{}
-	for _, e := range r.History.Events() {
-		texts[e.Sequence] = strings.TrimSpace(e.Request.Text + "\n\n" + e.Reply.Text)
-	}
-	plain, err := json.Marshal(texts)
-	var packed bytes.Buffer
-	if writer, writerErr := flate.NewWriter(&packed, flate.BestCompression); err == nil && writerErr == nil {
-		_, err = writer.Write(plain)
-		err = errors.Join(err, writer.Close())
-	}
-	if err != nil {
-		panic(err) // encoding strings into a buffer can't fail
-	}
-	return base64.StdEncoding.EncodeToString(packed.Bytes())
 }
 
 func (h *htmlReport) Close(end End) error {
@@ -160,7 +169,7 @@ func (h *htmlReport) Close(end End) error {
 
 // writePage executes the template.
 func writePage(out io.Writer, data any) error {
-	tmpl, err := template.New("page").Parse(htmlTemplate)
+	tmpl, err := template.New("page").Funcs(template.FuncMap{"join": strings.Join}).Parse(htmlTemplate)
 	var text strings.Builder
 	if err == nil {
 		err = tmpl.Execute(&text, data)

@@ -1,11 +1,13 @@
 package report_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/report/story"
 )
 
 // The page must highlight differences and list failed scenarios first.
@@ -32,5 +34,49 @@ func TestHTMLShowsDifferences(t *testing.T) {
 	}
 	if !strings.Contains(written(t, "html", report.End{NotRun: 2}), check.Inconclusive.String()) {
 		t.Error("a run of nothing is not inconclusive")
+	}
+}
+
+func TestHTMLOfASearch(t *testing.T) {
+	r := passed()
+	r.Search = &report.Search{
+		Horizon: 1, IsQuick: true, Quick: 4, Total: 5, Omitted: []string{"a loop"},
+		Faults:  []report.SearchedFault{{Kind: "killed", Outcome: report.FaultKnown}, {Kind: "pause", Outcome: report.FaultNotRun}},
+		LeftOut: []report.SearchedFault{{Kind: "pause", Outcome: report.FaultLeftOut, Why: "by --quick"}},
+	}
+	if err := validate(t, compiled(t), written(t, "json", report.End{}, r)); err != nil {
+		t.Error(err)
+	}
+	for i, id := range []string{"first", "second"} {
+		recording := report.Record([]story.Line{{WorkerID: w1, What: id}}, pushed())
+		entry := failed().Entries[0]
+		entry.Failure, entry.Cause = i+1, &report.Cause{ID: id, IDs: []string{id + "-alike"}, Recording: recording}
+		r.Entries = append(r.Entries, entry, entry)
+		r.Search.Faults = append(r.Search.Faults, report.SearchedFault{ID: id + "-alike", Kind: "killed", Outcome: report.FaultFailed})
+	}
+	r.Judge()
+	rest := written(t, "html", report.End{}, r)
+	for _, want := range []string{
+		"quick: 4 of 5 faults; 1 not run; 1 left out by --quick; omitted: a loop", "<h2",
+		`"1 known"`, `href="#result-1-failure-1"`, `href="#result-1-failure-2"`, `"2 untested"`,
+		`id="result-1-failure-1"`, "FAIL", "FAIL", ">first</tspan>", "The whole run", "show --fault first", "FIXING.md",
+		`id="result-1-failure-2"`, ">second</tspan>", "show --fault second",
+	} {
+		_, after, isFound := strings.Cut(rest, want)
+		if !isFound {
+			t.Fatalf("the rest of the page lacks %s:\n%s", want, rest)
+		}
+		rest = after
+	}
+}
+
+// The page compresses messages and wraps labels, so it can't mask them afterwards.
+func TestRecordingHasNoCredentials(t *testing.T) {
+	const secret = "qj7Kx93mWp2vTz8LrB"
+	h := pushed()
+	h.Operations[0].Request.Text = "POST /send\nX-Api-Key: " + secret + "\n\nsk_live_" + secret
+	recording := report.Record([]story.Line{{What: "saves sk_live_" + secret, Events: []int{1}}}, h)
+	if text := fmt.Sprintf("%#v", recording); strings.Contains(text, secret) || recording.Messages[1] == "" {
+		t.Errorf("it has the secret, or lacks the message: %s", text)
 	}
 }

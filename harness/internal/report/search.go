@@ -20,6 +20,8 @@ type Search struct {
 	Faults []SearchedFault `json:"faults"`
 	// LeftOut has the planned faults that the scenario's `at` and `not_at`, or the command line, exclude.
 	LeftOut []SearchedFault `json:"left_out,omitempty"`
+	// Omitted describes the points for which no faults were planned. The result also has a note for each.
+	Omitted []string `json:"-"`
 	// IsQuick is true if it has only the faults of --quick. Quick counts those, and Total all that the scenario selects.
 	IsQuick bool `json:"quick,omitempty"`
 	Quick   int  `json:"quick_faults"`
@@ -97,6 +99,8 @@ type Cause struct {
 	Count  int      `json:"count"`
 	Kinds  []string `json:"kinds"`
 	Points []string `json:"points"`
+	// IDs has the ID of each of them.
+	IDs []string `json:"-"`
 	// Value is what all of them have, without what looks like an ID or a time. It is empty for an inconclusive entry.
 	Value string `json:"value,omitempty"`
 	// IsPartial is true if the search is not complete, so that further faults may fail.
@@ -105,6 +109,8 @@ type Cause struct {
 	// warnings that only this run has.
 	Story []string `json:"story"`
 	Notes []string `json:"notes,omitempty"`
+	// Recording is that of the same run. It is nil if there is no story.
+	Recording *Recording `json:"-"`
 }
 
 // SetStory sets c.Story from a timeline without secrets.

@@ -66,6 +66,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		if t.Outcome == report.FaultFailed && told.IsUnfinished && ranToTheEnd(run.History) {
 			t.Explanation.Notes = append(t.Explanation.Notes, skippedTimers)
 		}
+		t.Explanation.Recording = report.Record(run.Reproduction.Story, run.History.Final(x.secrets.Redact))
 		if first.Reproduction == nil {
 			first = run.Result
 		}

@@ -205,11 +205,13 @@ func (s *State) causeOf(trials []*Trial, example *Trial, withStory bool) *report
 	}
 	if withStory && example.Explanation != nil {
 		cause.Story, cause.Notes = append(cause.Story, example.Explanation.Story...), example.Explanation.Notes
+		cause.Recording = example.Explanation.Recording
 	}
 	if !slices.ContainsFunc(trials, func(t *Trial) bool { return t.AddedInstance == "" }) {
 		cause.Notes = append(slices.Clip(cause.Notes), oneInstanceAdvice(example.AddedInstance))
 	}
 	for _, t := range trials {
+		cause.IDs = append(cause.IDs, t.ID)
 		if !slices.Contains(cause.Kinds, t.Kind) {
 			cause.Kinds = append(cause.Kinds, t.Kind)
 		}

@@ -264,6 +264,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 			"what the steps check (line "+strings.Join(lines, ", ")+") judges only the run without a fault")
 	}
 	for _, line := range pl.Omitted() {
+		x.state.Omitted = append(x.state.Omitted, x.secrets.Redact(line))
 		x.state.Notes = append(x.state.Notes, "omitted: "+x.secrets.Redact(line))
 	}
 	x.state.Notes = append(x.state.Notes, pl.NotesOnRaces()...)

@@ -49,6 +49,8 @@ type State struct {
 	// Notes say what the plan leaves out, and Problems why it is not what the scenario asks for.
 	Notes    []string
 	Problems []report.Entry
+	// Omitted is that of report.Search.
+	Omitted []string
 	// IsNarrowed is true if the command line has excluded faults.
 	IsNarrowed bool
 	// IsQuick is true if the search has only the quick faults. Quick counts those, and Total all faults, before the
@@ -124,7 +126,10 @@ type Vacuity struct {
 }
 
 // Explanation is what a result shows of a run: see report.Cause.
-type Explanation struct{ Story, Notes []string }
+type Explanation struct {
+	Story, Notes []string
+	Recording    *report.Recording
+}
 
 // Failure is a line of a check that has failed in a run.
 type Failure struct {
