@@ -186,13 +186,21 @@ func (d *drawing) cross(x, y int) {
 	d.line("cross", x-4, y+4, x+4, y-4)
 }
 
+// labelOf returns the text of a line with its side of a race, since both sides may share a lane.
+func labelOf(line story.Line) string {
+	if line.Side == "" {
+		return line.Request()
+	}
+	return "[" + line.Side + "] " + line.Request()
+}
+
 // note returns the text of a row without an arrow.
 func (r row) note() span {
 	switch {
 	case r.Fault:
 		return span{"fault", story.Mark + r.What}
 	case r.Shape() == story.WorkerNote:
-		return span{"what", r.What}
+		return span{"what", labelOf(r.Line)}
 	}
 	return span{"note", r.What}
 }
@@ -232,7 +240,7 @@ func arrowText(line story.Line) []span {
 	if line.Fault {
 		return []span{{"fault", story.Mark + line.What}}
 	}
-	all := []span{{"what", line.Request()}}
+	all := []span{{"what", labelOf(line)}}
 	if outcome := line.Outcome(); outcome != "" {
 		class := "ok"
 		if line.Again || line.Refused != "" { // a duplicate or an error status is red, and gets no check mark

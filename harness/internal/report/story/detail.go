@@ -28,14 +28,14 @@ type detail struct {
 	isChecked bool
 	// request is the request or webhook whose handler has sent the operation. It is nil if that is unknown.
 	request *history.Operation
-	// side is the letter of that request in a race.
-	side string
+	// Side is the letter of that request in a race.
+	Side string
 
 	// isNew is true if the baseline has fewer lines with this key than the run has up to here.
 	isNew bool
 	rank  rank
-	// repeats is the number of further lines that were folded into this one.
-	repeats int
+	// Repeats is the number of further lines that were folded into this one.
+	Repeats int
 	// isChosen is true for the lines of an Explanation, of which Text omits none.
 	isChosen bool
 }
@@ -98,7 +98,7 @@ func (t *detailer) timeline(h history.History) []Line {
 		if l.op == nil {
 			continue
 		}
-		if l.request, l.side = served[l.op.ID], sides[l.op.ID]; l.Step != "" {
+		if l.request, l.Side = served[l.op.ID], sides[l.op.ID]; l.Step != "" {
 			continue
 		}
 		switch {

@@ -143,8 +143,8 @@ func name(lines []Line) {
 		if l.Incarnation > 1 && len(workers) > 1 {
 			lines[i].name = Restarted + " " + l.Worker
 		}
-		if l.side != "" {
-			lines[i].name = fmt.Sprintf("%s [%s]", lines[i].Who(), l.side)
+		if l.Side != "" {
+			lines[i].name = fmt.Sprintf("%s [%s]", lines[i].Who(), l.Side)
 		}
 	}
 }

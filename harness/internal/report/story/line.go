@@ -116,8 +116,8 @@ func (l Line) Request() string {
 	if l.Key != "" {
 		text += ", key " + l.Key
 	}
-	if l.repeats > 0 {
-		text = fmt.Sprintf("%d times: %s", l.repeats+1, text)
+	if l.Repeats > 0 {
+		text = fmt.Sprintf("%d times: %s", l.Repeats+1, text)
 	}
 	return text
 }

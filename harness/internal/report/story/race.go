@@ -96,17 +96,17 @@ func sidesOf(h history.History, served map[int]*history.Operation) map[int]strin
 }
 
 // party names the side of a race to which a line belongs.
-func (l Line) party() string { return l.Worker + " " + l.side }
+func (l Line) party() string { return l.Worker + " " + l.Side }
 
 // racingLines returns the indexes of the queries and commits of the sides of a race. If those are not requests, they are
 // whatever the workers do around the hold.
 func (d *difference) racingLines(holds []hold) (racing []int) {
-	hasSides := slices.ContainsFunc(d.lines, func(l Line) bool { return l.side != "" })
+	hasSides := slices.ContainsFunc(d.lines, func(l Line) bool { return l.Side != "" })
 	for i, l := range d.lines {
 		isNear := slices.ContainsFunc(holds, func(each hold) bool {
 			return l.time >= each.Time-time.Second && l.time <= each.release.Time+time.Second
 		})
-		if l.isAction() && l.op.Kind == history.Query && (l.side != "" || !hasSides && isNear) {
+		if l.isAction() && l.op.Kind == history.Query && (l.Side != "" || !hasSides && isNear) {
 			racing = append(racing, i)
 		}
 	}

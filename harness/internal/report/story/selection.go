@@ -44,7 +44,7 @@ func (d *difference) selected() (lines, omitted []Line) {
 			continue
 		}
 		if lines = append(lines, l); l.isCheckedEffect() {
-			left -= 1 + l.repeats
+			left -= 1 + l.Repeats
 		}
 	}
 	if left > 0 && d.AllChanges != "" {
@@ -55,7 +55,7 @@ func (d *difference) selected() (lines, omitted []Line) {
 
 // distance orders the lines of one rank: the requests that frame the others, and then those nearest to the fault.
 func (d *difference) distance(index int) int {
-	if l := d.lines[index]; l.side != "" && l.op.IsInput() {
+	if l := d.lines[index]; l.Side != "" && l.op.IsInput() {
 		return 0
 	}
 	return max(index-d.faultAt, d.faultAt-index)
@@ -78,7 +78,7 @@ func (d *difference) withoutRepeats() (kept []int) {
 			if l.isQuery {
 				same = l.key
 			}
-			key := fmt.Sprintln(l.Worker, l.side, same, i > d.faultAt)
+			key := fmt.Sprintln(l.Worker, l.Side, same, i > d.faultAt)
 			groups[key] = append(groups[key], i)
 		}
 	}
@@ -94,7 +94,7 @@ func (d *difference) withoutRepeats() (kept []int) {
 		for _, i := range group {
 			d.raise(group[0], d.lines[i].rank)
 		}
-		kept, first.repeats = append(kept, group[0]), len(group)-1
+		kept, first.Repeats = append(kept, group[0]), len(group)-1
 	}
 	slices.Sort(kept)
 	return kept
@@ -108,7 +108,7 @@ func (d *difference) missingLines() (lines []Line) {
 		at := slices.IndexFunc(distinct, func(other Line) bool { return other.shape == l.shape })
 		isClientsResponse := l.status != "" && l.op.Webhook == nil
 		if at >= 0 {
-			distinct[at].repeats++
+			distinct[at].Repeats++
 		} else if l.Done != "" || isClientsResponse {
 			distinct = append(distinct, l)
 		}
@@ -124,8 +124,8 @@ func (d *difference) missingLines() (lines []Line) {
 			l.What += " for " + l.op.Verb + " " + history.PathPattern(l.op.Object)
 		}
 		times := ""
-		if l.repeats > 0 {
-			times, l.repeats = fmt.Sprintf(" (and %d more like it)", l.repeats), 0
+		if l.Repeats > 0 {
+			times, l.Repeats = fmt.Sprintf(" (and %d more like it)", l.Repeats), 0
 		}
 		lines = append(lines, Line{What: "only without the fault: " + l.Worker + " " + l.sentence() + times})
 	}
