@@ -42,6 +42,8 @@ type search struct {
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
 	planned   map[*Trial]plan.Planned
+	// failedTurn is the place, in the order of runs, of a fault that has failed: see runInTurn.
+	failedTurn atomic.Int64
 	// lacksPlan is true if Options.FailFast has stopped a run that the plan depends on.
 	lacksPlan bool
 
@@ -394,8 +396,6 @@ func (x *search) runReversals(
 
 // runAll begins the trials in the given order, until the search is cut short.
 func (x *search) runAll(ctx context.Context, pending []*Trial) {
-	looking, stopLooking := x.untilStopped(ctx)
-	defer stopLooking()
 	var running sync.WaitGroup
 	began, done := realtime.Now(), 0
 	active := map[*Trial]bool{}
@@ -431,7 +431,7 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 			active[t] = true
 			x.mutex.Unlock()
 			started := realtime.Now()
-			run, outcome := x.run(looking, x.planned[t])
+			run, outcome := x.runInTurn(ctx, t, i)
 			outcome = x.withRepeats(ctx, t, x.planned[t], outcome)
 			outcome.Took = realtime.Since(started)
 			x.mutex.Lock()
