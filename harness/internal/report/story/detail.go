@@ -49,7 +49,7 @@ func (l Line) isAction() bool { return l.key != "" }
 // detailer builds the detailed timelines of a failure.
 type detailer struct {
 	Failure
-	// columns has the tables and keys that either run changes, each with the columns whose updates a story shows.
+	// columns has the tables and keys that either run changes, each with the columns that a story shows of them.
 	columns map[string][]string
 	// tables caches tablesOf by the shape of a query.
 	tables map[string][]string
@@ -61,7 +61,8 @@ func newDetailer(f Failure) *detailer {
 		for _, e := range items.Filter(h.Effects, isOfStore) {
 			c, known := changeOf(e, f.Reads), t.columns[e.Object]
 			for _, column := range c.columns {
-				if c.isUpdate() && !slices.Contains(known, column.name) {
+				isTelling := c.isUpdate() || stableValue(column.name, column.new) != generated
+				if isTelling && !slices.Contains(known, column.name) {
 					known = append(known, column.name)
 				}
 			}
@@ -110,10 +111,32 @@ func (t *detailer) timeline(h history.History) []Line {
 			t.describeExchange(l)
 		}
 	}
-	// The log of a store does not always tell who has made a change, as with an expiry, or a script without keys.
-	for _, c := range items.Filter(changes[0], func(c change) bool { return c.isChecked && t.Baseline != nil }) {
-		line := Line{What: "at an unknown moment: " + c.String(), op: &history.Operation{}, after: b.after + 1}
-		line.key, line.shape, line.isChecked = c.key(), history.WithoutIDs(c.key()), true
+	return append(lines, t.finalStates(h, changes[0], b.after+1)...)
+}
+
+// finalStates returns a line for each key, and each checked row, whose last change has no known operation. The log of a store
+// does not always tell that, as with an expiry, or with a script that does not declare its keys.
+func (t *detailer) finalStates(h history.History, unknown []change, after int) (lines []Line) {
+	last := map[[3]string]history.Effect{}
+	for _, e := range h.Effects {
+		last[[3]string{e.Place, e.Object, e.ID}] = e
+	}
+	for _, c := range unknown {
+		item := [3]string{c.Place, c.Object, c.ID}
+		final, isKey := last[item], c.Kind == history.KeyEffect
+		isWorthShowing := c.isChecked || isKey && final.After != nil
+		if final.Transaction != c.Transaction || !isWorthShowing || t.Baseline == nil {
+			continue
+		}
+		delete(last, item)
+		line := Line{What: "at an unknown moment: " + c.String(), op: &history.Operation{}, after: after}
+		if line.key = c.table(); c.isChecked {
+			line.key = c.key()
+		}
+		if isKey {
+			line.What = "in the end, " + shortIDs(c.Object) + ": " + valueText(final.After)
+		}
+		line.shape, line.isChecked = history.WithoutIDs(line.key), c.isChecked
 		lines = append(lines, line)
 	}
 	return lines

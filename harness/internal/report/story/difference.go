@@ -133,7 +133,7 @@ func (d *difference) rankLines() {
 			d.raise(d.lastBefore(i, func(other *Line) bool { return other.op == l.op }), fault)
 		case l.isNew && l.Done != "":
 			d.raise(d.lastBefore(i, l.follows), min(d.lines[i].rank, checked))
-		case l.isQuery && i > d.faultAt && (l.isNew || d.periodic[l.shape] && d.isUnfinished):
+		case l.isQuery && i > d.faultAt && !d.isOfKilledWorker(l) && (l.isNew || d.periodic[l.shape] && d.isUnfinished):
 			// This is how the programs look for the work that they never finish.
 			if slices.ContainsFunc(d.tablesOf(&l), func(table string) bool { _, isStuck := stuck[table]; return isStuck }) {
 				d.raise(i, related)
@@ -143,13 +143,20 @@ func (d *difference) rankLines() {
 	for table, isChecked := range stuck {
 		isOfTable := func(c change) bool { return c.table() == table }
 		changesIt := func(l *Line) bool { return slices.ContainsFunc(l.changes, isOfTable) }
-		d.raise(d.lastBefore(d.faultAt, func(l *Line) bool { return changesIt(l) && (l.isChecked || !d.periodic[l.shape]) }), novel)
+		mayClaim := func(l *Line) bool { return changesIt(l) && (!isChecked || !d.periodic[l.shape]) }
+		d.raise(d.lastBefore(d.faultAt, mayClaim), novel)
 		if isChecked {
 			d.raise(d.lastBefore(len(d.lines), func(l *Line) bool { return changesIt(l) && l.isChecked }), checked)
 		}
 	}
 	d.rankRace()
 	d.rankRequests()
+}
+
+// isOfKilledWorker reports whether a line is of the process that the fault kills. A story has the kill at the held
+// operation, although other threads still run for a moment.
+func (d *difference) isOfKilledWorker(l Line) bool {
+	return d.lines[d.faultAt].Step == "kill" && d.lines[d.faultAt].WorkerID == l.WorkerID
 }
 
 // rankOf returns the rank that a line has by itself.

@@ -73,7 +73,7 @@ func TestStuckWorkShowsThePollAndTheMissingWrite(t *testing.T) {
 		for i := range 23 {
 			b.Wait(time.Hour)
 			worker.Insert("heartbeats", i, fields{"at": i})
-			poll := historytest.Statement("select", "jobs", "select * from jobs where \"jobs\".\"status\" = $1 limit 1\n$1 = todo")
+			poll := historytest.Statement("select", "jobs", "select (select 1 where a = b) from jobs where \"jobs\".\"status\" = $1 limit 1\n$1 = todo")
 			poll.Reply.Idle = true
 			worker.Do(poll)
 		}
@@ -191,4 +191,14 @@ func TestLogsShowTheirMessage(t *testing.T) {
 			legend,
 		)
 	}
+}
+
+func TestAKeyThatOnlyThisRunKeepsIsShown(t *testing.T) {
+	f := failureOf(func(b *historytest.Builder, _ bool) { b.Start("worker") })
+	key := func(name string, transaction int, value any) history.Effect {
+		return history.Effect{Place: "redis", Kind: history.KeyEffect, Object: name, Transaction: transaction, After: value}
+	}
+	f.Run.Effects = []history.Effect{key("heartbeat", 1, "7"), key("unacked:w1", 2, []any{"job"})}
+	f.Baseline.Effects = []history.Effect{key("heartbeat", 1, "8"), key("unacked:w2", 2, []any{"job"}), key("unacked:w2", 3, nil)}
+	expectLines(t, f, "in the end, unacked:w1: 1 item")
 }

@@ -92,7 +92,7 @@ func emptyResultText(op *history.Operation, subject string) string {
 const narrowResult = 3
 
 // valuesReadBy returns what a read got, for display and for comparison. Of a wide result, those are the columns that a
-// run updates.
+// run updates, or that a check reads in its new rows.
 func (t *detailer) valuesReadBy(op *history.Operation, tables []string) (text, key string) {
 	result := op.Reply.Table
 	if result == nil {
@@ -107,7 +107,8 @@ func (t *detailer) valuesReadBy(op *history.Operation, tables []string) (text, k
 	for _, row := range result.Rows {
 		var cells []string
 		for i, column := range result.Columns[:min(len(row), len(result.Columns))] {
-			if row[i] != "" && len(cells) < narrowResult && (len(row) <= narrowResult || isUpdated(column)) {
+			isTelling := len(row) <= narrowResult || !strings.HasPrefix(row[i], "{") && isUpdated(column)
+			if isTelling && row[i] != "" && len(cells) < narrowResult {
 				cells = append(cells, strings.TrimSpace(strings.TrimPrefix(column, "?column?")+" "+valueText(row[i])))
 				key += stableValue(column, row[i]) + ","
 			}
@@ -128,31 +129,37 @@ func isAliasOf(alias, column string) bool {
 }
 
 var (
-	whereClause = regexp.MustCompile(`(?is)\swhere\s(.*?)(\s(order by|group by|limit|returning|for (no key )?update)\b|$)`)
+	whereKeyword = regexp.MustCompile(`(?i)\swhere\s`)
+	laterClauses = regexp.MustCompile(`(?is)\s(order by|group by|limit|returning|for (no key )?update)\b.*`)
 	// qualifier matches the table before a column's name, and the quotes of names.
 	qualifier      = regexp.MustCompile("([\"`]\\w+[\"`]\\.)+|[\"`]")
 	boundParameter = regexp.MustCompile(`(?m)^(\$\d+) = (.*)$`)
 	valueInSQL     = regexp.MustCompile(`\$\d+|'[^']*'`)
 )
 
-// conditionOf returns the WHERE clause of a query with its parameters, such as " where state = 'due'", or "".
+// conditionOf returns the longest WHERE clause of a query with its parameters, such as " where state = 'due'", or "".
 func conditionOf(op *history.Operation) string {
 	statement, _, _ := strings.Cut(op.Request.Text, "\n$1 = ")
-	clause := whereClause.FindStringSubmatch(statement)
-	if clause == nil {
+	clause := ""
+	for _, at := range whereKeyword.FindAllStringIndex(statement, -1) { // a short one only joins a subquery
+		if own := laterClauses.ReplaceAllString(withinSubquery(statement[at[1]:]), ""); len(own) > len(clause) {
+			clause = own
+		}
+	}
+	if clause == "" {
 		return ""
 	}
 	bound := map[string]string{}
 	for _, match := range boundParameter.FindAllStringSubmatch(op.Request.Text[len(statement):], -1) {
 		bound[match[1]] = valueText(match[2])
 	}
-	condition := valueInSQL.ReplaceAllStringFunc(qualifier.ReplaceAllString(clause[1], ""), func(value string) string {
+	condition := valueInSQL.ReplaceAllStringFunc(qualifier.ReplaceAllString(clause, ""), func(value string) string {
 		if strings.HasPrefix(value, "'") {
 			return "'" + valueText(strings.Trim(value, "'")) + "'"
 		}
 		return cmp.Or(bound[value], value)
 	})
-	return " where " + strings.Join(strings.Fields(withinSubquery(condition)), " ")
+	return " where " + strings.Join(strings.Fields(condition), " ")
 }
 
 // withinSubquery cuts SQL at the first parenthesis that it has not opened.

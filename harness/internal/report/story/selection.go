@@ -78,7 +78,7 @@ func (d *difference) withoutRepeats() (kept []int) {
 			if l.isQuery {
 				same = l.key
 			}
-			key := fmt.Sprintln(l.Worker, l.Side, same, i > d.faultAt)
+			key := fmt.Sprintln(l.Who(), l.Worker, l.Side, same, i > d.faultAt)
 			groups[key] = append(groups[key], i)
 		}
 	}

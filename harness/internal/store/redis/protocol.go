@@ -288,7 +288,7 @@ func (r *protocol) Reply(data []byte, req *proxy.Request) (proxy.Reply, int, err
 	if req.Blocking {
 		r.endWait()
 	}
-	if req.Access == history.Reads || req.Access == history.Unknown {
+	if len(req.Edits) == 0 { // a read or a script
 		reply.Table = scalarOf(data)
 	}
 	empty := isEmpty(data)
