@@ -9,7 +9,7 @@
 //
 // Like a container, a sandbox protects against accidents. It is no defense against kernel exploits.
 //
-// In addition to the limits in docs/reference/LIMITS.md: a file that is itself a mount point shares its locks with the
+// Beyond the limits in docs/reference/ENVIRONMENT.md: a file that is itself a mount point shares its locks with the
 // host. An unprivileged user can't overlay a directory that contains a mount, so its files are copied: files above 32
 // MB are read-only instead, and a directory that the user can't list appears nearly empty. Kernel keyrings are shared
 // with the host.

@@ -10,7 +10,7 @@
 //
 // The kernel never sees a deadline. So time stands still until somebody calls [Clock.Move].
 //
-// It has these gaps, besides those in docs/reference/LIMITS.md:
+// It has these gaps, besides those in docs/reference/ENVIRONMENT.md:
 //
 //   - It can't follow recvmmsg, or a lock with priority inheritance, if they have a timeout: see
 //     [Clock.UnsupportedTimers].
