@@ -27,7 +27,7 @@ func expectSample(t *testing.T, section, actual string) {
 	t.Helper()
 	for line := range strings.Lines(blocksOf(t, "README.md", section, "")[0].text) {
 		if strings.TrimSpace(line) != "…" && !strings.Contains(actual, line) {
-			t.Errorf("README.md shows %q, but the actual output is\n%s", line, actual)
+			t.Errorf("the page shows %q, but the actual output is\n%s", line, actual)
 		}
 	}
 }
@@ -54,7 +54,8 @@ func TestReadmeScenario(t *testing.T) {
 	if strings.TrimSpace(shown) != strings.TrimSpace(read(t, file)) {
 		t.Errorf("README.md: the scenario differs from %s", file)
 	}
-	out, status := shell(t, moduleRoot(t), "./run.sh "+file)
+	section = readmeSection(t, "Read the failure")
+	out, status := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
 	if strings.Contains(out, "needs a virtual clock") {
 		t.Skip(out)
 	}
@@ -67,7 +68,7 @@ func TestReadmeScenario(t *testing.T) {
 
 func TestReadmeFix(t *testing.T) {
 	live(t, "examples/recipes/charge")
-	section := readmeSection(t, "Fix it, and keep the test")
+	section := readmeSection(t, "Fix it, or accept it")
 	out, _ := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
 	if strings.Contains(out, "needs a virtual clock") {
 		t.Skip(out)
@@ -75,10 +76,11 @@ func TestReadmeFix(t *testing.T) {
 	expectSample(t, section, out)
 }
 
-func TestReadmeDiff(t *testing.T) {
+func TestDiffInTheGuide(t *testing.T) {
 	track(t, "evidence")
-	section := readmeSection(t, "Compare the evidence before and after a fix")
-	out, status := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
+	const page = "docs/guides/SCENARIOS.md"
+	_, section, _ := strings.Cut(read(t, page), "the dispatcher used to fail")
+	out, status := shell(t, moduleRoot(t), blocksOf(t, page, section, "sh")[0].text)
 	if expectSample(t, section, out); status != 1 {
 		t.Errorf("diff exits with status %d, want 1", status)
 	}
@@ -104,14 +106,14 @@ func sameEachTime(text string) string {
 	return strings.TrimSpace(eachTime.ReplaceAllString(text, "…"))
 }
 
-// TestPicture redraws the README's picture with the documented command.
+// TestPicture redraws the picture of SCENARIOS.md with the documented command.
 func TestPicture(t *testing.T) {
 	live(t, "examples/recipes/charge")
 	drawn := filepath.Join(t.TempDir(), "drawn.svg")
 	run := exec.Command(command(t), "show", "examples/recipes/charge/charged-twice.yaml", "--out", drawn)
 	run.Dir = moduleRoot(t)
 	if out, err := run.CombinedOutput(); err != nil {
-		t.Fatalf("draw README.md's picture: %v\n%s", err, out)
+		t.Fatalf("draw the picture: %v\n%s", err, out)
 	}
 	picture, err := os.ReadFile(drawn)
 	if err != nil {
