@@ -26,7 +26,8 @@ func (shared *Shared) changedFile(system *scenario.System, since files) string {
 		since: since, pending: sourcesOf(system), own: shared.ownPathsOf(system), visited: map[string]bool{},
 	}
 	for ; len(w.pending) > 0 && w.file == ""; w.pending = w.pending[1:] {
-		if root := resolved(w.pending[0]); root != "" {
+		// An unpacked image links /dev/fd to /proc, which always changes.
+		if root := resolved(w.pending[0]); root != "" && !strings.HasPrefix(root, "/proc/") {
 			_ = filepath.WalkDir(root, w.visit) // visit treats an error as a change
 		}
 	}

@@ -34,7 +34,7 @@ func TestChangedFile(t *testing.T) {
 	for file := range counts {
 		write(file)
 	}
-	for link, target := range map[string]string{"shop/lib": "../linked", "linked/cycle": "../shop", "shop/x": "gone"} {
+	for link, target := range map[string]string{"shop/lib": "../linked", "linked/cycle": "../shop", "shop/x": "gone", "shop/fd": "/proc/self/fd"} {
 		if err := os.Symlink(target, link); err != nil {
 			t.Fatal(err)
 		}
