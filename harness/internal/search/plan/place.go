@@ -194,14 +194,13 @@ func (pl *Plan) nameCommit(place *Place, p Point) {
 	place.Names = append(place.Names, p.Names...)
 }
 
-// nameBegin names a BEGIN after the first statement of its transaction that has a table.
+// nameBegin names a BEGIN after the first statement during its transaction that has a table.
 func (pl *Plan) nameBegin(place *Place, p Point) {
-	at := slices.IndexFunc(pl.History.Operations, func(op *history.Operation) bool {
-		isOfSession := op.WorkerID == p.WorkerID && op.To == p.To && op.Session == p.Session
-		return op.ID > p.ID && isOfSession && op.Access != history.Configures && mainCommandOf(op).Object != ""
-	})
-	if at >= 0 {
-		first := mainCommandOf(pl.History.Operations[at])
+	hasTable := func(op *history.Operation) bool {
+		return op.Access != history.Configures && mainCommandOf(op).Object != ""
+	}
+	if op := pl.firstDuring(p.Operation, hasTable); op != nil {
+		first := mainCommandOf(op)
 		place.Names, place.Data = []string{"begin before " + first.Label()}, []string{first.Object}
 	}
 	place.Names = append(place.Names, "begin")

@@ -49,28 +49,40 @@ func isOfFirstSide(pl *Plan, p Point) bool {
 	return false
 }
 
-// beginsInRaces returns the BEGIN of each transaction in which the first side of a race sends one of some statements. A
-// side that is held there has a connection of its pool, and no lock that would keep the other side from taking one too.
+// beginsInRaces returns the BEGIN of each transaction during which the first side of a race sends one of some statements, on
+// any connection. A side that is held there has a connection of its pool, and no lock that would keep the other side from
+// taking one too.
 func (pl *Plan) beginsInRaces(statements []Change) (begins []Change) {
 	shapes := map[int]string{}
 	for _, each := range statements {
 		shapes[each.ID] = each.Shape
 	}
-	open := map[string]*history.Operation{}
 	for _, op := range pl.History.Operations {
-		_, isInRace := raceOf(pl.Workload, Point{before: pl.stepOf(op.Request.Sequence) + 1})
-		switch session := fmt.Sprintln(op.WorkerID, op.To, op.Session); {
-		case !isInRace || op.Kind != history.Query:
-		case op.Access == history.Begins:
-			open[session] = op
-		case open[session] != nil && shapes[op.ID] != "":
-			begins = append(begins, Change{Operation: open[session], Shape: "begin " + shapes[op.ID]})
-			delete(open, session)
-		case !op.Reply.InTransaction:
-			delete(open, session)
+		if op.Kind != history.Query || op.Access != history.Begins {
+			continue
+		}
+		if _, isInRace := raceOf(pl.Workload, Point{before: pl.stepOf(op.Request.Sequence) + 1}); !isInRace {
+			continue
+		}
+		if first := pl.firstDuring(op, func(other *history.Operation) bool { return shapes[other.ID] != "" }); first != nil {
+			begins = append(begins, Change{Operation: op, Shape: "begin " + shapes[first.ID]})
 		}
 	}
 	return begins
+}
+
+// firstDuring returns the first matching query that a worker sends to a store while the transaction of a BEGIN is open, or nil.
+func (pl *Plan) firstDuring(begin *history.Operation, matches func(*history.Operation) bool) *history.Operation {
+	for _, op := range pl.History.Operations {
+		switch {
+		case op.ID <= begin.ID || op.WorkerID != begin.WorkerID || op.To != begin.To:
+		case matches(op):
+			return op
+		case op.Session == begin.Session && !op.Reply.InTransaction:
+			return nil
+		}
+	}
+	return nil
 }
 
 // briefRace is the least time that the other side of a race gets, for the work that follows its response. It is shorter

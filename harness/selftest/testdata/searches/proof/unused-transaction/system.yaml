@@ -1,0 +1,9 @@
+system: unused-transaction
+needs: {python: [psycopg2]}
+databases:
+  main: {setup: [migrate]}
+programs:
+  migrate: {command: ["${python}", app.py, migrate]}
+  web: {command: ["${python}", app.py, web], ready: {port: 3000}}
+facts:
+  t: {database: main, sql: select v from t}
