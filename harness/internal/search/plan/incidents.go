@@ -83,17 +83,24 @@ func isDocument(body string) bool {
 	return strings.IndexAny(body, "{[") == 0 && json.Valid([]byte(body))
 }
 
-// isSameCall reports whether two points are calls of one program with the same name. Undeclared reads share a name, so
-// their routes count.
-func (p Point) isSameCall(other *Point) bool {
-	hasSameName := other.Call != nil && other.Worker == p.Worker && other.Event == p.Event
-	return hasSameName && labelOf(other.Operation) == labelOf(p.Operation)
+// repeatsCall reports whether other is a call like p, which gets a document too. Undeclared reads share a name, so their
+// routes count. The handlers of two requests may treat one reply differently, so their steps do.
+func (pl *Plan) repeatsCall(p, other Point) bool {
+	if other.Call == nil || other.Worker != p.Worker || other.Event != p.Event {
+		return false
+	}
+	isSameLoop := labelOf(other.Operation) == labelOf(p.Operation) && pl.loopOf(other.Operation) == pl.loopOf(p.Operation)
+	return isSameLoop && getsDocument(pl, other)
 }
 
-func isLastCall(p Point, later []*Point) bool { return !slices.ContainsFunc(later, p.isSameCall) }
+// isLastRead reports whether p is a read-only call that gets a document, and that no later point repeats.
+func (pl *Plan) isLastRead(p Point, later []*Point) bool {
+	isRepeat := func(other *Point) bool { return pl.repeatsCall(p, *other) }
+	return p.PointKind == atRead && getsDocument(pl, p) && !slices.ContainsFunc(later, isRepeat)
+}
 
 func isFirstOrLastCall(pl *Plan, p Point) bool {
-	alike := items.Filter(pl.points, func(other Point) bool { return p.isSameCall(&other) && getsDocument(pl, other) })
+	alike := items.Filter(pl.points, func(other Point) bool { return pl.repeatsCall(p, other) })
 	return p.ID == alike[0].ID || p.ID == alike[len(alike)-1].ID
 }
 

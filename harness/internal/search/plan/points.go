@@ -158,7 +158,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 	for i, each := range all {
 		p := *each
 		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.keepInLoop(seen[loops[i]], total[loops[i]]) {
-			if pl.reasons[p.ID] = isInLoop; p.PointKind != atRead || !getsDocument(pl, p) || !isLastCall(p, all[i+1:]) {
+			if pl.reasons[p.ID] = isInLoop; !pl.isLastRead(p, all[i+1:]) {
 				continue
 			}
 			p.PointKind = atLastRead
