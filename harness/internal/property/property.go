@@ -189,6 +189,9 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 		if !isMentioned {
 			continue
 		}
+		if len(each.columns) == 0 {
+			each.columns = r.columnsNamedIn(queries, each.name)
+		}
 		rows := each.rows(r)
 		if r.unquotesNumbers {
 			rows = withUnquotedNumbers(rows)
@@ -198,6 +201,25 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 		}
 	}
 	return db, nil
+}
+
+// columnsNamedIn returns columns for a fact that has none, such as the fields of a hash that does not exist: each name in the
+// queries that can't belong to another table.
+func (r Run) columnsNamedIn(queries []Query, fact string) (columns []column) {
+	text := strings.ToLower(fmt.Sprint(queries))
+	var taken []string
+	for _, each := range append(slices.Clone(tables), r.factTables()...) {
+		if Query(text).Mentions(each.name) {
+			taken = append(taken, history.NamesIn(strings.ToLower(strings.Join(each.columnNames(), " ")))...)
+		}
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(history.NamesIn(text)))) {
+		isLiteral := name == "true" || name == "false" // a column would hide it
+		if !isLiteral && (!slices.Contains(taken, name) || Query(text).Mentions(fact+"."+name)) {
+			columns = append(columns, column{name: name})
+		}
+	}
+	return columns
 }
 
 // load creates and fills a table. Each value is nil, a bool, an int, an int64, a float64 or a string.

@@ -49,7 +49,8 @@ func (s *Evict) Plan(p *scenario.Plan) {
 func (s *Evict) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	patterns := s.Keys.Or(yaml.Text{Value: "*"}).Values()
 	evicted, err := fx.Stores.Get(yaml.Text{Value: scenario.RedisName}).(store.Cache).Evict(ctx, patterns)
-	if err == nil && !evicted {
+	followsFault := fx.Supervisor.HasBegun() && !fx.Time.IsInterrupted() // which may have kept the keys from being written
+	if err == nil && !evicted && !followsFault {
 		err = fmt.Errorf("%w: %w", fixture.Inconclusive{Reason: "Redis has lost nothing"}, ErrNoKeys)
 	}
 	return nil, err
