@@ -426,6 +426,20 @@ var Faults = completed([]Fault{
 		TypicalBug:  "keeps its idempotency keys only in Redis",
 	},
 	{
+		FaultID: "keys-lost-before-webhooks", Kind: faultkind.KeysLost,
+		At:          atWebhooks,
+		end:         webhooksFindNoKeys,
+		Description: "loss of keys, and then a duplicate of every webhook",
+		TypicalBug:  "keeps the IDs of handled events only in Redis",
+	},
+	{
+		FaultID: "keys-lost-before-redelivery", Kind: faultkind.KeysLost,
+		At: atWrite, needs: both(isAcknowledgement, followsRedis),
+		Phase: reply, meanwhile: during(keysVanish, redelivery), end: released,
+		Description: "loss of keys, and then the redelivery of an acknowledged message",
+		TypicalBug:  "keeps the IDs of handled messages only in Redis",
+	},
+	{
 		FaultID: "keys-lost-with-request", Kind: faultkind.KeysLost,
 		At: anyChange, needs: both(isInRequest, followsRedis),
 		Phase: request, meanwhile: during(keysVanish, duplicateRequest), end: released,

@@ -15,8 +15,9 @@ import (
 // fault table also combines the loss with each kind of rival.
 
 var (
-	keysVanish      = action{write: evict}
-	keysVanishEarly = action{write: evictBeforeInput}
+	keysVanish         = action{write: evict}
+	keysVanishEarly    = action{write: evictBeforeInput}
+	webhooksFindNoKeys = action{write: evictBeforeWebhooks}
 )
 
 func evict(s *script, _ Point) { s.add("evict", &step.Evict{Keys: s.of.scenario.Faults.Keys}) }
@@ -25,6 +26,12 @@ func evictBeforeInput(s *script, p Point) {
 	s.openUpTo(p.before)
 	evict(s, p)
 	s.drain()
+}
+
+func evictBeforeWebhooks(s *script, p Point) {
+	repeatWebhooks(s, p)
+	evict(s, p)
+	slices.Reverse(s.steps[len(s.steps)-2:]) // so that it precedes the step that repeats them
 }
 
 func isAtRedis(_ *Plan, p Point) bool { return p.To == scenario.RedisName }

@@ -1,4 +1,4 @@
-from kit import BROKEN, main, redis, serve, sql
+from kit import BROKEN, main, redis, serve, sql, sqs, stripe
 
 
 def migrate():
@@ -15,4 +15,21 @@ def grant(method, path, body):
     return 200, {}
 
 
-main(migrate=migrate, web=lambda: serve(grant))
+def handle(event):
+    if not redis("get", "seen:" + event):
+        sql("insert into bonuses values ('ann') on conflict do nothing")
+        redis("set", "seen:" + event, 1)
+    return 200, {}
+
+
+def consume():
+    sqs("SendMessage", "events", MessageBody="first")
+    while True:
+        for message in sqs("ReceiveMessage", "events", WaitTimeSeconds=20).get("Messages", []):
+            handle(message["Body"])
+            sqs("DeleteMessage", "events", ReceiptHandle=message["ReceiptHandle"])
+
+
+main(migrate=migrate, web=lambda: serve(grant), consume=consume,
+     hooks=lambda: serve(lambda method, path, body: handle(body["id"]), 3001),
+     customer=lambda: stripe("POST", "/customers", email="ann@example.com"))
