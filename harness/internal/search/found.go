@@ -15,7 +15,7 @@ import (
 
 // isUnexpected reports whether a failure of a trial is neither known, nor one that a variant must have.
 func (s *State) isUnexpected(t *Trial, f Failure) bool {
-	return len(s.entriesFor(t, f)) == 0 && !slices.Contains(s.MustFail.Titles, f.Line.Title)
+	return len(s.entriesFor(t, f)) == 0 && !slices.Contains(s.MustFail.Titles, f.Line.Title) && !s.isPartialControl()
 }
 
 // announce passes the failures of a trial to Options.OnFailure, unless another has had their values. It needs x.mutex

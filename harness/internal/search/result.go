@@ -57,13 +57,18 @@ func (s *State) Result() report.Result {
 	for _, note := range notes {
 		result.Entries = append(result.Entries, report.Entry{Kind: report.Note, Text: note})
 	}
-	if len(s.MustFail.Titles) > 0 && len(s.Problems) == 0 && (s.Shard.Count > 0 || s.IsNarrowed) {
+	if s.isPartialControl() && len(s.Problems) == 0 {
 		result.Entries, result.Skipped = nil, "only a whole search shows whether its checks fail as the variant says"
 	} else {
 		s.MustFail.Invert(&result)
 	}
 	result.Judge()
 	return result
+}
+
+// isPartialControl reports whether the search is a part of a negative control, and so is skipped.
+func (s *State) isPartialControl() bool {
+	return len(s.MustFail.Titles) > 0 && (s.Shard.Count > 0 || s.IsNarrowed)
 }
 
 // withCoverage notes in how many runs each check has applied, unless that is all. If a complete search has no such run,

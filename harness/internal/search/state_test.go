@@ -323,3 +323,13 @@ func TestFailureTakesTheStoryThatAShardHasSaved(t *testing.T) {
 		t.Errorf("the failure shows the fault at %s, with the story %q", cause.Text, cause.Story)
 	}
 }
+
+func TestASkippedControlStopsNothing(t *testing.T) {
+	for _, isNarrowed := range []bool{false, true} {
+		s := &State{IsNarrowed: isNarrowed}
+		s.MustFail.Titles = []string{"listed"}
+		if got := s.isUnexpected(&Trial{}, Failure{Line: LineID{Title: "other"}}); got == isNarrowed {
+			t.Errorf("narrowed %t: the failure is unexpected: %t", isNarrowed, got)
+		}
+	}
+}
