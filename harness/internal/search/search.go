@@ -388,6 +388,8 @@ func (x *search) runReversals(
 		release()
 		if run.outcome.Outcome == report.FaultPassed || run.outcome.Outcome == report.FaultFailed {
 			run.further = plan.New(reversed, reversed.WithoutInjection(run.History)).Faults()
+		} else {
+			x.state.Notes = append(x.state.Notes, "a race is not held with its sides swapped, as that order has no verdict")
 		}
 		faults, runs[run.ID()] = append(faults, run.Planned), run
 	}
