@@ -34,8 +34,9 @@ type detail struct {
 	// isNew is true if the baseline has fewer lines with this key than the run has up to here.
 	isNew bool
 	rank  rank
-	// Repeats is the number of further lines that were folded into this one.
+	// Repeats is the number of further lines that were folded into this one. Varies is true if their values differ.
 	Repeats int
+	Varies  bool
 	// isChosen is true for the lines of an Explanation, of which Text omits none.
 	isChosen bool
 }

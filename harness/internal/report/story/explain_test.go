@@ -202,3 +202,15 @@ func TestAKeyThatOnlyThisRunKeepsIsShown(t *testing.T) {
 	f.Baseline.Effects = []history.Effect{key("heartbeat", 1, "8"), key("unacked:w2", 2, []any{"job"}), key("unacked:w2", 3, nil)}
 	expectLines(t, f, "in the end, unacked:w1: 1 item")
 }
+
+func TestDifferentValuesAreNotToldAsARepeat(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		if first := worker.Insert("jobs", 1, fields{"status": 100}); hasFault {
+			b.Inject("sever", first)
+			for _, left := range []int{90, 80, 70, 60} {
+				worker.Update("jobs", 1, fields{"status": left})
+			}
+		}
+	}), map[string]int{"100 → 90 (and 2 more like it)": 1, "70 → 60": 1, "times": 0})
+}

@@ -116,7 +116,9 @@ func (l Line) Request() string {
 	if l.Key != "" {
 		text += ", key " + l.Key
 	}
-	if l.Repeats > 0 {
+	if l.Repeats > 0 && l.Varies {
+		text = fmt.Sprintf("%s (and %d more like it)", text, l.Repeats)
+	} else if l.Repeats > 0 {
 		text = fmt.Sprintf("%d times: %s", l.Repeats+1, text)
 	}
 	return text

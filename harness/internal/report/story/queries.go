@@ -154,7 +154,7 @@ func conditionOf(op *history.Operation) string {
 		bound[match[1]] = valueText(match[2])
 	}
 	condition := valueInSQL.ReplaceAllStringFunc(qualifier.ReplaceAllString(clause, ""), func(value string) string {
-		if strings.HasPrefix(value, "'") {
+		if strings.HasPrefix(value, "'") && value != "''" {
 			return "'" + valueText(strings.Trim(value, "'")) + "'"
 		}
 		return cmp.Or(bound[value], value)

@@ -93,6 +93,7 @@ func (d *difference) withoutRepeats() (kept []int) {
 		}
 		for _, i := range group {
 			d.raise(group[0], d.lines[i].rank)
+			first.Varies = first.Varies || !first.isQuery && d.lines[i].What != first.What
 		}
 		kept, first.Repeats = append(kept, group[0]), len(group)-1
 	}
@@ -123,11 +124,8 @@ func (d *difference) missingLines() (lines []Line) {
 		if l.status != "" {
 			l.What += " for " + l.op.Verb + " " + history.PathPattern(l.op.Object)
 		}
-		times := ""
-		if l.Repeats > 0 {
-			times, l.Repeats = fmt.Sprintf(" (and %d more like it)", l.Repeats), 0
-		}
-		lines = append(lines, Line{What: "only without the fault: " + l.Worker + " " + l.sentence() + times})
+		l.Varies = true
+		lines = append(lines, Line{What: "only without the fault: " + l.Worker + " " + l.sentence()})
 	}
 	return lines
 }
