@@ -75,7 +75,7 @@ func (x *search) storyOf(run faultRun, known source.Lines) story.Explanation {
 	if len(checks) == 0 {
 		checks = x.expectations()
 	}
-	f := story.Failure{Run: run.History.Final(x.secrets.Redact)}
+	f := story.Failure{Run: run.History.Final(x.secrets.Redact), Redact: x.secrets.Redact}
 	names := x.namesIn(checks, f.Run)
 	f.Reads = func(e history.Effect, column string) bool {
 		return slices.ContainsFunc(names, func(c checkedNames) bool { return c.reads(e, column) })

@@ -16,6 +16,8 @@ type Failure struct {
 	Run history.History
 	// Baseline is the run without a fault. It is nil if that is the run to explain.
 	Baseline *history.History
+	// Redact masks the secrets that appear only once a log line has been decoded.
+	Redact func(string) string
 	// Step names the step of the scenario in which the fault came. It may be empty.
 	Step string
 	// Since names the mark that ends the preparation of the test. The story begins there. It may be empty.
@@ -42,6 +44,9 @@ type Explanation struct {
 // and the order of threads (difference.go). That gives each line a rank, by which as many are kept as fit on a screen
 // (selection.go).
 func Explain(f Failure) Explanation {
+	if f.Run = withMessages(f.Run, f.Redact); f.Baseline != nil {
+		f.Baseline = new(withMessages(*f.Baseline, f.Redact))
+	}
 	d := compare(f)
 	d.rankLines()
 	lines, omitted := d.selected()

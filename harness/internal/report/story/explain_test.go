@@ -27,6 +27,7 @@ func failureOf(program func(b *historytest.Builder, hasFault bool)) story.Failur
 	}
 	return story.Failure{
 		Run: record(true), Baseline: new(record(false)), Since: "ready", AllChanges: "show",
+		Redact: strings.NewReplacer("se+cret", "***").Replace,
 		Reads: func(e history.Effect, column string) bool {
 			return column == "status" || column == "" && e.Object == "jobs"
 		},
@@ -173,7 +174,8 @@ func TestLogsShowTheirMessage(t *testing.T) {
 	for want, output := range map[string][]string{
 		"job 1 timed out":                         {"job 1 begins", `\x1b[?25l\x1b[31m2027-01-12 23:50:01,123 job 1 timed out\x1b[0m`},
 		"KeyError: 'options'":                     {"Traceback (most recent call last):", `  File "app.py", line 3`, "KeyError: 'options'"},
-		"job failed: socket hang up":              {`{"level":50,"time":1,"pid":7,"msg":"job failed","err":{"message":"socket hang up"}}`},
+		"bad key ***":                             {`{"msg":"bad key se\u002Bcret"}`},
+		"error: job failed: socket hang up":       {`{"level":50,"time":1,"pid":7,"msg":"job failed","err":{"message":"socket hang up"}}`},
 		"http: panic serving a: nil":              {"2027/01/12 23:50:01 http: panic serving a: nil", "goroutine 7 [running]:"},
 		"thread 'a' panicked at m.rs:2:5: no row": {"thread 'a' panicked at m.rs:2:5:", "no row"},
 	} {

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -19,27 +20,48 @@ var (
 	leadingTime = regexp.MustCompile(`^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z| ?[-+][\d:]{4,5})?\]?\s*`)
 )
 
-// messageAt returns a line of a program's output without terminal escapes and its timestamp. Of a JSON object, it returns
-// only the messages.
+// withMessages returns a history whose log lines have no terminal escapes. Of a JSON object, it keeps only the messages.
+func withMessages(h history.History, redact func(string) string) history.History {
+	h.Workers = slices.Clone(h.Workers)
+	for i, w := range h.Workers {
+		h.Workers[i].Output = nil
+		for _, line := range w.Output {
+			h.Workers[i].Output = append(h.Workers[i].Output, redact(messagesIn(history.Colour.ReplaceAllString(line, ""))))
+		}
+	}
+	return h
+}
+
+// messagesIn returns the messages of a structured log line, and any other line as it is.
+func messagesIn(line string) string {
+	var record map[string]any
+	if json.Unmarshal([]byte(line), &record) != nil {
+		return line
+	}
+	fields, messages := map[string]string{}, []string{}
+	history.Flatten(fields, "log", record)
+	for _, name := range []string{"msg", "message", "err", "error", "err.message", "error.message"} {
+		if message := fields["log."+name]; message != "" {
+			messages = append(messages, message)
+		}
+	}
+	if len(messages) > 0 && statesError(line) {
+		messages = slices.Insert(messages, 0, "error")
+	}
+	return cmp.Or(strings.Join(slices.Compact(messages), ": "), line)
+}
+
+func statesError(line string) bool {
+	return len(history.Worker{Output: []string{line}}.ErrorLines()) > 0
+}
+
+// messageAt returns a line of a program's output without its timestamp.
 func messageAt(output []string, index int) string {
-	text := strings.TrimSpace(history.Colour.ReplaceAllString(output[index], ""))
+	text := strings.TrimSpace(output[index])
 	if strings.Contains(text, " panicked at ") && index+1 < len(output) { // Rust has the message in the next line
 		text += " " + output[index+1]
 	}
-	var record map[string]any
-	if json.Unmarshal([]byte(text), &record) == nil {
-		fields, messages := map[string]string{}, []string{}
-		history.Flatten(fields, "log", record)
-		for _, name := range []string{"msg", "message", "err", "error", "err.message", "error.message"} {
-			if message := fields["log."+name]; message != "" {
-				messages = append(messages, message)
-			}
-		}
-		if len(messages) > 0 {
-			text = printable(strings.Join(slices.Compact(messages), ": "))
-		}
-	}
-	return history.Truncate(leadingTime.ReplaceAllString(text, ""), history.MaxErrorLine)
+	return history.Truncate(printable(leadingTime.ReplaceAllString(text, "")), history.MaxErrorLine)
 }
 
 // exitReason returns the message of the exception or panic with which a worker has crashed, or else one of its last lines.
@@ -100,7 +122,7 @@ func kindOfLog(raw, message string) int {
 	switch {
 	case exceptionLine.MatchString(message):
 		return exceptionLog
-	case len(history.Worker{Output: []string{raw}}.ErrorLines()) > 0, failureLine.MatchString(raw):
+	case statesError(raw), failureLine.MatchString(raw):
 		return errorLog
 	}
 	return otherLog
