@@ -98,12 +98,17 @@ func (v Variable) encodings() []Variable {
 		{v.Source, v.Name + ".in_json", string(inJSON[1 : len(inJSON)-1])},
 		{v.Source, v.Name + ".in_ascii", asciiJSON(quoted[1 : len(quoted)-1])},
 		{v.Source, v.Name + ".in_php", strings.ReplaceAll(asciiJSON(quoted[1:len(quoted)-1]), "/", `\/`)},
+		{v.Source, v.Name + ".in_dotnet", dotnetEscapes.Replace(quoted[1 : len(quoted)-1])},
 		{v.Source, v.Name + ".in_query", url.QueryEscape(v.Value)},
 		{v.Source, v.Name + ".in_path", url.PathEscape(v.Value)},
 		{v.Source, v.Name + ".decoded", decoded},
 		{v.Source, v.Name + ".hex", hex.EncodeToString([]byte(v.Value))},
 	}
 }
+
+// dotnetEscapes has the ASCII characters that System.Text.Json escapes by default.
+var dotnetEscapes = strings.NewReplacer(
+	`\"`, `\u0022`, "&", `\u0026`, "'", `\u0027`, "+", `\u002B`, "<", `\u003C`, ">", `\u003E`, "`", `\u0060`)
 
 // asciiJSON escapes non-ASCII characters, as the JSON encoders of Python and PHP do (RFC 8259, section 7).
 func asciiJSON(text string) string {

@@ -39,6 +39,7 @@ func TestSecretsAreShownByTheirNames(t *testing.T) {
 		{"Authorization: Basic " + login, "Authorization: Basic app:$STRIPE_SECRET_KEY"},
 		{"Authorization: Basic " + login[:22] + "…", "Authorization: Basic app:$STRIPE_SECRET_KEY…"},
 		{`ab\u003cc/é\u0026defg ab<c/\u00e9&defg ab<c\/\u00e9&defg`, "$ODD $ODD $ODD"},
+		{`sk_live_51H/x\u002BZq`, "$STRIPE_SECRET_KEY"},
 		{"MIIEvQIBADANBgkqhkiG9w0", "$SIGNING_KEY.3"},
 		{"opensesame 31536000", "$GREETING $ACCOUNT"},
 		{`"a\nopensesame"`, `"a\n$GREETING"`},
