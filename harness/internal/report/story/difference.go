@@ -53,6 +53,7 @@ func compare(f Failure) *difference {
 		d.usual[l.key] = append(d.usual[l.key], l)
 	}
 	d.subtract()
+	d.blameEarliestQueries()
 	// The preparation has been compared too, since a restart repeats a part of it.
 	since := f.Run.Marked(f.Since).After
 	d.isUnfinished = len(items.Filter(d.lines, Line.isCheckedEffect)) < len(items.Filter(d.baseline, Line.isCheckedEffect))
@@ -83,6 +84,23 @@ func (d *difference) subtract() {
 		isChance := l.after < diverges && l.Done != "" && !l.isChecked
 		if count[l.key]--; count[l.key] < 0 && !goesOn && !isChance {
 			d.missing = append(d.missing, l)
+		}
+	}
+}
+
+// blameEarliestQueries moves the mark of a surplus query to the first ones after the fault. A retry makes it there, whereas
+// the last ones belong to later steps, which the baseline has too.
+func (d *difference) blameEarliestQueries() {
+	surplus, later := map[string]int{}, d.lines[d.faultAt:]
+	for _, l := range later {
+		if l.isNew && l.Side == "" {
+			surplus[l.key]++
+		}
+	}
+	for i, l := range later {
+		if l.isQuery && l.Side == "" {
+			later[i].isNew = surplus[l.key] > 0
+			surplus[l.key]--
 		}
 	}
 }

@@ -216,3 +216,16 @@ func TestDifferentValuesAreNotToldAsARepeat(t *testing.T) {
 		}
 	}), map[string]int{"100 → 90 (and 2 more like it)": 1, "70 → 60": 1, "times": 0})
 }
+
+func TestTheSurplusQueryIsThatOfTheRetry(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker, skipped := b.Start("worker"), historytest.Statement("insert", "jobs", "insert into jobs")
+		skipped.Reply = history.Message{Idle: true, EmptyWrite: true}
+		if first := worker.Insert("jobs", 1, fields{"status": "new"}); hasFault {
+			b.Inject("sever", first)
+			worker.Do(skipped)
+		}
+		b.Wait(time.Hour)
+		worker.Do(skipped)
+	}), map[string]int{"+ worker inserts no row into jobs": 1, "later": 0})
+}
