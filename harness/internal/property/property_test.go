@@ -130,3 +130,14 @@ func TestReadsOnlyResponses(t *testing.T) {
 		}
 	}
 }
+
+func TestDateFunctionsReadTheTimesInChanges(t *testing.T) {
+	due := func(text string) any { return map[string]any{"due": text} }
+	run := Run{History: history.History{Effects: []history.Effect{
+		{Kind: history.RowEffect, Before: due("2027-01-12 23:50:16.5+00"), After: due("2027-01-13 00:50:05+01")},
+	}}}
+	table, err := run.Violations(t.Context(), "select new ->> 'due' from changes where unixepoch(new ->> 'due') < unixepoch(old ->> 'due')")
+	if got := fmt.Sprint(table.Rows); err != nil || got != "[[2027-01-12 23:50:05.000000]]" {
+		t.Errorf("the violations are %s, and the error is %v", got, err)
+	}
+}

@@ -237,11 +237,28 @@ var changes = table{
 			}
 			committed := r.timeAt(times[e.Place])
 			rows = append(rows, []any{
-				e.Place, e.Object, e.ID, action, scalar(e.Before), scalar(e.After), e.Transaction, committed,
+				e.Place, e.Object, e.ID, action, scalar(inUTC(e.Before)), scalar(inUTC(e.After)), e.Transaction, committed,
 			})
 		}
 		return rows
 	},
+}
+
+// inUTC returns a row whose columns of the type timestamptz have the form that they have in a fact. PostgreSQL's log ends
+// them with +00, for which SQLite's date functions return NULL, so that a query would silently find nothing.
+func inUTC(value any) any {
+	row, isRow := value.(map[string]any)
+	if !isRow {
+		return value
+	}
+	row = maps.Clone(row)
+	for name, column := range row {
+		written, _ := column.(string)
+		if date, err := time.Parse("2006-01-02 15:04:05-07", written); err == nil {
+			row[name] = scalar(date)
+		}
+	}
+	return row
 }
 
 var fault = table{"fault", "A row for each injected fault. A fault during a compensation is the second.", []column{
