@@ -69,6 +69,7 @@ type traits struct {
 	// hasEarlyRival is true if that instance runs from the start where it can: see Plan.withEarlyRivals.
 	hasEarlyRival bool
 	sendsRequest  bool // the rival is a request or a webhook, which may come while a handler is held
+	losesLock     bool // the held worker may notice that, and rightly give up
 	actsOnRequest bool // the client's latest request is duplicated or cut off
 }
 
@@ -91,6 +92,7 @@ func (t traits) and(next traits) traits {
 		hasTwoWorkers: t.hasTwoWorkers || next.hasTwoWorkers,
 		hasEarlyRival: t.hasEarlyRival || next.hasEarlyRival,
 		sendsRequest:  t.sendsRequest || next.sendsRequest,
+		losesLock:     t.losesLock || next.losesLock,
 		actsOnRequest: t.actsOnRequest || next.actsOnRequest,
 	}
 }

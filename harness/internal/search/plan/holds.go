@@ -90,7 +90,9 @@ func (p Planned) Review(h history.History) (r Review) {
 		r.Impossible = cmp.Or(r.Impossible, p.whyOnlyWaited(h), p.whyNotOvertaken(h))
 	}
 	// The other faults with a rival are about timeouts, so their responses are judged too.
-	if release, hold, exists := h.Release(); exists && p.rival != noRival && !p.passesTime {
+	// So are those of a side that has lost its lock, and gives up however short the hold is.
+	mayTimeOut := p.passesTime || p.losesLock && p.shortenings == MaxAttempts
+	if release, hold, exists := h.Release(); exists && p.rival != noRival && !mayTimeOut {
 		r.ShorterHold, r.LeastHold = p.shorterHoldIn(release, hold), p.leastHoldIn(release, hold)
 		r.HasFailedRequest = h.Any(func(op *history.Operation) bool {
 			overlaps := op.Request.Sequence <= hold.End && (!op.Replied() || op.Reply.Sequence > hold.Sequence)

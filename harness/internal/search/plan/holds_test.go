@@ -217,3 +217,17 @@ func TestAttemptsEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestASideThatLosesItsLockMayGiveUp(t *testing.T) {
+	h := phases{during: func(b *builder, _ *worker) {
+		request := b.Start("job").Request("web", "POST /orders")
+		b.Wait(time.Second)
+		b.Respond(request, 503, "")
+	}}.history()
+	for id, isJudged := range map[FaultID]bool{"concurrent-request": false, "keys-lost-with-request": true} {
+		p := plannedAt(t, id, atWrite)
+		if p.shortenings = MaxAttempts; (p.Review(h).ShorterHold == 0) != isJudged {
+			t.Errorf("%s: the last attempt has the review %+v", id, p.Review(h))
+		}
+	}
+}

@@ -15,7 +15,7 @@ import (
 // fault table also combines the loss with each kind of rival.
 
 var (
-	keysVanish         = action{write: evict}
+	keysVanish         = action{evict, traits{losesLock: true}}
 	keysVanishEarly    = action{write: evictBeforeInput}
 	webhooksFindNoKeys = action{write: evictBeforeWebhooks}
 )
