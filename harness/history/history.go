@@ -133,7 +133,7 @@ type Step struct {
 	By time.Duration `json:"by_ns,omitempty"`
 	// Text depends on Kind: for example the SQL that the step ran, the request that it sent, or the name of a mark.
 	Text string `json:"text,omitempty"`
-	// Transactions maps each store to its last Effect.Transaction before a `mark` step. It is nil for other steps.
+	// Transactions maps each store to its last Effect.Transaction before a `mark` or `evict` step. It is nil for others.
 	Transactions map[string]int `json:"transactions,omitempty"`
 }
 

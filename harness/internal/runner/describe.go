@@ -24,7 +24,7 @@ func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *
 	switch action := s.Action.(type) {
 	case *step.Advance:
 		described.By = action.By
-	case *step.Mark:
+	case *step.Mark, *step.Evict:
 		described.Transactions = fx.Stores.LastTransactions(ctx)
 	case *step.Send:
 		if action.For.Value != "" {

@@ -2,6 +2,7 @@ package story
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/history"
@@ -48,6 +49,7 @@ func compare(f Failure) *difference {
 	}
 	d.baseline = items.Filter(d.baseline, Line.isAction)
 	d.faultAt = faultIn(d.lines, f)
+	d.allowUsualDuplicates()
 	d.periodic = periodicShapes(d.baseline)
 	for _, l := range d.baseline {
 		d.usual[l.key] = append(d.usual[l.key], l)
@@ -62,9 +64,26 @@ func compare(f Failure) *difference {
 	return d
 }
 
+// allowUsualDuplicates treats a duplicate call like any other if the baseline has it too.
+func (d *difference) allowUsualDuplicates() {
+	isUsual := map[string]bool{}
+	for _, l := range d.baseline {
+		isUsual[l.key] = l.Again && d.Baseline != nil
+	}
+	for _, lines := range [][]Line{d.lines, d.baseline} {
+		for i := range lines {
+			if l := &lines[i]; isUsual[l.key] {
+				once := strings.TrimSuffix(l.Done, " again")
+				l.key, l.shape = strings.Replace(l.key, l.Done, once, 1), strings.Replace(l.shape, l.Done, once, 1)
+				l.Done, l.Again = once, false
+			}
+		}
+	}
+}
+
 // subtract marks the new lines, and finds the missing ones.
 func (d *difference) subtract() {
-	count, continues := map[string]int{}, map[string]bool{}
+	count, byWorker, continues := map[string]int{}, map[[2]string]int{}, map[string]bool{}
 	diverges := 0 // the number of the baseline's events that precede the fault's point
 	for i, l := range d.lines {
 		if !l.isAction() {
@@ -74,12 +93,22 @@ func (d *difference) subtract() {
 			diverges = usual[count[l.key]].after
 		}
 		count[l.key]++
+		byWorker[[2]string{l.Worker, l.key}]++
 		continues[l.shape] = i >= d.faultAt
 		// A fault makes a run longer, so it has more heartbeats.
 		isFurtherTick := d.periodic[l.shape] && len(d.usual[l.key]) > 1
 		d.lines[i].isNew = count[l.key] > len(d.usual[l.key]) && !isFurtherTick
 	}
+	var left []Line // a line is first matched with one of its own worker, so that the right one is blamed
 	for _, l := range d.baseline {
+		if own := [2]string{l.Worker, l.key}; byWorker[own] > 0 {
+			byWorker[own]--
+			count[l.key]--
+		} else {
+			left = append(left, l)
+		}
+	}
+	for _, l := range left {
 		goesOn := d.periodic[l.shape] && continues[l.shape] && !l.isCheckedEffect()
 		isChance := l.after < diverges && l.Done != "" && !l.isChecked
 		if count[l.key]--; count[l.key] < 0 && !goesOn && !isChance {
@@ -168,6 +197,7 @@ func (d *difference) rankLines() {
 		}
 	}
 	d.rankRace()
+	d.rankReleases()
 	d.rankRequests()
 }
 
@@ -242,6 +272,20 @@ func (d *difference) stuckTables() map[string]bool {
 		}
 	}
 	return tables
+}
+
+// rankReleases gives the removal of a key the rank of its creation. Otherwise a lock would seem to be held for good.
+func (d *difference) rankReleases() {
+	created := map[string]rank{}
+	for i, l := range d.lines {
+		for _, c := range items.Filter(l.changes, func(c change) bool { return c.Kind == history.KeyEffect }) {
+			if c.After == nil {
+				d.raise(i, min(created[c.Object], checked))
+			} else if c.Before == nil {
+				created[c.Object] = l.rank
+			}
+		}
+	}
 }
 
 // rankRequests gives a request and its response the rank of what its handler does, up to that of a novel line.

@@ -229,3 +229,15 @@ func TestTheSurplusQueryIsThatOfTheRetry(t *testing.T) {
 		worker.Do(skipped)
 	}), map[string]int{"+ worker inserts no row into jobs": 1, "later": 0})
 }
+
+func TestAMissingCallNamesTheWorkerThatLacksIt(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		first, second := b.Start("first"), b.Start("second")
+		if claim := first.Insert("jobs", 1, fields{"status": "new"}); hasFault {
+			b.Inject("blackhole", claim)
+		} else {
+			first.Call("stripe.pay", "a", fields{"order": 1})
+		}
+		second.Call("stripe.pay", "b", fields{"order": 1})
+	}), map[string]int{"only without the fault: first calls": 1, "fault: second": 0})
+}

@@ -19,6 +19,8 @@ func (t *builder) hasQueryLine(e history.Event) bool {
 		return false
 	case e.ErrorCode != "":
 		return e.Fault == ""
+	case e.Idle && !e.Transactional && e.Table == nil && len(e.Edits) == 0: // such as a script that Redis does not know yet
+		return false
 	case e.Has(history.CommitName) || e.RollsBack || e.Verb == history.CommitName:
 		return false
 	}

@@ -95,6 +95,11 @@ func fieldsOf(value any) map[string]any {
 
 // changesOf returns the changes of a run, by the ID of the operation that has committed them, or 0 if that is unknown.
 func changesOf(h history.History, reads func(history.Effect, string) bool) map[int][]change {
+	for _, s := range items.Filter(h.Steps, func(s history.Step) bool { return s.Kind == "evict" }) { // it has its own line
+		h.Effects = items.Without(h.Effects, func(e history.Effect) bool {
+			return e.Verb == "del" && e.Transaction == s.Transactions[e.Place]+1
+		})
+	}
 	commits, effects := h.Commits(), items.Filter(h.Effects, isOfStore)
 	firstRow, hasSiblings := map[string]string{}, map[string]bool{}
 	for _, e := range effects {
