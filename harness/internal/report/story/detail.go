@@ -187,7 +187,8 @@ func abandonedTransactions(h history.History) map[int]bool {
 			exits[op.WorkerID] = op.Reply.Time
 		} else if op.Kind == history.Query {
 			idle := cmp.Or(next[own], exits[op.WorkerID]) - op.Request.Time
-			abandoned[op.ID], next[own] = op.Access == history.Begins && idle >= history.ClientTimeout-time.Second, op.Request.Time
+			abandoned[op.ID] = op.Access == history.Begins && idle >= history.ClientTimeout-time.Second
+			next[own] = op.Request.Time
 		}
 	}
 	return abandoned

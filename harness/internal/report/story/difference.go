@@ -209,38 +209,64 @@ func (d *difference) isOfKilledWorker(l Line) bool {
 
 // rankOf returns the rank that a line has by itself.
 func (d *difference) rankOf(l Line) rank {
-	if l.Fault {
-		return fault
-	} else if l.Step != "" {
-		return novel
-	} else if !l.isAction() {
-		return l.rank
-	}
-	isNovel := l.isNew && len(d.usual[l.key]) == 0
-	usesChangedData := l.isQuery && len(d.tablesOf(&l)) > 0
-	hasFailed := l.hasFailed() || l.op.Reply.EmptyWrite && usesChangedData
 	switch {
-	case l.isChecked && !l.isQuery && (l.isNew || d.Baseline == nil):
+	case l.Fault:
+		return fault
+	case l.Step != "":
+		return novel
+	case !l.isAction():
+		return l.rank
+	case l.isQuery:
+		return d.rankOfQuery(l)
+	}
+	return d.rankOfEffect(l)
+}
+
+// isNovel reports whether the baseline has no such line at all.
+func (d *difference) isNovel(l Line) bool { return l.isNew && len(d.usual[l.key]) == 0 }
+
+// isSuspect reports whether an error in this line may be the cause. Without a baseline, any may that does not keep recurring.
+func (d *difference) isSuspect(l Line) bool {
+	if d.Baseline == nil {
+		return !d.periodic[l.shape]
+	}
+	return d.isNovel(l)
+}
+
+// rankOfEffect is rankOf for a commit, a call, a request or an exit.
+func (d *difference) rankOfEffect(l Line) rank {
+	hasFailed := l.Refused != "" || l.op.Kind == history.Exit
+	isExtraExchange := l.isNew && l.op.Kind != history.Query
+	switch {
+	case l.isChecked && (l.isNew || d.Baseline == nil):
 		return checked
-	case l.isNew && !l.isQuery && (isNovel || l.op.Kind != history.Query):
+	case d.isNovel(l), isExtraExchange, hasFailed && d.isSuspect(l):
 		return novel
-	case hasFailed && (isNovel || d.Baseline == nil && !d.periodic[l.shape]):
-		return novel
-	case l.isNew && (l.isChecked || hasFailed && usesChangedData):
-		return related
-	case isNovel && usesChangedData && (l.request != nil || d.periodic[l.shape]):
-		return repeated
-	case l.isQuery || d.periodic[l.shape] || l.Worker == "":
+	case d.periodic[l.shape], l.Worker == "":
 		return unranked
-	case l.isNew || l.isCheckedEffect():
+	case l.isNew, l.isCheckedEffect():
 		return repeated
 	}
 	return common
 }
 
-// hasFailed reports whether the line is an error, a crash or an abandoned transaction.
-func (l Line) hasFailed() bool {
-	return l.Refused != "" || l.op.Kind == history.Exit || l.op.Access == history.Begins
+// rankOfQuery is rankOf for an operation without an effect.
+func (d *difference) rankOfQuery(l Line) rank {
+	usesChangedData := len(d.tablesOf(&l)) > 0
+	missesRow := l.op.Reply.EmptyWrite && usesChangedData
+	hasFailed := l.Refused != "" || l.op.Access == history.Begins || missesRow
+	isOfWork := l.request != nil || d.periodic[l.shape] // and not of a start
+	switch {
+	case hasFailed && d.isSuspect(l):
+		return novel
+	case !l.isNew:
+		return unranked
+	case l.isChecked, hasFailed && usesChangedData:
+		return related
+	case d.isNovel(l) && usesChangedData && isOfWork:
+		return repeated
+	}
+	return unranked
 }
 
 // follows reports whether an earlier line has changed a row that l changes, or has made the same call.

@@ -138,7 +138,8 @@ func withMostTelling(lines []Line, byKind [otherLog + 1][]Line) []Line {
 		logs = append(logs, byKind[otherLog]...)
 	}
 	for _, log := range logs[:min(len(logs), roomOf[logged].most)] {
-		at := slices.IndexFunc(lines, func(l Line) bool { return l.after >= log.after && l.rank != logged || l.after > log.after })
+		isLater := func(l Line) bool { return l.after > log.after || l.after == log.after && l.rank != logged }
+		at := slices.IndexFunc(lines, isLater)
 		if at < 0 {
 			at = len(lines)
 		}

@@ -39,7 +39,8 @@ func (d *difference) selected() (lines, omitted []Line) {
 	}
 	left := len(items.Filter(d.lines, Line.isCheckedEffect))
 	for i, l := range d.lines {
-		isOtherHalf := l.isAction() && l.op.IsInput() && slices.ContainsFunc(kept, func(k int) bool { return d.lines[k].op == l.op })
+		hasSameOperation := func(other int) bool { return d.lines[other].op == l.op }
+		isOtherHalf := l.isAction() && l.op.IsInput() && slices.ContainsFunc(kept, hasSameOperation)
 		if !isOtherHalf && !slices.Contains(kept, i) {
 			continue
 		}

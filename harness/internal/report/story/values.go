@@ -133,7 +133,8 @@ func (c *change) overwrite(last change, commit history.Commit) {
 	for _, each := range last.columns {
 		writesIt := func(op *history.Operation) bool {
 			assignments, _, _ := strings.Cut(strings.ToLower(op.Request.Text), "where")
-			return slices.Contains(op.Writes, c.Object) && slices.Contains(history.NamesIn(assignments), strings.ToLower(each.name))
+			namesColumn := slices.Contains(history.NamesIn(assignments), strings.ToLower(each.name))
+			return namesColumn && slices.Contains(op.Writes, c.Object)
 		}
 		if last.Operation != c.Operation && slices.ContainsFunc(commit.Statements, writesIt) {
 			each.old = each.new
