@@ -98,6 +98,9 @@ func TestARaceShowsWhatEachSideRead(t *testing.T) {
 		b.Mark("ready")
 		read := func(status string) *history.Operation {
 			server.Do(historytest.Statement("select", "settings", "select * from settings"))
+			lock := historytest.Statement("select", "guests", "select from guests for update")
+			lock.Access = history.Locks
+			server.Do(lock)
 			op := historytest.Statement("select", "seats", "select * from seats")
 			op.Reply.Table = &history.Table{Columns: []string{"a", "b", "c", "Seat_status"}, Rows: [][]string{{"1", "2", "3", status}}}
 			return server.Do(op)
@@ -121,9 +124,11 @@ func TestARaceShowsWhatEachSideRead(t *testing.T) {
 		b.Respond(first, 200, "")
 	}),
 		"client [A] sends POST /book",
+		"web [A] locks guests",
 		"web [A] reads seats, and gets Seat_status free",
 		"✗ its reply is withheld while others run",
 		"client [B] sends POST /book",
+		"web [B] locks guests",
 		"+ web [B] reads seats, and gets Seat_status free",
 		"+ web [B] saves seats.status: free → bob ✓ saved",
 		"client [B] gets 200",
