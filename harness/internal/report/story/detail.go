@@ -112,6 +112,7 @@ func (t *detailer) timeline(h history.History) []Line {
 			t.describeExchange(l)
 		}
 	}
+	putCommitsBeforeWaiters(lines, holdsOf(h))
 	return append(lines, t.finalStates(h, changes[0], b.after+1)...)
 }
 

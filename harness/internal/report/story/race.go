@@ -132,7 +132,9 @@ func (d *difference) rankRace() {
 			continue
 		}
 		seen[own] = true
-		if (takesLock(l.op) || l.op.LocksFor > 0) && !d.periodic[l.shape] {
+		isRival := func(other int) bool { return d.lines[other].party() != l.party() && d.lines[other].usesDataOf(l.op) }
+		isLock := takesLock(l.op) || l.op.LocksFor > 0
+		if isLock && !d.periodic[l.shape] && slices.ContainsFunc(racing, isRival) {
 			d.raise(i, novel)
 		}
 		if slices.ContainsFunc(holds, func(each hold) bool { return each.blocks(l.op) }) {
@@ -146,6 +148,33 @@ func (d *difference) rankRace() {
 	}
 	for _, i := range reads { // a side whose rival commits nothing has still made the same read
 		d.raise(i, min(best[d.lines[i].shape], novel))
+	}
+}
+
+// usesDataOf reports whether the line reads, locks or changes the table or the key of a query.
+func (l Line) usesDataOf(op *history.Operation) bool {
+	isOfTable := func(c change) bool { return c.Object == op.Object }
+	return l.op.Object == op.Object && l.op.Item == op.Item || slices.ContainsFunc(l.changes, isOfTable)
+}
+
+// putCommitsBeforeWaiters moves a commit before the lock that it has freed. The server answers both at once, so chance decides
+// which reply is recorded first, and the waiter may even get further replies meanwhile.
+func putCommitsBeforeWaiters(lines []Line, holds []hold) {
+	for i, commit := range lines {
+		if !commit.isCommit() || !commit.op.Has(history.CommitName) {
+			continue
+		}
+		sent, to := commit.op.Request.Sequence, i
+		if at := slices.IndexFunc(holds, func(each hold) bool { return each.Sequence == sent }); at >= 0 {
+			sent = holds[at].release.After
+		}
+		for j := i - 1; j >= 0 && lines[j].after >= sent; j-- {
+			if waiter := lines[j]; waiter.isQuery && takesLock(waiter.op) && waiter.op.Request.Sequence <= sent {
+				to = j
+			}
+		}
+		copy(lines[to+1:i+1], lines[to:i])
+		lines[to] = commit
 	}
 }
 
