@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/known"
@@ -330,6 +331,15 @@ func TestASkippedControlStopsNothing(t *testing.T) {
 		s.MustFail.Titles = []string{"listed"}
 		if got := s.isUnexpected(&Trial{}, Failure{Line: LineID{Title: "other"}}); got == isNarrowed {
 			t.Errorf("narrowed %t: the failure is unexpected: %t", isNarrowed, got)
+		}
+	}
+}
+
+func TestATimeoutIsNotBlamedOnASecondInstance(t *testing.T) {
+	for hold, notes := range map[time.Duration]int{0: 1, time.Second: 0} {
+		trial := &Trial{Names: []string{"call"}, Run: Run{AddedInstance: "web", ShorterHold: hold}}
+		if got := new(State).causeOf([]*Trial{trial}, trial, false).Notes; len(got) != notes {
+			t.Errorf("with a shorter hold of %s, the notes are %q", hold, got)
 		}
 	}
 }
