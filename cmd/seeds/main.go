@@ -28,6 +28,7 @@ type command struct {
 	Lostreply string `placeholder:"BINARY" help:"Score this binary. Default: build one from this clone."`
 	Out       string `placeholder:"DIR" default:"out/seeds" help:"Keep the programs here. Default: out/seeds."`
 	Fresh     bool   `help:"Execute new runs. By default, saved results are reused."`
+	Quick     bool   `help:"Search with --quick."`
 	Only      string `enum:"correct,broken,both" default:"both" help:"Score only these programs."`
 	Jobs      int    `placeholder:"N" default:"1" help:"Score N seeds concurrently. One already uses all cores."`
 	Mollie    bool   `help:"Make every seed a checkout at Mollie."`
@@ -92,7 +93,7 @@ func (c command) list(seeds []int) {
 
 func (c command) score(ctx context.Context, seeds []int) error {
 	began, programs := realtime.Now(), c.programsOf(seeds...)
-	options := generated.Options{Out: c.Out, Lostreply: c.Lostreply, Fresh: c.Fresh}
+	options := generated.Options{Out: c.Out, Lostreply: c.Lostreply, Fresh: c.Fresh, Quick: c.Quick}
 	scorer, err := generated.Open(ctx, options, programs)
 	if err != nil {
 		return err

@@ -32,9 +32,12 @@ const (
 )
 
 // runSearches runs the scenarios in dir until one fails. It leaves lostreply's output there, in the directory out.
-func runSearches(ctx context.Context, lostreply, dir string) (Result, error) {
+func runSearches(ctx context.Context, lostreply, dir string, isQuick bool) (Result, error) {
 	command := exec.CommandContext(ctx, lostreply,
 		"run", "--fail-fast", "--no-skips", "--format", "text,json", "--out", "out", ".")
+	if isQuick {
+		command.Args = append(command.Args, "--quick")
+	}
 	command.Dir = dir
 	// Ctrl-C reaches it only through the context, so that no interrupted search is taken for a finished one.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

@@ -24,6 +24,8 @@ type Options struct {
 	Lostreply string
 	// Fresh discards the saved results. Otherwise they are reused.
 	Fresh bool
+	// Quick runs the searches with --quick.
+	Quick bool
 }
 
 // Scorer runs the searches of generated programs and scores the results. It is safe for concurrent use with different
@@ -41,6 +43,7 @@ type saved struct {
 	// Tests has the text of system.yaml and the scenarios, by file name.
 	Tests           map[string]string
 	Lostreply, Shop string // checksums
+	IsQuick         bool
 }
 
 // Open locks the output directory and builds the binaries. It fails if a program's saved result is incompatible with
@@ -140,6 +143,8 @@ func (s *Scorer) checkSaved(p Program) error {
 		return nil
 	case !reflect.DeepEqual(old.Program, p) || !maps.Equal(old.Tests, tests):
 		return fmt.Errorf("seed %d now has another program or scenario than that in %s: add --fresh", p.Seed, dir)
+	case old.IsQuick != s.options.Quick:
+		return fmt.Errorf("quick and complete searches would be mixed in %s: name another folder with --out", s.options.Out)
 	case old.Lostreply != s.lostreplySum:
 		return fmt.Errorf("%s was scored with another lostreply. To go on with the last one, add --lostreply %s. "+
 			"To start over, add --fresh", dir, s.path("lostreply"))
@@ -181,14 +186,14 @@ func (s *Scorer) Score(ctx context.Context, p Program) (Score, error) {
 		return old.Score, err
 	}
 	dir := s.path(p.Name())
-	result := saved{Score: Score{Program: p}, Lostreply: s.lostreplySum, Shop: s.shopSum}
+	result := saved{Score: Score{Program: p}, Lostreply: s.lostreplySum, Shop: s.shopSum, IsQuick: s.options.Quick}
 	if result.Tests, err = p.tests(); err != nil {
 		return Score{}, err
 	}
 	if err := p.write(dir, s.path("shop")); err != nil {
 		return Score{}, err
 	}
-	if result.Result, err = runSearches(ctx, s.path("lostreply"), dir); err != nil {
+	if result.Result, err = runSearches(ctx, s.path("lostreply"), dir, s.options.Quick); err != nil {
 		return Score{}, err
 	}
 	return result.Score, result.write(filepath.Join(dir, resultFile))

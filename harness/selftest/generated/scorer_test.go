@@ -11,19 +11,20 @@ func TestSavedResultsAreNotMixed(t *testing.T) {
 	changed := p
 	changed.Bug = "another"
 	for name, c := range map[string]struct {
-		isFresh, hasOtherTests bool
-		sum                    string
-		program                Program
-		remedy                 string // empty if it may go on
+		isFresh, isQuick, hasOtherTests bool
+		sum                             string
+		program                         Program
+		remedy                          string // empty if it may go on
 	}{
 		"the same":         {sum: "old", program: p},
 		"not searched yet": {sum: "new", program: p.Correct()},
 		"another binary":   {sum: "new", program: p, remedy: "add --lostreply"},
 		"another program":  {sum: "old", program: changed, remedy: "add --fresh"},
 		"other scenarios":  {hasOtherTests: true, sum: "old", program: p, remedy: "add --fresh"},
+		"other faults":     {isQuick: true, sum: "old", program: p, remedy: "another folder"},
 		"starting over":    {isFresh: true, sum: "new", program: changed},
 	} {
-		s := &Scorer{options: Options{Out: t.TempDir(), Fresh: c.isFresh}, lostreplySum: c.sum}
+		s := &Scorer{options: Options{Out: t.TempDir(), Fresh: c.isFresh, Quick: c.isQuick}, lostreplySum: c.sum}
 		if err := os.Mkdir(s.path(p.Name()), 0o755); err != nil {
 			t.Fatal(err)
 		}
