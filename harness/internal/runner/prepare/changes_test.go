@@ -130,3 +130,14 @@ func TestWhatChanged(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyTheVariablesOfTerminalsAreIgnored(t *testing.T) {
+	for name, isIgnored := range map[string]bool{
+		"TERM": true, "TERM_PROGRAM": true, "TMUX_PANE": true, "KITTY_PID": true, "SSH_TTY": true,
+		"TERM_DAYS": false, "TERMS": false, "SSH_KEY": false, "DISPLAY_NAME": false, "ORDER_LINES": false, "PATH": false,
+	} {
+		if got := ofTerminal.MatchString(name); got != isIgnored {
+			t.Errorf("%s: ignored is %t", name, got)
+		}
+	}
+}
