@@ -14,7 +14,8 @@ func (l *loader) loadKnown(path string, scenarios []*Scenario) {
 	}
 }
 
-// MatrixCase returns the scenario's Case without the variant that a negative control adds.
+// MatrixCase returns the scenario's Case without the variant that a negative control appends to it. A control thus has the
+// known failures of its scenario. It is empty for a scenario without a matrix.
 func (s *Scenario) MatrixCase() string {
 	if len(s.MustFail) == 0 {
 		return s.Case

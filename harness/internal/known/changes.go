@@ -13,10 +13,10 @@ type Changes struct {
 	Remove []Entry `json:"remove,omitempty"`
 }
 
-// Addition is an entry for a new failure.
+// Addition is the entry that `accept` would write for one fault of a new failure.
 type Addition struct {
 	Entry
-	// Failure is the number with which the run has printed it.
+	// Failure is the number, from 1, with which the run has printed the failure. `accept NUMBER` selects by it.
 	Failure int `json:"failure"`
 }
 
@@ -72,7 +72,8 @@ func (c Changes) Apply(entries []Entry, choice Choice) []Entry {
 	})
 }
 
-// Missing counts the entries that others lacks.
+// Missing counts the entries for which others has none with the same case, check, fault and value. Reasons and lines
+// don't count.
 func Missing(entries, others []Entry) (count int) {
 	for _, e := range entries {
 		if !slices.ContainsFunc(others, e.isSame) {

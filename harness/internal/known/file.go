@@ -66,7 +66,8 @@ const remedy = "repair the file, or delete it and accept its failures again"
 // conflictMarker matches a line that Git has put into a file.
 var conflictMarker = regexp.MustCompile(`^(<{7}|={7}|>{7}|\|{7})( |\r?$)`)
 
-// Read returns the entries of a file. One that does not exist has none.
+// Read returns the entries of a file, in its order. A file that does not exist has none. One that is unreadable or
+// damaged, or has a merge conflict, yields no entries, and problems with their lines.
 func Read(file string) ([]Entry, yaml.Problems) {
 	text, err := input.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {

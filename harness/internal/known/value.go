@@ -106,7 +106,8 @@ func (v Value) join(rows []string) string {
 	return "[" + strings.Join(rows, ", ") + "]"
 }
 
-// Matches reports whether v is the accepted value was.
+// Matches reports whether v equals the accepted value was, as [Value.Masked] returns it. There, <id> stands for any word
+// but a missing value, and <time> for any time. Unordered rows match one to one, in any order.
 func (v Value) Matches(was string) bool {
 	if !v.IsUnordered {
 		return matcherOf(was)(v.Text)

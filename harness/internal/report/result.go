@@ -112,7 +112,8 @@ func (r *Result) Lines() []check.Line {
 	return lines
 }
 
-// Failures returns the different numbers of the new failures, sorted.
+// Failures returns the numbers by which `accept` selects the failures that are not known: from 1, sorted, and each once.
+// Checks that fail under the same faults share a number.
 func (r Result) Failures() (numbers []int) {
 	for _, entry := range r.Entries {
 		numbers = append(numbers, entry.Failure)

@@ -10,7 +10,8 @@ import (
 	"lostreply/harness/internal/report"
 )
 
-// This file groups the failures of a search, so that one bug looks like one. It decides no verdict.
+// This file groups the failures of a search, so that one bug looks like one. Similar values of one check form a group, and
+// groups that have the same faults form a failure, which gets one number and one story. It decides no verdict.
 
 const (
 	// maxGroups is how many values a result lists for one line of a check.
