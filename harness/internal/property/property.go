@@ -184,6 +184,7 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open SQLite for a query over the run: %w", err)
 	}
+	var guessed []table
 	for _, each := range append(slices.Clone(tables), r.factTables()...) {
 		isMentioned := slices.ContainsFunc(queries, func(q Query) bool { return q.Mentions(each.name) })
 		if !isMentioned {
@@ -191,6 +192,7 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 		}
 		if len(each.columns) == 0 {
 			each.columns = r.columnsNamedIn(queries, each.name)
+			guessed = append(guessed, each)
 		}
 		rows := each.rows(r)
 		if r.unquotesNumbers {
@@ -200,7 +202,33 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 			return nil, errors.Join(fmt.Errorf("table %s: %w", each.name, withoutPrefix(err)), db.Close())
 		}
 	}
+	for _, each := range guessed {
+		if err := dropUnneededColumns(db, each, queries); err != nil {
+			return nil, errors.Join(fmt.Errorf("table %s: %w", each.name, withoutPrefix(err)), db.Close())
+		}
+	}
 	return db, nil
+}
+
+// dropUnneededColumns keeps only those of columnsNamedIn without which a query is invalid. Any other may be the alias of a
+// result, for which SQLite would read that column's NULL.
+func dropUnneededColumns(db *sqlite3.Conn, t table, queries []Query) error {
+	isInvalid := func(q Query) bool {
+		statement, err := prepare(db, q, nil)
+		_ = statement.Close()
+		return err != nil
+	}
+	for _, each := range t.columns {
+		drop := "begin; alter table " + sqlite3.QuoteIdentifier(t.name) + " drop " + sqlite3.QuoteIdentifier(each.name)
+		end := "commit"
+		if db.Exec(drop) != nil || slices.ContainsFunc(queries, isInvalid) { // the last column can't be dropped
+			end = "rollback"
+		}
+		if err := db.Exec(end); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // columnsNamedIn returns columns for a fact that has none, such as the fields of a hash that does not exist: each name in the
@@ -214,8 +242,7 @@ func (r Run) columnsNamedIn(queries []Query, fact string) (columns []column) {
 		}
 	}
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(history.NamesIn(text)))) {
-		isLiteral := name == "true" || name == "false" // a column would hide it
-		if !isLiteral && (!slices.Contains(taken, name) || Query(text).Mentions(fact+"."+name)) {
+		if !slices.Contains(taken, name) || Query(text).Mentions(fact+"."+name) {
 			columns = append(columns, column{name: name})
 		}
 	}

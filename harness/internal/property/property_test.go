@@ -141,3 +141,17 @@ func TestDateFunctionsReadTheTimesInChanges(t *testing.T) {
 		t.Errorf("the violations are %s, and the error is %v", got, err)
 	}
 }
+
+func TestAFactWithoutColumnsHidesNoName(t *testing.T) {
+	run := Run{Facts: map[string]check.Table{"hash": {}, "t": {Columns: []string{"v"}, Rows: [][]any{{"x"}}}}}
+	for _, never := range []Query{
+		"select t.v from t left join hash on true where coalesce(hash.v, '') <> t.v",
+		"select coalesce(hash.v, '') as got from t left join hash on 1 where got <> t.v",
+		"select coalesce(field, '') got from t left join hash on 1 where got <> v",
+		"select v from t where not exists (select * from hash)",
+	} {
+		if table, err := run.Violations(t.Context(), never); err != nil || len(table.Rows) != 1 {
+			t.Errorf("%s: the violations are %v, and the error is %v", never, table.Rows, err)
+		}
+	}
+}
