@@ -53,7 +53,7 @@ func (h History) Commits() Commits {
 		at := slices.IndexFunc(commits[e.Place], func(c Commit) bool {
 			return c.Reply.Sequence > latest[e.Place] && mayHaveCaused(c)
 		})
-		if found[transaction].Operation == nil && at >= 0 && e.Kind != CallEffect {
+		if found[transaction].Operation == nil && at >= 0 && e.Kind != CallEffect && e.Verb != Evicted {
 			found[transaction] = commits[e.Place][at]
 			// An expiry is logged as a del too, and may match a much later command. So may a script.
 			if e.Verb != "" && e.Verb != "del" && len(found[transaction].Edits) > 0 {

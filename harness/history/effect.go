@@ -38,6 +38,9 @@ type Effect struct {
 	Operation int `json:"operation,omitempty"`
 }
 
+// Evicted is the Effect.Verb of a key that a scenario's step has deleted. No operation has caused that effect.
+const Evicted = "evict"
+
 // EffectKind says what an [Effect] changed.
 type EffectKind string
 

@@ -52,6 +52,20 @@ func TestServer(t *testing.T) {
 	reads("[exists] [[1]] <nil>", "EXISTS", "lease", "key")
 }
 
+func TestAnEvictionIsNoWorkersDel(t *testing.T) {
+	b := open(t)
+	b.do("SET lock a")
+	_, err := b.server.Evict(t.Context(), []string{"lo*"})
+	b.Must(err)
+	b.do("SET lock b", "DEL lock")
+	effects, err := b.server.Effects(t.Context(), 0)
+	var verbs []string
+	for _, e := range effects {
+		verbs = append(verbs, e.Verb)
+	}
+	b.Expect(fmt.Sprint(verbs, err), "[set evict set del] <nil>")
+}
+
 func TestEffects(t *testing.T) {
 	b := open(t)
 	b.do(
