@@ -26,14 +26,23 @@ func (t *Trial) fault() string {
 // fault is known under every fault.
 func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
 	for i, e := range s.Known {
-		isOfBaseline := e.Fault == known.WithoutFault && slices.ContainsFunc(s.Baseline.Failures, func(own Failure) bool {
-			return own.is(e)
-		})
-		if (e.Fault == t.fault() || isOfBaseline) && f.is(e) {
+		if (e.Fault == t.fault() || s.isOfBaseline(e)) && f.is(e) {
 			covering = append(covering, &s.Known[i])
 		}
 	}
 	return covering
+}
+
+// isOfBaseline reports whether an entry accepts a failure that the run without a fault still has.
+func (s *State) isOfBaseline(e known.Entry) bool {
+	return e.Fault == known.WithoutFault && slices.ContainsFunc(s.Baseline.Failures, func(f Failure) bool { return f.is(e) })
+}
+
+// failsThroughFault reports whether a run has a failure that is not known without any fault. Only such a failure shows
+// that its fault has had an effect.
+func (s *State) failsThroughFault(run Run) bool {
+	usual := items.Filter(s.Known, s.isOfBaseline)
+	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return !slices.ContainsFunc(usual, f.is) })
 }
 
 // is reports whether a failure has the check and the value of an entry.

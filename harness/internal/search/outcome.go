@@ -35,14 +35,16 @@ func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review
 		return Run{Outcome: report.FaultInconclusive, Problem: trouble[0]}
 	case len(problems) > 0:
 		run = notInjected(problems[0], review)
-	case len(run.Failures) > 0:
-		run.Outcome = report.FaultFailed
+	case s.failsThroughFault(run):
+		run.Outcome, run.lacksRival = report.FaultFailed, review.Missed != "" || review.Impossible != ""
 	case shorterHold > 0:
 		run = without(report.FaultNotInjected, "a side times out, however short the hold is")
 	case review.Impossible != "":
 		return without(report.FaultImpossible, review.Impossible)
 	case review.Missed != "":
 		return without(report.FaultNotInjected, review.Missed)
+	case len(run.Failures) > 0:
+		run.Outcome = report.FaultFailed
 	default:
 		run.Outcome = report.FaultPassed
 	}

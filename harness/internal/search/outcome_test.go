@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/step"
@@ -15,7 +16,8 @@ import (
 )
 
 func TestJudge(t *testing.T) {
-	s := &State{Checks: []string{"step", "state", "responses"}}
+	s := &State{Checks: []string{"step", "state", "responses", "usual"}}
+	s.Known, s.Baseline.Failures = []known.Entry{{Check: "usual", Fault: known.WithoutFault}}, []Failure{{Check: "usual"}}
 	line := func(at string, verdict check.Verdict) report.Entry {
 		own := check.Line{Title: at, Verdict: verdict, IsOfResponses: at == "responses"}
 		return report.Entry{Kind: report.Check, At: at, Line: own}
@@ -25,6 +27,8 @@ func TestJudge(t *testing.T) {
 	}
 	var (
 		holds, fails, answers500 = line("state", check.Pass), line("state", check.Fail), line("responses", check.Fail)
+
+		usual = line("usual", check.Fail) // known without a fault
 
 		missed, trouble = problem(runner.ErrNotInjected), problem(errors.New("the disk is full"))
 
@@ -57,10 +61,16 @@ func TestJudge(t *testing.T) {
 		{"the rival is ruled out", entries{holds}, plan.Review{Impossible: "why"}, "impossible"},
 		{"a failure is never impossible", entries{fails}, plan.Review{Impossible: "why", Unreachable: "why"}, "failed state"},
 
+		{"a usual failure is kept", entries{usual}, plan.Review{}, "failed usual"},
+		{"it does not stand in for a rival", entries{usual}, plan.Review{Missed: "why"}, "not injected"},
+		{"nor for the responses", entries{usual, answers500}, timeout, "not injected +"},
+		{"nor does it excuse another", entries{usual, fails}, plan.Review{Missed: "why"}, "failed usual state"},
+
 		{"the point is missed", entries{missed}, plan.Review{}, "not injected"},
 		{"the point is missed for a reason", entries{missed}, plan.Review{Unreachable: "why"}, "impossible"},
 		{"there is nothing to act on", entries{problem(runner.ErrNotInjected, step.ErrNoConnections)}, plan.Review{}, "impossible"},
 		{"nor any message", entries{problem(runner.ErrNotInjected, step.ErrNoSuchMessages)}, plan.Review{}, "impossible"},
+		{"nor any key", entries{problem(runner.ErrNotInjected, step.ErrNoKeys)}, plan.Review{}, "impossible"},
 		{"trouble may be why the point is missed", entries{missed, trouble}, plan.Review{Unreachable: "why"}, "inconclusive"},
 		{"the held worker has left", entries{missed}, givenUp, "not injected +"},
 

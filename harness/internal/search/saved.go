@@ -87,7 +87,9 @@ func (s *State) resume(saved map[string]*Trial) {
 		switch hasFailed := earlier.Outcome == report.FaultFailed; {
 		case at < 0 && hasFailed:
 			s.Trials = append(s.Trials, earlier)
-		case at < 0, s.Trials[at].Outcome == report.FaultFailed:
+		case at < 0:
+		case s.Trials[at].Outcome == report.FaultFailed:
+			s.Trials[at].Run, _ = s.combine(s.Trials[at], s.Trials[at].Run, earlier.Run)
 		case hasFailed, s.Trials[at].Outcome == report.FaultNotRun:
 			s.Trials[at].Run = earlier.Run
 		}

@@ -220,6 +220,38 @@ func TestContinueKeepsEveryFailure(t *testing.T) {
 	}
 }
 
+func TestAKnownFailureHidesNoFurtherRun(t *testing.T) {
+	s := stateOf([]string{"race p [known]"}, "race p not run")
+	for _, c := range []struct{ first, further, want string }{
+		{"[known]", "[known]", "failed [known]"},
+		{"[known]", "passed", "failed [known]"},
+		{"[known]", "[new]", "failed [new] [known] shows the further run"},
+		{"[new]", "[other]", "failed [new] [other]"},
+		{"[known]", "not run", "not run"},
+		{"[new]", "not run", "failed [new]"},
+	} {
+		run, showsFurther := s.combine(s.Trials[0], runOf(c.first), runOf(c.further))
+		got := string(run.Outcome)
+		for _, f := range run.Failures {
+			got += " " + f.Value.Text
+		}
+		if showsFurther {
+			got += " shows the further run"
+		}
+		if got != c.want {
+			t.Errorf("%s and then %s: got %q, want %q", c.first, c.further, got, c.want)
+		}
+	}
+}
+
+func TestContinueKeepsANewFailureBesideAKnownOne(t *testing.T) {
+	s := stateOf([]string{"race p [known]"}, "race p [known]") // a reversed race always runs again
+	s.resume(map[string]*Trial{"0": stateOf(nil, "race p [new]").Trials[0]})
+	if got := s.outcomeOf(s.Trials[0]); got != report.FaultFailed {
+		t.Errorf("the fault is %s, want failed", got)
+	}
+}
+
 func TestWhatAcceptChanges(t *testing.T) {
 	entries := []string{"killed p [a]", "killed q [a]", "killed r [a]?", "killed gone [a]"}
 	for name, row := range map[string]struct {

@@ -19,31 +19,65 @@ import (
 // This file injects one fault, which may take several runs.
 
 // run injects one fault, and returns the run that decides its outcome. The caller must have acquired a slot.
+//
+// A failure spares a fault none of the further runs that a pass would get, or it would hide their failures once it is known.
 func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	run, outcome := x.runUntilInjected(ctx, fault)
-	switch outcome.Outcome {
-	case report.FaultPassed, report.FaultImpossible:
-		if second, isNeeded := run.WithSecondInstance(run.History); isNeeded {
+	if !outcome.isFinal() {
+		return run, outcome
+	}
+	second, needsSecond := run.WithSecondInstance(run.History)
+	if !x.state.failsThroughFault(outcome) {
+		if needsSecond {
 			if again, its := x.runUntilInjected(ctx, second); its.Outcome != report.FaultImpossible {
 				return again, its
 			}
 		}
-	case report.FaultFailed:
-		if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
-			again, its := x.runUntilInjected(ctx, exact)
-			if its.Outcome != report.FaultNotInjected && its.Outcome != report.FaultImpossible {
-				return again, its
-			}
-		}
-		if shorter, exists := run.Again(outcome.ShorterHold); exists && outcome.ShorterHold > 0 {
-			_, its := x.runUntilInjected(ctx, shorter) // it can only add failures, which a known one must not hide
-			if its.Outcome == report.FaultNotRun {     // or --continue would never make that run
-				return run, its
-			}
-			outcome.Failures = append(outcome.Failures, items.Without(its.Failures, outcome.hasFailure)...)
+		return run, outcome
+	}
+
+	t := x.trialOf(fault)
+	add := func(again faultRun, its Run) {
+		var isShown bool
+		if outcome, isShown = x.state.combine(t, outcome, its); isShown {
+			run = again
 		}
 	}
+	last, itsOutcome := run, outcome
+	if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
+		again, its := x.runUntilInjected(ctx, exact)
+		if its.Outcome != report.FaultNotInjected && its.Outcome != report.FaultImpossible && !its.lacksRival {
+			return again, its
+		}
+		add(again, its)
+	}
+	for itsOutcome.ShorterHold > 0 { // only a run without a timeout judges the responses
+		shorter, exists := last.Again(itsOutcome.ShorterHold)
+		if !exists {
+			break
+		}
+		last, itsOutcome = x.runUntilInjected(ctx, shorter)
+		add(last, itsOutcome)
+	}
+	if needsSecond {
+		add(x.runUntilInjected(ctx, second))
+	}
 	return run, outcome
+}
+
+// combine returns the outcome of a trial that has failed, given that of a further run, which can only add failures.
+// showsFurther is true if only that run has a new one.
+func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool) {
+	switch {
+	case s.hasNewFailure(t, first):
+	case first.Outcome == report.FaultNotRun || further.Outcome == report.FaultNotRun: // so that --continue makes that run
+		return Run{Outcome: report.FaultNotRun}, false
+	case s.hasNewFailure(t, further):
+		first, further, showsFurther = further, first, true
+	}
+	first.Failures = slices.Concat(first.Failures, items.Without(further.Failures, first.hasFailure))
+	first.LacksTimers = first.LacksTimers || further.LacksTimers
+	return first, showsFurther
 }
 
 // withRepeats is State.withRepeats for a fault, after Runner.failFast. The caller must have acquired a slot.

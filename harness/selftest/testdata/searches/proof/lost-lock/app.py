@@ -1,3 +1,4 @@
+import threading, time
 from kit import BROKEN, main, redis, serve, sql, sqs, stripe
 
 
@@ -15,6 +16,21 @@ def grant(method, path, body):
     return 200, {}
 
 
+inside = threading.Lock()
+
+
+def grant_strictly(method, path, body):
+    """A request that has met another notices that too late, and gives up however short the hold is."""
+    if not inside.acquire(blocking=False):
+        grant(method, path, body)
+        time.sleep(2)
+        return 500, {}
+    try:
+        return grant(method, path, body)
+    finally:
+        inside.release()
+
+
 def handle(event):
     if not redis("get", "seen:" + event):
         sql("insert into bonuses values ('ann') on conflict do nothing")
@@ -30,6 +46,6 @@ def consume():
             sqs("DeleteMessage", "events", ReceiptHandle=message["ReceiptHandle"])
 
 
-main(migrate=migrate, web=lambda: serve(grant), consume=consume,
+main(migrate=migrate, web=lambda: serve(grant), strict=lambda: serve(grant_strictly), consume=consume,
      hooks=lambda: serve(lambda method, path, body: handle(body["id"]), 3001),
      customer=lambda: stripe("POST", "/customers", email="ann@example.com"))

@@ -9,6 +9,7 @@ webhooks: localhost:3001/events
 programs:
   migrate: {command: ["${python}", app.py, migrate]}
   web: {command: ["${python}", app.py, web], ready: {port: 3000}}
+  strict: {command: ["${python}", app.py, strict], ready: {port: 3000}}
   hooks: {command: ["${python}", app.py, hooks], ready: {port: 3001}, env: {STRIPE_WEBHOOK_SECRET: whsec_onlyfortests}}
   customer: {command: ["${python}", app.py, customer]}
   consumer: {command: ["${python}", app.py, consume], one_instance: true}
