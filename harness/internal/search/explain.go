@@ -79,8 +79,8 @@ const sideGaveUp = "a side gave up while the fault held an operation. That may e
 	"final state must still be right"
 
 // skippedTimers is the note for unfinished work, which a timer might have completed.
-const skippedTimers = "the clock skipped timers. That matters only if one of them would finish this work, and it fires " +
-	"just within one minute, less often than hourly, or after many ticks. Then end the steps with an `advance` that covers it"
+const skippedTimers = "the clock has skipped some timers. If a rare one would finish this work, such as a daily cron job, " +
+	"end the steps with an `advance` that covers it"
 
 // ranToTheEnd reports whether a worker still ran at the horizon, so that it may have had timers.
 func ranToTheEnd(h history.History) bool {
