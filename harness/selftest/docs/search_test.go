@@ -54,7 +54,7 @@ func TestSearchRecipes(t *testing.T) {
 	}
 	for _, want := range []string{
 		"an acknowledged order exists", "charged exactly if paid", "no email after it is marked as sent", "balances", "bookings",
-		"no job is left", "sessions", "credited", "both are cancelled", "the old order is paid, row 1 status",
+		"no job is left", "sessions", "credited", "both are cancelled", "the old order is paid, status",
 	} {
 		if !strings.Contains(out, "FAIL "+want+":") {
 			t.Errorf("%s: the broken program passes the check %q:\n%s", page, want, out)
