@@ -34,6 +34,22 @@ type rivalry struct {
 	ownsPartition bool
 	// isUnseen is true if a worker may use a store without an event.
 	isUnseen bool
+	// crashes has the crashOf each failed exit of the held worker in the baseline, such as at an input that kills it.
+	crashes []string
+}
+
+// crashOf describes a failed exit by its status and the process's last request. It is empty for any other operation.
+func crashOf(h history.History, exit *history.Operation) (crash string) {
+	if exit.Kind != history.Exit || exit.Verb == "exit 0" {
+		return ""
+	}
+	crash = exit.Verb
+	for _, op := range h.Of(exit.WorkerID).Operations {
+		if op.Kind != history.Exit {
+			crash = exit.Verb + " after " + op.Shape()
+		}
+	}
+	return crash
 }
 
 func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
@@ -42,7 +58,11 @@ func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
 	received := cmp.Or(p.Past.Received, &p)
 	r.ownsPartition = received.Store != nil && received.Store.Rebalances
 	sides, _ := raceOf(pl.Workload, p)
+	lastStep := pl.History.Steps[len(pl.History.Steps)-1] // the workers are killed after it
 	for _, op := range pl.History.Operations {
+		if crash := crashOf(pl.History, op); crash != "" && op.Worker == p.Origin && op.Reply.Sequence <= lastStep.After {
+			r.crashes = append(r.crashes, crash)
+		}
 		if !op.IsInput() || !op.Replied() {
 			continue
 		}
@@ -267,7 +287,10 @@ func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string
 	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
 	untilRelease := work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= last.After })
 	isDuringHold := func(op *history.Operation) bool { return !op.Replied() || op.Reply.Sequence > first.After }
-	hasFailed := func(exit *history.Operation) bool { return exit.Verb != "exit 0" }
+	hasFailed := func(exit *history.Operation) bool { // a crash that needs no rival is not that at a local lock
+		crash := crashOf(h, exit)
+		return crash != "" && !slices.Contains(p.rivalry.crashes, crash)
+	}
 	hasConnected := func(w history.Worker) bool { return slices.Contains(rivals, w.Worker) && w.HasConnected }
 	lasted := yaml.DurationText((last.Time - first.Time).Round(time.Second))
 	switch {

@@ -67,6 +67,12 @@ func TestReviewOfASecondWorker(t *testing.T) {
 		}
 	}
 	checksAndExits, isDeniedAndExits := exitsAfter("t"), exitsAfter("f")
+	crashes := func(alone func(*builder, *worker)) func(*Planned) {
+		b := historytest.New()
+		alone(b, nil)
+		h := b.History()
+		return func(p *Planned) { p.rivalry.crashes = []string{crashOf(h, h.Operations[len(h.Operations)-1])} }
+	}
 	early := func(p *Planned) { p.earlyRivals = []string{"web-2"} }
 	exact := func(p *Planned) { early(p); p.slowFor = time.Minute }
 	for _, c := range []struct {
@@ -78,6 +84,8 @@ func TestReviewOfASecondWorker(t *testing.T) {
 		{"it polls", nil, phases{during: polls}, ""},
 		{"it exits at a local lock", nil, phases{during: exits}, "missed: the second worker ended (exit 1)"},
 		{"it does so after a query", nil, phases{before: checks, during: checksAndExits}, "missed: the second worker ended (exit 1), although"},
+		{"it crashes where a single worker does", crashes(checksAndExits), phases{before: checks, during: checksAndExits}, ""},
+		{"a single worker crashes elsewhere", crashes(exits), phases{before: checks, during: checksAndExits}, "missed"},
 		{"it exits at a lock in the store", nil, phases{before: checks, during: isDeniedAndExits}, ""},
 		{"it waits for a local lock", nil, phases{during: sleeps}, "missed: the second worker used no store in 5m"},
 		{"a late rival polls only later", nil, phases{during: sleeps, after: polls}, ""},
