@@ -134,8 +134,27 @@ func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
 	return violations, r.validateTypes(ctx, never)
 }
 
-// ReadsOnlyResponses reports whether a valid query reads no table of the run but requests, attempts and fault.
-func (r Run) ReadsOnlyResponses(q Query) bool {
+// FailsInResponses reports whether the responses to the requests that began before the end of a hold are enough to violate
+// a query. A later request observes the final state, as a fact does.
+func (r Run) FailsInResponses(ctx context.Context, q Query) bool {
+	if _, hold, exists := r.History.Release(); exists {
+		isLater := map[int]bool{}
+		for _, request := range logicalRequests(r.History) {
+			for _, attempt := range request {
+				isLater[attempt.ID] = request[0].Request.Sequence > hold.End
+			}
+		}
+		r.History = r.History.Where(func(op *history.Operation) bool { return !isLater[op.ID] })
+	}
+	if !r.readsOnlyResponses(q) {
+		return false
+	}
+	table, err := r.Violations(ctx, q)
+	return err == nil && len(table.Rows) > 0
+}
+
+// readsOnlyResponses reports whether a valid query reads no table of the run but requests, attempts and fault.
+func (r Run) readsOnlyResponses(q Query) bool {
 	db, err := r.open(q)
 	if err != nil {
 		return false

@@ -125,7 +125,7 @@ func TestReadsOnlyResponses(t *testing.T) {
 		"select * from requests where exists (select 1 from changes)":       false,
 		"select * from nothing":                                             false,
 	} {
-		if got := sample().ReadsOnlyResponses(query); got != want {
+		if got := sample().readsOnlyResponses(query); got != want {
 			t.Errorf("%s: got %t, want %t", query, got, want)
 		}
 	}

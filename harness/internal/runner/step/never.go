@@ -84,7 +84,7 @@ func evaluateNever(
 		}
 	}
 	line := check.CompareViolations(title, table)
-	line.Vacuous, line.IsOfResponses = vacuous, len(table.Rows) > 0 && run.ReadsOnlyResponses(violations)
+	line.Vacuous, line.IsOfResponses = vacuous, len(table.Rows) > 0 && run.FailsInResponses(limited, violations)
 	return table, line, nil
 }
 
