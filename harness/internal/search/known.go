@@ -45,6 +45,11 @@ func (s *State) failsThroughFault(run Run) bool {
 	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return !slices.ContainsFunc(usual, f.is) })
 }
 
+// holdsUnderFault reports whether a run has passed, apart from the failures that are known without a fault.
+func (s *State) holdsUnderFault(run Run) bool {
+	return run.Outcome == report.FaultPassed || run.Outcome == report.FaultFailed && !s.failsThroughFault(run)
+}
+
 // is reports whether a failure has the check and the value of an entry.
 func (f Failure) is(e known.Entry) bool { return f.Check == e.Check && f.Value.Matches(e.Was) }
 

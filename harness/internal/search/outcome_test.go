@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/json"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -131,6 +132,22 @@ func TestWhatContinueKeeps(t *testing.T) {
 	} {
 		if got := (Run{Outcome: outcome}).isFinal(); got != want {
 			t.Errorf("%q: got %t, want %t", outcome, got, want)
+		}
+	}
+}
+
+func TestAPlanningRunThatDidNotPassCounts(t *testing.T) {
+	s := stateOf([]string{"refused p [known]"}, "refused p [known]", "refused p [new]", "refused p passed",
+		"refused p not injected", "refused p impossible", "refused p not run")
+	const isKnown, isNew, passed, missed, impossible, notRun = 0, 1, 2, 3, 4, 5
+	for _, row := range []struct{ own, planning, want int }{
+		{passed, isNew, isNew}, {passed, isKnown, isKnown}, {passed, missed, missed}, {isKnown, isNew, isNew},
+		{missed, isNew, isNew}, {isNew, isKnown, isNew}, {isKnown, missed, isKnown}, {passed, impossible, passed},
+		{notRun, isNew, notRun},
+	} {
+		got, _ := s.withPlanningRun(s.Trials[0], s.Trials[row.own].Run, s.Trials[row.planning].Run)
+		if want := s.Trials[row.want].Run; !reflect.DeepEqual(got, want) {
+			t.Errorf("run %d after the planning run %d:\n got %+v\nwant %+v", row.own, row.planning, got, want)
 		}
 	}
 }

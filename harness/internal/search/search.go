@@ -42,6 +42,8 @@ type search struct {
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
 	planned   map[*Trial]plan.Planned
+	// planningRuns has the runs of compensationFaults that have not passed, by the ID of their fault.
+	planningRuns map[string]judgedRun
 	// failedTurn is the place, in the order of runs, of a fault that has failed: see runInTurn.
 	failedTurn atomic.Int64
 	// lacksPlan is true if Options.FailFast has stopped a run that the plan depends on.
@@ -57,6 +59,12 @@ type search struct {
 	announced map[LineID][]string
 }
 
+// judgedRun is the run of a fault, with its outcome.
+type judgedRun struct {
+	faultRun
+	outcome Run
+}
+
 // faultRun is the run of a fault.
 type faultRun struct {
 	plan.Planned
@@ -66,7 +74,8 @@ type faultRun struct {
 func (r *Runner) newSearch(s *scenario.Scenario) *search {
 	x := &search{
 		Runner: r, scenario: s, secrets: s.Secrets(), planned: map[*Trial]plan.Planned{}, runs: map[*Trial]faultRun{},
-		announced: map[LineID][]string{},
+		planningRuns: map[string]judgedRun{},
+		announced:    map[LineID][]string{},
 	}
 	x.state = r.newState(s, slices.Concat(s.Steps, x.expectations()))
 	x.state.At, x.state.Selection, x.state.Shard = positionOf(s.Faults.At), selectionOf(s.Faults), r.options.Shard
@@ -356,9 +365,11 @@ func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []pl
 			continue
 		}
 		run := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
-		if x.outcomeOf(run, x.state.FirstExpected, plan.Review{}).Outcome == report.FaultPassed {
+		outcome := x.outcomeOf(run, x.state.FirstExpected, plan.Review{})
+		if x.state.holdsUnderFault(outcome) {
 			further = append(further, plan.New(workload, workload.WithoutInjection(run.History)).FaultsBeyond(pl)...)
 		} else { // each further fault would repeat that failure
+			x.planningRuns[first.ID()] = judgedRun{faultRun{first, run}, outcome}
 			x.state.Notes = append(x.state.Notes,
 				"no second fault follows this one, as its own run does not pass: "+x.secrets.Redact(first.String()))
 		}
@@ -368,8 +379,7 @@ func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []pl
 
 // reversalRun is the run in which the sides of a race are in the opposite order, and the faults that it shows.
 type reversalRun struct {
-	faultRun
-	outcome Run
+	judgedRun
 	further []plan.Planned
 }
 

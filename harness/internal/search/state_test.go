@@ -75,6 +75,10 @@ func TestResult(t *testing.T) {
 	elsewhere.Header.Entries[0].Line.Title = "done: orders"
 	elsewhere.Baseline.Vacuous = []Vacuity{{LineID{0, "done: orders", 1}, "orders is empty"}}
 	elsewhere.Baseline.Alternatives, elsewhere.Trials[0].Alternatives = []string{"done"}, []string{"refused"}
+	control, partOfControl := stateOf(nil, "killed p passed"), stateOf(nil, "killed p [a]")
+	control.MustFail.Titles, partOfControl.MustFail.Titles, partOfControl.IsNarrowed = []string{"orders"}, []string{"other"}, true
+	untested := stateOf(nil, "killed p passed", "keys-lost p impossible")
+	untested.Selection.Only = []string{"transient", "keys-lost"}
 	skipped := stateOf(one, "pause p passed")
 	skipped.UnselectedKinds = []string{"killed"}
 	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined"}
@@ -113,6 +117,11 @@ func TestResult(t *testing.T) {
 		},
 		"cut short after a known failure": {
 			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
+		},
+		"a control passes":    {control, "FAIL orders"},
+		"a part of a control": {partOfControl, ""},
+		"a named kind is impossible": {
+			untested, "ok orders; INCONCLUSIVE every fault of the kind keys-lost is impossible, so it was not tested",
 		},
 		"a named kind has no point": {named, "ok orders; INCONCLUSIVE the run has no injection point for the kind declined"},
 	} {

@@ -19,9 +19,34 @@ import (
 // This file injects one fault, which may take several runs.
 
 // run injects one fault, and returns the run that decides its outcome. The caller must have acquired a slot.
-//
-// A failure spares a fault none of the further runs that a pass would get, or it would hide their failures once it is known.
 func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
+	run, outcome := x.runWithFurtherRuns(ctx, fault)
+	planning, exists := x.planningRuns[fault.ID()]
+	if !exists {
+		return run, outcome
+	}
+	outcome, showsPlanning := x.state.withPlanningRun(x.trialOf(fault), outcome, planning.outcome)
+	if showsPlanning {
+		run = planning.faultRun
+	}
+	return run, outcome
+}
+
+// withPlanningRun returns the outcome of a trial whose earlier run, which was to plan its second faults, has not passed.
+// Those faults are missing, so a program that fails only at times must not pass by its second chance.
+func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanning bool) {
+	switch {
+	case own.Outcome == report.FaultNotRun || planning.Outcome == report.FaultImpossible:
+		return own, false
+	case s.holdsUnderFault(own), !s.hasNewFailure(t, own) && s.hasNewFailure(t, planning):
+		return planning, true
+	}
+	return own, false
+}
+
+// runWithFurtherRuns spares a failure none of the further runs that a pass would get, or it would hide their failures
+// once it is known.
+func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	run, outcome := x.runUntilInjected(ctx, fault)
 	if !outcome.isFinal() {
 		return run, outcome
