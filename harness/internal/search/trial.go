@@ -47,47 +47,62 @@ func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanni
 // runWithFurtherRuns spares a failure none of the further runs that a pass would get, or it would hide their failures
 // once it is known.
 func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	run, outcome := x.runUntilInjected(ctx, fault)
+	run, outcome := x.runWithShorterHolds(ctx, fault)
 	if !outcome.isFinal() {
 		return run, outcome
 	}
 	second, needsSecond := run.WithSecondInstance(run.History)
 	if !x.state.failsThroughFault(outcome) {
 		if needsSecond {
-			if again, its := x.runUntilInjected(ctx, second); its.Outcome != report.FaultImpossible {
+			if again, its := x.runWithShorterHolds(ctx, second); its.Outcome != report.FaultImpossible {
 				return again, its
 			}
 		}
 		return run, outcome
 	}
 
-	t := x.trialOf(fault)
-	add := func(again faultRun, its Run) {
-		var isShown bool
-		if outcome, isShown = x.state.combine(t, outcome, its); isShown {
-			run = again
-		}
-	}
-	last, itsOutcome := run, outcome
+	all := judgedRun{run, outcome}
 	if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
 		again, its := x.runUntilInjected(ctx, exact)
-		if its.Outcome != report.FaultNotInjected && its.Outcome != report.FaultImpossible && !its.lacksRival {
+		if its.replacesFailure() {
 			return again, its
 		}
-		add(again, its)
+		x.add(&all, again, its)
 	}
-	for itsOutcome.ShorterHold > 0 { // only a run without a timeout judges the responses
-		shorter, exists := last.Again(itsOutcome.ShorterHold)
+	if needsSecond {
+		again, its := x.runWithShorterHolds(ctx, second)
+		x.add(&all, again, its)
+	}
+	return all.faultRun, all.outcome
+}
+
+// replacesFailure reports whether the repeat with exact timers counts instead of the run that has failed. It can refute
+// that failure only if its rival has run.
+func (r Run) replacesFailure() bool {
+	return r.Outcome != report.FaultNotInjected && r.Outcome != report.FaultImpossible && !r.lacksRival
+}
+
+// runWithShorterHolds adds shorter holds to a run that has failed after a timeout, as only they judge the responses.
+func (x *search) runWithShorterHolds(ctx context.Context, fault plan.Planned) (faultRun, Run) {
+	last, outcome := x.runUntilInjected(ctx, fault)
+	all := judgedRun{last, outcome}
+	for x.state.failsThroughFault(all.outcome) && outcome.ShorterHold > 0 {
+		shorter, exists := last.Again(outcome.ShorterHold)
 		if !exists {
 			break
 		}
-		last, itsOutcome = x.runUntilInjected(ctx, shorter)
-		add(last, itsOutcome)
+		last, outcome = x.runUntilInjected(ctx, shorter)
+		x.add(&all, last, outcome)
 	}
-	if needsSecond {
-		add(x.runUntilInjected(ctx, second))
+	return all.faultRun, all.outcome
+}
+
+// add adds the failures of a further run to those of a fault: see combine.
+func (x *search) add(all *judgedRun, further faultRun, outcome Run) {
+	var isShown bool
+	if all.outcome, isShown = x.state.combine(x.trialOf(all.Planned), all.outcome, outcome); isShown {
+		all.faultRun = further
 	}
-	return run, outcome
 }
 
 // combine returns the outcome of a trial that has failed, given that of a further run, which can only add failures.
