@@ -307,9 +307,15 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	selected := x.selectFrom(all, trials)
 	for _, f := range selected {
 		t := trials[f.ID()]
-		if run, isReversal := runs[t.ID]; isReversal && !x.options.DryRun {
+		// What planning has shown counts at once, or --time and --continue could lose it.
+		run, isReversal := runs[t.ID]
+		if _, hasPlanningRun := x.planningRuns[t.ID]; (isReversal || hasPlanningRun) && !x.options.DryRun {
 			release := x.limiter.Acquire()
+			if !isReversal {
+				run.faultRun, run.outcome = x.run(ctx, f)
+			}
 			t.Run, x.runs[t] = x.withRepeats(ctx, t, f, run.outcome), run.faultRun
+			x.announce(t)
 			release()
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
