@@ -135,7 +135,8 @@ func (o *overview) update(s *scenario.Scenario, result *report.Result) {
 	if failsWithoutFault && o.onFailure != nil && slices.ContainsFunc(o.running, o.isSearch) {
 		o.onFailure(*result)
 	}
-	if result != nil && o.failure == "" && result.Skipped == "" && !result.IsStopped && result.Verdict != check.Pass {
+	hasVerdict := result != nil && result.Skipped == "" && !result.IsStopped
+	if hasVerdict && result.Verdict != check.Pass && o.failure == "" {
 		o.failure = s.Name() + ", " + report.FirstFailure(*result)
 	}
 	progress.show(o.String())

@@ -175,12 +175,14 @@ func (d *difference) rankLines() {
 	stuck := d.stuckTables()
 	for i, l := range d.lines {
 		d.raise(i, d.rankOf(l))
+		isLaterQuery := l.isQuery && i > d.faultAt && !d.isOfKilledWorker(l)
+		pollsForWork := d.periodic[l.shape] && d.isUnfinished
 		switch {
 		case l.Fault && l.op != nil:
 			d.raise(d.lastBefore(i, func(other *Line) bool { return other.op == l.op }), fault)
 		case l.isNew && l.Done != "":
 			d.raise(d.lastBefore(i, l.follows), min(d.lines[i].rank, checked))
-		case l.isQuery && i > d.faultAt && !d.isOfKilledWorker(l) && (l.isNew || d.periodic[l.shape] && d.isUnfinished):
+		case isLaterQuery && (l.isNew || pollsForWork):
 			// This is how the programs look for the work that they never finish.
 			if slices.ContainsFunc(d.tablesOf(&l), func(table string) bool { _, isStuck := stuck[table]; return isStuck }) {
 				d.raise(i, related)

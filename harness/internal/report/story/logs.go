@@ -107,7 +107,8 @@ func withLogs(lines []Line, f Failure) []Line {
 			text := messageAt(w.Output, i)
 			kind, shape := kindOfLog(w.Output[i], text), history.WithoutIDs(text)
 			isIndented := strings.TrimLeft(w.Output[i], " \t") != w.Output[i]
-			if isNoise := kind == otherLog && (isIndented || !mayReact); after < since || seen[shape] || isNoise {
+			isNoise := kind == otherLog && (isIndented || !mayReact)
+			if after < since || seen[shape] || isNoise {
 				continue
 			}
 			line := Line{WorkerID: w.WorkerID, What: "logs " + text, after: after}

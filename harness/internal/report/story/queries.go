@@ -14,8 +14,12 @@ import (
 
 // hasQueryLine reports whether a detailed timeline has such a line at an event. An injected error is told as the fault.
 func (t *builder) hasQueryLine(e history.Event) bool {
+	if !t.isDetailed || e.Phase != history.Reply || !e.UsesServer() {
+		return false
+	}
+	hasOwnLine := e.TakesJob() || len(t.changes[e.ID]) > 0
 	switch {
-	case !t.isDetailed || e.Phase != history.Reply || !e.UsesServer() || e.TakesJob() || len(t.changes[e.ID]) > 0:
+	case hasOwnLine:
 		return false
 	case e.ErrorCode != "":
 		return e.Fault == ""
@@ -24,7 +28,8 @@ func (t *builder) hasQueryLine(e history.Event) bool {
 	case e.Has(history.CommitName) || e.RollsBack || e.Verb == history.CommitName:
 		return false
 	}
-	return e.Idle || e.Access == history.Reads || e.Access == history.Locks || t.abandoned[e.ID] || takesLock(e.Operation)
+	savesNothing := e.Idle || t.abandoned[e.ID]
+	return savesNothing || e.Access == history.Reads || takesLock(e.Operation)
 }
 
 // lockFunction matches the advisory locks of PostgreSQL and MySQL.

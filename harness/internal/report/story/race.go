@@ -106,7 +106,8 @@ func (d *difference) racingLines(holds []hold) (racing []int) {
 		isNear := slices.ContainsFunc(holds, func(each hold) bool {
 			return l.time >= each.Time-time.Second && l.time <= each.release.Time+time.Second
 		})
-		if l.isAction() && l.op.Kind == history.Query && (l.Side != "" || !hasSides && isNear) {
+		isOfRace := l.Side != "" || !hasSides && isNear
+		if isOfRace && l.isAction() && l.op.Kind == history.Query {
 			racing = append(racing, i)
 		}
 	}
