@@ -23,3 +23,15 @@ func TestALongStoryKeepsWhatWasDoneTwice(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUpdateNeverShowsTheSameValueTwice(t *testing.T) {
+	for want, c := range map[string]column{
+		"due → paid":                    {old: "due", new: "paid"},
+		"paid once more":                {old: "paid", new: "paid"},
+		"2027-01-12 23:50:00 (changed)": {old: "2027-01-12 23:50:00.1", new: "2027-01-12 23:50:00.2"},
+	} {
+		if got := c.transition(); got != want {
+			t.Errorf("from %v to %v: got %q, want %q", c.old, c.new, got, want)
+		}
+	}
+}

@@ -85,6 +85,18 @@ func (c column) place() (place int) {
 	return place
 }
 
+// transition describes the values of an update, such as "due → paid".
+func (c column) transition() string {
+	before, after := valueText(c.old), valueText(c.new)
+	switch {
+	case fmt.Sprint(c.old) == fmt.Sprint(c.new):
+		return after + " once more"
+	case before == after: // they differ in a part that valueText leaves out
+		return after + " (changed)"
+	}
+	return before + " → " + after
+}
+
 // fieldsOf returns the columns of a row or the fields of a hash. Any other value is one field without a name.
 func fieldsOf(value any) map[string]any {
 	if fields, hasFields := value.(map[string]any); hasFields || value == nil {
@@ -192,9 +204,9 @@ func (c change) String() string {
 	for _, each := range c.columns {
 		switch name := valueText(each.name); {
 		case c.Kind == history.KeyEffect && each.name != "":
-			texts = append(texts, fmt.Sprintf("[%s]: %s → %s", name, valueText(each.old), valueText(each.new)))
+			texts = append(texts, fmt.Sprintf("[%s]: %s", name, each.transition()))
 		case c.isUpdate():
-			texts = append(texts, fmt.Sprintf("%s: %s → %s", each.name, valueText(each.old), valueText(each.new)))
+			texts = append(texts, each.name+": "+each.transition())
 		case c.After == nil:
 			texts = append(texts, each.name+" "+valueText(each.old))
 		default:
