@@ -143,7 +143,7 @@ func TestAPlanningRunThatDidNotPassCounts(t *testing.T) {
 	for _, row := range []struct{ own, planning, want int }{
 		{passed, isNew, isNew}, {passed, isKnown, isKnown}, {passed, missed, missed}, {isKnown, isNew, isNew},
 		{missed, isNew, isNew}, {isNew, isKnown, isNew}, {isKnown, missed, isKnown}, {passed, impossible, passed},
-		{notRun, isNew, notRun},
+		{notRun, isNew, isNew}, {notRun, isKnown, notRun},
 	} {
 		got, _ := s.withPlanningRun(s.Trials[0], s.Trials[row.own].Run, s.Trials[row.planning].Run)
 		if want := s.Trials[row.want].Run; !reflect.DeepEqual(got, want) {
@@ -153,6 +153,9 @@ func TestAPlanningRunThatDidNotPassCounts(t *testing.T) {
 }
 
 func TestOnlyARepeatWithItsRivalReplacesAFailure(t *testing.T) {
+	if (Run{Outcome: report.FaultNotRun}).replacesFailure() {
+		t.Error("a cancelled repeat replaces the failure")
+	}
 	s := &State{Checks: []string{"state"}}
 	for _, verdict := range []check.Verdict{check.Pass, check.Fail} {
 		entries := []report.Entry{{Kind: report.Check, At: "state", Line: check.Line{Title: "state", Verdict: verdict}}}

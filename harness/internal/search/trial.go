@@ -35,10 +35,8 @@ func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 // withPlanningRun returns the outcome of a trial whose earlier run, which was to plan its second faults, has not passed.
 // Those faults are missing, so a program that fails only at times must not pass by its second chance.
 func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanning bool) {
-	switch {
-	case own.Outcome == report.FaultNotRun || planning.Outcome == report.FaultImpossible:
-		return own, false
-	case s.holdsUnderFault(own), !s.hasNewFailure(t, own) && s.hasNewFailure(t, planning):
+	lacksSecondFaults := s.holdsUnderFault(own) && planning.Outcome != report.FaultImpossible
+	if lacksSecondFaults || !s.hasNewFailure(t, own) && s.hasNewFailure(t, planning) {
 		return planning, true
 	}
 	return own, false
@@ -79,7 +77,8 @@ func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (fa
 // replacesFailure reports whether the repeat with exact timers counts instead of the run that has failed. It can refute
 // that failure only if its rival has run.
 func (r Run) replacesFailure() bool {
-	return r.Outcome != report.FaultNotInjected && r.Outcome != report.FaultImpossible && !r.lacksRival
+	hasRun := r.Outcome != report.FaultNotInjected && r.Outcome != report.FaultImpossible && r.Outcome != report.FaultNotRun
+	return hasRun && !r.lacksRival
 }
 
 // runWithShorterHolds adds shorter holds to a run that has failed after a timeout, as only they judge the responses.
