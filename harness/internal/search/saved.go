@@ -90,10 +90,16 @@ func (s *State) resume(saved map[string]*Trial) {
 		case at < 0:
 		case s.Trials[at].Outcome == report.FaultFailed:
 			s.Trials[at].Run, _ = s.combine(s.Trials[at], s.Trials[at].Run, earlier.Run)
+		case s.Trials[at].lacksVerdict() && !s.hasNewFailure(s.Trials[at], earlier.Run):
+			// Planning has run it again without a verdict, so this plan lacks the faults that follow it.
 		case hasFailed, s.Trials[at].Outcome == report.FaultNotRun:
 			s.Trials[at].Run = earlier.Run
 		}
 	}
+}
+
+func (r Run) lacksVerdict() bool {
+	return r.Outcome == report.FaultInconclusive || r.Outcome == report.FaultNotInjected
 }
 
 // saveCheckpoint needs x.mutex while runs are in progress.

@@ -261,6 +261,16 @@ func TestContinueKeepsANewFailureBesideAKnownOne(t *testing.T) {
 	}
 }
 
+func TestASavedKnownFailureHidesNoLaterTrouble(t *testing.T) {
+	for saved, want := range map[string]report.FaultOutcome{"[known]": report.FaultInconclusive, "[new]": report.FaultFailed} {
+		s := stateOf([]string{"race p [known]"}, "race p inconclusive")
+		s.resume(map[string]*Trial{"0": stateOf(nil, "race p "+saved).Trials[0]})
+		if got := s.outcomeOf(s.Trials[0]); got != want {
+			t.Errorf("after the saved failure %s, the fault is %s, want %s", saved, got, want)
+		}
+	}
+}
+
 func TestWhatAcceptChanges(t *testing.T) {
 	entries := []string{"killed p [a]", "killed q [a]", "killed r [a]?", "killed gone [a]"}
 	for name, row := range map[string]struct {
