@@ -107,7 +107,7 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 		req.Blocking = timeout != nil && r.beginWait(timeout, time.Millisecond)
 		req.Polls = !req.Blocking
 	}
-	req.Item = string(first[:min(len(first), proxy.MaxDetail)])
+	req.Item = history.Truncate(first, proxy.MaxDetail) // the ellipsis lets reports mask a part of a secret
 	afterFirst := arguments
 	switch {
 	case kind == noEvent:
@@ -236,7 +236,7 @@ func (r *protocol) subscribe(name string, channels wordReader) proxy.Request {
 	current, req := r.subscribed[kind], proxy.Request{Command: history.Command{Verb: name}, Access: history.Reads}
 	for channel := channels.next(); channel != nil; channel = channels.next() {
 		if req.Replies++; req.Replies == 1 {
-			req.Item = string(channel[:min(len(channel), proxy.MaxDetail)])
+			req.Item = history.Truncate(channel, proxy.MaxDetail)
 		}
 		if name == kind {
 			current[string(channel)] = true

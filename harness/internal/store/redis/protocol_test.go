@@ -21,6 +21,8 @@ func command(words ...string) string {
 // dialogue has commands, Redis's replies, and the expected output of follow.
 var dialogue = []struct{ name, sent, said, want string }{
 	{"a list that has work", command("BLPOP", "jobs", "5"), "*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", "blpop jobs waits"},
+	{"a long key, which may hold a secret", command("GET", strings.Repeat("k", 101)), "$-1\r\n",
+		"get " + strings.Repeat("k", 100) + "…"},
 	{"a list that has none", command("BLPOP", "jobs", "5"), "*-1\r\n", "blpop jobs waits, empty"},
 	{"a short poll, as Celery's", command("BRPOP", "a", "b", "1"), "*-1\r\n", "brpop a, empty"},
 	{"a short poll at several lists", command("BLMPOP", "0.5", "1", "a", "LEFT"), "*-1\r\n", "blmpop 0.5, empty"},
