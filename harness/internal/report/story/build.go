@@ -84,7 +84,7 @@ type builder struct {
 	known       map[string]*history.Call  // by name, a call that has arrived at its service
 	accepted    map[string]bool           // the requests that services carried out, to detect repeats
 	queues      map[string]bool           // the lists from which a program asks for jobs
-	lostReplies map[string]bool           // the texts of requests whose reply was lost
+	lostReplies map[string]bool           // the exactRequest of those whose reply was lost
 	uncommitted map[session]writes        // what each session has written since its last COMMIT
 	committed   writes                    // the changes in the last line, if it is a commit
 	committedBy uint32                    // their session
@@ -536,7 +536,7 @@ func (t *builder) addChange(e history.Event) {
 	line.Done = "done"
 	last := len(t.lines) - 1
 	switch {
-	case t.lostReplies[line.What]:
+	case t.lostReplies[exactRequest(e)]:
 		line.Done, line.Again = "done again", true
 	case t.repeatsLastLine(line):
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)

@@ -50,7 +50,7 @@ func Explain(f Failure) Explanation {
 	d := compare(f)
 	d.rankLines()
 	lines, omitted := d.selected()
-	lines = withTimes(withResponses(lines))
+	lines = withTimes(d.withResponses(lines))
 	name(lines)
 	if d.isUnfinished {
 		lines = append(lines, d.standstill(lines)...)
@@ -66,7 +66,7 @@ func Explain(f Failure) Explanation {
 }
 
 // withResponses joins each request with its response, if no line lies between them.
-func withResponses(all []Line) (lines []Line) {
+func (d *difference) withResponses(all []Line) (lines []Line) {
 	for _, l := range all {
 		last := len(lines) - 1
 		followsRequest := last >= 0 && lines[last].op == l.op && !lines[last].Fault
@@ -76,7 +76,8 @@ func withResponses(all []Line) (lines []Line) {
 			continue
 		}
 		if l.isAction() && l.op.IsInput() && l.status == "" { // it was compared with its response
-			l.isNew = l.isRetry
+			isAlike := func(usual Line) bool { return usual.isRetry && usual.op.Shape() == l.op.Shape() }
+			l.isNew = l.isRetry && !slices.ContainsFunc(d.baseline, isAlike)
 		}
 		lines = append(lines, l)
 	}

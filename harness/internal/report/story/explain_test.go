@@ -246,3 +246,43 @@ func TestAMissingCallNamesTheWorkerThatLacksIt(t *testing.T) {
 		second.Call("stripe.pay", "b", fields{"order": 1})
 	}), map[string]int{"only without the fault: first calls": 1, "fault: second": 0})
 }
+
+func TestARetryThatBothRunsHaveIsNotMarked(t *testing.T) {
+	for isUsual, marks := range map[bool]int{true: 0, false: 1} {
+		expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+			web, client := b.Start("web"), b.Start("client")
+			request := client.Request("web", "POST /orders")
+			if hasFault || isUsual {
+				b.Respond(request, 500, "")
+				request = client.Retry(request)
+			}
+			if saved := web.Insert("jobs", 1, fields{"status": "new"}); hasFault {
+				b.Inject("sever", saved)
+			}
+			b.Respond(request, 200, "")
+		}), map[string]int{"client sends POST /orders again": 1, "+ client sends POST /orders again": marks})
+	}
+}
+
+func TestOnlyTheSameWriteIsDoneAgain(t *testing.T) {
+	for key, repeats := range map[string]int{"a": 1, "b": 0} {
+		expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+			worker := b.Start("worker")
+			if first := worker.Redis("set", "a", "1"); hasFault {
+				b.StepAt("sever", history.Event{Operation: first, Phase: history.Reply, Message: &first.Reply})
+				worker.Redis("set", key, "1")
+			}
+		}), map[string]int{"done again": repeats})
+	}
+}
+
+func TestAReadWithManyRowsSaysThatItShowsOnlySome(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		if first := worker.Insert("jobs", 1, fields{"status": "new"}); hasFault {
+			b.Inject("sever", first)
+			read := worker.Select("jobs")
+			read.Reply.Table = &history.Table{Columns: []string{"status"}, Rows: [][]string{{"a"}, {"b"}, {"c"}}}
+		}
+	}), map[string]int{"status c in its first rows": 1})
+}

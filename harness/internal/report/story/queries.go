@@ -127,6 +127,9 @@ func (t *detailer) valuesReadBy(op *history.Operation, tables []string) (text, k
 	if len(rows) == 0 && len(result.Columns) > narrowResult {
 		return [...]string{"", "1 row", "2 rows", "several rows"}[min(len(result.Rows), history.TableRows)], key
 	}
+	if len(rows) == history.TableRows { // a history keeps no more
+		return strings.Join(rows, "; ") + " in its first rows", key
+	}
 	return strings.Join(rows, "; "), key
 }
 

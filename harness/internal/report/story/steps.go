@@ -251,7 +251,7 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 	}
 	if lostReply {
 		line.To, line.Receiver, line.Database = request.To, request.Receiver, request.Database
-		t.lostReplies[request.What] = true
+		t.lostReplies[exactRequest(e)] = true
 	}
 	t.add(line)
 }
@@ -291,3 +291,6 @@ func (t *builder) rejectedAfter(outage history.Step) string {
 	}
 	return fmt.Sprintf(", and rejects %d attempts", count)
 }
+
+// exactRequest is equal for a request and its retry. A line's text may lack the key or the message.
+func exactRequest(e history.Event) string { return e.Shape() + "\n" + e.Item + "\n" + e.Request.Text }
