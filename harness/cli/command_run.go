@@ -124,8 +124,8 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	case isForSearch && !slices.ContainsFunc(chosen.scenarios, isSearch):
 		return usageError{errors.New("--only, --skip, --time, --continue and --dry-run are for scenarios with the key " +
 			"`faults`, and none is selected: to select scenarios, use --run or --tag")}
-	case c.Repeat > 1 && (c.Continue || c.Time > 0 || count > 0 && c.Out != ""):
-		return usageError{errors.New("--repeat compares whole runs: leave out --continue, --time or --shard")}
+	case c.Repeat > 1 && (c.Continue || c.Time > 0 || c.FailFast || count > 0 && c.Out != ""):
+		return usageError{errors.New("--repeat compares whole runs: leave out --continue, --time, --fail-fast or --shard")}
 	case c.DryRun && (c.Continue || c.Out != "" || len(c.Format) > 0):
 		return usageError{errors.New("--dry-run has no results: leave out --continue, --out and --format")}
 	}
