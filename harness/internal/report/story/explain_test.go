@@ -175,6 +175,17 @@ func TestManyCheckedChangesKeepTheFirstAndTheLast(t *testing.T) {
 	expectTexts(t, f, map[string]int{"→": 26, "+": 0})
 }
 
+func TestADeletionIsNamed(t *testing.T) {
+	f := failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		worker.Insert("jobs", 1, fields{"status": "todo"})
+		if deletion := worker.Delete("jobs", 1); hasFault {
+			worker.Kill(deletion)
+		}
+	})
+	expectTexts(t, f, map[string]int{"saves the deletion of a row in jobs (status todo)": 1})
+}
+
 func TestLogsShowTheirMessage(t *testing.T) {
 	for want, output := range map[string][]string{
 		"job 1 timed out":                         {"job 1 begins", `\x1b[?25l\x1b[31m2027-01-12 23:50:01,123 job 1 timed out\x1b[0m`},

@@ -225,7 +225,7 @@ func (c change) String() string {
 	case c.isUpdate():
 		return row + "." + values
 	case c.After == nil:
-		return strings.TrimSuffix("one row less in "+c.Object+" ("+values+")", " ()")
+		return strings.TrimSuffix("the deletion of a row in "+c.Object+" ("+values+")", " ()")
 	}
 	return strings.TrimSuffix("a new row in "+c.Object+" ("+values+")", " ()")
 }
