@@ -99,9 +99,10 @@ func (pl *Plan) isLastRead(p Point, later []*Point) bool {
 	return p.PointKind == atRead && getsDocument(pl, p) && !slices.ContainsFunc(later, isRepeat)
 }
 
+// isFirstOrLastCall selects the first and the last call of a loop, or all if the scenario names it under `every`.
 func isFirstOrLastCall(pl *Plan, p Point) bool {
 	alike := items.Filter(pl.points, func(other Point) bool { return pl.repeatsCall(p, other) })
-	return p.ID == alike[0].ID || p.ID == alike[len(alike)-1].ID
+	return pl.wantsEvery(p.Operation) || p.ID == alike[0].ID || p.ID == alike[len(alike)-1].ID
 }
 
 // failForHours fails only the call at p, so that a program can still undo its work, or report it, at the same service.

@@ -42,7 +42,10 @@ def work():
     try:
         for _ in range(int(os.environ.get("EARLIER_CALLS", 0))):
             listing()
-        mirror(sync, listing())
+        notes = listing()
+        for _ in range(int(os.environ.get("LATER_CALLS", 0))):
+            listing()
+        mirror(sync, notes)
     except Exception as e:
         print("sync failed:", repr(e), file=sys.stderr, flush=True)
         if attempts >= ATTEMPTS:

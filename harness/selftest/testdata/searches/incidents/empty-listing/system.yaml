@@ -16,3 +16,4 @@ facts:
 variants:
   broken: {env: {VERSION: broken}}
   last-call: {env: {VERSION: broken, EARLIER_CALLS: "4"}}
+  middle-call: {env: {VERSION: broken, EARLIER_CALLS: "1", LATER_CALLS: "1"}}
