@@ -41,7 +41,7 @@ func (pl *Plan) pointAt(op *history.Operation) Point {
 		p.PointKind, p.Nth = atCall, op.At(history.Request).Nth(p.Event)
 	case op.Kind == history.ServiceCall:
 		p.PointKind = atRead
-	case op.Access == history.Begins:
+	case onlyBegins(op):
 		p.PointKind = atBegin
 	case op.Access == history.Reads || op.Access == history.Locks || op.Reply.Idle:
 		p.PointKind = atStoreRead

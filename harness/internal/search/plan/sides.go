@@ -58,7 +58,7 @@ func (pl *Plan) beginsInRaces(statements []Change) (begins []Change) {
 		shapes[each.ID] = each.Shape
 	}
 	for _, op := range pl.History.Operations {
-		if op.Kind != history.Query || op.Access != history.Begins {
+		if !onlyBegins(op) {
 			continue
 		}
 		if _, isInRace := raceOf(pl.Workload, Point{before: pl.stepOf(op.Request.Sequence) + 1}); !isInRace {
@@ -69,6 +69,11 @@ func (pl *Plan) beginsInRaces(statements []Change) (begins []Change) {
 		}
 	}
 	return begins
+}
+
+// onlyBegins reports whether op begins a transaction, and at most configures it, as with SET LOCAL.
+func onlyBegins(op *history.Operation) bool {
+	return op.Kind == history.Query && (op.Access == history.Begins || op.Access == history.Configures && op.Verb == "begin")
 }
 
 // firstDuring returns the first matching query that a worker sends to a store while the transaction of a BEGIN is open, or nil.
