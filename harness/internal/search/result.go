@@ -30,7 +30,8 @@ func (s *State) Result() report.Result {
 		yaml.DurationText(s.Horizon))
 	notes := s.Notes
 	if s.passesWithoutFault() {
-		count, notes = s.count(), slices.Concat(s.unguarded(), s.otherOutcomes(), s.missed(), s.spareServices(), s.Notes)
+		count = s.count()
+		notes = slices.Concat(s.unguarded(), s.otherOutcomes(), s.missed(), s.spareServices(), s.failingCommands(), s.Notes)
 		if s.IsQuick {
 			count = result.Search.Size() + "; " + count
 		}
@@ -312,6 +313,21 @@ func (s *State) missed() (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s: %d such as %s (%s)", t.Outcome, len(alike), t.Text, t.reason()))
 		}
 		seen[t.reason()] = true
+	}
+	return notes
+}
+
+// failingCommands returns a note for each command that a fault has kept from succeeding, since no check need show that.
+func (s *State) failingCommands() (notes []string) {
+	var seen []string
+	for _, t := range s.Trials {
+		for _, name := range t.FailingCommands {
+			if !slices.Contains(seen, name) {
+				seen = append(seen, name)
+				notes = append(notes, fmt.Sprintf("after the fault %s, %s fails at each restart, and any further steps "+
+					"run without it. Only your checks judge that", t.ID, name))
+			}
+		}
 	}
 	return notes
 }

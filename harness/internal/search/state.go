@@ -111,6 +111,8 @@ type Run struct {
 	AddedInstance string `json:",omitempty"`
 	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
 	SpareServices []string `json:",omitempty"`
+	// FailingCommands lists the workers of `run` steps that have failed at each restart.
+	FailingCommands []string `json:",omitempty"`
 	// Took is the real time of all runs of the fault.
 	Took time.Duration `json:",omitempty"`
 	// LacksTimers is true if a quick search has ended the run early, since it had a known failure.

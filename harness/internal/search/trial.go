@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
+	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -161,6 +162,11 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
 		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
 	})
+	for _, w := range run.History.Workers {
+		if fixture.HasGivenUp(w) && !slices.Contains(outcome.FailingCommands, w.Worker) {
+			outcome.FailingCommands = append(outcome.FailingCommands, w.Worker)
+		}
+	}
 	return run, outcome
 }
 

@@ -1,0 +1,10 @@
+scenario: unchecked
+title: the order is paid after the deployment
+system: shop
+faults: killed
+horizon: 1h
+steps:
+  - run: {program: upgrade}
+  - start: {program: worker}
+expect:
+  - check: {fact: orders, column: [paid]}
