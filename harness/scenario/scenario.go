@@ -64,6 +64,8 @@ type Scenario struct {
 	NotesPolls bool `key:"-"`
 	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.
 	IsRunOfSearch bool `key:"-"`
+	// FactColumns has the columns that each fact has had in a search's run without a fault, if a `never` has read it.
+	FactColumns map[string][]string `key:"-"`
 	// MaxWait overrides the default of WaitLimit. Only `init` sets it.
 	MaxWait time.Duration `key:"-"`
 	// System is the system that the scenario is for.

@@ -44,6 +44,8 @@ type search struct {
 	planned   map[*Trial]plan.Planned
 	// planningRuns has the runs of compensationFaults that have not passed, by the ID of their fault.
 	planningRuns map[string]judgedRun
+	// factColumns is from the run without a fault: see scenario.Scenario.FactColumns.
+	factColumns map[string][]string
 	// failedTurn is the place, in the order of runs, of a fault that has failed: see runInTurn.
 	failedTurn atomic.Int64
 	// lacksPlan is true if Options.FailFast has stopped a run that the plan depends on.
@@ -201,7 +203,7 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	x.baseline = x.runOnce(looking, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
-			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
+			x.secrets, x.factColumns = x.secrets.WithPasswords(fx.Passwords()...), fx.FactColumns
 			return nil
 		},
 	}))
@@ -232,7 +234,7 @@ func (x *search) concealed(entries []report.Entry) []report.Entry {
 func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
 	s := x.scenario.WithSteps(steps, x.expectations())
 	s.Clock.Start, s.Deadline = x.start, max(s.StepTimeout(), minDeadline)
-	s.IsRunOfSearch = true
+	s.IsRunOfSearch, s.FactColumns = true, x.factColumns
 	return s
 }
 

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/realtime"
@@ -49,7 +51,11 @@ func evaluateNever(
 			if err != nil {
 				return check.Table{}, check.Line{}, err
 			}
-			run.Facts[name] = table
+			if fx.FactColumns == nil {
+				fx.FactColumns = map[string][]string{}
+			}
+			fx.FactColumns[name] = table.Columns
+			run.Facts[name] = withColumns(table, fx.Scenario().FactColumns[name])
 		}
 	}
 	if violations.ReadsChanges() || required.ReadsChanges() {
@@ -86,6 +92,17 @@ func evaluateNever(
 	line := check.CompareViolations(title, table)
 	line.Vacuous, line.IsOfResponses = vacuous, len(table.Rows) > 0 && run.FailsInResponses(limited, violations)
 	return table, line, nil
+}
+
+// withColumns returns a table with NULL in those of some columns that it lacks. After a fault, a hash may lack a field, and
+// SQLite would take its name for a column of the enclosing query.
+func withColumns(table check.Table, columns []string) check.Table {
+	missing := items.Without(columns, func(name string) bool { return slices.Contains(table.Columns, name) })
+	table.Columns, table.Rows = slices.Concat(table.Columns, missing), slices.Clone(table.Rows)
+	for i, row := range table.Rows {
+		table.Rows[i] = slices.Concat(row, make([]any, len(missing)))
+	}
+	return table
 }
 
 // whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault

@@ -419,6 +419,13 @@ var Faults = completed([]Fault{
 		TypicalBug:  "keeps the only copy of a job in Redis",
 	},
 	{
+		FaultID: "keys-lost-at-last", Kind: faultkind.KeysLost,
+		At: atWrite, needs: both(isAtRedis, isLastBeforeLoss),
+		Phase: reply, meanwhile: during(keysVanish), end: released,
+		Description: "loss of keys right after the last write",
+		TypicalBug:  "keeps the only copy of a result in Redis",
+	},
+	{
 		FaultID: "keys-lost-before-duplicate", Kind: faultkind.KeysLost,
 		At: atRequest, needs: causesChange,
 		Phase: reply, meanwhile: during(keysVanish, requestRepeats), end: released,

@@ -46,6 +46,13 @@ func followsRedis(pl *Plan, p Point) bool {
 	return pl.History.Any(func(op *history.Operation) bool { return op.To == scenario.RedisName && op.ID < p.ID && isChange(op) })
 }
 
+// isLastBeforeLoss selects a point that no operation follows before which Redis loses its keys.
+func isLastBeforeLoss(pl *Plan, p Point) bool {
+	return !slices.ContainsFunc(pl.points, func(other Point) bool {
+		return other.PointKind&(anyChange|atStoreRead) != 0 && other.ID > p.ID && followsRedis(pl, other)
+	})
+}
+
 // UnknownKeys returns the patterns under the scenario's key `keys` that match no key which the baseline writes.
 func (pl *Plan) UnknownKeys() []string {
 	return items.Without(pl.scenario.Faults.Keys.Values(), func(pattern string) bool {

@@ -1,0 +1,10 @@
+scenario: cart
+title: the cart is kept
+system: shop
+faults: keys-lost
+horizon: 1h
+steps:
+  - start: {program: web}
+  - send: {to: web, post: /cart}
+expect:
+  - check: {fact: cart, column: [book]}

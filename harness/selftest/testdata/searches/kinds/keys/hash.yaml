@@ -1,0 +1,13 @@
+scenario: hash
+title: a cached order has its status
+system: shop
+faults: keys-lost
+horizon: 1h
+steps:
+  - start: {program: web}
+  - send: {to: web, post: /orders}
+expect:
+  - check:
+      title: the cache agrees
+      never: select * from orders where exists (select 1 from cached) and status not in (select status from cached)
+      of: orders
