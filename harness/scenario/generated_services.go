@@ -9,7 +9,7 @@ import (
 
 // DropSuperseded removes the placeholder calls of each service that a service file describes. `init` writes such calls
 // for an unknown host, and they would override the file that the user fills in later. Calls that the file lacks remain,
-// with the file's idempotency key if it has one. So do stubbed responses.
+// with the file's idempotency key if it has one. So do stubbed responses, unless the file has its own.
 func (s *System) DropSuperseded(files yaml.Map[Service]) {
 	for _, file := range files.Entries {
 		var kept []yaml.Entry[Service]
@@ -47,12 +47,13 @@ func (s *Service) dropSuperseded(file Service) {
 		if _, hasName := yaml.Get(file.Calls, entry.Name); hasName {
 			described = entry.Name
 		}
+		inFile, _ := yaml.Get(file.Calls, described)
 		switch {
 		case !call.isPlaceholder():
 		case described == "" && file.Key != nil:
 			entry.Value.Key = nil
 		case described == "":
-		case call.IsStubbed() && !slices.Contains(yaml.Names(kept), described):
+		case call.IsStubbed() && !inFile.IsStubbed() && !slices.Contains(yaml.Names(kept), described):
 			entry.Name, entry.Value = described, Call{At: call.At, Answer: call.Answer, File: call.File, Ref: call.Ref}
 		default:
 			continue

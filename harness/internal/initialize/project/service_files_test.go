@@ -2,6 +2,7 @@ package project
 
 import (
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -105,6 +106,26 @@ func TestAServiceFileSupersedesGeneratedCalls(t *testing.T) {
 		}
 		if untested := next.unknownServices(); len(untested) > 0 {
 			t.Errorf("%s: %s is still unknown", name, untested[0].Name)
+		}
+	}
+}
+
+func TestTheResponseInAServiceFileWins(t *testing.T) {
+	t.Parallel()
+	for inFile, want := range map[string]string{"": "old", ", answer: {body: new}": "new"} {
+		dir := t.TempDir()
+		must(t, os.Mkdir(filepath.Join(dir, scenario.ServicesFolder), 0o755))
+		for name, text := range map[string]string{
+			"system.yaml": "system: reader\nprograms: {worker: {command: [reader]}}\n" +
+				`services: {blog: {host: blog.example, calls: {get: {get: "/{id}", answer: {body: old}}}}}`,
+			"services/blog.yaml": "host: blog.example\ncalls: {feed: {get: /feed.xml" + inFile + "}}",
+		} {
+			must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+		}
+		system, err := scenario.LoadSystem(dir)
+		must(t, err)
+		if call, _ := system.Call("blog.feed"); call.Answer == nil || call.Answer.Body.Data != want {
+			t.Errorf("with %q in the file, the response is %+v, want %s", inFile, call.Answer, want)
 		}
 	}
 }
