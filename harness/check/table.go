@@ -12,6 +12,8 @@ import (
 type Table struct {
 	// Columns are the names of the columns. They are given even if there are no rows.
 	Columns []string
+	// EmptyColumns are null or empty in some row, and are missing from Columns if they are so in all. Only effects have any.
+	EmptyColumns []string
 	// Rows have one value for each column.
 	Rows [][]any
 	// Counts are the counters of a fake's call log, such as "requests" and "effects". Other tables have none.

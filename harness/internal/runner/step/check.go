@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/entity"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/timeline"
@@ -191,6 +192,11 @@ func compareTable(
 	if err != nil {
 		return nil, err
 	}
+	named := []string{step.Field}
+	if step.Row != nil {
+		named = yaml.Names(*step.Row)
+	}
+	table = withColumns(table, items.Filter(named, func(name string) bool { return slices.Contains(table.EmptyColumns, name) }))
 	expectation := check.Expectation{Comparison: comparison, Title: step.Title, Exposes: step.Exposes}
 	vacuous := ""
 	if step.Of.Value != "" {
@@ -298,7 +304,7 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted entity.Selecti
 		return check.Table{Columns: []string{summed}, Rows: [][]any{{wanted.Sum(records, summed)}}}, nil
 	}
 	records = wanted.In(records)
-	var table check.Table
+	table := check.Table{EmptyColumns: emptyColumns(inStore, wanted.Group)}
 	for _, r := range records {
 		table.Columns = slices.AppendSeq(table.Columns, maps.Keys(r.Final()))
 	}
@@ -313,6 +319,19 @@ func readEffects(ctx context.Context, fx *fixture.Fixture, wanted entity.Selecti
 		table.Rows = append(table.Rows, row)
 	}
 	return table, nil
+}
+
+// emptyColumns returns the columns that are null or empty in a changed row of a group, and so missing from its entity.State.
+func emptyColumns(effects []history.Effect, group string) (names []string) {
+	for _, e := range effects {
+		row, _ := e.After.(map[string]any)
+		for name, value := range row {
+			if (value == nil || value == "") && e.Place+"."+e.Object == group && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
 
 // requireTable returns an error if group, such as "main.orders", names a table that its database lacks. Otherwise a
