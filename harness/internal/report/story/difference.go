@@ -198,6 +198,8 @@ func (d *difference) rankLines() {
 			d.raise(d.lastBefore(len(d.lines), func(l *Line) bool { return changesIt(l) && l.isChecked }), checked)
 		}
 	}
+	// A check may fail for the fields of a call that otherwise looks as usual.
+	d.raise(d.lastBefore(len(d.lines), func(l *Line) bool { return l.isCheckedEffect() && l.op.Call != nil }), related)
 	d.rankRace()
 	d.rankReleases()
 	d.rankRequests()

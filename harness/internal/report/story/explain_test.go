@@ -175,6 +175,20 @@ func TestManyCheckedChangesKeepTheFirstAndTheLast(t *testing.T) {
 	expectTexts(t, f, map[string]int{"→": 26, "+": 0})
 }
 
+func TestALongStoryKeepsTheLastCheckedCall(t *testing.T) {
+	f := failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		if first := worker.Insert("feeds", 1, fields{"state": "new"}); hasFault {
+			b.Inject("blackhole", first)
+			for _, table := range strings.Fields("a b c d e f g h i j") {
+				worker.Insert(table, 1, fields{"state": "new"})
+			}
+		}
+		worker.Call("hooks.announce", "", fields{})
+	})
+	expectTexts(t, f, map[string]int{"hooks": 1, "more of the checked": 0})
+}
+
 func TestADeletionIsNamed(t *testing.T) {
 	f := failureOf(func(b *historytest.Builder, hasFault bool) {
 		worker := b.Start("worker")
