@@ -30,6 +30,9 @@ type Run struct {
 	Faults []scenario.InjectedFault
 	// Facts has the result of each fact that the query Mentions, by name.
 	Facts map[string]check.Table
+	// OwnNames has the ${worker} of the workers that the history calls otherwise, as they have swapped names at a
+	// breakpoint. It may be nil.
+	OwnNames map[string]string
 
 	unquotesNumbers bool // see validateTypes
 }

@@ -54,7 +54,7 @@ var calls = table{"calls", "A row for each call that a fake received, but none f
 			continue
 		}
 		rows = append(rows, []any{
-			op.To + "." + c.Name, op.Worker, r.timeAt(max(op.Request.Time, op.Reply.Time)), op.Verb, op.Object,
+			op.To + "." + c.Name, r.ownName(op.Worker), r.timeAt(max(op.Request.Time, op.Reply.Time)), op.Verb, op.Object,
 			c.Key, c.Ref, c.ID, c.Accepted, c.Accepted && !c.Replayed, c.Declined,
 			orNull(c.Status), orNull(c.Money().Amount), scalar(c.Fields), orNull(c.Reply),
 		})
@@ -95,7 +95,7 @@ var requests = table{
 				event = first.Webhook.Type
 			}
 			rows = append(rows, []any{
-				first.Worker, first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, orNull(body),
+				r.ownName(first.Worker), first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, orNull(body),
 				outcomeOf(all), len(all), orNull(response.Status), orNull(bodyOf(response.Reply)), i + 1,
 				labelOf(first),
 			})
@@ -270,10 +270,13 @@ var fault = table{"fault", "A row for each injected fault. A fault during a comp
 		"have lost the reply of a call or the write that records it, infinity if the store refuses writes, else 0"},
 }, func(r Run) (rows [][]any) {
 	for _, f := range r.Faults {
-		rows = append(rows, []any{f.Kind, orNull(f.Worker), orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History)})
+		worker := orNull(r.ownName(f.Worker))
+		rows = append(rows, []any{f.Kind, worker, orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History)})
 	}
 	return rows
 }}
+
+func (r Run) ownName(worker string) string { return cmp.Or(r.OwnNames[worker], worker) }
 
 // factTables returns a table for each fact.
 func (r Run) factTables() (all []table) {

@@ -44,6 +44,12 @@ func evaluateNever(
 ) (check.Table, check.Line, error) {
 	run := property.Run{History: fx.History(), Faults: fx.Scenario().InjectedFaults(), Facts: map[string]check.Table{}}
 	run.History.Start, run.History.Steps = fx.Time.Start, fx.Steps
+	if fx.Scenario().IsRunOfSearch { // its user has written no breakpoint, and so expects no swap
+		run.OwnNames = map[string]string{}
+		for _, w := range fx.Workers() {
+			run.OwnNames[w.Name] = w.OwnName
+		}
+	}
 	violations, required := property.Query(never.Value), property.Query(of.Value)
 	for _, name := range yaml.Names(fx.System().Facts) {
 		if violations.Mentions(name) || required.Mentions(name) {
