@@ -57,6 +57,10 @@ func (s selection) load() (selected, error) {
 	var errs []error
 	var problems yaml.Problems
 	if _, err := os.Stat(s.paths()[0]); err != nil && len(s.Paths) == 0 {
+		if _, err := os.Stat(scenario.SystemFile); err == nil {
+			return selected{}, usageError{fmt.Errorf("this directory has a %s: to use its scenarios, add the path `.`",
+				scenario.SystemFile)}
+		}
 		return selected{}, usageError{
 			fmt.Errorf("there are no scenarios here yet. To write the first, run: %s init "+
 				"'npm run worker'", commandName()),
