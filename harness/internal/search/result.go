@@ -40,7 +40,7 @@ func (s *State) Result() report.Result {
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
 		if len(s.with(report.FaultFailed)) > 0 {
-			notes = append([]string{"to run the remaining faults, add --continue, and leave out --fail-fast"}, notes...)
+			notes = append([]string{"for the remaining faults, run it again with --continue, and without --fail-fast"}, notes...)
 		}
 		var held []string
 		for _, entry := range items.Filter(result.Entries, isPassed) {

@@ -490,7 +490,7 @@ func defaultReplies(fx *fixture.Fixture) []string {
 // filled in, and one for a line that the worker may not have printed yet.
 func (s *Check) lint(p *scenario.Plan) {
 	if expectsNothing(&s.Comparison) && s.Of.Value == "" && s.Fact.Value != "" {
-		p.Warnf(s.At, "no row is expected of fact %s: use of: to name rows that must "+
+		p.Warnf(s.At, "no row is expected of fact %s: use of: to name a fact whose rows must "+
 			"exist, or the check passes on an empty database too", s.Fact.Value)
 	}
 	for _, name := range scenario.Placeholders(fmt.Sprint(expected(&s.Comparison)...)) {
