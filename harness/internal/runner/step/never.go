@@ -38,10 +38,8 @@ func planNever(p *scenario.Plan, never, of yaml.Text) {
 	}
 }
 
-// evaluateNever returns the rows that violate a property, and the line that reports them.
-func evaluateNever(
-	ctx context.Context, fx *fixture.Fixture, title string, never, of yaml.Text, fresh bool,
-) (check.Table, check.Line, error) {
+// queriedRun collects the history of the run, and those of its facts and changes that some queries read.
+func queriedRun(ctx context.Context, fx *fixture.Fixture, fresh bool, queries ...property.Query) (property.Run, error) {
 	run := property.Run{History: fx.History(), Faults: fx.Scenario().InjectedFaults(), Facts: map[string]check.Table{}}
 	run.History.Start, run.History.Steps = fx.Time.Start, fx.Steps
 	if fx.Scenario().IsRunOfSearch { // its user has written no breakpoint, and so expects no swap
@@ -50,29 +48,42 @@ func evaluateNever(
 			run.OwnNames[w.Name] = w.OwnName
 		}
 	}
-	violations, required := property.Query(never.Value), property.Query(of.Value)
 	for _, name := range yaml.Names(fx.System().Facts) {
-		if violations.Mentions(name) || required.Mentions(name) {
-			table, err := fx.Fact(ctx, name, fresh)
-			if err != nil {
-				return check.Table{}, check.Line{}, err
-			}
-			if fx.FactColumns == nil {
-				fx.FactColumns = map[string][]string{}
-			}
-			fx.FactColumns[name] = table.Columns
-			run.Facts[name] = withColumns(table, fx.Scenario().FactColumns[name])
+		if !slices.ContainsFunc(queries, func(q property.Query) bool { return q.Mentions(name) }) {
+			continue
 		}
+		table, err := fx.Fact(ctx, name, fresh)
+		if err != nil {
+			return property.Run{}, err
+		}
+		if fx.FactColumns == nil {
+			fx.FactColumns = map[string][]string{}
+		}
+		fx.FactColumns[name] = table.Columns
+		run.Facts[name] = withColumns(table, fx.Scenario().FactColumns[name])
 	}
-	if violations.ReadsChanges() || required.ReadsChanges() {
-		for _, store := range fx.System().Stores() {
-			effects, err := fx.Stores.Effects(ctx, store.Name)
-			if err != nil {
-				reason := fmt.Sprintf("the changes in %s are not known: %v", store.Name, err)
-				return check.Table{}, check.Line{}, fixture.Inconclusive{Reason: reason}
-			}
-			run.History.Effects = append(run.History.Effects, effects...)
+	if !slices.ContainsFunc(queries, property.Query.ReadsChanges) {
+		return run, nil
+	}
+	for _, store := range fx.System().Stores() {
+		effects, err := fx.Stores.Effects(ctx, store.Name)
+		if err != nil {
+			reason := fmt.Sprintf("the changes in %s are not known: %v", store.Name, err)
+			return property.Run{}, fixture.Inconclusive{Reason: reason}
 		}
+		run.History.Effects = append(run.History.Effects, effects...)
+	}
+	return run, nil
+}
+
+// evaluateNever returns the rows that violate a property, and the line that reports them.
+func evaluateNever(
+	ctx context.Context, fx *fixture.Fixture, title string, never, of yaml.Text, fresh bool,
+) (check.Table, check.Line, error) {
+	violations, required := property.Query(never.Value), property.Query(of.Value)
+	run, err := queriedRun(ctx, fx, fresh, violations, required)
+	if err != nil {
+		return check.Table{}, check.Line{}, err
 	}
 	limited, cancel := realtime.WithDeadline(ctx, fx.Scenario().StepTimeout())
 	defer cancel()
