@@ -41,7 +41,8 @@ type Column struct {
 func (s Schema) Row(table string, nth int, polls *Polls) string {
 	name := Unquoted(table[strings.LastIndex(table, ".")+1:])
 	wanted := polls.conditions(name, func(c Conditions) int { return s.defaultsIn(table, c) })
-	return strings.Join(sampler{Schema: s, nth: nth, begun: map[string]bool{}}.insert(table, wanted), "; ")
+	rows := sampler{Schema: s, nth: nth, begun: map[string]bool{}, filters: map[string]string{}}
+	return strings.Join(rows.insert(table, wanted), "; ")
 }
 
 // Unquoted removes the quotes from an SQL identifier.
@@ -53,6 +54,8 @@ type sampler struct {
 	nth int
 	// begun contains the tables already visited, so that each gets only one row even if foreign keys form a cycle.
 	begun map[string]bool
+	// filters has, for each table that has got its row, the WHERE clause that selects that row. It may be empty.
+	filters map[string]string
 }
 
 // defaultsIn counts the conditions that the table's column defaults satisfy. This distinguishes a poll for new jobs
@@ -75,6 +78,7 @@ var setByWorker = regexp.MustCompile(`(?i)lock|lease|owner|worker|attempt|tries|
 // add a row there. wanted has the values that the poll looks for.
 func (s sampler) insert(table string, wanted Conditions) []string {
 	var statements, names, values []string
+	filter := ""
 	s.begun[table] = true
 	for _, each := range s.Columns {
 		value, isWanted := wanted[Unquoted(each.Name)]
@@ -89,21 +93,35 @@ func (s sampler) insert(table string, wanted Conditions) []string {
 			if !s.begun[each.Parent] && !s.HasRows(each.Parent) {
 				statements = append(statements, s.insert(each.Parent, nil)...)
 			}
-			newest := ""
-			if s.begun[each.Parent] {
-				newest = " " + s.Newest
-			}
-			value = fmt.Sprintf("(select %s from %s%s limit 1)", each.ParentColumn, each.Parent, newest)
+			value = s.parentOf(each)
 		default:
 			value = s.value(each)
+			if filter == "" && s.isDistinct(each) {
+				filter = fmt.Sprintf(" where %s = %s", each.Name, value)
+			}
 		}
 		names, values = append(names, each.Name), append(values, value)
 	}
+	s.filters[table] = filter
 	if len(names) == 0 {
 		return append(statements, fmt.Sprintf("insert into %s %s", table, s.Defaults))
 	}
 	return append(statements, fmt.Sprintf("insert into %s (%s) values (%s)", table, strings.Join(names, ", "),
 		strings.Join(values, ", ")))
+}
+
+// parentOf is a subquery for the value of a foreign key. If the sample has added the parent, it finds that row by a value
+// of its own where it can, because in a race the newest row may be the other side's.
+func (s sampler) parentOf(key Column) string {
+	if !s.begun[key.Parent] {
+		return fmt.Sprintf("(select %s from %s limit 1)", key.ParentColumn, key.Parent)
+	}
+	return fmt.Sprintf("(select %s from %s%s %s limit 1)", key.ParentColumn, key.Parent, s.filters[key.Parent], s.Newest)
+}
+
+// isDistinct reports whether the first two samples give a column different values.
+func (s Schema) isDistinct(c Column) bool {
+	return sampler{Schema: s, nth: 1}.value(c) != sampler{Schema: s, nth: 2}.value(c)
 }
 
 // realistic maps column name suffixes to plausible sample values, because a program may validate what it reads.
