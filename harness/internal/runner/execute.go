@@ -151,6 +151,7 @@ func (e *execution) run(ctx context.Context) {
 		return
 	}
 	if mustAwaitQuiescence(s, s.Steps[:checksStart]) {
+		step.AwaitDeadlines(stepsCtx, fx, slices.Concat(s.Steps[checksStart:], s.Expect))
 		if err := fx.AwaitQuiescence(stepsCtx, nil, 0); err != nil && !e.hasStopped {
 			e.add(inconclusiveEntry(err, s.At))
 		}

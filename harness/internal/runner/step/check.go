@@ -32,7 +32,7 @@ type Check struct {
 	At      yaml.Position `key:"-"`
 	Title   string        `key:"title" doc:"The check's name in the output. Default: the subject's name."`
 	As      string        `key:"as" doc:"A name for unchanged_since and changed_since."`
-	Within  time.Duration `key:"within" doc:"Retry for this long, until it passes."`
+	Within  time.Duration `key:"within" doc:"Retry until it passes, and fail if that takes longer than this after the previous step."`
 	Of      yaml.Text     `key:"of" doc:"A fact that must have rows. Otherwise the check is inconclusive. With never, any table or query. In a search, any one run must have them."`
 	Exposes string        `key:"exposes" doc:"In a negative control: the anomaly that this check expects, such as a second charge."`
 	scenario.Subject
@@ -56,6 +56,10 @@ func (s *Check) extraTime() time.Duration { return s.Within }
 // Plan checks the comparison, and tells the plan that the scenario has a check.
 func (s *Check) Plan(p *scenario.Plan) {
 	p.CountCheck(s.Line != nil)
+	if s.Within > 0 && p.Scenario.Faults != nil && slices.Contains(ChecksIn(p.Scenario.Expect), s) {
+		p.Problemf(s.At, "a search evaluates `expect` at its horizon, so within would be no deadline: leave it out, and "+
+			"set the scenario's horizon, or compare times in a query")
+	}
 	if s.Invariants.Value != "" {
 		s.planInvariants(p)
 		return
@@ -96,16 +100,19 @@ func (s *Check) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, er
 	if s.Within > 0 {
 		compare = evaluateWithRetry
 	}
-	lines, err := compare(ctx, fx, s)
-	if err != nil {
-		return nil, err
+	lines, isLate := fx.MissedDeadlines[s.At]
+	if !isLate {
+		var err error
+		if lines, err = compare(ctx, fx, s); err != nil {
+			return nil, err
+		}
 	}
 	entries := make([]report.Entry, 0, len(lines))
 	for _, line := range lines {
 		entries = append(entries, checkEntry(line, s.At, lastLinesOf(fx, s.Worker)))
 	}
 	failed := slices.IndexFunc(lines, func(line check.Line) bool { return line.Verdict != check.Pass })
-	if failed >= 0 && fx.ShowsFacts() {
+	if failed >= 0 && fx.ShowsFacts() && !isLate { // the facts have changed since then
 		entries[failed].Facts = allFacts(ctx, fx, s.fresh())
 	}
 	return entries, nil
@@ -646,6 +653,22 @@ func texts(lines []process.Line) []string {
 		}
 	}
 	return texts
+}
+
+// AwaitDeadlines evaluates the final checks that have `within`, whose time must not begin only after the wait for
+// quiescence. One that does not pass keeps that result. The others are evaluated again, as they might pass only for a moment.
+func AwaitDeadlines(ctx context.Context, fx *fixture.Fixture, final []scenario.Step) {
+	for _, c := range ChecksIn(final) {
+		if c.Within == 0 {
+			continue
+		}
+		limited, cancel := fx.Time.WithDeadline(ctx, fx.Scenario().StepTimeout()+c.Within)
+		lines, err := evaluateWithRetry(limited, fx, c)
+		cancel()
+		if err == nil && !allPass(lines) { // the check's own turn reports an error
+			fx.MissedDeadlines[c.At] = lines
+		}
+	}
 }
 
 // FinalChecksStart returns the index where the final checks begin: the checks after the last other step. Like those

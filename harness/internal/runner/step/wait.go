@@ -25,6 +25,9 @@ type Wait struct {
 	Rest   bool           `key:"rest" doc:"Wait until the run is quiescent: nothing is pending, or there was no new effect for the quiet period."`
 	Quiet  time.Duration  `key:"quiet" min:"1" doc:"With rest: the quiet period. Default: the scenario's."`
 
+	// FinalChecks are the steps for which a search waits here: see AwaitDeadlines.
+	FinalChecks []scenario.Step `key:"-"`
+
 	send  *Send
 	grace time.Duration
 }
@@ -130,6 +133,7 @@ func (s *Wait) rest(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	if len(workers) == 0 {
 		workers = slices.DeleteFunc(fx.Workers(), (*fixture.Worker).HasEnded)
 	}
+	AwaitDeadlines(ctx, fx, s.FinalChecks)
 	err = fx.AwaitQuiescence(ctx, workers, s.Quiet)
 	var entries []report.Entry
 	for _, worker := range workers {

@@ -66,7 +66,7 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 			w.addWait(&step.Wait{Rest: true, Quiet: step.FirstQuiet}, each.At)
 		}
 		if i == step.FinalChecksStart(s.Steps) {
-			w.addWait(&step.Wait{Rest: true}, each.At)
+			w.addWait(&step.Wait{Rest: true, FinalChecks: s.Steps[i:]}, each.At)
 		}
 		if both, isRace := each.Action.(*step.Concurrently); isRace {
 			w.addRace(both)
