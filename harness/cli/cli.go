@@ -32,7 +32,7 @@ type commands struct {
 	List       listCommand       `cmd:"" group:"run" help:"List scenarios without running them."`
 	Show       showCommand       `cmd:"" group:"run" help:"Run one scenario, and print its SQL, requests and log lines."`
 	Join       joinCommand       `cmd:"" group:"run" help:"Merge the results of run --shard into one verdict and one report."`
-	Accept     acceptCommand     `cmd:"" group:"run" help:"Record the failures of the last run as known, in a file beside the scenario."`
+	Accept     acceptCommand     `cmd:"" group:"run" help:"Repeat the failures of the last run, and record them as known in a file beside the scenario."`
 	Lint       lintCommand       `cmd:"" group:"add" help:"Validate the YAML files without running anything."`
 	Schema     schemaCommand     `cmd:"" group:"add" help:"Print the JSON Schema of the YAML files, or of the JSON report."`
 	Variants   variantsCommand   `cmd:"" group:"add" help:"Mutation-test your checks: run the scenarios against each variant, such as a program with an added bug."`

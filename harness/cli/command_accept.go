@@ -1,24 +1,37 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/scenario"
 )
 
-// acceptCommand records the failures of an earlier run as known. It runs nothing.
+// acceptCommand records the failures of an earlier run as known. It first repeats the run of each, with exact timers.
 type acceptCommand struct {
 	What   []string `arg:"" optional:"" help:"Numbers of failures, scenarios or their directories, or the --out directory or JSON report of a run. Default: all failures of the last run."`
 	Reason string   `help:"Why they are accepted, such as the number of an issue." placeholder:"TEXT"`
 	Flaky  bool     `help:"Mark their faults as flaky, so that they may also pass, or have the values that they had before."`
+
+	Parallel int `help:"Repeat N faults concurrently. Default: by cores and memory." placeholder:"N"`
+}
+
+// acceptance is what the command does for one scenario.
+type acceptance struct {
+	scenario *scenario.Scenario
+	cases    []string // of the scenario's file
+	pending  []known.Addition
+	changes  known.Changes
 }
 
 // knownFile is the change of one scenario file's known failures.
@@ -27,7 +40,7 @@ type knownFile struct {
 	before, after []known.Entry
 }
 
-func (c *acceptCommand) Run() error {
+func (c *acceptCommand) Run(ctx context.Context) error {
 	choice := known.Choice{Reason: c.Reason, IsFlaky: c.Flaky}
 	var paths []string
 	for _, word := range c.What {
@@ -41,10 +54,10 @@ func (c *acceptCommand) Run() error {
 	if err == nil {
 		results, err = withFailures(results, choice.Failures)
 	}
-	if err != nil {
+	if err := errors.Join(err, checkParallel(c.Parallel)); err != nil {
 		return usageError{err}
 	}
-	var files []*knownFile
+	var all []*acceptance
 	var left []string
 	for _, r := range results { // nothing is written unless all can be accepted
 		s, cases, err := scenarioOf(r)
@@ -53,19 +66,67 @@ func (c *acceptCommand) Run() error {
 		} else if s == nil {
 			continue
 		}
-		path := known.FileOf(s.File)
-		at := slices.IndexFunc(files, func(f *knownFile) bool { return f.path == path })
-		if at < 0 {
-			entries, _ := known.Read(path) // the scenario's loader has reported any problem
-			hasCase := func(e known.Entry) bool { return slices.Contains(cases, e.Case) }
-			at, files = len(files), append(files, &knownFile{path, entries, items.Filter(entries, hasCase)})
-		}
+		each := &acceptance{scenario: s, cases: cases}
 		if r.Known != nil {
-			files[at].after = r.Known.Apply(files[at].after, choice)
+			each.pending, each.changes = r.Known.Split(s.Known, choice)
 		}
+		all = append(all, each)
 		left = append(left, unacceptable(r)...)
 	}
-	return writeKnown(files, left)
+	refused, err := c.repeat(ctx, items.Filter(all, func(a *acceptance) bool { return len(a.pending) > 0 }))
+	if ctx.Err() != nil {
+		return status(exitInterrupted)
+	} else if err != nil {
+		return err
+	}
+	files, err := changedFiles(all, choice)
+	if err != nil {
+		return usageError{err}
+	}
+	return writeKnown(files, append(refused, left...))
+}
+
+// repeat runs the pending additions again, and moves them into the changes. It returns why some are not accepted.
+func (c *acceptCommand) repeat(ctx context.Context, all []*acceptance) (refused []string, err error) {
+	if len(all) == 0 {
+		return nil, nil
+	}
+	var scenarios []*scenario.Scenario
+	for _, each := range all {
+		scenarios = append(scenarios, each.scenario)
+	}
+	flags := runFlags{Parallel: c.Parallel}
+	err = flags.withRunner(ctx, scenarios, func(tests *search.Runner, view *overview) error {
+		for _, each := range all {
+			progress.above(func() { logToStderr("repeating the failures of " + each.scenario.Name() + ", to confirm them") })
+			view.update(each.scenario, nil)
+			repeated := tests.Repeat(ctx, each.scenario, each.pending, c.Flaky)
+			view.update(each.scenario, &report.Result{Verdict: check.Pass})
+			each.changes.Add = append(each.changes.Add, repeated.Add...)
+			refused = append(refused, repeated.Refused...)
+		}
+		return nil
+	})
+	return refused, err
+}
+
+// changedFiles applies the changes to the files as they are now, since the user may have edited one during the repeats.
+func changedFiles(all []*acceptance, choice known.Choice) (files []*knownFile, _ error) {
+	for _, each := range all {
+		path := known.FileOf(each.scenario.File)
+		at := slices.IndexFunc(files, func(f *knownFile) bool { return f.path == path })
+		if at < 0 {
+			entries, problems := known.Read(path)
+			if len(problems) > 0 {
+				return nil, fmt.Errorf("%s has become invalid meanwhile: `%s lint` says why", path, commandName())
+			}
+			hasCase := func(e known.Entry) bool { return slices.Contains(each.cases, e.Case) }
+			at = len(files)
+			files = append(files, &knownFile{path, entries, items.Filter(entries, hasCase)})
+		}
+		files[at].after = each.changes.Apply(files[at].after, choice)
+	}
+	return files, nil
 }
 
 // withFailures returns the results that have one of the numbered failures, or all if there are no numbers.
@@ -130,7 +191,7 @@ func unacceptable(r report.Result) (lines []string) {
 		case e.Kind != report.Check || e.Line.Verdict != check.Fail:
 		case r.Known == nil || !e.IsAboutFile && !slices.ContainsFunc(r.Known.Add, isAdded):
 			lines = append(lines, fmt.Sprintf("%s has a failure that can't be accepted, as it is no check of a "+
-				"conclusive run that was repeated: %s", r.Scenario, e.Line.Title))
+				"conclusive run: %s", r.Scenario, e.Line.Title))
 		}
 	}
 	if r.Search != nil && !r.HasSearched() && r.Known != nil && len(r.Known.Add) > 0 {
@@ -143,7 +204,7 @@ func unacceptable(r report.Result) (lines []string) {
 func writeKnown(files []*knownFile, left []string) error {
 	changed := items.Without(files, func(f *knownFile) bool { return slices.Equal(f.before, f.after) })
 	if len(changed) == 0 && len(left) > 0 {
-		return usageError{errors.New(left[0])}
+		return usageError{errors.New(strings.Join(left, "\n"))}
 	} else if len(changed) == 0 {
 		fmt.Println("nothing to accept: that run has no new failure, and no known one is fixed")
 	}

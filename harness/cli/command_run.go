@@ -32,7 +32,7 @@ type runCommand struct {
 	Quick    bool          `help:"Inject only the faults of a search that find most bugs, for a pull request."`
 	Only     []string      `help:"Inject only the faults of a search that have one of these kinds, and are at one of these points, programs, tables, keys or services." placeholder:"NAME"`
 	Skip     []string      `help:"Like --only, but the faults to leave out." placeholder:"NAME"`
-	Time     time.Duration `help:"Begin no fault of a search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
+	Time     time.Duration `help:"End each search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
 	Continue bool          `help:"Resume the last search with the same --variant, --only, --skip and --shard. It is refused if a file has changed."`
 	DryRun   bool          `help:"List the injection points and the kinds of each search, and estimate its time. With -v, list the faults in order."`
 }
@@ -109,7 +109,7 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	index, count, _ := parseShard(c.Shard) // the selection has validated it
 	c.searches = search.Options{
 		Quick: c.Quick, FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
-		RepeatsFailures: c.Repeat == 1 && !c.DryRun && !c.Keep, SavesCheckpoints: true,
+		CanAccept: c.Repeat == 1 && !c.DryRun, SavesCheckpoints: true,
 		Shard: search.Shard{Index: index, Count: count},
 	}
 	if c.Time > 0 {

@@ -92,11 +92,6 @@ func (o *overview) updateSearch(s *scenario.Scenario, now search.Progress) {
 	before := o.searches[s.Name()]
 	o.searches[s.Name()] = now
 	progress.show(o.String())
-	if len(now.Finishing) > 0 {
-		progress.above(func() {
-			logToStderr("--time is over. " + s.Name() + " waits for: " + strings.Join(now.Finishing, "; "))
-		})
-	}
 	hasNews := before.Total == 0 && now.Total > 0 || before.Failed == 0 && now.Failed > 0
 	isDue := isFirst && isSearch(s) || hasNews && now.Left >= logInterval || realtime.Since(o.logged) >= logInterval
 	if progress.width() == 0 && isDue {

@@ -43,37 +43,47 @@ func (f *runFlags) rerun() report.Rerun {
 func (f *runFlags) runScenarios(
 	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
+	err = f.withRunner(ctx, chosen.scenarios, func(tests *search.Runner, view *overview) error {
+		if f.searches.Continue {
+			if err := checkContinue(ctx, tests, chosen.scenarios); err != nil {
+				return err
+			}
+		}
+		run := func(s *scenario.Scenario) report.Result { return tests.Run(ctx, s) }
+		reported = runner.RunScenarios(ctx, chosen.scenarios, scenariosAtOnce(f.Parallel), run, view.update, onResult)
+		return nil
+	})
+	return reported, err
+}
+
+// withRunner prepares the builds and servers of some scenarios, and keeps them while use runs.
+func (f *runFlags) withRunner(
+	ctx context.Context, scenarios []*scenario.Scenario, use func(*search.Runner, *overview) error,
+) (err error) {
 	shared, err := prepare.Open(prepare.Options{
 		Variant: f.Variant, KeepDatabases: f.Keep, SaveResults: f.saveResults,
 		Effects: f.saveResults,
 		Log:     logToStderr, Advice: seeDoctor(), SetupCache: setupCache(f.Fresh), Out: f.outDir,
 	})
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
-	if err := shared.Prepare(ctx, chosen.scenarios); err != nil {
+	if err := shared.Prepare(ctx, scenarios); err != nil {
 		if ctx.Err() != nil {
-			return 0, context.Canceled
+			return context.Canceled
 		}
-		return 0, err
+		return err
 	}
-	view := &overview{total: len(chosen.scenarios), onFailure: f.searches.OnFailure}
+	view := &overview{total: len(scenarios), onFailure: f.searches.OnFailure}
 	options := f.searches
 	options.Progress = view.updateSearch
-	tests := search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options)
-	if f.searches.Continue {
-		if err := checkContinue(ctx, tests, chosen.scenarios); err != nil {
-			return 0, err
-		}
-	}
-	run := func(s *scenario.Scenario) report.Result { return tests.Run(ctx, s) }
-	reported = runner.RunScenarios(ctx, chosen.scenarios, scenariosAtOnce(f.Parallel), run, view.update, onResult)
+	err = use(search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options), view)
 	progress.show("")
-	if f.Keep {
+	if f.Keep && err == nil {
 		waitForInterrupt(ctx, shared)
 	}
-	return reported, nil
+	return err
 }
 
 // checkContinue refuses to continue a search whose files have changed.

@@ -36,6 +36,8 @@ type History struct {
 	Incomplete map[string]string `json:"incomplete,omitempty"`
 	// Steps are the steps and checks of the scenario that ran, in order.
 	Steps []Step `json:"steps,omitzero"`
+	// ClockSteps says when the timers of running workers were late, because lostreply has skipped time.
+	ClockSteps ClockSteps `json:"clock_steps,omitzero"`
 }
 
 // WorkerID identifies one incarnation of a worker, that is, one lifetime of its process from start to exit.

@@ -200,7 +200,7 @@ func (s *session) findPolled(ctx context.Context, guesses []guess) ([]guess, err
 		return nil
 	})
 	steps := slices.Concat([]scenario.Step{fill, added.step()}, s.startSteps())
-	steps = append(steps, s.settleStep(scenario.DefaultHorizon))
+	steps = append(steps, s.settleStep())
 	r, err := s.run(ctx, "running with a row in each table", runSpec{steps: fixed(steps...)})
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/initialize/draft"
@@ -64,9 +63,9 @@ func (s *session) startSteps() (steps []scenario.Step) {
 	return append(steps, scenario.Step{Kind: "wait", Action: &step.Wait{Rest: true, Quiet: step.FirstQuiet}})
 }
 
-// settleStep returns the step with which a search ends a run. horizon counts from the beginning of the run.
-func (s *session) settleStep(horizon time.Duration) scenario.Step {
-	settle := &step.Settle{Horizon: horizon}
+// settleStep returns the step that lets a day pass, as at the end of a search's run.
+func (s *session) settleStep() scenario.Step {
+	settle := &step.Settle{IsIdle: true}
 	for _, name := range s.programs() {
 		settle.Worker = append(settle.Worker, text(name))
 	}
@@ -156,8 +155,8 @@ func (s *session) observeIdle(ctx context.Context) error {
 		return err
 	})
 	r, err := s.run(ctx, "running without a job", runSpec{notesPolls: true, steps: fixed(slices.Concat(
-		s.startSteps(), []scenario.Step{started, s.settleStep(scenario.DefaultHorizon), middle.step()},
-		s.startSteps(), []scenario.Step{s.settleStep(2 * scenario.DefaultHorizon), inspect},
+		s.startSteps(), []scenario.Step{started, s.settleStep(), middle.step()},
+		s.startSteps(), []scenario.Step{s.settleStep(), inspect},
 	)...)})
 	if err != nil {
 		return err

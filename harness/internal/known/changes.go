@@ -13,12 +13,22 @@ type Changes struct {
 	Remove []Entry `json:"remove,omitempty"`
 }
 
-// Addition is the entry that `accept` would write for one fault of a new failure.
+// Addition is the entry for one fault of a new failure. In a result, its Was is the value of one run. `accept` repeats that
+// run, to mask what is generated.
 type Addition struct {
 	Entry
 	// Failure is the number, from 1, with which the run has printed the failure. `accept NUMBER` selects by it.
 	Failure int `json:"failure"`
+	// IsUnordered is true if Was lists rows in no particular order.
+	IsUnordered bool `json:"unordered,omitempty"`
+	// LacksTimers is true if the run has had no exact timers, since another run had already failed like this.
+	LacksTimers bool `json:"lacks_timers,omitempty"`
+	// IsRefused is true if the failure has not come again in the repeats. No Choice selects it then.
+	IsRefused bool `json:"-"`
 }
+
+// Value returns Was as the value of a run.
+func (a Addition) Value() Value { return Value{Text: a.Was, IsUnordered: a.IsUnordered} }
 
 // Choice is what the user has said to accept.
 type Choice struct {
@@ -31,7 +41,27 @@ type Choice struct {
 
 // Selects reports whether an addition is among the chosen ones.
 func (c Choice) Selects(a Addition) bool {
+	if a.IsRefused {
+		return false
+	}
 	return len(c.Failures) == 0 || slices.Contains(c.Failures, a.Failure)
+}
+
+// Split returns the chosen additions that need a repeat, and the changes without them. One that an entry covers already
+// needs none, and takes the value of that entry.
+func (c Changes) Split(entries []Entry, choice Choice) (pending []Addition, rest Changes) {
+	rest.Remove = c.Remove
+	for _, a := range c.Add {
+		covers := func(e Entry) bool { return e.hasSubjectOf(a.Entry) && a.Value().Matches(e.Was) }
+		if at := slices.IndexFunc(entries, covers); at >= 0 {
+			a.Was = entries[at].Was
+		} else if choice.Selects(a) {
+			pending = append(pending, a)
+			continue
+		}
+		rest.Add = append(rest.Add, a)
+	}
+	return pending, rest
 }
 
 func (e Entry) hasSubjectOf(other Entry) bool {

@@ -130,7 +130,7 @@ func TestApply(t *testing.T) {
 	} {
 		changes := Changes{Remove: entriesOf(row.remove)}
 		for i, e := range entriesOf(row.add) {
-			changes.Add = append(changes.Add, Addition{e, i + 1})
+			changes.Add = append(changes.Add, Addition{Entry: e, Failure: i + 1})
 		}
 		once := changes.Apply(entriesOf(row.file), row.choice)
 		if twice := changes.Apply(once, row.choice); !slices.Equal(once, entriesOf(row.want)) || !slices.Equal(once, twice) {

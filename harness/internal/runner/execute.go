@@ -80,7 +80,7 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 		recorded := fx.History()
 		r.History.Operations, r.History.Effects = recorded.Operations, recorded.Effects
 		r.History.Start, r.History.RealTime = fx.Time.Start.UTC(), shared.WhyRealClock(ctx) != ""
-		r.History.Incomplete = fx.Stores.Incomplete
+		r.History.Incomplete, r.History.ClockSteps = fx.Stores.Incomplete, fx.ClockSteps
 		secrets = secrets.WithPasswords(fx.Passwords()...)
 	}
 	if hooks.StoreFailed != nil && (errors.As(err, new(store.ServerError)) || errors.As(err, new(store.NoServer))) {

@@ -48,6 +48,7 @@ func (e *execution) armInjections(ctx context.Context) {
 // inject runs the steps of a fault. If one fails, the result says why, and the error is errStopped.
 func (e *execution) inject(ctx context.Context, inject *step.Inject) error {
 	e.fx.Supervisor.Begin()
+	e.fx.WorkTime = inject.Work
 	if !e.runSteps(ctx, inject.Steps, injecting) {
 		return errStopped
 	}

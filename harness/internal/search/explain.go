@@ -2,11 +2,15 @@ package search
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/report/story"
+	"lostreply/harness/internal/runner/timeline"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -29,8 +33,10 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		return first
 	}
 	if !x.state.passesWithoutFault() {
-		first.Reproduction = &report.Reproduction{
-			Story: x.storyOf(faultRun{Result: x.baseline}, nil).Lines, Scenario: x.print(x.workload.Baseline(), "no fault"),
+		told := x.storyOf(faultRun{Result: x.baseline}, nil)
+		first.Reproduction = &report.Reproduction{Story: told.Lines, Scenario: x.print(x.workload.Baseline(), "no fault")}
+		if x.state.Baseline.Outcome == report.FaultFailed {
+			x.state.Notes = append(x.notesOnClock(told, x.baseline.History), x.state.Notes...)
 		}
 		return first
 	}
@@ -63,8 +69,8 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		if t.Outcome == report.FaultFailed && t.ShorterHold > 0 {
 			t.Explanation.Notes = append(t.Explanation.Notes, sideGaveUp)
 		}
-		if t.Outcome == report.FaultFailed && told.IsUnfinished && ranToTheEnd(run.History) {
-			t.Explanation.Notes = append(t.Explanation.Notes, skippedTimers)
+		if t.Outcome == report.FaultFailed {
+			t.Explanation.Notes = append(t.Explanation.Notes, x.notesOnClock(told, run.History)...)
 		}
 		t.Explanation.Recording = report.Record(run.Reproduction.Story, run.History.Final(x.secrets.Redact))
 		if first.Reproduction == nil {
@@ -81,6 +87,24 @@ const sideGaveUp = "a side gave up while the fault held an operation. That may e
 // skippedTimers is the note for unfinished work, which a timer might have completed.
 const skippedTimers = "the clock has skipped some timers. If a rare one would finish this work, such as a daily cron job, " +
 	"end the steps with an `advance` that covers it"
+
+// longJob is the note for work that the clock's steps have reached even without a fault.
+var longJob = fmt.Sprintf("the clock has moved in steps during this work. They make timers late, which can expire a lease or "+
+	"a timeout if a job takes over %s, or sleeps many times without a write. If yours does, end the steps with an `advance` "+
+	"that covers it, such as `advance: {by: 1h}`", yaml.DurationText(timeline.LongestWork))
+
+// notesOnClock returns advice for a failure that skipped time may have caused.
+func (x *search) notesOnClock(told story.Explanation, h history.History) []string {
+	// A job may renew its lease without an event, as a Kafka consumer does. Then only its failure shows that it is too long.
+	hasSteps := slices.ContainsFunc(told.Lines, func(l story.Line) bool { return l.ClockStep > 0 })
+	if hasSteps && !x.state.passesWithoutFault() || plan.OutlastsSmallSteps(x.workload, x.baseline.History) {
+		return []string{longJob}
+	}
+	if told.IsUnfinished && ranToTheEnd(h) {
+		return []string{skippedTimers}
+	}
+	return nil
+}
 
 // ranToTheEnd reports whether a worker still ran at the horizon, so that it may have had timers.
 func ranToTheEnd(h history.History) bool {

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -24,7 +23,6 @@ func (x *search) announce(t *Trial) {
 	found := x.state.Header
 	found.Entries = nil
 	for _, f := range t.Failures {
-		f.Value.Text = cmp.Or(f.Was, f.Value.Text)
 		shape, earlier := f.Value.Shape(x.start), x.announced[f.Line]
 		if x.state.isUnexpected(t, f) && !slices.Contains(earlier, shape) && len(earlier) < maxGroups {
 			x.announced[f.Line] = append(earlier, shape)
@@ -68,7 +66,7 @@ func (x *search) runInTurn(ctx context.Context, t *Trial, turn int) (faultRun, R
 func (r *Runner) hasStopped() bool { return r.stopped.Err() != nil }
 
 // untilStopped returns the context for runs that look for a failure, which Options.FailFast cancels. The runs that
-// repeat or explain a failure keep ctx, so that it gets its story and can be accepted.
+// explain a failure keep ctx, so that it gets its story.
 func (r *Runner) untilStopped(ctx context.Context) (_ context.Context, release func()) {
 	if !r.options.FailFast {
 		return ctx, func() {}

@@ -55,7 +55,7 @@ func (s *State) groups() (all []*group) {
 		for _, f := range t.Failures {
 			g, value := &group{Failure: f, rank: ranks[f.Line]}, f.Value
 			own := key{line: f.Line}
-			if value.Text = cmp.Or(f.Was, value.Text); len(s.entriesFor(t, f)) > 0 {
+			if len(s.entriesFor(t, f)) > 0 {
 				g.known = s.entriesFor(t, f)[0]
 				own.isKnown, own.reason, value.Text = true, g.known.Reason, g.known.Was
 			}
@@ -190,10 +190,6 @@ func (s *State) hintFor(g *group) string {
 	if alike := s.entryLike(g.Failure); alike != nil {
 		return fmt.Sprintf("this value is known under other faults: %s. Accept it only if this is the same bug, and no worse",
 			cmp.Or(alike.Reason, "no reason given"))
-	}
-	if slices.ContainsFunc(g.members, func(m member) bool { return m.IsFlaky }) {
-		return "this failure is flaky: a repeat of the same fault passed, or left another value. If that is a random number, " +
-			"leave it out of the check"
 	}
 	return ""
 }

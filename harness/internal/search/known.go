@@ -35,7 +35,7 @@ func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
 
 // isOfBaseline reports whether an entry accepts a failure that the run without a fault still has.
 func (s *State) isOfBaseline(e known.Entry) bool {
-	return e.Fault == known.WithoutFault && slices.ContainsFunc(s.Baseline.Failures, func(f Failure) bool { return f.is(e) })
+	return e.Fault == known.WithoutFault && s.Baseline.has(e)
 }
 
 // failsThroughFault reports whether a run has a failure that is not known without any fault. Only such a failure shows
@@ -58,53 +58,6 @@ func (s *State) hasNewFailure(t *Trial, run Run) bool {
 	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return len(s.entriesFor(t, f)) == 0 })
 }
 
-// withRepeats repeats a run that has a new failure, to see what `accept` must record. If two runs have different values,
-// a third tells a generated one from a state or an amount. No repeat can remove a failure, and each may add some.
-//
-// again makes a further run, and returns false if that was interrupted.
-func (s *State) withRepeats(t *Trial, first Run, again func() (Run, bool)) Run {
-	const mostRuns = 3
-	if !s.CanAccept || !s.hasNewFailure(t, first) {
-		return first
-	}
-	runs, merged := []Run{first}, first
-	for range mostRuns - 1 {
-		run, hasEnded := again()
-		if !hasEnded {
-			return first
-		} else if run.isFinal() { // a run without a verdict does not show that the failure is flaky
-			runs = append(runs, run)
-		}
-		merged.Failures = failuresOf(runs)
-		if len(runs) > 1 && !slices.ContainsFunc(merged.Failures, func(f Failure) bool { return f.IsFlaky }) {
-			break
-		}
-	}
-	return merged
-}
-
-// failuresOf returns the different failures in several runs of one fault, with their Was and IsFlaky.
-func failuresOf(runs []Run) (all []Failure) {
-	for i, run := range runs {
-		for _, f := range run.Failures {
-			var others []known.Value
-			for _, other := range slices.Concat(runs[:i], runs[i+1:]) {
-				if at := slices.IndexFunc(other.Failures, func(o Failure) bool { return o.Line == f.Line }); at >= 0 {
-					others = append(others, other.Failures[at].Value)
-				}
-			}
-			f.Was = f.Value.Masked(others)
-			isAlike := func(other Failure) bool { return other.Line == f.Line && other.Value.Matches(f.Was) }
-			f.IsFlaky = slices.ContainsFunc(runs, func(r Run) bool { return !slices.ContainsFunc(r.Failures, isAlike) })
-			isListed := func(earlier Failure) bool { return earlier.Line == f.Line && f.Value.Matches(earlier.Was) }
-			if !slices.ContainsFunc(all, isListed) {
-				all = append(all, f)
-			}
-		}
-	}
-	return all
-}
-
 // changes returns what `accept` would do, or nil if it can't take this result.
 func (s *State) changes() *known.Changes {
 	if !s.CanAccept {
@@ -114,19 +67,14 @@ func (s *State) changes() *known.Changes {
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
 			for _, each := range g.members {
-				if each.Was == "" { // its repeat was interrupted
-					continue
-				}
-				entry := known.Entry{
-					Case: s.Case, Check: each.Check, Was: each.Was, Fault: each.trial.fault(), IsFlaky: each.IsFlaky,
-				}
-				if s.StartsNow {
-					entry.Was = known.WithoutTimes(entry.Was)
-				}
+				entry := known.Entry{Case: s.Case, Check: each.Check, Was: each.Value.Text, Fault: each.trial.fault()}
 				if alike := s.entryLike(each.Failure); alike != nil {
 					entry.Reason = alike.Reason
 				}
-				changes.Add = append(changes.Add, known.Addition{Entry: entry, Failure: failure.number})
+				changes.Add = append(changes.Add, known.Addition{
+					Entry: entry, Failure: failure.number,
+					IsUnordered: each.Value.IsUnordered, LacksTimers: each.trial.LacksTimers,
+				})
 			}
 		}
 	}
@@ -152,8 +100,8 @@ func (s *State) staleEntries() []known.Entry {
 		if at < 0 {
 			return hasWholePlan
 		}
-		isMet := slices.ContainsFunc(trials[at].Failures, func(f Failure) bool { return f.is(e) })
-		return trials[at].isFinal() && !isMet && !e.IsFlaky
+		// Without exact timers, a run may not have got as far as that failure.
+		return trials[at].isFinal() && !trials[at].LacksTimers && !trials[at].has(e) && !e.IsFlaky
 	})
 }
 

@@ -30,7 +30,7 @@ func (r *Runner) hintAtLaterPass(ctx context.Context, s *scenario.Scenario, resu
 		return
 	}
 	wait := scenario.Step{At: s.At, Kind: "wait", Action: &step.Wait{Rest: true}}
-	day := scenario.Step{At: s.At, Kind: "settle", Action: &step.Settle{Horizon: scenario.DefaultHorizon}}
+	day := scenario.Step{At: s.At, Kind: "settle", Action: &step.Settle{}}
 	steps := slices.Concat(s.Steps[:first], []scenario.Step{wait}, final, []scenario.Step{day})
 	again := r.runOnce(ctx, s.WithSteps(steps, final), runner.Hooks{})
 	for i, entry := range result.Entries {
@@ -47,7 +47,7 @@ func (r *Runner) hintAtLaterPass(ctx context.Context, s *scenario.Scenario, resu
 }
 
 func laterHint(s *scenario.Scenario) string {
-	hint := fmt.Sprintf("this check would pass after clock jumps of a day. If your program may take that long, as when a lease must "+
+	hint := fmt.Sprintf("this check would pass within a day. If your program may take that long, as when a lease must "+
 		"expire, raise the scenario's `quiet` (now %s)", yaml.DurationText(s.QuietPeriod()))
 	if s.ClockOf().IsFrozen() {
 		hint += ", or add an `advance` step if it waits for the frozen now()"

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/search/plan"
@@ -22,14 +21,8 @@ func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.R
 	if result.Skipped != "" {
 		return result
 	}
-	state := r.newState(s, slices.Concat(s.Steps, s.Expect))
-	state.Start = result.History.Start
-	state.StartsNow = s.ClockOf().Start.IsZero() || result.History.RealTime
-	state.Baseline.Run = state.judge(result.Entries, 0, plan.Review{})
+	state := r.stateOf(s, result)
 	r.failFast(state, &state.Baseline, state.Baseline.Run)
-	state.Baseline.Run = state.withRepeats(&state.Baseline, state.Baseline.Run, func() (Run, bool) {
-		return state.judge(r.runOnce(ctx, s, runner.Hooks{}).Entries, 0, plan.Review{}), ctx.Err() == nil
-	})
 	state.applyKnown(&result)
 	runner.ExpectedFailuresOf(s).Invert(&result)
 	result.Judge()
@@ -37,6 +30,14 @@ func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.R
 		r.hintAtLaterPass(ctx, s, &result)
 	}
 	return result
+}
+
+// stateOf judges the run of an ordinary scenario.
+func (r *Runner) stateOf(s *scenario.Scenario, result report.Result) *State {
+	state := r.newState(s, slices.Concat(s.Steps, s.Expect))
+	state.Start = result.History.Start
+	state.Baseline.Run = state.judge(result.Entries, 0, plan.Review{})
+	return state
 }
 
 // applyKnown sets aside the known failures in the result of an ordinary scenario.
@@ -51,12 +52,7 @@ func (s *State) applyKnown(result *report.Result) {
 	}
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
-			if at := slices.Index(ids, g.Line); at >= 0 && result.Entries[at].Line.Verdict == check.Fail {
-				result.Entries[at].Failure = failure.number
-			} else { // only a repeat has it
-				result.Entries = append(result.Entries, g.Entry)
-				result.Entries[len(result.Entries)-1].Failure = failure.number
-			}
+			result.Entries[slices.Index(ids, g.Line)].Failure = failure.number
 		}
 	}
 	result.Entries, result.Known = append(result.Entries, s.reportStale()...), s.changes()

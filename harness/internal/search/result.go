@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,7 +39,7 @@ func (s *State) Result() report.Result {
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
 		if len(s.with(report.FaultFailed)) > 0 {
-			notes = append([]string{"for the remaining faults, run it again with --continue, and without --fail-fast"}, notes...)
+			notes = append([]string{"for the remaining faults, run it again with --continue (--fail-fast would stop it again)"}, notes...)
 		}
 		var held []string
 		for _, entry := range items.Filter(result.Entries, isPassed) {
@@ -181,7 +180,7 @@ func (s *State) faults(trials []*Trial) []report.SearchedFault {
 			Outcome: s.outcomeOf(t), Why: t.reason(), IsQuick: t.IsQuick, Took: t.Took, Data: t.Data, Turn: t.Turn,
 		}
 		for _, f := range t.Failures {
-			failed := report.FailedCheck{Title: f.Line.Title, Value: cmp.Or(f.Was, f.Value.Text)}
+			failed := report.FailedCheck{Title: f.Line.Title, Value: f.Value.Text}
 			failed.IsKnown = len(s.entriesFor(t, f)) > 0
 			fault.Failed = append(fault.Failed, failed)
 		}
@@ -292,7 +291,7 @@ func (s *State) count() string {
 			text += fmt.Sprintf("; %d %s", count, outcome)
 		}
 	}
-	if text += "; each run lasts " + yaml.DurationText(s.Horizon) + " with clock jumps"; s.SkipsTime {
+	if text += "; each run lasts " + yaml.DurationText(s.Horizon) + " in clock steps"; s.SkipsTime {
 		text += ", plus the time that its steps skip"
 	}
 	return text

@@ -3,6 +3,7 @@
 //
 //   - runner.go runs any scenario, and search.go executes the runs of one search.
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
+//   - timers.go decides which failing runs get exact timers, and repeat.go makes the runs that `accept` needs.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
 //   - state.go has the outcomes of its runs. result.go, known.go and groups.go judge them, and run nothing.
 //   - found.go acts on a new failure while other runs are in progress.
@@ -27,8 +28,8 @@ type Options struct {
 	FailFast bool
 	// OnlyVerdicts leaves out the further runs that explain a failure.
 	OnlyVerdicts bool
-	// RepeatsFailures runs each new failure again, so that the result has what `accept` needs.
-	RepeatsFailures bool
+	// CanAccept adds to each result what `accept` needs.
+	CanAccept bool
 	// Quick injects only the faults that are Trial.IsQuick.
 	Quick bool
 	// DryRun only plans the faults of a search.
@@ -39,7 +40,7 @@ type Options struct {
 	Fault string
 	// Shard is the part of each search to run.
 	Shard Shard
-	// Deadline is the real time after which a search begins no fault but its first. The zero value is no limit.
+	// Deadline is the real time at which a search ends, and cancels its runs. The zero value is no limit.
 	Deadline time.Time
 	// SavesCheckpoints keeps the outcomes of a search in the cache, for Continue.
 	SavesCheckpoints bool
@@ -61,8 +62,6 @@ type Progress struct {
 	Done, Total, Failed int
 	// Left estimates the real time until the end. It is 0 if that is unknown.
 	Left time.Duration
-	// Finishing describes the faults that still run. It is set only once, when Options.Deadline passes.
-	Finishing []string
 }
 
 // Runner runs scenarios. It is safe for concurrent use.

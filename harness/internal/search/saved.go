@@ -77,10 +77,7 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 func (s *State) resume(saved map[string]*Trial) {
 	for _, id := range slices.Sorted(maps.Keys(saved)) {
 		earlier := saved[id]
-		if !s.isValidTrial(earlier) || !earlier.isFinal() {
-			continue
-		}
-		if needsTimers := earlier.LacksTimers && !s.IsQuick; needsTimers && s.outcomeOf(earlier) == report.FaultKnown {
+		if !s.isValidTrial(earlier) || !earlier.isFinal() || s.needsTimersNow(earlier) {
 			continue
 		}
 		at := slices.IndexFunc(s.Trials, func(t *Trial) bool { return t.ID == id })

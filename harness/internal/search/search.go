@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -48,8 +49,10 @@ type search struct {
 	factColumns map[string][]string
 	// failedTurn is the place, in the order of runs, of a fault that has failed: see runInTurn.
 	failedTurn atomic.Int64
-	// lacksPlan is true if Options.FailFast has stopped a run that the plan depends on.
+	// lacksPlan is true if a run that the plan depends on was cancelled.
 	lacksPlan bool
+	// sparesTimers is true while runAll is looking for failures: see needOf.
+	sparesTimers bool
 
 	mutex sync.Mutex
 	state *State
@@ -102,7 +105,7 @@ func (r *Runner) newState(s *scenario.Scenario, steps []scenario.Step) *State {
 	return &State{
 		Header: runner.NewResult(r.shared, s), Checks: positionsOfChecks(steps), MustFail: runner.ExpectedFailuresOf(s),
 		Known: s.Known, KnownFile: known.FileOf(s.File), Case: s.MatrixCase(),
-		IsVariant: isVariant, CanAccept: r.options.RepeatsFailures && !isVariant,
+		IsVariant: isVariant, CanAccept: r.options.CanAccept && !isVariant,
 	}
 }
 
@@ -125,8 +128,16 @@ func movesClock(s scenario.Step) bool {
 
 func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result {
 	x, began := r.newSearch(s), realtime.Now()
+	if !r.options.Deadline.IsZero() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadlineCause(ctx, r.options.Deadline, errTimeIsOver)
+		defer cancel()
+	}
 	if x.state.Header.Skipped, _ = r.shared.WhySkipped(ctx, s); x.state.Header.Skipped == "" { // a run reports an error
 		x.execute(ctx)
+	}
+	if x.lacksPlan && !r.hasStopped() && errors.Is(context.Cause(ctx), errTimeIsOver) {
+		return x.resultWithoutTime()
 	}
 	if x.lacksPlan {
 		return r.stoppedResult(s)
@@ -134,6 +145,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	var first report.Result
 	isStopped := r.hasStopped() && x.state.isOnlyCutShort()
 	if !isStopped {
+		x.confirmShown(ctx)
 		first = x.explainShown(ctx)
 	}
 	x.state.Header.Duration = realtime.Since(began)
@@ -155,6 +167,20 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 	return result
 }
 
+// errTimeIsOver cancels the runs of a search at Options.Deadline.
+var errTimeIsOver = errors.New("--time is over")
+
+// resultWithoutTime returns the result of a search that Options.Deadline has ended during its run without a fault.
+func (x *search) resultWithoutTime() report.Result {
+	result := runner.NewResult(x.shared, x.scenario)
+	result.Entries = []report.Entry{{
+		Kind: report.Inconclusive, At: x.state.At, Text: "--time was over before the run without a fault had ended",
+		Context: []string{"raise --time, or select fewer searches"},
+	}}
+	result.Judge()
+	return result
+}
+
 // execute runs the steps without a fault, and then with each fault.
 func (x *search) execute(ctx context.Context) {
 	x.report(Progress{})
@@ -165,18 +191,11 @@ func (x *search) execute(ctx context.Context) {
 		x.checkpoint = x.newCheckpoint()
 		x.checkpoint.Stamp = x.shared.StampOf(ctx, x.scenario.System)
 	}
-	workload := plan.WorkloadOf(x.scenario)
-	x.runBaseline(ctx, workload)
-	if len(x.state.Races) > 0 && x.state.passesWithoutFault() {
-		if longer, isNeeded := plan.New(workload, x.baseline.History).WithLateWork(); isNeeded {
-			workload = longer
-			x.runBaseline(ctx, workload)
-		}
-	}
+	x.runWithoutFault(ctx)
 	if x.lacksPlan || !x.state.passesWithoutFault() {
 		return
 	}
-	pending := x.plan(ctx, workload)
+	pending := x.plan(ctx, x.workload)
 	if x.lacksPlan || x.options.DryRun {
 		return
 	}
@@ -190,9 +209,24 @@ func (x *search) execute(ctx context.Context) {
 	looking, release := x.untilStopped(ctx)
 	defer release()
 	x.warmUp.Run(looking, len(pending), func(ctx context.Context, hooks runner.Hooks) {
-		x.runOnce(ctx, x.scenarioOf(workload.Baseline()), hooks)
+		x.runOnce(ctx, x.scenarioOf(x.workload.Baseline()), hooks)
 	})
+	x.sparesTimers = true
 	x.runAll(ctx, x.failuresFirst(pending))
+	hasRun := func(t *Trial) bool { return t.Outcome != report.FaultNotRun }
+	if errors.Is(context.Cause(ctx), errTimeIsOver) && len(pending) > 0 && !slices.ContainsFunc(pending, hasRun) {
+		x.state.Notes = append(x.state.Notes, "--time was over before a fault had ended, so --continue needs a longer one")
+	}
+}
+
+// runWithoutFault makes the baseline. If the work of a race comes late, it makes another that waits for that.
+func (x *search) runWithoutFault(ctx context.Context) {
+	x.runBaseline(ctx, plan.WorkloadOf(x.scenario))
+	if len(x.state.Races) > 0 && x.state.passesWithoutFault() {
+		if longer, isNeeded := plan.New(x.workload, x.baseline.History).WithLateWork(); isNeeded {
+			x.runBaseline(ctx, longer)
+		}
+	}
 }
 
 func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
@@ -207,16 +241,13 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 			return nil
 		},
 	}))
-	if x.lacksPlan = x.hasStopped(); x.lacksPlan {
+	x.lacksPlan = x.hasStopped() || ctx.Err() != nil
+	if x.lacksPlan {
 		return
 	}
 	x.state.Header.Entries, x.state.Header.Skipped = x.concealed(x.baseline.Entries), x.baseline.Skipped
 	x.state.Baseline.Run = x.outcomeOf(x.baseline, 0, plan.Review{})
 	x.failFast(x.state, &x.state.Baseline, x.state.Baseline.Run)
-	x.state.Baseline.Run = x.state.withRepeats(&x.state.Baseline, x.state.Baseline.Run, func() (Run, bool) {
-		again := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
-		return x.outcomeOf(again, 0, plan.Review{}), ctx.Err() == nil
-	})
 	if x.state.Baseline.Outcome == report.FaultPassed && x.baseline.Verdict != check.Pass { // nothing was checked
 		x.state.Baseline.Outcome = report.FaultInconclusive
 	}
@@ -271,6 +302,7 @@ func isCheckOf(invariant string, s scenario.Step) bool {
 // plan adds the selected faults to the state, and returns those that have yet to run, in their order.
 func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*Trial) {
 	pl := plan.New(workload, x.baseline.History)
+	pl.MeasureWork()
 	faults := pl.Faults()
 	if lines := linesWithChecks(x.scenario.Steps); len(lines) > 0 {
 		x.state.Notes = append(x.state.Notes,
@@ -301,6 +333,11 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	if x.lacksPlan = x.hasStopped(); x.lacksPlan {
 		return nil
 	}
+	if ctx.Err() != nil { // the faults that follow a cancelled run are missing, while --continue has that run's pass
+		x.state.Problems = append(x.state.Problems, report.Entry{
+			Kind: report.Inconclusive, At: x.state.At, Text: "the search was cut short before all its faults were planned",
+		})
+	}
 	for _, each := range reversals {
 		faults = append(faults, runs[each.ID()].further...)
 	}
@@ -316,7 +353,8 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 			if !isReversal {
 				run.faultRun, run.outcome = x.run(ctx, f)
 			}
-			t.Run, x.runs[t] = x.withRepeats(ctx, t, f, run.outcome), run.faultRun
+			t.Run, x.runs[t] = run.outcome, run.faultRun
+			x.failFast(x.state, t, t.Run)
 			x.announce(t)
 			release()
 		}
@@ -418,7 +456,6 @@ func (x *search) runReversals(
 func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	var running sync.WaitGroup
 	began, done := realtime.Now(), 0
-	active := map[*Trial]bool{}
 	progress := func() Progress {
 		total, left := len(x.state.Trials), len(pending)-done
 		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left)}
@@ -429,49 +466,28 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 		return now
 	}
 	x.report(progress())
-	defer x.atDeadline(ctx, func() {
-		x.mutex.Lock()
-		defer x.mutex.Unlock()
-		now := progress()
-		for _, t := range items.Filter(pending, func(t *Trial) bool { return active[t] }) {
-			now.Finishing = append(now.Finishing, t.Text)
-		}
-		x.report(now)
-	})()
 	for i, t := range pending {
 		release := x.limiter.Acquire()
-		isLate := i > 0 && !x.options.Deadline.IsZero() && realtime.Now().After(x.options.Deadline)
-		if ctx.Err() != nil || isLate || x.hasStopped() {
+		if ctx.Err() != nil || x.hasStopped() {
 			release()
 			break
 		}
 		running.Go(func() {
 			defer release()
-			x.mutex.Lock()
-			active[t] = true
-			x.mutex.Unlock()
 			started := realtime.Now()
 			run, outcome := x.runInTurn(ctx, t, i)
-			outcome = x.withRepeats(ctx, t, x.planned[t], outcome)
+			x.failFast(x.state, t, outcome)
 			outcome.Took = realtime.Since(started)
 			x.mutex.Lock()
 			defer x.mutex.Unlock()
-			done, active[t] = done+1, false
+			if outcome.Outcome != report.FaultNotRun {
+				done++
+			}
 			x.record(t, run, outcome)
 			x.report(progress())
 		})
 	}
 	running.Wait()
-}
-
-// atDeadline calls notify from another goroutine when Options.Deadline passes, unless stop was called before.
-func (x *search) atDeadline(ctx context.Context, notify func()) (stop func()) {
-	if x.options.Deadline.IsZero() {
-		return func() {}
-	}
-	over, cancel := realtime.WithDeadline(context.WithoutCancel(ctx), x.options.Deadline.Sub(realtime.Now()))
-	unregister := context.AfterFunc(over, notify)
-	return func() { unregister(); cancel() }
 }
 
 // timeFor estimates how long some runs with a fault take. Runs beyond the number of cores slow the others down.

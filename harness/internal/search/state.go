@@ -34,11 +34,9 @@ type State struct {
 	// Known has the accepted failures, which KnownFile lists for the Case of the scenario's matrix.
 	Known           []known.Entry
 	KnownFile, Case string
-	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and new
-	// failures are repeated, so that `accept` can take the result.
+	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and the
+	// result is saved for `accept`.
 	IsVariant, CanAccept bool
-	// StartsNow is true if the runs begin at the current time.
-	StartsNow bool
 
 	// Races has the position of each `concurrently` step that gets faults. A complete search must have tested them
 	// all, and each kind that the Selection names.
@@ -115,7 +113,7 @@ type Run struct {
 	FailingCommands []string `json:",omitempty"`
 	// Took is the real time of all runs of the fault.
 	Took time.Duration `json:",omitempty"`
-	// LacksTimers is true if a quick search has ended the run early, since it had a known failure.
+	// LacksTimers is true if the run has gone without exact timers, although a check failed: see search.needOf.
 	LacksTimers bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
@@ -142,11 +140,7 @@ type Failure struct {
 	// Check names the line as known.Entry does.
 	Check string
 	Value known.Value
-	// Was is what `accept` records for the value, and IsFlaky is true if a run of the same fault lacks the failure. They are
-	// set only if the run was repeated.
-	Was     string `json:",omitempty"`
-	IsFlaky bool   `json:",omitempty"`
-	Entry   report.Entry
+	Entry report.Entry
 }
 
 // LineID identifies the line of a check in all runs of a scenario.

@@ -41,7 +41,7 @@ func runOf(result string) Run {
 		return Run{Outcome: report.FaultOutcome(result)}
 	}
 	entry := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Fail, Title: "orders", Actual: result}}
-	failure := Failure{Line: LineID{0, "orders", 1}, Check: "orders", Value: known.Value{Text: result}, Was: result, Entry: entry}
+	failure := Failure{Line: LineID{0, "orders", 1}, Check: "orders", Value: known.Value{Text: result}, Entry: entry}
 	return Run{Outcome: report.FaultFailed, Failures: []Failure{failure}}
 }
 
@@ -297,40 +297,6 @@ func TestWhatAcceptChanges(t *testing.T) {
 		}
 		if strings.Join(got, " ") != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
-		}
-	}
-}
-
-func TestRepeats(t *testing.T) {
-	for runs, want := range map[string]string{
-		"passed":                                 "",
-		"[known]":                                "[known]",
-		"[2] [2]":                                "[2]",
-		"[a1b2c3d4] [z9y8x7w6]":                  "[<id>]",
-		"[ABCDEFGH] [ZYXWVUTS] [KLMNOPQR]":       "[<id>]",
-		"[2] [3] [2]":                            "[2]? [3]?",
-		"[2] passed passed":                      "[2]?",
-		"[2] inconclusive [2]":                   "[2]",
-		"[2] interrupted":                        "[2]",
-		"[a1b2c3d4,2] [z9y8x7w6,3] [q1w2e3r4,2]": "[<id>, 2]? [<id>, 3]?",
-	} {
-		s, left := stateOf([]string{"killed p [known]"}, "killed p not run"), strings.Fields(runs)
-		next := func() (Run, bool) {
-			result := left[0]
-			left = left[1:]
-			run := runOf(result)
-			for i := range run.Failures {
-				run.Failures[i].Value = known.ValueOf(result, false, s.Start)
-			}
-			return run, result != "interrupted"
-		}
-		first, _ := next()
-		var got []string
-		for _, f := range s.withRepeats(s.Trials[0], first, next).Failures {
-			got = append(got, f.Was+map[bool]string{true: "?"}[f.IsFlaky])
-		}
-		if strings.Join(got, " ") != want || len(left) > 0 {
-			t.Errorf("%s: got %s, and %d runs are left; want %s", runs, got, len(left), want)
 		}
 	}
 }

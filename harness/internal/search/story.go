@@ -15,6 +15,7 @@ import (
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/source"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -45,7 +46,7 @@ func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
 		return nil
 	}
 	locator, s := &source.Locator{}, x.scenarioOf(run.Steps())
-	settleOf(s).IgnoresChecks = true
+	settleOf(s).NeedOf = func(check.Line) step.Need { return step.NoNeed }
 	again := x.runOnce(ctx, s, runner.Hooks{
 		KeepSecrets: true,
 		Begin: func(fx *fixture.Fixture) {

@@ -4,14 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -63,7 +62,8 @@ func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (fa
 	all := judgedRun{run, outcome}
 	if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
 		again, its := x.runUntilInjected(ctx, exact)
-		if its.replacesFailure() {
+		// Without that repeat, the failure may be the clock's. So an interruption leaves the fault for --continue.
+		if its.replacesFailure() || its.Outcome == report.FaultNotRun {
 			return again, its
 		}
 		x.add(&all, again, its)
@@ -120,15 +120,6 @@ func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool)
 	return first, showsFurther
 }
 
-// withRepeats is State.withRepeats for a fault, after Runner.failFast. The caller must have acquired a slot.
-func (x *search) withRepeats(ctx context.Context, t *Trial, fault plan.Planned, first Run) Run {
-	x.failFast(x.state, t, first)
-	return x.state.withRepeats(t, first, func() (Run, bool) {
-		_, outcome := x.run(ctx, fault)
-		return outcome, ctx.Err() == nil
-	})
-}
-
 // runUntilInjected repeats a run that has missed its point, or in which a side has timed out without any damage.
 func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	for {
@@ -143,20 +134,15 @@ func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faul
 
 func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun, Run) {
 	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
-	s, lacksTimers := x.scenarioOf(fault.Steps()), false
-	if x.options.Quick {
-		settleOf(s).IsKnown = func(line check.Line) bool {
-			isKnown := x.isKnownUnder(fault, line)
-			lacksTimers = lacksTimers || isKnown
-			return isKnown
-		}
-	}
+	s := x.scenarioOf(fault.Steps())
+	settleOf(s).NeedOf = func(line check.Line) step.Need { return x.needOf(fault, line) }
 	run := faultRun{fault, runner.RunScenario(ctx, x.shared, s, hooks)}
 	if ctx.Err() != nil {
 		return run, Run{Outcome: report.FaultNotRun}
 	}
 	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
-	if outcome.LacksTimers = lacksTimers; outcome.Outcome != report.FaultPassed {
+	outcome.LacksTimers = settleOf(s).LacksTimers
+	if outcome.Outcome != report.FaultPassed {
 		outcome.AddedInstance = fault.AddedInstance(run.History)
 	}
 	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
@@ -168,16 +154,6 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 		}
 	}
 	return run, outcome
-}
-
-// isKnownUnder reports whether a line, with its secrets, has failed with a value that is known under a fault. It only
-// decides whether the run gets further timers. The line's title lacks the name of its outcome of `any`.
-func (x *search) isKnownUnder(fault plan.Planned, line check.Line) bool {
-	name, title := x.trialOf(fault).fault(), x.secrets.Redact(line.Title)
-	value := known.ValueOf(x.secrets.Redact(line.Value), line.HasViolations, x.start)
-	return line.Verdict == check.Fail && slices.ContainsFunc(x.state.Known, func(e known.Entry) bool {
-		return e.Fault == name && (e.Check == title || strings.HasSuffix(e.Check, ": "+title)) && value.Matches(e.Was)
-	})
 }
 
 // oneInstanceAdvice prints the line that keeps a search from adding an instance of a program.

@@ -51,7 +51,7 @@ const PreparedMark = "prepared"
 const (
 	submittedMark = "submitted" // before the programs start
 	betweenMark   = "between"   // between two jobs
-	endMark       = "end"       // after the last step, before the clock jumps
+	endMark       = "end"       // after the last step, before any time is skipped
 )
 
 // IsAdded reports whether a step submits the job. Otherwise the programs find their work by themselves.

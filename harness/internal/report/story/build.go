@@ -22,6 +22,7 @@ func newBuilder(h history.History) *builder {
 	t := &builder{
 		realTime:    h.RealTime,
 		workers:     h.Workers,
+		clockSteps:  h.ClockSteps,
 		events:      h.Events(),
 		steps:       h.Steps,
 		stepAt:      map[int]history.Step{},
@@ -65,6 +66,8 @@ type builder struct {
 	workers []history.Worker
 	events  []history.Event
 	lines   []Line
+
+	clockSteps history.ClockSteps
 
 	after int // the number of events so far
 
@@ -133,7 +136,9 @@ func QueryText(op *history.Operation) string {
 // add appends a line to the timeline. If noticeable time has passed, it first appends a line such as "… 15 min later".
 func (t *builder) add(line Line) {
 	if passed := t.timePassed(); passed > 0 {
-		t.lines = append(t.lines, Line{Step: "advance", What: advanceText(passed), TimePasses: true, passed: passed})
+		later := timeLine(passed, t.clockSteps.Longest(t.lineTime, t.now))
+		later.Step = "advance"
+		t.lines = append(t.lines, later)
 	}
 	line.time, line.after = t.now, t.after
 	t.lines = append(t.lines, line)

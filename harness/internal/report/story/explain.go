@@ -50,7 +50,7 @@ func Explain(f Failure) Explanation {
 	d := compare(f)
 	d.rankLines()
 	lines, omitted := d.selected()
-	lines = withTimes(d.withResponses(lines))
+	lines = withTimes(d.withResponses(lines), f.Run.ClockSteps)
 	name(lines)
 	if d.isUnfinished {
 		lines = append(lines, d.standstill(lines)...)
@@ -85,10 +85,11 @@ func (d *difference) withResponses(all []Line) (lines []Line) {
 }
 
 // withTimes adds a line wherever a second or more passes.
-func withTimes(all []Line) (lines []Line) {
+func withTimes(all []Line, steps history.ClockSteps) (lines []Line) {
 	for i, l := range all {
-		if passed := (l.time - all[max(0, i-1)].time).Round(time.Second / 10); passed >= time.Second {
-			lines = append(lines, Line{What: advanceText(passed), TimePasses: true})
+		previous := all[max(0, i-1)].time
+		if passed := (l.time - previous).Round(time.Second / 10); passed >= time.Second {
+			lines = append(lines, timeLine(passed, steps.Longest(previous, l.time)))
 		}
 		lines = append(lines, l)
 	}

@@ -39,6 +39,8 @@ type Line struct {
 	// TimePasses marks that a clock was moved.
 	TimePasses bool
 	passed     time.Duration // how far
+	// ClockStep is the longest step of the clock during that time, or 0 if all timers were exact.
+	ClockStep time.Duration
 	// sends marks a client's request, and status is the response status that this line shows.
 	sends    bool
 	status   string
@@ -234,8 +236,8 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		lines = slices.Delete(lines, at, at+1)
 		wasInside := at > 0 && at < len(lines)
 		if wasInside && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
-			lines[at].passed += lines[at-1].passed
-			lines[at].What = advanceText(lines[at].passed)
+			both := timeLine(lines[at-1].passed+lines[at].passed, max(lines[at-1].ClockStep, lines[at].ClockStep))
+			lines[at].What, lines[at].passed, lines[at].ClockStep = both.What, both.passed, both.ClockStep
 			lines = slices.Delete(lines, at-1, at)
 		}
 	}

@@ -102,8 +102,15 @@ func (t *builder) timePassed() time.Duration {
 	return 0
 }
 
-// advanceText says how much time has passed: "… 1 h 30 min later".
-func advanceText(by time.Duration) string { return "… " + durationText(by) + " later" }
+// timeLine returns the line that says how much time has passed: "… 1 h 30 min later". If the clock has moved in steps,
+// it gives the longest, since a reader would take the whole time for the program's own delay.
+func timeLine(passed, step time.Duration) Line {
+	text := "… " + durationText(passed) + " later"
+	if step > 0 {
+		text += " (clock steps of up to " + durationText(step) + ")"
+	}
+	return Line{What: text, TimePasses: true, passed: passed, ClockStep: step}
+}
 
 func durationText(by time.Duration) string {
 	const day = 24 * time.Hour

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"lostreply/harness/history"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
@@ -15,7 +14,8 @@ import (
 type Advance struct {
 	At      yaml.Position  `key:"-"`
 	By      time.Duration  `key:"by,required" doc:"How much, such as 10m. Every timer of a running worker fires, in order."`
-	Pause   bool           `key:"pause" doc:"Make the clock jump, as on a suspended machine. That is the cheap way to skip hours."`
+	Coarse  bool           `key:"coarse" most:"pace" doc:"Move the clock in growing steps, as after a search's fault. That is the cheap way to skip hours."`
+	Pause   bool           `key:"pause" most:"pace" doc:"Make the clock jump, as on a suspended machine. Leases expire meanwhile."`
 	Restart scenario.Names `key:"restart" doc:"Workers to start again afterwards if they have exited, as cron would."`
 }
 
@@ -55,9 +55,16 @@ func (s *Advance) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, 
 	if !fx.Time.IsInterrupted() {
 		fx.Advanced += s.By
 	}
-	if err := fx.Advance(ctx, s.By, s.Pause); err != nil {
+	if err := s.pass(ctx, fx); err != nil {
 		return nil, err
 	}
-	_, err := (&Supervised{Worker: s.Restart}).begin(fx).restart(ctx, func(history.Worker) bool { return true })
+	_, err := (&settling{fx: fx, daemons: s.Restart}).restart(ctx, anyWorker)
 	return nil, err
+}
+
+func (s *Advance) pass(ctx context.Context, fx *fixture.Fixture) error {
+	if s.Coarse {
+		return fx.Skip(ctx, s.By)
+	}
+	return fx.Advance(ctx, s.By, s.Pause)
 }

@@ -76,8 +76,8 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 			if i > 0 {
 				p.Problemf(side.At, "advance must be the first side, so that the run without a fault shows when its timers fire")
 			}
-			if action.Pause {
-				p.Problemf(side.At, "a side can't jump: leave out pause, and jump before the race instead")
+			if action.Pause || action.Coarse {
+				p.Problemf(side.At, "a side can't jump: leave out pause and coarse, and jump before the race instead")
 			}
 		case *Stripe:
 		default:

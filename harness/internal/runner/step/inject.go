@@ -2,6 +2,7 @@ package step
 
 import (
 	"context"
+	"time"
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
@@ -18,6 +19,7 @@ type Inject struct {
 	At          yaml.Position   `key:"-"`
 	Kind        yaml.Text       `key:"kind,required" doc:"The kind of fault, for the table fault of a query over the run."`
 	Incarnation int             `key:"incarnation" min:"1" doc:"Which start of the breakpoint's worker to hold, from 1. Default: the last one so far."`
+	Work        time.Duration   `key:"work" doc:"How long the work takes without a fault. The clock's steps stay small for that long after each progress."`
 	Steps       []scenario.Step `key:"steps" doc:"The fault. If it begins with a breakpoint, it interrupts whichever step is running when the event comes, even an earlier one."`
 }
 

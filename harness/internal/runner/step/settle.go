@@ -2,7 +2,6 @@ package step
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -11,27 +10,28 @@ import (
 	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/timeline"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
 // Settle is the step that lets the system recover: almost a day of virtual time passes, and exited workers are
 // restarted, as a supervisor or cron would do. Leases expire and delayed retries come due, but no idempotency key
-// expires. Finally it kills all workers that still run.
+// expires. Finally it kills all workers that still run. Each run of a search ends with it.
 //
-// Simulating a day of polling would take too long, so the workers run only briefly, between growing clock jumps
-// (pauses). A jump fires a periodic timer only once, so work that needs many ticks may be missed. A horizon covers that
-// case.
+// The clock moves in the steps of a fixture.Skipper.
 type Settle struct {
 	Supervised
 	Jobs    scenario.Names `key:"jobs" doc:"Further workers, each of which is restarted only after an error."`
 	Briefly bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
-	Horizon time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps, as each run of a search does."`
+	Horizon time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps. Default: 23h."`
 
-	// IgnoresChecks is for a run that judges nothing, so that a failing check costs no extra real time.
-	IgnoresChecks bool `key:"-"`
-	// IsKnown, if it is not nil, reports whether a line has an accepted failure. That gets no extra time either.
-	IsKnown func(check.Line) bool `key:"-"`
+	// IsIdle says that the programs have no work, so that the clock's steps may grow from the beginning.
+	IsIdle bool `key:"-"`
+	// NeedOf returns what a line that fails after the fault asks of the clock. If it is nil, each needs ExactTimers.
+	NeedOf func(check.Line) Need `key:"-"`
+	// LacksTimers is set by Do, if a check has failed at the end, and NeedOf has spared the run its exact timers.
+	LacksTimers bool `key:"-"`
 }
 
 // Supervised names the workers that a step restarts when they exit.
@@ -99,82 +99,45 @@ func StartOf(action scenario.Action) *Start {
 	return nil
 }
 
-const day = 24 * time.Hour
-
-// pauses lists the clock jumps between the periods in which the workers run. Restarts are expensive, so they follow
-// only some jumps. Including the extra pauses, the total is under 22 h 45 min.
-var pauses = []struct {
-	length   time.Duration
-	restarts bool
-}{
-	{20 * time.Second, false}, {time.Minute, false}, {5 * time.Minute, true}, {65 * time.Minute, false},
-	{5 * time.Hour, false}, {15*time.Hour + 25*time.Minute, true}, {extraPause, false},
-}
-
 const (
-	// FirstQuiet is how long the workers must be quiescent before the first clock jump. A worker may still be
-	// processing its job then, so that jump is shorter than typical leases.
+	// FirstQuiet is how long the workers must be quiescent before any time is skipped.
 	FirstQuiet = 6 * time.Second
-	// BriefQuiet is the quiet period after each clock jump: long enough for overdue timers to fire, but shorter than a
-	// polling interval. If the workers make progress, laterQuiet follows.
-	BriefQuiet = 20 * time.Millisecond
+	// BriefQuiet is long enough for overdue timers to fire, but shorter than a polling interval.
+	BriefQuiet = fixture.BriefQuiet
 	laterQuiet = 2 * time.Second
-	// If the workers make progress after a clock jump, more work may follow. The clock then jumps by another
-	// extraPause, at most maxExtraPauses times.
-	extraPause     = 2 * time.Minute
-	maxExtraPauses = 6
-	// continuousMinutes is how long a horizon may run the clock without jumps. That outlasts the timeouts of
-	// libraries that count ticks, such as the 300 s of Node.js's fetch, and a reconciler that runs every 15 minutes.
-	continuousMinutes = 16
+
+	// briefTime is how long `briefly` lasts. It includes a restart of the workers that have exited.
+	briefTime = restartDelay + time.Minute
+	// During an outage, exited workers are restarted each minute, but only this often, since that is expensive.
+	maxOutageRestarts = 24
+	// Timers are exact for retryInterval after each rejection, but not for a program that never gives up.
+	retryInterval       = timeline.SmallStep
+	maxFollowedAttempts = 200
 )
 
-// settling is the state of one execution of a settle or takeover step.
+// settling is the state of one execution of a step that restarts workers.
 type settling struct {
-	*Supervised
-	jobs        scenario.Names
-	alwaysWaits bool // each pause is followed by a laterQuiet
-	fx          *fixture.Fixture
-	seen        map[string]bool // the labels of the changes that came after a pause
-	read        map[string]bool // what the workers have read after the last pause: see hasNewReads
-}
-
-// begin returns the initial state of a `settle` or `takeover` step. It enables a longer wait after each clock jump in
-// two cases: with a real clock, where a jump fires no worker's timer, and with an embedded store such as SQLite, whose
-// reads can't be observed.
-func (s *Supervised) begin(fx *fixture.Fixture) settling {
-	isEmbedded := func(each scenario.Store) bool { return each.Kind.Embedded }
-	return settling{
-		Supervised: s, fx: fx, seen: map[string]bool{}, read: map[string]bool{},
-		alwaysWaits: fx.Time.IsReal() || slices.ContainsFunc(fx.System().Stores(), isEmbedded),
-	}
+	fx *fixture.Fixture
+	// A daemon is restarted whenever it has exited, and a job only after an error.
+	daemons, jobs scenario.Names
+	skipper       *fixture.Skipper
 }
 
 // Do advances the clock and restarts exited workers.
 func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	state := s.begin(fx)
-	state.jobs = s.Jobs
-	if !s.Briefly {
-		fx.Supervisor.HandOver()
-	}
-	if s.Horizon > 0 {
-		if err := s.reachHorizon(ctx, state); err != nil {
-			return nil, err
-		}
-		return nil, killRunning(ctx, fx)
-	}
-	if err := state.runUntilQuiet(ctx, FirstQuiet); err != nil {
-		return nil, err
-	}
-	if err := state.outlastOutages(ctx); err != nil {
-		return nil, err
-	}
+	state := &settling{fx: fx, daemons: s.Worker, jobs: s.Jobs}
 	if s.Briefly {
 		return nil, state.passMinutes(ctx)
 	}
-	// The day starts over after a subscription renewal.
-	if err := state.passDay(ctx, fx.Time.Elapsed()-fx.Skipped); err != nil {
-		return nil, err
+	fx.Supervisor.HandOver()
+	for isReached := false; !isReached; { // a fault on the way moves the horizon
+		h := &horizon{settling: state, options: s}
+		if err := h.reach(ctx); err != nil {
+			return nil, err
+		}
+		isReached = fx.Supervisor.FaultEnd == h.faultEnd
 	}
+	fx.Skipped, fx.Advanced = fx.Elapsed(), 0
 	return nil, killRunning(ctx, fx)
 }
 
@@ -190,148 +153,114 @@ func killRunning(ctx context.Context, fx *fixture.Fixture) error {
 	return nil
 }
 
-// passMinutes advances the clock by a few minutes: it performs the jumps in pauses, up to the first that restarts
-// exited workers.
-func (s settling) passMinutes(ctx context.Context) error {
-	for _, pause := range pauses {
-		if _, err := s.pause(ctx, pause.length, pause.restarts); err != nil {
-			return err
-		} else if pause.restarts {
-			break
-		}
+// passMinutes lets all outages end, and briefTime pass.
+func (s *settling) passMinutes(ctx context.Context) error {
+	if err := s.outlastOutages(ctx); err != nil {
+		return err
+	}
+	began := s.fx.Elapsed()
+	if err := s.stepTo(ctx, began+restartDelay); err != nil {
+		return err
+	}
+	if _, err := s.restartAll(ctx); err != nil {
+		return err
+	}
+	if err := s.stepTo(ctx, began+briefTime); err != nil {
+		return err
 	}
 	return s.runUntilQuiet(ctx, laterQuiet)
 }
 
-// passDay performs all clock jumps in pauses. It subtracts the hours that the run has already spent, so that no
-// idempotency key expires, unless they belong to a previous job.
-func (s settling) passDay(ctx context.Context, spent time.Duration) error {
-	var pending time.Duration
-	extras := 0
-	for _, pause := range pauses {
-		pending += pause.length
-		if pause.length > maxTakeover && spent < maxTakeover {
-			pending -= spent
-		}
-		if len(s.fx.Running()) == 0 && !pause.restarts {
-			continue
-		}
-		left, err := s.stopAtChanges(ctx, pending)
-		if err != nil {
-			return err
-		}
-		progressed, err := s.pause(ctx, left, pause.restarts)
-		for pending = 0; err == nil && progressed && extras < maxExtraPauses; extras++ {
-			progressed, err = s.pause(ctx, extraPause, pause.restarts)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return s.runUntilQuiet(ctx, laterQuiet) // for what takes several timers before it shows, such as a new connection
-}
-
-// stopAtChanges begins a clock jump, and returns what is left of it. It lets the workers run whenever a service changes
-// an object by itself. Otherwise, the webhook of a payment that expires after 15 minutes would arrive hours late.
-func (s settling) stopAtChanges(ctx context.Context, left time.Duration) (time.Duration, error) {
-	s.seen = maps.Clone(s.seen) // a write that is new here must still count as progress after the rest of the jump
-	s.alwaysWaits = true        // the webhook follows a second after the change
-	for range maxExtraPauses {
-		next := left
-		for _, each := range s.fx.System().Services.Entries {
-			if service := s.fx.Service(each.Name); service != nil && each.Value.SendsWebhooks() {
-				if wait, isDue := service.NextChange(); isDue && wait > 0 {
-					next = min(next, wait)
-				}
-			}
-		}
-		if next == left || s.fx.Time.IsReal() || len(s.fx.Running()) == 0 {
-			break
-		}
-		if _, err := s.pause(ctx, next, false); err != nil {
-			return 0, err
-		}
-		left -= next
-	}
-	return left, nil
-}
-
-// outlastOutages advances past all outages in growing jumps, so that workers use up their retries realistically.
-// Restarts are expensive, so crashed workers are restarted only after every third jump.
-func (s settling) outlastOutages(ctx context.Context) error {
-	if err := s.followRetries(ctx); err != nil {
+// outlastOutages lets the workers become quiescent, and then passes all outages. It leaves a new skipper, as the end of an
+// outage is progress.
+//
+// A program must get all its attempts, or its giving up would go untested. So the steps are small, and timers are exact
+// while it keeps retrying in an outage that only time ends.
+func (s *settling) outlastOutages(ctx context.Context) error {
+	if err := s.runUntilQuiet(ctx, FirstQuiet); err != nil {
 		return err
 	}
-	for i, length := 1, 5*time.Second; s.fx.Outages.Left() > 0; i, length = i+1, 2*length {
-		err := s.fx.Advance(ctx, min(length, s.fx.Outages.Left()), true)
-		if err == nil {
-			_, err = s.restart(ctx, func(w history.Worker) bool {
-				return w.Succeeded() || i%3 == 0
-			})
+	s.skipper = s.fx.NewSkipper()
+	if s.fx.Outages.Left() == 0 {
+		return nil
+	}
+	began := s.fx.Elapsed()
+	var restarts, followed int
+	for s.fx.Outages.Left() > 0 {
+		now, left := s.fx.Elapsed(), s.fx.Outages.Left()
+		rejections, isUnlimited := s.fx.Outages.Unlimited()
+		isRetrying := isUnlimited && followed < rejections && rejections < maxFollowedAttempts
+		followed = rejections
+		var err error
+		if isRetrying && now-began < exactTime && !s.fx.Time.IsReal() {
+			err = s.skipper.PassExactly(ctx, min(left, retryInterval))
+		} else {
+			err = s.step(ctx, now+left, timeline.RecoveryLimit(now-began))
 		}
-		if err == nil {
-			err = s.runUntilQuiet(ctx, laterQuiet)
+		minutes := int((s.fx.Elapsed() - began) / time.Minute)
+		if err == nil && restarts < min(minutes, maxOutageRestarts) {
+			restarts++
+			_, err = s.restartAll(ctx)
 		}
 		if err != nil {
+			return err
+		}
+	}
+	err := s.runUntilQuiet(ctx, laterQuiet)
+	s.skipper = s.fx.NewSkipper()
+	return err
+}
+
+// stepTo moves the clock in steps until fixture.Fixture.Elapsed has reached end.
+func (s *settling) stepTo(ctx context.Context, end time.Duration) error {
+	for s.fx.Elapsed() < end {
+		if err := s.step(ctx, end, timeline.Unlimited); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// pause makes the clock jump, lets the workers run, and reports whether they made progress. For a long-running worker,
-// that is a write not seen after any earlier jump. For one that exits, it is any durable effect.
-func (s settling) pause(ctx context.Context, length time.Duration, restarts bool) (progressed bool, err error) {
-	before, began, starts := s.fx.Recorded(), s.fx.Time.Elapsed(), len(s.fx.Workers())
-	if err := s.fx.Advance(ctx, length, true); err != nil {
-		return false, err
+// step is fixture.Skipper.Step, after which it restarts the workers that have just failed.
+func (s *settling) step(ctx context.Context, end, limit time.Duration) error {
+	if err := s.skipper.Step(ctx, end, limit); err != nil {
+		return err
 	}
-	var known map[string]int
-	if restarts &&
-		slices.ContainsFunc(s.fx.Workers(), func(w *fixture.Worker) bool { return w.Describe(false).Succeeded() }) {
-		_, known = s.effects(ctx, nil)
-	}
-	if restarts {
-		_, err = s.restart(ctx, func(history.Worker) bool { return true })
-	}
-	if err == nil {
-		err = s.runUntilQuiet(ctx, BriefQuiet)
-	}
-	if err == nil &&
-		(s.hasNewReads(before) || s.alwaysWaits || len(s.fx.Workers()) > starts || s.fx.LastProgress() > began) {
-		err = s.runUntilQuiet(ctx, laterQuiet)
-	}
-	for _, op := range s.fx.History().Operations {
-		changes := op.MayChange() && op.Reply.Sequence > before && !op.Reply.Idle && op.Reply.ErrorCode == ""
-		if worker, _ := s.fx.Worker(op.Worker); changes && worker != nil && !worker.HasEnded() {
-			progressed, s.seen[op.Label()] = progressed || !s.seen[op.Label()], true
-		}
-	}
-	if known != nil && len(s.fx.Workers()) > starts {
-		since, _ := s.effects(ctx, known)
-		progressed = progressed || slices.ContainsFunc(entity.AllIn(since), (*entity.Entity).HasNetChange)
-	}
-	return progressed, err
+	return s.restartAndRun(ctx, s.isFirstFailure)
 }
 
-// hasNewReads reports whether, since the given event, a worker read data that it did not read after the previous jump.
-// It may have found a job and be about to start it, so the next jump must wait.
-func (s settling) hasNewReads(since int) (anew bool) {
-	earlier := maps.Clone(s.read)
-	clear(s.read)
-	for _, op := range s.fx.History().Operations {
-		if op.Reply.Sequence > since && !op.Reply.Idle && !op.MayChange() {
-			content, _ := op.Reply.Content()
-			read := op.Label() + op.Reply.Detail + content + op.Reply.Values
-			s.read[read], anew = true, anew || !earlier[read]
-		}
+// restartAll restarts each worker that has exited. It reports whether one that had succeeded, as a cron command does,
+// has changed some data now, and so may have more to do.
+func (s *settling) restartAll(ctx context.Context) (hasChanged bool, err error) {
+	isCommand := func(name yaml.Text) bool {
+		last, err := s.fx.Worker(name.Value)
+		return err == nil && last.Describe(false).Succeeded()
 	}
-	return anew
+	if !slices.ContainsFunc(s.daemons, isCommand) {
+		return false, s.restartAndRun(ctx, anyWorker)
+	}
+	_, known := s.effects(ctx, nil)
+	if err := s.restartAndRun(ctx, anyWorker); err != nil {
+		return false, err
+	}
+	since, _ := s.effects(ctx, known)
+	return slices.ContainsFunc(entity.AllIn(since), (*entity.Entity).HasNetChange), nil
+}
+
+// restartAndRun restarts the exited workers for which wanted returns true, and lets them start up.
+func (s *settling) restartAndRun(ctx context.Context, wanted func(history.Worker) bool) error {
+	restarted, err := s.restart(ctx, wanted)
+	if err != nil || !restarted {
+		return err
+	}
+	err = s.runUntilQuiet(ctx, laterQuiet)
+	s.skipper.NoteProgress()
+	return err
 }
 
 // effects returns the history with only the effects that are newer than known, which maps each store or service to a
 // transaction number. It also returns the latest such numbers, for the next call.
-func (s settling) effects(ctx context.Context, known map[string]int) (since history.History, last map[string]int) {
+func (s *settling) effects(ctx context.Context, known map[string]int) (since history.History, last map[string]int) {
 	since, last = s.fx.History(), map[string]int{}
 	all := slices.Concat(since.Effects, s.fx.Stores.AllEffects(ctx))
 	since.Effects = slices.DeleteFunc(all, func(e history.Effect) bool {
@@ -341,20 +270,13 @@ func (s settling) effects(ctx context.Context, known map[string]int) (since hist
 	return since, last
 }
 
-// runUntilQuiet lets the workers run until they are quiescent. It restarts a failed worker immediately, unless its
-// previous start failed too.
-func (s settling) runUntilQuiet(ctx context.Context, quiet time.Duration) error {
+// runUntilQuiet lets the workers run until they are quiescent, and restarts those that have just failed.
+func (s *settling) runUntilQuiet(ctx context.Context, quiet time.Duration) error {
 	for {
 		if err := s.fx.AwaitQuiescence(ctx, nil, quiet); err != nil {
 			return err
 		}
-		restarted, err := s.restart(ctx, func(w history.Worker) bool {
-			return !w.Succeeded() && !slices.ContainsFunc(s.fx.Workers(), func(other *fixture.Worker) bool {
-				earlier := other.Describe(false)
-				return other.Name == w.Worker && other.Incarnation == w.Incarnation-1 &&
-					(earlier.Crashed() || !earlier.Succeeded() && !w.Crashed())
-			})
-		})
+		restarted, err := s.restart(ctx, s.isFirstFailure)
 		if err != nil || !restarted {
 			return err
 		}
@@ -362,14 +284,25 @@ func (s settling) runUntilQuiet(ctx context.Context, quiet time.Duration) error 
 	}
 }
 
+// isFirstFailure reports whether a worker has failed, and its previous start has not. A crash after a kill is a first one.
+func (s *settling) isFirstFailure(w history.Worker) bool {
+	return !w.Succeeded() && !slices.ContainsFunc(s.fx.Workers(), func(other *fixture.Worker) bool {
+		earlier := other.Describe(false)
+		return other.Name == w.Worker && other.Incarnation == w.Incarnation-1 &&
+			(earlier.Crashed() || !earlier.Succeeded() && !w.Crashed())
+	})
+}
+
+func anyWorker(history.Worker) bool { return true }
+
 // restart restarts the exited workers for which wanted returns true.
-func (s settling) restart(ctx context.Context, wanted func(history.Worker) bool) (restarted bool, err error) {
-	for i, name := range slices.Concat(s.Worker, s.jobs) {
+func (s *settling) restart(ctx context.Context, wanted func(history.Worker) bool) (restarted bool, err error) {
+	for i, name := range slices.Concat(s.daemons, s.jobs) {
 		last, err := s.fx.Worker(name.Value)
 		if err != nil {
 			return false, err
 		}
-		isFinishedJob := i >= len(s.Worker) && !last.HasFailed()
+		isFinishedJob := i >= len(s.daemons) && !last.HasFailed()
 		if !last.HasEnded() || !wanted(last.Describe(false)) || isFinishedJob || !last.MayRestart() {
 			continue
 		}

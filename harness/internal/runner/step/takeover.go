@@ -13,7 +13,7 @@ import (
 )
 
 // Takeover is the step that advances the clock while a worker is held or stopped, until another worker takes over its
-// job. The clock jumps by growing amounts, so the lease duration need not be known. If nobody takes over within six
+// job. The clock moves in growing steps, so the lease duration need not be known. If nobody takes over within six
 // hours, the scenario continues.
 type Takeover struct {
 	Supervised
@@ -42,31 +42,38 @@ func (s *Takeover) Plan(p *scenario.Plan) {
 	}
 }
 
-// The `takeover` step doubles its clock jump each time, so that a lease expires before a timeout that is twice as long.
-// Together, the jumps outlast the default leases of job libraries, from 30 s to 4 h.
-const (
-	firstTakeoverPause = 45 * time.Second
-	takeoverPauses     = 9
-	maxTakeover        = 7 * time.Hour // more than all of them, with the extra ones
-)
+// maxTakeover outlasts the default leases of job libraries, from 30 s to 4 h.
+const maxTakeover = 6 * time.Hour
 
 // Do advances the clock until another worker has the job.
 func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	state, before := s.begin(fx), fx.Recorded()
+	before := fx.Recorded()
 	hasJob := func() bool {
 		return fx.History().Any(func(op *history.Operation) bool {
 			return op.Reply.Sequence > before && !op.Reply.Idle && op.Has(s.Until.Value) &&
 				slices.Contains(s.Worker.Values(), op.Worker)
 		})
 	}
-	err, extras := state.runUntilQuiet(ctx, laterQuiet), 0
-	for i := 0; i < takeoverPauses && err == nil && !hasJob(); i++ {
-		var progressed bool
-		progressed, err = state.pause(ctx, firstTakeoverPause<<i, true)
-		// A worker that makes progress may be about to reach the job.
-		for ; progressed && err == nil && !hasJob() && extras < maxExtraPauses; extras++ {
-			progressed, err = state.pause(ctx, min(firstTakeoverPause<<i/4, extraPause), true)
+	state := &settling{fx: fx, daemons: s.Worker}
+	if err := state.runUntilQuiet(ctx, laterQuiet); err != nil || hasJob() {
+		return nil, err
+	}
+	state.skipper = fx.NewSkipper()
+	began := fx.Elapsed()
+	restartAfter := firstRivalRestart
+	for !hasJob() && fx.Elapsed() < began+maxTakeover {
+		if err := state.step(ctx, began+maxTakeover, time.Hour); err != nil {
+			return nil, err
+		}
+		if waited := fx.Elapsed() - began; waited >= restartAfter {
+			restartAfter = min(2*waited, waited+time.Hour)
+			if _, err := state.restartAll(ctx); err != nil {
+				return nil, err
+			}
 		}
 	}
-	return nil, err
+	return nil, state.runUntilQuiet(ctx, laterQuiet) // the rival goes on with the job
 }
+
+// firstRivalRestart is when a rival that has exited, such as a cron command, first runs again.
+const firstRivalRestart = 45 * time.Second

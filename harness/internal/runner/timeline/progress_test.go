@@ -1,6 +1,8 @@
 package timeline
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -20,6 +22,7 @@ func TestWhatIsNews(t *testing.T) {
 		{"another time", text("set seen = 1798761600"), text("set seen = 1798761605"), "a repeat"},
 		{"an id as long as a time", text("where id = 1000000001"), text("where id = 1000000002"), "alike"},
 		{"another id", text("where id = 1"), text("where id = 2"), "alike"},
+		{"a number with a fraction", text("set load = 0"), text("set load = 0.25"), "alike"},
 		{"another word", text("set state = 'due'"), text("set state = 'paid'"), "new"},
 		{"no text", history.Message{}, history.Message{}, "alike"},
 		{"values with another time", values("beat 1798761600.25"), values("beat 1798761605.5"), "a repeat"},
@@ -40,5 +43,26 @@ func TestWhatIsNews(t *testing.T) {
 		if got != row.want {
 			t.Errorf("%s: it is %s, want %s", row.name, got, row.want)
 		}
+	}
+}
+
+func TestARepeatedKindIsProgressOnlyAFewTimes(t *testing.T) {
+	var tracker ProgressTracker
+	write := func(id int, countsRepeats bool) Activity {
+		op := &history.Operation{Kind: history.Query, Request: history.Message{Text: fmt.Sprint("where id = ", id)}}
+		tracker.classify(op.At(history.Reply))
+		return tracker.TakeActivity(countsRepeats)
+	}
+	got := []Activity{write(0, true), write(0, true)}
+	want := []Activity{NewKindOfWrite, NoActivity}
+	for id := 1; id <= 20; id++ { // a backlog with small steps leaves all counts for its later rest
+		got, want = append(got, write(id, false)), append(want, Routine)
+	}
+	for id := 1; id <= maxCounted; id++ {
+		got, want = append(got, write(20+id, true)), append(want, Progressed)
+	}
+	got, want = append(got, write(99, true)), append(want, Routine)
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -2,6 +2,7 @@
 // The package knows nothing about scenarios or workers: three callbacks report what the programs do.
 //
 //   - timeline.go advances the clock whenever the run is idle, until the awaited condition holds
+//   - pace.go has the rule for skipping time
 //   - clocks.go keeps a clock for each concurrent run
 //   - progress.go distinguishes new writes from repeated ones, and throttle.go slows down busy polling
 package timeline

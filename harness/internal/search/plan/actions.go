@@ -121,7 +121,7 @@ func kill(s *script, p Point) {
 
 func killForLong(s *script, p Point) {
 	kill(s, p)
-	s.pause(history.Downtime)
+	s.skip(history.Downtime)
 }
 
 // awaitRedelivery follows the steps of a fault. It lets Stripe retry a webhook that the fault has made fail, before
@@ -206,7 +206,7 @@ func freezeWhileHeld(s *script, p Point) {
 	s.add("continue", &step.Continue{Target: p.Target()})
 }
 
-// outliveLease holds a reply until a second worker has taken over the job. The first run jumps the clock, which
+// outliveLease holds a reply until a second worker has taken over the job. The first run skips time, which
 // prevents the held worker from renewing its lease. The confirmation run therefore sets slowFor, and lets the
 // same time pass with all timers firing.
 func outliveLease(s *script, p Point) {
@@ -222,7 +222,7 @@ func outliveLease(s *script, p Point) {
 // outliveCaller advances time until the program that called the held worker times out and possibly retries.
 func outliveCaller(s *script, _ Point) {
 	s.waitBriefly()
-	s.pause(callTimeout)
+	s.skip(callTimeout)
 	s.awaitQuiescence()
 }
 

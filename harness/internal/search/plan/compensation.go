@@ -69,6 +69,7 @@ func (w *Workload) withEarlierFault(steps []scenario.Step) []scenario.Step {
 		return steps
 	}
 	at := w.scenario.Faults.At
-	marker := scenario.Step{At: at, Kind: "inject", Action: &step.Inject{At: at, Kind: text(w.after.Kind)}}
+	inject := &step.Inject{At: at, Kind: text(w.after.Kind), Work: w.workTime}
+	marker := scenario.Step{At: at, Kind: "inject", Action: inject}
 	return slices.Insert(steps, w.begins, marker)
 }

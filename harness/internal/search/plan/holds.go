@@ -224,7 +224,7 @@ func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
 }
 
 // WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
-// is held, the clock jumps until another worker takes over, which keeps the held worker from renewing its lease. In the
+// is held, time is skipped until another worker takes over, which keeps the held worker from renewing its lease. In the
 // confirmation, the same time passes with all timers firing.
 func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
 	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })

@@ -120,7 +120,7 @@ func closeConnections(s *script, p Point) {
 // still finds that work, since it looks once after it has connected.
 func closeConnectionsEarly(s *script, p Point) {
 	closeConnections(s, p)
-	s.pause(time.Minute)
+	s.skip(time.Minute)
 	s.awaitQuiescence()
 }
 

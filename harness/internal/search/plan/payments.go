@@ -209,11 +209,11 @@ func declineCall(s *script, p Point) { s.add("decline", &step.Decline{Call: text
 
 func declineBuyer(s *script, p Point) { s.openAfter("decline", &step.Decline{Call: text(p.Event)}) }
 
-// passHours jumps the clock forward and lets the workers run their overdue timers. A command that cron runs is one too.
+// passHours skips some time, and lets the workers run their overdue timers. A command that cron runs is one too.
 func (s *script) passHours(length time.Duration) {
 	s.awaitQuiescence()
 	daemons, _ := supervised(s.steps)
-	s.add("advance", &step.Advance{By: length, Pause: true, Restart: daemons})
+	s.add("advance", &step.Advance{By: length, Coarse: true, Restart: daemons})
 	s.awaitQuiescence()
 }
 
@@ -258,7 +258,7 @@ func paySecondCard(isLate bool) func(*script, Point) {
 func letExpire(s *script, p Point) {
 	declineBuyer(s, p)
 	s.awaitQuiescence()
-	s.pause(24 * time.Hour)
+	s.skip(24 * time.Hour)
 }
 
 // leave kills a client for good.

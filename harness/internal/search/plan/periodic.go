@@ -33,7 +33,6 @@ func (o occurrences) isPeriodic(key string) bool { return key != "" && len(o[key
 // A queue's worker claims and finishes the workload's job with the same statements as its own periodic jobs. Those
 // executions are not periodic: see Plan.rowsOfWorkload.
 func (pl *Plan) periodicOperations() map[int]bool {
-	lastTenth := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()*9/10
 	statements, goesOn, periodic := occurrences{}, map[string]bool{}, map[int]bool{}
 	replies := items.Filter(pl.book.events, func(e history.Event) bool {
 		return e.Phase == history.Reply && e.Kind == history.Query
@@ -41,7 +40,7 @@ func (pl *Plan) periodicOperations() map[int]bool {
 	for _, e := range items.Without(replies, func(e history.Event) bool { return e.Idle }) {
 		fingerprint := pl.book.fingerprintOf(e)
 		statements.add(fingerprint, e.Time)
-		goesOn[fingerprint] = e.Time >= lastTenth
+		goesOn[fingerprint] = e.Time >= pl.lastTenth()
 	}
 	for _, e := range replies {
 		periodic[e.ID] = statements.isPeriodic(pl.book.fingerprintOf(e)) && goesOn[pl.book.fingerprintOf(e)]
@@ -56,6 +55,11 @@ func (pl *Plan) periodicOperations() map[int]bool {
 		}
 	}
 	return periodic
+}
+
+// lastTenth returns the time at which the last tenth of the horizon begins.
+func (pl *Plan) lastTenth() time.Duration {
+	return pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()*9/10
 }
 
 func rowOf(e history.Effect) string { return fmt.Sprintln(e.Place, e.Object, e.ID) }

@@ -71,9 +71,9 @@ func (s *script) awaitQuiescence() {
 	}
 }
 
-// pause appends a step that moves the clock in one jump.
-func (s *script) pause(length time.Duration) {
-	s.add("advance", &step.Advance{By: length, Pause: true})
+// skip appends a step that skips some time, without pausing the work of the programs that run.
+func (s *script) skip(length time.Duration) {
+	s.add("advance", &step.Advance{By: length, Coarse: true})
 }
 
 // waitBriefly adds a step that lets the programs finish all work that is not blocked by the held event.
@@ -200,7 +200,7 @@ func inInjectSteps(steps []scenario.Step, p Planned) (all []scenario.Step) {
 			continue
 		}
 		if open == nil || each.Kind == "breakpoint" {
-			open = &step.Inject{At: at, Kind: text(p.Kind)}
+			open = &step.Inject{At: at, Kind: text(p.Kind), Work: p.workload.workTime}
 			all = append(all, scenario.Step{At: at, Kind: "inject", Action: open})
 		}
 		if each.Kind == "breakpoint" && p.Incarnation > 1 {

@@ -27,6 +27,8 @@ type Workload struct {
 	timer timer
 	// lateWork is how long after a side its background work may come, or 0: see Plan.WithLateWork.
 	lateWork time.Duration
+	// workTime is that of the run without a fault: see Plan.MeasureWork.
+	workTime time.Duration
 	// after is the fault that its steps contain, or nil: see Planned.Compensation.
 	after *Planned
 }

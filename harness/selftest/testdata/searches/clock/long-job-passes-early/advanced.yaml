@@ -1,0 +1,10 @@
+scenario: advanced
+title: the encoding is started once, however long it takes
+system: heartbeat-long-job
+faults: {only: unavailable, at: video}
+steps:
+  - start: {program: worker, as: [a, b]}
+  - sql: {run: insert into jobs default values}
+  - advance: {by: 1h}
+expect:
+  - check: {journal: video, count: {effects: 1}}

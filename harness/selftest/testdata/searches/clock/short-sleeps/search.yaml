@@ -1,0 +1,9 @@
+scenario: search
+title: the job is done within its timeout
+system: short-sleeps
+faults: {only: [killed, lost-reply], at: video}
+steps:
+  - start: {program: worker, as: [a, b]}
+  - sql: {run: insert into jobs default values}
+expect:
+  - check: {fact: jobs, column: [done]}
