@@ -14,10 +14,12 @@ import (
 
 // Takeover is the step that advances the clock while a worker is held or stopped, until another worker takes over its
 // job. The clock moves in growing steps, so the lease duration need not be known. If nobody takes over within six
-// hours, the scenario continues.
+// hours, or soon after the held worker has given up, the scenario continues.
 type Takeover struct {
 	Supervised
 	Until yaml.Text `key:"until,required" doc:"The event that shows that another worker has taken over, such as stripe.pay."`
+
+	held []*scenario.Breakpoint
 }
 
 // Traits returns the step's properties.
@@ -35,6 +37,10 @@ func (s *Takeover) Plan(p *scenario.Plan) {
 		p.Problemf(s.At, `missing key "worker" (the workers that may take over)`)
 	}
 	p.ValidateEvent(s.Until)
+	s.held = nil
+	for _, name := range p.WorkerNames() {
+		s.held = append(s.held, p.Worker(name).Held...)
+	}
 	for _, name := range s.Worker {
 		if worker := p.Worker(name.Value); worker != nil && (len(worker.Held) > 0 || worker.Stopped) {
 			p.Problemf(name.At, "worker %s is held or stopped, so it can't take over: name only the others", name.Value)
@@ -44,6 +50,10 @@ func (s *Takeover) Plan(p *scenario.Plan) {
 
 // maxTakeover outlasts the default leases of job libraries, from 30 s to 4 h.
 const maxTakeover = 6 * time.Hour
+
+// maxAbandoned is how long the step goes on after the held worker has given up its request. The service rejects retries
+// with the same idempotency key meanwhile, so a longer hold would be no transient fault.
+const maxAbandoned = 5 * time.Minute
 
 // Do advances the clock until another worker has the job.
 func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
@@ -61,9 +71,12 @@ func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry,
 	state.skipper = fx.NewSkipper()
 	began := fx.Elapsed()
 	restartAfter := firstRivalRestart
-	for !hasJob() && fx.Elapsed() < began+maxTakeover {
-		if err := state.step(ctx, began+maxTakeover, time.Hour); err != nil {
+	for end := began + maxTakeover; !hasJob() && fx.Elapsed() < end; {
+		if err := state.step(ctx, end, time.Hour); err != nil {
 			return nil, err
+		}
+		if slices.ContainsFunc(s.held, fx.Faults.WorkerDisconnected) {
+			end = min(end, fx.Elapsed()+maxAbandoned)
 		}
 		if waited := fx.Elapsed() - began; waited >= restartAfter {
 			restartAfter = min(2*waited, waited+time.Hour)
