@@ -411,6 +411,9 @@ func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []pl
 			continue
 		}
 		run := x.runOnce(ctx, x.scenarioOf(workload.Baseline()), runner.Hooks{KeepSecrets: true})
+		if ctx.Err() != nil {
+			return further
+		}
 		outcome := x.outcomeOf(run, x.state.FirstExpected, plan.Review{})
 		if x.state.holdsUnderFault(outcome) {
 			further = append(further, plan.New(workload, workload.WithoutInjection(run.History)).FaultsBeyond(pl)...)
