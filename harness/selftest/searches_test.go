@@ -220,7 +220,8 @@ func (c searchCase) run(t *testing.T, line searchLine) {
 	}
 	if file := line.arguments[len(line.arguments)-1]; line.accepts {
 		first, _ := commandOf("run", file).CombinedOutput() // it fails, or `accept` writes nothing
-		if output, err := commandOf("accept", file).CombinedOutput(); err != nil || !strings.HasPrefix(string(output), "wrote") {
+		output, err := commandOf("accept", file).CombinedOutput()
+		if err != nil || !strings.Contains(string(output), "\nwrote") || strings.Contains(string(output), "not accepted") {
 			t.Fatalf("%s\naccept: %v\n%s", first, err, output)
 		}
 	}
