@@ -13,7 +13,7 @@ import (
 )
 
 // Stripe is the step that triggers an action at the fake Stripe that no program requested, such as a renewal. It
-// applies to the oldest active subscription, or to the last payment. If the action takes time, that is skipped. The
+// applies to the oldest active subscription, or to the last payment. If the action takes time, the clock jumps. The
 // step does not wait for the webhooks.
 type Stripe struct {
 	At       yaml.Position `key:"-"`
@@ -48,7 +48,8 @@ func (s *Stripe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 			return errors.New("it needs the virtual clock")
 		}
 		defer func() { fx.Skipped, fx.Advanced = fx.Time.Elapsed(), 0 }()
-		return fx.Skip(ctx, length)
+		// In steps, the webhooks would come hours apart, and a search could neither reorder nor delay them together.
+		return fx.Advance(ctx, length, true)
 	})
 	if err != nil && ctx.Err() == nil && !errors.As(err, new(fixture.Inconclusive)) {
 		err = fixture.Inconclusive{Reason: "Stripe can't do " + s.Action + ": " + err.Error()}
