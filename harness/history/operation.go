@@ -555,3 +555,20 @@ func (op *Operation) CallValues() map[string]string {
 	Flatten(values, "", op.Parameters)
 	return values
 }
+
+// StatementField is the name under which RequestValues has the Fingerprint of a query.
+const StatementField = "(statement)"
+
+// RequestValues returns what tells a request from others of its name. For a call to a fake, those are its CallValues.
+// For any other, they are its StatementField and its words by their position, such as "(word 7)".
+func (op *Operation) RequestValues() map[string]string {
+	if op.Kind == ServiceCall {
+		return op.CallValues()
+	}
+	values := map[string]string{StatementField: Fingerprint([]*Operation{op})}
+	text, _ := op.Request.Content()
+	for i, word := range WordsOf(text + " " + op.Request.Values) {
+		values[fmt.Sprintf("(word %d)", i+1)] = word
+	}
+	return values
+}

@@ -283,6 +283,14 @@ func (p *Plan) validateSignalName(at yaml.Position, name string) {
 	}
 }
 
+// LastBreakpoint returns the latest breakpoint of the steps that have been planned so far, or nil.
+func (p *Plan) LastBreakpoint() *Breakpoint {
+	if len(p.result.breakpoints) == 0 {
+		return nil
+	}
+	return p.result.breakpoints[len(p.result.breakpoints)-1]
+}
+
 // Breakpoint is an event that a step holds. All breakpoints are set before the first worker starts.
 type Breakpoint struct {
 	At      yaml.Position

@@ -36,7 +36,7 @@ func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review
 	case len(problems) > 0:
 		run = notInjected(problems[0], review)
 	case s.failsThroughFault(run):
-		run.Outcome, run.lacksRival = report.FaultFailed, review.Missed != "" || review.Impossible != ""
+		run.Outcome = report.FaultFailed
 	case shorterHold > 0:
 		run = without(report.FaultNotInjected, "a side times out, however short the hold is")
 	case review.Impossible != "":

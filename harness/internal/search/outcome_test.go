@@ -151,18 +151,3 @@ func TestAPlanningRunThatDidNotPassCounts(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyARepeatWithItsRivalReplacesAFailure(t *testing.T) {
-	if (Run{Outcome: report.FaultNotRun}).replacesFailure() {
-		t.Error("a cancelled repeat replaces the failure")
-	}
-	s := &State{Checks: []string{"state"}}
-	for _, verdict := range []check.Verdict{check.Pass, check.Fail} {
-		entries := []report.Entry{{Kind: report.Check, At: "state", Line: check.Line{Title: "state", Verdict: verdict}}}
-		for _, review := range []plan.Review{{}, {Missed: "why"}, {Impossible: "why"}} {
-			if got := s.judge(entries, 0, review).replacesFailure(); got != (review == plan.Review{}) {
-				t.Errorf("a repeat with the verdict %v and the review %+v replaces the failure: %t", verdict, review, got)
-			}
-		}
-	}
-}

@@ -117,9 +117,6 @@ type Run struct {
 	LacksTimers bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
-
-	// lacksRival is true if the run has failed although the fault's rival has not had its turn.
-	lacksRival bool
 }
 
 // Vacuity is a line whose check did not apply to a run, and the reason.

@@ -60,26 +60,11 @@ func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (fa
 	}
 
 	all := judgedRun{run, outcome}
-	if exact, isNeeded := run.WithExactTimers(run.History); isNeeded {
-		again, its := x.runUntilInjected(ctx, exact)
-		// Without that repeat, the failure may be the clock's. So an interruption leaves the fault for --continue.
-		if its.replacesFailure() || its.Outcome == report.FaultNotRun {
-			return again, its
-		}
-		x.add(&all, again, its)
-	}
 	if needsSecond {
 		again, its := x.runWithShorterHolds(ctx, second)
 		x.add(&all, again, its)
 	}
 	return all.faultRun, all.outcome
-}
-
-// replacesFailure reports whether the repeat with exact timers counts instead of the run that has failed. It can refute
-// that failure only if its rival has run.
-func (r Run) replacesFailure() bool {
-	hasRun := r.Outcome != report.FaultNotInjected && r.Outcome != report.FaultImpossible && r.Outcome != report.FaultNotRun
-	return hasRun && !r.lacksRival
 }
 
 // runWithShorterHolds adds shorter holds to a run that has failed after a timeout, as only they judge the responses.

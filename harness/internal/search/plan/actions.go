@@ -33,11 +33,8 @@ var (
 	clientDisconnects = action{disconnectClient, traits{actsOnRequest: true}}
 	otherSideRuns     = action{runOtherSide, traits{rival: otherSide, sendsRequest: true}}
 
-	secondWorker    = action{overtake, traits{rival: sameWork, hasTwoWorkers: true}}
-	runningWorker   = action{overtake, secondWorker.and(traits{hasEarlyRival: true})}
-	takeover        = action{awaitTakeover, runningWorker.and(traits{passesTime: true})}
-	frozenWhileHeld = action{freezeWhileHeld, takeover.traits}
-	leaseExpires    = action{outliveLease, takeover.and(traits{outlivesLease: true})}
+	secondWorker  = action{overtake, traits{rival: sameWork, hasTwoWorkers: true}}
+	runningWorker = action{overtake, secondWorker.and(traits{hasEarlyRival: true})}
 
 	redelivery     = action{write: func(s *script, p Point) { s.atBroker(p.To, step.Redeliver) }}
 	rebalance      = action{write: func(s *script, p Point) { s.atBroker(p.Past.Received.To, step.Rebalance) }}
@@ -51,7 +48,6 @@ var (
 	delayed     = action{write: delay}
 	postponed   = action{write: postpone}
 	clientStops = action{write: stopClient}
-	frozen      = action{freeze, takeover.traits}
 
 	killed        = action{kill, traits{crashes: true}}
 	killedForLong = action{killForLong, killed.traits}
@@ -185,39 +181,6 @@ func beginOutage(like step.Outage) func(*script, Point) {
 
 // overtake lets a second worker run as far as it can while the first one is held.
 func overtake(s *script, p Point) { s.awaitRival(p, s.rivalsAt(p)[0], 0) }
-
-// awaitTakeover advances time until a second worker takes over the held worker's job.
-func awaitTakeover(s *script, p Point) {
-	wait := &step.Takeover{Until: text(p.TakeoverEvent)}
-	wait.Worker = s.rivalsAt(p)
-	s.add("takeover", wait)
-}
-
-func freeze(s *script, p Point) {
-	s.add("stop", &step.Stop{Target: p.Target()})
-	awaitTakeover(s, p)
-	s.add("continue", &step.Continue{Target: p.Target()})
-}
-
-// freezeWhileHeld is like freeze, but the server gets the held request only afterwards.
-func freezeWhileHeld(s *script, p Point) {
-	s.add("stop", &step.Stop{Target: p.Target(), Holds: true})
-	awaitTakeover(s, p)
-	s.add("continue", &step.Continue{Target: p.Target()})
-}
-
-// outliveLease holds a reply until a second worker has taken over the job. The first run skips time, which
-// prevents the held worker from renewing its lease. The confirmation run therefore sets slowFor, and lets the
-// same time pass with all timers firing.
-func outliveLease(s *script, p Point) {
-	if s.slowFor == 0 {
-		awaitTakeover(s, p)
-		return
-	}
-	s.rivalsAt(p)
-	s.add("advance", &step.Advance{By: s.slowFor})
-	s.awaitQuiescence()
-}
 
 // outliveCaller advances time until the program that called the held worker times out and possibly retries.
 func outliveCaller(s *script, _ Point) {

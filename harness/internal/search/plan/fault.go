@@ -62,9 +62,7 @@ type traits struct {
 	crashes bool // a program is killed
 	rival   rivalKind
 	// passesTime is true if the rival needs a timeout or an expiry, so that the hold must not be shortened.
-	passesTime bool
-	// outlivesLease is true if a reply is held until a second worker takes over the job: see Planned.WithExactTimers.
-	outlivesLease bool
+	passesTime    bool
 	hasTwoWorkers bool // the rival is a second instance of the worker
 	// hasEarlyRival is true if that instance runs from the start where it can: see Plan.withEarlyRivals.
 	hasEarlyRival bool
@@ -88,7 +86,6 @@ func (t traits) and(next traits) traits {
 		crashes:       t.crashes || next.crashes,
 		rival:         cmp.Or(next.rival, t.rival),
 		passesTime:    t.passesTime || next.passesTime,
-		outlivesLease: t.outlivesLease || next.outlivesLease,
 		hasTwoWorkers: t.hasTwoWorkers || next.hasTwoWorkers,
 		hasEarlyRival: t.hasEarlyRival || next.hasEarlyRival,
 		sendsRequest:  t.sendsRequest || next.sendsRequest,

@@ -196,7 +196,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "concurrent-redelivery", Kind: faultkind.Slow,
-		At: atWrite | inTransaction, needs: hasMessage,
+		At: atWrite | inTransaction, needs: hasMessage, adjust: withTakeover,
 		Phase: request, meanwhile: during(takeover), end: released,
 		Description: "delay until the message is redelivered to a second worker",
 		TypicalBug:  "checks for a duplicate without a lock",
@@ -273,7 +273,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "reply-after-lease", Kind: faultkind.Slow,
-		At: anyCall | atRead, needs: followsClaim,
+		At: anyCall | atRead, needs: followsClaim, adjust: withTakeover,
 		Phase: reply, meanwhile: during(leaseExpires), end: released,
 		Description: "reply delayed until the lease expires",
 		TypicalBug:  "both workers process the job",
@@ -322,21 +322,21 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "process-pause", Kind: faultkind.Pause,
-		At: atCall | atWrite, needs: mayFreeze,
+		At: atCall | atWrite, needs: mayFreeze, adjust: withTakeover,
 		Phase: reply, end: frozen,
 		Description: "process pause until the lease expires",
 		TypicalBug:  "continues a job that it no longer owns",
 	},
 	{
 		FaultID: "pause-after-call", Kind: faultkind.Pause,
-		At: anyCall, needs: mayFreezeAtCall,
+		At: anyCall, needs: mayFreezeAtCall, adjust: withTakeover,
 		Phase: reply, end: frozen,
 		Description: "process pause at the reply, until the lease expires",
 		TypicalBug:  "overwrites the result of the worker that took over",
 	},
 	{
 		FaultID: "pause-before-change", Kind: faultkind.Pause,
-		At: anyChange, needs: mayFollowCheck, adjust: takenOverAtItself,
+		At: anyChange, needs: mayFollowCheck, adjust: withTakeover,
 		Phase: request, meanwhile: during(frozenWhileHeld), end: released,
 		Description: "process pause before the write or call, until the lease expires",
 		TypicalBug:  "checks its lease, and then writes without a lock",

@@ -223,22 +223,6 @@ func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
 	return p, true
 }
 
-// WithExactTimers returns the fault that confirms a failure of p in the run h, or false if p needs none. While a reply
-// is held, time is skipped until another worker takes over, which keeps the held worker from renewing its lease. In the
-// confirmation, the same time passes with all timers firing.
-func (p Planned) WithExactTimers(h history.History) (Planned, bool) {
-	at := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "takeover" })
-	if !p.outlivesLease || p.slowFor > 0 || at < 0 {
-		return p, false
-	}
-	begin, end := h.Steps[at], h.Steps[at+1]
-	p.furtherRun = furtherRun{slowFor: (end.Time - begin.Time).Truncate(time.Second)}
-	return p, p.slowFor > 0 && h.Any(func(op *history.Operation) bool {
-		isMeanwhile := op.Reply.Sequence > begin.After && op.Reply.Sequence <= end.After
-		return isMeanwhile && op.WorkerID != p.WorkerID && !op.Reply.Idle && op.MayChange()
-	})
-}
-
 // AddedInstance returns the program of which p has started a further instance in the run h, or "".
 func (p Planned) AddedInstance(h history.History) string {
 	switch {
@@ -286,7 +270,6 @@ func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string
 	exits := own.Where(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= last.After })
 	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
 	untilRelease := work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= last.After })
-	isDuringHold := func(op *history.Operation) bool { return !op.Replied() || op.Reply.Sequence > first.After }
 	hasFailed := func(exit *history.Operation) bool { // a crash that needs no rival is not that at a local lock
 		crash := crashOf(h, exit)
 		return crash != "" && !slices.Contains(p.rivalry.crashes, crash)
@@ -294,8 +277,6 @@ func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string
 	hasConnected := func(w history.Worker) bool { return slices.Contains(rivals, w.Worker) && w.HasConnected }
 	lasted := yaml.DurationText((last.Time - first.Time).Round(time.Second))
 	switch {
-	case p.slowFor > 0 && !untilRelease.Any(isDuringHold): // only a rival that has run can refute the earlier failure
-		return "the second worker used no store in " + lasted, ""
 	case len(exits.Operations) > 0 && len(untilRelease.Operations) == 0:
 		return fmt.Sprintf("the second worker ended (%s) without using a store", exits.Operations[0].Verb), ""
 	case exits.Any(hasFailed) && untilRelease.OnlyRepeats(h.Of(p.WorkerID)):

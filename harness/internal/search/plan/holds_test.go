@@ -74,7 +74,6 @@ func TestReviewOfASecondWorker(t *testing.T) {
 		return func(p *Planned) { p.rivalry.crashes = []string{crashOf(h, h.Operations[len(h.Operations)-1])} }
 	}
 	early := func(p *Planned) { p.earlyRivals = []string{"web-2"} }
-	exact := func(p *Planned) { early(p); p.slowFor = time.Minute }
 	for _, c := range []struct {
 		name   string
 		adjust func(*Planned)
@@ -96,8 +95,6 @@ func TestReviewOfASecondWorker(t *testing.T) {
 		{"a consumer never connects", func(p *Planned) { p.rivalry.ownsPartition = true }, phases{during: sleeps}, "missed"},
 		{"a connection alone proves nothing", nil, phases{during: joins}, "missed"},
 		{"reads of SQLite are unseen", func(p *Planned) { p.rivalry.isUnseen = true }, phases{during: sleeps}, ""},
-		{"the rival runs with exact timers", exact, phases{during: polls}, ""},
-		{"the rival is idle with exact timers", exact, phases{before: polls}, "missed"},
 	} {
 		p := plannedAt(t, "second-worker-at-write", atWrite)
 		if c.adjust != nil {

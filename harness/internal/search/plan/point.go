@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
 
@@ -70,9 +71,9 @@ type Point struct {
 	provenance
 	Past   pastWork
 	Params faultParams
-	// TakeoverEvent is the event that shows that another worker has taken over the job from this point. It is empty if
-	// no work remains.
-	TakeoverEvent    string
+	// nextChange is the job's next call or write, by which another worker shows that it has taken the job over. It is nil
+	// if no work remains.
+	nextChange       *Point
 	CommitsAfterPush bool // it commits a transaction during which a message was enqueued
 	MayFollowReply   bool // it is a write that may come after the response to the request or webhook that caused it
 
@@ -160,6 +161,7 @@ type faultParams struct {
 	LockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
 	maxHold    time.Duration // the longest hold for a rival: see script.awaitRival
 	Reader     string        // who ends the hold of a commit that a message has overtaken: see step.Rival
+	Takeover   step.Takeover // waits for another worker to take over the job
 	Grace      time.Duration // the program's grace period
 	JobFields  []string      // the fields of the call that identify its job
 	OfferLasts time.Duration // how long the buyer can delay the payment

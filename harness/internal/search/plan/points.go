@@ -9,7 +9,7 @@
 //     requests.go, payments.go, subscriptions.go, keys.go and incidents.go have those of their subjects. sides.go,
 //     timers.go and late_commit.go have the faults that rearrange the steps.
 //   - planned.go combines rows and points, script.go writes the steps of a run, and order.go decides which come first.
-//   - rivals.go decides how long an operation is held, and holds.go whether that has had its effect.
+//   - rivals.go and takeover.go decide how long an operation is held, and holds.go whether that has had its effect.
 package plan
 
 import (

@@ -49,7 +49,7 @@ func mayBeForgotten(_ *Plan, p Point) bool {
 func isAcknowledgement(_ *Plan, p Point) bool { return p.Handling == history.Acknowledges }
 
 // isClaim selects a point after which a second worker could take the job over.
-func isClaim(_ *Plan, p Point) bool { return p.TakeoverEvent != "" && !p.isAwaited() }
+func isClaim(_ *Plan, p Point) bool { return p.nextChange != nil && !p.isAwaited() }
 
 func followsClaim(pl *Plan, p Point) bool { return p.Past.HasClaimed && isClaim(pl, p) }
 
@@ -75,12 +75,6 @@ func mayFollowCheck(_ *Plan, p Point) bool {
 		return p.Past.HasFreshRead
 	}
 	return !p.isCommit() && (p.Past.EndsWithCommit || p.Past.HasFreshRead)
-}
-
-// takenOverAtItself adjusts the last write of a job, which another worker repeats when it takes the job over.
-func takenOverAtItself(_ *Plan, p Point) Point {
-	p.TakeoverEvent = cmp.Or(p.TakeoverEvent, p.Event)
-	return p
 }
 
 func keepsRunning(pl *Plan, p Point) bool { return !pl.exitsByItself(p.WorkerID) }

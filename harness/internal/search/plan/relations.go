@@ -147,18 +147,6 @@ func (p *Point) lookBack(earlier []*Point, reads []*history.Operation) {
 	})
 }
 
-// lookAhead sets p.TakeoverEvent from the worker's later changes.
-func (p *Point) lookAhead(later []*Point) {
-	switch call := slices.IndexFunc(later, (*Point).isCall); {
-	case p.isCall():
-		p.TakeoverEvent = p.Event
-	case call >= 0:
-		p.TakeoverEvent = later[call].Event
-	case len(later) > 0 && !later[len(later)-1].Observed:
-		p.TakeoverEvent = later[len(later)-1].Event
-	}
-}
-
 // findCause sets p.provenance to the worker of origin, and the client request or webhook that caused origin.
 func (p *Point) findCause(origin *history.Operation, requests []*ClientRequest, deliveries []*history.Operation) {
 	p.Origin = origin.Worker

@@ -24,7 +24,6 @@ type script struct {
 
 // furtherRun modifies the steps of a fault whose first run has not decided its outcome.
 type furtherRun struct {
-	slowFor           time.Duration // see Planned.WithExactTimers
 	shorterHold       time.Duration // see Planned.Again
 	needsSecondServer bool          // see Planned.WithSecondInstance
 	// misses counts the earlier runs that have missed the point, and shortenings those in which a side has timed out.
