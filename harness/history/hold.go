@@ -163,15 +163,6 @@ func (h History) OnlyRepeats(other History) bool {
 	return !h.Any(func(op *Operation) bool { return !seen[exchangeOf(op)] })
 }
 
-// KeepsRequestWaiting reports whether a request that came during the hold waits inside the held server, and not for a
-// store. A mutex or a single thread has that effect.
-func (h Hold) KeepsRequestWaiting() bool {
-	meanwhile := h.Meanwhile()
-	requests := meanwhile.Where(func(op *Operation) bool { return h.History.IsInputOf(op, h.Worker) })
-	work := meanwhile.Of(h.WorkerID).Where(func(op *Operation) bool { return op.Kind != Exit && !op.waitsForWork() })
-	return requests.Any(h.IsOpen) && !work.Any(h.IsOpen)
-}
-
 // IsInputOf reports whether op is a request or a webhook that may reach a worker. Only a `send` step names one instance
 // of a program.
 func (h History) IsInputOf(op *Operation, worker string) bool {

@@ -253,6 +253,56 @@ func TestAKnownFailureHidesNoFurtherRun(t *testing.T) {
 	}
 }
 
+func TestWhichRunOfAFaultCounts(t *testing.T) {
+	s := stateOf([]string{"race p [known]"}, "race p not run")
+	// A run with + has had a timeout. The last run is the last attempt if it ends in a period.
+	for _, c := range []struct{ runs, want string }{
+		{"passed", "run 1: passed"},
+		{"impossible", "run 1: impossible"},
+		{"inconclusive", "run 1: inconclusive"},
+		{"not run", "run 1: not run"},
+		{"[new]", "run 1: failed [new]"},
+		{"not injected", "again"},
+		{"not injected, passed", "run 2: passed"},
+		{"not injected, not injected.", "run 2: not injected"},
+		{"not injected+, [new]", "run 2: failed [new]"},
+		{"[new]+", "again"},
+		{"[new]+.", "run 1: failed [new]"},
+		{"[new]+, passed", "run 1: failed [new]"},
+		{"[new]+, not run", "run 1: failed [new]"},
+		{"[known]+, passed", "run 1: failed [known]"},
+		{"[known]+, not injected+", "again"},
+		{"[known]+, not injected+.", "run 1: failed [known]"},
+		{"[known]+, not injected+, [new]", "run 3: failed [new] [known]"},
+	} {
+		var d decision
+		shown := 0
+		for i, text := range strings.Split(c.runs, ", ") {
+			if i > 0 && !d.repeats {
+				t.Errorf("%s: there is no run %d", c.runs, i+1)
+			}
+			last := runOf(strings.TrimRight(text, "+."))
+			if strings.Contains(text, "+") {
+				last.ShorterHold = time.Second
+			}
+			d = s.decide(s.Trials[0], d.outcome, last, !strings.HasSuffix(text, "."))
+			if d.showsLast {
+				shown = i + 1
+			}
+		}
+		got := fmt.Sprintf("run %d: %s", shown, d.outcome.Outcome)
+		for _, f := range d.outcome.Failures {
+			got += " " + f.Value.Text
+		}
+		if d.repeats {
+			got = "again"
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.runs, got, c.want)
+		}
+	}
+}
+
 func TestContinueKeepsANewFailureBesideAKnownOne(t *testing.T) {
 	s := stateOf([]string{"race p [known]"}, "race p [known]") // a reversed race always runs again
 	s.resume(map[string]*Trial{"0": stateOf(nil, "race p [new]").Trials[0]})

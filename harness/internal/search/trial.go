@@ -42,52 +42,47 @@ func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanni
 	return own, false
 }
 
-// runWithFurtherRuns spares a failure none of the further runs that a pass would get, or it would hide their failures
-// once it is known.
-func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	run, outcome := x.runWithShorterHolds(ctx, fault)
-	if !outcome.isFinal() {
-		return run, outcome
-	}
-	second, needsSecond := run.WithSecondInstance(run.History)
-	if !x.state.failsThroughFault(outcome) {
-		if needsSecond {
-			if again, its := x.runWithShorterHolds(ctx, second); its.Outcome != report.FaultImpossible {
-				return again, its
-			}
+// runWithFurtherRuns runs a fault until State.decide has its outcome.
+func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (shown faultRun, outcome Run) {
+	trial := x.trialOf(fault)
+	for {
+		run, last := x.runOnceWith(ctx, fault)
+		next, mayRepeat := fault.Again(last.ShorterHold)
+		d := x.state.decide(trial, outcome, last, mayRepeat)
+		outcome = d.outcome
+		if d.showsLast {
+			shown = run
 		}
-		return run, outcome
+		if !d.repeats {
+			return shown, outcome
+		}
+		fault = next
 	}
-
-	all := judgedRun{run, outcome}
-	if needsSecond {
-		again, its := x.runWithShorterHolds(ctx, second)
-		x.add(&all, again, its)
-	}
-	return all.faultRun, all.outcome
 }
 
-// runWithShorterHolds adds shorter holds to a run that has failed after a timeout, as only they judge the responses.
-func (x *search) runWithShorterHolds(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	last, outcome := x.runUntilInjected(ctx, fault)
-	all := judgedRun{last, outcome}
-	for x.state.failsThroughFault(all.outcome) && outcome.ShorterHold > 0 {
-		shorter, exists := last.Again(outcome.ShorterHold)
-		if !exists {
-			break
-		}
-		last, outcome = x.runUntilInjected(ctx, shorter)
-		x.add(&all, last, outcome)
-	}
-	return all.faultRun, all.outcome
+// decision is what follows from one run of a fault.
+type decision struct {
+	outcome   Run  // of the fault so far; zero while no run has counted
+	showsLast bool // the last run is the one that explains it
+	repeats   bool // the fault needs another run
 }
 
-// add adds the failures of a further run to those of a fault: see combine.
-func (x *search) add(all *judgedRun, further faultRun, outcome Run) {
-	var isShown bool
-	if all.outcome, isShown = x.state.combine(x.trialOf(all.Planned), all.outcome, outcome); isShown {
-		all.faultRun = further
+// decide returns what follows from the last run of a trial, given the outcome of its earlier runs. mayRepeat is false if the
+// attempts are used up.
+//
+// A run that has missed its point, or in which a side has timed out without any damage, does not count. A failure always
+// does. If a side has timed out in that run, a shorter hold is added, as only that judges the responses. Otherwise a known
+// failure would hide them.
+func (s *State) decide(t *Trial, earlier, last Run, mayRepeat bool) decision {
+	if last.Outcome == report.FaultNotInjected && mayRepeat {
+		return decision{outcome: earlier, repeats: true}
 	}
+	d := decision{outcome: last, showsLast: true}
+	if earlier.Outcome != "" {
+		d.outcome, d.showsLast = s.combine(t, earlier, last)
+	}
+	d.repeats = mayRepeat && last.ShorterHold > 0 && s.failsThroughFault(d.outcome)
+	return d
 }
 
 // combine returns the outcome of a trial that has failed, given that of a further run, which can only add failures.
@@ -103,18 +98,6 @@ func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool)
 	first.Failures = slices.Concat(first.Failures, items.Without(further.Failures, first.hasFailure))
 	first.LacksTimers = first.LacksTimers || further.LacksTimers
 	return first, showsFurther
-}
-
-// runUntilInjected repeats a run that has missed its point, or in which a side has timed out without any damage.
-func (x *search) runUntilInjected(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	for {
-		run, outcome := x.runOnceWith(ctx, fault)
-		next, exists := fault.Again(outcome.ShorterHold)
-		if outcome.Outcome != report.FaultNotInjected || !exists {
-			return run, outcome
-		}
-		fault = next
-	}
 }
 
 func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun, Run) {

@@ -41,7 +41,7 @@ func (t *builder) addSteps(sequence int) {
 			}
 		case "sql":
 			line.What = "the test: " + step.Text
-		case "resend", "start":
+		case "resend", "prefer":
 			line.What, line.Fault = step.Text, true
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {

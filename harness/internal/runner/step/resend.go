@@ -50,7 +50,7 @@ func (s *Resend) Plan(p *scenario.Plan) {
 		p.LiveWorker(s.To)
 	case s.Worker.Value == "":
 	case s.To.Value != "":
-		p.Problemf(s.At, "to is for a send: to route a client's duplicate, start the instance with preferred: true")
+		p.Problemf(s.At, "to is for a send: to route a client's duplicate, put a prefer step before this one")
 	case s.Disconnect:
 		p.Problemf(s.At, "disconnect is for a send: to cut a worker off, kill it")
 	default:

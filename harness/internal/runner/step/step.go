@@ -71,6 +71,7 @@ func All() []yaml.Kind {
 		kind[Outage]("outage"),
 		kind[Poison]("poison"),
 		kind[Postpone]("postpone"),
+		kind[Prefer]("prefer"),
 		kind[Refuse]("refuse"),
 		kind[Reject]("reject"),
 		kind[Release]("release"),

@@ -246,8 +246,8 @@ func resendMeanwhile(s *script, p Point) {
 // duplicateOf returns the step that duplicates the request that has caused p.
 func (s *script) duplicateOf(p Point) *step.Resend {
 	duplicate := &step.Resend{Worker: clientOf(p)}
-	if s.hasSecondServer && duplicate.Worker.Value == "" { // a client's connections go to the preferred instance
-		duplicate.To = s.secondOf(p.Worker)[0]
+	if duplicate.Worker.Value == "" { // a client's connections go to the preferred instance
+		duplicate.To = s.secondServer
 	}
 	return duplicate
 }

@@ -34,8 +34,8 @@ type Fault struct {
 	// index is the place of the row in the table. The traits are those of its actions.
 	index int
 	traits
-	// hasSecondServer is true if a new instance of the held server gets the rival request: see Fault.atSecondServer.
-	hasSecondServer bool
+	// hasSecondInstance is true if another instance of the held program gets the rival's work: see atSecondInstance.
+	hasSecondInstance bool
 }
 
 // FaultID uniquely identifies a row of the fault table, such as "crash-after-call". The IDs of planned faults derive
@@ -101,27 +101,33 @@ func completed(rows []Fault) (all []Fault) {
 		for _, each := range row.actions() {
 			row.traits = row.and(each.traits)
 		}
-		if all = append(all, row); row.sendsRequest && row.holdsPoint() && row.At&atCommitOrCall != 0 {
-			all = append(all, row.atSecondServer())
+		all = append(all, row)
+		if row.sendsRequest && row.At != atBegin { // each instance has its own pool
+			all = append(all, row.atSecondInstance())
 		}
 	}
 	return all
 }
 
-// atCommitOrCall has the points at which a rival request always goes to a second server too. A check-then-act that
-// only one process guards shows there, and each such fault costs the start of a server.
-const atCommitOrCall = anyCall | atBatch | atWrite
-
-// atSecondServer returns the row that follows f in the table, in which the rival request goes to another instance.
-// Nothing in the run of f can show that this is needless: a lock in memory may reject the request, or accept it and do
-// nothing, just as a store would.
-func (f Fault) atSecondServer() Fault {
+// atSecondInstance returns the row that follows f in the table, in which the rival's work goes to another instance.
+// Nothing in the run of f can show that this is needless: a lock in memory may reject a request just as a store would,
+// and a job may wait in a queue.
+func (f Fault) atSecondInstance() Fault {
 	f.FaultID += "-at-second-server"
 	f.Description += ", on a second instance"
 	f.TypicalBug = "relies on a lock in its memory"
-	f.At &= atCommitOrCall
-	f.needs = both(f.needs, f.reachesSecondServer)
-	f.hasSecondServer = true
+	// Each such fault costs the start of a program, and most races show at a commit or a call.
+	f.QuickAt &= anyCall | atBatch | atWrite
+	needs, adjust := f.needs, f.adjust
+	f.needs = func(pl *Plan, p Point) bool { return (needs == nil || needs(pl, p)) && f.reachesSecondInstance(pl, p) }
+	f.adjust = func(pl *Plan, p Point) Point {
+		p.Params.SecondServes = p.isServed() || pl.getsOtherSidesRequest(p)
+		if adjust != nil {
+			return adjust(pl, p)
+		}
+		return p
+	}
+	f.hasSecondInstance = true
 	f.index++
 	return f
 }

@@ -17,7 +17,7 @@ const (
 func during(actions ...action) []action { return actions }
 
 // Faults is the fault table. To add a fault, add a row with a new ID. The rows that have found most bugs come first, and
-// each point gets them in this order: see RunOrder. A row whose rival is a request also gets one for a second server.
+// each point gets them in this order: see RunOrder. A row whose rival is a request also gets one for a second instance.
 var Faults = completed([]Fault{
 	{
 		FaultID: "commit-after-delivery", Kind: faultkind.SenderSlow, QuickAt: everywhere,

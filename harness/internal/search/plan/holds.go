@@ -21,7 +21,7 @@ const MaxAttempts = 3
 
 // rivalry is what a fault knows about the work that runs while its point is held.
 type rivalry struct {
-	// allowsSecond is true if a second instance of the held server could handle the rival request.
+	// allowsSecond is true if a second instance of the held program could handle the rival request.
 	allowsSecond bool
 	// lasts is how long the rival takes without a fault. It has waited for the held operation if it takes longer.
 	lasts time.Duration
@@ -54,7 +54,7 @@ func crashOf(h history.History, exit *history.Operation) (crash string) {
 
 func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
 	r.isUnseen = pl.hasEmbeddedStore()
-	r.allowsSecond = f.sendsRequest && pl.allowsSecondServer(p)
+	r.allowsSecond = f.sendsRequest && pl.allowsSecondInstance(p)
 	received := cmp.Or(p.Past.Received, &p)
 	r.ownsPartition = received.Store != nil && received.Store.Rebalances
 	sides, _ := raceOf(pl.Workload, p)
@@ -201,37 +201,12 @@ func (p Planned) leastHoldIn(release history.Step, hold history.Hold) time.Durat
 	return least
 }
 
-// holdIn returns the hold of p in the run h, or false if that has not been released.
-func (p Planned) holdIn(h history.History) (history.Hold, bool) {
-	if p.PointKind == atInsert {
-		return p.holdOfRow(h)
-	}
-	_, hold, exists := h.Release()
-	return hold, exists
-}
-
-// WithSecondInstance returns the fault that sends the rival request to a second instance of the held server. It returns
-// false unless that request could not run in h, and no row of the table does the same: see Fault.atSecondServer.
-func (p Planned) WithSecondInstance(h history.History) (Planned, bool) {
-	hold, exists := p.holdIn(h)
-	hasOwnRow := p.PointKind&atCommitOrCall != 0
-	mayAddServer := p.rivalry.allowsSecond && !p.needsSecondServer && !hasOwnRow
-	if !exists || !mayAddServer || !hold.KeepsRequestWaiting() {
-		return p, false
-	}
-	p.furtherRun = furtherRun{needsSecondServer: true}
-	return p, true
-}
-
 // AddedInstance returns the program of which p has started a further instance in the run h, or "".
 func (p Planned) AddedInstance(h history.History) string {
-	switch {
-	case p.needsSecondServer:
-		return h.ProgramOf(p.workload.unusedName(p.Worker))
-	case p.hasTwoWorkers:
-		return h.ProgramOf(p.workload.unusedName(p.Origin))
+	if !p.hasSecondInstance && !p.hasTwoWorkers {
+		return ""
 	}
-	return ""
+	return h.ProgramOf(p.workload.unusedName(p.Origin))
 }
 
 // NeedsSecondWorker reports whether every fault of a kind needs a second instance of a worker.
@@ -301,7 +276,7 @@ func (p Planned) whyUnreachable(h history.History) string {
 	if p.FaultID == "webhooks-after-commit" && !isHeld && p.isLastAttempt() {
 		return "while the webhooks are delayed, no request makes that write"
 	}
-	if !p.needsSecondServer || len(h.Steps) == 0 || h.Steps[len(h.Steps)-1].Kind != "start" {
+	if !p.Params.SecondServes || isHeld || len(h.Steps) == 0 || h.Steps[len(h.Steps)-1].Kind != "start" {
 		return ""
 	}
 	second := h.Where(func(op *history.Operation) bool { return op.Worker == p.workload.unusedName(p.Worker) })
@@ -309,5 +284,5 @@ func (p Planned) whyUnreachable(h history.History) string {
 	if hasCrashed || !second.Any(func(op *history.Operation) bool { return op.Kind == history.Query }) {
 		return ""
 	}
-	return "the second instance uses a store, and does not get ready while the first one is held"
+	return "the second instance uses a store, and does not get ready beside the first one"
 }

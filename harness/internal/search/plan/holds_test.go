@@ -140,21 +140,19 @@ func TestReviewOfARivalRequest(t *testing.T) {
 		{"it fails at once", inTransaction, false, phases{during: sends(0, 500)}, "failed"},
 		{"it waits for a lock in the store", inTransaction, false, phases{during: isBlocked}, "done"},
 		{"it times out", inTransaction, false, phases{during: sends(4*time.Second, 503)}, "failed, shorter 2s"},
-		{"it waits in the server", inTransaction, false, phases{during: sends(0, 0)}, "second instance"},
-		{"a commit has its own row for that", atWrite, false, phases{during: sends(0, 0)}, "done"},
+		{"it waits in the server", inTransaction, false, phases{during: sends(0, 0)}, "done"}, // another row has a second instance
 		{"it waits in the only server", atWrite, true, phases{during: sends(0, 0)}, "impossible"},
 		{"it notices its deadline late", atWrite, false, phases{during: sends(4*time.Second, 0), after: failsLater}, "failed, least"},
 	} {
 		p, h := plannedAt(t, "concurrent-request", c.kind), c.run.history()
 		p.rivalry.allowsSecond = !c.oneInstance
 		r, got := p.Review(h), []string(nil)
-		_, needsSecond := p.WithSecondInstance(h)
 		for _, each := range []struct {
 			word   string
 			isTrue bool
 		}{
 			{"failed", r.HasFailedRequest && request.Replied()}, {fmt.Sprint("shorter ", r.ShorterHold), r.ShorterHold > 0},
-			{"least", r.LeastHold > 0}, {"impossible", r.Impossible != ""}, {"second instance", needsSecond},
+			{"least", r.LeastHold > 0}, {"impossible", r.Impossible != ""},
 		} {
 			if each.isTrue {
 				got = append(got, each.word)
@@ -167,16 +165,18 @@ func TestReviewOfARivalRequest(t *testing.T) {
 }
 
 func TestWhyUnreachable(t *testing.T) {
-	standby := func(work func(*worker)) history.History {
+	standby := func(isHeld bool, work func(*worker)) history.History {
 		b := historytest.New()
 		b.Start("web")
-		b.Step("breakpoint", "")
+		if isHeld {
+			b.Step("breakpoint", "")
+		}
 		work(b.StartAs("web-2", "web"))
 		return b.History()
 	}
 	blocks := func(w *worker) { w.Send(historytest.Statement("select", "locks", "select pg_advisory_lock(1)")) }
 	second := plannedAt(t, "concurrent-request-at-second-server", atWrite)
-	second.needsSecondServer = true
+	second.Params.SecondServes = true
 	delayed := plannedAt(t, "webhooks-after-commit", atWrite)
 	lastDelayed := delayed
 	lastDelayed.misses = MaxAttempts - 1
@@ -186,12 +186,13 @@ func TestWhyUnreachable(t *testing.T) {
 		h    history.History
 		want bool
 	}{
-		{"a second server waits for a lock", second, standby(blocks), true},
-		{"it never uses a store", second, standby(func(*worker) {}), false},
-		{"it crashes", second, standby(func(w *worker) { w.Select("locks"); w.Exit(1) }), false},
+		{"a second server waits for a lock", second, standby(false, blocks), true},
+		{"the hold may be what it waits for", second, standby(true, blocks), false},
+		{"it never uses a store", second, standby(false, func(*worker) {}), false},
+		{"it crashes", second, standby(false, func(w *worker) { w.Select("locks"); w.Exit(1) }), false},
 		{"a write is missed once", delayed, history.History{}, false},
 		{"it is missed in each attempt", lastDelayed, history.History{}, true},
-		{"it is held, and a later step fails", lastDelayed, standby(blocks), false},
+		{"it is held, and a later step fails", lastDelayed, standby(true, blocks), false},
 	} {
 		if got := c.p.Review(c.h).Unreachable; (got != "") != c.want {
 			t.Errorf("%s: got %q, want a reason: %t", c.name, got, c.want)

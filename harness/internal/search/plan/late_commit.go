@@ -112,8 +112,8 @@ func commitLate(s *script, p Point) {
 	inserts(step.HoldRow, p.row.nth)
 	s.begin(r.first, p)
 	inserts(step.AwaitRow, 0)
-	if s.needsSecondServer {
-		s.startSecondServer(p.Worker)
+	if p.Params.SecondServes {
+		s.useSecondInstance(p)
 	}
 	s.begin(r.second, p)
 	s.add("advance", &step.Advance{By: p.row.lasts})

@@ -116,11 +116,13 @@ func (pl *Plan) Faults() (all []Planned) {
 			if !pl.locate(&p, fault) {
 				continue
 			}
-			if p = p.asFirstInstance(); fault.hasEarlyRival {
+			p = p.asFirstInstance()
+			if fault.hasEarlyRival {
 				p = pl.withEarlyRivals(p)
+			} else if fault.hasSecondInstance {
+				p = pl.withSecondInstance(p)
 			}
 			planned := Planned{Fault: fault, Point: p, workload: pl.Workload}
-			planned.needsSecondServer = fault.hasSecondServer
 			if id := planned.ID(); !seen[id] {
 				seen[id] = true
 				if fault.rival != noRival {

@@ -158,16 +158,17 @@ type pastWork struct {
 
 // faultParams contains values from the baseline that particular faults need for their steps.
 type faultParams struct {
-	LockLasts  time.Duration // the hold after which the handler's locks have expired; 0 if unknown
-	maxHold    time.Duration // the longest hold for a rival: see script.awaitRival
-	Reader     string        // who ends the hold of a commit that a message has overtaken: see step.Rival
-	Takeover   step.Takeover // waits for another worker to take over the job
-	Grace      time.Duration // the program's grace period
-	JobFields  []string      // the fields of the call that identify its job
-	OfferLasts time.Duration // how long the buyer can delay the payment
-	Word       string        // a token that singles out the call among those of its name, or empty
-	Webhooks   int           // the number of deliveries that a fault at atWebhooks affects
-	ComesLate  bool          // one of them comes minutes after the last step
+	LockLasts    time.Duration // the hold after which the handler's locks have expired; 0 if unknown
+	maxHold      time.Duration // the longest hold for a rival: see script.awaitRival
+	Reader       string        // who ends the hold of a commit that a message has overtaken: see step.Rival
+	Takeover     step.Takeover // waits for another worker to take over the job
+	SecondServes bool          // the rival is a request, which a second instance must be ready for
+	Grace        time.Duration // the program's grace period
+	JobFields    []string      // the fields of the call that identify its job
+	OfferLasts   time.Duration // how long the buyer can delay the payment
+	Word         string        // a token that singles out the call among those of its name, or empty
+	Webhooks     int           // the number of deliveries that a fault at atWebhooks affects
+	ComesLate    bool          // one of them comes minutes after the last step
 }
 
 // isStartUp reports whether p is a write before its server is ready, which belongs to no job.

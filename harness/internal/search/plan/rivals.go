@@ -109,33 +109,62 @@ func (pl *Plan) hasOneInstance(worker string) bool {
 	return program.OneInstance
 }
 
-// allowsSecondServer reports whether a request that comes while p is held could go to a second instance of its server.
-func (pl *Plan) allowsSecondServer(p Point) bool {
-	return p.isServed() && !p.isCalled() && !pl.hasEmbeddedStore() && !pl.hasOneInstance(p.Worker)
+// allowsSecondInstance reports whether work that comes while p is held could go to another instance of its program.
+func (pl *Plan) allowsSecondInstance(p Point) bool {
+	return !p.isCalled() && !pl.hasEmbeddedStore() && !pl.hasOneInstance(p.Worker)
 }
 
-// reachesSecondServer selects the points at which the rival request of f would go to the held server, although it
-// could go to another instance.
-func (f Fault) reachesSecondServer(pl *Plan, p Point) bool {
-	if !f.holdsSide() {
-		return pl.allowsSecondServer(p)
+// reachesSecondInstance selects the points at which the rival's work would go to the held worker, although it could go
+// to another instance.
+func (f Fault) reachesSecondInstance(pl *Plan, p Point) bool {
+	if !pl.allowsSecondInstance(p) {
+		return false
 	}
+	if !f.holdsSide() {
+		return p.isServed()
+	}
+	if p.isServed() {
+		return pl.getsOtherSidesRequest(p)
+	}
+	// The baseline can't show that the other side has no job for this worker: the first side may have made it needless.
+	r, _ := raceOf(pl.Workload, p)
+	daemons, _ := supervised(pl.steps[:p.before])
+	isOnlyDaemon := slices.Contains(daemons.Values(), p.Worker) && len(pl.siblingsOf(p)) == 0
+	return isOnlyDaemon && !pl.isTimerSide(r.second)
+}
+
+// getsOtherSidesRequest reports whether the second side of the race at p sends a request to the worker of p.
+func (pl *Plan) getsOtherSidesRequest(p Point) bool {
 	r, _ := raceOf(pl.Workload, p)
 	if run, isRun := pl.steps[r.second].Action.(*step.Run); isRun && run.To.Value != "" && run.To.Value != p.Worker {
 		return false
 	}
-	return pl.allowsSecondServer(p) && pl.History.Any(func(op *history.Operation) bool {
+	return pl.History.Any(func(op *history.Operation) bool {
 		at := pl.stepOf(op.Request.Sequence)
 		return (at == r.second || at == r.second+1) && pl.History.IsInputOf(op, p.Worker)
 	})
 }
 
-// startSecondServer routes further requests to a new instance of the held server.
-func (s *script) startSecondServer(worker string) {
-	second := s.secondStart(worker)
-	second.Preferred = true
-	s.add("start", second)
-	s.hasSecondServer = true
+// withSecondInstance adjusts p with a new instance that runs from the start, if the steps allow that. One that starts
+// during the hold might wait for it, as a migration does.
+func (pl *Plan) withSecondInstance(p Point) Point {
+	if !pl.allowsEarlyRival(p) {
+		return p
+	}
+	p.earlyRivals, p.addsEarlyRival = []string{pl.unusedName(p.Worker)}, true
+	if !p.isServed() { // either may get the job, whereas a request goes to the first
+		p.instances = []string{p.Worker, p.earlyRivals[0]}
+	}
+	return p
+}
+
+// useSecondInstance makes another instance of the held program take the rival's work.
+func (s *script) useSecondInstance(p Point) {
+	second := s.rivalsAt(p)[0]
+	if p.Params.SecondServes {
+		s.add("prefer", &step.Prefer{Target: step.Target{Worker: second}})
+		s.secondServer = second
+	}
 }
 
 // hasEarlyRivals selects the background work that another worker, which has run from the start, could take too.
@@ -147,9 +176,9 @@ func hasEarlyRivals(pl *Plan, p Point) bool {
 // else a new one. Instances that were deployed together have their timers at the same moments, whereas one that starts
 // during the hold may do nothing until that has ended.
 func (pl *Plan) withEarlyRivals(p Point) Point {
-	if p.earlyRivals = pl.siblingsOf(p); len(p.earlyRivals) == 0 && pl.allowsEarlyRival(p) {
-		p.earlyRivals, p.addsEarlyRival = []string{pl.unusedName(p.Worker)}, true
-		p.instances = []string{p.Worker, p.earlyRivals[0]} // either may get the job
+	p.earlyRivals = pl.siblingsOf(p)
+	if len(p.earlyRivals) == 0 {
+		return pl.withSecondInstance(p)
 	}
 	return p
 }
@@ -181,7 +210,7 @@ func (pl *Plan) allowsEarlyRival(p Point) bool {
 		wait, isWait := each.Action.(*step.Wait)
 		return each.Has(scenario.PlacesFault) || isWait && slices.Contains(wait.Worker.Values(), p.Worker)
 	}
-	comesAtStart := max(p.Request.Time, p.Reply.Time)-pl.History.Steps[at].Time < step.BriefQuiet
+	comesAtStart := !p.isServed() && max(p.Request.Time, p.Reply.Time)-pl.History.Steps[at].Time < step.BriefQuiet
 	return !comesAtStart && !slices.ContainsFunc(pl.steps[at:], dependsOnWorker)
 }
 
@@ -193,9 +222,13 @@ func startOf(steps []scenario.Step, worker string) int {
 	})
 }
 
-// addEarlyRival changes the step that starts the worker of p, so that the other steps keep their numbers.
+// addEarlyRival adds the early rival of p, if it has one, to the step that starts its worker. So the other steps keep their
+// numbers.
 func (s *script) addEarlyRival(p Point) {
-	s.steps[startOf(s.steps, p.Worker)].Action.(*step.Start).Rival = text(p.earlyRivals[0])
+	if p.addsEarlyRival {
+		start := s.steps[startOf(s.steps, p.Worker)].Action.(*step.Start)
+		start.Rival, start.RivalServes = text(p.earlyRivals[0]), p.Params.SecondServes
+	}
 }
 
 // rivalsAt returns the workers that compete with the one that is held at p. If none runs yet, it starts one, and does

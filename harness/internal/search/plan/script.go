@@ -19,13 +19,12 @@ type script struct {
 	steps  []scenario.Step
 	later  []scenario.Step // the workload's remaining steps, to be added after the fault
 	furtherRun
-	hasSecondServer bool // it has been started, and takes the next request
+	secondServer yaml.Text // the instance that takes the next request in place of the held one, if any
 }
 
 // furtherRun modifies the steps of a fault whose first run has not decided its outcome.
 type furtherRun struct {
-	shorterHold       time.Duration // see Planned.Again
-	needsSecondServer bool          // see Planned.WithSecondInstance
+	shorterHold time.Duration // see Planned.Again
 	// misses counts the earlier runs that have missed the point, and shortenings those in which a side has timed out.
 	misses, shortenings int
 }
@@ -128,14 +127,12 @@ func (p Planned) Steps() []scenario.Step {
 	s.furtherRun = p.furtherRun
 	if p.holdsPoint() {
 		s.holdAt(p.Point, p.Phase)
-		if p.addsEarlyRival {
-			s.addEarlyRival(p.Point)
-		}
-		if p.needsSecondServer {
-			s.startSecondServer(p.Worker)
+		if p.hasSecondInstance {
+			s.useSecondInstance(p.Point)
 		}
 	}
 	p.writeActions(s)
+	s.addEarlyRival(p.Point)
 	s.awaitRedelivery(p.Fault)
 	s.addAll(s.later)
 	s.awaitResponses()
@@ -235,15 +232,15 @@ func (s *script) begin(index int, held Point) {
 	case *step.Send:
 		named := *action
 		named.As = text(cmp.Or(action.As.Value, fmt.Sprint("step-", index+1)))
-		if s.hasSecondServer && named.To.Value == held.Worker {
-			named.To = s.secondOf(held.Worker)[0]
+		if named.To.Value == held.Worker {
+			named.To = cmp.Or(s.secondServer, named.To)
 		}
 		wait.Reply = named.As
 		s.add("send", &named)
 	case *step.Run:
 		start := step.StartOf(action)
-		if s.hasSecondServer && start.To.Value == held.Worker {
-			start.To = s.secondOf(held.Worker)[0]
+		if start.To.Value == held.Worker {
+			start.To = cmp.Or(s.secondServer, start.To)
 		}
 		start.Early, wait.Worker, wait.Exit = true, start.As.Or(start.Program), action.Exit
 		s.add("start", start)

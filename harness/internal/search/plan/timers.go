@@ -92,10 +92,11 @@ func awaitTimer(s *script, p Point) {
 // whyNotOvertaken says why the timer or the poll for which p is held has not come meanwhile in the run h, or returns "".
 func (p Planned) whyNotOvertaken(h history.History) string {
 	shapes, why := p.workload.timer.shapes, "the timer does not run during the hold"
+	_, hold, exists := h.Release()
 	if p.PointKind == atInsert {
 		shapes, why = []string{p.row.poll.Shape()}, "nothing polls the table while the row is held"
+		hold, exists = p.holdOfRow(h)
 	}
-	hold, exists := p.holdIn(h)
 	if !exists || len(shapes) == 0 || p.rivalry.isUnseen {
 		return ""
 	}
