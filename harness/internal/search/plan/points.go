@@ -34,6 +34,7 @@ const (
 	precedesFault       = "it precedes a fault that a step places"
 	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
 	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
+	onlyPolls           = "it only polls, and also does so when there is no work"
 	isNearHorizon       = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook       = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance  = "it is not delayed, as it comes during a long `advance` step: split that step after it"
@@ -193,17 +194,21 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	all = slices.DeleteFunc(ChangesOf(baseline), func(c Change) bool {
 		return c.Kind != history.Query
 	})
-	idle := map[string]int{}
+	lastSearched := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
+	recursWithoutWork := map[string]bool{}
 	for _, op := range pl.polls.Operations {
-		idle[op.Shape()]++
+		if op.Request.Time > lastSearched {
+			recursWithoutWork[op.Shape()] = true
+		}
 	}
 	for _, op := range baseline.Operations {
 		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
 		isOfProgram := op.Sending == 0 && !isOfService
 		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
 		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.mayFail(op)
-		isPoll := op.Reply.Idle && idle[op.Shape()] > 1 && !pl.isInHandler(op)
-		if isCall || isRead && !isPoll {
+		if isRead && op.Reply.Idle && recursWithoutWork[op.Shape()] && !pl.isInHandler(op) {
+			pl.reasons[op.ID] = onlyPolls
+		} else if isCall || isRead {
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
 		}
 	}
@@ -211,7 +216,6 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	slices.SortStableFunc(all, func(a, b Change) int {
 		return max(a.Request.Sequence, a.Reply.Sequence) - max(b.Request.Sequence, b.Reply.Sequence)
 	})
-	lastSearched := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
 	isSearched := map[string]bool{}
 	return slices.DeleteFunc(all, func(c Change) bool {
 		switch {
@@ -450,18 +454,24 @@ func (pl *Plan) paymentPoints() (points []Point) {
 // in the form "operation, operation: reason". Call Faults first, which notes further reasons.
 func (pl *Plan) Omitted() (lines []string) {
 	const shown = 5
-	labels := map[string]map[string]bool{}
+	labels, hasPoint := map[string]map[string]bool{}, map[string]bool{}
+	for _, p := range pl.points {
+		hasPoint[p.LabelWithoutIDs()] = true
+	}
 	for _, op := range pl.History.Operations {
 		why := pl.reasons[op.ID]
 		if why == "" {
 			continue
 		}
-		if labels[why] == nil {
-			labels[why] = map[string]bool{}
-		}
 		label := op.LabelWithoutIDs()
 		if op.Kind != history.Query {
 			label = labelOf(op)
+		}
+		if why == onlyPolls && hasPoint[label] { // it gets its faults when it finds work
+			continue
+		}
+		if labels[why] == nil {
+			labels[why] = map[string]bool{}
 		}
 		labels[why][label] = true
 	}
