@@ -80,6 +80,12 @@ func (h Hold) HasMet(rival string) bool {
 		return true
 	}
 	granted, held := h.granted(), h.heldRequests()
+	waitsForSameWork := func(op *Operation) bool { // it may have begun to wait before the hold
+		return op.Worker == rival && op.waitsForWork() && h.IsOpen(op) && granted[requestOf(op)] != nil
+	}
+	if h.History.Any(waitsForSameWork) {
+		return true
+	}
 	previous := map[string]string{}
 	return own.Where((*Operation).UsesServer).Any(func(op *Operation) bool {
 		request, answer := requestOf(op), answerOf(op)

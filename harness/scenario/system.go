@@ -99,6 +99,7 @@ type Program struct {
 	Resends     *int                `key:"resends" min:"0" doc:"Makes the program a client: after no response or a 5xx, lostreply retries its HTTP requests to other programs, at most this many times."`
 	Grace       time.Duration       `key:"grace" min:"1" doc:"The time between SIGTERM and SIGKILL in a deployment. Default: 30s."`
 	OneInstance bool                `key:"one_instance" doc:"It never runs twice at once, even during a deployment. No fault then starts a second instance."`
+	Lease       time.Duration       `key:"lease" min:"1" doc:"After how long another worker may take over a job of this program. A hold for a rival then lasts at most half of that. The faults that expire a lease still outlast it."`
 	Sidecar     bool                `key:"sidecar" doc:"A helper that is not tested. It runs for the whole scenario. Its own queries and calls are not events."`
 
 	// Composed is what the Compose files say about Service; nil for a command.

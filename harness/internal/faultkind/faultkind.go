@@ -7,6 +7,7 @@ import "slices"
 // The kinds after which a correct program can still finish its work.
 var (
 	BrokerRestart       = transient("broker-restart")
+	CallOutage          = transient("call-outage")
 	ClientDisconnect    = transient("client-disconnect")
 	ConcurrentDuplicate = transient("concurrent-duplicate")
 	ConnectionReset     = transient("connection-reset")

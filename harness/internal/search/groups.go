@@ -204,9 +204,8 @@ func (s *State) causeOf(trials []*Trial, example *Trial, withStory bool) *report
 		cause.Story, cause.Notes = append(cause.Story, example.Explanation.Story...), example.Explanation.Notes
 		cause.Recording = example.Explanation.Recording
 	}
-	mayFailAlone := func(t *Trial) bool { return t.AddedInstance == "" || t.ShorterHold > 0 } // a timeout needs no rival
-	if !slices.ContainsFunc(trials, mayFailAlone) {
-		cause.Notes = append(slices.Clip(cause.Notes), oneInstanceAdvice(example.AddedInstance))
+	if advice := adviceFor(trials, example); advice != "" {
+		cause.Notes = append(slices.Clip(cause.Notes), advice)
 	}
 	for _, t := range trials {
 		cause.IDs = append(cause.IDs, t.ID)

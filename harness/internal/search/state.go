@@ -12,6 +12,7 @@ import (
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
+	"lostreply/harness/internal/search/plan"
 )
 
 // State is all that the result of a search depends on, without secrets. It can be saved as JSON, so that a search can
@@ -107,6 +108,8 @@ type Run struct {
 	ShorterHold time.Duration `json:",omitempty"`
 	// AddedInstance is the program of which the fault has started a second instance. It is empty if the run has passed.
 	AddedInstance string `json:",omitempty"`
+	// LongHold is the hold for a rival, if it may have outlasted a lease. It is zero if the run has passed.
+	LongHold plan.LongHold `json:",omitzero"`
 	// SpareServices lists the built-in services that the run has called, although system.yaml lacks them.
 	SpareServices []string `json:",omitempty"`
 	// FailingCommands lists the workers of `run` steps that have failed at each restart.

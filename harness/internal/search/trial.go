@@ -2,7 +2,6 @@ package search
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"lostreply/harness/check"
@@ -112,6 +111,7 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 	outcome.LacksTimers = settleOf(s).LacksTimers
 	if outcome.Outcome != report.FaultPassed {
 		outcome.AddedInstance = fault.AddedInstance(run.History)
+		outcome.LongHold = fault.LongHold(run.History)
 	}
 	outcome.SpareServices = items.Filter(scenario.BuiltInNames(), func(name string) bool {
 		return len(run.History.Calls(name)) > 0 && !slices.Contains(yaml.Names(x.scenario.System.Services), name)
@@ -122,10 +122,4 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 		}
 	}
 	return run, outcome
-}
-
-// oneInstanceAdvice prints the line that keeps a search from adding an instance of a program.
-func oneInstanceAdvice(program string) string {
-	return fmt.Sprintf("the fault added a second instance of %[1]s. If only one ever runs, even during a deployment, "+
-		"add to programs.%[1]s in system.yaml: one_instance: true", program)
 }

@@ -25,6 +25,7 @@ type Outage struct {
 	Rejects     int           `key:"rejects" min:"1" doc:"End it early after this many rejected requests."`
 	ReadOnly    bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
 	Unreachable bool          `key:"unreachable" doc:"Break each connection to the service, instead of responding with 503."`
+	Silent      bool          `key:"silent" doc:"The service neither handles a call nor responds, and keeps the connection open."`
 
 	kind *scenario.StoreKind // nil for a service
 }
@@ -47,6 +48,8 @@ func (s *Outage) StoryText() string {
 		state = "read-only"
 	} else if s.Unreachable {
 		state = "unreachable"
+	} else if s.Silent {
+		state = "silent"
 	}
 	return name + " is " + state + " for a while"
 }
@@ -65,6 +68,8 @@ func (s *Outage) Plan(p *scenario.Plan) {
 	switch {
 	case s.kind == nil && !isService && s.Of.Value != "":
 		p.Problemf(s.Of.At, "%s", yaml.Unknown("service or store", s.Of.Value, names))
+	case s.Silent && (s.kind != nil || s.Unreachable):
+		p.Problemf(s.At, "only a service that can be reached can be silent: leave silent out")
 	case isService && s.ReadOnly:
 		p.Problemf(s.At, "only a store can be read-only: leave read_only out")
 	case s.kind != nil && s.ReadOnly && s.kind.ReadOnly == "":
@@ -86,6 +91,8 @@ func (s *Outage) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, err
 func (s *Outage) refuse(op *history.Operation) func(fault.Target) {
 	code := strconv.Itoa(Unavailable(op.To))
 	switch {
+	case s.Silent:
+		return fault.Target.Blackhole
 	case s.kind == nil && !s.Unreachable:
 	case !s.ReadOnly:
 		return fault.Target.Sever

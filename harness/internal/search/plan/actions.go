@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -22,8 +21,8 @@ var (
 	consumerTakesMessage = action{write: awaitLateConsumer}
 	almostTimesOut       = action{write: advanceBy(maxClientWait)}
 
-	outage   = action{write: beginOutage(step.Outage{Rejects: fixture.MaxRefusals})}
-	failover = action{write: beginOutage(step.Outage{Rejects: fixture.MaxRefusals, ReadOnly: true})}
+	outage   = action{write: beginOutage(step.Outage{})}
+	failover = action{write: beginOutage(step.Outage{ReadOnly: true})}
 
 	requestRepeats    = action{write: resend}
 	duplicateRequest  = action{resendMeanwhile, traits{rival: sameWork, sendsRequest: true, actsOnRequest: true}}

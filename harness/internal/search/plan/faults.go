@@ -55,6 +55,13 @@ var Faults = completed([]Fault{
 		TypicalBug:  "ignores the error",
 	},
 	{
+		FaultID: "call-fails-briefly", Kind: faultkind.CallOutage, QuickAt: everywhere,
+		At: atCall | atRead, needs: isServiceCall,
+		Phase: request, meanwhile: during(callFailsBriefly), end: unavailable,
+		Description: "the call fails for 30 s",
+		TypicalBug:  "ignores the error once its SDK has stopped retrying",
+	},
+	{
 		FaultID: "error-in-batch", Kind: faultkind.Unavailable, QuickAt: everywhere,
 		At:    atBatch,
 		Phase: request, end: unavailable,
@@ -382,6 +389,13 @@ var Faults = completed([]Fault{
 		Phase: request, meanwhile: during(callFails), end: unavailable,
 		Description: "the call fails for four hours",
 		TypicalBug:  "drops the job when its retries run out",
+	},
+	{
+		FaultID: "call-unanswered-for-hours", Kind: faultkind.RetriesRunOut,
+		At: atCall | atRead, needs: isDeclaredCall,
+		Phase: request, meanwhile: during(callIsIgnored), end: blackholed,
+		Description: "the call gets no reply for four hours",
+		TypicalBug:  "does not count attempts that time out",
 	},
 	{
 		FaultID: "lost-reply-for-hours", Kind: faultkind.RetriesRunOut,

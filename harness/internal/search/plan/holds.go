@@ -209,6 +209,29 @@ func (p Planned) AddedInstance(h history.History) string {
 	return h.ProgramOf(p.workload.unusedName(p.Origin))
 }
 
+// LongHold is a hold for a rival that may have outlasted a lease, which the held program has not declared.
+type LongHold struct {
+	Program string
+	Length  time.Duration
+}
+
+// shortestLease is that of common job libraries.
+const shortestLease = 10 * time.Second
+
+// LongHold returns the hold of p in the run h, or the zero value if that is no long one.
+func (p Planned) LongHold(h history.History) LongHold {
+	release, hold, exists := h.Release()
+	if !exists || p.rival == noRival || p.passesTime || p.isAwaited() {
+		return LongHold{}
+	}
+	long := LongHold{h.ProgramOf(p.Worker), (release.Time - hold.Time).Round(time.Second)}
+	program, _ := yaml.Get(p.workload.scenario.System.Programs, long.Program)
+	if program.Lease > 0 || long.Length < shortestLease {
+		return LongHold{}
+	}
+	return long
+}
+
 // NeedsSecondWorker reports whether every fault of a kind needs a second instance of a worker.
 func NeedsSecondWorker(kind string) bool {
 	return !slices.ContainsFunc(Faults, func(f Fault) bool { return f.Kind == kind && !f.hasTwoWorkers })

@@ -12,7 +12,6 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // This file defines the actions and predicates of deployments, outages of a service, pages from a proxy, poison jobs and
@@ -24,7 +23,10 @@ var (
 
 	briefOutage = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects})}
 	briefSplit  = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})}
-	callFails   = action{write: failForHours}
+
+	callFailsBriefly = action{write: failCall(step.Outage{For: callOutage})}
+	callFails        = action{write: failCall(step.Outage{For: longOutage})}
+	callIsIgnored    = action{write: failCall(step.Outage{For: longOutage, Silent: true})}
 
 	connectionsClose      = action{write: closeConnections}
 	connectionsCloseEarly = action{write: closeConnectionsEarly}
@@ -36,6 +38,8 @@ const (
 	// briefOutageRejects lets the fourth attempt of a call succeed. That exhausts the retries of the SDKs of Stripe,
 	// OpenAI and AWS, which make three attempts, but not those of a job queue.
 	briefOutageRejects = 2
+	// callOutage outlasts the retries that SDKs make by default, so that the error reaches the application.
+	callOutage = 30 * time.Second
 	// longOutage is how long a call fails if its program never gives up. The horizon follows, and most of it must
 	// lie within the day for which a provider remembers an idempotency key.
 	longOutage = 4 * time.Hour
@@ -55,7 +59,7 @@ func terminateHeld(offset time.Duration) func(*script, Point) {
 func mayBeInFlight(pl *Plan, p Point) bool { return keepsRunning(pl, p) && !p.Observed }
 
 func withGrace(pl *Plan, p Point) Point {
-	program, _ := yaml.Get(pl.scenario.System.Programs, pl.History.ProgramOf(p.Worker))
+	program := pl.programOf(p.Worker)
 	p.Params.Grace = program.GracePeriod()
 	return p
 }
@@ -105,9 +109,19 @@ func isFirstOrLastCall(pl *Plan, p Point) bool {
 	return pl.wantsEvery(p.Operation) || p.ID == alike[0].ID || p.ID == alike[len(alike)-1].ID
 }
 
-// failForHours fails only the call at p, so that a program can still undo its work, or report it, at the same service.
-func failForHours(s *script, p Point) {
-	s.add("outage", &step.Outage{Of: text(p.Event), For: longOutage})
+func isServiceCall(_ *Plan, p Point) bool { return p.Call != nil }
+
+// failCall returns an action that begins an outage like the given one. It fails only the call at p, so that a program can
+// still undo its work, or report it, at the same service. An undeclared call has no name, so its whole service fails.
+func failCall(like step.Outage) func(*script, Point) {
+	return func(s *script, p Point) {
+		own := like
+		own.Of = text(p.To)
+		if _, isDeclared := s.of.scenario.System.Call(p.Event); isDeclared {
+			own.Of = text(p.Event)
+		}
+		s.add("outage", &own)
+	}
 }
 
 func closeConnections(s *script, p Point) {

@@ -73,7 +73,7 @@ func awaitLateConsumer(s *script, p Point) {
 	awaitConsumers(s, p)
 }
 
-// setMaxHolds limits the hold of each point, so that neither its client times out nor a visible lease expires.
+// setMaxHolds limits the hold of each point, so that neither its client times out nor a known lease expires.
 func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
 	expiries := map[history.WorkerID][]time.Duration{}
 	for _, p := range points {
@@ -82,6 +82,9 @@ func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
 			limit = maxClientWait - 2*(arrival.Reply.Time-arrival.Request.Time) // the rival may queue behind it
 		} else if p.isCalled() || pl.hasEmbeddedStore() { // a rival's reads of SQLite are invisible
 			limit = maxClientWait
+		}
+		if lease := pl.programOf(p.Worker).Lease; lease > 0 { // the job may have used some of it already
+			limit = min(limit, lease/2)
 		}
 		for _, expiry := range expiries[p.WorkerID] {
 			if left := expiry - now; left > 0 {
@@ -104,9 +107,12 @@ func (pl *Plan) hasEmbeddedStore() bool {
 }
 
 // hasOneInstance reports whether system.yaml says that a worker's program never runs twice at once.
-func (pl *Plan) hasOneInstance(worker string) bool {
+func (pl *Plan) hasOneInstance(worker string) bool { return pl.programOf(worker).OneInstance }
+
+// programOf returns what system.yaml says about a worker's program.
+func (pl *Plan) programOf(worker string) scenario.Program {
 	program, _ := yaml.Get(pl.scenario.System.Programs, pl.History.ProgramOf(worker))
-	return program.OneInstance
+	return program
 }
 
 // allowsSecondInstance reports whether work that comes while p is held could go to another instance of its program.

@@ -1,0 +1,7 @@
+system: sdk-retries-hide-error
+databases: {main: {schema: schema.sql}}
+needs: {python: [psycopg2]}
+services: {pay: {host: api.pay.example, key: Idempotency-Key, calls: {charge: {post: /charges, ref: order}}}}
+programs: {worker: {command: ["${python}", app.py]}}
+facts: {orders: {sql: "select status from orders"}}
+variants: {fixed: {env: {VARIANT: fixed}}}
