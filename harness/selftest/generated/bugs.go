@@ -33,7 +33,7 @@ var sharedBugs = []bug{
 	{name: "silence-is-decline", designs: charging},
 	{name: "busy-is-final", designs: charging},
 	{name: "no-timeout", designs: list("worker", "outbox")},
-	// The program ignores the error, so the order's status does not reflect the payment.
+	// The program only logs the error, so the order's status does not reflect the payment.
 	{name: "error-is-paid", designs: charging},
 	{name: "key-of-the-minute", designs: charging},
 

@@ -30,6 +30,8 @@ var checkout = design{
 		{name: "decline-is-final", ways: savesFirst, providers: onlyStripe},
 		{name: "each-event-is-paid"},
 		{name: "old-payment-cancels", ways: savesFirst, providers: onlyMollie},
+		// A failed lookup counts as "no such order", so the webhook is acknowledged.
+		{name: "failed-lookup-drops-event", ways: list("webhook-only")},
 	},
 }
 

@@ -28,6 +28,8 @@ var outbox = design{
 		{name: "books-each-message", needs: "ledger"},
 		// The outbox row is deleted before the message reaches the queue.
 		{name: "deleted-before-push", ways: withList},
+		// A failed lookup counts as "no such order", so the message is acknowledged.
+		{name: "failed-lookup-drops-job"},
 	},
 }
 

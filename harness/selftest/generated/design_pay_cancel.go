@@ -35,5 +35,7 @@ var payCancel = design{
 		{name: "stock-apart"},
 		{name: "pay-not-locked"},
 		{name: "each-cancel-restocks"},
+		// A mutex replaces the database's lock, so one instance is correct, and two are not.
+		{name: "status-behind-mutex"},
 	},
 }

@@ -17,5 +17,7 @@ var request = design{
 		// A retry for an already paid order gets an error response.
 		{name: "repeat-is-refused"},
 		{name: "keys-in-memory", ways: list("advisory-lock")},
+		// A mutex replaces the database's lock, so one instance is correct, and two are not.
+		{name: "key-behind-mutex", ways: list("advisory-lock")},
 	},
 }

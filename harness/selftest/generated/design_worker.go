@@ -16,6 +16,7 @@ var worker = design{
 	},
 	bugs: []bug{
 		{name: "lease-never-expires", ways: list("lease")},
+		// The write has no fence, so a worker that has lost its lease books the payment again.
 		{name: "lease-not-checked", ways: list("lease"), needs: "ledger"},
 		{name: "refusal-blocks-all", ways: list("row-lock")},
 		{name: "remembers-highest-id", ways: list("row-lock")},

@@ -5,11 +5,14 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/jackc/pgx/v5"
 )
 
 // webhookSecret is also in the project's .env, where lostreply finds it.
@@ -147,7 +150,7 @@ func refOf(s session) string {
 // concurrently.
 func fulfil(s session) error {
 	o := order{cents: s.Cents, ref: refOf(s), email: s.Email}
-	return db.atomically(func(tx database) (err error) {
+	err := db.atomically(func(tx database) (err error) {
 		isDue := true
 		switch {
 		case way("order-on-payment"):
@@ -155,13 +158,17 @@ func fulfil(s session) error {
 		case bug("decline-is-final"):
 			isDue, err = tx.query(`select id from orders where ref = $1 and status <> 'failed'`, o.ref).find(&o.id)
 		default:
-			err = tx.query(`select id from orders where ref = $1`, o.ref).get(&o.id)
+			err = tx.query(`select id from orders where ref = $1`, o.ref).lookUp(&o.id)
 		}
 		if !isDue || err != nil {
 			return err
 		}
 		return book(tx, o, payment{id: s.Payment})
 	})
+	if errors.Is(err, pgx.ErrNoRows) { // the payment is for another application that shares the account
+		return nil
+	}
+	return err
 }
 
 func takeWebhook(r *http.Request) (reply, error) {

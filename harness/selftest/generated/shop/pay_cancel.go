@@ -34,7 +34,7 @@ func changeStock(tx database, by int) error {
 // in flight.
 func pay(r *http.Request) (reply, error) {
 	var m move
-	err := db.atomically(func(tx database) (err error) {
+	err := contested(func(tx database) (err error) {
 		m, err = leaveOpen(tx, r.FormValue("ref"), pending, !bug("pay-not-locked"))
 		return err
 	})
@@ -47,7 +47,7 @@ func pay(r *http.Request) (reply, error) {
 
 func cancel(r *http.Request) (reply, error) {
 	var m move
-	err := db.atomically(func(tx database) (err error) {
+	err := contested(func(tx database) (err error) {
 		if m, err = leaveOpen(tx, r.FormValue("ref"), cancelled, !bug("cancel-not-locked")); err != nil {
 			return err
 		}
@@ -77,6 +77,7 @@ type move struct {
 func leaveOpen(tx database, ref string, to state, isGuarded bool) (m move, err error) {
 	update := `update orders set status = ` + to.sql() + `, due_at = now() + interval '1 min' where ref = $1`
 	read := `select id, status::text from orders where ref = $1`
+	isGuarded = isGuarded && !bug("status-behind-mutex")
 	if isGuarded && way("conditional-update") {
 		if m.isMine, err = tx.query(update+` and status = 'open' returning id`, ref).find(&m.id); err != nil {
 			return m, err

@@ -50,7 +50,7 @@ var idsByRef sync.Map
 
 // lockAndFind takes an advisory lock on o.ref, and reports whether such an order exists. If so, it sets o.id.
 func lockAndFind(tx database, o *order) (isKnown bool, err error) {
-	if !bug("key-not-locked") && !bug("session-not-locked") {
+	if !bug("key-not-locked") && !bug("session-not-locked") && !bug("key-behind-mutex") {
 		if err := tx.exec(`select pg_advisory_xact_lock(hashtext($1))`, o.ref); err != nil {
 			return false, err
 		}
@@ -72,7 +72,7 @@ func settle(id int) (now state, err error) {
 	err = db.atomically(func(tx database) error {
 		o, saved := order{id: id}, ""
 		lock := tx.query(`select amount_cents, email, status::text from orders where id = $1 for update`, id)
-		if err := lock.get(&o.cents, &o.email, &saved); err != nil {
+		if err := lock.lookUp(&o.cents, &o.email, &saved); err != nil {
 			return err
 		}
 		if now = stateOf(saved); now == pending || now == paid && bug("books-each-message") {
@@ -90,6 +90,7 @@ func collect(d database, o order) (state, error) {
 	}
 	began := time.Now()
 	id, failure := charge(o)
+	logError(failure)
 	afterAttempt(o, failure)
 	if bug("refusal-blocks-all") && errors.Is(failure, errInvalid) {
 		return pending, failure

@@ -8,7 +8,7 @@ func routeRequest() { routeOrder("POST /order", orderAndPay) }
 // background sweep finds it and reuses the same idempotency key.
 func orderAndPay(r *http.Request) (reply, error) {
 	o, isNew := orderIn(r), false
-	err := db.atomically(func(tx database) (err error) {
+	err := contested(func(tx database) (err error) {
 		isNew, err = place(tx, &o, pending)
 		return err
 	})

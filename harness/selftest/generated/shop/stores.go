@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/gomodule/redigo/redis"
@@ -91,6 +92,15 @@ func (q query) get(into ...any) error {
 	})
 }
 
+// lookUp is like get, for a caller that drops its work if there is no row.
+func (q query) lookUp(into ...any) error {
+	err := q.get(into...)
+	if err != nil && (bug("failed-lookup-drops-job") || bug("failed-lookup-drops-event")) {
+		return pgx.ErrNoRows
+	}
+	return err
+}
+
 // atomically calls do in a transaction. If d is already a transaction, it is reused.
 func (d database) atomically(do func(tx database) error) error {
 	pool, isPool := d.via.(*pgxpool.Pool)
@@ -116,6 +126,18 @@ func (d database) atomically(do func(tx database) error) error {
 		hook()
 	}
 	return nil
+}
+
+var instanceMutex sync.Mutex
+
+// contested runs a transaction that competes with those of other requests. Two deliberate bugs guard it only with a
+// mutex, which a second instance does not see.
+func contested(do func(tx database) error) error {
+	if bug("key-behind-mutex") || bug("status-behind-mutex") {
+		instanceMutex.Lock()
+		defer instanceMutex.Unlock()
+	}
+	return db.atomically(do)
 }
 
 // afterCommit registers a hook that runs after the transaction has committed successfully.
