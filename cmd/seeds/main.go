@@ -33,6 +33,8 @@ type command struct {
 	Jobs      int    `placeholder:"N" default:"1" help:"Score N seeds concurrently. One already uses all cores."`
 	Mollie    bool   `help:"Make every seed a checkout at Mollie."`
 	List      bool   `help:"Only print the program that each seed generates."`
+
+	Surroundings generated.Selection `enum:"drawn,none,all" default:"drawn" help:"Add these surroundings: drawn, none or all."`
 }
 
 const description = `Searches each seed's program with and without its bug. Only the first must be red.
@@ -79,9 +81,9 @@ func (c command) run(ctx context.Context) error {
 
 func (c command) draw(seed int) generated.Program {
 	if c.Mollie {
-		return generated.DrawMollie(seed)
+		return generated.DrawMollie(seed).Surround(c.Surroundings)
 	}
-	return generated.Draw(seed)
+	return generated.Draw(seed).Surround(c.Surroundings)
 }
 
 func (c command) list(seeds []int) {

@@ -60,11 +60,23 @@ func (p Program) data() []datum {
 	for _, h := range p.habits() {
 		all = append(all, h.data...)
 	}
+	for _, s := range p.surroundings() {
+		all = append(all, s.data...)
+	}
 	return all
 }
 
+// habits returns the program's own habits, and those that its surroundings use.
 func (p Program) habits() []habit {
-	return items.Filter(habits, func(h habit) bool { return slices.Contains(p.Habits, h.name) })
+	names := slices.Clone(p.Habits)
+	for _, s := range p.surroundings() {
+		names = append(names, s.uses)
+	}
+	return items.Filter(habits, func(h habit) bool { return slices.Contains(names, h.name) })
+}
+
+func (p Program) surroundings() []surrounding {
+	return items.Filter(surroundings, func(s surrounding) bool { return p.isSurroundedBy(s.name) })
 }
 
 // spellings computes Program.Words, the substitutions for identifiers and statuses.

@@ -1,6 +1,6 @@
 package generated
 
-// worker polls a table and charges each order, which it claims with either a two-minute lease or a row lock.
+// worker polls a table and charges each order, which it claims with either a lease or a row lock.
 var worker = design{
 	name: "worker",
 	ways: []way{{name: "lease"}, {name: "row-lock"}},
@@ -11,7 +11,8 @@ var worker = design{
 		}
 		return []search{
 			oneOrder(chargeFaults, start, firstOrder),
-			twoOrders("[second-worker, unavailable, refused]", start, firstOrder, secondOrder),
+			// Only a service's outage outlasts the surrounding "retries", so that the second order overtakes the first.
+			twoOrders("[second-worker, unavailable, service-outage, refused]", start, firstOrder, secondOrder),
 		}
 	},
 	bugs: []bug{

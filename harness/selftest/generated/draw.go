@@ -2,6 +2,7 @@
 // writes each program's true properties as searching scenarios, runs them, and scores the result. See README.md.
 //
 //   - draw.go: generates a [Program] from a seed, using design_*.go, habits.go and bugs.go
+//   - surroundings.go: adds to a program what must not change its verdict
 //   - data.go, project.go, templates: the program's schema, system.yaml and scenarios
 //   - score.go, summary.go: pure functions that compute and total the scores
 //   - scorer.go, run.go: manage the binaries and results, and run lostreply
@@ -29,6 +30,8 @@ type Program struct {
 	Provider    Provider `json:",omitempty"`
 	// Habits lists harmless behaviors that could cause false positives, such as "heartbeat".
 	Habits []string
+	// Surroundings lists harmless additions that could hide a bug, such as "retries": see [Program.Surround].
+	Surroundings []string `json:",omitempty"`
 	// Bulk adds unrelated requests and writes to the job: sessions, a cache and page-view tracking.
 	Bulk bool
 	// Meaningless replaces the names of tables, columns and keys with random letters.
@@ -75,10 +78,11 @@ const (
 	bulkOdds        = 3
 	meaninglessOdds = 4
 	habitOdds       = 5
+	surroundingOdds = 3
 )
 
 // Draw deterministically generates the program for a seed, which must be at least 1. The program contains a bug, which
-// [Program.Correct] removes.
+// [Program.Correct] removes, and has no surroundings.
 func Draw(seed int) Program { return draw(seed, designs[(seed-1)%len(designs)], Stripe) }
 
 // DrawMollie is like [Draw], but every seed generates a checkout at Mollie.
@@ -109,7 +113,7 @@ func (p Program) Name() string {
 	return fmt.Sprint(p.Seed, "-broken")
 }
 
-// String describes the program's design and bug, such as "worker/lease +bulk no-key".
+// String describes the program's design, bug and surroundings, such as "worker/lease +bulk no-key [retries poller]".
 func (p Program) String() string {
 	text := p.Design + "/" + p.Way
 	if p.Provider != Stripe {
@@ -121,7 +125,11 @@ func (p Program) String() string {
 	if p.Meaningless {
 		text += " +meaningless"
 	}
-	return strings.TrimSpace(text + " " + p.Bug)
+	text = strings.TrimSpace(text + " " + p.Bug)
+	if len(p.Surroundings) > 0 {
+		text += fmt.Sprint(" ", p.Surroundings)
+	}
+	return text
 }
 
 // roll returns a pseudo-random number that depends only on seed and choice, so adding a choice does not affect the

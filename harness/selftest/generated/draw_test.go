@@ -14,7 +14,7 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// manySeeds is enough for each bug, way and habit to be drawn.
+// manySeeds is enough for each bug, way, habit and surrounding to be drawn.
 const manySeeds = 1000
 
 func allBugs() []bug {
@@ -34,6 +34,9 @@ func namesOf() map[string][]string {
 	for _, h := range habits {
 		names["habit"] = append(names["habit"], h.name)
 	}
+	for _, s := range surroundings {
+		names["surrounding"] = append(names["surrounding"], s.name)
+	}
 	for _, d := range designs {
 		for _, w := range d.ways {
 			names["way"] = append(names["way"], w.name)
@@ -48,7 +51,7 @@ func TestShopAndListsHaveTheSameNames(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	calls := regexp.MustCompile(`\b(bug|habit|way)\("(.*?)"\)`)
+	calls := regexp.MustCompile(`\b(bug|habit|way|surrounding)\("(.*?)"\)`)
 	names, asked := namesOf(), map[string]bool{}
 	for _, file := range files {
 		code, err := os.ReadFile(file)
@@ -79,6 +82,7 @@ func TestSomeSeedDrawsEachName(t *testing.T) {
 	for seed := 1; seed <= manySeeds; seed++ {
 		p := Draw(seed)
 		drawn = append(append(drawn, p.Bug, p.Way, DrawMollie(seed).Bug), p.Habits...)
+		drawn = append(drawn, p.Surround(Drawn).Surroundings...)
 	}
 	for kind, names := range namesOf() {
 		for _, name := range names {
@@ -130,7 +134,7 @@ func TestAdditionsChangeOnlyTheSeedsThatDrawThem(t *testing.T) {
 
 func TestOnlyTheVariantTellsOfTheBug(t *testing.T) {
 	for seed := 1; seed <= 100; seed++ {
-		p := Draw(seed)
+		p := Draw(seed).Surround(Drawn)
 		if p.Schema() != p.Correct().Schema() || !maps.Equal(testsOf(t, p), testsOf(t, p.Correct())) {
 			t.Errorf("seed %d: the schema or the scenarios differ with the bug", seed)
 		}
@@ -151,9 +155,9 @@ func TestScenariosAreValid(t *testing.T) {
 	if err := os.WriteFile(shop, nil, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	programs := []Program{DrawMollie(1), DrawMollie(2), DrawMollie(3)}
+	programs := []Program{DrawMollie(1), DrawMollie(2), DrawMollie(3).Surround(All)}
 	for seed := 1; seed <= 30; seed++ {
-		programs = append(programs, Draw(seed))
+		programs = append(programs, Draw(seed).Surround(Drawn))
 	}
 	for _, p := range programs {
 		dir := t.TempDir()

@@ -67,7 +67,6 @@ var habits = []habit{
 	{name: "view", designs: polling, data: []datum{other("unpaid_orders")}, sql: view},
 	{name: "settings", designs: charging, data: []datum{settings}, sql: firstSettings},
 	{name: "rates", designs: charging}, // fetches exchange rates, which are optional
-	{name: "quick-retry", designs: charging},
 	{name: "charges-api", designs: charging},
 }
 

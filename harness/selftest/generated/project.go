@@ -52,10 +52,11 @@ func (p Program) Serves() bool { return p.Bulk || slices.Contains(serving, p.Des
 func (p Program) tests() (map[string]string, error) {
 	p = p.Correct()
 	parsed, err := template.New("").Funcs(template.FuncMap{
-		"design": func(name string) bool { return p.Design == name },
-		"habit":  func(name string) bool { return slices.Contains(p.Habits, name) },
-		"spell":  p.spell,
-		"states": func() []string { return states },
+		"design":      func(name string) bool { return p.Design == name },
+		"habit":       func(name string) bool { return slices.Contains(p.Habits, name) },
+		"surrounding": p.isSurroundedBy,
+		"spell":       p.spell,
+		"states":      func() []string { return states },
 	}).ParseFS(templates, "templates/*")
 	if err != nil {
 		return nil, err
@@ -68,6 +69,7 @@ func (p Program) tests() (map[string]string, error) {
 	}
 	add("system.yaml", "system.yaml.tmpl", p)
 	for _, each := range p.design().searches(p) {
+		each.Steps = p.surroundSteps(each.Steps)
 		add(each.Name+".yaml", "scenario.yaml.tmpl", struct {
 			Program
 			Search search

@@ -9,6 +9,8 @@ import (
 
 func TestLinesAndSummary(t *testing.T) {
 	broken := Program{Design: "worker", Way: "lease", Bug: "no-key"}
+	surrounded := broken
+	surrounded.Surroundings = list("retries", "poller")
 	var scores []Score
 	var got string
 	for i, s := range []Score{
@@ -17,7 +19,7 @@ func TestLinesAndSummary(t *testing.T) {
 		{broken.Correct(), Result{Exit: 3, Why: "no point"}},
 		{broken, Result{Exit: 1, Faults: 4, Why: "a check"}},
 		{broken, Result{Exit: 0, Faults: 30}},
-		{broken, Result{Exit: 0, Faults: 30}},
+		{surrounded, Result{Exit: 0, Faults: 30}},
 		{broken, Result{Exit: 2, Why: "an invalid file"}},
 	} {
 		s.Program.Seed, s.Took = i+1, 20*time.Second
@@ -29,7 +31,7 @@ func TestLinesAndSummary(t *testing.T) {
   3-correct  NO VERDICT      20 s  worker/lease: 0 injected; no point
    4-broken  right           20 s  worker/lease no-key: 4 injected; a check
    5-broken  MISSED          20 s  worker/lease no-key: 30 injected
-   6-broken  MISSED          20 s  worker/lease no-key: 30 injected
+   6-broken  MISSED          20 s  worker/lease no-key [retries poller]: 30 injected
    7-broken  NO VERDICT      20 s  worker/lease no-key: 0 injected; an invalid file
 correct programs   3
   right            1

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"slices"
 
 	"github.com/gofrs/flock"
 )
@@ -141,6 +142,8 @@ func (s *Scorer) checkSaved(p Program) error {
 		return fmt.Errorf("%w: score it anew with --fresh", err)
 	case !exists:
 		return nil
+	case !slices.Equal(old.Program.Surroundings, p.Surroundings):
+		return fmt.Errorf("%s has other surroundings: name another folder with --out, or add --fresh", dir)
 	case !reflect.DeepEqual(old.Program, p) || !maps.Equal(old.Tests, tests):
 		return fmt.Errorf("seed %d now has another program or scenario than that in %s: add --fresh", p.Seed, dir)
 	case old.IsQuick != s.options.Quick:

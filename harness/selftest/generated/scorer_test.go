@@ -20,6 +20,7 @@ func TestSavedResultsAreNotMixed(t *testing.T) {
 		"not searched yet": {sum: "new", program: p.Correct()},
 		"another binary":   {sum: "new", program: p, remedy: "add --lostreply"},
 		"another program":  {sum: "old", program: changed, remedy: "add --fresh"},
+		"surroundings":     {sum: "old", program: p.Surround(All), remedy: "other surroundings"},
 		"other scenarios":  {hasOtherTests: true, sum: "old", program: p, remedy: "add --fresh"},
 		"other faults":     {isQuick: true, sum: "old", program: p, remedy: "another folder"},
 		"starting over":    {isFresh: true, sum: "new", program: changed},

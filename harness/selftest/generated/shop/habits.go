@@ -23,7 +23,7 @@ func startHabits() {
 	if habit("rent") {
 		every(10*time.Minute, payRent)
 	}
-	if habit("heartbeat") {
+	if habit("heartbeat") || surrounding("long-job") {
 		execEvery(30*time.Second, `insert into heartbeats (worker, seen_at) values ($1, now())
 			on conflict (worker) do update set seen_at = now()`, workerName)
 	}

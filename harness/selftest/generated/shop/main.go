@@ -4,10 +4,11 @@
 //	shop serve        serves HTTP requests
 //	shop work         runs the background workers
 //	shop run          does both
+//	shop monitor      polls the orders
 //	shop job NAME N   sends a job's requests, as the client
 //
-// Each architecture (design) has its own file. payment.go contains the shared code, and habits.go and bulk.go add
-// harmless extra behavior. With no bug enabled, the program must be correct under every fault.
+// Each architecture (design) has its own file. payment.go contains the shared code, and habits.go, bulk.go and
+// surroundings.go add harmless extra behavior. With no bug enabled, the program must be correct under every fault.
 package main
 
 import (
@@ -65,7 +66,7 @@ func run(arguments []string) error {
 		return runJob(arguments[1], arguments[2])
 	}
 	if len(arguments) != 1 {
-		return errors.New("usage: shop migrate|serve|work|run, or shop job NAME N")
+		return errors.New("usage: shop migrate|serve|work|run|monitor, or shop job NAME N")
 	}
 	if err := openDatabase(); err != nil {
 		return err
@@ -82,10 +83,18 @@ func start(command string) error {
 	if !exists {
 		return fmt.Errorf("variant.json: unknown design %q", variant.Design)
 	}
+	if err := migrateAtStart(); err != nil {
+		return err
+	}
 	var stop context.CancelFunc
 	running, stop = signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	defer unfinished.Wait()
+	if command == "monitor" {
+		every(2*time.Second, monitor)
+		<-running.Done()
+		return nil
+	}
 	if command != "serve" {
 		startHabits()
 		if d.work != nil {

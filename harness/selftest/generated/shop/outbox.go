@@ -54,10 +54,10 @@ func push(id int) error {
 func startOutbox() {
 	if way("resend") {
 		every(5*time.Second, relayUntilDone)
-		every(2*time.Second, consumeAndConfirm)
+		startJobLoops(2*time.Second, consumeAndConfirm)
 	} else if way("working-list") {
 		every(5*time.Second, relayOnce)
-		every(2*time.Second, consumeWithList)
+		startJobLoops(2*time.Second, consumeWithList)
 		every(2*time.Minute, requeue)
 	}
 }

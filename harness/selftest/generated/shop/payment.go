@@ -88,6 +88,7 @@ func collect(d database, o order) (state, error) {
 	if err := beforeAttempt(d, o); err != nil {
 		return pending, err
 	}
+	prepareOrder()
 	began := time.Now()
 	id, failure := charge(o)
 	logError(failure)

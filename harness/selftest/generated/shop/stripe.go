@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 )
 
@@ -39,7 +37,7 @@ func call(address string, form url.Values, key string, into any) error {
 	if form == nil {
 		return send(address, "", nil, key, into)
 	}
-	return send(address, "application/x-www-form-urlencoded", strings.NewReader(form.Encode()), key, into)
+	return send(address, "application/x-www-form-urlencoded", []byte(form.Encode()), key, into)
 }
 
 type object = map[string]any
@@ -50,15 +48,19 @@ func postJSON(address string, fields object, key string, into any) error {
 	if err != nil {
 		return err
 	}
-	return send(address, "application/json", bytes.NewReader(body), key, into)
+	return send(address, "application/json", body, key, into)
 }
 
-func send(address, contentType string, body io.Reader, key string, into any) error {
+func send(address, contentType string, body []byte, key string, into any) error {
+	return withRetries(func() error { return sendOnce(address, contentType, body, key, into) })
+}
+
+func sendOnce(address, contentType string, body []byte, key string, into any) error {
 	method := http.MethodGet
 	if body != nil {
 		method = http.MethodPost
 	}
-	request, err := http.NewRequest(method, address, body)
+	request, err := http.NewRequest(method, address, bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -143,10 +145,6 @@ func keyOf(o order) string {
 func charge(o order) (id string, err error) {
 	purpose, key := fmt.Sprint("order-", o.id), keyOf(o)
 	id, err = chargeAtStripe(purpose, o.cents, o.email, key)
-	if habit("quick-retry") && err != nil && !isRefusal(err) {
-		time.Sleep(time.Second)
-		id, err = chargeAtStripe(purpose, o.cents, o.email, key)
-	}
 	if bug("second-provider") && err != nil && !isRefusal(err) {
 		fields := object{"amount": object{"value": o.cents, "currency": "EUR"}, "reference": purpose}
 		return "adyen", postJSON("https://checkout-test.adyen.com/v71/payments", fields, key, nil)

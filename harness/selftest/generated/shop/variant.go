@@ -14,6 +14,7 @@ var variant struct {
 	Design, Way, Bug string
 	Provider         string
 	Habits           []string
+	Surroundings     []string
 	Bulk             bool
 	Words            map[string]string
 }
@@ -29,6 +30,8 @@ func readVariant() error {
 func way(name string) bool   { return variant.Way == name }
 func habit(name string) bool { return slices.Contains(variant.Habits, name) }
 func bug(name string) bool   { return variant.Bug == name }
+
+func surrounding(name string) bool { return slices.Contains(variant.Surroundings, name) }
 
 var word = regexp.MustCompile(`'[^']*'|\w+`)
 

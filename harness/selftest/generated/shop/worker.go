@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/http"
+	"sync/atomic"
 	"time"
 )
 
@@ -18,9 +19,9 @@ func routeWorker() {
 
 func startWorker() {
 	if way("lease") {
-		every(5*time.Second, collectWithLease)
+		startJobLoops(5*time.Second, collectWithLease)
 	} else if way("row-lock") {
-		every(5*time.Second, collectWithLock)
+		startJobLoops(5*time.Second, collectWithLock)
 	}
 }
 
@@ -36,8 +37,8 @@ func nextDue(condition string) string {
 	return ` from ` + from + ` where ` + condition + ` and due_at <= now() order by id limit 1 for update skip locked`
 }
 
-// collectWithLease claims a due order with a two-minute lease, and charges it. A worker that takes over after the lease
-// expires uses the same idempotency key.
+// collectWithLease claims a due order with a lease, and charges it. A worker that takes over after the lease expires
+// uses the same idempotency key.
 func collectWithLease() error {
 	isFree, taken := `status in ('pending', 'charging')`, `'charging'`
 	if bug("lease-never-expires") {
@@ -47,24 +48,26 @@ func collectWithLease() error {
 		taken = `'paid'`
 	}
 	var o order
-	claim := db.query(`update orders set status = ` + taken + `, due_at = now() + interval '2 min'
+	claim := db.query(`update orders set status = ` + taken + `, due_at = ` + leaseEnd() + `
 		where id = (select id` + nextDue(isFree) + `) returning id, amount_cents, email`)
 	if found, err := claim.find(&o.id, &o.cents, &o.email); !found {
 		return err
 	}
+	stop := keepLease(o)
+	defer stop()
 	_, err := collect(db, o)
 	return err
 }
 
 // highestDone is the ID of the last order that this process finished. The deliberate bug "remembers-highest-id" skips
 // all orders up to it.
-var highestDone int
+var highestDone atomic.Int64
 
 // collectWithLock charges the next due order. It holds the row lock from the poll until the result is committed.
 func collectWithLock() error {
 	isFree, arguments := `status = 'pending'`, []any(nil)
 	if bug("remembers-highest-id") {
-		isFree, arguments = isFree+` and id > $1`, []any{highestDone}
+		isFree, arguments = isFree+` and id > $1`, []any{highestDone.Load()}
 	}
 	var o order
 	now := pending
@@ -77,7 +80,7 @@ func collectWithLock() error {
 		return err
 	})
 	if err == nil && now != pending {
-		highestDone = o.id
+		highestDone.Store(int64(o.id))
 	}
 	return err
 }

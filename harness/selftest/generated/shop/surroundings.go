@@ -1,0 +1,95 @@
+package main
+
+import (
+	"errors"
+	"net/http"
+	"time"
+)
+
+// The backlog changes only the scenarios, so it has no code here.
+
+// withRetries repeats a failed call twice, with backoff, as the SDKs of providers do.
+func withRetries(attempt func() error) error {
+	err := attempt()
+	if !surrounding("retries") {
+		return err
+	}
+	for _, pause := range []time.Duration{500 * time.Millisecond, time.Second} {
+		if !isWorthRetrying(err) {
+			break
+		}
+		time.Sleep(pause)
+		err = attempt()
+	}
+	return err
+}
+
+func isWorthRetrying(err error) bool {
+	var status statusError
+	if !errors.As(err, &status) {
+		return err != nil
+	}
+	return status == http.StatusConflict || status == errTooMany || status >= errInternal
+}
+
+// monitor is the surrounding "poller". It only reads, so it can't finish or repair a job.
+func monitor() error {
+	var waiting int
+	return db.query(`select count(*) from orders where status = 'pending'`).get(&waiting)
+}
+
+// migrateAtStart changes nothing, as the column exists. But it waits for each transaction that uses the table, and
+// meanwhile blocks all others.
+func migrateAtStart() error {
+	if !surrounding("migrations") {
+		return nil
+	}
+	return db.exec(`alter table orders add column if not exists remark text`)
+}
+
+// startJobLoops is like every, for a function that takes a job and does it.
+func startJobLoops(pause time.Duration, do func() error) {
+	threads := 1
+	if surrounding("concurrency") {
+		threads = 3
+	}
+	for range threads {
+		every(pause, do)
+	}
+}
+
+// prepareOrder stands for slow work before the charge, such as rendering a document.
+func prepareOrder() {
+	if surrounding("long-job") {
+		time.Sleep(45 * time.Second)
+	}
+}
+
+// leaseEnd returns the SQL for the end of a lease that begins now. A long job outlasts its lease, so that it depends on
+// keepLease.
+func leaseEnd() string {
+	if surrounding("long-job") {
+		return `now() + interval '30 s'`
+	}
+	return `now() + interval '2 min'`
+}
+
+// keepLease renews the lease of a long job until stop is called. It may renew that of a worker that has taken over,
+// which is harmless: the idempotency key and the condition in book make a job safe, not the lease.
+func keepLease(o order) (stop func()) {
+	if !surrounding("long-job") {
+		return func() {}
+	}
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(10 * time.Second):
+				logError(db.exec(`update orders set due_at = `+leaseEnd()+` where id = $1 and status = 'charging'`, o.id))
+			}
+		}
+	}()
+	return func() { close(done) }
+}
