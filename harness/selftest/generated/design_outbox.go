@@ -29,7 +29,7 @@ var outbox = design{
 		// The outbox row is deleted before the message reaches the queue.
 		{name: "deleted-before-push", ways: withList},
 		// A failed lookup counts as "no such order", so the message is acknowledged.
-		{name: "failed-lookup-drops-job"},
+		{name: "failed-lookup-drops-message"},
 	},
 }
 

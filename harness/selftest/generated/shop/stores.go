@@ -95,7 +95,7 @@ func (q query) get(into ...any) error {
 // lookUp is like get, for a caller that drops its work if there is no row.
 func (q query) lookUp(into ...any) error {
 	err := q.get(into...)
-	if err != nil && (bug("failed-lookup-drops-job") || bug("failed-lookup-drops-event")) {
+	if err != nil && (bug("failed-lookup-drops-message") || bug("failed-lookup-drops-event")) {
 		return pgx.ErrNoRows
 	}
 	return err
