@@ -11,8 +11,8 @@ var worker = design{
 		}
 		return []search{
 			oneOrder(chargeFaults, start, firstOrder),
-			// Only a service's outage outlasts the surrounding "retries", so that the second order overtakes the first.
-			twoOrders("[second-worker, unavailable, service-outage, refused]", start, firstOrder, secondOrder),
+			// Only call-outage outlasts the surrounding "retries", so that the second order overtakes the first.
+			twoOrders("[second-worker, unavailable, call-outage, refused]", start, firstOrder, secondOrder),
 		}
 	},
 	bugs: []bug{
