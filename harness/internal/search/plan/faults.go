@@ -56,7 +56,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "call-fails-briefly", Kind: faultkind.CallOutage, QuickAt: everywhere,
-		At: atCall | atRead, needs: isServiceCall,
+		At: atCall | atBatch | atRead, needs: isServiceCall,
 		Phase: request, meanwhile: during(callFailsBriefly), end: unavailable,
 		Description: "the call fails for 30 s",
 		TypicalBug:  "ignores the error once its SDK has stopped retrying",

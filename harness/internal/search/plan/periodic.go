@@ -7,7 +7,6 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
-	"lostreply/harness/scenario"
 )
 
 // This file tells a program's housekeeping, such as its heartbeats, from the work that the scenario gives it.
@@ -96,7 +95,6 @@ func (pl *Plan) markHousekeeping(points []Point) {
 	for _, e := range pl.History.Effects {
 		changed[e.Object], changed[history.KeyPattern(e.Object)] = true, true
 	}
-	firstInput := slices.IndexFunc(pl.steps, func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
 	for i, p := range points {
 		if !p.isOperation() || p.Kind != history.Query {
 			continue
@@ -104,7 +102,7 @@ func (pl *Plan) markHousekeeping(points []Point) {
 		isChanged := func(name string) bool { return changed[name] }
 		readsConstants := p.isRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
 		points[i].isPeriodic = periodic[p.ID] && !p.isServed()
-		points[i].isHousekeeping = p.isStartUp() || p.before <= firstInput || points[i].isPeriodic || readsConstants
+		points[i].isHousekeeping = p.isStartUp() || p.before <= pl.firstInput() || points[i].isPeriodic || readsConstants
 		statement := fmt.Sprintln(pl.statementOf(p), p.Place.Names[0], p.step)
 		points[i].isRepeat, seen[statement] = seen[statement], true
 	}

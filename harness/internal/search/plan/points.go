@@ -261,9 +261,12 @@ func (pl *Plan) isInHandler(op *history.Operation) bool {
 }
 
 // loopOf distinguishes operations of one shape that are no loop, because the scenario has a step for each: two `send`
-// steps to one route, or two runs of a command.
+// steps to one route, or two runs of a command. A call before any input does not stand in for those of the work either.
 func (pl *Plan) loopOf(op *history.Operation) string {
 	at := pl.stepOf(beginOf(op))
+	if op.Kind == history.ServiceCall && at < pl.firstInput() {
+		return " before any input"
+	}
 	if at < len(pl.steps) {
 		run, isRun := pl.steps[at].Action.(*step.Run)
 		if isRun && slices.Contains(run.As.Or(run.Program).Values(), op.Worker) || pl.isInHandler(op) {

@@ -132,6 +132,11 @@ func (w *Workload) addRace(both *step.Concurrently) {
 	w.races = append(w.races, r)
 }
 
+// firstInput returns the index of the first step that gives the programs work, or -1.
+func (w *Workload) firstInput() int {
+	return slices.IndexFunc(w.steps, func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
+}
+
 // quietOfSides returns the quiet period after which the background work of a side counts as finished.
 func (w *Workload) quietOfSides() time.Duration {
 	return cmp.Or(w.scenario.Quiet, w.lateWork, step.FirstQuiet)
