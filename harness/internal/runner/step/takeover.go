@@ -15,7 +15,7 @@ import (
 
 // Takeover is the step that advances the clock while a worker is held or stopped, until another worker takes over its
 // job. The clock moves in growing steps, so the lease duration need not be known. The scenario also continues after six
-// hours, or when the held worker has given up its request and written to a store.
+// hours, or five minutes after the held worker has given up its request.
 type Takeover struct {
 	Supervised
 	Until  yaml.Text        `key:"until" doc:"The event that shows that another worker has taken over, such as stripe.pay. Default: only time ends the step."`
@@ -59,15 +59,23 @@ const (
 	maxTakeover = 6 * time.Hour
 	// maxRenewal outlasts the leases of an hour, as in Celery and Oban. Small steps through six hours would take too long.
 	maxRenewal = 70 * time.Minute
+	// maxAbandoned is how long the step goes on after the held worker has given up its request. The service rejects retries
+	// with the same idempotency key meanwhile, and no transient fault makes a call fail for longer.
+	maxAbandoned = 5 * time.Minute
 	// firstRivalRestart is when a rival that has exited, such as a cron command, first runs again.
 	firstRivalRestart = 45 * time.Second
 )
 
 // Do advances the clock until another worker has the job.
 func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	watch := s.newWatch(fx)
+	before, values := fx.Recorded(), s.valuesOfJob(fx)
+	hasJob := func() bool {
+		return fx.History().Any(func(op *history.Operation) bool {
+			return op.Reply.Sequence > before && !op.Reply.Idle && s.takesOver(op, values)
+		})
+	}
 	state := &settling{fx: fx, daemons: s.Worker}
-	if err := state.runUntilQuiet(ctx, laterQuiet); err != nil || watch.isOver() {
+	if err := state.runUntilQuiet(ctx, laterQuiet); err != nil || hasJob() {
 		return nil, err
 	}
 	state.skipper = fx.NewSkipper()
@@ -77,9 +85,12 @@ func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry,
 		end = began + maxRenewal
 	}
 	restartAfter := firstRivalRestart
-	for !watch.isOver() && fx.Elapsed() < end {
-		if err := state.step(ctx, end, s.longestStep(fx.Elapsed()-began)); err != nil {
+	for !hasJob() && fx.Elapsed() < end {
+		if err := state.step(ctx, end, s.longestStep(fx)); err != nil {
 			return nil, err
+		}
+		if fx.Faults.WorkerDisconnected(s.breakpoint) && fx.Faults.IsHolding(s.breakpoint) {
+			end = min(end, fx.Elapsed()+maxAbandoned)
 		}
 		if waited := fx.Elapsed() - began; waited >= restartAfter {
 			restartAfter = min(2*waited, waited+time.Hour)
@@ -91,71 +102,39 @@ func (s *Takeover) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry,
 	return nil, state.runUntilQuiet(ctx, laterQuiet) // the rival goes on with the job
 }
 
-// longestStep returns the limit for the clock's next step. A lease of a few seconds needs the shortest ones, but those
-// are too many for the whole hold.
-func (s *Takeover) longestStep(waited time.Duration) time.Duration {
+// longestStep returns the limit for the clock's next step. Frequent writes may renew a lease of a few seconds.
+func (s *Takeover) longestStep(fx *fixture.Fixture) time.Duration {
 	switch {
 	case !s.Renews:
 		return time.Hour
-	case waited < 2*time.Minute:
+	case fx.Elapsed()-fx.WroteAt() < 2*timeline.SmallStep:
 		return time.Second
 	}
 	return timeline.SmallStep
 }
 
-// takeoverWatch looks for the end of a takeover.
-type takeoverWatch struct {
-	*Takeover
-	fx     *fixture.Fixture
-	values map[string]string // of the held job's event
-	seen   int               // the number of events at the last look
-}
-
-func (s *Takeover) newWatch(fx *fixture.Fixture) *takeoverWatch {
-	w := &takeoverWatch{Takeover: s, fx: fx, values: map[string]string{}, seen: fx.Recorded()}
+// valuesOfJob returns the values that the held job's event has, by field.
+func (s *Takeover) valuesOfJob(fx *fixture.Fixture) map[string]string {
+	values := map[string]string{}
 	for _, each := range s.With.Entries {
-		w.values[each.Name] = each.Value
+		values[each.Name] = each.Value
 	}
-	if len(s.Same) > 0 {
-		held := fx.Faults.HeldEvent(s.breakpoint).RequestValues()
-		for _, name := range s.Same {
-			w.values[name] = held[name]
-		}
+	for _, name := range s.Same {
+		values[name] = fx.Faults.HeldEvent(s.breakpoint).RequestValues()[name]
 	}
-	return w
+	return values
 }
 
-// isOver reports whether the takeover has ended. It reads each reply once.
-func (w *takeoverWatch) isOver() bool {
-	recorded := w.fx.Recorded()
-	isOver := w.fx.History().Any(func(op *history.Operation) bool {
-		return op.Reply.Sequence > w.seen && !op.Reply.Idle && (w.takesOver(op) || w.movesOn(op))
-	})
-	if !isOver {
-		w.seen = recorded
-	}
-	return isOver
-}
-
-func (w *takeoverWatch) takesOver(op *history.Operation) bool {
-	if !op.Has(w.Until.Value) || !slices.Contains(w.Worker.Values(), op.Worker) {
+// takesOver reports whether op is the awaited event of another worker, and has the given values.
+func (s *Takeover) takesOver(op *history.Operation, values map[string]string) bool {
+	if !op.Has(s.Until.Value) || !slices.Contains(s.Worker.Values(), op.Worker) {
 		return false
 	}
 	own := op.RequestValues()
-	for name, value := range w.values {
+	for name, value := range values {
 		if own[name] != value {
 			return false
 		}
 	}
 	return true
-}
-
-// movesOn reports whether op is a write of the held worker, which no longer waits for the held event. That worker may
-// claim the job again itself. A service rejects each attempt with the held idempotency key, so a longer hold would use
-// up the attempts of a correct program.
-func (w *takeoverWatch) movesOn(op *history.Operation) bool {
-	if !w.fx.Faults.WorkerDisconnected(w.breakpoint) || !w.fx.Faults.IsHolding(w.breakpoint) {
-		return false
-	}
-	return op.Worker == w.fx.Faults.HeldEvent(w.breakpoint).Worker && op.Kind == history.Query && op.MayChange()
 }

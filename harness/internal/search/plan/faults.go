@@ -203,7 +203,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "concurrent-redelivery", Kind: faultkind.Slow,
-		At: atWrite | inTransaction, needs: hasMessage, adjust: withTakeover,
+		At: atWrite | inTransaction, needs: hasMessage, adjust: withTakeoverAtItself,
 		Phase: request, meanwhile: during(takeover), end: released,
 		Description: "delay until the message is redelivered to a second worker",
 		TypicalBug:  "checks for a duplicate without a lock",
@@ -343,7 +343,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "pause-before-change", Kind: faultkind.Pause,
-		At: anyChange, needs: mayFollowCheck, adjust: withTakeover,
+		At: anyChange, needs: mayFollowCheck, adjust: withTakeoverAtItself,
 		Phase: request, meanwhile: during(frozenWhileHeld), end: released,
 		Description: "process pause before the write or call, until the lease expires",
 		TypicalBug:  "checks its lease, and then writes without a lock",

@@ -209,7 +209,7 @@ func (p Planned) AddedInstance(h history.History) string {
 	return h.ProgramOf(p.workload.unusedName(p.Origin))
 }
 
-// LongHold is a hold for a rival that may have outlasted a lease, which the held program has not declared.
+// LongHold is a hold for a second worker that may have outlasted a job's lease, which the held program has not declared.
 type LongHold struct {
 	Program string
 	Length  time.Duration
@@ -221,7 +221,7 @@ const shortestLease = 10 * time.Second
 // LongHold returns the hold of p in the run h, or the zero value if that is no long one.
 func (p Planned) LongHold(h history.History) LongHold {
 	release, hold, exists := h.Release()
-	if !exists || p.rival == noRival || p.passesTime || p.isAwaited() {
+	if !exists || p.rival != sameWork || p.passesTime || p.isAwaited() || !p.Past.HasClaimed {
 		return LongHold{}
 	}
 	long := LongHold{h.ProgramOf(p.Worker), (release.Time - hold.Time).Round(time.Second)}

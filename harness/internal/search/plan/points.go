@@ -41,6 +41,7 @@ const (
 	followsEmptyQuery   = "it gets faults only after it has run, as the same statement has found nothing earlier in that step"
 	blocksSQL           = "it gets no race, as SQLite lets nobody write during a commit"
 	otherSideTakesHours = "it is not held during the other side, which takes hours"
+	leaseEndsRace       = "in a race, it is not held until the other side's job is done, as its lease would expire"
 	blocksOtherSide     = "it gets no race, as SQLite lets nobody read during a commit: use journal_mode = WAL"
 )
 

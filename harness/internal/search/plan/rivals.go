@@ -83,8 +83,8 @@ func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
 		} else if p.isCalled() || pl.hasEmbeddedStore() { // a rival's reads of SQLite are invisible
 			limit = maxClientWait
 		}
-		if lease := pl.programOf(p.Worker).Lease; lease > 0 { // the job may have used some of it already
-			limit = min(limit, lease/2)
+		if lease := pl.programOf(p.Worker).Lease; lease > 0 && p.Past.HasClaimed {
+			limit = min(limit, max(lease/2, time.Second)) // the job may have used some of it already
 		}
 		for _, expiry := range expiries[p.WorkerID] {
 			if left := expiry - now; left > 0 {

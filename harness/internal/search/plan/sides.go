@@ -111,6 +111,9 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 				if pl.lateWork > 0 {
 					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.maxHold))
 				}
+				if pl.lateWork > p.Params.maxHold && !p.isAwaited() {
+					pl.reasons[p.ID] = leaseEndsRace
+				}
 			}
 		}
 	}

@@ -36,13 +36,18 @@ func (p *Point) lookAhead(later []*Point) {
 	}
 }
 
-// withTakeover adjusts p with the step that waits for its takeover. If the job has no further change, the other worker
-// repeats the one at p.
-func withTakeover(pl *Plan, p Point) Point {
-	next := &p
-	if p.nextChange != nil {
-		next = p.nextChange
+// withTakeoverAtItself is like withTakeover for a request that is held. That is the job's next change itself, whereas the
+// one after it may be of another job.
+func withTakeoverAtItself(pl *Plan, p Point) Point {
+	if !p.isCommit() {
+		p.nextChange = &p
 	}
+	return withTakeover(pl, p)
+}
+
+// withTakeover adjusts p with the step that waits for its takeover.
+func withTakeover(pl *Plan, p Point) Point {
+	next := p.nextChange
 	hasEvent := pl.matcherOf(*next)
 	var others []map[string]string
 	for _, op := range pl.History.Operations {

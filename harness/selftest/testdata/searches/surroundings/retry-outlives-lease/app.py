@@ -1,7 +1,8 @@
-import time
+import socket, threading, time
 from kit import *
 
-CLAIM = """update jobs set state = 'running', lease = now() + interval '10 min' where id = (select id from jobs
+LEASE = os.environ.get("LEASE", "3 min")
+CLAIM = f"""update jobs set state = 'running', lease = now() + interval '{LEASE}' where id = (select id from jobs
   where state = 'new' or state = 'running' and lease < now() order by id limit 1 for update skip locked) returning id"""
 
 
@@ -14,6 +15,14 @@ def send(job):
             time.sleep(20)
 
 
+def alive():  # only for a dashboard
+    while True:
+        with contextlib.suppress(psycopg2.Error), contextlib.closing(connect()) as db:
+            sql(db, "insert into workers values (%s, now()) on conflict (pid) do update set seen = now()", socket.gethostname())
+        time.sleep(30)
+
+
+threading.Thread(target=alive, daemon=True).start()
 db = connect()
 while True:
     for (job,) in sql(db, CLAIM):
