@@ -1,12 +1,31 @@
-system: bullmq
-title: BullMQ keeps its jobs in Redis
+system: bullmq-shop
+title: a shop whose jobs run in BullMQ
+databases: {main: {}}
 redis: {}
-needs: {commands: [node]}
-install: {npm: {bullmq: 6.7.12, ioredis: 6.1.0}}
-services: {pay: {host: api.pay.example, calls: {charge: {post: /charges}}}}
+services: {stripe: {}}
 programs:
-  add: {command: [node, queue.js, add]}
-  work: {command: [node, queue.js, work]}
+  web: {command: [node, web.js], ready: {port: 3000}}
+  worker: {command: [node, worker.js], env: {STRIPE_KEY: sk_test_shop}}
 facts:
-  waiting: {redis: LRANGE bull:orders:wait 0 -1}
-  completed: {redis: ZRANGE bull:orders:completed 0 -1}
+  orders: {sql: "select id, customer, cents, status from orders order by id"}
+  customers: {sql: "select id, spent from customers order by id"}
+  reports: {sql: select id from reports order by id}
+invariants:
+  an accepted job is done:
+    never: |
+      select path, body from requests where outcome = 'acknowledged' and body ->> 'id' not in (
+        select id from orders where path = '/orders' and status <> 'new'
+        union select id from reports where path = '/reports')
+    of: select * from requests where outcome = 'acknowledged'
+  charged once exactly if paid:
+    never: |
+      select id, status, (
+        select count(*) from calls
+        where call = 'stripe.pay' and effect and not declined and fields ->> 'description' = 'order ' || orders.id) as charges
+      from orders where charges <> (status = 'paid')
+    of: orders
+  spent is the sum of the paid orders:
+    never: |
+      select customer, sum(cents) as paid, (select spent from customers where id = customer) as spent
+      from orders where status = 'paid' group by customer having spent is not paid
+    of: customers
