@@ -1,0 +1,36 @@
+system: celery-shop
+title: a shop whose tasks run in Celery, with RabbitMQ as the broker
+databases: {main: {}}
+rabbitmq: {}
+services: {stripe: {}}
+programs:
+  web:
+    command: [.venv/bin/flask, --app, web, run]
+    env: {BROKER_URL: "amqp://broker.internal", STRIPE_KEY: sk_test_shop}
+    ready: {port: 5000}
+  worker:
+    command: [.venv/bin/celery, --app, tasks, worker, --concurrency, "3", --hostname, "${worker}"]
+    env: {BROKER_URL: "amqp://broker.internal", STRIPE_KEY: sk_test_shop}
+facts:
+  orders: {sql: "select id, customer, cents, status from orders order by id"}
+  customers: {sql: "select id, spent from customers order by id"}
+  reports: {sql: select id from reports order by id}
+invariants:
+  an accepted job is done:
+    never: |
+      select path, body from requests where outcome = 'acknowledged' and body ->> 'id' not in (
+        select id from orders where path = '/orders' and status <> 'new'
+        union select id from reports where path = '/reports')
+    of: select * from requests where outcome = 'acknowledged'
+  charged once exactly if paid:
+    never: |
+      select id, status, (
+        select count(*) from calls
+        where call = 'stripe.pay' and effect and not declined and fields ->> 'description' = 'order ' || orders.id) as charges
+      from orders where charges <> (status = 'paid')
+    of: orders
+  spent is the sum of the paid orders:
+    never: |
+      select customer, sum(cents) as paid, (select spent from customers where id = customer) as spent
+      from orders where status = 'paid' group by customer having spent is not paid
+    of: customers
