@@ -141,11 +141,13 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 	return nil, killRunning(ctx, fx)
 }
 
+// killRunning ends all workers as if at once. Otherwise a standby could get the lock of the first one, and do its work.
 func killRunning(ctx context.Context, fx *fixture.Fixture) error {
-	for _, worker := range fx.Workers() {
-		if worker.HasEnded() {
-			continue
-		}
+	running := slices.DeleteFunc(slices.Clone(fx.Workers()), (*fixture.Worker).HasEnded)
+	for _, worker := range running {
+		worker.DropRequests()
+	}
+	for _, worker := range running {
 		if err := worker.Kill(ctx); err != nil && !worker.HasEnded() {
 			return err
 		}
