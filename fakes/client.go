@@ -1,9 +1,7 @@
 package fakes
 
 import (
-	"bufio"
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,7 +12,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -30,14 +27,15 @@ import (
 // webhook senders do. The worker sees only the final response. Every attempt is recorded as an operation of the worker,
 // but only the first has an event name that a breakpoint can match.
 type Client struct {
-	// MaxRetries is how many times a request is retried after a 5xx or a missing response.
+	// MaxRetries is how many times a request is retried: see RetryPolicy.
 	MaxRetries int
 	Time       Timer
 	Work       *realtime.Work
 	// AnyDown reports whether a program of the run is down or starting again.
 	AnyDown func() bool
-	// BusyFor returns how long to wait if a response other than a 5xx calls for a retry: see RetryAfter. It may be nil.
-	BusyFor func(*http.Response) (time.Duration, bool)
+	// HasFault reports whether a fault has been injected, and Now returns the time of the run.
+	HasFault func() bool
+	Now      func() time.Time
 	// Webhooks lists the application's webhook endpoints. A POST to one of them counts as an event delivery.
 	Webhooks []*url.URL
 
@@ -82,12 +80,8 @@ type Route struct {
 	Dial func(abort <-chan struct{}) net.Conn
 }
 
-const (
-	// clientTimeout is how long a client waits for a reply.
-	clientTimeout = history.ClientTimeout
-	// initialRetryDelay is the delay before the first retry. It doubles with each further retry.
-	initialRetryDelay = time.Second
-)
+// pollInterval is how often a client looks for something that it can't block on without holding up the clock.
+const pollInterval = time.Second
 
 // clientRequest is a request that may be sent several times.
 type clientRequest struct {
@@ -100,59 +94,29 @@ type clientRequest struct {
 type earlyReply struct {
 	claimed bool          // the worker has made the request. The Client's mutex guards it
 	known   chan struct{} // closed when success is valid
-	success *clientReply  // nil after an error
+	success *ClientReply  // nil after an error
 }
 
 // awaitEarly waits for the response to a request that SendEarly has already sent on the worker's behalf. It returns nil
 // if the request was not sent early or failed, or if ctx ends.
-func (c *Client) awaitEarly(ctx context.Context, request *clientRequest) *clientReply {
+func (c *Client) awaitEarly(ctx context.Context, request *clientRequest) *ClientReply {
 	for request.early != nil && ctx.Err() == nil {
 		select {
 		case <-request.early.known:
 			return request.early.success
-		default: // poll, because blocking on the channel would hold up the clock
-			c.Time.Sleep(initialRetryDelay, ctx.Done())
+		default:
+			c.Time.Sleep(pollInterval, ctx.Done())
 		}
 	}
 	return nil
 }
 
-// clientReply is an HTTP response whose body has been read.
-type clientReply struct {
-	*http.Response
-	body      []byte
-	standsFor int // see history.Operation
-}
-
-func (r *clientReply) effectiveStatus() int { return cmp.Or(r.standsFor, r.StatusCode) }
-
-// retryDelay reports whether a response, which may be nil, calls for a retry, and how long the server asks to wait.
-func (c *Client) retryDelay(r *clientReply) (_ time.Duration, isNeeded bool) {
-	if r == nil || r.effectiveStatus() >= http.StatusInternalServerError {
-		return 0, true
+// retryDelay applies the RetryPolicy to a response of a request.
+func (c *Client) retryDelay(request *clientRequest, reply *ClientReply, earlier int) (time.Duration, bool) {
+	policy := RetryPolicy{
+		MaxRetries: c.MaxRetries, IsWebhook: request.op.Sent.IsEvent, IsAfterFault: c.HasFault(), Now: c.Now(),
 	}
-	if c.BusyFor == nil {
-		return 0, false
-	}
-	return c.BusyFor(r.Response)
-}
-
-// maxRetryAfter is the longest Retry-After for which a client waits.
-const maxRetryAfter = time.Hour
-
-// RetryAfter returns the delay of a 409 or 429 with the header Retry-After (RFC 9110, section 10.2.3), which is how a
-// server says that an idempotency key is still in use. It returns false for any other response, and for nil.
-func RetryAfter(response *http.Response, now time.Time) (time.Duration, bool) {
-	if response == nil || response.StatusCode != http.StatusConflict && response.StatusCode != http.StatusTooManyRequests {
-		return 0, false
-	}
-	value := response.Header.Get("Retry-After")
-	if seconds, err := strconv.ParseUint(value, 10, 16); err == nil {
-		delay := time.Duration(seconds) * time.Second
-		return delay, delay <= maxRetryAfter
-	}
-	date, err := http.ParseTime(value)
-	return date.Sub(now), err == nil && date.Sub(now) <= maxRetryAfter
+	return policy.Delay(reply, earlier)
 }
 
 // describePeerCall returns the history operation for an HTTP request to another program under test.
@@ -176,13 +140,6 @@ func DescribeSent(worker string, r *http.Request, body []byte, webhooks []*url.U
 	op := (&Server{id: history.TestClient}).describePeerCall(worker, r, body)
 	op.Sent = sentOf(r, body)
 	op.Sent.IsEvent = op.Sent.IsEvent || isDelivery(op, webhooks)
-	return op
-}
-
-// WithResponse returns the operation of a request that originates in lostreply, completed by its response.
-func WithResponse(op history.Operation, sent *history.Sent, response *http.Response, body []byte) history.Operation {
-	op.Status, op.StandsFor = response.StatusCode, graphQLStatus(sent, response, body)
-	op.Reply.Raw = rawReply(response.StatusCode, response.Header, body)
 	return op
 }
 
@@ -262,7 +219,7 @@ func Postpone(held fault.Target) bool {
 	client.mutex.Lock()
 	client.postponed = g.request
 	client.mutex.Unlock()
-	g.action = g.relayCopy(&clientReply{Response: &http.Response{StatusCode: http.StatusOK}, body: []byte("{}")})
+	g.action = g.relayCopy(&ClientReply{Response: &http.Response{StatusCode: http.StatusOK}, Content: []byte("{}")})
 	return true
 }
 
@@ -278,7 +235,7 @@ func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
 
 // startTimeout calls giveUp when a request has waited for too long, unless stop or KeepWaiting is called first.
 func (c *Client) startTimeout(giveUp func()) (stop func() bool) {
-	stop = c.Time.After(clientTimeout, giveUp)
+	stop = c.Time.After(history.ClientTimeout, giveUp)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.stopTimeout = stop
@@ -320,7 +277,7 @@ func (s *Server) SendEarly(r *http.Request, route Route) {
 	request := s.Client.add(op, route, &earlyReply{known: make(chan struct{})})
 	goTracked(s.Client.Work, func() {
 		defer close(request.early.known)
-		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.effectiveStatus() < http.StatusBadRequest {
+		if reply := s.sendCopy(s.ctx, request); reply != nil && reply.EffectiveStatus() < http.StatusBadRequest {
 			request.early.success = reply
 		}
 	})
@@ -340,38 +297,37 @@ func goTracked(work *realtime.Work, task func()) {
 //
 // If ctx is cancelled, the worker has stopped waiting, and the retries continue in the background: a test command with
 // a short timeout still represents a client that retries.
-func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, reply *clientReply) *clientReply {
-	delay, isNeeded := s.Client.retryDelay(reply)
-	for i := 0; i < s.Client.MaxRetries && isNeeded; i++ {
-		if s.Client.awaitRetry(ctx, i, delay); ctx.Err() == nil {
+func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, reply *ClientReply) *ClientReply {
+	for earlier := 0; ctx.Err() == nil; earlier++ {
+		delay, isRetried := s.Client.retryDelay(request, reply, earlier)
+		if !isRetried {
+			return reply
+		}
+		s.Client.awaitRetry(ctx, earlier, delay)
+		if ctx.Err() == nil {
 			reply = s.sendCopy(ctx, request)
-			delay, isNeeded = s.Client.retryDelay(reply)
 		}
-		if ctx.Err() != nil && isNeeded && s.ctx.Err() == nil {
-			goTracked(s.Client.Work, func() { s.retryUntilFinal(s.ctx, request, nil) })
-		}
-		if ctx.Err() != nil {
-			break
-		}
+	}
+	if s.ctx.Err() == nil {
+		goTracked(s.Client.Work, func() { s.retryUntilFinal(s.ctx, request, reply) })
 	}
 	return reply
 }
 
-// awaitRetry sleeps until the next retry is due, given the number of earlier retries. The caller must have called
-// Work.Begin.
+// awaitRetry sleeps for the delay of a retry, given the number of earlier ones. The caller must have called Work.Begin.
 //
 // A reverse proxy responds for a program that is down, so Route.Dial would not block, and the client would use up its
 // retries. awaitRetry therefore also waits until all programs are up. The first of several retries does not wait: it
 // shows what a caller does while its callee is down.
-func (c *Client) awaitRetry(ctx context.Context, earlier int, least time.Duration) {
-	c.Time.Sleep(max(initialRetryDelay<<earlier, least), ctx.Done())
+func (c *Client) awaitRetry(ctx context.Context, earlier int, delay time.Duration) {
+	c.Time.Sleep(delay, ctx.Done())
 	for (earlier > 0 || c.MaxRetries == 1) && ctx.Err() == nil && c.AnyDown() {
-		c.Time.Sleep(initialRetryDelay, ctx.Done())
+		c.Time.Sleep(pollInterval, ctx.Done())
 	}
 }
 
 // sendCopy sends a request over a new connection, and returns nil if no reply comes.
-func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *clientReply {
+func (s *Server) sendCopy(ctx context.Context, request *clientRequest) *ClientReply {
 	conn := request.route.Dial(ctx.Done())
 	if conn == nil {
 		return nil
@@ -390,7 +346,7 @@ func exchange(
 	conn net.Conn,
 	request history.Operation,
 	sent *history.Sent,
-) *clientReply {
+) *ClientReply {
 	op, _, decision := gate.Admit(request, history.Request) // without a name, it is never held
 	r, err := http.NewRequest(op.Verb, sent.URL, bytes.NewReader([]byte(sent.Body)))
 	if decision.Abandoned || err != nil {
@@ -401,25 +357,20 @@ func exchange(
 	if r.Header["User-Agent"] == nil {
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own
 	}
-	stop := timer.After(clientTimeout, func() {
+	stop := timer.After(history.ClientTimeout, func() {
 		work.Begin()
 		_ = conn.Close()
 	})
 	_ = r.Write(conn) // the program may reply without reading all
 	work.End()        // the connection counts instead
-	reply := &clientReply{}
-	if reply.Response, err = http.ReadResponse(bufio.NewReader(conn), r); err == nil {
-		reply.body, err = io.ReadAll(io.LimitReader(reply.Body, MaxBodyBytes))
-	}
+	reply, err := ReadReply(conn, r, sent)
 	if stop() {
 		work.Begin()
 	}
 	if err != nil {
 		return nil
 	}
-	replied := WithResponse(*op, sent, reply.Response, reply.body)
-	reply.standsFor = replied.StandsFor
-	gate.Admit(replied, history.Reply)
+	gate.Admit(reply.Completes(*op), history.Reply)
 	return reply
 }
 
@@ -435,12 +386,12 @@ func (c *Client) noteReply(header http.Header, body []byte) {
 }
 
 // relayCopy sends the worker the response to a retry of its request, and closes the connection.
-func (g *gatedCall) relayCopy(reply *clientReply) connAction {
+func (g *gatedCall) relayCopy(reply *ClientReply) connAction {
 	if reply == nil {
 		return hangUp
 	}
-	g.server.Client.noteReply(reply.Header, reply.body)
+	g.server.Client.noteReply(reply.Header, reply.Content)
 	whole := *reply.Response
-	whole.Body, whole.Close = io.NopCloser(bytes.NewReader(reply.body)), true
+	whole.Body, whole.Close = io.NopCloser(bytes.NewReader(reply.Content)), true
 	return g.relayReply(&whole)
 }

@@ -142,21 +142,27 @@ func (p *peer) serve(gated gatedCall, r *http.Request) connAction {
 	if !gated.askGate(history.Request) {
 		return gated.action
 	}
-	action, failed := p.exchange(&gated, r, request != nil && server.Client.MaxRetries > 0)
-	if failed {
-		return gated.relayCopy(server.retryUntilFinal(gated.callerCtx, request, nil))
+	return p.exchange(&gated, r)
+}
+
+// exchange forwards a request and relays the response. For a client, that is the response of the last retry.
+func (p *peer) exchange(gated *gatedCall, r *http.Request) connAction {
+	action, first, isRetried := p.attempt(gated, r)
+	if isRetried {
+		return gated.relayCopy(gated.server.retryUntilFinal(gated.callerCtx, gated.request, first))
 	}
 	return action
 }
 
-// exchange forwards a request and relays the response. If mayFail is true, a 5xx, a missing response or a timeout is
-// not relayed but reported as failed, so that the caller can retry.
-func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ connAction, failed bool) {
+// attempt forwards a request. It relays the response, or returns it if it calls for a retry. That is nil if none has come.
+func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *ClientReply, isRetried bool) {
+	client := gated.server.Client
+	mayRetry := gated.request != nil && client.MaxRetries > 0
 	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
 	stopTimeout := func() bool { return false }
-	if mayFail {
-		stopTimeout = gated.server.Client.startTimeout(func() {
+	if mayRetry {
+		stopTimeout = client.startTimeout(func() {
 			p.reclaim(true)
 			cancel()
 		})
@@ -174,7 +180,7 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 	requestDecision.ReportApplied()
 	if stopTimeout(); err != nil {
 		gated.countMissingReply()
-		return hangUp, mayFail
+		return hangUp, nil, mayRetry
 	}
 	defer reply.Body.Close()
 	var body []byte
@@ -187,18 +193,19 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request, mayFail bool) (_ conn
 	} else {
 		gated.op.Status, gated.op.Reply.Raw = reply.StatusCode, rawReply(reply.StatusCode, reply.Header, body)
 	}
-	if gated.op.Sent != nil {
-		gated.op.StandsFor = graphQLStatus(gated.op.Sent, reply, body)
-	}
+	read := newClientReply(reply, body, gated.op.Sent)
+	gated.op.StandsFor = read.StandsFor
 	if !gated.askGate(history.Reply) {
-		return gated.action, false
+		return gated.action, nil, false
 	}
-	if mayFail && gated.op.EffectiveStatus() >= http.StatusInternalServerError {
-		gated.decision.ReportApplied()
-		return hangUp, true
+	if mayRetry {
+		if _, isRetried := client.retryDelay(gated.request, read, 0); isRetried {
+			gated.decision.ReportApplied()
+			return hangUp, read, true
+		}
 	}
-	gated.server.Client.noteReply(reply.Header, body)
-	return gated.relayReply(reply), false
+	client.noteReply(reply.Header, body)
+	return gated.relayReply(reply), nil, false
 }
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls

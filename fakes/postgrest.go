@@ -141,8 +141,7 @@ func (p *peer) serveQuery(gated *gatedCall, r *http.Request) connAction {
 	if !gated.askGate(history.Request) {
 		return gated.action
 	}
-	action, _ := p.exchange(gated, r, false)
-	return action
+	return p.exchange(gated, r)
 }
 
 // countMissingReply keeps the event numbers in step when a query gets no reply: see fault.Gate.CountMissingReplies.

@@ -30,10 +30,9 @@ const UnnamedJob = "job"
 // JobNumber is the placeholder in a job that is replaced with 1 for the first job and 2 for the second.
 const JobNumber = "${n}"
 
-// jobResends is the maximum number of retries of a job's request that gets no response or a 5xx status. The delay
-// doubles from 1 s, so they take over an hour. A check may require that the job is done, so its client must outlast an
-// outage.
-const jobResends = 12
+// jobResends is the maximum number of retries of a job's request. They take over an hour, because a job that fails starts
+// again with new requests.
+const jobResends = 7
 
 // ProgramOfJob returns the name of the program that the loader adds for a job's command, such as "job_pay".
 func ProgramOfJob(name string) string {
