@@ -221,7 +221,7 @@ const shortestLease = 10 * time.Second
 // LongHold returns the hold of p in the run h, or the zero value if that is no long one.
 func (p Planned) LongHold(h history.History) LongHold {
 	release, hold, exists := h.Release()
-	if !exists || p.rival != sameWork || p.passesTime || p.isAwaited() || !p.Past.HasClaimed {
+	if !exists || !p.holdsJobForRival() {
 		return LongHold{}
 	}
 	long := LongHold{h.ProgramOf(p.Worker), (release.Time - hold.Time).Round(time.Second)}
@@ -230,6 +230,12 @@ func (p Planned) LongHold(h history.History) LongHold {
 		return LongHold{}
 	}
 	return long
+}
+
+// holdsJobForRival reports whether p holds a claimed background job for another worker, and is not meant to expire its lease.
+func (p Planned) holdsJobForRival() bool {
+	isClaimedJob := p.Past.HasClaimed && !p.isAwaited()
+	return isClaimedJob && p.rival == sameWork && !p.passesTime
 }
 
 // NeedsSecondWorker reports whether every fault of a kind needs a second instance of a worker.

@@ -35,6 +35,7 @@ const (
 	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
 	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
 	onlyPolls           = "it only polls, and also does so when there is no work"
+	isPlainRead         = "it reads no table or key, blocks until there is work, or fails by itself"
 	isNearHorizon       = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook       = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance  = "it is not delayed, as it comes during a long `advance` step: split that step after it"
@@ -206,10 +207,15 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
 		isOfProgram := op.Sending == 0 && !isOfService
 		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
-		isRead := (isStoreRead(op) || op.Reply.EmptyWrite) && pl.mayFail(op)
-		if isRead && op.Reply.Idle && recursWithoutWork[op.Shape()] && !pl.isInHandler(op) {
+		isRead := isStoreRead(op) || op.Reply.EmptyWrite
+		switch {
+		case isRead && !pl.mayFail(op):
+			if pl.stepOf(beginOf(op)) >= pl.begins {
+				pl.reasons[op.ID] = isPlainRead
+			}
+		case isRead && op.Reply.Idle && recursWithoutWork[op.Shape()] && !pl.isInHandler(op):
 			pl.reasons[op.ID] = onlyPolls
-		} else if isCall || isRead {
+		case isRead, isCall:
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
 		}
 	}
