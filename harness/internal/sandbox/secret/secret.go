@@ -7,7 +7,6 @@ package secret
 
 import (
 	"cmp"
-	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -130,9 +129,9 @@ func Lookup(variables []Variable, placeholder string) (value string, found bool)
 			continue
 		}
 		for _, part := range variable.parts() {
-			for _, each := range part.encodings() {
-				if each.Source+"."+each.Name == placeholder {
-					return each.Value, true
+			for _, each := range part.forms() {
+				if each.placeholder == "${"+placeholder+"}" {
+					return each.text, true
 				}
 			}
 		}
@@ -153,6 +152,7 @@ type form struct {
 	shown       string // in reports
 	placeholder string // in files
 	wholeWord   bool
+	edges       edges // only in base64
 }
 
 // Set is an immutable set of strings to redact.
@@ -179,13 +179,29 @@ func Of(variables []Variable, folders ...string) *Set {
 	return newSet(append(whole, parts...)).Except(wellKnown)
 }
 
+// forms returns each encoding of v, and the base64 of each.
+func (v Variable) forms() (forms []form) {
+	placeholder := func(each Variable) string { return "${" + each.Source + "." + each.Name + "}" }
+	for _, each := range v.encodings() {
+		isOrdinary := ordinaryPattern.MatchString(each.Value)
+		forms = append(forms, form{text: each.Value, placeholder: placeholder(each), wholeWord: isOrdinary})
+		for _, digits := range each.inBase64() {
+			forms = append(forms, form{text: digits.Value, placeholder: placeholder(digits.Variable), edges: digits.edges})
+		}
+	}
+	return forms
+}
+
+// formsOf returns the distinct forms of a variable that are long enough to count as a secret.
 func formsOf(variable Variable, shown string) (forms []form) {
-	for _, each := range variable.encodings() {
-		known := slices.ContainsFunc(forms, func(f form) bool { return f.text == each.Value })
-		if !known && min(len(variable.Value), len(each.Value)) >= minLength {
-			placeholder := fmt.Sprintf("${%s.%s}", each.Source, each.Name)
-			forms = append(forms,
-				form{each.Value, variable.Value, shown, placeholder, ordinaryPattern.MatchString(each.Value)})
+	if len(variable.Value) < minLength {
+		return nil
+	}
+	for _, each := range variable.forms() {
+		known := slices.ContainsFunc(forms, func(f form) bool { return f.text == each.text })
+		if !known && len(each.text) >= minLength {
+			each.secret, each.shown = variable.Value, shown
+			forms = append(forms, each)
 		}
 	}
 	return forms
@@ -217,8 +233,12 @@ func newSet(forms []form) *Set {
 
 // Except returns a copy of the set without the values that occur in public, such as a file that the user wrote.
 func (s *Set) Except(public string) *Set {
+	isPublic := map[string]bool{} // a secret has many forms, and public may be long
 	return newSet(items.Filter(s.forms, func(f form) bool {
-		return !strings.Contains(public, f.secret)
+		if _, isKnown := isPublic[f.secret]; !isKnown {
+			isPublic[f.secret] = strings.Contains(public, f.secret)
+		}
+		return !isPublic[f.secret]
 	}))
 }
 
@@ -234,12 +254,12 @@ func (s *Set) WithPasswords(passwords ...string) *Set {
 
 // Parameterize replaces the secrets in a text by placeholders, which Lookup resolves.
 func (s *Set) Parameterize(text string) string {
-	return s.replace(text, func(f form) string { return f.placeholder })
+	return s.replace(text, func(f form) (string, edges) { return f.placeholder, edges{} })
 }
 
-// replace substitutes the result of by for each secret in text. It makes a single pass regardless of the number of
-// secrets, because one run may record 100,000 strings.
-func (s *Set) replace(text string, by func(form) string) string {
+// replace substitutes the result of by for each secret in text, and for the edges that by returns. It makes a single
+// pass regardless of the number of secrets, because one run may record 100,000 strings.
+func (s *Set) replace(text string, by func(form) (string, edges)) string {
 	var result strings.Builder
 	copied := 0
 	for at := 0; at+minLength <= len(text); at++ {
@@ -247,7 +267,9 @@ func (s *Set) replace(text string, by func(form) string) string {
 			end := at + len(each.text)
 			inWord := isAlphanumeric(text, at-1) || isAlphanumeric(text, end)
 			if strings.HasPrefix(text[at:], each.text) && !(each.wholeWord && inWord) {
-				result.WriteString(text[copied:at] + by(each))
+				replacement, shared := by(each)
+				at, end = shared.widen(text, at, end)
+				result.WriteString(text[copied:max(at, copied)] + replacement) // two secrets may share a digit
 				copied, at = end, end-1
 				break
 			}
@@ -271,10 +293,7 @@ const ellipsis = "…"
 // Redact replaces each secret in text with its variable's name. It also replaces partial secrets next to the ellipsis
 // of a truncated string.
 func (s *Set) Redact(text string) string {
-	if strings.Contains(text, "asic ") { // much quicker than the regular expression
-		text = basicAuth.ReplaceAllStringFunc(text, s.redactBasicAuth)
-	}
-	return s.replace(s.concealCuts(text), func(f form) string { return f.shown })
+	return s.replace(s.concealCuts(s.unwrap(text)), func(f form) (string, edges) { return f.shown, f.edges })
 }
 
 func (s *Set) concealCuts(text string) string {
@@ -309,20 +328,4 @@ func (s *Set) longestPart(maxLength int, piece func(length int) string) (length 
 		}
 	}
 	return length, replacement
-}
-
-// basicAuth matches a user and a password in HTTP's Authorization header (RFC 7617).
-var basicAuth = regexp.MustCompile(`[Bb]asic [A-Za-z0-9+/]+=*`)
-
-// redactBasicAuth returns a Basic authorization header decoded and redacted if it contains a secret, and unchanged
-// otherwise.
-func (s *Set) redactBasicAuth(header string) string {
-	scheme, encoded, _ := strings.Cut(header, " ")
-	// If the login was cut, this fails, but still returns the beginning.
-	plain, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(encoded, "="))
-	text := string(plain) + ellipsis
-	if replacement := s.Redact(text); replacement != text {
-		return scheme + " " + strings.TrimSuffix(replacement, ellipsis)
-	}
-	return header
 }

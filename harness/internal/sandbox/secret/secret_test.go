@@ -36,13 +36,14 @@ func TestSecretsAreShownByTheirNames(t *testing.T) {
 	for _, test := range []struct{ text, want string }{
 		{"key sk_live_51H/x+Zq.", "key $STRIPE_SECRET_KEY."},
 		{"/charges?key=" + url.QueryEscape("sk_live_51H/x+Zq"), "/charges?key=$STRIPE_SECRET_KEY"},
-		{"Authorization: Basic " + login, "Authorization: Basic app:$STRIPE_SECRET_KEY"},
-		{"Authorization: Basic " + login[:22] + "…", "Authorization: Basic app:$STRIPE_SECRET_KEY…"},
+		{"Authorization: Basic " + login, "Authorization: Basic YXBwO$STRIPE_SECRET_KEY"},
+		{"Authorization: Basic " + login[:22] + "…", "Authorization: Basic YXBwOn$STRIPE_SECRET_KEY…"},
 		{`ab\u003cc/é\u0026defg ab<c/\u00e9&defg ab<c\/\u00e9&defg`, "$ODD $ODD $ODD"},
 		{`sk_live_51H/x\u002BZq`, "$STRIPE_SECRET_KEY"},
 		{"MIIEvQIBADANBgkqhkiG9w0", "$SIGNING_KEY.3"},
 		{"opensesame 31536000", "$GREETING $ACCOUNT"},
 		{`"a\nopensesame"`, `"a\n$GREETING"`},
+		{"a\nopensesame\nxY12abcd34", "a\n$GREETING\n$HOOK.5"},
 		{"at eo7xk2qp9.bins.example", "at $BIN.host"},
 		{"POST /teams/1/invites into teams2027 with hunter-22", "POST /teams/1/invites into teams2027 with $TEAMS_URL.password"},
 		{"POST /services/T0/xY12abcd34", "POST $HOOK.path"},
@@ -74,11 +75,35 @@ func TestSecretsAreShownByTheirNames(t *testing.T) {
 	}
 }
 
+// Only the digits that have no bit of the secret may remain.
+func TestSecretsInBase64(t *testing.T) {
+	const key = "k9???x>>>Lm2Qw7Zr" // its base64 has both digits in which the alphabets differ
+	secrets := secret.Of([]secret.Variable{{Source: secret.Env, Name: "KEY", Value: key}})
+	standard := base64.StdEncoding.EncodeToString
+	for name, encode := range map[string]func([]byte) string{
+		"standard": standard, "unpadded": base64.RawStdEncoding.EncodeToString,
+		"URL": base64.URLEncoding.EncodeToString, "unpadded URL": base64.RawURLEncoding.EncodeToString,
+		"in a form":       func(plain []byte) string { return url.QueryEscape(standard(plain)) },
+		"wrapped":         func(plain []byte) string { return standard(plain)[:16] + "\r\n" + standard(plain)[16:] },
+		"wrapped in JSON": func(plain []byte) string { return standard(plain)[:16] + `\n` + standard(plain)[16:] },
+	} {
+		for plain, want := range map[string]string{
+			key: "$KEY", "app:" + key: "YXBwO$KEY", "user:" + key: "dXNlcj$KEY", "admin:" + key + ":end": "YWRtaW46$KEY6ZW5k",
+			"app:" + url.QueryEscape(key): "YXBwO$KEY",
+		} {
+			if got := secrets.Redact("a\nb " + encode([]byte(plain)) + " c"); got != "a\nb "+want+" c" {
+				t.Errorf("%s in base64 (%s) is shown as %q, and not as %s", plain, name, got, want)
+			}
+		}
+	}
+}
+
 func TestPlaceholdersGiveTheTextBack(t *testing.T) {
 	secrets, placeholder := secret.Of(variables()), regexp.MustCompile(`\$\{[^}]+\}`)
 	for _, text := range []string{
 		"--key=sk_live_51H/x+Zq", url.QueryEscape("sk_live_51H/x+Zq"), "s@cret-77", "/services/T0/xY12abcd34",
 		"xY12abcd34 opensesame", fmt.Sprintf("%q", `say "friend" 2x`), fmt.Sprintf("%x", "opensesame"),
+		base64.StdEncoding.EncodeToString([]byte("user:sk_live_51H/x+Zq")),
 	} {
 		saved := secrets.Parameterize(text)
 		loaded := placeholder.ReplaceAllStringFunc(saved, func(match string) string {
