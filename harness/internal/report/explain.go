@@ -113,6 +113,19 @@ func notPassed(r Result) []outcome {
 	return slices.DeleteFunc(outcomes(r), func(o outcome) bool { return o.verdict == check.Pass })
 }
 
+// failures groups the entries that did not pass by their run. A scenario that has not searched has only one.
+func failures(r Result) (all [][]Entry) {
+	for _, o := range notPassed(r) {
+		entry, last := o.entry, len(all)-1
+		if last >= 0 && (!r.HasSearched() || entry.Failure > 0 && entry.Failure == all[last][0].Failure) {
+			all[last] = append(all[last], entry)
+		} else {
+			all = append(all, []Entry{entry})
+		}
+	}
+	return all
+}
+
 // maxEarlierEvents is how many events before a failed check are shown.
 const maxEarlierEvents = 12
 

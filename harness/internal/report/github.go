@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/internal/report/story"
 )
 
 // annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as an annotation on
@@ -69,19 +68,24 @@ func (a *annotations) commands(r Result) []string {
 			lines = append(lines, workflowCommand("notice", a.file(file), line, "A known failure", o.passed()))
 		}
 	}
-	for _, o := range notPassed(r) {
-		run := story.Text(r.Story())
-		if o.entry.Cause != nil {
-			run = causeLines(o.entry, nil)
-		}
-		text := slices.Concat([]string{o.describe()}, o.reasons(), run)
-		text = append(text, "run it again: "+a.options.Rerun.CommandFor(r))
-		file, line := splitPosition(o.entry.At)
-		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, o.name)
+	for _, entries := range failures(r) {
+		text := append(failureLines(r, entries), "run it again: "+a.options.Rerun.CommandFor(r))
+		file, line := splitPosition(entries[0].At)
+		title := fmt.Sprintf("%s %s: %s", r.System, r.Scenario, outcomeOf(entries[0]).name)
 		lines = append(lines,
 			workflowCommand("error", a.file(file), line, title, strings.Join(text, "\n")))
 	}
 	return lines
+}
+
+// failureLines describes some entries of r that did not pass, and then their run. The checks come first, because a
+// reviewer may read only the first line.
+func failureLines(r Result, entries []Entry) []string {
+	r.Entries = entries
+	if r.HasSearched() {
+		return searchReport(r)
+	}
+	return append(failedLines(r), storyLines(r)...)
 }
 
 // file makes a file name relative to the repository, because GitHub looks for it there.
@@ -126,7 +130,8 @@ func (s *stepSummary) Result(r Result) {
 // explain writes why scenarios did not pass.
 func (s *stepSummary) explain(page *strings.Builder) {
 	explained := 0
-	for _, r := range s.results {
+	byVerdict := func(a, b Result) int { return rankOf(verdictWord(a)) - rankOf(verdictWord(b)) }
+	for _, r := range slices.SortedStableFunc(slices.Values(s.results), byVerdict) {
 		if r.Skipped != "" || r.Verdict == check.Pass {
 			continue
 		}
@@ -134,21 +139,22 @@ func (s *stepSummary) explain(page *strings.Builder) {
 			page.WriteString("There are more; the log has them all.\n\n")
 			break
 		}
-		fmt.Fprintf(page, "### %s %s\n\n%s\n\n", r.System, r.Scenario, fenced(s.explanation(r)))
+		fmt.Fprintf(page, "### %s %s\n\n%s\n\n%s\n\n", r.System, r.Scenario, escapeCell(r.Title), fenced(s.explanation(r)))
 	}
 }
 
 func (s *stepSummary) Close(end End) error {
 	var page strings.Builder
 	s.summary.NotRun = end.NotRun
-	fmt.Fprintf(&page, "## lostreply: %s\n\n`%s`\n\n", end.verdict(s.summary), s.summary)
-	for _, note := range end.Notes {
-		fmt.Fprintf(&page, "%s\n\n", note)
-	}
+	fmt.Fprintf(&page, "## lostreply: %s\n\n", end.verdict(s.summary))
 	if end.Error != "" {
 		fmt.Fprintf(&page, "### Error in lostreply\n\n%s\n\n", fenced(end.Error))
 	}
 	s.explain(&page)
+	fmt.Fprintf(&page, "`%s`\n\n", s.summary)
+	for _, note := range end.Notes {
+		fmt.Fprintf(&page, "%s\n\n", note)
+	}
 	page.WriteString("| | system | scenario | title | checks | took | attempts |\n" +
 		"|---|---|---|---|---|---|---|\n")
 	for _, r := range s.results {
@@ -168,9 +174,10 @@ func (s *stepSummary) Close(end End) error {
 	return nil
 }
 
-// explanation returns the short report of one result, cut to a length that leaves room for the others.
+// explanation returns the failures of one result, cut to a length that leaves room for the others.
 func (s *stepSummary) explanation(r Result) string {
-	lines := append(ShortReport(r), "run it again: "+s.options.Rerun.CommandFor(r))
+	lines := append(failureLines(r, slices.Concat(failures(r)...)), coverageLines(r)...)
+	lines = append(lines, "run it again: "+s.options.Rerun.CommandFor(r))
 	if r.Known != nil && r.Verdict == check.Fail {
 		lines = append(lines, "to accept this as known, download the artifact, and run: lostreply accept DIR --reason TEXT")
 	}

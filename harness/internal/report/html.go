@@ -103,19 +103,16 @@ func (h *htmlReport) Result(r Result) {
 	h.results = append(h.results, view)
 }
 
-// failuresOf groups the entries that did not pass. Those of a scenario that has not searched all come from one run.
 func (h *htmlReport) failuresOf(r Result, resultID string) (all []*htmlFailure) {
-	for _, o := range notPassed(r) {
-		entry, last := o.entry, len(all)-1
-		continues := last >= 0 && (!r.HasSearched() || entry.Failure > 0 && entry.Failure == all[last].Number)
-		if !continues {
-			all = append(all, h.newFailure(r, entry.Cause, fmt.Sprintf("%s-failure-%d", resultID, len(all)+1)))
+	for i, entries := range failures(r) {
+		failure := h.newFailure(r, entries[0].Cause, fmt.Sprintf("%s-failure-%d", resultID, i+1))
+		for _, entry := range entries {
+			failure.Entries = append(failure.Entries, htmlEntryOf(r, outcomeOf(entry)))
+			if entry.Failure > 0 {
+				failure.Number, failure.Accept = entry.Failure, h.options.Rerun.acceptCommandFor(r, entry.Failure)
+			}
 		}
-		failure := all[len(all)-1]
-		failure.Entries = append(failure.Entries, htmlEntryOf(r, o))
-		if entry.Failure > 0 {
-			failure.Number, failure.Accept = entry.Failure, h.options.Rerun.acceptCommandFor(r, entry.Failure)
-		}
+		all = append(all, failure)
 	}
 	return all
 }
@@ -160,7 +157,7 @@ func (h *htmlReport) Close(end End) error {
 		Verdict: end.verdict(h.summary).String(), Summary: h.summary.String(), Took: seconds(end.Took),
 		Error: end.Error, Notes: end.Notes, Style: template.CSS(picture.Style), Results: h.results,
 	}
-	slices.SortStableFunc(page.Results, func(a, b htmlResult) int { return rankOf(a) - rankOf(b) })
+	slices.SortStableFunc(page.Results, func(a, b htmlResult) int { return rankOf(a.Verdict) - rankOf(b.Verdict) })
 	if err := writePage(h.out, page); err != nil {
 		return fmt.Errorf("write HTML: %w", err)
 	}
@@ -180,9 +177,9 @@ func writePage(out io.Writer, data any) error {
 	return err
 }
 
-// rankOf returns the place of a result on the page: the failed ones come first.
-func rankOf(r htmlResult) int {
+// rankOf returns the place of a result with this verdict on a page: the failed ones come first.
+func rankOf(verdict string) int {
 	return slices.Index([]string{
 		check.Fail.String(), check.Inconclusive.String(), "skipped", "gone", "known", check.Pass.String(),
-	}, r.Verdict)
+	}, verdict)
 }

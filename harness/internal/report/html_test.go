@@ -37,15 +37,13 @@ func TestHTMLShowsDifferences(t *testing.T) {
 	}
 }
 
-func TestHTMLOfASearch(t *testing.T) {
+// searched returns a search with a check that holds, and two failures of two checks each.
+func searched() report.Result {
 	r := passed()
 	r.Search = &report.Search{
 		Horizon: 1, IsQuick: true, Quick: 4, Total: 5, Omitted: []string{"a loop"},
 		Faults:  []report.SearchedFault{{Kind: "killed", Outcome: report.FaultKnown}, {Kind: "pause", Outcome: report.FaultNotRun}},
 		LeftOut: []report.SearchedFault{{Kind: "pause", Outcome: report.FaultLeftOut, Why: "by --quick"}},
-	}
-	if err := validate(t, compiled(t), written(t, "json", report.End{}, r)); err != nil {
-		t.Error(err)
 	}
 	for i, id := range []string{"first", "second"} {
 		recording := report.Record([]story.Line{{WorkerID: w1, What: id}}, pushed())
@@ -55,12 +53,22 @@ func TestHTMLOfASearch(t *testing.T) {
 		r.Search.Faults = append(r.Search.Faults, report.SearchedFault{ID: id + "-alike", Kind: "killed", Outcome: report.FaultFailed})
 	}
 	r.Judge()
+	return r
+}
+
+func TestHTMLOfASearch(t *testing.T) {
+	r := searched()
+	bare := passed()
+	bare.Search = r.Search
+	if err := validate(t, compiled(t), written(t, "json", report.End{}, bare)); err != nil {
+		t.Error(err)
+	}
 	rest := written(t, "html", report.End{}, r)
 	for _, want := range []string{
-		"quick: 4 of 5 faults; 1 not run; 1 left out by --quick; omitted: a loop", "<h2",
-		`"1 known"`, `href="#result-1-failure-1"`, `href="#result-1-failure-2"`, `"2 untested"`,
-		`id="result-1-failure-1"`, "FAIL", "FAIL", ">first</tspan>", "The whole run", "show --fault first", "FIXING.md",
+		"<h2", `id="result-1-failure-1"`, "FAIL", "FAIL", ">first</tspan>", "The whole run", "show --fault first", "FIXING.md",
 		`id="result-1-failure-2"`, ">second</tspan>", "show --fault second",
+		`"1 known"`, `href="#result-1-failure-1"`, `href="#result-1-failure-2"`, `"2 untested"`,
+		"quick: 4 of 5 faults; 1 not run; 1 left out by --quick; omitted: a loop",
 	} {
 		_, after, isFound := strings.Cut(rest, want)
 		if !isFound {

@@ -200,7 +200,20 @@ func ShortReport(r Result) []string {
 	if r.HasSearched() {
 		return searchReport(r)
 	}
-	lines := storyLines(r)
+	lines := append(storyLines(r), failedLines(r)...)
+	for _, o := range outcomes(r) {
+		if o.entry.Line.Known != "" {
+			lines = append(lines, o.passed())
+		}
+	}
+	if passed := Count(r).Passed; passed > 0 {
+		lines = append(lines, fmt.Sprintf("ok   %d of the checks", passed))
+	}
+	return append(lines, coverageLines(r)...)
+}
+
+// failedLines describes the entries of one run that did not pass.
+func failedLines(r Result) (lines []string) {
 	var previous []string
 	for _, o := range notPassed(r) {
 		lines = append(lines, fmt.Sprintf("%s %s   %s", o.word(), o.describe(), o.entry.At))
@@ -214,15 +227,7 @@ func ShortReport(r Result) []string {
 			lines = append(lines, "     "+o.entry.Hint)
 		}
 	}
-	for _, o := range outcomes(r) {
-		if o.entry.Line.Known != "" {
-			lines = append(lines, o.passed())
-		}
-	}
-	if passed := Count(r).Passed; passed > 0 {
-		lines = append(lines, fmt.Sprintf("ok   %d of the checks", passed))
-	}
-	return append(lines, coverageLines(r)...)
+	return lines
 }
 
 // FirstFailure returns the first outcome that did not pass, in a few words; empty if all passed.
