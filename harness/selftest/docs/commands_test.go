@@ -221,6 +221,14 @@ func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 	return string(out), err == nil
 }
 
+// GitHub waits forever for a required check whose workflow a filter has skipped.
+func TestWorkflowCanBeRequired(t *testing.T) {
+	_, workflow, _ := strings.Cut(read(t, "docs/guides/CI.md"), "```yaml workflow\n")
+	if !strings.HasPrefix(workflow, "on:\n  pull_request:\n  merge_group:\n") {
+		t.Error("docs/guides/CI.md: the workflow must run for every pull request, and in a merge queue")
+	}
+}
+
 // TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
 func TestWorkflows(t *testing.T) {
 	testinput.OnlyInCI(t)
