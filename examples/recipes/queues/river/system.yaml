@@ -1,9 +1,30 @@
-system: river-defaults
-title: River, a job queue in PostgreSQL for Go
-databases: {main: {setup: [migrate]}}
-services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
+system: river-shop
+title: a shop whose jobs run in River
+databases: {main: {}}
+services: {stripe: {}}
 programs:
-  migrate: {build: {go: ./queue}, command: [queue, migrate]}
-  insert: {build: {go: ./queue}, command: [queue, insert]}
-  work: {build: {go: ./queue}, command: [queue, work]}
-facts: {job: {sql: "select state, attempt from river_job"}}
+  web: {build: {go: ./shop}, command: [shop, web], ready: {port: 3000}}
+  worker: {build: {go: ./shop}, command: [shop, worker], env: {STRIPE_KEY: sk_test_shop}}
+facts:
+  orders: {sql: "select id, customer, cents, status from orders order by id"}
+  customers: {sql: "select id, spent from customers order by id"}
+  reports: {sql: select id from reports order by id}
+invariants:
+  an accepted job is done:
+    never: |
+      select path, body from requests where outcome = 'acknowledged' and body ->> 'id' not in (
+        select id from orders where path = '/orders' and status <> 'new'
+        union select id from reports where path = '/reports')
+    of: select * from requests where outcome = 'acknowledged'
+  charged once exactly if paid:
+    never: |
+      select id, status, (
+        select count(*) from calls
+        where call = 'stripe.pay' and effect and not declined and fields ->> 'description' = 'order ' || orders.id) as charges
+      from orders where charges <> (status = 'paid')
+    of: orders
+  spent is the sum of the paid orders:
+    never: |
+      select customer, sum(cents) as paid, (select spent from customers where id = customer) as spent
+      from orders where status = 'paid' group by customer having spent is not paid
+    of: customers
