@@ -1,0 +1,1 @@
+record Order(int id, String customer, int cents) {}
