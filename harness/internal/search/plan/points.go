@@ -210,7 +210,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		isRead := isStoreRead(op) || op.Reply.EmptyWrite
 		switch {
 		case isRead && !pl.mayFail(op):
-			if pl.stepOf(beginOf(op)) >= pl.begins {
+			if op.Verb != history.CommitName && pl.stepOf(beginOf(op)) >= pl.begins { // such a COMMIT has nothing to save
 				pl.reasons[op.ID] = isPlainRead
 			}
 		case isRead && op.Reply.Idle && recursWithoutWork[op.Shape()] && !pl.isInHandler(op):

@@ -166,7 +166,8 @@ func queuesBefore(commit Point, earlier []*Point) (hasQueued bool) {
 			isOpen = p.PointKind == inTransaction
 		}
 		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
-		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript
+		commitsApart := p.PointKind == atWrite && p.To == commit.To && p.Session != commit.Session // the queue may be a table
+		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript || commitsApart
 		hasQueued = isOpen && (hasQueued || mayQueue)
 	}
 	return hasQueued
