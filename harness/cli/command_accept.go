@@ -36,8 +36,9 @@ type acceptance struct {
 
 // knownFile is the change of one scenario file's known failures.
 type knownFile struct {
-	path          string
-	before, after []known.Entry
+	path string
+	// renamed is before, with the new names of the faults.
+	before, renamed, after []known.Entry
 }
 
 func (c *acceptCommand) Run(ctx context.Context) error {
@@ -70,6 +71,9 @@ func (c *acceptCommand) Run(ctx context.Context) error {
 		if r.Known != nil {
 			each.pending, each.changes = r.Known.Split(s.Known, choice)
 		}
+		if err := c.requireReason(each.pending); err != nil {
+			return usageError{err}
+		}
 		all = append(all, each)
 		left = append(left, unacceptable(r)...)
 	}
@@ -84,6 +88,18 @@ func (c *acceptCommand) Run(ctx context.Context) error {
 		return usageError{err}
 	}
 	return writeKnown(files, append(refused, left...))
+}
+
+// requireReason returns an error if one of the additions would get no reason, although its value has an entry. That entry's
+// reason would file a new bug under an old one.
+func (c *acceptCommand) requireReason(pending []known.Addition) error {
+	at := slices.IndexFunc(pending, func(a known.Addition) bool { return a.NeedsReason })
+	if at < 0 || c.Reason != "" {
+		return nil
+	}
+	a := pending[at]
+	return fmt.Errorf("failure %d (%s was %s) is known only under other kinds of fault than %s, so it may be a new bug. "+
+		"Read its story, and fix it or accept it with --reason", a.Failure, a.Check, check.Shorten(a.Was), a.Fault)
 }
 
 // repeat runs the pending additions again, and moves them into the changes. It returns why some are not accepted.
@@ -122,9 +138,12 @@ func changedFiles(all []*acceptance, choice known.Choice) (files []*knownFile, _
 			}
 			hasCase := func(e known.Entry) bool { return slices.Contains(each.cases, e.Case) }
 			at = len(files)
-			files = append(files, &knownFile{path, entries, items.Filter(entries, hasCase)})
+			kept := items.Filter(entries, hasCase)
+			files = append(files, &knownFile{path: path, before: entries, renamed: entries, after: kept})
 		}
-		files[at].after = each.changes.Apply(files[at].after, choice)
+		file, matrixCase := files[at], each.scenario.MatrixCase()
+		file.renamed = each.changes.Renamed(file.renamed, matrixCase)
+		file.after = each.changes.Apply(each.changes.Renamed(file.after, matrixCase), choice)
 	}
 	return files, nil
 }
@@ -212,12 +231,19 @@ func writeKnown(files []*knownFile, left []string) error {
 		if err := known.Write(f.path, f.after); err != nil {
 			return usageError{fmt.Errorf("write the known failures: %w", err)}
 		}
+		removed := known.Missing(f.renamed, f.after)
+		for _, e := range removed {
+			fmt.Printf("removed: %s was %s (%s)\n", e.Check, check.Shorten(e.Was), e.Fault)
+		}
 		if len(f.after) == 0 {
 			fmt.Printf("deleted %s, as no known failure is left\n", f.path)
 			continue
 		}
-		fmt.Printf("wrote %s: %d added, %d removed, %d in all. Review and commit it\n", f.path,
-			known.Missing(f.after, f.before), known.Missing(f.before, f.after), len(f.after))
+		counts := fmt.Sprintf("%d added, %d removed", len(known.Missing(f.after, f.renamed)), len(removed))
+		if renamed := known.Missing(f.renamed, f.before); len(renamed) > 0 {
+			counts += fmt.Sprintf(", %d renamed", len(renamed))
+		}
+		fmt.Printf("wrote %s: %s, %d in all. Review and commit it\n", f.path, counts, len(f.after))
 	}
 	for _, line := range left {
 		fmt.Println("note " + line)

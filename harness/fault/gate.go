@@ -27,8 +27,8 @@ import (
 	"lostreply/harness/history"
 )
 
-// Policy chooses the events that are held. There are two: BreakpointSet for `breakpoint` steps, and Scheduler for
-// `schedule` steps.
+// Policy chooses the events that are held. This package has two: BreakpointSet for `breakpoint` steps, and Scheduler
+// for `schedule` steps.
 type Policy interface {
 	// Decide returns a breakpoint that holds the event until Gate.Resolve, or nil to let the event pass. The gate calls
 	// it for one event after the other, in the order of their arrival, under its lock. So it must not block.
@@ -47,6 +47,8 @@ type Gate struct {
 	// Inspect is an optional hook that can annotate each request before it is recorded, including those passed to
 	// Observe.
 	Inspect func(*history.Operation)
+	// Fallback is optionally asked about each event that the gate's policy lets pass.
+	Fallback Policy
 	// Start is the date from which Now counts.
 	Start time.Time
 	// DefaultAction optionally chooses the action for a request that no breakpoint holds, for example to fail it during
@@ -101,7 +103,7 @@ func (g *Gate) Admit(op history.Operation, phase history.Phase) (*history.Operat
 	e.Numbers = g.counters.number(e)
 	var breakpoint *Breakpoint
 	if !g.closed {
-		breakpoint = g.policy.Decide(e)
+		breakpoint = g.decide(e)
 	}
 	if breakpoint == nil {
 		action := g.repeatedAction(e)
@@ -124,11 +126,19 @@ func (g *Gate) AdmitIfHeld(op history.Operation) (*history.Operation, *Breakpoin
 	}
 	e := op.At(history.Request)
 	e.Numbers = g.counters.number(e)
-	if breakpoint := g.policy.Decide(e); breakpoint != nil {
+	if breakpoint := g.decide(e); breakpoint != nil {
 		return g.hold(e, breakpoint), breakpoint, Decision{}
 	}
 	g.counters.add(&op, history.Request, -1)
 	return &op, nil, Decision{}
+}
+
+func (g *Gate) decide(e history.Event) *Breakpoint {
+	breakpoint := g.policy.Decide(e)
+	if breakpoint == nil && g.Fallback != nil {
+		return g.Fallback.Decide(e)
+	}
+	return breakpoint
 }
 
 func (g *Gate) hold(e history.Event, breakpoint *Breakpoint) *history.Operation {

@@ -38,6 +38,17 @@ type Effect struct {
 	Operation int `json:"operation,omitempty"`
 }
 
+// Action returns "insert", "update" or "delete".
+func (e Effect) Action() string {
+	switch {
+	case e.Before == nil:
+		return "insert"
+	case e.After == nil:
+		return "delete"
+	}
+	return "update"
+}
+
 // Evicted is the Effect.Verb of a key that a scenario's step has deleted. No operation has caused that effect.
 const Evicted = "evict"
 

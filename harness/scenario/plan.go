@@ -88,8 +88,8 @@ func (s *Scenario) plan(decoded bool) yaml.Problems {
 func (p *Plan) planSteps() {
 	p.PlanSteps(p.Scenario.Steps)
 	for _, step := range p.Scenario.Expect {
-		if step.Action != nil && !step.Has(Reports) {
-			p.Problemf(step.At, "expect takes only checks and notes; %s belongs under steps", step.Kind)
+		if step.Action != nil && !step.Has(Reports) && step.Kind != "run" {
+			p.Problemf(step.At, "expect takes only checks, notes and run; %s belongs under steps", step.Kind)
 			continue
 		}
 		p.planStep(step)

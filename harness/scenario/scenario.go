@@ -44,8 +44,9 @@ type Scenario struct {
 	Ends       string                  `key:"ends" enum:"now" doc:"Run expect at once, even if workers are still busy."`
 	Faults     *Search                 `key:"faults" doc:"Search: run the steps once for each fault at each injection point. The value is transient, a list of kinds, or a mapping."`
 	Horizon    time.Duration           `key:"horizon" min:"1" doc:"With faults: how long every run lasts after its fault, apart from its advance steps. Default: 23h."`
+	SafetyOnly bool                    `key:"safety_only" doc:"With faults: the checks only forbid damage, so they may hold before any work is done."`
 	Steps      []Step                  `key:"steps,required" doc:"The steps, in order."`
-	Expect     []Step                  `key:"expect" doc:"Checks at the end. All read the same snapshot."`
+	Expect     []Step                  `key:"expect" doc:"Checks at the end, which all read the same snapshot. A run step there is a check too."`
 
 	// File is the path of the scenario file.
 	File string `key:"-"`

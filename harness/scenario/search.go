@@ -74,6 +74,9 @@ func (p *Plan) validateSearch() {
 		if s.Horizon > 0 {
 			p.Problemf(s.At, "horizon is for a search: add `faults: transient`, or end the steps with `settle`")
 		}
+		if s.SafetyOnly {
+			p.Problemf(s.At, "safety_only is for a search: add `faults: transient`, or remove it")
+		}
 		return
 	}
 	p.validateSelection()
@@ -192,6 +195,7 @@ func (s *Scenario) Injects() bool { return s.planned.injects }
 func (s *Scenario) WithSteps(steps, expect []Step) *Scenario {
 	other := *s
 	other.Faults, other.Horizon, other.MustFail = nil, 0, nil
+	other.SafetyOnly = false
 	other.Steps, other.Expect = nil, nil
 	for _, each := range steps {
 		other.Steps = append(other.Steps, each.Clone())

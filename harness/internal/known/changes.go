@@ -7,10 +7,12 @@ import (
 
 // Changes is what `accept` would do after one run of a scenario.
 type Changes struct {
-	// Add has the entries of the new failures. One has a Reason if a known failure has the same value.
+	// Add has the entries of the new failures. One has a Reason if a known failure has the same value and kind.
 	Add []Addition `json:"add,omitempty"`
 	// Remove has the entries whose fault no longer fails in that way, or no longer exists.
 	Remove []Entry `json:"remove,omitempty"`
+	// Rename has the new Entry.Fault by the old one, for a fault that has moved, or that a file names in the older form.
+	Rename map[string]string `json:"rename,omitempty"`
 }
 
 // Addition is the entry for one fault of a new failure. In a result, its Was is the value of one run. `accept` repeats that
@@ -23,6 +25,8 @@ type Addition struct {
 	IsUnordered bool `json:"unordered,omitempty"`
 	// LacksTimers is true if the run has had no exact timers, since another run had already failed like this.
 	LacksTimers bool `json:"lacks_timers,omitempty"`
+	// NeedsReason is true if its value is known only under other kinds of fault, whose reason may not apply.
+	NeedsReason bool `json:"needs_reason,omitempty"`
 	// IsRefused is true if the failure has not come again in the repeats. No Choice selects it then.
 	IsRefused bool `json:"-"`
 }
@@ -50,7 +54,7 @@ func (c Choice) Selects(a Addition) bool {
 // Split returns the chosen additions that need a repeat, and the changes without them. One that an entry covers already
 // needs none, and takes the value of that entry.
 func (c Changes) Split(entries []Entry, choice Choice) (pending []Addition, rest Changes) {
-	rest.Remove = c.Remove
+	rest.Remove, rest.Rename = c.Remove, c.Rename
 	for _, a := range c.Add {
 		covers := func(e Entry) bool { return e.hasSubjectOf(a.Entry) && a.Value().Matches(e.Was) }
 		if at := slices.IndexFunc(entries, covers); at >= 0 {
@@ -70,8 +74,19 @@ func (e Entry) hasSubjectOf(other Entry) bool {
 
 func (e Entry) isSame(other Entry) bool { return e.hasSubjectOf(other) && e.Was == other.Was }
 
-// Apply returns the entries after the changes. It is idempotent. An entry keeps its reason, unless the choice has one
-// and names that failure.
+// Renamed returns a copy of the entries, in which those of one case have the new names of their faults.
+func (c Changes) Renamed(entries []Entry, matrixCase string) []Entry {
+	entries = slices.Clone(entries)
+	for i, e := range entries {
+		if e.Case == matrixCase {
+			entries[i].Fault = cmp.Or(c.Rename[e.Fault], e.Fault)
+		}
+	}
+	return entries
+}
+
+// Apply returns the Renamed entries after the other changes. It is idempotent. An entry keeps its reason, unless the choice
+// has one and names that failure.
 func (c Changes) Apply(entries []Entry, choice Choice) []Entry {
 	entries = slices.Clone(entries)
 	var flaky, postponed []Entry
@@ -102,13 +117,8 @@ func (c Changes) Apply(entries []Entry, choice Choice) []Entry {
 	})
 }
 
-// Missing counts the entries for which others has none with the same case, check, fault and value. Reasons and lines
+// Missing returns the entries for which others has none with the same case, check, fault and value. Reasons and lines
 // don't count.
-func Missing(entries, others []Entry) (count int) {
-	for _, e := range entries {
-		if !slices.ContainsFunc(others, e.isSame) {
-			count++
-		}
-	}
-	return count
+func Missing(entries, others []Entry) []Entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool { return slices.ContainsFunc(others, e.isSame) })
 }

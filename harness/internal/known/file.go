@@ -39,13 +39,28 @@ type Entry struct {
 	Check string `json:"check"`
 	// Was is the check's value, in the form that [Masked] returns.
 	Was string `json:"was"`
-	// Fault is the kind and the description of the fault, as `run -v` prints them, or WithoutFault.
+	// Fault is WithoutFault, or has the form "ROW: POINT", perhaps with further parts after "; ". ROW is the ID of a row of
+	// the fault table. Older files have "KIND: POINT: DESCRIPTION".
 	Fault  string `json:"fault"`
 	Reason string `json:"reason,omitempty"`
 	// IsFlaky is true if the fault may also pass, or have another listed value.
 	IsFlaky bool `json:"flaky,omitempty"`
 	// Line is where the file lists the fault. It is 0 for an entry that no file has.
 	Line int `json:"line,omitempty"`
+}
+
+// Row returns the first part of Fault.
+func (e Entry) Row() string {
+	row, _, _ := strings.Cut(e.Fault, ": ")
+	return row
+}
+
+// Point returns the part of Fault that describes the injection point.
+func (e Entry) Point() string {
+	_, point, _ := strings.Cut(e.Fault, ": ")
+	point, _, _ = strings.Cut(point, ": ")
+	point, _, _ = strings.Cut(point, "; ")
+	return point
 }
 
 // document is the format of the file.

@@ -59,6 +59,27 @@ func (q Query) Mentions(name string) bool {
 	return word.MatchString(literalOrComment.ReplaceAllString(string(q), " "))
 }
 
+// Tables returns the tables that a valid query reads, in lower case. Unlike Mentions, it tells them from columns.
+func (q Query) Tables() (names []string) {
+	db, err := sqlite3.Open(":memory:")
+	if err != nil {
+		return nil
+	}
+	defer db.Close()
+	for { // SQLite looks for all tables before it looks for a column
+		statement, _, err := db.Prepare(q.statement())
+		_ = statement.Close()
+		_, name, isMissing := strings.Cut(fmt.Sprint(err), "no such table: ")
+		if !isMissing || db.Exec("create table "+sqlite3.QuoteIdentifier(name)+" (unknown)") != nil {
+			return names
+		}
+		if slices.Contains(names, strings.ToLower(name)) {
+			return names
+		}
+		names = append(names, strings.ToLower(name))
+	}
+}
+
 // ReadsChanges reports whether the query needs the effects in the stores.
 func (q Query) ReadsChanges() bool { return q.Mentions(changes.name) }
 

@@ -2,6 +2,7 @@ package property
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -152,6 +153,19 @@ func TestAFactWithoutColumnsHidesNoName(t *testing.T) {
 	} {
 		if table, err := run.Violations(t.Context(), never); err != nil || len(table.Rows) != 1 {
 			t.Errorf("%s: the violations are %v, and the error is %v", never, table.Rows, err)
+		}
+	}
+}
+
+func TestTables(t *testing.T) {
+	for query, want := range map[string]string{
+		"":         "",
+		"attempts": "attempts",
+		"select id, attempts from jobs where attempts > 3":                                              "jobs",
+		"with own as (select * from Requests) select x from own, jobs where y in (select z from calls)": "calls jobs requests",
+	} {
+		if got := strings.Join(slices.Sorted(slices.Values(Query(query).Tables())), " "); got != want {
+			t.Errorf("%s: got %q, want %q", query, got, want)
 		}
 	}
 }

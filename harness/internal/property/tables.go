@@ -222,12 +222,6 @@ var changes = table{
 			if e.Kind == history.CallEffect {
 				continue
 			}
-			action := "update"
-			if e.Before == nil {
-				action = "insert"
-			} else if e.After == nil {
-				action = "delete"
-			}
 			// A NULL would make each comparison false. Without better knowledge, it is the store's previous time.
 			commit := commits.Of(e.Place, e.Transaction)
 			if commit.Operation != nil && (e.Roughly || e.Committed.IsZero()) {
@@ -237,7 +231,7 @@ var changes = table{
 			}
 			committed := r.timeAt(times[e.Place])
 			rows = append(rows, []any{
-				e.Place, e.Object, e.ID, action, scalar(inUTC(e.Before)), scalar(inUTC(e.After)), e.Transaction, committed,
+				e.Place, e.Object, e.ID, e.Action(), scalar(inUTC(e.Before)), scalar(inUTC(e.After)), e.Transaction, committed,
 			})
 		}
 		return rows

@@ -40,6 +40,7 @@ type htmlResult struct {
 	Gaps, Notes, Limits                  []string
 	Table                                *faultTable
 	Failures                             []*htmlFailure
+	Unchecked                            []Entry
 	Known, Others                        []htmlEntry
 	Recording                            *Recording // nil if there are failures, which have their own
 }
@@ -92,6 +93,8 @@ func (h *htmlReport) Result(r Result) {
 		switch {
 		case entry.Kind == Note, entry.Kind == Faults:
 			view.Notes = append(view.Notes, entry.Text)
+		case entry.Kind == Unchecked:
+			view.Unchecked = append(view.Unchecked, entry)
 		case entry.Kind == Held, entry.Kind == Sent:
 			view.Others = append(view.Others, htmlEntry{Word: string(entry.Kind), Text: entry.Text})
 		case entry.Line.Known != "":

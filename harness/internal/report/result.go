@@ -27,6 +27,7 @@ const (
 	Sent         Kind = "sent"         // a request that a step sent to a worker
 	Note         Kind = "note"         // varies from run to run, and is not part of evidence
 	Faults       Kind = "faults"       // counts the faults of a search, and is not part of evidence
+	Unchecked    Kind = "unchecked"    // an effect that no check would miss, with a check in Context; not part of evidence
 	Inconclusive Kind = "inconclusive" // why the scenario is inconclusive
 )
 
@@ -138,7 +139,7 @@ func (r Result) NumberedAfter(last int) Result {
 		r.Entries[i].Failure = numbers[entry.Failure]
 	}
 	if r.Known != nil {
-		r.Known = &known.Changes{Add: slices.Clone(r.Known.Add), Remove: r.Known.Remove}
+		r.Known = &known.Changes{Add: slices.Clone(r.Known.Add), Remove: r.Known.Remove, Rename: r.Known.Rename}
 		for i, each := range r.Known.Add {
 			r.Known.Add[i].Failure = numbers[each.Failure]
 		}

@@ -215,6 +215,9 @@ func firstFault(r Result) string {
 // HeldSoFar begins the note with the checks that no fault of an unfinished search has failed.
 const HeldSoFar = "held so far: "
 
+// ChecksHoldAtOnce is the text of the inconclusive entry of a search whose checks pass without any work.
+const ChecksHoldAtOnce = "all checks hold before the programs have done any work, so this search can't notice lost work"
+
 // DryRun describes a search that has only planned its faults: its points in the order of their first faults, its kinds,
 // its most expensive tables, and its size. If verbose, it also lists each fault in order.
 func DryRun(r Result, verbose bool) (lines []string) {
@@ -240,8 +243,13 @@ func DryRun(r Result, verbose bool) (lines []string) {
 		}
 	}
 	for _, entry := range r.Entries {
-		if entry.Kind == Note && !strings.HasPrefix(entry.Text, HeldSoFar) {
-			lines = append(lines, "note "+entry.Text)
+		if entry.Kind == Inconclusive && entry.Text == ChecksHoldAtOnce {
+			lines = append(lines, "note it will be inconclusive: "+entry.Text)
+			lines = append(lines, indented(entry.Context)...)
+		}
+		if entry.Kind == Unchecked || entry.Kind == Note && !strings.HasPrefix(entry.Text, HeldSoFar) {
+			lines = append(lines, fmt.Sprintf("%s %s", entry.Kind, entry.Text))
+			lines = append(lines, suggestionOf(entry)...)
 		}
 	}
 	about := func(count int) string { return RoughDuration(r.Search.Estimate * time.Duration(count)) }
@@ -301,9 +309,18 @@ func faultLines(search *Search) (lines []string) {
 // coverageLines returns the count of a search's faults, and its notes. It is empty for any other scenario.
 func coverageLines(r Result) (lines []string) {
 	for _, entry := range r.Entries {
-		if r.Search != nil && (entry.Kind == Faults || entry.Kind == Note) {
+		if r.Search != nil && slices.Contains([]Kind{Unchecked, Faults, Note}, entry.Kind) {
 			lines = append(lines, fmt.Sprintf("%s %s", entry.Kind, entry.Text))
+			lines = append(lines, suggestionOf(entry)...)
 		}
 	}
 	return lines
+}
+
+// suggestionOf returns the indented check that an entry of the kind Unchecked suggests. It is empty for other kinds.
+func suggestionOf(entry Entry) []string {
+	if entry.Kind != Unchecked {
+		return nil
+	}
+	return indented(entry.Context)
 }

@@ -132,6 +132,7 @@ func (t *textReport) failureLine(r Result) string {
 func (t *textReport) printEntry(r Result, entry Entry) {
 	if entry.Kind != Check && entry.Kind != Inconclusive {
 		fmt.Fprintf(t.out, "  %s %s\n", entry.Kind, entry.Text)
+		t.printLines(suggestionOf(entry)...)
 		return
 	}
 	o := outcomeOf(entry)

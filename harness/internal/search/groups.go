@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -183,15 +182,6 @@ func (s *State) entryOf(g *group, example *Trial, withStory bool) report.Entry {
 		entry.Cause.Value = g.shape
 	}
 	return entry
-}
-
-// hintFor says what a user should know before accepting a new group.
-func (s *State) hintFor(g *group) string {
-	if alike := s.entryLike(g.Failure); alike != nil {
-		return fmt.Sprintf("this value is known under other faults: %s. Accept it only if this is the same bug, and no worse",
-			cmp.Or(alike.Reason, "no reason given"))
-	}
-	return ""
 }
 
 // causeOf describes the faults under which an entry does not pass. The entry is from the run of example.

@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
+	"lostreply/harness/internal/search/plan"
 )
 
 // This file compares the failures of a scenario with its known ones, and says what `accept` would change.
@@ -19,14 +20,19 @@ func (t *Trial) fault() string {
 	if t.Kind == "" {
 		return known.WithoutFault
 	}
-	return t.Kind + ": " + t.Text
+	return t.Name
+}
+
+// owns reports whether an entry is about the trial's fault, perhaps under the name that it had before it moved.
+func (t *Trial) owns(e known.Entry) bool {
+	return e.Fault == t.fault() || slices.Contains(t.MovedFrom, e.Fault)
 }
 
 // entriesFor returns the known entries that cover a failure of a trial or of the baseline. What still fails without any
 // fault is known under every fault.
 func (s *State) entriesFor(t *Trial, f Failure) (covering []*known.Entry) {
 	for i, e := range s.Known {
-		if (e.Fault == t.fault() || s.isOfBaseline(e)) && f.is(e) {
+		if (t.owns(e) || s.isOfBaseline(e)) && f.is(e) {
 			covering = append(covering, &s.Known[i])
 		}
 	}
@@ -63,16 +69,19 @@ func (s *State) changes() *known.Changes {
 	if !s.CanAccept {
 		return nil
 	}
-	changes := &known.Changes{Remove: s.staleEntries()}
+	changes := &known.Changes{Rename: s.renames()}
+	changes.Remove = changes.Renamed(s.staleEntries(), s.Case)
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
 			for _, each := range g.members {
 				entry := known.Entry{Case: s.Case, Check: each.Check, Was: each.Value.Text, Fault: each.trial.fault()}
-				if alike := s.entryLike(each.Failure); alike != nil {
-					entry.Reason = alike.Reason
+				alike := s.entriesLike(each.Failure)
+				ofKind := items.Filter(alike, func(e known.Entry) bool { return kindOf(e) == each.trial.Kind })
+				if len(ofKind) > 0 {
+					entry.Reason = ofKind[0].Reason
 				}
 				changes.Add = append(changes.Add, known.Addition{
-					Entry: entry, Failure: failure.number,
+					Entry: entry, Failure: failure.number, NeedsReason: len(alike) > 0 && len(ofKind) == 0,
 					IsUnordered: each.Value.IsUnordered, LacksTimers: each.trial.LacksTimers,
 				})
 			}
@@ -81,12 +90,35 @@ func (s *State) changes() *known.Changes {
 	return changes
 }
 
-// entryLike returns an entry of another fault that has the check and the value of a new failure, or nil.
-func (s *State) entryLike(f Failure) *known.Entry {
-	if at := slices.IndexFunc(s.Known, f.is); at >= 0 {
-		return &s.Known[at]
+// entriesLike returns the entries of any fault that have the check and the value of a failure.
+func (s *State) entriesLike(f Failure) []known.Entry { return items.Filter(s.Known, f.is) }
+
+// hintFor says what is new about a new group whose value is known.
+func (s *State) hintFor(g *group) string {
+	alike := s.entriesLike(g.Failure)
+	if len(alike) == 0 {
+		return ""
 	}
-	return nil
+	hasKnownKind := func(t *Trial) bool {
+		return slices.ContainsFunc(alike, func(e known.Entry) bool { return kindOf(e) == t.Kind })
+	}
+	now := "at a further point"
+	if ofNewKind := items.Without(g.trials(), hasKnownKind); len(ofNewKind) > 0 {
+		now = describeFault(known.Entry{Fault: ofNewKind[0].fault()})
+	}
+	return fmt.Sprintf("this value is known (%s) %s; now also %s. Accept it only if this is the same bug, and no worse",
+		cmp.Or(alike[0].Reason, "no reason given"), describeFault(alike[0]), now)
+}
+
+// describeFault returns the fault of an entry without its point, such as `under killed (crash before the commit)`.
+func describeFault(e known.Entry) string {
+	if e.Fault == known.WithoutFault {
+		return e.Fault
+	}
+	if row, exists := plan.RowOf(plan.FaultID(e.Row())); exists {
+		return fmt.Sprintf("under %s (%s)", row.Kind, row.Description)
+	}
+	return "under " + e.Row()
 }
 
 // staleEntries returns the known entries whose fault has run without that failure, or does not exist.
@@ -96,7 +128,7 @@ func (s *State) staleEntries() []known.Entry {
 		len(s.with(report.FaultInconclusive, report.FaultNotInjected)) == 0
 	trials := append([]*Trial{&s.Baseline}, s.Trials...)
 	return items.Filter(s.Known, func(e known.Entry) bool {
-		at := slices.IndexFunc(trials, func(t *Trial) bool { return t.fault() == e.Fault })
+		at := slices.IndexFunc(trials, func(t *Trial) bool { return t.owns(e) })
 		if at < 0 {
 			return hasWholePlan
 		}
@@ -147,9 +179,12 @@ func (s *State) isLeftOut(e known.Entry) bool {
 		slices.ContainsFunc(s.Excluded, func(t *Trial) bool { return t.fault() == e.Fault })
 }
 
+// kindOf returns the kind of an entry's fault. The older form begins with it.
 func kindOf(e known.Entry) string {
-	kind, _, _ := strings.Cut(e.Fault, ": ")
-	return kind
+	if row, exists := plan.RowOf(plan.FaultID(e.Row())); exists {
+		return row.Kind
+	}
+	return e.Row()
 }
 
 // markKnownAsQuick adds the faults of known failures to a quick search. If a whole plan lacks one, its point may only

@@ -30,12 +30,14 @@ func (s *State) Result() report.Result {
 	notes := s.Notes
 	if s.passesWithoutFault() {
 		count = s.count()
-		notes = slices.Concat(s.unguarded(), s.otherOutcomes(), s.missed(), s.spareServices(), s.failingCommands(), s.Notes)
+		notes = slices.Concat(
+			s.moved(), s.unguarded(), s.otherOutcomes(), s.missed(), s.spareServices(), s.failingCommands(), s.Notes,
+		)
 		if s.IsQuick {
 			count = result.Search.Size() + "; " + count
 		}
 		result.Entries = s.withCoverage(result.Entries)
-		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps())
+		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps(), s.Unchecked)
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
 		if len(s.with(report.FaultFailed)) > 0 {

@@ -5,8 +5,9 @@
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - timers.go decides which failing runs get exact timers, and repeat.go makes the runs that `accept` needs.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
-//   - state.go has the outcomes of its runs. result.go, known.go and groups.go judge them, and run nothing.
+//   - state.go has the outcomes of its runs. result.go, known.go, moves.go and groups.go judge them, and run nothing.
 //   - found.go acts on a new failure while other runs are in progress.
+//   - unchecked.go tests the checks of a search that would pass.
 //   - explain.go and story.go explain a failing run.
 //   - ordinary.go runs a scenario that does not search, and later.go finds out whether that has only checked too early.
 package search

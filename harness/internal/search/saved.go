@@ -26,6 +26,7 @@ type checkpoint struct {
 	// Version and System are checksums of the scenario and of system.yaml, which the stamp leaves out.
 	Version, System string
 	Trials          map[string]*Trial // those that have run, by their ID
+	Began           time.Time         // the real time at which the first part of the search began
 }
 
 // ErrChanged is wrapped by the error of [Runner.CanContinue].
@@ -49,7 +50,7 @@ func (x *search) newCheckpoint() checkpoint {
 	system, _ := input.ReadFile(x.scenario.System.File) // it has just been loaded
 	return checkpoint{
 		Version: fmt.Sprint(x.scenario.Version, len(x.state.Checks)), System: fmt.Sprintf("%x", sha256.Sum256(system)),
-		Trials: map[string]*Trial{},
+		Trials: map[string]*Trial{}, Began: realtime.Now(),
 	}
 }
 
@@ -73,8 +74,8 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 }
 
 // resume gives the trials the outcomes that an earlier part of the search has saved. A saved failure always counts, even
-// if its fault has passed since, or if chance has left it out of this plan.
-func (s *State) resume(saved map[string]*Trial) {
+// if its fault has passed since, or if chance has left it out of this plan. It returns how many it has taken over.
+func (s *State) resume(saved map[string]*Trial) (kept int) {
 	for _, id := range slices.Sorted(maps.Keys(saved)) {
 		earlier := saved[id]
 		if !s.isValidTrial(earlier) || !earlier.isFinal() || s.needsTimersNow(earlier) {
@@ -84,6 +85,7 @@ func (s *State) resume(saved map[string]*Trial) {
 		switch hasFailed := earlier.Outcome == report.FaultFailed; {
 		case at < 0 && hasFailed:
 			s.Trials = append(s.Trials, earlier)
+			kept++
 		case at < 0:
 		case s.Trials[at].Outcome == report.FaultFailed:
 			s.Trials[at].Run, _ = s.combine(s.Trials[at], s.Trials[at].Run, earlier.Run)
@@ -91,8 +93,10 @@ func (s *State) resume(saved map[string]*Trial) {
 			// Planning has run it again without a verdict, so this plan lacks the faults that follow it.
 		case hasFailed, s.Trials[at].Outcome == report.FaultNotRun:
 			s.Trials[at].Run = earlier.Run
+			kept++
 		}
 	}
+	return kept
 }
 
 func (r Run) lacksVerdict() bool {

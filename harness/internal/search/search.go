@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -103,8 +102,9 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 func (r *Runner) newState(s *scenario.Scenario, steps []scenario.Step) *State {
 	isVariant := len(s.MustFail) > 0 || r.shared.VariantOf(s) != s.Variant.Value
 	return &State{
-		Header: runner.NewResult(r.shared, s), Checks: positionsOfChecks(steps), MustFail: runner.ExpectedFailuresOf(s),
-		Known: s.Known, KnownFile: known.FileOf(s.File), Case: s.MatrixCase(),
+		Header: runner.NewResult(r.shared, s), MustFail: runner.ExpectedFailuresOf(s),
+		Checks: append(positionsOfChecks(steps), positionsOfPrograms(s)...),
+		Known:  s.Known, KnownFile: known.FileOf(s.File), Case: s.MatrixCase(),
 		IsVariant: isVariant, CanAccept: r.options.CanAccept && !isVariant,
 	}
 }
@@ -114,6 +114,16 @@ func positionsOfChecks(steps []scenario.Step) (all []string) {
 	for _, c := range step.ChecksIn(steps) {
 		if at := positionOf(c.At); !slices.Contains(all, at) {
 			all = append(all, at)
+		}
+	}
+	return all
+}
+
+// positionsOfPrograms returns the lines of the programs that check a scenario.
+func positionsOfPrograms(s *scenario.Scenario) (all []string) {
+	for _, each := range s.Expect {
+		if run, isRun := each.Action.(*step.Run); isRun {
+			all = append(all, positionOf(run.At))
 		}
 	}
 	return all
@@ -143,9 +153,14 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 		return r.stoppedResult(s)
 	}
 	var first report.Result
+	x.state.matchMoves()
 	isStopped := r.hasStopped() && x.state.isOnlyCutShort()
 	if !isStopped {
 		x.confirmShown(ctx)
+		x.state.matchMoves()
+		if x.needsProbe() {
+			x.probe(ctx)
+		}
 		first = x.explainShown(ctx)
 	}
 	x.state.Header.Duration = realtime.Since(began)
@@ -360,7 +375,10 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		}
 		x.state.Trials, x.planned[t] = append(x.state.Trials, t), f
 	}
-	x.state.resume(x.checkpoint.Trials)
+	if kept := x.state.resume(x.checkpoint.Trials); kept > 0 {
+		x.state.Notes = append(x.state.Notes, fmt.Sprintf("--continue has kept %d of these results, from a search that began at %s",
+			kept, x.checkpoint.Began.Local().Format("2006-01-02 15:04 MST")))
+	}
 	for turn, i := range plan.RunOrder(selected) {
 		t := x.state.Trials[i]
 		if t.Turn = turn; t.Outcome == report.FaultNotRun {
@@ -370,31 +388,43 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	return pending
 }
 
-// trialsOf returns the trials of a whole plan by their IDs. Their descriptions differ, since known failures name them.
+// trialsOf returns the trials of a whole plan by their IDs. Their names differ, since known failures refer to them.
 func (x *search) trialsOf(all []plan.Planned) map[string]*Trial {
-	trials, seen := map[string]*Trial{}, map[string]int{}
+	var trials []*Trial
+	byID, names, texts := map[string]*Trial{}, map[string]int{}, map[string]int{}
 	for i, f := range all {
 		t := x.trialOf(f)
-		if seen[t.fault()]++; seen[t.fault()] > 1 {
-			t.Text += fmt.Sprintf(" (%d)", seen[t.fault()])
+		t.Order, t.IsQuick = i, f.IsQuick()
+		names[t.Name]++
+		if nth := names[t.Name]; nth > 1 {
+			t.Name += fmt.Sprint("; ", nth)
 		}
-		t.Order, t.IsQuick, trials[t.ID] = i, f.IsQuick(), t
+		texts[t.olderName()]++
+		if nth := texts[t.olderName()]; nth > 1 {
+			t.Text += fmt.Sprintf(" (%d)", nth)
+		}
+		byID[t.ID], trials = t, append(trials, t)
 	}
-	x.state.markKnownAsQuick(slices.Collect(maps.Values(trials)))
-	return trials
+	x.state.followKnown(trials)
+	x.state.markKnownAsQuick(trials)
+	return byID
 }
 
 // trialOf returns the trial of a fault that has not run.
 func (x *search) trialOf(f plan.Planned) *Trial {
 	t := &Trial{
 		ID: f.ID(), Group: f.Group(), Kind: f.Kind, Target: f.To, Run: Run{Outcome: report.FaultNotRun},
-		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()),
+		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()), Name: x.secrets.Redact(f.Name()),
 	}
 	for _, name := range f.Place.Names {
 		t.Names = append(t.Names, x.secrets.Redact(name))
 	}
 	for _, name := range f.Place.Data {
 		t.Data = append(t.Data, x.secrets.Redact(name))
+	}
+	if f.Operation.Kind == history.ServiceCall || f.Operation.Kind == history.PeerCall {
+		route, _ := f.Location()
+		t.Route = x.secrets.Redact(route)
 	}
 	if race := f.Race(); race != (yaml.Position{}) {
 		t.Race = positionOf(race)

@@ -35,6 +35,8 @@ type State struct {
 	// Known has the accepted failures, which KnownFile lists for the Case of the scenario's matrix.
 	Known           []known.Entry
 	KnownFile, Case string
+	// OlderNames has the Trial.Name for each fault that the file names in the older form. Known has only the new ones.
+	OlderNames map[string]string
 	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and the
 	// result is saved for `accept`.
 	IsVariant, CanAccept bool
@@ -48,6 +50,8 @@ type State struct {
 	// Notes say what the plan leaves out, and Problems why it is not what the scenario asks for.
 	Notes    []string
 	Problems []report.Entry
+	// Unchecked lists the effects that no check would miss.
+	Unchecked []report.Entry
 	// Omitted is that of report.Search.
 	Omitted []string
 	// IsNarrowed is true if the command line has excluded faults.
@@ -82,14 +86,21 @@ type Trial struct {
 	Order     int
 	// Kind, Target and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
 	Kind, Target, Text, Site string
+	// Name is that of plan.Planned, with a number if an earlier fault has it too.
+	Name string
+	// Predecessors has the names of the known faults that may have moved here, and MovedFrom those of them that excuse
+	// its failures: see moves.go.
+	Predecessors, MovedFrom []string `json:",omitempty"`
 	// Names are those of plan.Place. Race is the position of the `concurrently` step of which the fault holds a side.
 	Names []string
 	Race  string
 	// IsQuick is true if a quick search injects the fault: see plan.Planned.IsQuick. A known failure's faults are too.
 	IsQuick bool
-	// Data is that of plan.Place, and Turn is the fault's index in plan.RunOrder. Only a dry run shows them.
-	Data []string `json:"-"`
-	Turn int      `json:"-"`
+	// Data is that of plan.Place, Route is the method and the path of a call, and Turn is the fault's index in
+	// plan.RunOrder. They matter only until the faults begin.
+	Data  []string `json:"-"`
+	Route string   `json:"-"`
+	Turn  int      `json:"-"`
 
 	Run
 }
@@ -273,6 +284,7 @@ func Merge(shards []*State) (*State, error) {
 		}
 	}
 	slices.SortStableFunc(merged.Trials, inOrder)
+	merged.matchMoves()
 	for _, t := range merged.Trials {
 		delete(planned, t.Group)
 	}

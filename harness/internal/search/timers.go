@@ -95,5 +95,5 @@ func (s *State) needsTimersNow(saved *Trial) bool {
 	if s.outcomeOf(saved) == report.FaultKnown {
 		return !s.IsQuick
 	}
-	return !slices.ContainsFunc(saved.Failures, func(f Failure) bool { return s.entryLike(f) == nil })
+	return !slices.ContainsFunc(saved.Failures, func(f Failure) bool { return len(s.entriesLike(f)) == 0 })
 }

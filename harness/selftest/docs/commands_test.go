@@ -109,7 +109,7 @@ func TestTableOfFaults(t *testing.T) {
 	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
 	before, rest, _ := strings.Cut(read(t, "docs/reference/FAULTS.md"), begin)
 	_, after, _ := strings.Cut(rest, end)
-	table := "| kind | quick | at | fault | typical bug |\n|---|---|---|---|---|\n"
+	table := "| kind | quick | at | fault | typical bug | row |\n|---|---|---|---|---|---|\n"
 	for _, f := range plan.Faults {
 		quick := "no"
 		if f.QuickAt&f.At == f.At {
@@ -117,7 +117,7 @@ func TestTableOfFaults(t *testing.T) {
 		} else if f.QuickAt != 0 {
 			quick = "not at a " + (f.At &^ f.QuickAt).String()
 		}
-		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s |\n", f.Kind, quick, f.At, f.Description, f.TypicalBug)
+		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s | `%s` |\n", f.Kind, quick, f.At, f.Description, f.TypicalBug, f.FaultID)
 	}
 	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+table+"\n"+end+after))
 }

@@ -82,6 +82,9 @@ func (h *horizon) evaluateChecks(ctx context.Context) {
 
 // needOfStep returns the least need among the outcomes of a step that more time could make hold.
 func (h *horizon) needOfStep(ctx context.Context, s scenario.Step) Need {
+	if s.Kind == "run" { // it runs only at the horizon, so it may be failing now
+		return ExactTimers
+	}
 	var needs []Need
 	for _, outcome := range outcomesOf(s) {
 		lines, err := evaluateNow(ctx, h.fx, outcome)

@@ -125,7 +125,7 @@ func withColumns(table check.Table, columns []string) check.Table {
 // whyVacuous says why a query without rows proves nothing in this run, or returns "". That is an error, unless a fault
 // may have prevented the work, or other runs of a search may show more.
 func whyVacuous(ctx context.Context, fx *fixture.Fixture, run property.Run, never, of property.Query) (string, error) {
-	hasFault := fx.Scenario().Injects()
+	hasFault := fx.Scenario().Injects() || fx.IsProbed
 	applies, err := run.HasRows(ctx, of)
 	switch {
 	case err != nil && !hasFault:

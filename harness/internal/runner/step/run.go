@@ -2,14 +2,20 @@ package step
 
 import (
 	"context"
+	"regexp"
+	"slices"
+	"strings"
 
+	"lostreply/harness/check"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Run runs a program until it ends. It fails if the exit status is not in Exit, or a string of Prints is missing.
+// Run runs a program until it ends. It fails if the exit status is not in Exit, or a string of Prints is missing. Under
+// `expect`, that program is a check.
 type Run struct {
 	At      yaml.Position        `key:"-"`
 	Program yaml.Text            `key:"program,required" doc:"A program of the system."`
@@ -26,7 +32,19 @@ func (*Run) Traits() scenario.Traits {
 }
 
 // Doc returns the step's description for the language reference.
-func (*Run) Doc() string { return "Run a program until it exits." }
+func (*Run) Doc() string {
+	return "Run a program until it exits. Under expect, it is a check: a search runs it at the horizon, while the workers still run."
+}
+
+// hasProgram reports whether one of the steps is a Run.
+func hasProgram(steps []scenario.Step) bool {
+	return slices.ContainsFunc(steps, func(s scenario.Step) bool { return s.Kind == "run" })
+}
+
+// isCheck reports whether the step stands under `expect`.
+func (s *Run) isCheck(of *scenario.Scenario) bool {
+	return slices.ContainsFunc(of.Expect, func(each scenario.Step) bool { return each.Action == s })
+}
 
 // Plan marks the workers as ended.
 func (s *Run) Plan(p *scenario.Plan) {
@@ -38,10 +56,17 @@ func (s *Run) Plan(p *scenario.Plan) {
 		p.ExpectOutput(workers)
 		p.CountCheck(true)
 	}
+	if s.isCheck(p.Scenario) {
+		p.CountCheck(false)
+	}
 }
 
 // Do runs the program, once for each worker.
 func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	isCheck := s.isCheck(fx.Scenario())
+	if isCheck { // a second attempt would hide its failure
+		s.Retry = new(false)
+	}
 	s.configure(fx, s.As.Or(s.Program))
 	started, err := fx.Launch(ctx, s.Program.Value, s.As.Or(s.Program).Values(), s.Args, false)
 	if err != nil {
@@ -53,13 +78,34 @@ func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 	var entries []report.Entry
 	for _, worker := range started {
 		failures, err := checkExit(ctx, fx, worker, s.Exit, s.At)
-		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err
 		}
+		if isCheck {
+			failures = []report.Entry{checkEntry(verdictOf(worker, len(failures) == 0), s.At, worker.LastLines())}
+		}
+		entries = append(entries, failures...)
 		for _, text := range s.Prints {
 			entries = append(entries, checkEntry(checkPrinted(worker, text), s.At, worker.LastLines()))
 		}
 	}
 	return entries, nil
+}
+
+// directories matches the directories of the paths in a text, which differ between machines.
+var directories = regexp.MustCompile(`\B/[^\s"']+/`)
+
+// isStackFrame reports whether a line is indented, as the frames of a stack trace are. Their numbers change with every edit.
+func isStackFrame(line string) bool { return strings.TrimLeft(line, " \t") != line }
+
+// verdictOf returns the line of a program that is a check. Its value includes the end of its output, or one known failure would
+// cover all its assertions.
+func verdictOf(worker *fixture.Worker, hasPassed bool) check.Line {
+	line := check.Line{Verdict: check.Pass, Title: worker.Name, Expected: worker.Expected, Actual: worker.Ending().String()}
+	if !hasPassed {
+		line.Verdict = check.Fail
+		output := strings.Join(items.Without(worker.Describe(false).LastLines, isStackFrame), "; ")
+		line.Value = line.Actual + ": " + directories.ReplaceAllString(output, "")
+	}
+	return line
 }

@@ -138,6 +138,9 @@ func (s *Settle) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, e
 		isReached = fx.Supervisor.FaultEnd == h.faultEnd
 	}
 	fx.Skipped, fx.Advanced = fx.Elapsed(), 0
+	if hasProgram(fx.Scenario().Expect) { // it may ask a server for its state
+		return nil, nil
+	}
 	return nil, killRunning(ctx, fx)
 }
 

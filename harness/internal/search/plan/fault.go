@@ -39,8 +39,18 @@ type Fault struct {
 }
 
 // FaultID uniquely identifies a row of the fault table, such as "crash-after-call". The IDs of planned faults derive
-// from it, so it must not change when the row is moved or reworded.
+// from it, and known failures name it, so it must not change when the row is moved or reworded.
 type FaultID string
+
+// RowOf returns the row with an ID, or false if there is none.
+func RowOf(id FaultID) (Fault, bool) {
+	for _, row := range append([]Fault{reversedSides}, Faults...) {
+		if row.FaultID == id {
+			return row, true
+		}
+	}
+	return Fault{}, false
+}
 
 // predicate reports whether an injection point satisfies a condition of the fault table.
 type predicate func(pl *Plan, p Point) bool

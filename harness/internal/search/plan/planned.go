@@ -37,6 +37,21 @@ func (p Planned) String() string {
 	return text
 }
 
+// Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges". Users keep it in
+// their files, so it has no wording of the fault table, and its form must not change.
+func (p Planned) Name() string {
+	name := string(p.FaultID) + ": " + p.Site()
+	if due := p.workload.timer.due; due > 0 {
+		name += "; timer at " + yaml.DurationText(due.Round(time.Second))
+	} else if p.workload.isReversed && p.PointKind != atSides {
+		name += "; swapped"
+	}
+	if p.workload.after != nil {
+		name += "; after " + p.workload.after.Name()
+	}
+	return name
+}
+
 // IsQuick reports whether a quick search injects the fault: its row says so, or the scenario names its kind.
 func (p Planned) IsQuick() bool {
 	return p.QuickAt&p.PointKind != 0 || p.workload.scenario.Faults.Names(p.Kind)

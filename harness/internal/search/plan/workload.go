@@ -21,6 +21,8 @@ type Workload struct {
 	races    []race
 	// begins is the index of the first step that gets faults.
 	begins int
+	// since is the index of the first step after the mark that `since` names, or 0.
+	since int
 	// isReversed is true if the sides of its only race are in the opposite order from the file.
 	isReversed bool
 	// timer is set if the second side of that race is an `advance` step.
@@ -77,6 +79,9 @@ func workloadOf(s *scenario.Scenario, lateWork time.Duration) *Workload {
 		}
 		if i < firstSearched {
 			w.begins = len(w.steps)
+		}
+		if isSince(each) {
+			w.since = len(w.steps)
 		}
 	}
 	return w
@@ -263,20 +268,18 @@ func (w *Workload) Baseline() []scenario.Step {
 	return s.toHorizon()
 }
 
-// Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals. It has
-// no row in the fault table, as its run is the baseline for the faults of the second side.
+// reversedSides is not in the fault table, as its run is the baseline for the faults of the second side.
+var reversedSides = Fault{
+	FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides, QuickAt: everywhere,
+	end:         action{write: reverseSides},
+	Description: "sides in the opposite order",
+}
+
+// Reversal returns the fault that runs the sides in the order of this workload, which must be one of Reversals.
 func (w *Workload) Reversal() Planned {
 	p := wholeJobPoint(atSides, "")
 	p.Place.Names = []string{wholeJobNames[atSides]}
-	return Planned{
-		Fault: Fault{
-			FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides, QuickAt: everywhere,
-			end:         action{write: reverseSides},
-			Description: "sides in the opposite order",
-		},
-		Point:    p,
-		workload: w,
-	}
+	return Planned{Fault: reversedSides, Point: p, workload: w}
 }
 
 // WithoutInjection returns the history of a run of Reversal or Compensation, as if the file had those steps.

@@ -1,0 +1,118 @@
+package search
+
+import (
+	"strings"
+	"testing"
+
+	"lostreply/harness/internal/known"
+)
+
+// movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT".
+func movedState(faults []string, trials ...string) *State {
+	s := stateOf(nil)
+	for _, fault := range faults {
+		s.Known = append(s.Known, known.Entry{Check: "orders", Was: "[a]", Fault: fault, Reason: "#1"})
+	}
+	for _, each := range trials {
+		parts := strings.Split(each, " | ")
+		entry := known.Entry{Fault: parts[0]}
+		t := &Trial{
+			ID: each, Name: parts[0], Kind: kindOf(entry), Site: entry.Point(), Text: entry.Point() + ": a wording",
+			Names: []string{entry.Point()}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+		}
+		s.Trials = append(s.Trials, t)
+	}
+	s.followKnown(s.Trials)
+	s.matchMoves()
+	return s
+}
+
+func TestKnownFaultsMove(t *testing.T) {
+	const (
+		old   = "crash-after-commit: web, at commit of users.quota"
+		moved = "crash-after-commit: web, at commit of new audit | audit users | [a]"
+		green = "ok orders; known orders [a] ×1"
+		red   = "FAIL orders [a] ×1"
+	)
+	one := []string{old}
+	for name, row := range map[string]struct {
+		state *State
+		want  string
+	}{
+		"a further table":      {movedState(one, moved), green},
+		"the older form":       {movedState([]string{"killed: web, at commit of users.quota: a wording"}, old+" | users | [a]"), green},
+		"the older form moves": {movedState([]string{"killed: web, at commit of users.quota: a wording"}, moved), green},
+		"one more": {
+			movedState(one, moved, "crash-after-commit: web, at commit of users.plan | users | [a]"),
+			"known orders [a] ×1; FAIL orders [a] ×1",
+		},
+		"the old point is still there": {movedState(one, moved, "store-outage: web, at commit of users.quota | users | passed"), red},
+		"the new point has an entry": {
+			movedState([]string{old, "store-outage: web, at commit of new audit"},
+				moved, "store-outage: web, at commit of new audit | audit users | [a]"),
+			"known orders [a] ×1; FAIL orders [a] ×1",
+		},
+		"another row of the kind": {movedState(one, "crash-before-commit: web, at commit of new audit | audit users | [a]"), red},
+		"another program":         {movedState(one, "crash-after-commit: worker, at commit of users.plan | users | [a]"), red},
+		"another table":           {movedState(one, "crash-after-commit: web, at commit of new user | user | [a]"), red},
+		"another order":           {movedState(one, "crash-after-commit: web, at commit of users; swapped | users | [a]"), red},
+		"another value":           {movedState(one, "crash-after-commit: web, at commit of users | users | [b]"), "FAIL orders [b] ×1"},
+		"it passes at the new point": {
+			movedState(one, "crash-after-commit: web, at commit of users | users | passed"), "ok orders; FAIL this is fixed: orders was [a] (#1)",
+		},
+		"the first choice is needed by a later fault": {
+			movedState([]string{old, "crash-after-commit: web, at commit of codes.used"},
+				"crash-after-commit: web, at commit of new audit | audit users codes | [a]",
+				"crash-after-commit: web, at commit of users | users | [a]"),
+			"ok orders; known orders [a] ×2",
+		},
+	} {
+		if got := brief(row.state.Result()); got != row.want {
+			t.Errorf("%s: got %s, want %s", name, got, row.want)
+		}
+	}
+}
+
+func TestShardsShareTheMoves(t *testing.T) {
+	var shards []*State
+	for i, site := range []string{"commit of users.plan", "commit of users.name"} {
+		shard := movedState([]string{"crash-after-commit: web, at commit of users.quota"},
+			"crash-after-commit: web, at "+site+" | users | [a]")
+		shard.Shard = Shard{i + 1, 2}
+		shards = append(shards, shard)
+	}
+	merged, err := Merge(shards)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := brief(merged.Result()), "known orders [a] ×1; FAIL orders [a] ×1"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAReasonIsReusedOnlyForItsKind(t *testing.T) {
+	s := movedState([]string{"crash-after-commit: web, at commit of users"},
+		"crash-after-commit: web, at commit of users | users | [a]",
+		"crash-before-commit: web, at commit of users | users | [a]",
+		"side-during-side: web, at commit of users | users | [a]")
+	result := s.Result()
+	if add := result.Known.Add; add[0].Reason != "#1" || add[0].NeedsReason || add[1].Reason != "" || !add[1].NeedsReason {
+		t.Errorf("got %+v", add)
+	}
+	want := "known (#1) under killed (crash right after the commit); now also under race (delay while the other side runs)"
+	if hint := result.Entries[1].Hint; !strings.Contains(hint, want) {
+		t.Errorf("got %q, want %q", hint, want)
+	}
+}
+
+func TestOnlyAWholeSearchRenamesAMove(t *testing.T) {
+	const old, moved = "crash-after-commit: web, at commit of users.quota", "crash-after-commit: web, at commit of users"
+	s := movedState([]string{old}, moved+" | users | [a]")
+	if got := s.Result().Known.Rename; got[old] != moved {
+		t.Errorf("a whole search renames %v", got)
+	}
+	s.IsNarrowed = true
+	if got := s.Result().Known.Rename; len(got) > 0 {
+		t.Errorf("a narrowed search renames %v", got)
+	}
+}
