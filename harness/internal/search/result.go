@@ -37,7 +37,10 @@ func (s *State) Result() report.Result {
 			count = result.Search.Size() + "; " + count
 		}
 		result.Entries = s.withCoverage(result.Entries)
-		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps(), s.Unchecked)
+		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps())
+	}
+	if len(s.with(report.FaultFailed)) == 0 { // a shard that has passed has listed them, whatever the others have found
+		result.Entries = append(result.Entries, s.Unchecked...)
 	}
 	if len(s.with(report.FaultNotRun)) > 0 { // the other checks may fail under a fault that did not run
 		if len(s.with(report.FaultFailed)) > 0 {
