@@ -10,6 +10,7 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/sandbox/process"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -24,6 +25,8 @@ type Run struct {
 	Prints  scenario.Strings     `key:"prints" doc:"Substrings that the program must print."`
 	Exit    ExitStatuses         `key:"exit" doc:"The expected exit status, or a list of those allowed. Default: 0."`
 	Client
+
+	isCheck bool // it stands under `expect`
 }
 
 // Traits returns the step's properties.
@@ -41,11 +44,6 @@ func hasProgram(steps []scenario.Step) bool {
 	return slices.ContainsFunc(steps, func(s scenario.Step) bool { return s.Kind == "run" })
 }
 
-// isCheck reports whether the step stands under `expect`.
-func (s *Run) isCheck(of *scenario.Scenario) bool {
-	return slices.ContainsFunc(of.Expect, func(each scenario.Step) bool { return each.Action == s })
-}
-
 // Plan marks the workers as ended.
 func (s *Run) Plan(p *scenario.Plan) {
 	p.MarkStarted(s.At, s.Program, s.As, s.Args, false)
@@ -56,15 +54,15 @@ func (s *Run) Plan(p *scenario.Plan) {
 		p.ExpectOutput(workers)
 		p.CountCheck(true)
 	}
-	if s.isCheck(p.Scenario) {
+	s.isCheck = slices.ContainsFunc(p.Scenario.Expect, func(each scenario.Step) bool { return each.Action == s })
+	if s.isCheck {
 		p.CountCheck(false)
 	}
 }
 
 // Do runs the program, once for each worker.
 func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	isCheck := s.isCheck(fx.Scenario())
-	if isCheck { // a second attempt would hide its failure
+	if s.isCheck { // a second attempt would hide its failure
 		s.Retry = new(false)
 	}
 	s.configure(fx, s.As.Or(s.Program))
@@ -81,7 +79,7 @@ func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 		if err != nil {
 			return entries, err
 		}
-		if isCheck {
+		if s.isCheck {
 			failures = []report.Entry{checkEntry(verdictOf(worker, len(failures) == 0), s.At, worker.LastLines())}
 		}
 		entries = append(entries, failures...)
@@ -95,16 +93,13 @@ func (s *Run) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, erro
 // directories matches the directories of the paths in a text, which differ between machines.
 var directories = regexp.MustCompile(`\B/[^\s"']+/`)
 
-// isStackFrame reports whether a line is indented, as the frames of a stack trace are. Their numbers change with every edit.
-func isStackFrame(line string) bool { return strings.TrimLeft(line, " \t") != line }
-
 // verdictOf returns the line of a program that is a check. Its value includes the end of its output, or one known failure would
-// cover all its assertions.
+// cover all its assertions. It leaves out the frames of a stack trace, whose numbers change with every edit.
 func verdictOf(worker *fixture.Worker, hasPassed bool) check.Line {
 	line := check.Line{Verdict: check.Pass, Title: worker.Name, Expected: worker.Expected, Actual: worker.Ending().String()}
 	if !hasPassed {
 		line.Verdict = check.Fail
-		output := strings.Join(items.Without(worker.Describe(false).LastLines, isStackFrame), "; ")
+		output := strings.Join(items.Without(worker.Describe(false).LastLines, process.IsStackFrame), "; ")
 		line.Value = line.Actual + ": " + directories.ReplaceAllString(output, "")
 	}
 	return line

@@ -129,7 +129,12 @@ func Do(ctx context.Context, fx *fixture.Fixture, step scenario.Step) ([]report.
 		return step.Action.(Step).Do(ctx, fx)
 	}
 	action, err := withCaptures(fx, step.Action)
-	if forgetCaptures(fx, step.Action); err != nil {
+	forgetCaptures(fx, step.Action)
+	run, isRun := step.Action.(*Run)
+	if err != nil && isRun && run.isCheck && fx.Supervisor.HasBegun() {
+		return []report.Entry{checkEntry(withoutValue(fx, run.As.Or(run.Program)[0].Value, err), run.At, nil)}, nil
+	}
+	if err != nil {
 		return nil, err
 	}
 	return action.(Step).Do(ctx, fx)

@@ -285,6 +285,9 @@ var (
 	causeLine = regexp.MustCompile(`^\s+(\[cause\]|\w*Error): `)
 )
 
+// IsStackFrame reports whether a line of output names a position in a stack trace.
+func IsStackFrame(line string) bool { return frameLine.MatchString(line) }
+
 // withoutTraces removes blank lines and most lines of stack traces, so that an error message stands out. Of a
 // trace, it keeps the causes and a few frames in the program's own code.
 func withoutTraces(lines []Line) []Line {
@@ -305,7 +308,7 @@ func withoutTraces(lines []Line) []Line {
 func shortenTrace(trace []Line) []Line {
 	var frames, selected []int
 	for i, line := range trace {
-		if frameLine.MatchString(line.Text) {
+		if IsStackFrame(line.Text) {
 			frames = append(frames, i)
 			if !libraryPath.MatchString(line.Text) {
 				selected = append(selected, i)
