@@ -98,8 +98,8 @@ func (c *acceptCommand) requireReason(pending []known.Addition) error {
 		return nil
 	}
 	a := pending[at]
-	return fmt.Errorf("failure %d (%s was %s) is known only under other kinds of fault than %s, so it may be a new bug. "+
-		"Read its story, and fix it or accept it with --reason", a.Failure, a.Check, check.Shorten(a.Was), a.Fault)
+	return fmt.Errorf("failure %d (%s was %s) is known only under other kinds of fault, so it may be a new bug. "+
+		"Read its story, and fix it or accept it with --reason", a.Failure, a.Check, check.Shorten(a.Was))
 }
 
 // repeat runs the pending additions again, and moves them into the changes. It returns why some are not accepted.

@@ -18,24 +18,30 @@ import (
 // olderName returns the form in which files used to name the trial's fault.
 func (t *Trial) olderName() string { return t.Kind + ": " + t.Text }
 
+// point returns the trial's point as a known entry names it.
+func (t *Trial) point() string { return known.Entry{Fault: t.Name}.Point() }
+
 // followKnown compares the known entries with a whole plan. It renames those in the older form, and sets the Predecessors of
 // the trials. Until matchMoves, each predecessor excuses a failure, so that --fail-fast does not stop at it.
 func (s *State) followKnown(all []*Trial) {
 	s.OlderNames = map[string]string{}
-	isPlanned, isKnown := map[string]bool{}, map[string]bool{}
 	for _, e := range s.Known {
-		isKnown[e.Point()] = true
 		if at := slices.IndexFunc(all, func(t *Trial) bool { return t.olderName() == e.Fault }); at >= 0 {
 			s.OlderNames[e.Fault] = all[at].Name
 		}
 	}
 	s.Known = known.Changes{Rename: s.OlderNames}.Renamed(s.Known, s.Case)
+	isKnown := map[string]bool{}
+	for _, e := range s.Known {
+		isKnown[e.Point()] = true
+	}
+	isPlanned := map[string]bool{}
 	for _, t := range all {
-		isPlanned[t.Site] = true
+		isPlanned[t.point()] = true
 	}
 	for _, e := range items.Without(s.Known, func(e known.Entry) bool { return isPlanned[e.Point()] }) {
 		for _, t := range all {
-			if !isKnown[t.Site] && t.maySucceed(e) && !slices.Contains(t.Predecessors, e.Fault) {
+			if !isKnown[t.point()] && t.maySucceed(e) && !slices.Contains(t.Predecessors, e.Fault) {
 				t.Predecessors = append(t.Predecessors, e.Fault)
 				t.MovedFrom = t.Predecessors
 			}
@@ -46,7 +52,7 @@ func (s *State) followKnown(all []*Trial) {
 // maySucceed reports whether an entry's fault differs from the trial's only in its point, and that is in the same program and at
 // the same data.
 func (t *Trial) maySucceed(e known.Entry) bool {
-	atOwnPoint := strings.Replace(e.Fault, ": "+e.Point(), ": "+t.Site, 1)
+	atOwnPoint := strings.Replace(e.Fault, ": "+e.Point(), ": "+t.point(), 1)
 	if atOwnPoint != t.Name && atOwnPoint != t.olderName() {
 		return false
 	}
@@ -58,8 +64,7 @@ func (t *Trial) maySucceed(e known.Entry) bool {
 		words := " " + label + " "
 		return strings.Contains(words, " "+data+" ") || strings.Contains(words, " "+data+".")
 	}
-	// The label of a call has its route in place of its service.
-	return slices.ContainsFunc(t.Data, isNamed) || t.Route != "" && isNamed(t.Route)
+	return slices.ContainsFunc(t.Data, isNamed)
 }
 
 // matchMoves leaves each known fault in the MovedFrom of at most one trial, which has failed as it did. It excuses as many
@@ -68,7 +73,8 @@ func (s *State) matchMoves() {
 	successors := map[string]*Trial{}
 	var match func(t *Trial, isTried map[string]bool) bool
 	match = func(t *Trial, isTried map[string]bool) bool {
-		for _, old := range t.Predecessors {
+		isTaken := func(old string) bool { return successors[old] != nil }
+		for _, old := range append(items.Without(t.Predecessors, isTaken), t.Predecessors...) { // so that they keep their order
 			failsAlike := func(e known.Entry) bool { return e.Fault == old && t.has(e) }
 			if isTried[old] || !slices.ContainsFunc(s.Known, failsAlike) {
 				continue
@@ -111,7 +117,7 @@ func (s *State) moved() (notes []string) {
 	for _, t := range s.Trials {
 		for _, old := range t.MovedFrom {
 			note := fmt.Sprintf("known faults have moved from `%s` to `%s`: after a whole search, `accept` renames them",
-				known.Entry{Fault: old}.Point(), t.Site)
+				known.Entry{Fault: old}.Point(), t.point())
 			if !slices.Contains(notes, note) {
 				notes = append(notes, note)
 			}

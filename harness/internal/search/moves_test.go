@@ -35,6 +35,7 @@ func TestKnownFaultsMove(t *testing.T) {
 		red   = "FAIL orders [a] ×1"
 	)
 	one := []string{old}
+	mail := []string{"crash-after-call: web, at POST /send of mail"}
 	for name, row := range map[string]struct {
 		state *State
 		want  string
@@ -55,6 +56,8 @@ func TestKnownFaultsMove(t *testing.T) {
 		"another row of the kind": {movedState(one, "crash-before-commit: web, at commit of new audit | audit users | [a]"), red},
 		"another program":         {movedState(one, "crash-after-commit: worker, at commit of users.plan | users | [a]"), red},
 		"another table":           {movedState(one, "crash-after-commit: web, at commit of new user | user | [a]"), red},
+		"another route":           {movedState(mail, "crash-after-call: web, at POST /v2/send of mail | mail | [a]"), green},
+		"another service":         {movedState(mail, "crash-after-call: web, at POST /send of sms | sms | [a]"), red},
 		"another order":           {movedState(one, "crash-after-commit: web, at commit of users; swapped | users | [a]"), red},
 		"another value":           {movedState(one, "crash-after-commit: web, at commit of users | users | [b]"), "FAIL orders [b] ×1"},
 		"it passes at the new point": {
@@ -114,5 +117,13 @@ func TestOnlyAWholeSearchRenamesAMove(t *testing.T) {
 	s.IsNarrowed = true
 	if got := s.Result().Known.Rename; len(got) > 0 {
 		t.Errorf("a narrowed search renames %v", got)
+	}
+}
+
+func TestMovesKeepTheirOrder(t *testing.T) {
+	const old, moved = "crash-after-commit: web, at commit of users.quota", "crash-after-commit: web, at commit of users.plan"
+	s := movedState([]string{old, old + " (2nd time)"}, moved+" | users | [a]", moved+" (2nd time) | users | [a]")
+	if got := s.Result().Known.Rename; got[old] != moved {
+		t.Errorf("got %v", got)
 	}
 }

@@ -422,10 +422,6 @@ func (x *search) trialOf(f plan.Planned) *Trial {
 	for _, name := range f.Place.Data {
 		t.Data = append(t.Data, x.secrets.Redact(name))
 	}
-	if f.Operation.Kind == history.ServiceCall || f.Operation.Kind == history.PeerCall {
-		route, _ := f.Location()
-		t.Route = x.secrets.Redact(route)
-	}
 	if race := f.Race(); race != (yaml.Position{}) {
 		t.Race = positionOf(race)
 	}

@@ -96,11 +96,9 @@ type Trial struct {
 	Race  string
 	// IsQuick is true if a quick search injects the fault: see plan.Planned.IsQuick. A known failure's faults are too.
 	IsQuick bool
-	// Data is that of plan.Place, Route is the method and the path of a call, and Turn is the fault's index in
-	// plan.RunOrder. They matter only until the faults begin.
-	Data  []string `json:"-"`
-	Route string   `json:"-"`
-	Turn  int      `json:"-"`
+	// Data is that of plan.Place, and Turn is the fault's index in plan.RunOrder. They matter only until the faults begin.
+	Data []string `json:"-"`
+	Turn int      `json:"-"`
 
 	Run
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply/harness/history"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -37,10 +38,14 @@ func (p Planned) String() string {
 	return text
 }
 
-// Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges". Users keep it in
-// their files, so it has no wording of the fault table, and its form must not change.
+// Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges of bank". Users
+// keep it in their files, so it has no wording of the fault table, and its form must not change.
 func (p Planned) Name() string {
-	name := string(p.FaultID) + ": " + p.Site()
+	site := p.Site()
+	if p.Operation.Kind == history.ServiceCall && !p.NamesService { // a known failure moves only within its service
+		site = strings.Replace(site, ", at "+p.Label(), ", at "+p.Label()+" of "+p.To, 1)
+	}
+	name := string(p.FaultID) + ": " + site
 	if due := p.workload.timer.due; due > 0 {
 		name += "; timer at " + yaml.DurationText(due.Round(time.Second))
 	} else if p.workload.isReversed && p.PointKind != atSides {
