@@ -238,6 +238,7 @@ func resendMeanwhile(s *script, p Point) {
 		s.add("advance", &step.Advance{By: s.shorterHold})
 		return
 	}
+	s.giveHeadStart()
 	resend(s, p)
 	s.awaitRequests(p)
 }

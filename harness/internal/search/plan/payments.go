@@ -199,6 +199,7 @@ func toWebhooks(do string) func(*script, Point) {
 // whileHeld is like toWebhooks, and keeps a handler held until the requests that this causes are handled.
 func whileHeld(do string) func(*script, Point) {
 	return func(s *script, p Point) {
+		s.giveHeadStart()
 		s.webhooks(do)
 		s.add("advance", &step.Advance{By: cmp.Or(s.shorterHold, webhookTime)})
 		s.awaitRequests(p)

@@ -16,6 +16,17 @@ import (
 // maxHold is the longest that an operation is held for a rival.
 const maxHold = 5 * time.Minute
 
+// headStart is how long an operation is held before the other side of its race or its duplicate begins. Work takes no time on
+// the virtual clock, so a lock of a few milliseconds would otherwise keep every rival out.
+const headStart = 500 * time.Millisecond
+
+// giveHeadStart appends the step that lets the headStart pass, unless a side has timed out, perhaps within it.
+func (s *script) giveHeadStart() {
+	if s.shorterHold == 0 {
+		s.add("advance", &step.Advance{By: headStart})
+	}
+}
+
 // awaitRival appends the steps that keep p held until its rival has had its turn: see step.Rival. rival is a worker, or
 // empty for the requests that have come meanwhile. The programs first run until they have been quiescent for quiet, or
 // until the other workers have polled for work again if that is 0.

@@ -330,10 +330,6 @@ func dropsLaterRequests(pl *Plan, p Point) Point {
 	return p
 }
 
-// headStart is how long the first side of a race is held before the second begins. Work takes no time on the virtual
-// clock, so a lock of a few milliseconds would otherwise pass every race.
-const headStart = 500 * time.Millisecond
-
 // runOtherSide starts the second side of a race, and lets it run until it finishes or blocks.
 func runOtherSide(s *script, p Point) {
 	r, _ := raceOf(s.of, p)
@@ -341,9 +337,7 @@ func runOtherSide(s *script, p Point) {
 		awaitTimer(s, p)
 		return
 	}
-	if s.shorterHold == 0 { // a side may have timed out within it
-		s.add("advance", &step.Advance{By: headStart})
-	}
+	s.giveHeadStart()
 	s.begin(r.second, p)
 	s.awaitRival(p, text(s.of.commandOf(r.second)), p.otherSideLasts)
 }
