@@ -133,6 +133,7 @@ func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) 
 			Context: []string{
 				"add a check that the work is done. In a query, a <> b is not true if one is NULL: write a is not b",
 				"if the first steps only prepare the work, put a mark after them, and name it in faults: {since: NAME}",
+				"a check with a deadline, such as `created < now() - interval '1 hour'`, holds at first too: leave that condition out",
 				"if the checks are only meant to forbid damage, add to the scenario: safety_only: true",
 			},
 		})
@@ -214,12 +215,15 @@ func atLeastOnce(name string, count int, needsMinimum bool) string {
 }
 
 // uncheckedWrites returns a line for each table or key that some work writes, at its last write. It leaves out messages, whose
-// loss or acknowledgement shows only in what their consumers do.
+// loss or acknowledgement shows only in what their consumers do, and deleted keys, which no check can tell from expired ones.
 func uncheckedWrites(work []plan.Work, excluded filter, h history.History) (lines []report.Entry) {
 	var seen []string
 	for _, w := range slices.Backward(work) {
 		isNew := func(e history.Effect) bool {
 			if e.Kind == history.CallEffect || e.Kind == history.MessageEffect {
+				return false
+			}
+			if e.Kind == history.KeyEffect && e.After == nil {
 				return false
 			}
 			own := w.Planned

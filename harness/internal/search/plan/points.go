@@ -6,8 +6,8 @@
 //     whether it is housekeeping.
 //   - address.go says where a breakpoint finds a point again, and place.go what users call it.
 //   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
-//     requests.go, payments.go, subscriptions.go, keys.go and incidents.go have those of their subjects. sides.go,
-//     timers.go and late_commit.go have the faults that rearrange the steps.
+//     requests.go, payments.go, subscriptions.go, keys.go, streams.go and incidents.go have those of their subjects.
+//     sides.go, timers.go and late_commit.go have the faults that rearrange the steps.
 //   - planned.go combines rows and points, script.go writes the steps of a run, and order.go decides which come first.
 //   - rivals.go and takeover.go decide how long an operation is held, and holds.go whether that has had its effect.
 package plan
@@ -227,6 +227,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	return slices.DeleteFunc(all, func(c Change) bool {
 		switch {
 		case !slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker }):
+		case pl.followsHorizon(c.Operation):
 		case pl.isOfClientJob(c.Worker):
 			pl.reasons[c.ID] = onlySubmits
 		case pl.stepOf(beginOf(c.Operation)) < pl.begins:
@@ -245,6 +246,12 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		}
 		return true
 	})
+}
+
+// followsHorizon reports whether op comes during the steps under `expect`, as for a request of a program that is a check.
+func (pl *Plan) followsHorizon(op *history.Operation) bool {
+	firstExpected := len(pl.steps) + 1
+	return firstExpected < len(pl.History.Steps) && op.Request.Sequence > pl.History.Steps[firstExpected].After
 }
 
 // isOfClientJob reports whether a worker runs the command of a job that only submits work. After a crash, running that
