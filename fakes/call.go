@@ -281,7 +281,7 @@ func listed(value any) string {
 }
 
 // fieldsOf returns a request's URL parameters and body fields. structured is true if the body is a JSON object or a
-// form; other bodies contribute no fields.
+// form. A JSON list or several JSON values become the itemsField, and other bodies contribute no fields.
 func fieldsOf(r *http.Request, body string) (fields map[string]any, structured bool) {
 	fields = formFields(r.URL.RawQuery)
 	mediaType, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
@@ -296,13 +296,30 @@ func fieldsOf(r *http.Request, body string) (fields map[string]any, structured b
 	}
 	decoder := json.NewDecoder(strings.NewReader(body))
 	decoder.UseNumber() // a float64 would change long numbers
-	var object map[string]any
-	if decoder.Decode(&object) != nil {
-		return fields, false
+	var values []any
+	for decoder.More() {
+		var value any
+		if decoder.Decode(&value) != nil {
+			return fields, false
+		}
+		values = append(values, value)
 	}
-	maps.Copy(fields, object)
-	return fields, !decoder.More()
+	if len(values) > 1 {
+		fields[itemsField] = values
+	} else if len(values) == 1 {
+		switch value := values[0].(type) {
+		case map[string]any:
+			maps.Copy(fields, value)
+			return fields, true
+		case []any:
+			fields[itemsField] = value
+		}
+	}
+	return fields, false
 }
+
+// itemsField is the field with the items of a JSON list, or with the lines of NDJSON.
+const itemsField = "items"
 
 // formFields reads a form. Names with brackets make objects and lists: metadata[order]=7, items[0][price]=p.
 func formFields(form string) map[string]any {

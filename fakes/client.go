@@ -45,8 +45,9 @@ type Client struct {
 	last      *clientRequest   // that the worker has made
 	// postponed is the spawner request that Postpone has deferred, or nil.
 	postponed *clientRequest
-	// stopTimeout ends the timeout of the last request. It is nil before the first.
-	stopTimeout func() bool
+	// timeout is that of the last request's first attempt, and giveUp ends that attempt at once. Both may be nil.
+	timeout *Timeout
+	giveUp  func()
 }
 
 // awaitTurn lets the background work of earlier requests finish before the nth is sent. Otherwise the order would be
@@ -233,22 +234,34 @@ func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
 	return first
 }
 
-// startTimeout calls giveUp when a request has waited for too long, unless stop or KeepWaiting is called first.
-func (c *Client) startTimeout(giveUp func()) (stop func() bool) {
-	stop = c.Time.After(history.ClientTimeout, giveUp)
+// watch calls giveUp when the first attempt of a request has waited for too long, or at Disconnect. It returns nil for a
+// client that does not retry, and so has no timeout.
+func (c *Client) watch(giveUp func()) (timeout *Timeout) {
+	if c.MaxRetries > 0 {
+		timeout = StartTimeout(c.Time, giveUp)
+	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.stopTimeout = stop
-	return stop
+	c.timeout, c.giveUp = timeout, giveUp
+	return timeout
 }
 
 // KeepWaiting cancels the timeout of the most recent request. Retries and duplicates of that request still time out.
 func (c *Client) KeepWaiting() {
 	c.mutex.Lock()
-	stop := c.stopTimeout
+	timeout := c.timeout
 	c.mutex.Unlock()
-	if stop != nil {
-		stop()
+	timeout.Stop()
+}
+
+// Disconnect closes the connection of the most recent request, unless that has its whole response. The request is then
+// retried.
+func (c *Client) Disconnect() {
+	c.mutex.Lock()
+	giveUp := c.giveUp
+	c.mutex.Unlock()
+	if giveUp != nil {
+		giveUp()
 	}
 }
 
@@ -357,20 +370,16 @@ func exchange(
 	if r.Header["User-Agent"] == nil {
 		r.Header["User-Agent"] = []string{""} // or net/http would add its own
 	}
-	stop := timer.After(history.ClientTimeout, func() {
+	timeout := StartTimeout(timer, func() {
 		work.Begin()
 		_ = conn.Close()
 	})
-	_ = r.Write(conn) // the program may reply without reading all
-	work.End()        // the connection counts instead
-	reply, err := ReadReply(conn, r, sent)
-	if stop() {
+	_ = r.Write(conn)                                               // the program may reply without reading all
+	work.End()                                                      // the connection counts instead
+	reply, _ := Attempt{gate, new(*op), timeout}.ReadReply(conn, r) // the history shows why none has come
+	if timeout.Stop() {
 		work.Begin()
 	}
-	if err != nil {
-		return nil
-	}
-	gate.Admit(reply.Completes(*op), history.Reply)
 	return reply
 }
 
@@ -391,7 +400,21 @@ func (g *gatedCall) relayCopy(reply *ClientReply) connAction {
 		return hangUp
 	}
 	g.server.Client.noteReply(reply.Header, reply.Content)
+	if g.isRelaying {
+		return g.resumeEvents(reply)
+	}
 	whole := *reply.Response
 	whole.Body, whole.Close = io.NopCloser(bytes.NewReader(reply.Content)), true
 	return g.relayReply(&whole)
+}
+
+// resumeEvents sends the worker the response to a retry, after a part of the events that its first attempt got. Like a client
+// that reconnects, it sees both.
+func (g *gatedCall) resumeEvents(reply *ClientReply) connAction {
+	isEncoded := reply.Header.Get("Content-Encoding") != ""
+	if !isStreaming(reply.Response) || isEncoded {
+		return hangUp
+	}
+	_, _ = g.writer.Write(append([]byte("\n\n"), reply.Content...)) // the empty line ends an incomplete event
+	return keepOpen
 }

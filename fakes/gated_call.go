@@ -27,13 +27,17 @@ const (
 // gatedCall is an HTTP call on its way through the fault.Gate, to a fake or to another program. It implements
 // fault.Target.
 type gatedCall struct {
-	server    *Server
-	conn      *connection
-	writer    http.ResponseWriter
-	callerCtx context.Context   // ends when the caller disconnects
-	op        history.Operation // as it is recorded so far
-	request   *clientRequest    // nil unless it is a client's
-	key       string            // in Service.acceptances; set only if errors are stored under the key
+	server     *Server
+	conn       *connection
+	writer     http.ResponseWriter
+	callerCtx  context.Context   // ends when the caller disconnects
+	op         history.Operation // as it is recorded so far
+	request    *clientRequest    // nil unless it is a client's
+	key        string            // in Service.acceptances; set only if errors are stored under the key
+	stream     *reply            // the fake's reply if it is a stream, or nil
+	streamed   int               // how many bytes of that stream have been sent
+	hasLeft    bool              // the caller has closed its connection while the call was held
+	isRelaying bool              // the caller has the headers of a program's stream
 
 	decision  fault.Decision // the gate's, for the current phase
 	forwarded bool           // the decision lets the call go on
@@ -64,14 +68,25 @@ func (g *gatedCall) askGate(phase history.Phase) (forward bool) {
 	g.server.recordConnection(g.conn, g.op.Names)
 	recorded, breakpoint, decision := g.server.gate.Admit(g.op, phase)
 	if breakpoint != nil {
-		breakpoint.WatchWorker(func() bool { return g.callerCtx.Err() != nil || g.conn.socket.IsDisconnected() })
+		breakpoint.WatchWorker(g.isDisconnected)
+		if breakpoint.InStream && g.stream != nil {
+			g.sendEvents(g.stream.middle())
+		}
 		back := g.conn.away()
 		recorded, decision, _ = g.server.gate.Await(g.server.ctx, breakpoint)
 		back()
+		g.hasLeft = g.isDisconnected()
 	}
 	g.op, g.decision = *recorded, decision
+	if g.streamed > 0 {
+		g.note(func(call *history.Call) { call.IsInterrupted = true })
+	}
 	g.decision.ApplyTo(g)
 	return g.forwarded
+}
+
+func (g *gatedCall) isDisconnected() bool {
+	return g.callerCtx.Err() != nil || g.conn.socket.IsDisconnected()
 }
 
 // note updates the call's journal record.
@@ -84,11 +99,16 @@ func (g *gatedCall) note(change func(*history.Call)) {
 
 // noteOutcome records how a call to a fake service ended. Call it before the worker can observe that outcome.
 func (g *gatedCall) noteOutcome(outcome history.Outcome, status int) {
-	if g.op.Call != nil {
-		g.note(func(call *history.Call) {
-			call.Outcome, call.Status, call.Refusal = outcome, status, scenario.Status(status).Refusal()
-		})
+	if g.op.Call == nil {
+		return
 	}
+	if g.streamed > 0 {
+		status = g.stream.status
+	}
+	g.note(func(call *history.Call) {
+		call.Outcome, call.Status, call.Refusal = outcome, status, scenario.Status(status).Refusal()
+		call.IsComplete = outcome == history.Replied && g.op.Fault == "" && !g.hasLeft
+	})
 }
 
 // Release lets the held call proceed. It does not call ReportApplied: the caller of askGate does, once the service has
@@ -102,6 +122,7 @@ func (g *gatedCall) Fail(code string) {
 		g.action = g.sendReply(failedQuery(code))
 		return
 	}
+	g.stream = nil
 	status, err := strconv.Atoi(code)
 	if err != nil {
 		status = http.StatusInternalServerError
@@ -185,9 +206,12 @@ func (g *gatedCall) sendReply(r reply) connAction {
 		g.hang()
 	default:
 		g.noteOutcome(history.Replied, r.status)
-		if r.isGRPC() {
+		switch {
+		case r.isGRPC():
 			g.sendGRPC(r)
-		} else {
+		case g.stream != nil:
+			g.sendEvents(len(r.body))
+		default:
 			g.send(r, len(r.body))
 		}
 		return keepOpen

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -154,18 +153,20 @@ func (p *peer) exchange(gated *gatedCall, r *http.Request) connAction {
 	return action
 }
 
-// attempt forwards a request. It relays the response, or returns it if it calls for a retry. That is nil if none has come.
+// attempt forwards a request. It relays the response, or returns it if it calls for a retry. That is nil if none has come,
+// or only a part.
 func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *ClientReply, isRetried bool) {
 	client := gated.server.Client
 	mayRetry := gated.request != nil && client.MaxRetries > 0
 	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
-	stopTimeout := func() bool { return false }
-	if mayRetry {
-		stopTimeout = client.startTimeout(func() {
+	attempt := Attempt{Gate: gated.server.gate, Operation: &gated.op}
+	if gated.request != nil {
+		attempt.Timeout = client.watch(func() {
 			p.reclaim(true)
 			cancel()
 		})
+		defer attempt.Timeout.Stop()
 	}
 	requestDecision, mayHaveWritten := gated.decision, p.watchFunction(&gated.op)
 	p.reclaim(false)
@@ -178,14 +179,28 @@ func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *Clie
 		p.lend()
 	})
 	requestDecision.ReportApplied()
-	if stopTimeout(); err != nil {
+	if err != nil {
 		gated.countMissingReply()
 		return hangUp, nil, mayRetry
 	}
 	defer reply.Body.Close()
+	if gated.op.Kind == history.PeerCall && reply.StatusCode != http.StatusSwitchingProtocols {
+		attempt.recordBody(reply)
+	}
 	var body []byte
 	if !isStreaming(reply) {
-		reply.Body, body, _ = readAhead(reply.Body)
+		reply.Body, body, err = readAhead(reply.Body)
+	}
+	if err != nil {
+		attempt.markCut()
+		if mayRetry {
+			return hangUp, nil, true
+		}
+	}
+	// The events of a GET are a subscription, which may rightly be silent for long, and which its client renews itself.
+	awaitsEvents := isStreaming(reply) && r.Method != http.MethodGet
+	if !awaitsEvents {
+		attempt.Timeout.Stop()
 	}
 	if gated.op.Kind == history.Query {
 		gated.op.Reply = describeResult(&gated.op, reply.StatusCode, body)
@@ -205,7 +220,12 @@ func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *Clie
 		}
 	}
 	client.noteReply(reply.Header, body)
-	return gated.relayReply(reply), nil, false
+	action := gated.relayReply(reply)
+	if action == keepOpen || !awaitsEvents || gated.isDisconnected() { // a caller that leaves by itself has what it wants
+		return action, nil, false
+	}
+	attempt.markCut()
+	return hangUp, nil, mayRetry
 }
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls
@@ -248,8 +268,7 @@ func readAhead(body io.ReadCloser) (whole io.ReadCloser, start []byte, err error
 
 // isStreaming reports whether the end of a reply may never come: it is a stream of events, or another protocol follows.
 func isStreaming(reply *http.Response) bool {
-	return reply.StatusCode == http.StatusSwitchingProtocols ||
-		strings.HasPrefix(reply.Header.Get("Content-Type"), "text/event-stream")
+	return reply.StatusCode == http.StatusSwitchingProtocols || mediaTypeOf(reply.Header.Get("Content-Type")) == eventStream
 }
 
 // relayReply sends the program's reply to the worker.
@@ -267,6 +286,7 @@ func (g *gatedCall) relayReply(reply *http.Response) connAction {
 	g.writer.WriteHeader(reply.StatusCode)
 	if isStreaming(reply) {
 		_ = http.NewResponseController(g.writer).Flush()
+		g.isRelaying = true
 		g.decision.ReportApplied()
 	}
 	_, err := io.Copy(flushWriter{g.writer}, reply.Body)

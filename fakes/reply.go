@@ -83,7 +83,7 @@ func answersTo(call call, entry *scenario.ScriptEntry) (base, scripted *scenario
 func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acceptance) reply {
 	base, scripted := answersTo(call, entry)
 	if status := int(scripted.Status); scripted.NoReply == "" && status != 0 && !scenario.IsSuccess(status) {
-		call.definition.Example = nil
+		call.definition.Example, call.definition.Does = nil, "" // neither an example nor a model describes an error
 		refused := refusal(status, http.StatusText(status))
 		base = &scenario.Answer{Body: yaml.Value{Data: string(refused.body)}}
 	}
@@ -108,6 +108,9 @@ func (s *Service) makeReply(call call, entry *scenario.ScriptEntry, accepted acc
 				Stall:    base.Stall,
 			}
 		}
+	}
+	if api, isModel := call.modelAPI(); isModel {
+		fields = result.useModel(call, api.Reply(accepted.id, call.Fields, scriptOf(base, scripted)))
 	}
 	if call.definition.Example != nil {
 		fields = result.useExample(call, fields)

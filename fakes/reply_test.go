@@ -38,7 +38,10 @@ func TestAnAcceptedCallIsAnEffectWithItsBody(t *testing.T) {
 		After: map[string]any{"method": "POST", "path": "/send", "fields": fields},
 	}, {
 		Place: "push", Kind: history.CallEffect, Object: "send", Transaction: 2, Operation: 5,
-		After: map[string]any{"method": "POST", "path": "/send", "fields": map[string]any{}, "body": "[1, 2]"},
+		After: map[string]any{
+			"method": "POST", "path": "/send", "body": "[1, 2]",
+			"fields": map[string]any{"items": []any{json.Number("1"), json.Number("2")}},
+		},
 	}}
 	if got := s.gate.History().Effects; !reflect.DeepEqual(got, want) {
 		t.Errorf("effects\n got %+v\nwant %+v", got, want)
@@ -61,7 +64,7 @@ func TestPushReplaysAKnownKey(t *testing.T) {
 		Command: history.Command{Verb: "POST", Object: "/send"},
 		Call: history.Call{
 			Number: 3, Kind: history.RequestCall, Nth: 3, Name: "send", Key: "k1", Body: "{}", Fields: map[string]any{},
-			Accepted: true, Replayed: true, ID: "push-msg-0001", Status: 200, Outcome: history.Replied,
+			Accepted: true, Replayed: true, ID: "push-msg-0001", Status: 200, Outcome: history.Replied, IsComplete: true,
 			Reply: `{"id":"push-msg-0001","replayed":true}`,
 		},
 	}

@@ -1,9 +1,7 @@
 package fakes
 
 import (
-	"bufio"
 	"cmp"
-	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -23,29 +21,6 @@ type ClientReply struct {
 	StandsFor int
 }
 
-// ReadReply reads the final response to a request. sent may be nil. The error is io.EOF if the connection ends
-// without a response.
-func ReadReply(conn io.Reader, request *http.Request, sent *history.Sent) (*ClientReply, error) {
-	from := bufio.NewReader(conn)
-	if _, err := from.Peek(1); err != nil {
-		return nil, err
-	}
-	for {
-		response, err := http.ReadResponse(from, request)
-		if err != nil {
-			return nil, err
-		}
-		if response.StatusCode < http.StatusOK && response.StatusCode != http.StatusSwitchingProtocols {
-			continue
-		}
-		content, err := io.ReadAll(response.Body)
-		if err != nil {
-			return nil, err
-		}
-		return newClientReply(response, content, sent), nil
-	}
-}
-
 func newClientReply(response *http.Response, content []byte, sent *history.Sent) *ClientReply {
 	reply := &ClientReply{Response: response, Content: content}
 	if sent != nil {
@@ -56,13 +31,6 @@ func newClientReply(response *http.Response, content []byte, sent *history.Sent)
 
 // EffectiveStatus returns the status that the response counts as.
 func (r *ClientReply) EffectiveStatus() int { return cmp.Or(r.StandsFor, r.StatusCode) }
-
-// Completes returns the operation of a request with this response.
-func (r *ClientReply) Completes(op history.Operation) history.Operation {
-	op.Status, op.StandsFor = r.StatusCode, r.StandsFor
-	op.Reply.Raw = rawReply(r.StatusCode, r.Header, r.Content)
-	return op
-}
 
 // retryDelays are the delays before the retries of a request. The last one also applies to all further retries. The first
 // five outlast an outage of five minutes.

@@ -62,12 +62,21 @@ func (c *serviceCall) execute() (reply reply) {
 	if accepted.key != "" && c.call.definition.Key.KeepsErrors {
 		c.key = accepted.key
 	}
+	if reply.middle() > 0 {
+		c.stream = &reply
+	}
 	c.note(func(call *history.Call) {
 		call.Accepted, call.Replayed, call.ID = accepted.id != "", accepted.replayed, accepted.id
 		call.Conflict, call.Declined, call.ByBuyer = accepted.conflict, accepted.declined, c.call.definition.IsPage()
 		call.Rejected, call.Subscription = accepted.rejected, started
 		call.Parents, call.Sum, call.ExpiresIn = accepted.result.Parents, accepted.result.Sum, accepted.expiresIn
 		call.Reply, call.Recalled, call.Violation = string(reply.body), reply.recalled, c.call.Violation
+		if c.stream != nil {
+			call.Stream = reply.format()
+		}
+		if call.Generates && call.Accepted {
+			call.Tokens = tokensOf(c.call, reply)
+		}
 	})
 	c.op.Reply = history.Message{Detail: c.op.Request.Detail, Raw: reply.raw()}
 	return reply
@@ -114,6 +123,7 @@ func (s *Service) arrive(op history.Operation, call call) (history.Operation, *s
 	op.Call = new(call.Call)
 	op.Call.Number, op.Call.Nth = s.arrivals, s.arrivalsByKind[call.Kind]
 	op.Call.Does, op.Call.Done = call.definition.Verbs()
+	op.Call.Generates = call.definition.Does == scenario.DoesGenerate
 	op = *s.gate.Put(op)
 	s.countForScript(call)
 	entry := s.findEntry(call)

@@ -19,6 +19,8 @@ type Address struct {
 	Event string // one of the operation's names
 	Nth   int
 	Phase history.Phase
+	// InStream holds a streamed reply of a fake only after half of its events. It needs the Phase history.Reply.
+	InStream bool
 	// Empty selects the first write that matches no row (see history.Message.EmptyWrite). Such writes are not numbered,
 	// so Nth is 0.
 	Empty bool
@@ -35,8 +37,14 @@ type Address struct {
 	Statement string
 }
 
+// StreamPhase is what scenarios and output call the phase of an address that is InStream.
+const StreamPhase = "stream"
+
 // String writes an address as it appears in output: "a.1 stripe.pay#2 reply".
 func (a Address) String() string {
+	if a.InStream {
+		a.Phase = StreamPhase
+	}
 	switch {
 	case a.Step > 0:
 		return fmt.Sprintf("%s %s#%d %s (%s)", a.WorkerID, a.Event, a.Nth, a.Phase,
@@ -73,6 +81,9 @@ func isAddressable(e history.Event) bool { return !e.Idle || e.EmptyWrite }
 
 // Breakpoint holds one event until an Action is applied to it.
 type Breakpoint struct {
+	// InStream asks the protocol to send the first half of a streamed reply before it calls Gate.Await.
+	InStream bool
+
 	reached  chan struct{}
 	missed   chan struct{}
 	resolved chan struct{}
@@ -171,28 +182,32 @@ func NewBreakpointSet() *BreakpointSet {
 //
 // With rivals, the breakpoint is a race (see race). For `worker: [a, b]`, address is a's event, and rivals has b's.
 func (b *BreakpointSet) Set(address Address, rivals ...Address) (*Breakpoint, error) {
+	breakpoint := NewBreakpoint()
+	breakpoint.InStream = address.InStream
+	address.InStream = false // the event is the same as for a breakpoint at the reply
 	if address.Step > 0 {
-		s := &selector{address: address, workers: []history.WorkerID{address.WorkerID}, breakpoint: NewBreakpoint()}
+		s := &selector{address: address, workers: []history.WorkerID{address.WorkerID}, breakpoint: breakpoint}
 		for _, rival := range rivals {
 			s.workers = append(s.workers, rival.WorkerID)
 		}
 		b.selectors = append(b.selectors, s)
-		return s.breakpoint, nil
+		return breakpoint, nil
 	}
 	if b.byAddress[address] != nil {
 		return nil, fmt.Errorf("two breakpoints at one address: %s", address)
 	}
-	b.byAddress[address] = NewBreakpoint()
+	b.byAddress[address] = breakpoint
 	if address.Since != "" {
 		b.unnumbered[address.Since] = append(b.unnumbered[address.Since], address)
 	}
 	if len(rivals) > 0 {
 		all := append(race{address}, rivals...)
-		for _, each := range all {
+		for i, each := range all {
+			all[i].InStream = false
 			b.races[each.WorkerID] = all
 		}
 	}
-	return b.byAddress[address], nil
+	return breakpoint, nil
 }
 
 // Decide holds an event that has a breakpoint. If several of its names have one, the breakpoint at the first name holds

@@ -54,15 +54,17 @@ func (h History) ClientRequests(of func(WorkerID) bool) (all []ClientRequest) {
 // Outcome returns Acknowledged, Refused or Unanswered. A 4xx response to a retry, such as 409, does not show whether
 // the first attempt took effect.
 func (s ClientRequest) Outcome() string {
-	succeeded := func(op *Operation) bool { return op.Status > 0 && op.EffectiveStatus() < http.StatusBadRequest }
+	succeeded := func(op *Operation) bool { return op.isAnswered() && op.EffectiveStatus() < http.StatusBadRequest }
 	switch {
 	case slices.ContainsFunc(s, succeeded):
 		return Acknowledged
-	case len(s) == 1 && s[0].Status > 0 && s[0].EffectiveStatus() < http.StatusInternalServerError:
+	case len(s) == 1 && s[0].isAnswered() && s[0].EffectiveStatus() < http.StatusInternalServerError:
 		return Refused
 	}
 	return Unanswered
 }
+
+func (op *Operation) isAnswered() bool { return op.Status > 0 && !op.IsCut }
 
 // ServerErrors returns the number of attempts that got a 5xx response.
 func (s ClientRequest) ServerErrors() int {
@@ -81,8 +83,8 @@ func IsServing(op, call *Operation) bool {
 		op.Request.Sequence < call.Reply.Sequence
 }
 
-// ClientTimeout is how long lostreply waits for the reply to a client's request, or to a webhook. Real senders of
-// webhooks wait between 5 and 30 s.
+// ClientTimeout is how long lostreply waits for the reply to a client's request or to a webhook, and for each further
+// part of a stream. Real senders of webhooks wait between 5 and 30 s.
 const ClientTimeout = 30 * time.Second
 
 // Downtime is how long, in virtual time, a program stays down after it is killed during a call.

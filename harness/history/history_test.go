@@ -34,7 +34,7 @@ func filled(text string) history.History {
 		case reflect.Uint8, reflect.Uint32:
 			v.SetUint(1)
 		case reflect.Pointer:
-			if v.Type() == reflect.TypeFor[*history.Sent]() { // it is never saved
+			if v.Type() == reflect.TypeFor[*history.Sent]() || v.Type() == reflect.TypeFor[*history.Received]() { // never saved
 				return
 			}
 			v.Set(reflect.New(v.Type().Elem()))
@@ -129,7 +129,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	search("", plain)
 	want := map[string]bool{}
 	for _, key := range strings.Fields(`worker program ending expected kind to names name does done place
-		fault outcome refusal error_code key_header handling event_id type`) {
+		fault outcome refusal error_code key_header handling event_id type stream`) {
 		want[key] = true
 	}
 	if difference := cmp.Diff(want, shown); difference != "" {

@@ -99,6 +99,10 @@ type Operation struct {
 	Webhook *Webhook `json:"webhook,omitempty"`
 	// Sent is a client's verbatim HTTP request. It may contain secrets, so it is never serialized.
 	Sent *Sent `json:"-"`
+	// Received is what the sender of a PeerCall has read of the response so far, or nil. It is never serialized either.
+	Received *Received `json:"-"`
+	// IsCut is true if the body of that response has broken off or stalled, or if a fault has made its sender leave.
+	IsCut bool `json:"cut,omitempty"`
 	// Fault names the fault that was injected into the operation, such as "kill", "sever" or "fail". If there is a
 	// Reply, the fault came after the server had processed the request; otherwise it came before.
 	Fault string `json:"fault,omitempty"`
@@ -158,6 +162,19 @@ type Sent struct {
 	Document string
 	// IsEvent is true if the request carries an event ID, as webhooks do.
 	IsEvent bool
+}
+
+// Received is the part of an HTTP response that has reached its client.
+type Received struct {
+	Status int
+	// Body is compressed as the header Content-Encoding says, which Encoding has. If IsTooLong is true, the client has
+	// received more than that.
+	Body, Encoding string
+	IsTooLong      bool
+	// IsComplete is true once the body has ended in good order.
+	IsComplete bool
+	// Lasted is the time since the first byte of the body.
+	Lasted time.Duration
 }
 
 // Kind classifies an operation by its destination.
@@ -234,6 +251,9 @@ func (op *Operation) TakesJob() bool {
 
 // Replied reports whether the server responded, even if the response never reached the worker.
 func (op *Operation) Replied() bool { return op.Reply.Sequence > 0 }
+
+// Generates reports whether op is a call that has reached a language model. It changes nothing there, but is billed.
+func (op *Operation) Generates() bool { return op.Call != nil && op.Call.Generates }
 
 // MayChange reports whether the request may change data. Locking rows does not count.
 func (op *Operation) MayChange() bool { return op.Access <= Changes }
@@ -506,6 +526,32 @@ type Call struct {
 	Status  int     `json:"status,omitempty"`
 	Refusal string  `json:"refusal,omitempty"`
 	Outcome Outcome `json:"outcome"`
+	// IsComplete is true if the whole response was sent, and the worker had not closed its connection before.
+	IsComplete bool `json:"complete,omitempty"`
+	// Stream is set if the response consists of several events. IsInterrupted is true if a breakpoint has held it after half
+	// of them.
+	Stream        Stream `json:"stream,omitempty"`
+	IsInterrupted bool   `json:"interrupted,omitempty"`
+
+	// Generates is true for a call to a language model. Tokens is what it costs, even if its response is lost. That is nil
+	// for any other call, for a refused one, and if a stubbed response does not tell.
+	Generates bool    `json:"generates,omitempty"`
+	Tokens    *Tokens `json:"tokens,omitempty"`
+}
+
+// Stream is the format of a streamed response.
+type Stream string
+
+// The formats of streams.
+const (
+	EventStream Stream = "events" // server-sent events
+	LineStream  Stream = "lines"  // one JSON value in each line
+)
+
+// Tokens counts what a model has read and written in one call.
+type Tokens struct {
+	Input  int `json:"input"`
+	Output int `json:"output"`
 }
 
 // Subscription identifies a recurring billing agreement at a payment service.
@@ -532,7 +578,7 @@ type Outcome string
 const (
 	Pending    Outcome = "pending"    // the call arrived, and has no reply yet
 	Replied    Outcome = "replied"    // a whole reply was sent
-	Truncated  Outcome = "truncated"  // the script said to send part of a reply, and to close the connection
+	Truncated  Outcome = "truncated"  // only a part of a reply was sent, and then its end
 	Stalled    Outcome = "stalled"    // the script said to send part of a reply, and then nothing
 	Hung       Outcome = "hung"       // the script said to send no reply
 	Reset      Outcome = "reset"      // the script said to reset the connection

@@ -21,6 +21,7 @@ type Purpose string
 const (
 	DoesRead      Purpose = "read"      // changes nothing, although it may be a POST
 	DoesToken     Purpose = "token"     // gets an access token
+	DoesGenerate  Purpose = "generate"  // asks a language model: it changes nothing, but each call is billed
 	DoesCatalog   Purpose = "catalog"   // adds a product or a price
 	DoesOffer     Purpose = "offer"     // creates something for a buyer to pay; no money moves
 	DoesApprove   Purpose = "approve"   // the buyer consents; no money moves until the program charges
@@ -33,11 +34,13 @@ const (
 
 // Valid returns the values that a file can give.
 func (Purpose) Valid() []string {
-	return []string{"read", "token", "catalog", "offer", "approve", "authorize", "charge", "cancel", "refund", "send"}
+	return []string{
+		"read", "token", "generate", "catalog", "offer", "approve", "authorize", "charge", "cancel", "refund", "send",
+	}
 }
 
-// IsSafe reports whether the call can be repeated without consequences.
-func (p Purpose) IsSafe() bool { return p == DoesRead || p == DoesToken }
+// IsSafe reports whether the call changes nothing at its service, so that a program may repeat it.
+func (p Purpose) IsSafe() bool { return p == DoesRead || p == DoesToken || p == DoesGenerate }
 
 // IsPayment reports whether the call is a stage of a payment, and so has an amount.
 func (p Purpose) IsPayment() bool {
@@ -67,7 +70,7 @@ func (s Service) ParseAmount(text, currency string) (sum history.Money, isValid 
 
 // Meaning says what a call does, and where its request has the values that matter.
 type Meaning struct {
-	Does      Purpose `key:"does" doc:"What the call does. read and token are safe to repeat, even as a POST."`
+	Does      Purpose `key:"does" doc:"What the call does. read, token and generate are safe to repeat, even as a POST."`
 	Amount    string  `key:"amount" doc:"The request's field with the amount, such as amount.value. Default: its object's amount."`
 	Currency  string  `key:"currency" doc:"The request's field with the currency. Default: its object's currency."`
 	Recipient string  `key:"recipient" doc:"The request's field with the recipient."`
@@ -179,6 +182,8 @@ func (c *Call) Verbs() (present, past string) {
 		return "charges", "charged"
 	case c.Does == DoesRefund:
 		return "refunds", "refunded"
+	case c.Does == DoesGenerate:
+		return "asks a model", "answered"
 	case c.Does == DoesSend:
 		return "sends a message", "sent"
 	}

@@ -114,6 +114,15 @@ type Answer struct {
 	Body     yaml.Value       `key:"body" doc:"A string is the whole body. A mapping changes fields of the default response. In system.yaml, either adds its fields to an object at Stripe."`
 	Truncate *int             `key:"truncate" most:"cut" min:"0" doc:"Close the connection after this many bytes of the body."`
 	Stall    *int             `key:"stall" most:"cut" min:"0" doc:"Hang after this many bytes of the body."`
+	Text     string           `key:"text" doc:"With does: generate, what the model says. Default: Hello from lostreply."`
+	Tools    []Tool           `key:"tools" doc:"With does: generate, the tools that the model calls first, one in each reply, if the request offers them."`
+}
+
+// Tool is a language model's call of one of the program's functions.
+type Tool struct {
+	At        yaml.Position `key:"-"`
+	Name      string        `key:"name,required" min:"1" doc:"The tool's name, as the request offers it."`
+	Arguments yaml.Value    `key:"arguments" doc:"Its arguments, as a mapping."`
 }
 
 // ScriptEntry overrides how a fake handles matching requests in one scenario. The first matching entry applies. If none
@@ -380,6 +389,7 @@ func ValidateScript(call Call, script []ScriptEntry) yaml.Problems {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == "id" || name == "replayed" })
 			}
 			problems.validateAnswer(entry.Answer, names)
+			problems.validateModel(&call, entry.Answer)
 		}
 	}
 	return problems.list
@@ -731,6 +741,28 @@ func (p *problemList) validateCall(call *Call) {
 	}
 	if call.Answer != nil && call.Answer.NoReply == "" {
 		p.validateAnswer(call.Answer, answerPlaceholders())
+		p.validateModel(call, call.Answer)
+	}
+}
+
+// modelPath matches the endpoints for which package fakes/model writes replies.
+var modelPath = regexp.MustCompile(`/(chat/completions|responses|messages)$`)
+
+// validateModel reports the keys of an answer that only a model's call would use.
+func (p *problemList) validateModel(call *Call, answer *Answer) {
+	if answer.Text == "" && answer.Tools == nil {
+		return
+	}
+	_, paths := call.Method()
+	if call.Does != DoesGenerate || !slices.ContainsFunc(paths, modelPath.MatchString) {
+		p.addf(answer.At, "answer: text and tools need a call with does: generate, whose path ends in /chat/completions, "+
+			"/responses or /messages. For any other call, write the body")
+	}
+	for _, tool := range answer.Tools {
+		_, isMapping := tool.Arguments.Data.(yaml.Map[yaml.Value])
+		if tool.Arguments.Given() && !isMapping {
+			p.addf(tool.At, "answer: the arguments of %s must be a mapping, such as {to: ann@example.com}", tool.Name)
+		}
 	}
 }
 

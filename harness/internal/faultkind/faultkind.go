@@ -44,6 +44,7 @@ var (
 	SlowConnect         = transient("slow-connect")
 	SlowRequest         = transient("slow-request")
 	Timeout             = transient("timeout")
+	TruncatedStream     = transient("truncated-stream")
 	Unavailable         = transient("unavailable")
 )
 

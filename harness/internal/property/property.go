@@ -35,6 +35,7 @@ type Run struct {
 	OwnNames map[string]string
 
 	unquotesNumbers bool // see validateTypes
+	trapsUnrecorded bool // see validateRecorded
 }
 
 // Query is a SELECT statement in SQLite's dialect. The name of a table stands for all of its rows.
@@ -143,7 +144,8 @@ func (r Run) mayHaveColumn(err error) bool {
 }
 
 // Violations returns the rows of the query never, at most maxRows. It returns an error for an invalid query, if ctx
-// ends, and if the query finds nothing only because it compares a text with a number.
+// ends, if the query depends on a value that was not recorded, and if it finds nothing only because it compares a text with a
+// number.
 func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
 	violations, err := r.rowsOf(ctx, never.ignoringNulls())
 	if err != nil && ctx.Err() == nil {
@@ -151,6 +153,9 @@ func (r Run) Violations(ctx context.Context, never Query) (check.Table, error) {
 			return check.Table{}, own
 		}
 		return check.Table{}, errNotIn
+	}
+	if err == nil {
+		err = r.validateRecorded(ctx, never.ignoringNulls())
 	}
 	if err != nil || len(violations.Rows) > 0 {
 		return violations, err
@@ -241,7 +246,11 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 		if r.unquotesNumbers {
 			rows = withUnquotedNumbers(rows)
 		}
-		if err := load(db, each, rows); err != nil {
+		create := load
+		if r.trapsUnrecorded && slices.Contains(TableNames(), each.name) {
+			create = loadWithTraps
+		}
+		if err := create(db, each, rows); err != nil {
 			return nil, errors.Join(fmt.Errorf("table %s: %w", each.name, withoutPrefix(err)), db.Close())
 		}
 	}
@@ -292,7 +301,7 @@ func (r Run) columnsNamedIn(queries []Query, fact string) (columns []column) {
 	return columns
 }
 
-// load creates and fills a table. Each value is nil, a bool, an int, an int64, a float64 or a string.
+// load creates and fills a table. Each value is nil, a bool, an int, an int64, a float64, a string, a []byte or unrecorded.
 func load(db *sqlite3.Conn, t table, rows [][]any) error {
 	var columns []string
 	for _, each := range t.columns {
@@ -334,6 +343,10 @@ func bind(statement *sqlite3.Stmt, position int, value any) error {
 		return statement.BindFloat(position, value)
 	case string:
 		return statement.BindText(position, value)
+	case []byte:
+		return statement.BindBlob(position, value)
+	case unrecorded:
+		return bind(statement, position, value.part)
 	}
 	return statement.BindNull(position)
 }

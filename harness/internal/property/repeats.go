@@ -17,7 +17,7 @@ var (
 	losesOnce = []string{
 		faultkind.ConnectionReset, faultkind.Deadlock, faultkind.ErrorAfter, faultkind.Killed, faultkind.LockTimeout,
 		faultkind.LostReply, faultkind.ReadFails, faultkind.ServiceOutage, faultkind.Slow, faultkind.StoredError,
-		faultkind.Timeout, faultkind.HTMLReply,
+		faultkind.Timeout, faultkind.HTMLReply, faultkind.TruncatedStream,
 	}
 	// After these, a program may still make its call, and only then be stopped or find its work taken over.
 	losesLater = []string{
@@ -57,7 +57,7 @@ func hasCallInDoubt(h history.History) bool {
 		return op.Fault == "kill" || op.Kind == history.Exit && op.Verb != "exit 0" && op.Verb != "signal KILL"
 	})
 	return h.Any(func(op *history.Operation) bool {
-		// A call to a language model changes nothing, but is billed.
+		// A POST that changes nothing, such as a call to a language model, may still be billed.
 		hasEffect := op.Call != nil && op.Call.Accepted && (op.MayChange() || op.Verb == http.MethodPost)
 		return hasEffect && (op.Request.Sequence <= sequence || hasCrashed && op.WorkerID == held.WorkerID)
 	})

@@ -45,22 +45,40 @@ var calls = table{"calls", "A row for each call that a fake received, but none f
 	{"declined", number, ""},
 	{"status", number, ""},
 	{"amount", number, "in minor units, if the service is known to move money"},
-	{"fields", text, "the parameters, as JSON"},
-	{"reply", text, "the body of the response"},
+	{"fields", text, "the parameters, as JSON; `items` has a JSON list, or the lines of NDJSON"},
+	{"body", text, "that of the request"},
+	{"reply", text, "the body of the response, even if it did not arrive"},
+	{"complete", number, "true if all of that was sent before the program closed its connection"},
+	{"input_tokens", number, "what a model's call costs, even if it is not complete"},
+	{"output_tokens", number, ""},
 }, func(r Run) (rows [][]any) {
 	for _, op := range r.History.Operations {
 		c := op.Call
 		if c == nil {
 			continue
 		}
+		input, output := tokensOf(op)
 		rows = append(rows, []any{
 			op.To + "." + c.Name, r.ownName(op.Worker), r.timeAt(max(op.Request.Time, op.Reply.Time)), op.Verb, op.Object,
 			c.Key, c.Ref, c.ID, c.Accepted, c.Accepted && !c.Replayed, c.Declined,
-			orNull(c.Status), orNull(c.Money().Amount), scalar(c.Fields), orNull(c.Reply),
+			orNull(c.Status), orNull(c.Money().Amount), scalar(c.Fields), orNull(c.Body), orNull(c.Reply),
+			c.IsComplete, input, output,
 		})
 	}
 	return rows
 }}
+
+// tokensOf returns the cells with the tokens of a call.
+func tokensOf(op *history.Operation) (input, output any) {
+	if tokens := op.Call.Tokens; tokens != nil {
+		return tokens.Input, tokens.Output
+	}
+	if op.Generates() && op.Call.Accepted {
+		unknown := unrecorded{why: "the reply to " + op.Label() + " reports no tokens: add input_tokens and output_tokens to its answer"}
+		return unknown, unknown
+	}
+	return nil, nil
+}
 
 var requests = table{
 	"requests",
@@ -76,7 +94,7 @@ var requests = table{
 		{
 			"outcome",
 			text,
-			"`acknowledged` if an attempt succeeded, `refused` if the last one got a 4xx, else `unanswered`",
+			"`acknowledged` if an attempt succeeded and was not cut off, `refused` if the last one got a 4xx, else `unanswered`",
 		},
 		{"attempts", number, ""},
 		{"status", number, "of the first success, or else of the last response"},
@@ -87,16 +105,13 @@ var requests = table{
 	func(r Run) (rows [][]any) {
 		for i, all := range logicalRequests(r.History) {
 			first, response := all[0], decisiveAttempt(all)
-			body, event := bodyOf(first.Request), ""
-			if first.Sent != nil { // the history keeps only the start of a long body
-				body = first.Sent.Body
-			}
+			event := ""
 			if first.Webhook != nil {
 				event = first.Webhook.Type
 			}
 			rows = append(rows, []any{
-				r.ownName(first.Worker), first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, orNull(body),
-				outcomeOf(all), len(all), orNull(response.Status), orNull(bodyOf(response.Reply)), i + 1,
+				r.ownName(first.Worker), first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, requestBodyOf(first),
+				outcomeOf(all), len(all), statusOf(response), replyOf(response), i + 1,
 				labelOf(first),
 			})
 		}
@@ -114,7 +129,8 @@ var attempts = table{
 		{"method", text, ""},
 		{"path", text, ""},
 		{"status", number, "NULL if the sender got no response"},
-		{"reply", text, ""},
+		{"reply", text, "as much of the body as the sender has received"},
+		{"complete", number, "true if that was all of it"},
 		{"label", text, ""},
 	},
 	func(r Run) (rows [][]any) {
@@ -122,7 +138,7 @@ var attempts = table{
 			for k, op := range all {
 				rows = append(rows, []any{
 					i + 1, k + 1, r.timeAt(op.Request.Time), op.Verb, op.Object,
-					orNull(op.Status), orNull(bodyOf(op.Reply)), labelOf(op),
+					statusOf(op), replyOf(op), op.Received != nil && op.Received.IsComplete, labelOf(op),
 				})
 			}
 		}
@@ -175,7 +191,7 @@ func asSeenBySender(all history.ClientRequest) (seen history.ClientRequest) {
 	for _, op := range all {
 		if slices.Contains([]string{"blackhole", "fail", "kill", "sever"}, op.Fault) {
 			lost := *op
-			lost.Status, lost.StandsFor, lost.Reply = 0, 0, history.Message{}
+			lost.Status, lost.StandsFor, lost.Received = 0, 0, nil
 			op = &lost
 		}
 		seen = append(seen, op)
@@ -190,17 +206,11 @@ func decisiveAttempt(all history.ClientRequest) *history.Operation {
 		if (history.ClientRequest{op}).Outcome() == history.Acknowledged {
 			return op
 		}
-		if op.Status > 0 {
+		if op.Status > 0 && !op.IsCut {
 			decisive = op
 		}
 	}
 	return decisive
-}
-
-func bodyOf(m history.Message) string {
-	whole, _ := m.Content()
-	_, body, _ := strings.Cut(whole, "\n\n")
-	return body
 }
 
 var changes = table{

@@ -38,9 +38,6 @@ func describeStep(ctx context.Context, fx *fixture.Fixture, s scenario.Step, r *
 		described.Event, described.GivenUp = heldEvent(action.Held(), r), fx.Faults.WorkerDisconnected(action.Held())
 	case *step.Kill:
 		described.Event = lastHeldEvent(fx, described.Worker, r)
-		if worker, err := fx.Worker(described.Worker); err == nil && action.Ignores(worker) {
-			described.Kind, described.IsUntraced = "wait", true // the story must not tell of a kill
-		}
 	case *step.Stop:
 		described.Event = lastHeldEvent(fx, described.Worker, r)
 	}

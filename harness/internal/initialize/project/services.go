@@ -448,10 +448,8 @@ func sharedField(read, call *history.Operation) (readField, callField string) {
 // one.
 func (s *System) InventsResponse(op *history.Operation) bool {
 	call, _ := s.Loaded().Call(scenario.CallName(op.To, op.Call.Name))
-	if asksModel(op) { // the response format is known, but not the model's output
+	if op.Generates() { // the response format is known, but not the model's output
 		return !s.IsStubbed(op)
 	}
 	return call.Answer == nil && call.File.Value == "" && !call.IsBuiltIn && !call.IsModeled()
 }
-
-func asksModel(op *history.Operation) bool { return op.To == "openai" || op.To == "anthropic" }

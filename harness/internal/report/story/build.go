@@ -217,6 +217,9 @@ func (t *builder) addClientRequest(e history.Event) {
 	case t.postponed == id:
 		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
+	if e.IsCut {
+		line.What += ", and will get only a part of the response"
+	}
 	t.accepted[id], t.hasClient = true, true
 	line.Main, line.sends = true, true
 	if held && release.Kind == "release" {
@@ -356,7 +359,7 @@ func (t *builder) addCall(e history.Event) {
 	atRequest := e.Phase == history.Request
 	delayed := held && e.Replied() && !isDeclined(e)
 	switch {
-	case !e.MayChange():
+	case !e.MayChange() && !e.Generates():
 	case e.Fault == history.OutageFault:
 		line := t.callLine(e)
 		line.Refused = "it is down"
@@ -421,7 +424,7 @@ func (t *builder) addOutcome(e history.Event) {
 	} else if call.Declined {
 		t.add(Line{WorkerID: e.WorkerID, What: "the card is declined", Fault: true})
 	}
-	if call.Outcome.LostByScript() {
+	if call.Outcome.LostByScript() && !call.IsInterrupted {
 		t.add(Line{WorkerID: e.WorkerID, To: e.Server, What: "the reply never comes", Fault: true})
 	}
 }

@@ -17,7 +17,7 @@ func (t *builder) hasQueryLine(e history.Event) bool {
 	if !t.isDetailed || e.Phase != history.Reply || !e.UsesServer() {
 		return false
 	}
-	hasOwnLine := e.TakesJob() || len(t.changes[e.ID]) > 0
+	hasOwnLine := e.TakesJob() || e.Generates() || len(t.changes[e.ID]) > 0
 	switch {
 	case hasOwnLine:
 		return false

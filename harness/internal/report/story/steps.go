@@ -153,6 +153,7 @@ type stepWording struct {
 	plain  string // used if the step acted on no event or on an exit, or if the fitting text below is empty
 	commit texts  // for an event at which a transaction's changes can be lost
 	other  texts  // for other calls and statements
+	stream string // for a reply that is held in the middle of its stream
 	loses  bool   // the held request or reply never arrives
 }
 
@@ -164,19 +165,19 @@ type texts struct {
 // wordings maps a step kind, such as "kill", to the phrases that describe it in a timeline.
 var wordings = map[string]stepWording{
 	"kill": {
-		plain: "killed", loses: true,
+		plain: "killed", loses: true, stream: "killed after half of the stream",
 		other:  texts{"killed before this arrives", "killed before the reply arrives"},
 		commit: texts{"killed before this is saved", "killed before it hears that this is saved"},
 	},
 	"sever": {
-		plain: "loses its connection", loses: true,
+		plain: "loses its connection", loses: true, stream: "loses its connection after half of the stream",
 		other: texts{"loses its connection before this arrives", "never gets the reply"},
 		commit: texts{
 			"loses its connection before this is saved", "loses its connection, and does not hear that this is saved",
 		},
 	},
 	"blackhole": {
-		plain: "gets no more replies", loses: true,
+		plain: "gets no more replies", loses: true, stream: "gets half of the stream, and then nothing more",
 		other: texts{"gets no more replies: this never arrives", "waits for a reply that never comes"},
 		commit: texts{
 			"gets no more replies: this is never saved", "gets no more replies, although this is saved",
@@ -184,6 +185,7 @@ var wordings = map[string]stepWording{
 	},
 	"release": { // the worker waited from the breakpoint to this step, so to the other workers it was slow
 		plain:  "held here while others run",
+		stream: "the second half of the stream is withheld while others run",
 		other:  texts{reply: "its reply is withheld while others run"},
 		commit: texts{reply: "its commit response is withheld while others run"},
 	},
@@ -207,6 +209,8 @@ func (w stepWording) textAt(e history.Event, canLoseChanges bool) string {
 		return w.plain
 	case e.Phase == history.Request:
 		return cmp.Or(words.request, w.plain)
+	case e.Call != nil && e.Call.IsInterrupted:
+		return cmp.Or(w.stream, w.plain)
 	}
 	return cmp.Or(words.reply, w.plain)
 }
@@ -249,6 +253,8 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 		line.What = "the buyer never comes back"
 	case step.Kind == "release" && e.Call != nil && e.Call.ByBuyer:
 		line.What = "the buyer stays on the page for a long time"
+	case step.Kind == "sever" && step.Text != "":
+		line.What = step.Text
 	case step.Kind == "fail" && step.Text == "200":
 		line.What = "gets 200 with an HTML page in place of the reply"
 	case step.Kind == "fail" && step.Text != "":
@@ -273,7 +279,7 @@ func (t *builder) heldRequest(e history.Event, canLoseChanges bool) (line Line, 
 	case e.Kind == history.PeerCall:
 		return t.peerCallLine(e), isAlwaysShown(e)
 	case e.Kind == history.ServiceCall:
-		return t.callLine(e), e.MayChange() || t.hasQueryLine(e)
+		return t.callLine(e), e.MayChange() || e.Generates() || t.hasQueryLine(e)
 	case t.hasQueryLine(e) && !canLoseChanges:
 		return arrowLine(e, t.queryText(e.Operation)), true
 	case canLoseChanges:

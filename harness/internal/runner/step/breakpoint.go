@@ -24,7 +24,7 @@ type Breakpoint struct {
 	Since     yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
 	Step      int            `key:"step" min:"1" doc:"Count only from this step on (from 1, without inject steps), over all listed workers, and only events that match statement and contains."`
 	Statement string         `key:"statement" doc:"With step: the checksum of a statement without its values, or of what a commit writes. A search prints it: see show --scenario."`
-	Phase     string         `key:"phase" enum:"request,reply" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response."`
+	Phase     string         `key:"phase" enum:"request,reply,stream" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response; stream: after half of the events of a fake's streamed response."`
 	Contains  string         `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
 	Empty     bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
 	Fails     string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
@@ -55,6 +55,11 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	}
 	p.ValidateEvent(s.Event)
 	exit, phase := s.Event.Value == history.ExitName, history.Phase(s.Phase)
+	inStream := s.Phase == fault.StreamPhase
+	if inStream {
+		s.planStream(p)
+		phase = history.Reply
+	}
 	if exit && phase == history.Request {
 		p.Problemf(s.At, "an exit has no request phase: leave phase out")
 	}
@@ -88,9 +93,16 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	}
 	s.breakpoint = p.AddBreakpoint(s.At, s.Worker, fault.Address{
 		Event: s.Event.Value, Nth: nth, Phase: phase, Empty: s.Empty, Since: s.Since.Value, Contains: s.Contains,
-		Step: s.Step, Statement: s.Statement,
+		Step: s.Step, Statement: s.Statement, InStream: inStream,
 	})
 	p.ValidateReachable(s.Worker[0], s.Event)
+}
+
+// planStream reports an event that can have no streamed reply.
+func (s *Breakpoint) planStream(p *scenario.Plan) {
+	if _, isCall := p.System.Call(s.Event.Value); !isCall {
+		p.Problemf(s.At, "only the call of a service has a stream, such as openai.chat_stream: use phase: reply")
+	}
 }
 
 // planCommit reports a validation error if the worker uses several databases, which makes a breakpoint at its first
@@ -157,6 +169,10 @@ func (s *Breakpoint) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entr
 	if held.AwaitsSync || held.ErrorCode != s.Fails {
 		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but %s",
 			s.breakpoint.Address, s.describeMismatch(held))}
+	}
+	if s.breakpoint.Address.InStream && (held.Call == nil || held.Call.Stream == "") {
+		return nil, fixture.Inconclusive{Reason: fmt.Sprintf("held %s, but that reply is no stream of several events: its answer "+
+			"needs a Content-Type such as text/event-stream or application/x-ndjson", s.breakpoint.Address)}
 	}
 	return []report.Entry{{
 		Kind: report.Held, Text: s.breakpoint.Address.String(), At: fileAndLine(s.At), Event: held.Sequence,

@@ -52,6 +52,9 @@ func (s *Fail) Plan(p *scenario.Plan) {
 	if s.breakpoint.Address.Phase == history.Reply && !s.isCall(p.System) {
 		p.Problemf(s.At, "a query can fail only at its request: use phase: request in the breakpoint")
 	}
+	if s.breakpoint.Address.InStream {
+		p.Problemf(s.At, "a stream has already sent its status: use sever, or phase: reply in the breakpoint")
+	}
 	isError := s.Status.IsGRPC() || 400 <= s.Status && s.Status <= 599
 	if s.Status != 0 && !isError && !s.isPage(p.System) {
 		p.Problemf(s.At, "status %d is not an error: expected one from 400 to 599", s.Status)

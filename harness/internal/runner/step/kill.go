@@ -9,13 +9,11 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Kill kills all processes of a worker (SIGKILL). If the worker has already ended, the scenario is inconclusive, unless
-// IfRunning is set.
+// Kill kills all processes of a worker (SIGKILL). If the worker has already ended, the scenario is inconclusive.
 type Kill struct {
 	Target
 	Early
-	Final     bool `key:"final" doc:"In a search: don't restart the worker, as when a release is replaced. The earlier steps still get faults, unless a breakpoint holds it."`
-	IfRunning bool `key:"if_running" doc:"Ignore a worker that has ended."`
+	Final bool `key:"final" doc:"In a search: don't restart the worker, as when a release is replaced. The earlier steps still get faults, unless a breakpoint holds it."`
 
 	isHeld bool // by a breakpoint
 }
@@ -53,9 +51,6 @@ func (s *Kill) Plan(p *scenario.Plan) {
 	}
 }
 
-// Ignores reports whether the step has nothing to do.
-func (s *Kill) Ignores(worker *fixture.Worker) bool { return s.IfRunning && worker.HasEnded() }
-
 // Do kills the worker.
 func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
 	if s.Retires() {
@@ -64,9 +59,6 @@ func (s *Kill) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, err
 	worker, err := s.activeWorker(fx, s.Worker)
 	if err != nil {
 		return nil, err
-	}
-	if s.Ignores(worker) {
-		return nil, nil
 	}
 	if s.Final {
 		worker.Expected = check.Ending{Signal: "KILL"}.String()

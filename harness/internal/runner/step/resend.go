@@ -19,7 +19,8 @@ type Resend struct {
 	Worker     yaml.Text     `key:"worker" doc:"The client. Default: the test itself, with the request of its last send."`
 	To         yaml.Text     `key:"to" doc:"For a send: the instance that gets the duplicate. Default: that of the original."`
 	Patient    bool          `key:"patient" most:"mode" doc:"Disable the 30 s timeout of the original request."`
-	Disconnect bool          `key:"disconnect" most:"mode" doc:"In inject, for a send: close the connection of the original instead, so that the send retries."`
+	Disconnect bool          `key:"disconnect" most:"mode" doc:"In inject: close the connection of the original instead, so that the client retries."`
+	InStream   bool          `key:"in_stream" doc:"First wait until the client has received a part of the response's body."`
 }
 
 // TargetWorker returns the name of the client.
@@ -51,8 +52,6 @@ func (s *Resend) Plan(p *scenario.Plan) {
 	case s.Worker.Value == "":
 	case s.To.Value != "":
 		p.Problemf(s.At, "to is for a send: to route a client's duplicate, put a prefer step before this one")
-	case s.Disconnect:
-		p.Problemf(s.At, "disconnect is for a send: to cut a worker off, kill it")
 	default:
 		planClient(p, s.Worker)
 	}
@@ -73,12 +72,20 @@ func planClient(p *scenario.Plan, name yaml.Text) {
 
 // Do sends the duplicate request.
 func (s *Resend) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
+	if s.InStream {
+		if err := fx.AwaitPartOfReply(ctx, s.TargetWorker()); err != nil {
+			return nil, err
+		}
+	}
 	if s.Worker.Value == "" {
 		return nil, s.resendOwn(ctx, fx)
 	}
 	worker, err := fx.Worker(s.Worker.Value)
 	if err != nil {
 		return nil, err
+	}
+	if s.Disconnect {
+		return nil, fixture.Disconnect(worker)
 	}
 	if err := fixture.Resend(worker); err != nil {
 		return nil, err

@@ -266,15 +266,9 @@ func nextRequestOf(p Point) *step.Send {
 	return send
 }
 
-// disconnectClient kills the client, or closes the connection of a `send` step, and gives the server time to notice.
+// disconnectClient closes the connection of the client's request, and gives the server time to notice.
 func disconnectClient(s *script, p Point) {
-	if name := clientOf(p); name.Value == "" {
-		s.add("resend", &step.Resend{Disconnect: true})
-	} else {
-		// The response may not wait for the held event, such as a write to an audit log. The client may have ended then,
-		// which has closed its connection too.
-		s.add("kill", &step.Kill{Target: step.Target{Worker: name}, IfRunning: true})
-	}
+	s.add("resend", &step.Resend{Worker: clientOf(p), Disconnect: true})
 	s.waitBriefly()
 }
 

@@ -149,6 +149,7 @@ func (pl *Plan) locate(p *Point, f Fault) bool {
 		return false
 	}
 	p.address, p.instances = a.Address, pl.instancesOf(*p)
+	p.address.InStream = f.inStream
 	if plain := *p; a.Contains != "" {
 		plain.Place.state = ""
 		if a := pl.addressOf(plain, phase); !a.isHidden {
@@ -167,6 +168,9 @@ func (p Point) breakpoint(phase history.Phase) *step.Breakpoint {
 	breakpoint := &step.Breakpoint{
 		Worker: scenario.Names{text(p.Worker)}, Event: text(a.Event), Phase: string(a.Phase),
 		Step: a.Step, Statement: a.Statement, Contains: a.Contains,
+	}
+	if a.InStream {
+		breakpoint.Phase = fault.StreamPhase
 	}
 	if a.Nth > 1 {
 		breakpoint.Nth = a.Nth

@@ -23,7 +23,9 @@ type Fault struct {
 
 	// Phase is where the operation is held: at the Request, before the server sees it, or at the Reply, after the
 	// server has processed it. If Phase is empty, the actions place themselves among the steps of the workload.
-	Phase     history.Phase
+	Phase history.Phase
+	// inStream holds a streamed Reply only after half of its events.
+	inStream  bool
 	meanwhile []action
 	end       action
 
@@ -156,6 +158,8 @@ func (f Fault) appliesAt(pl *Plan, p Point) bool {
 	fitsSQLite := p.isCommit() && needsNoConnection
 	switch {
 	case f.At&p.PointKind == 0:
+		return false
+	case f.inStream && !p.isStreamed():
 		return false
 	case f.hasTwoWorkers && pl.hasOneInstance(p.Origin):
 		return false

@@ -10,6 +10,7 @@ const (
 	request, reply = history.Request, history.Reply
 
 	anyCall    = atCall | atPeer
+	anyStream  = atCall | atBatch | atRead
 	anyChange  = atCall | atPeer | atWrite | inTransaction
 	everywhere = ^PointKind(0)
 )
@@ -67,6 +68,48 @@ var Faults = completed([]Fault{
 		Phase: request, end: unavailable,
 		Description: "transient error in the middle of a batch",
 		TypicalBug:  "restarts the batch from the beginning",
+	},
+	{
+		FaultID: "reset-in-stream", Kind: faultkind.LostReply, QuickAt: everywhere,
+		At:    anyStream,
+		Phase: reply, inStream: true, meanwhile: during(eventsArrive), end: severed,
+		Description: "connection reset in the middle of the stream",
+		TypicalBug:  "does not bill the part that it has delivered",
+	},
+	{
+		FaultID: "stream-ends-early", Kind: faultkind.TruncatedStream, QuickAt: everywhere,
+		At: anyStream, needs: hasLastEvent,
+		Phase: reply, inStream: true, meanwhile: during(eventsArrive), end: endsCleanly,
+		Description: "the stream ends without an error, and without its last events",
+		TypicalBug:  "saves half an answer as the whole",
+	},
+	{
+		FaultID: "disconnect-in-stream", Kind: faultkind.ClientDisconnect, QuickAt: everywhere,
+		At: anyStream, needs: keepsClientWaiting,
+		Phase: reply, inStream: true, meanwhile: during(eventsArrive, clientDisconnects), end: released,
+		Description: "client disconnect in the middle of the stream",
+		TypicalBug:  "bills only after the last event",
+	},
+	{
+		FaultID: "disconnect-in-response", Kind: faultkind.ClientDisconnect, QuickAt: everywhere,
+		At: atRequest, needs: streamsItsReply,
+		Phase: request, end: clientLeaves,
+		Description: "client disconnect after the first part of the response",
+		TypicalBug:  "a failed write skips the rest of the handler",
+	},
+	{
+		FaultID: "stream-stalls", Kind: faultkind.Timeout, QuickAt: everywhere,
+		At:    anyStream,
+		Phase: reply, inStream: true, end: blackholed,
+		Description: "the stream stalls in its middle",
+		TypicalBug:  "has a timeout only for the headers",
+	},
+	{
+		FaultID: "crash-in-stream", Kind: faultkind.Killed, QuickAt: everywhere,
+		At:    anyStream,
+		Phase: reply, inStream: true, end: killedForLong,
+		Description: "crash in the middle of the stream",
+		TypicalBug:  "never releases a reservation",
 	},
 	{
 		FaultID: "deadlock", Kind: faultkind.Deadlock,

@@ -37,7 +37,7 @@ func (pl *Plan) pointAt(op *history.Operation) Point {
 	switch {
 	case op.Kind == history.PeerCall:
 		p.PointKind = kindOfPeerCall(op)
-	case op.Kind == history.ServiceCall && op.MayChange():
+	case op.Kind == history.ServiceCall && (op.MayChange() || op.Generates()):
 		p.PointKind, p.Nth = atCall, op.At(history.Request).Nth(p.Event)
 	case op.Kind == history.ServiceCall:
 		p.PointKind = atRead
