@@ -17,7 +17,7 @@ type Attempt struct {
 	Gate *fault.Gate
 	// Operation is the recorded request, which the attempt updates.
 	Operation *history.Operation
-	// Timeout starts again at each part of a streamed response. It may be nil.
+	// Timeout starts again at each part of the response. It may be nil.
 	Timeout *Timeout
 }
 
@@ -51,7 +51,7 @@ func (a Attempt) ReadReply(conn io.Reader, request *http.Request) (*ClientReply,
 
 // recordBody makes each read of a response's body update the operation's Received.
 func (a Attempt) recordBody(response *http.Response) {
-	body := &recordedBody{ReadCloser: response.Body, attempt: a, isStreamed: response.ContentLength < 0}
+	body := &recordedBody{ReadCloser: response.Body, attempt: a}
 	body.received = history.Received{Status: response.StatusCode, Encoding: response.Header.Get("Content-Encoding")}
 	body.record()
 	response.Body = body
@@ -72,11 +72,10 @@ func (a Attempt) put() {
 // recordedBody is the body of a response that records itself as it is read, since a stream may never end.
 type recordedBody struct {
 	io.ReadCloser
-	attempt    Attempt
-	isStreamed bool
-	text       strings.Builder // the versions of received share its memory
-	began      time.Time       // when the first byte came
-	received   history.Received
+	attempt  Attempt
+	text     strings.Builder // the versions of received share its memory
+	began    time.Time       // when the first byte came
+	received history.Received
 }
 
 // Read implements io.Reader.
@@ -97,7 +96,7 @@ func (b *recordedBody) Read(data []byte) (int, error) {
 }
 
 func (b *recordedBody) record() {
-	if b.isStreamed && b.attempt.Timeout != nil {
+	if b.attempt.Timeout != nil {
 		b.attempt.Timeout.restart()
 	}
 	b.attempt.Operation.Received = new(b.received)

@@ -234,11 +234,15 @@ func (c *Client) takePostponed(next *clientRequest) (first *clientRequest) {
 	return first
 }
 
-// watch calls giveUp when the first attempt of a request has waited for too long, or at Disconnect. It returns nil for a
-// client that does not retry, and so has no timeout.
-func (c *Client) watch(giveUp func()) (timeout *Timeout) {
+// watch calls giveUp when the first attempt of a request has waited for too long, or at Disconnect. Until a fault has come,
+// a response that has begun may pause for any time. watch returns nil for a client that does not retry, and so has no timeout.
+func (c *Client) watch(hasBegun *atomic.Bool, giveUp func()) (timeout *Timeout) {
 	if c.MaxRetries > 0 {
-		timeout = StartTimeout(c.Time, giveUp)
+		timeout = StartTimeout(c.Time, func() {
+			if !hasBegun.Load() || c.HasFault() {
+				giveUp()
+			}
+		})
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -408,13 +412,19 @@ func (g *gatedCall) relayCopy(reply *ClientReply) connAction {
 	return g.relayReply(&whole)
 }
 
-// resumeEvents sends the worker the response to a retry, after a part of the events that its first attempt got. Like a client
-// that reconnects, it sees both.
+// resumeEvents continues the stream of a worker whose first attempt was cut. As after a reconnection with Last-Event-ID, it
+// leaves out as many events of the retry's response as the worker already has.
 func (g *gatedCall) resumeEvents(reply *ClientReply) connAction {
-	isEncoded := reply.Header.Get("Content-Encoding") != ""
-	if !isStreaming(reply.Response) || isEncoded {
+	if !isStreaming(reply.Response) || g.op.Received.Encoding != "" {
 		return hangUp
 	}
-	_, _ = g.writer.Write(append([]byte("\n\n"), reply.Content...)) // the empty line ends an incomplete event
+	relayed := endOfEvent.Split(g.op.Received.Body, -1)
+	count := len(relayed) - 1
+	events := endOfEvent.Split(string(reply.Content), count+1)
+	rest := events[len(events)-1]
+	if relayed[count] != "" {
+		rest = "\n\n" + rest // ends the event that was cut
+	}
+	_, _ = io.WriteString(g.writer, rest) // it fails if the worker has left
 	return keepOpen
 }

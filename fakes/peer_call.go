@@ -161,8 +161,9 @@ func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *Clie
 	ctx, cancel := context.WithCancel(gated.server.ctx)
 	defer cancel()
 	attempt := Attempt{Gate: gated.server.gate, Operation: &gated.op}
+	var hasBegun atomic.Bool
 	if gated.request != nil {
-		attempt.Timeout = client.watch(func() {
+		attempt.Timeout = client.watch(&hasBegun, func() {
 			p.reclaim(true)
 			cancel()
 		})
@@ -184,6 +185,7 @@ func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *Clie
 		return hangUp, nil, mayRetry
 	}
 	defer reply.Body.Close()
+	hasBegun.Store(true)
 	if gated.op.Kind == history.PeerCall && reply.StatusCode != http.StatusSwitchingProtocols {
 		attempt.recordBody(reply)
 	}
@@ -221,11 +223,11 @@ func (p *peer) attempt(gated *gatedCall, r *http.Request) (_ connAction, _ *Clie
 	}
 	client.noteReply(reply.Header, body)
 	action := gated.relayReply(reply)
-	if action == keepOpen || !awaitsEvents || gated.isDisconnected() { // a caller that leaves by itself has what it wants
+	if action == keepOpen || !gated.isRelaying || gated.isDisconnected() { // a caller that leaves by itself has what it wants
 		return action, nil, false
 	}
 	attempt.markCut()
-	return hangUp, nil, mayRetry
+	return hangUp, nil, mayRetry && awaitsEvents
 }
 
 // forward sends the request to the program unchanged, and returns when the headers of the reply have arrived. It calls

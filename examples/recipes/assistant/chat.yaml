@@ -10,7 +10,7 @@ expect:
   - check: {journal: resend, count: {effects: 1}}
   - check:
       title: the client gets the end of the answer
-      never: select 1 where not exists (select * from attempts where complete and reply like '%[DONE]%')
+      never: select 1 where not exists (select * from attempts where reply like '%[DONE]%')
       of: attempts
   - check:
       title: each token is paid

@@ -138,6 +138,8 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 		return []check{d.check(q, exactly(0), "")}
 	case d.varying()[q.group]:
 		return []check{d.check(q, atLeast(1), "the number varies without a fault")}
+	case call.Does == scenario.DoesGenerate:
+		return []check{d.check(q, atLeast(value), "a repeat only costs tokens: docs/guides/MODELS.md shows how to check the billing")}
 	case isHarmless(call):
 		checks = []check{d.check(q, atLeast(value), "no money moves, so a spare one is harmless")}
 	case call.Does.IsPayment():

@@ -26,6 +26,7 @@ redis: {}
 services:
   stripe: {}
   smtp: {}
+  openai: {}
   api:
     host: api.example
     calls:
@@ -140,6 +141,9 @@ func TestChecks(t *testing.T) {
 		"a call that takes a key, but has none": {
 			run:  makes("api.book", ""),
 			want: []string{"{journal: api.book, count: {effects: {min: 1}}}", "api.book has no needless duplicate"},
+		},
+		"a model may be asked again": {
+			run: makes("openai.chat", ""), want: []string{"{journal: openai.chat, count: {effects: {min: 1}}}"},
 		},
 		"a PUT": {run: makes("api.store", ""), want: []string{"{journal: api.store, count: {effects: {min: 1}}}"}},
 		"an unpaid checkout session": {

@@ -217,9 +217,6 @@ func (t *builder) addClientRequest(e history.Event) {
 	case t.postponed == id:
 		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
 	}
-	if e.IsCut {
-		line.What += ", and will get only a part of the response"
-	}
 	t.accepted[id], t.hasClient = true, true
 	line.Main, line.sends = true, true
 	if held && release.Kind == "release" {
@@ -234,6 +231,9 @@ func (t *builder) addClientRequest(e history.Event) {
 // one.
 func (t *builder) addResponse(e history.Event) {
 	line, status := noteLine(e, "gets "+e.StatusText()), e.StatusText()
+	if e.IsCut {
+		line.What += " with only a part of its body"
+	}
 	if line.status = status; t.isDetailed { // see withResponses
 		t.add(line)
 		return

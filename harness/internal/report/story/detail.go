@@ -157,7 +157,12 @@ func (t *detailer) describeExchange(l *Line) {
 	if l.key = l.shape; op.Call != nil {
 		l.key += history.WithoutIDs(op.Call.Ref) + op.Call.Money().String()
 	}
-	if l.isChecked = t.Counts(op); op.IsInput() && !op.Replied() {
+	l.isChecked = t.Counts(op)
+	switch {
+	case !op.IsInput() || op.Replied():
+	case op.IsCut:
+		l.What += ", which gets only a part of its response"
+	default:
 		l.What += ", which gets no response"
 	}
 }

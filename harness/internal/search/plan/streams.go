@@ -32,7 +32,7 @@ const minStreaming = 2 * time.Millisecond
 // streamsItsReply selects a request whose response pauses after its first part. A client can leave any other one only while
 // its server is held at a call or a write.
 func streamsItsReply(pl *Plan, p Point) bool {
-	if p.Received == nil || !p.Received.IsComplete || p.Received.Lasted < minStreaming || p.Sent.IsEvent {
+	if p.Received == nil || p.Received.Lasted < minStreaming || p.Sent.IsEvent {
 		return false
 	}
 	return p.WorkerID != history.TestClient || pl.sendOf(p.ClientRequest) >= 0
