@@ -46,7 +46,7 @@ var calls = table{"calls", "A row for each call that a fake received, but none f
 	{"status", number, ""},
 	{"amount", number, "in minor units, if the service is known to move money"},
 	{"fields", text, "the parameters, as JSON; `items` has a JSON list, or the lines of NDJSON"},
-	{"body", text, "that of the request"},
+	{"request_body", text, ""},
 	{"reply", text, "the body of the response, even if it did not arrive"},
 	{"complete", number, "true if all of that was sent before the program closed its connection"},
 	{"input_tokens", number, "what a model's call costs, even if it is not complete"},
