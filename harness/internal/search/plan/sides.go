@@ -128,17 +128,17 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 	work := items.Filter(pl.points, func(p Point) bool { return p.isOperation() && !p.isRead() && !p.isHousekeeping })
 	for _, r := range pl.races {
 		next := slices.IndexFunc(pl.steps[r.second+1:], func(s scenario.Step) bool { return s.Has(scenario.GivesWork) })
-		// If the first side seems to cause nothing, its work may have come during the second one.
-		lastInTime := r.second + 1
-		if !slices.ContainsFunc(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 }) {
-			lastInTime = r.second
-		}
+		ofFirst := items.Filter(work, func(p Point) bool { return p.before == r.first+1 || p.before == r.first+2 })
 		began := pl.History.Steps[r.first].Time
 		if pl.isTimerSide(r.first) {
-			began, lastInTime = pl.History.Steps[r.second].Time, r.second+1
+			began = pl.History.Steps[r.second].Time
 		}
 		for _, p := range work {
 			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-began
+			lastInTime := r.second + 1
+			if !pl.isTimerSide(r.first) && mayBeLateWork(p, ofFirst) {
+				lastInTime = r.second
+			}
 			isBeforeNextInput := next < 0 || at <= r.second+next
 			if r.first >= pl.begins && at > lastInTime && isBeforeNextInput && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
@@ -146,6 +146,15 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 		}
 	}
 	return workloadOf(pl.scenario, latest), latest > 0 && pl.scenario.Quiet == 0
+}
+
+// mayBeLateWork reports whether a point during the second side of a race may belong to the first one, given the work that
+// the first side has done in time. A single poll may find the jobs of both.
+func mayBeLateWork(p Point, ofFirst []Point) bool {
+	if p.isServed() {
+		return len(ofFirst) == 0
+	}
+	return !slices.ContainsFunc(ofFirst, func(other Point) bool { return other.Shape() == p.Shape() })
 }
 
 // Races returns the position of each `concurrently` step that gets faults.
