@@ -42,6 +42,9 @@ func (Purpose) Valid() []string {
 // IsSafe reports whether the call changes nothing at its service, so that a program may repeat it.
 func (p Purpose) IsSafe() bool { return p == DoesRead || p == DoesToken || p == DoesGenerate }
 
+// MayBeSpare reports whether a second such call is harmless, as it moves no money and reaches nobody.
+func (p Purpose) MayBeSpare() bool { return p == DoesOffer || p == DoesApprove || p == DoesCatalog }
+
 // IsPayment reports whether the call is a stage of a payment, and so has an amount.
 func (p Purpose) IsPayment() bool {
 	return slices.Contains([]Purpose{DoesOffer, DoesApprove, DoesAuthorize, DoesCharge, DoesCancel, DoesRefund}, p)

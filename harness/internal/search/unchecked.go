@@ -51,7 +51,7 @@ func (x *search) probe(ctx context.Context) {
 			probe = step.NewProbe(ctx, fx, baseline.WorkBegins(), work[len(work)-1].Reply.Time+time.Minute)
 		},
 		End: func(ctx context.Context, fx *fixture.Fixture) error {
-			edits = editCalls(ctx, probe, fx.History())
+			edits = editCalls(ctx, probe, fx.History(), fx.System())
 			return nil
 		},
 	})
@@ -72,7 +72,7 @@ type callEdits struct {
 	isComplete         bool
 }
 
-func editCalls(ctx context.Context, probe *step.Probe, h history.History) callEdits {
+func editCalls(ctx context.Context, probe *step.Probe, h history.History, system *scenario.System) callEdits {
 	edits := callEdits{map[int]bool{}, map[int]bool{}, true}
 	seen := map[string]int{}
 	for _, op := range h.Operations {
@@ -83,7 +83,9 @@ func editCalls(ctx context.Context, probe *step.Probe, h history.History) callEd
 		seen[name]++
 		if seen[name] <= maxEdits {
 			edits.mayDrop[op.ID] = probe.HoldsWith(ctx, withoutCall(h, op))
-			edits.mayRepeat[op.ID] = !probe.HasLowerBound(op.To, op.Call.Name) && probe.HoldsWith(ctx, withRepeatOf(h, op))
+			call, _ := system.Call(name)
+			allowsRepeat := call.Does.MayBeSpare() || probe.HasLowerBound(op.To, op.Call.Name)
+			edits.mayRepeat[op.ID] = !allowsRepeat && probe.HoldsWith(ctx, withRepeatOf(h, op))
 		}
 	}
 	return edits

@@ -132,7 +132,7 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 		slices.ContainsFunc(r.Calls(q.group), func(op *history.Operation) bool { return op.Call.Key == "" })
 	var checks []check
 	switch {
-	case value == 0 && isHarmless(call):
+	case value == 0 && call.Does.MayBeSpare():
 		return nil
 	case value == 0:
 		return []check{d.check(q, exactly(0), "")}
@@ -140,7 +140,7 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 		return []check{d.check(q, atLeast(1), "the number varies without a fault")}
 	case call.Does == scenario.DoesGenerate:
 		return []check{d.check(q, atLeast(value), "a repeat only costs tokens: docs/guides/MODELS.md shows how to check the billing")}
-	case isHarmless(call):
+	case call.Does.MayBeSpare():
 		checks = []check{d.check(q, atLeast(value), "no money moves, so a spare one is harmless")}
 	case call.Does.IsPayment():
 		return []check{d.check(q, exactly(value), "")}
@@ -153,7 +153,7 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 	default:
 		return []check{d.check(q, exactly(value), "")}
 	}
-	if reached := (quantity{measure: refs, group: q.group}); r.value(reached) > 1 && !isHarmless(call) {
+	if reached := (quantity{measure: refs, group: q.group}); r.value(reached) > 1 && !call.Does.MayBeSpare() {
 		checks = append(checks, d.check(reached, atLeast(r.value(reached)), "a duplicate must not hide a loss"))
 	}
 	return checks
@@ -169,10 +169,6 @@ func (d *drafter) noNeedlessRepeat(q quantity, value float64) check {
 	}
 }
 
-func isHarmless(call scenario.Call) bool {
-	return slices.Contains([]scenario.Purpose{scenario.DoesOffer, scenario.DoesApprove, scenario.DoesCatalog}, call.Does)
-}
-
 func takesMoney(call scenario.Call) bool {
 	return call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
 }
@@ -186,7 +182,7 @@ func (d *drafter) undone(r *run, since history.Step, traces []quantity) (checks 
 		from, to := prepared.value(q), before.value(q)
 		b := atMost(max(from, to))
 		switch {
-		case q.measure == calls && isHarmless(call):
+		case q.measure == calls && call.Does.MayBeSpare():
 			continue
 		case q.measure == calls && call.Does.IsPayment():
 			b = exactly(from)

@@ -90,7 +90,7 @@ func (d *drafter) sharesKey(r *run, name string) bool {
 	call, _ := d.System.Call(name)
 	isDeduplicated := func(op *history.Operation) bool { return op.Call.Key != "" && (op.Call.Replayed || op.Call.Conflict) }
 	all := r.Calls(name)
-	if isHarmless(call) || slices.ContainsFunc(d.first.Calls(name), isDeduplicated) || !slices.ContainsFunc(all, isDeduplicated) {
+	if call.Does.MayBeSpare() || slices.ContainsFunc(d.first.Calls(name), isDeduplicated) || !slices.ContainsFunc(all, isDeduplicated) {
 		return false
 	}
 	hasOtherContent := func(op *history.Operation) bool {
