@@ -44,6 +44,8 @@ type Timeline struct {
 	// Interrupt, if set, is called whenever the run is idle during a wait. If it returns a task, the wait is suspended
 	// until the task is done. The task may itself wait, and is not interrupted. Its error ends the suspended wait.
 	Interrupt func() (task func() error)
+	// OnlyObserves is true if those tasks change nothing for the programs, so that they leave Resumed as it is.
+	OnlyObserves bool
 	// Resumed is the elapsed time at which the last task of Interrupt ended. The limits of a wait count from there.
 	Resumed       time.Duration
 	isInterrupted atomic.Bool
@@ -396,7 +398,9 @@ func (interruption) Error() string { return "the wait is interrupted" }
 func (t *Timeline) Uninterrupted(task func() error) error {
 	defer t.isInterrupted.Store(t.isInterrupted.Swap(true))
 	err := task()
-	t.Resumed = t.Elapsed()
+	if !t.OnlyObserves {
+		t.Resumed = t.Elapsed()
+	}
 	return err
 }
 
