@@ -145,6 +145,7 @@ func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) 
 	lines := uncheckedCalls(items.Filter(work, isWanted), edits, pl.History, x.scenario.SafetyOnly)
 	if !x.scenario.SafetyOnly {
 		late := items.Filter(afterChecksHold(probed, probe, pl.History), isWanted)
+		late = items.Without(late, func(w plan.Work) bool { return w.Recurs })
 		lines = append(lines, uncheckedWrites(late, excluded, pl.History)...)
 	}
 	if len(lines) > maxUnchecked {

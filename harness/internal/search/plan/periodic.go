@@ -56,6 +56,11 @@ func (pl *Plan) periodicOperations() map[int]bool {
 	return periodic
 }
 
+// halfOfHorizon returns the time at which the second half of the horizon begins.
+func (pl *Plan) halfOfHorizon() time.Duration {
+	return pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
+}
+
 // lastTenth returns the time at which the last tenth of the horizon begins.
 func (pl *Plan) lastTenth() time.Duration {
 	return pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()*9/10

@@ -196,7 +196,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	all = slices.DeleteFunc(ChangesOf(baseline), func(c Change) bool {
 		return c.Kind != history.Query
 	})
-	lastSearched := pl.History.Steps[len(pl.steps)].Time + pl.scenario.HorizonOf()/2
+	lastSearched := pl.halfOfHorizon()
 	recursWithoutWork := map[string]bool{}
 	for _, op := range pl.polls.Operations {
 		if op.Request.Time > lastSearched {

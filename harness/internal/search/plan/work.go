@@ -15,6 +15,8 @@ type Work struct {
 	Planned
 	// Effects has what it has changed. It is empty for a write that only a later COMMIT makes durable.
 	Effects []history.Effect
+	// Recurs is true if its statement also runs in the second half of the horizon, as a rare timer's does.
+	Recurs bool
 }
 
 // Work returns the writes and calls from the first input on, in the order of their replies. It leaves out what precedes
@@ -29,7 +31,12 @@ func (pl *Plan) Work() (all []Work) {
 		}
 	}
 	periodic, periodicCalls := pl.periodicOperations(), pl.periodicCalls()
-	for _, c := range ChangesOf(pl.History) {
+	changes := ChangesOf(pl.History)
+	isLate := map[string]bool{}
+	for _, c := range changes {
+		isLate[c.Shape] = c.Request.Time > pl.halfOfHorizon()
+	}
+	for _, c := range changes {
 		at := pl.stepOf(beginOf(c.Operation))
 		isStarted := slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker })
 		switch {
@@ -41,7 +48,7 @@ func (pl *Plan) Work() (all []Work) {
 		default:
 			p := pl.pointAt(c.Operation)
 			p.Place = pl.placeOf(p)
-			all = append(all, Work{Planned{Point: p, workload: pl.Workload}, effects[c.ID]})
+			all = append(all, Work{Planned{Point: p, workload: pl.Workload}, effects[c.ID], isLate[c.Shape]})
 		}
 	}
 	return all
