@@ -71,7 +71,7 @@ func requestBodyOf(op *history.Operation) any {
 // column of the result, as in `select *`.
 func (r Run) validateRecorded(ctx context.Context, q Query) error {
 	hasUnrecorded := func(t table) bool {
-		return q.Mentions(t.name) && slices.ContainsFunc(t.rows(r), func(row []any) bool { return slices.ContainsFunc(row, isUnrecorded) })
+		return q.Mentions(t.name) && slices.ContainsFunc(slices.Concat(t.rows(r)...), isUnrecorded)
 	}
 	if !slices.ContainsFunc([]table{calls, requests, attempts}, hasUnrecorded) {
 		return nil
@@ -90,10 +90,10 @@ func isUnrecorded(cell any) bool {
 // loadWithTraps is like load, but creates a view in which reading an unrecorded cell is an error. SQLite evaluates only the
 // cells of a view that a query needs.
 func loadWithTraps(db *sqlite3.Conn, t table, rows [][]any) error {
-	err := db.CreateFunction("unrecorded", 1, sqlite3.DETERMINISTIC|sqlite3.INNOCUOUS, func(ctx sqlite3.Context, why ...sqlite3.Value) {
+	trap := func(ctx sqlite3.Context, why ...sqlite3.Value) {
 		ctx.ResultError(errors.New("the check reads a value that lostreply lacks: " + why[0].Text()))
-	})
-	if err != nil {
+	}
+	if err := db.CreateFunction("unrecorded", 1, sqlite3.DETERMINISTIC|sqlite3.INNOCUOUS, trap); err != nil {
 		return err
 	}
 	for _, row := range rows {
@@ -113,5 +113,6 @@ func loadWithTraps(db *sqlite3.Conn, t table, rows [][]any) error {
 	if err := load(db, t, rows); err != nil {
 		return err
 	}
-	return db.Exec(fmt.Sprintf("create view %s as select %s from %s", view, strings.Join(columns, ", "), sqlite3.QuoteIdentifier(t.name)))
+	source := sqlite3.QuoteIdentifier(t.name)
+	return db.Exec(fmt.Sprintf("create view %s as select %s from %s", view, strings.Join(columns, ", "), source))
 }

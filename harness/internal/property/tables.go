@@ -110,9 +110,8 @@ var requests = table{
 				event = first.Webhook.Type
 			}
 			rows = append(rows, []any{
-				r.ownName(first.Worker), first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event, requestBodyOf(first),
-				outcomeOf(all), len(all), statusOf(response), replyOf(response), i + 1,
-				labelOf(first),
+				r.ownName(first.Worker), first.To, r.timeAt(first.Request.Time), first.Verb, first.Object, event,
+				requestBodyOf(first), outcomeOf(all), len(all), statusOf(response), replyOf(response), i + 1, labelOf(first),
 			})
 		}
 		return rows

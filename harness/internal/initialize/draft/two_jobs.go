@@ -90,7 +90,10 @@ func (d *drafter) sharesKey(r *run, name string) bool {
 	call, _ := d.System.Call(name)
 	isDeduplicated := func(op *history.Operation) bool { return op.Call.Key != "" && (op.Call.Replayed || op.Call.Conflict) }
 	all := r.Calls(name)
-	if call.Does.MayBeSpare() || slices.ContainsFunc(d.first.Calls(name), isDeduplicated) || !slices.ContainsFunc(all, isDeduplicated) {
+	if call.Does.MayBeSpare() {
+		return false
+	}
+	if slices.ContainsFunc(d.first.Calls(name), isDeduplicated) || !slices.ContainsFunc(all, isDeduplicated) {
 		return false
 	}
 	hasOtherContent := func(op *history.Operation) bool {
