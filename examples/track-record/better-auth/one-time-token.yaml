@@ -17,3 +17,7 @@ expect:
       title: they are not both refused at once
       never: select count(*) as refusals from attempts having min(status is 400)
       of: select * from attempts where status = 400
+  - check:
+      title: a redeemed token is deleted
+      never: select count(*) as deleted from changes where name = 'verification' and action = 'delete' having deleted = 0
+      of: select * from attempts where status = 200

@@ -20,3 +20,7 @@ expect:
         select time from calls as parent
         where ref = 'order' and (select count(distinct ref) from calls where ref like 'part-%' and time <= parent.time) < 2
       of: select * from calls where ref = 'order'
+  - check:
+      title: no job runs again needlessly
+      never: select ref, count(*) as runs from calls where effect group by ref having runs > 1 + (select total(repeats) from fault)
+      of: calls

@@ -18,3 +18,4 @@ expect:
       title: the handler runs once
       fact: handled
       count: 1
+  - check: {title: a delivery is marked as processed, effects: main.djstripe_webhookeventtrigger, with: {processed: "true"}, count: {min: 1}}

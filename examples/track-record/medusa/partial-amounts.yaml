@@ -22,3 +22,7 @@ expect:
       title: one of the refunds is saved
       never: select * from payments where name = 'captured-1' and refunded not in (60, 70)
       of: select * from payments where name = 'captured-1'
+  - check: # After a crash or an error, it may lag behind: see FOUND.md.
+      title: after a race, the collection has the refunded amount
+      never: select * from payments where collection_refunded <> refunded and not exists (select * from fault where kind <> 'race')
+      of: payments

@@ -23,3 +23,9 @@ expect:
       never: >
         select title from entries where not exists (select 1 from calls, json_each(fields, '$.entries') e
         where call = 'hooks.announce' and effect and e.value ->> 'title' = entries.title)
+  - check:
+      title: no entry is announced twice
+      of: calls
+      never: >
+        select e.value ->> 'title' as title from calls, json_each(fields, '$.entries') e
+        where call = 'hooks.announce' and effect group by title having count(*) > 1

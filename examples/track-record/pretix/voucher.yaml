@@ -12,3 +12,7 @@ steps:
       - submit: {job: order, n: 2}
 expect:
   - check: {fact: redemptions, count: 1}
+  - check: # A crash may leave one locked.
+      title: after a race, no idempotency key stays locked
+      never: select * from idempotency_keys where locked and not exists (select * from fault where kind <> 'race')
+      of: idempotency_keys

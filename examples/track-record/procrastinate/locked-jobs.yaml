@@ -13,6 +13,10 @@ steps:
 expect:
   - check: {journal: work.done, count: {effects: {min: 1}}}
   - check:
+      title: a job that has succeeded has done its work
+      never: select count(*) as done from calls where effect having done < (select count(*) from jobs where status = 'succeeded')
+      of: jobs
+  - check:
       title: both jobs succeed
       fact: jobs
       column: [succeeded, succeeded]

@@ -21,4 +21,4 @@ expect:
       of: calls
       never: >
         select worker from (select call, worker, lag(worker) over (order by time) as previous from calls)
-        where call = 'ledger.close' and previous <> worker
+        where call = 'ledger.close' and previous is not worker
