@@ -73,8 +73,9 @@ func (s *State) matchMoves() {
 	successors := map[string]*Trial{}
 	var match func(t *Trial, isTried map[string]bool) bool
 	match = func(t *Trial, isTried map[string]bool) bool {
-		isTaken := func(old string) bool { return successors[old] != nil }
-		for _, old := range append(items.Without(t.Predecessors, isTaken), t.Predecessors...) { // so that they keep their order
+		// Any matching excuses the same number of trials. The notes read best if a commit follows a commit, in order.
+		isLikely := func(old string) bool { return successors[old] == nil && verbOf(old) == verbOf(t.Name) }
+		for _, old := range append(items.Filter(t.Predecessors, isLikely), t.Predecessors...) {
 			failsAlike := func(e known.Entry) bool { return e.Fault == old && t.has(e) }
 			if isTried[old] || !slices.ContainsFunc(s.Known, failsAlike) {
 				continue
@@ -94,6 +95,13 @@ func (s *State) matchMoves() {
 	for old, t := range successors {
 		t.MovedFrom = []string{old}
 	}
+}
+
+// verbOf returns the first word of the point in a fault's name, such as "commit".
+func verbOf(fault string) string {
+	_, label, _ := strings.Cut(fault, ", at ")
+	verb, _, _ := strings.Cut(label, " ")
+	return verb
 }
 
 // renames returns known.Changes.Rename. A partial search renames no move: once its new point had an entry, the other faults

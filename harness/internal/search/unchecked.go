@@ -80,12 +80,14 @@ func editCalls(ctx context.Context, probe *step.Probe, h history.History, system
 			continue
 		}
 		name := scenario.CallName(op.To, op.Call.Name)
+		call, _ := system.Call(name)
+		if call.Does.MayBeSpare() { // it only prepares a payment, which shows its loss
+			continue
+		}
 		seen[name]++
 		if seen[name] <= maxEdits {
 			edits.mayDrop[op.ID] = probe.HoldsWith(ctx, withoutCall(h, op))
-			call, _ := system.Call(name)
-			allowsRepeat := call.Does.MayBeSpare() || probe.HasLowerBound(op.To, op.Call.Name)
-			edits.mayRepeat[op.ID] = !allowsRepeat && probe.HoldsWith(ctx, withRepeatOf(h, op))
+			edits.mayRepeat[op.ID] = !probe.HasLowerBound(op.To, op.Call.Name) && probe.HoldsWith(ctx, withRepeatOf(h, op))
 		}
 	}
 	return edits
