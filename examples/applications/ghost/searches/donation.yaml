@@ -12,3 +12,4 @@ expect:
   - check:
       fact: donations
       count: 1
+  - check: {title: the staff gets one email, journal: smtp.send, count: {effects: 1}}

@@ -15,3 +15,7 @@ expect:
         select status from gifts
         where status = 'purchased' and not exists (select * from calls where call = 'smtp.send' and ref like 'reader-%')
       of: select * from gifts where status = 'purchased'
+  - check:
+      title: no email is repeated needlessly
+      never: select count(*) as made from calls where call = 'smtp.send' and effect having made > 2 + (select total(repeats) from fault)
+      of: calls
