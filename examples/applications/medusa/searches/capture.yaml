@@ -13,3 +13,4 @@ expect:
       title: the order has the captured amount
       never: select booked from orders where email = 'authorized-1@example.com' and booked <> 100
       of: select * from orders where email = 'authorized-1@example.com'
+  - check: {journal: stripe.capture, count: {effects: {max: 1}}}

@@ -15,3 +15,4 @@ expect:
         select refunded, booked, credit_lines from orders
         where email = 'paid@example.com' and (refunded, booked, credit_lines) <> (11, 89, 1)
       of: select * from orders where email = 'paid@example.com'
+  - check: {journal: stripe.refund, count: {effects: 1}}
