@@ -9,7 +9,9 @@ facts:
   orders: {sql: "select id, customer, cents, status from orders order by id"}
   customers: {sql: "select id, spent from customers order by id"}
   reports: {sql: select id from reports order by id}
+  unfinished: {sql: "select kind, state::text from river_job where finalized_at is null"}
 invariants:
+  no job stays in the queue: {never: select * from unfinished, of: requests}
   an accepted job is done:
     never: |
       select path, body from requests where outcome = 'acknowledged' and body ->> 'id' not in (
