@@ -22,8 +22,8 @@ func (c Commits) Of(place string, transaction int) Commit {
 }
 
 // Commits matches each transaction in h.Effects to the operation that committed it. A server's change log does not
-// identify the request, so the match uses commit timestamps if they are exact, and otherwise the order and the table or
-// key.
+// identify the request. So the match uses its session or its exact time if the log has those, and otherwise the table or key.
+// Among the commits that remain, their order decides.
 func (h History) Commits() Commits {
 	commits := h.commitsByStore()
 	found, released := Commits{}, map[int]time.Duration{}
@@ -36,6 +36,9 @@ func (h History) Commits() Commits {
 	for _, e := range h.Effects {
 		transaction := fmt.Sprint(e.Place, " ", e.Transaction)
 		mayHaveCaused := func(c Commit) bool {
+			if e.Session != 0 && e.Session != c.Session {
+				return false
+			}
 			if at := e.Committed.Sub(h.Start); !e.Committed.IsZero() && !e.Roughly && !h.RealTime {
 				return at > max(c.Request.Time, released[c.Request.Sequence])-time.Microsecond && at <= c.Reply.Time
 			}
@@ -65,7 +68,10 @@ func (h History) Commits() Commits {
 	return found
 }
 
-// commitsByStore returns the commits that may have changed data, in the order of their replies.
+// commitsByStore returns the commits that may have changed data, in the order in which they have taken effect.
+//
+// The replies don't always show that order. A COMMIT frees its locks, so a write that waits for one commits right after it,
+// and either reply may come first. So a bare COMMIT counts from when it reaches its server, and a write from its reply.
 func (h History) commitsByStore() map[string][]Commit {
 	commits, open := map[string][]Commit{}, map[string][]*Operation{}
 	for _, e := range h.Replies() {
@@ -83,6 +89,21 @@ func (h History) commitsByStore() map[string][]Commit {
 			commits[e.To] = append(commits[e.To], Commit{e.Operation, open[session]})
 		}
 		delete(open, session)
+	}
+	arrivals := map[int]int{} // of held requests, by their sequence numbers
+	for _, s := range h.Steps {
+		if s.Kind == "release" {
+			arrivals[s.Event] = s.After
+		}
+	}
+	momentOf := func(c Commit) int {
+		if c.Verb == CommitName && len(c.Then) == 0 {
+			return max(c.Request.Sequence, arrivals[c.Request.Sequence])
+		}
+		return c.Reply.Sequence
+	}
+	for _, own := range commits {
+		slices.SortStableFunc(own, func(a, b Commit) int { return momentOf(a) - momentOf(b) })
 	}
 	return commits
 }

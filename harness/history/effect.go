@@ -34,6 +34,8 @@ type Effect struct {
 	Committed time.Time `json:"committed,omitzero"`
 	// Roughly means that Committed may be off by seconds.
 	Roughly bool `json:"roughly,omitempty"`
+	// Session is that of the operation which has committed the effect, or 0 if the server's log does not say that.
+	Session uint32 `json:"session,omitempty"`
 	// Operation is the ID of the operation that caused the effect, or 0 if it is unknown.
 	Operation int `json:"operation,omitempty"`
 }

@@ -81,14 +81,14 @@ func (h Hold) HasMet(rival string) bool {
 	}
 	granted, held := h.granted(), h.heldRequests()
 	waitsForSameWork := func(op *Operation) bool { // it may have begun to wait before the hold
-		return op.Worker == rival && op.waitsForWork() && h.IsOpen(op) && granted[requestOf(op)] != nil
+		return op.Worker == rival && op.waitsForWork() && h.IsOpen(op) && granted[op.ShapeWithKey()] != nil
 	}
 	if h.History.Any(waitsForSameWork) {
 		return true
 	}
 	previous := map[string]string{}
 	return own.Where((*Operation).UsesServer).Any(func(op *Operation) bool {
-		request, answer := requestOf(op), answerOf(op)
+		request, answer := op.ShapeWithKey(), answerOf(op)
 		answers, wasGranted := granted[request]
 		// One different answer proves nothing: each worker gets its own ID when it registers, and only the first one
 		// inserts the initial data.
@@ -130,7 +130,7 @@ func (h Hold) heldRequests() map[string]bool {
 	requests := map[string]bool{}
 	for _, op := range h.statements() {
 		if !op.Has(CommitName) || len(op.Then) > 0 {
-			requests[requestOf(op)] = true
+			requests[op.ShapeWithKey()] = true
 		}
 	}
 	return requests
@@ -145,13 +145,11 @@ func (h Hold) granted() map[string][]string {
 		isAboutData := op.Access != Begins && op.Access != Configures && !op.Has(CommitName) && !op.RollsBack &&
 			op.Verb != CommitName
 		if op.Kind == Query && hasSucceeded && isAboutData {
-			answers[requestOf(op)] = append(answers[requestOf(op)], answerOf(op))
+			answers[op.ShapeWithKey()] = append(answers[op.ShapeWithKey()], answerOf(op))
 		}
 	}
 	return answers
 }
-
-func requestOf(op *Operation) string { return op.Shape() + " " + KeyPattern(op.Item) }
 
 func answerOf(op *Operation) string {
 	content, _ := op.Reply.Content()
@@ -162,7 +160,7 @@ func answerOf(op *Operation) string {
 // two apart.
 func (h History) OnlyRepeats(other History) bool {
 	seen := map[[2]string]bool{}
-	exchangeOf := func(op *Operation) [2]string { return [2]string{requestOf(op), answerOf(op) + op.Reply.ErrorCode} }
+	exchangeOf := func(op *Operation) [2]string { return [2]string{op.ShapeWithKey(), answerOf(op) + op.Reply.ErrorCode} }
 	for _, op := range other.Operations {
 		seen[exchangeOf(op)] = true
 	}

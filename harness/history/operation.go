@@ -258,6 +258,18 @@ func (op *Operation) Generates() bool { return op.Call != nil && op.Call.Generat
 // MayChange reports whether the request may change data. Locking rows does not count.
 func (op *Operation) MayChange() bool { return op.Access <= Changes }
 
+// HasChanged reports whether a store or a service has carried out a request that may change data. A write that has matched
+// no row is no change.
+func (op *Operation) HasChanged() bool {
+	if !op.UsesServer() || !op.Replied() || op.RollsBack {
+		return false
+	}
+	return op.MayChange() && !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync()
+}
+
+// HasChangedService is HasChanged for a call to a service.
+func (op *Operation) HasChangedService() bool { return op.Kind == ServiceCall && op.HasChanged() }
+
 // Commands returns all statements or commands in the request, in order.
 func (op *Operation) Commands() []Command { return append([]Command{op.Command}, op.Then...) }
 

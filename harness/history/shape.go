@@ -73,6 +73,9 @@ func (op *Operation) Shape() string {
 	return op.To + " " + WithoutIDs(text)
 }
 
+// ShapeWithKey is like Shape, but also tells apart the keys of a store such as Redis, by their KeyPattern.
+func (op *Operation) ShapeWithKey() string { return op.Shape() + " " + KeyPattern(op.Item) }
+
 // Heartbeats returns the Shape of each request that may have changed data. Call it on a run without a job, in which all
 // such requests are background activity.
 func (h History) Heartbeats() map[string]bool {
@@ -89,9 +92,6 @@ func (h History) Heartbeats() map[string]bool {
 
 // MarkStep is the Step.Kind of the `mark` step, which labels a point in the run.
 const MarkStep = "mark"
-
-// PreparedMark labels the point at which the prerequisite jobs have finished and the job under test begins.
-const PreparedMark = "prepared"
 
 // NextMark labels the point at which a second job is submitted, after the fault.
 const NextMark = "next"

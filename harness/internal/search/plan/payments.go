@@ -85,7 +85,7 @@ func deliveryOf(
 
 // purchasePoint returns the injection point at the buyer's first payment. ok is false if there is none.
 func (pl *Plan) purchasePoint() (p Point, ok bool) {
-	own := afterPreparation(pl.History)
+	own := pl.afterPreparation()
 	op := purchaseIn(own)
 	if op == nil {
 		return p, false
@@ -141,7 +141,7 @@ func isFree(purchase *history.Operation) bool {
 func isInWebhook(_ *Plan, p Point) bool { return p.InDelivery }
 
 func keepsBuyerWaiting(pl *Plan, p Point) bool {
-	page := purchaseIn(afterPreparation(pl.History))
+	page := purchaseIn(pl.afterPreparation())
 	if !p.InDelivery || page == nil {
 		return false
 	}
@@ -154,7 +154,7 @@ func keepsBuyerWaiting(pl *Plan, p Point) bool {
 // whichever arrives first. The webhook does so in the baseline, but the request makes the same write once the webhook
 // is delayed.
 func mayPrecedeWebhook(pl *Plan, p Point) bool {
-	deliveries := deliveriesIn(afterPreparation(pl.History))
+	deliveries := deliveriesIn(pl.afterPreparation())
 	if !p.InDelivery {
 		return p.InRequest && slices.ContainsFunc(deliveries, func(d *history.Operation) bool {
 			canBeDelayed := pl.stepOf(d.Request.Sequence) >= pl.begins
@@ -172,7 +172,7 @@ func withoutWebhooks(pl *Plan, p Point) Point {
 		p.IsMadeElsewhere = true
 		return p
 	}
-	deliveries := deliveriesIn(afterPreparation(pl.History))
+	deliveries := deliveriesIn(pl.afterPreparation())
 	for _, op := range pl.History.Of(p.WorkerID).Operations {
 		isServing := func(d *history.Operation) bool { return history.IsServing(op, d) }
 		if op.ID != p.ID && !op.Reply.Idle && slices.ContainsFunc(deliveries, isServing) {
@@ -296,10 +296,10 @@ func withholdWebhooks(delay time.Duration, do string) func(*script, Point) {
 	}
 }
 
-// afterPreparation returns h without the operations that completed before the job's predecessors had finished.
-func afterPreparation(h history.History) history.History {
-	begins := h.Marked(history.PreparedMark).After
-	return h.Where(func(op *history.Operation) bool {
+// afterPreparation returns the baseline without the operations that have completed before the scenario's `since`.
+func (pl *Plan) afterPreparation() history.History {
+	begins := pl.History.Marked(pl.scenario.Faults.Since.Value).After
+	return pl.History.Where(func(op *history.Operation) bool {
 		return begins == 0 || max(op.Request.Sequence, op.Reply.Sequence) > begins
 	})
 }

@@ -30,7 +30,7 @@ func stripeActs(acts ...stripe.Act) action {
 // subscribes selects a job that starts the run's only subscription and receives webhooks. With a second subscription,
 // the customer could legitimately keep access after the first one ends.
 func subscribes(pl *Plan, _ Point) bool {
-	own := afterPreparation(pl.History)
+	own := pl.afterPreparation()
 	return len(own.Subscriptions()) == 1 && len(pl.History.Subscriptions()) == 1 && hasStripeWebhooks(own)
 }
 
