@@ -52,6 +52,8 @@ type StoreKind struct {
 	Broker, Rebalances, LosesTransient bool
 	// Embedded is true if the store is a file that programs open directly, like SQLite: see System.FileOf.
 	Embedded bool
+	// KeepsSetup is true if the store supports the setting Database.Setup.
+	KeepsSetup bool
 	// Superuser is true if the store supports the setting Database.Superuser.
 	Superuser bool
 	// A kind is declared in system.yaml either as a database whose Database.Server is Server, or by a top-level Key.
@@ -135,7 +137,7 @@ func (s *System) Stores() Stores {
 	}
 	for _, kind := range StoreKinds {
 		if server := s.Servers[kind.Key]; server != nil {
-			stores = append(stores, Store{kind.Key, kind, Database{At: server.At, Places: server.Places}})
+			stores = append(stores, Store{kind.Key, kind, Database{At: server.At, Places: server.Places, Setup: server.Setup}})
 		}
 	}
 	return stores
@@ -278,6 +280,7 @@ func (s *System) QueryOf(fact Fact) (store string, query []string) {
 type Server struct {
 	At     yaml.Position `key:"-"`
 	Places Places        `key:"at" doc:"Its address. Needed unless it has the usual port."`
+	Setup  []yaml.Text   `key:"setup" doc:"For Redis, programs that write its first keys, in order. Their time to live counts from the start of each run."`
 }
 
 // Command is a Redis command. A file gives one text, or a list of words if one of them has a space.
@@ -298,11 +301,36 @@ func (c *Command) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 // StrictSchema returns the JSON Schema for a string or a list of strings.
 func (Command) StrictSchema(*yaml.Generator) map[string]any { return oneOrMany() }
 
-// validateStores reports a database with the name of another store.
+// SetupPrograms returns the programs that the stores name under `setup`. Each comes once, and after those that precede it in
+// any store's list.
+func (s *System) SetupPrograms() (programs []string) {
+	for _, store := range s.Stores() {
+		end := len(programs)
+		for _, name := range slices.Backward(store.Setup) {
+			if known := slices.Index(programs, name.Value); known >= 0 {
+				end = known
+			} else {
+				programs = slices.Insert(programs, end, name.Value)
+			}
+		}
+	}
+	return programs
+}
+
+// HasSetup reports whether the store names a program under `setup`.
+func (s Store) HasSetup(program string) bool {
+	return slices.Contains(Names(s.Setup).Values(), program)
+}
+
+// validateStores reports a database with the name of another store, and the errors of a singleton store's setup.
 func validateStores(s *System, problems *problemList) {
 	for _, store := range s.Stores()[len(s.Databases.Entries):] {
 		if _, taken := yaml.Get(s.Databases, store.Name); taken {
 			problems.addf(store.At, "a database is called %s, too: give it another name", store.Name)
 		}
+		if len(store.Setup) > 0 && !store.Kind.KeepsSetup {
+			problems.addf(store.At, "%s keeps nothing of a setup: run that program in a `run` step", store.Kind.Name)
+		}
+		validateSetup(s, problems, store.Setup)
 	}
 }

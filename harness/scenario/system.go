@@ -253,23 +253,26 @@ func validateDatabase(s *System, problems *problemList, entry yaml.Entry[Databas
 			problems.addf(file.At, "schema of database %s: %v", entry.Name, err)
 		}
 	}
-	for _, name := range database.Setup {
-		if program, known := s.findProgram(problems, name); known {
-			program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
-			validateSetup(s, problems, entry.Name, name, program)
-		}
-	}
+	validateSetup(s, problems, database.Setup)
 }
 
-// validateSetup reports placeholders that have no value yet while a program sets up a database. There are no services
-// and no other databases then.
-func validateSetup(s *System, problems *problemList, database string, name yaml.Text, program *Program) {
-	for _, known := range s.programPlaceholders(program) {
-		source, _, dotted := strings.Cut(known, ".")
-		hasValue := source == database || source == "args" || !dotted && known != ScratchName
-		if !hasValue && program.UsesPlaceholder(known) {
-			problems.addf(name.At, "program %s refers to ${%s}, which is not available while it sets up database %s: "+
-				"give the setup a program of its own", name.Value, known, database)
+// validateSetup reports the errors of a store's setup programs. They have no placeholders of services, or of the stores that
+// don't name them.
+func validateSetup(s *System, problems *problemList, names []yaml.Text) {
+	for _, name := range names {
+		program, isKnown := s.findProgram(problems, name)
+		if !isKnown {
+			continue
+		}
+		program.validateArgs(problems, name.At, name.Value, yaml.Map[yaml.Value]{})
+		for _, placeholder := range s.programPlaceholders(program) {
+			source, _, isDotted := strings.Cut(placeholder, ".")
+			store, _ := s.StoreOf(yaml.Text{Value: source})
+			isGeneral := source == "args" || !isDotted && placeholder != ScratchName
+			if !isGeneral && !store.HasSetup(name.Value) && program.UsesPlaceholder(placeholder) {
+				problems.addf(name.At, "program %s refers to ${%s}, which is not available during the setup: "+
+					"give the setup a program of its own", name.Value, placeholder)
+			}
 		}
 	}
 }

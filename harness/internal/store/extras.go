@@ -14,9 +14,16 @@ import (
 	"lostreply/harness/network"
 )
 
-// Saver is a Driver that can persist a prepared store for later lostreply invocations: see Spec.Saved.
+// Seeder is a Driver whose stores can keep what setup programs write: see scenario.StoreKind.KeepsSetup.
+type Seeder interface {
+	// Seed calls fill with a store that has only its schema. If fill succeeds, each later store with the same Spec.Name and
+	// Spec.SetupKey starts as a copy of that one. fill may call Seed for another store, but not Start.
+	Seed(ctx context.Context, spec Spec, fill func(Store) error) error
+}
+
+// Saver is a Seeder that can persist a store for later lostreply invocations: see Spec.Saved.
 type Saver interface {
-	// Save creates the directory, and writes the result of Prepare to it.
+	// Save creates the directory, and writes the result of Seed to it.
 	Save(ctx context.Context, spec Spec, folder string) error
 }
 

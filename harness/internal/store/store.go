@@ -98,7 +98,7 @@ type Host struct {
 // Driver starts the stores of one kind. It must be safe for concurrent use.
 type Driver interface {
 	// Prepare does the slow work that runs can share, such as loading a schema. It is called for each store of a run
-	// before the first is started, and must be quick from the second time on.
+	// before the first is started, and after Seeder.Seed. It must be quick from the second time on.
 	Prepare(ctx context.Context, spec Spec) error
 	// Start returns a store that contains only its schema and the data from its setup programs, and nothing from other
 	// runs.
@@ -111,8 +111,8 @@ type Driver interface {
 type Spec struct {
 	scenario.Store
 	Scenario *scenario.Scenario
-	// Variant is the variant of the system, which may have other setup programs.
-	Variant string
+	// SetupKey identifies one execution of the system's setup programs. It is empty if the system has none.
+	SetupKey string
 	// Run is the run's unique name.
 	Run string
 	// Slot is the run's index among the concurrent runs, and is reused by later runs. A server tied to a slot can
@@ -134,8 +134,6 @@ type Spec struct {
 	// Saved is the directory that a Saver has filled for this store, or empty. It replaces the schema and the setup
 	// programs.
 	Saved string
-	// RunSetup runs one of the programs in Setup to completion, with its connections routed to target.
-	RunSetup func(ctx context.Context, program string, target Store) error
 }
 
 // Time gives access to a run's clock, which may be virtual or real.

@@ -16,7 +16,6 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // Resources contains everything that one run of a scenario needs. Call Close at the end.
@@ -56,9 +55,8 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resou
 	if err := shared.prepareStores(ctx, s); err != nil {
 		return nil, err
 	}
-	for _, database := range yaml.Names(s.System.Databases) {
-		r.SetupFiles = append(r.SetupFiles, shared.filesOfSetup(shared.setupKey(s, database))...)
-	}
+	setup, _ := shared.resultOfSetup(s)
+	r.SetupFiles = setup.files
 	if r.Scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {
 		return nil, fmt.Errorf("make the scenario's scratch folder: %w", err)
 	}

@@ -2,7 +2,9 @@ package prepare
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/all"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // drivers holds one driver per kind of store, shared by all runs of a command.
@@ -56,7 +59,7 @@ func (shared *Shared) storeSpec(
 	t *timeline.Timeline,
 ) store.Spec {
 	return store.Spec{
-		Store: definition, Scenario: s, Variant: shared.VariantOf(s), Slot: t.Slot, Clock: t.Clock, Work: t.Work,
+		Store: definition, Scenario: s, SetupKey: shared.setupKey(s), Slot: t.Slot, Clock: t.Clock, Work: t.Work,
 		Saved: shared.savedStore(ctx, s, definition), Time: timeline.ForStore{Timeline: t},
 	}
 }
@@ -70,21 +73,30 @@ func (shared *Shared) prepareStores(ctx context.Context, scenarios ...*scenario.
 		if err != nil {
 			return err
 		}
-		entry, err := shared.setupEntry(ctx, s)
-		for _, definition := range s.System.Stores() {
-			if err == nil {
-				err = shared.prepareStore(ctx, s, definition, t)
-			}
-		}
-		if err == nil {
-			shared.saveSetup(ctx, s, entry, t)
-		}
+		err = shared.prepareStoresOf(ctx, s, t)
 		t.Work.Close()
 		if err != nil {
 			return err
 		}
 		shared.clocks.NoteSetupEnd(s.ClockOf().Start, t.Now())
 	}
+	return nil
+}
+
+func (shared *Shared) prepareStoresOf(ctx context.Context, s *scenario.Scenario, t *timeline.Timeline) error {
+	entry, err := shared.setupEntry(ctx, s)
+	if err != nil {
+		return err
+	}
+	if err := shared.runSetupOnce(ctx, s, t); err != nil {
+		return err
+	}
+	for _, each := range shared.storesFor(ctx, s, t, "", s.System.Stores()) {
+		if err := each.Driver.Prepare(ctx, each.Spec); err != nil {
+			return err
+		}
+	}
+	shared.saveSetup(ctx, s, entry, t)
 	return nil
 }
 
@@ -101,16 +113,55 @@ func (shared *Shared) addSetupTime(date time.Time, took time.Duration) {
 	shared.setupTimes.Store(date.UTC(), shared.setupTime(date)+took)
 }
 
-// setupKey identifies the run of a database's setup programs.
-type setupKey struct{ system, database, variant, start string }
-
-func (shared *Shared) setupKey(s *scenario.Scenario, database string) setupKey {
-	return setupKey{s.System.File, database, shared.VariantOf(s), s.ClockOf().Start.UTC().String()}
+// setupKey implements store.Spec.SetupKey. It changes if `init` gives the setup another store.
+func (shared *Shared) setupKey(s *scenario.Scenario) (key string) {
+	for _, each := range storesWithSetup(s) {
+		key += fmt.Sprintln(each.Name, each.Kind.Name, scenario.Names(each.Setup).Values())
+	}
+	if key == "" {
+		return ""
+	}
+	return key + fmt.Sprintln(s.System.File, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.ClockOf().IsFrozen())
 }
 
-// filesOfSetup returns what the setup programs of a database have written.
-func (shared *Shared) filesOfSetup(key setupKey) []sandbox.Layer {
-	stored, _ := shared.setupFiles.Load(key)
-	layers, _ := stored.([]sandbox.Layer)
-	return layers
+// setupResult is what the setup programs of a system leave behind, apart from the data in their stores.
+type setupResult struct {
+	// Dropped names the stores without `setup` to which they have written.
+	Dropped []string
+
+	files []sandbox.Layer
+}
+
+// resultOfSetup returns the result of a scenario's setup programs, or false if they have not succeeded yet.
+func (shared *Shared) resultOfSetup(s *scenario.Scenario) (setupResult, bool) {
+	stored, found := shared.setupResults.Load(shared.setupKey(s))
+	result, _ := stored.(setupResult)
+	return result, found
+}
+
+// keepResultOfSetup remembers a result, and tells the user which of its writes no run will see. `init` does that itself.
+func (shared *Shared) keepResultOfSetup(s *scenario.Scenario, result setupResult) {
+	shared.setupResults.Store(shared.setupKey(s), result)
+	if s.System.IsDraft {
+		return
+	}
+	for _, name := range result.Dropped {
+		shared.options.Log("note: " + DroppedNote(s.System, name))
+	}
+}
+
+// DroppedBySetup returns the stores to which a scenario's setup programs have written, and which start each run empty.
+func (shared *Shared) DroppedBySetup(s *scenario.Scenario) []string {
+	result, _ := shared.resultOfSetup(s)
+	return result.Dropped
+}
+
+// DroppedNote says that what the setup has written to a store is dropped, and what the user can do.
+func DroppedNote(system *scenario.System, name string) string {
+	dropped := fmt.Sprintf("what the setup writes to %s is dropped. If your programs need it, ", name)
+	if store, _ := systemForSetup(system).StoreOf(yaml.Text{Value: name}); !store.Kind.KeepsSetup {
+		return dropped + "write it in a job or a `run` step"
+	}
+	return dropped + fmt.Sprintf("write `%s: {setup: [%s]}` in %s",
+		name, strings.Join(system.SetupPrograms(), ", "), scenario.SystemFile)
 }

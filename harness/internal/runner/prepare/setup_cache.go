@@ -43,11 +43,13 @@ const worthSaving = 3 * time.Second
 //
 //	setup.json    this value
 //	stores/NAME   see store.Saver
-//	files/NAME/N  the layers that the setup programs of this store have written
+//	layers/N      the files that the setup programs have written
 type savedSetup struct {
 	files               // before the setup
 	Ended time.Time     // the date that the programs saw at its end
 	Took  time.Duration // see Shared.setupTime
+	// Dropped is that of setupResult.
+	Dropped []string
 
 	folder  string
 	inputs  inputs
@@ -79,13 +81,11 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 		shared.savedSetups.Store(folder, entry)
 		return entry, nil
 	}
-	for _, each := range stores {
-		layers, err := shared.sandboxes.Import(filepath.Join(folder, "files", each.Name))
-		if err != nil {
-			return nil, fmt.Errorf("take the setup's files from the cache (--fresh runs it again): %w", err)
-		}
-		shared.setupFiles.Store(shared.setupKey(s, each.Name), layers)
+	layers, err := shared.sandboxes.Import(filepath.Join(folder, "layers"))
+	if err != nil {
+		return nil, fmt.Errorf("take the setup's files from the cache (--fresh runs it again): %w", err)
 	}
+	shared.keepResultOfSetup(s, setupResult{Dropped: entry.Dropped, files: layers})
 	entry.isSaved, entry.isTaken = cache.Touch(folder), true
 	shared.remember(shared.setupOwner(s), in)
 	shared.savedSetups.Store(folder, entry)
@@ -121,7 +121,7 @@ func (shared *Shared) setupInputs(ctx context.Context, s *scenario.Scenario) inp
 	var definition strings.Builder
 	fmt.Fprintln(&definition, shared.setupOwner(s), s.System.Postgres)
 	for _, each := range storesWithSetup(s) {
-		fmt.Fprintln(&definition, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values())
+		fmt.Fprintln(&definition, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values(), each.Places)
 		for _, name := range each.Setup {
 			fmt.Fprintln(&definition, yaml.Print(yaml.Encode(shared.programOf(s, name.Value))))
 			shared.addContainer(ctx, in, s.System, name.Value)
@@ -211,15 +211,13 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 	}
 	shared.remember(shared.setupOwner(s), entry.inputs)
 	partial := entry.folder + "-" + shared.runID
+	result, _ := shared.resultOfSetup(s)
+	entry.Dropped = result.Dropped
 	err := os.MkdirAll(filepath.Join(partial, "stores"), 0o700)
+	err = errors.Join(err, shared.sandboxes.Export(result.files, filepath.Join(partial, "layers")))
 	for _, each := range storesWithSetup(s) {
 		saver := shared.drivers.byKind[all.KindOf(each)].(store.Saver)
-		err = errors.Join(
-			err,
-			saver.Save(ctx, shared.storeSpec(ctx, s, each, t), filepath.Join(partial, "stores", each.Name)),
-			shared.sandboxes.Export(shared.filesOfSetup(shared.setupKey(s, each.Name)),
-				filepath.Join(partial, "files", each.Name)),
-		)
+		err = errors.Join(err, saver.Save(ctx, shared.storeSpec(ctx, s, each, t), filepath.Join(partial, "stores", each.Name)))
 	}
 	if text, _ := json.Marshal(entry); err == nil {
 		err = errors.Join(os.WriteFile(filepath.Join(partial, "setup.json"), text, 0o600), os.RemoveAll(entry.folder))

@@ -12,10 +12,10 @@ import (
 
 	"lostreply/harness/fault"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/proxy"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/runner/timeline"
-	"lostreply/harness/internal/sandbox"
 	"lostreply/harness/internal/sandbox/process"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/store"
@@ -34,67 +34,108 @@ func systemForSetup(system *scenario.System) *scenario.System {
 	return system
 }
 
-// prepareStore creates the template from which each run's copy of a store starts, by loading its schema and running its
-// setup programs.
-//
-// Those programs may need other stores to boot, so they get temporary ones: stores of other kinds, and databases that
-// share the setup and are addressed by name. Writes to these are discarded, so a program that migrates several
-// databases runs once for each.
-func (shared *Shared) prepareStore(
-	ctx context.Context, s *scenario.Scenario, definition scenario.Store, t *timeline.Timeline,
-) (err error) {
-	var siblings, otherKinds []scenario.Store
-	hasName := func(place scenario.Place) bool { return place.Database != "" }
-	for _, other := range systemForSetup(s.System).Stores() {
-		hasSetup := len(other.Setup) > 0
-		sharesSetup := hasSetup &&
-			slices.Equal(scenario.Names(other.Setup).Values(), scenario.Names(definition.Setup).Values())
-		other.Setup = nil
-		switch {
-		case other.Name == definition.Name || other.Kind.Embedded || hasSetup && !sharesSetup:
-		case other.Kind != definition.Kind:
-			otherKinds = append(otherKinds, other)
-		case sharesSetup && slices.ContainsFunc(slices.Concat(other.Places, definition.Places), hasName):
-			siblings = append(siblings, other)
-		}
+// runSetupOnce runs the setup programs of a scenario, unless there is a result. A failure is remembered until the system has
+// other stores or stubs, with which it may succeed.
+func (shared *Shared) runSetupOnce(ctx context.Context, s *scenario.Scenario, t *timeline.Timeline) error {
+	if _, hasResult := shared.resultOfSetup(s); hasResult || len(storesWithSetup(s)) == 0 {
+		return nil
 	}
-	var own Started
-	cleanUp := context.WithoutCancel(ctx)
-	defer func() { err = errors.Join(err, own.Close(cleanUp)) }()
-	spec := shared.storeSpec(ctx, s, definition, t)
-	if spec.Saved == "" && shared.filesOfSetup(shared.setupKey(s, definition.Name)) == nil {
-		// A driver can't start a store while it prepares one, so start these first.
-		if own, err = StartStores(ctx, shared.storesFor(ctx, s, t, "setup:"+shared.nameRun(s), siblings)); err != nil {
+	attempt := shared.setupKey(s) + s.System.Routing()
+	if err, hasFailed := shared.setupErrors.Load(attempt); hasFailed {
+		return err.(error)
+	}
+	err := shared.runSetup(ctx, s, t)
+	if err != nil && ctx.Err() == nil {
+		shared.setupErrors.Store(attempt, err)
+	}
+	return err
+}
+
+// setupRun is one execution of a system's setup programs.
+type setupRun struct {
+	scenario *scenario.Scenario
+	time     *timeline.Timeline
+	stores   Started
+	setupResult
+}
+
+// runSetup runs each setup program once. The stores that have `setup` become the templates from which each run starts.
+//
+// A program may need other stores to boot, so it also gets temporary ones.
+func (shared *Shared) runSetup(ctx context.Context, s *scenario.Scenario, t *timeline.Timeline) (err error) {
+	name, seeded := "setup:"+shared.nameRun(s), scenario.Stores(storesWithSetup(s))
+	others := items.Without(systemForSetup(s.System).Stores(), func(each scenario.Store) bool {
+		return each.Kind.Embedded || seeded.Have(each.Kind.Name)
+	})
+	temporary := shared.storesFor(ctx, s, t, name, others)
+	for _, each := range temporary {
+		if err := each.Driver.Prepare(ctx, each.Spec); err != nil {
 			return err
 		}
 	}
-	spec.RunSetup = func(ctx context.Context, program string, target store.Store) error {
-		others, err := StartStores(ctx, shared.storesFor(ctx, s, t, "setup:"+shared.nameRun(s), otherKinds))
-		if err == nil {
-			stores := map[string]store.Store{definition.Name: target}
-			maps.Copy(stores, own)
-			maps.Copy(stores, others)
-			err = shared.runSetupProgram(ctx, s, definition, program, stores, t)
-		}
-		return errors.Join(err, others.Close(cleanUp))
+	started, err := StartStores(ctx, temporary)
+	defer func() { err = errors.Join(err, started.Close(context.WithoutCancel(ctx))) }()
+	if err != nil {
+		return err
 	}
-	return shared.drivers.byKind[all.KindOf(definition)].Prepare(ctx, spec)
+	run := &setupRun{scenario: s, time: t, stores: maps.Clone(started)}
+	err = seed(ctx, shared.storesFor(ctx, s, t, name, seeded), run.stores, func() error {
+		for _, program := range s.System.SetupPrograms() {
+			if err := shared.runSetupProgram(ctx, run, program); err != nil {
+				return fmt.Errorf("setup of system %s: program %s: %w", s.System.Name.Value, program, err)
+			}
+		}
+		return nil
+	})
+	if err == nil {
+		shared.keepResultOfSetup(s, run.setupResult)
+	}
+	return err
 }
 
-// runSetupProgram runs one of the system's programs, such as a migration, on a store that becomes a template.
-func (shared *Shared) runSetupProgram(
-	ctx context.Context, s *scenario.Scenario, definition scenario.Store, program string, stores map[string]store.Store,
-	t *timeline.Timeline,
-) (err error) {
+// seed adds a store to open for each template, and calls fill while all are there.
+func seed(ctx context.Context, templates []Store, open Started, fill func() error) error {
+	if len(templates) == 0 {
+		return fill()
+	}
+	first := templates[0]
+	return first.Driver.(store.Seeder).Seed(ctx, first.Spec, func(target store.Store) error {
+		open[first.Spec.Name] = target
+		return seed(ctx, templates[1:], open, fill)
+	})
+}
+
+// storesOf returns the stores that a program may use: those that name it, and all of other kinds. A migration then finds its
+// own database in DATABASE_URL.
+func (r *setupRun) storesOf(program string) Started {
+	all := systemForSetup(r.scenario.System).Stores()
+	own := scenario.Stores(items.Filter(all, func(each scenario.Store) bool { return each.HasSetup(program) }))
+	stores := maps.Clone(r.stores)
+	for _, each := range all {
+		if own.Have(each.Kind.Name) && !each.HasSetup(program) {
+			delete(stores, each.Name)
+		}
+	}
+	return stores
+}
+
+// noteDropped notes the temporary stores to which a program has written.
+func (r *setupRun) noteDropped(h history.History) {
+	for _, each := range systemForSetup(r.scenario.System).Stores() {
+		isWritten := h.Any(func(op *history.Operation) bool { return op.To == each.Name && op.HasChanged() })
+		if isWritten && len(each.Setup) == 0 && !slices.Contains(r.Dropped, each.Name) {
+			r.Dropped = append(r.Dropped, each.Name)
+		}
+	}
+}
+
+// runSetupProgram runs one of the system's programs, such as a migration.
+func (shared *Shared) runSetupProgram(ctx context.Context, setup *setupRun, program string) (err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	s, t, stores := setup.scenario, setup.time, setup.storesOf(program)
 	run := "setup:" + shared.nameRun(s)
-	key := shared.setupKey(s, definition.Name)
-	var earlier []sandbox.Layer
-	if definition.Setup[0].Value != program {
-		earlier = shared.filesOfSetup(key)
-	}
-	box, err := shared.openSandbox(ctx, s.System, earlier)
+	box, err := shared.openSandbox(ctx, s.System, setup.files)
 	if err != nil {
 		return err
 	}
@@ -142,13 +183,14 @@ func (shared *Shared) runSetupProgram(
 	if err == nil { // then its refused calls did no harm
 		shared.addSetupTime(s.ClockOf().Start, realtime.Since(began))
 		written, err := box.Save()
-		shared.setupFiles.Store(key, slices.Concat(earlier, written))
+		setup.files = append(setup.files, written...)
+		setup.noteDropped(client.Gate.History())
 		return err
 	}
 	if full := WhyFull(box, err.Error()); full != nil {
 		return full
 	}
-	if failed := Started(stores).Health(ctx, nil); failed != nil {
+	if failed := stores.Health(ctx, nil); failed != nil {
 		return concealedError{failed, s.Secrets()}
 	}
 	for _, call := range routes.RefusedConnections() {

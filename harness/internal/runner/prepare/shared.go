@@ -105,9 +105,10 @@ type Shared struct {
 	whyReal         *once[string]
 	setup           sync.Mutex // held while SetupSlot is in use
 
-	setupFiles  sync.Map // []sandbox.Layer by setupKey: what the setup programs of a database have written
-	setupTimes  sync.Map // time.Duration by date: see setupTime
-	savedSetups sync.Map // *savedSetup by its directory
+	setupResults sync.Map // setupResult by setupKey
+	setupErrors  sync.Map // see runSetupOnce
+	setupTimes   sync.Map // time.Duration by date: see setupTime
+	savedSetups  sync.Map // *savedSetup by its directory
 	// wantedBySetup has a RefusedConnection by *scenario.System: see WantedBySetup.
 	wantedBySetup sync.Map
 }

@@ -27,15 +27,16 @@ import (
 // Kind describes the MongoDB store.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name:      "MongoDB",
-		Server:    "mongodb",
-		Schemes:   []string{"mongodb"},
-		Noun:      "the database",
-		Codes:     true,
-		ReadOnly:  "NotWritablePrimary",
-		ReadFails: "MaxTimeMSExpired",
-		Deadlock:  "WriteConflict",
-		Fields:    []string{"host", "port", "url"},
+		Name:       "MongoDB",
+		Server:     "mongodb",
+		Schemes:    []string{"mongodb"},
+		Noun:       "the database",
+		Codes:      true,
+		KeepsSetup: true,
+		ReadOnly:   "NotWritablePrimary",
+		ReadFails:  "MaxTimeMSExpired",
+		Deadlock:   "WriteConflict",
+		Fields:     []string{"host", "port", "url"},
 	},
 	Images:    []string{"mongo", "mongodb", "mongodb-atlas-local", "mongodb-community-server"},
 	Ports:     []uint16{27017, 27018, 27019},
@@ -78,75 +79,69 @@ func find() (string, error) {
 type driver struct {
 	store.Folder
 
-	mutex     sync.Mutex // held while a template is made
+	mutex     sync.Mutex
 	templates map[templateKey]template
 }
 
-// templateKey is the cache key of a prepared MongoDB data directory. It contains all inputs that can affect the setup
-// programs, such as migrations.
+// templateKey is the cache key of a prepared MongoDB data directory. Only a database with setup programs has the fields
+// setup and database.
 type templateKey struct {
-	system, database, variant string
-	start                     time.Time
-	stores                    string // see scenario.System.Routing; set only in the key of a failed attempt
+	setup, database string
+	start           time.Time
+}
+
+func keyOf(spec store.Spec) templateKey {
+	key := templateKey{start: spec.Scenario.ClockOf().Start}
+	if len(spec.Setup) > 0 {
+		key.setup, key.database = spec.SetupKey, spec.Name
+	}
+	return key
 }
 
 type template struct {
 	data string // a directory
 	oplog
-	err error
+}
+
+func (d *driver) templateOf(spec store.Spec) (template, bool) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	made, found := d.templates[keyOf(spec)]
+	return made, found
 }
 
 func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
-	return d.template(ctx, spec).err
+	if _, found := d.templateOf(spec); found {
+		return nil
+	}
+	return d.Seed(ctx, spec, func(store.Store) error { return nil })
 }
 
-func (d *driver) template(ctx context.Context, spec store.Spec) template {
-	d.mutex.Lock()
-	defer d.mutex.Unlock()
-	key := templateKey{start: spec.Scenario.ClockOf().Start}
-	if len(spec.Setup) > 0 {
-		key.system, key.database, key.variant = spec.Scenario.System.File, spec.Name, spec.Variant
-	}
-	failed := key // with another store, a setup may succeed
-	failed.stores = spec.Scenario.System.Routing()
-	for _, each := range []templateKey{key, failed} {
-		if made, found := d.templates[each]; found {
-			return made
-		}
-	}
-	made, err := d.makeTemplate(ctx, spec)
-	if err != nil {
-		key, made.err = failed, fmt.Errorf("database %s: %w", spec.Name, err)
-	}
-	if ctx.Err() == nil {
-		d.templates[key] = made
-	}
-	return made
-}
-
-func (d *driver) makeTemplate(ctx context.Context, spec store.Spec) (_ template, err error) {
+// Seed implements store.Seeder.
+func (d *driver) Seed(ctx context.Context, spec store.Spec, fill func(store.Store) error) (err error) {
 	s, err := d.start(ctx, spec, template{oplog: oplog{documents: map[documentID]any{}}})
 	if err != nil {
-		return template{}, err
+		return fmt.Errorf("database %s: %w", spec.Name, err)
 	}
 	defer func() { err = errors.Join(err, s.Crash(context.WithoutCancel(ctx))) }()
-	for _, program := range spec.Setup {
-		if err := spec.RunSetup(ctx, program.Value, s); err != nil {
-			return template{}, fmt.Errorf("program %s: %w", program.Value, err)
-		}
+	if err := fill(s); err != nil {
+		return err
 	}
 	if _, err := s.Effects(ctx, 0); err != nil { // it then knows all documents
-		return template{}, err
+		return err
 	}
 	s.effects = nil
-	return template{data: s.data(), oplog: s.oplog}, s.shutDown(ctx)
+	if err := s.shutDown(ctx); err != nil {
+		return err
+	}
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	d.templates[keyOf(spec)] = template{data: s.data(), oplog: s.oplog}
+	return nil
 }
 
 func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	from := d.template(ctx, spec)
-	if from.err != nil {
-		return nil, from.err
-	}
+	from, _ := d.templateOf(spec) // Prepare has made it
 	return d.start(ctx, spec, from)
 }
 

@@ -32,6 +32,7 @@ type binlog struct {
 // TRUNCATE.
 type change struct {
 	transaction   int
+	serverID      uint32    // see login.setServerID
 	date          time.Time // of its statement, in whole seconds
 	table         *table
 	before, after image
@@ -140,7 +141,7 @@ func (b *binlog) readTransaction(events [][]byte) {
 			t := readTable(f)
 			b.tables[t.id], t.event = t, event
 		case insertEvent, updateEvent, deleteEvent:
-			b.readRows(event[typeOffset], f, change{transaction: number, date: dateOf(event)})
+			b.readRows(event[typeOffset], f, change{transaction: number, date: dateOf(event), serverID: serverIDOf(event)})
 		case xaPrepareEvent:
 			b.gap = errors.New("a worker has used an XA transaction, whose rows are logged before it commits")
 		case queryEvent:
@@ -187,6 +188,8 @@ func (b *binlog) readStatement(database, text string, transaction int, savepoint
 func dateOf(event []byte) time.Time {
 	return time.Unix(int64(binary.LittleEndian.Uint32(event)), 0).UTC()
 }
+
+func serverIDOf(event []byte) uint32 { return binary.LittleEndian.Uint32(event[typeOffset+1:]) }
 
 func (b *binlog) readRows(kind byte, f *fields, common change) {
 	t := b.tables[f.uint(6)]

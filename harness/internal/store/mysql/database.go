@@ -30,6 +30,7 @@ type Database struct {
 	// sessions are the connections of steps, by name. Each stays open until the end of the run, or of its server.
 	sessions map[string]*client
 	threads  sync.Map // by a worker's session, the server's number for that connection
+	writers  sync.Map // by the server ID of a connection, the worker's session
 
 	mutex sync.Mutex // guards idle
 	idle  []*client

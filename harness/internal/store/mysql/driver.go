@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,23 +19,22 @@ import (
 type driver struct {
 	host store.Host
 
-	preparing sync.Mutex // guards templates, and is held while one is made
-	templates map[templateKey]*template
-
-	mutex   sync.Mutex // guards the fields below
-	folder  string     // of all servers; empty until one is needed
-	servers []*server
-	idle    map[slotKey]*slot
+	mutex     sync.Mutex // guards the fields below
+	templates map[templateKey]string
+	folder    string // of all servers; empty until one is needed
+	servers   []*server
+	idle      map[slotKey]*slot
 }
 
-// templateKey is the cache key of a prepared MariaDB data directory. stores is set only when caching a failure, so that
-// the setup is retried if the system's stores change.
-type templateKey struct{ system, database, schema, variant, stores, start string }
+// templateKey is the cache key of a template, which is the data directory of a stopped server.
+type templateKey struct{ system, database, schema, setup string }
 
-// template is the data directory of a stopped server, or the error from preparing it.
-type template struct {
-	data string
-	err  error
+func keyOf(spec store.Spec) templateKey {
+	key := templateKey{system: spec.Scenario.System.File, database: spec.Name, schema: fmt.Sprint(spec.Schema.Values())}
+	if len(spec.Setup) > 0 {
+		key.setup = spec.SetupKey
+	}
+	return key
 }
 
 type slotKey struct {
@@ -45,58 +45,48 @@ type slotKey struct {
 // slot is a server that consecutive runs reuse.
 type slot struct {
 	*server
-	template *template
+	template string
 	clock    *virtual.Clock
 	original state
 	log      binlog
 }
 
+// templateOf returns the template of a database, or "" if it has not been made.
+func (d *driver) templateOf(spec store.Spec) string {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	return cmp.Or(spec.Saved, d.templates[keyOf(spec)])
+}
+
 func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
-	return d.template(ctx, spec).err
+	if spec.Scenario.ClockOf().IsFrozen() {
+		return fmt.Errorf("database %s: MySQL's clock can't be frozen", spec.Name)
+	}
+	if d.templateOf(spec) != "" {
+		return nil
+	}
+	return d.Seed(ctx, spec, func(store.Store) error { return nil })
 }
 
-func (d *driver) Save(ctx context.Context, spec store.Spec, folder string) error {
-	return os.CopyFS(folder, os.DirFS(d.template(ctx, spec).data))
-}
-
-// template returns the data directory with the schema and setup applied, preparing it on first use. Failures are cached
-// too, unless ctx has ended.
-func (d *driver) template(ctx context.Context, spec store.Spec) *template {
-	system, clock := spec.Scenario.System, spec.Scenario.ClockOf()
-	if clock.IsFrozen() {
-		return &template{err: fmt.Errorf("database %s: MySQL's clock can't be frozen", spec.Name)}
-	}
-	key := templateKey{system: system.File, database: spec.Name, schema: fmt.Sprint(spec.Schema.Values())}
-	if len(spec.Setup) > 0 {
-		key.variant, key.start = spec.Variant, clock.Start.String()
-	}
-	failed := key // with another store, a setup may succeed
-	failed.stores = system.Routing()
-	d.preparing.Lock()
-	defer d.preparing.Unlock()
-	for _, each := range []templateKey{key, failed} {
-		if made := d.templates[each]; made != nil {
-			return made
-		}
-	}
-	data, err := d.makeTemplate(ctx, spec)
-	made := &template{data: data}
+// Seed implements store.Seeder.
+func (d *driver) Seed(ctx context.Context, spec store.Spec, fill func(store.Store) error) error {
+	data, err := d.makeTemplate(ctx, spec, fill)
 	if err != nil {
-		made.err = fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
+		return err
 	}
-	if err == nil {
-		d.templates[key] = made
-	} else if ctx.Err() == nil {
-		d.templates[failed] = made
-	}
-	return made
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	d.templates[keyOf(spec)] = data
+	return nil
 }
 
-// makeTemplate loads the schema files, and then runs the setup programs. It returns the directory with the result.
-func (d *driver) makeTemplate(ctx context.Context, spec store.Spec) (_ string, err error) {
-	if spec.Saved != "" {
-		return spec.Saved, nil
-	}
+// Save implements store.Saver.
+func (d *driver) Save(_ context.Context, spec store.Spec, folder string) error {
+	return os.CopyFS(folder, os.DirFS(d.templateOf(spec)))
+}
+
+// makeTemplate loads the schema files, and then calls fill. It returns the directory with the result.
+func (d *driver) makeTemplate(ctx context.Context, spec store.Spec, fill func(store.Store) error) (_ string, err error) {
 	installer, err := d.newServer(ctx, nil)
 	if err != nil {
 		return "", err
@@ -119,15 +109,10 @@ func (d *driver) makeTemplate(ctx context.Context, spec store.Spec) (_ string, e
 	}()
 	for _, file := range spec.Schema {
 		if err := target.load(ctx, spec.Scenario.System.Path(file.Value)); err != nil {
-			return "", err
+			return "", fmt.Errorf("database %s of system %s: %w", spec.Name, spec.Scenario.System.Name.Value, err)
 		}
 	}
-	for _, program := range spec.Setup {
-		if err := spec.RunSetup(ctx, program.Value, target); err != nil {
-			return "", fmt.Errorf("program %s: %w", program.Value, err)
-		}
-	}
-	return origin.data(), nil
+	return origin.data(), fill(target)
 }
 
 // load runs an SQL file, such as a dump.
@@ -194,10 +179,7 @@ func (d *driver) startCopy(ctx context.Context, data string, clock *virtual.Cloc
 // Start returns the database for a run. It reuses the server of the previous run with the same spec.Slot if the initial
 // data and the clock match, and starts a new one otherwise.
 func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	made, key := d.template(ctx, spec), slotKey{spec.Slot, spec.Name}
-	if made.err != nil {
-		return nil, made.err
-	}
+	made, key := d.templateOf(spec), slotKey{spec.Slot, spec.Name}
 	d.mutex.Lock()
 	left := d.idle[key]
 	delete(d.idle, key)
@@ -210,7 +192,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 			return nil, err
 		}
 	}
-	started, err := d.startCopy(ctx, made.data, spec.Clock)
+	started, err := d.startCopy(ctx, made, spec.Clock)
 	if err != nil {
 		return nil, err
 	}

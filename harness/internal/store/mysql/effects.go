@@ -24,8 +24,12 @@ func (d *Database) Effects(_ context.Context, after int) (effects []history.Effe
 	home, tables := d.slot.original.home, map[string]*store.Rows{}
 	for _, each := range log.changes {
 		home = cmp.Or(home, each.table.database)
-		if own := each.effects(d.spec.Name, home, tables); each.transaction > after {
-			effects = append(effects, own...)
+		writer, _ := d.writers.Load(each.serverID)
+		for _, e := range each.effects(d.spec.Name, home, tables) {
+			e.Session, _ = writer.(uint32)
+			if e.Transaction > after {
+				effects = append(effects, e)
+			}
 		}
 	}
 	if err = log.gap; err == nil && len(d.slot.original.cascades) > 0 {

@@ -74,6 +74,7 @@ func (l *listener) connect(worker net.Conn) error {
 	defer l.mutex.Unlock()
 	session := l.Listener.Serve(in.worker, in.server, newProtocol(l, in.name))
 	d.threads.Store(session, in.thread)
+	d.writers.Store(in.serverID, session)
 	l.sessions = append(l.sessions, session)
 	return nil
 }

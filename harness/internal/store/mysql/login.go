@@ -7,10 +7,12 @@ import (
 	"crypto/tls"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"lostreply/harness/network"
 )
@@ -88,6 +90,7 @@ type login struct {
 	scramble []byte
 	offered  uint32
 	name     string // of the database, if the worker asks for one
+	serverID uint32 // see setServerID
 }
 
 func (in *login) send(body []byte) error {
@@ -210,11 +213,30 @@ func (in *login) logIn(flags uint32, settings []byte) (err error) {
 		return err
 	}
 	_, result, err := readPacket(in.server)
-	if err == nil {
-		err = in.send(result)
+	if err != nil {
+		return err
 	}
-	if err == nil && !bytes.HasPrefix(result, []byte{okHeader}) {
-		err = errors.New("the server refuses the login")
+	if !bytes.HasPrefix(result, []byte{okHeader}) {
+		return errors.Join(errors.New("the server refuses the login"), in.send(result))
 	}
+	if err := in.setServerID(); err != nil {
+		return err
+	}
+	return in.send(result)
+}
+
+// serverIDs counts the IDs that setServerID has given. The server's own is 1.
+var serverIDs atomic.Uint32
+
+// setServerID gives the connection a server ID of its own. Each event in the binary log has that ID, and nothing else there
+// tells which connection has made a change.
+func (in *login) setServerID() error {
+	const comQuery = 0x03
+	in.serverID = 1 + serverIDs.Add(1)
+	query := fmt.Appendf([]byte{comQuery}, "set session server_id = %d", in.serverID)
+	if _, err := in.server.Write(packet(0, query)); err != nil {
+		return err
+	}
+	_, _, err := readPacket(in.server) // after an error, the changes only lack their session
 	return err
 }

@@ -26,6 +26,7 @@ var Kind = &store.Kind{
 		Schemes:     []string{"mysql", "mariadb", "trilogy"},
 		Noun:        "the database",
 		SQL:         true,
+		KeepsSetup:  true,
 		Codes:       true,
 		ReadOnly:    "25006",
 		ReadFails:   "70100",
@@ -49,7 +50,7 @@ var Kind = &store.Kind{
 		return err
 	},
 	NewDriver: func(host store.Host) store.Driver {
-		return &driver{host: host, templates: map[templateKey]*template{}, idle: map[slotKey]*slot{}}
+		return &driver{host: host, templates: map[templateKey]string{}, idle: map[slotKey]*slot{}}
 	},
 }
 

@@ -35,9 +35,10 @@ type database struct {
 	polls      sample.Polls // they are noted only with Scenario.NotesPolls
 	store.Valve
 
-	mutex  sync.Mutex      // guards the fields below
-	server *cluster.Server // Promote changes it
-	idle   []*pgx.Conn     // lostreply's own connections that are not in use
+	mutex     sync.Mutex      // guards the fields below
+	server    *cluster.Server // Promote changes it
+	usedNames []string        // by which the programs and their setup have connected
+	idle      []*pgx.Conn     // lostreply's own connections that are not in use
 }
 
 var _ interface {
@@ -135,9 +136,9 @@ func (d *database) Close(ctx context.Context) error {
 		return server.Close(ctx)
 	case keep != nil:
 		keep(fmt.Sprintf("%s %s: psql '%s'", d.spec.Scenario.Name(), d.spec.Name, server.ConnString(d.name)))
-		return nil
+		return d.unlist(ctx)
 	}
-	return server.Drop(ctx, d.name)
+	return errors.Join(server.Drop(ctx, d.name), d.unlist(ctx))
 }
 
 // connect returns a direct connection to the database: an idle one, or a new one.

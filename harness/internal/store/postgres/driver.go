@@ -2,10 +2,12 @@ package postgres
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -35,39 +37,43 @@ type driver struct {
 }
 
 // versionKey identifies a server on which template databases are built. Normally there is one per major version (0 for
-// any). A template restored from disk gets its own server. So does a superuser setup for each clock start date, because
+// any). A template restored from disk gets its own server. So does each setup with a superuser, because
 // it may create roles and so can't run twice on one server.
 type versionKey struct {
-	start time.Time
-	major int
-	saved string
+	major        int
+	setup, saved string
 }
 
 // version contains the servers of one version of PostgreSQL.
 type version struct {
 	slots sync.Map // *slot by its number
 
-	mutex     sync.Mutex // guards the fields below, and is held while a template is made
+	mutex     sync.Mutex // guards the fields below
 	binaries  cluster.Binaries
 	origin    *cluster.Server // nil until a template is needed
 	err       error           // why there is no origin
 	templates map[templateKey]template
 	copies    []*cluster.Server
+	created   int // the number of templates that were begun
+	// seeding is the number of templates that are being made. A copy stops the origin, so it waits for isIdle.
+	seeding int
+	isIdle  sync.Cond
 }
 
 // templateKey is the cache key of a template database. Systems with the same schema files and clock share a template.
-// The fields system, database and variant are set only if there are setup programs, such as migrations.
+// The fields setup and database are set only if there are setup programs, such as migrations.
 type templateKey struct {
-	schema, system, database, variant string
-	superuser, frozen                 bool
-	start                             time.Time
-	stores                            string // see scenario.System.Routing; set only in the key of a failed attempt
+	schema, setup, database string
+	superuser, frozen       bool
+	start                   time.Time
 }
 
-// template is a database with the schema loaded, or the error from preparing it.
+// template is a database with the schema loaded, and with the data of its setup programs.
 type template struct {
-	name string
-	err  error
+	Name     string
+	HasTable bool
+	// UsedNames are those by which the setup programs have connected to it.
+	UsedNames []string
 }
 
 // slot is a server that consecutive runs reuse.
@@ -82,8 +88,10 @@ type slot struct {
 // version is ignored if LOSTREPLY_POSTGRES_BIN is set.
 func (d *driver) versionOf(spec store.Spec) (*version, versionKey) {
 	key := versionKey{saved: spec.Saved}
-	if spec.Superuser && len(spec.Setup) > 0 {
-		key.start = spec.Scenario.ClockOf().Start
+	for _, each := range spec.Scenario.System.Stores() {
+		if each.Superuser && len(each.Setup) > 0 {
+			key.setup = spec.SetupKey
+		}
 	}
 	if os.Getenv(cluster.DirectoryVariable) == "" {
 		key.major = spec.Scenario.System.Postgres
@@ -91,77 +99,86 @@ func (d *driver) versionOf(spec store.Spec) (*version, versionKey) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	if d.versions[key] == nil {
-		d.versions[key] = &version{templates: map[templateKey]template{}}
+		v := &version{templates: map[templateKey]template{}}
+		v.isIdle.L = &v.mutex
+		d.versions[key] = v
 	}
 	return d.versions[key], key
 }
 
-// The paths inside a directory written by driver.Save: the server's data directory, and a file with the template
-// database's name.
-const savedData, savedName = "/data", "/template"
+// The paths inside a directory written by driver.Save: the server's data directory, and the template as JSON.
+const savedData, savedTemplate = "/data", "/template.json"
 
+// Save implements store.Saver.
 func (d *driver) Save(ctx context.Context, spec store.Spec, folder string) error {
-	v, name, err := d.template(ctx, spec)
-	if err != nil {
-		return err
-	}
+	v, _ := d.versionOf(spec)
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
 	if err := v.origin.Save(ctx, folder+savedData); err != nil {
 		return err
 	}
-	return os.WriteFile(folder+savedName, []byte(name), 0o600)
+	text, _ := json.Marshal(v.templates[keyOf(spec)]) // it has only strings and flags
+	return os.WriteFile(folder+savedTemplate, text, 0o600)
 }
 
 func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
-	_, _, err := d.template(ctx, spec)
-	return err
+	v, err := d.withOrigin(ctx, spec)
+	if err != nil {
+		return err
+	}
+	if _, found := v.templateOf(spec); found {
+		return nil
+	}
+	if spec.Saved == "" {
+		return d.Seed(ctx, spec, func(store.Store) error { return nil })
+	}
+	text, err := os.ReadFile(spec.Saved + savedTemplate)
+	if err != nil {
+		return err
+	}
+	var saved template
+	if err := json.Unmarshal(text, &saved); err != nil {
+		return err
+	}
+	v.addTemplate(spec, saved)
+	return nil
 }
 
-// template returns the name of a database's template. The first call makes it. A failure is remembered, unless the
-// context has ended.
-func (d *driver) template(ctx context.Context, spec store.Spec) (*version, string, error) {
+func (v *version) templateOf(spec store.Spec) (template, bool) {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	made, found := v.templates[keyOf(spec)]
+	return made, found
+}
+
+func (v *version) addTemplate(spec store.Spec, made template) {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	v.templates[keyOf(spec)] = made
+}
+
+// withOrigin returns the servers of a database, once their origin exists. A failure is remembered, unless the context has
+// ended.
+func (d *driver) withOrigin(ctx context.Context, spec store.Spec) (*version, error) {
 	system := spec.Scenario.System
 	v, wanted := d.versionOf(spec)
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
 	if v.origin == nil && v.err == nil {
 		if err := v.startOrigin(ctx, d.host, wanted, spec.Clock); err != nil && ctx.Err() != nil {
-			return nil, "", err
+			return nil, err
 		} else if err != nil {
 			v.err = err
 		}
 	}
 	if v.err != nil {
-		return nil, "", v.err
+		return nil, v.err
 	}
 	actual := v.origin.Describe()
 	if system.Postgres != 0 && !strings.HasPrefix(actual, fmt.Sprintf("PostgreSQL %d", system.Postgres)) {
 		d.host.Log(fmt.Sprintf("%s asks for PostgreSQL %d, but this run uses %s", system.File, system.Postgres, actual))
 	}
-	key := keyOf(spec)
-	failed := key // with another store, a setup may succeed
-	failed.stores = system.Routing()
-	if made, found := v.templates[failed]; found {
-		return v, "", made.err
-	}
-	made, found := v.templates[key]
-	if !found && spec.Saved != "" {
-		name, err := os.ReadFile(spec.Saved + savedName)
-		made = template{string(name), err}
-		v.templates[key] = made
-	} else if !found {
-		made.name = templateName(len(v.templates)+1, system.Name.Value+"_"+spec.Name)
-		if err := d.makeTemplate(ctx, v.origin, made.name, spec); err != nil {
-			made.err = fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
-		}
-		if made.err == nil {
-			v.templates[key] = made
-		} else if ctx.Err() == nil {
-			v.templates[failed] = made
-		}
-	}
-	return v, made.name, made.err
+	return v, nil
 }
 
 // startOrigin finds the PostgreSQL binaries, and starts the server on which template databases are built. It also
@@ -194,7 +211,7 @@ func keyOf(spec store.Spec) templateKey {
 		key.schema += spec.Scenario.System.Path(file.Value) + "\n"
 	}
 	if len(spec.Setup) > 0 {
-		key.system, key.database, key.variant = spec.Scenario.System.File, spec.Name, spec.Variant
+		key.setup, key.database = spec.SetupKey, spec.Name
 	}
 	return key
 }
@@ -208,55 +225,91 @@ func templateName(number int, name string) string {
 	return fmt.Sprintf("t%d_%s", number, name[:min(len(name), maxLength)])
 }
 
-// makeTemplate creates a database, sets its clock, loads the schema files, and then runs the setup programs.
-func (d *driver) makeTemplate(ctx context.Context, origin *cluster.Server, name string, spec store.Spec) error {
-	if !origin.IsUp() { // it was stopped for a copy
-		if err := origin.Restart(ctx); err != nil {
-			return store.AsServerError(ctx, Kind.Name, err)
-		}
+// Seed implements store.Seeder. It creates a template, sets its clock, loads the schema files, and then calls fill.
+func (d *driver) Seed(ctx context.Context, spec store.Spec, fill func(store.Store) error) error {
+	v, err := d.withOrigin(ctx, spec)
+	if err != nil {
+		return err
 	}
+	number, err := v.beginSeeding(ctx)
+	defer v.endSeeding()
+	if err != nil {
+		return store.AsServerError(ctx, Kind.Name, err)
+	}
+	system := spec.Scenario.System
+	made := template{Name: templateName(number, system.Name.Value+"_"+spec.Name)}
 	kind := cluster.RealClock
 	if hasOwnClock(spec) {
 		kind = cluster.MovableClock
 	}
-	return origin.Create(ctx, name, kind, func(ctx context.Context, conn *pgx.Conn) error {
-		if kind == cluster.MovableClock {
-			if err := dbclock.Start(ctx, conn, spec.Scenario.ClockOf().IsFrozen()); err != nil {
+	err = v.origin.Create(ctx, made.Name, kind, func(ctx context.Context, conn *pgx.Conn) (err error) {
+		if err := loadSchema(ctx, conn, spec); err != nil {
+			return fmt.Errorf("database %s of system %s: %w", spec.Name, system.Name.Value, err)
+		}
+		if len(spec.Setup) > 0 {
+			target := d.newDatabase(spec, v.origin, made.Name)
+			if err := target.runSetup(ctx, fill); err != nil {
 				return err
 			}
+			made.UsedNames = target.usedNames
 		}
-		if spec.Alias != "" {
-			_, err := conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{spec.Alias}.Sanitize())
-			pgErr, ok := errors.AsType[*pgconn.PgError](err)
-			alreadyExists := ok && pgErr.Code == duplicateDatabase
-			if err != nil && !alreadyExists {
-				return err
-			}
-		}
-		for _, file := range spec.Schema {
-			if err := loadSchemaFile(ctx, conn, spec, spec.Scenario.System.Path(file.Value)); err != nil {
-				return err
-			}
-		}
-		target := d.newDatabase(spec, origin, name)
-		defer target.disconnect(context.WithoutCancel(ctx)) // only a database without connections can be copied
-		for _, program := range spec.Setup {
-			if err := spec.RunSetup(ctx, program.Value, target); err != nil {
-				return fmt.Errorf("program %s: %w", program.Value, withSetupHint(err, spec.Scenario.System))
-			}
-		}
-		return nil
+		return conn.QueryRow(ctx, hasTableSQL).Scan(&made.HasTable)
 	})
+	if err == nil {
+		v.addTemplate(spec, made)
+	}
+	return err
+}
+
+// beginSeeding keeps the origin up until endSeeding, and returns a number for the new template.
+func (v *version) beginSeeding(ctx context.Context) (int, error) {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	v.seeding++
+	v.created++
+	if v.origin.IsUp() {
+		return v.created, nil
+	}
+	return v.created, v.origin.Restart(ctx) // it was stopped for a copy
+}
+
+func (v *version) endSeeding() {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	v.seeding--
+	v.isIdle.Broadcast()
+}
+
+// loadSchema sets the clock of a new template, and loads its schema files.
+func loadSchema(ctx context.Context, conn *pgx.Conn, spec store.Spec) error {
+	if hasOwnClock(spec) {
+		if err := dbclock.Start(ctx, conn, spec.Scenario.ClockOf().IsFrozen()); err != nil {
+			return err
+		}
+	}
+	if spec.Alias != "" {
+		_, err := conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{spec.Alias}.Sanitize())
+		pgErr, ok := errors.AsType[*pgconn.PgError](err)
+		alreadyExists := ok && pgErr.Code == duplicateDatabase
+		if err != nil && !alreadyExists {
+			return err
+		}
+	}
+	for _, file := range spec.Schema {
+		if err := loadSchemaFile(ctx, conn, spec, spec.Scenario.System.Path(file.Value)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Start clones the template database for a run, on the server reserved for spec.Slot. A database that the scenario
 // crashes gets a dedicated server, so that the run's other databases stay up.
 func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
-	v, template, err := d.template(ctx, spec)
-	if err != nil {
-		return nil, err
-	}
+	v, _ := d.versionOf(spec)
+	template, _ := v.templateOf(spec) // Prepare has made it
 	var on *slot
+	var err error
 	if spec.Scenario.Crashes(spec.Name) {
 		on, err = v.copyOrigin(ctx, spec.Clock)
 	} else {
@@ -265,12 +318,16 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 	if err != nil {
 		return nil, err
 	}
-	name, err := on.server.Clone(ctx, template)
+	name, err := on.server.Clone(ctx, template.Name)
 	if err != nil {
 		return nil, err
 	}
 	db := d.newDatabase(spec, on.server, name)
-	if spec.Effects {
+	db.usedNames = slices.Clone(template.UsedNames)
+	if template.HasTable {
+		err = on.server.List(ctx, append(declaredNames(spec), template.UsedNames...))
+	}
+	if err == nil && spec.Effects {
 		err = db.recordEffects(ctx)
 	}
 	if err == nil && spec.Scenario.HasStandby(spec.Name) {
@@ -322,6 +379,9 @@ func (v *version) isAsCopied(ctx context.Context, s *slot) bool {
 // copyOrigin starts a copy of the server that holds the template databases.
 func (v *version) copyOrigin(ctx context.Context, clock *virtual.Clock) (*slot, error) {
 	v.mutex.Lock()
+	for v.seeding > 0 {
+		v.isIdle.Wait()
+	}
 	server, err := v.origin.Copy(ctx, clock)
 	s := &slot{server: server, templates: len(v.templates)}
 	if err == nil {

@@ -43,6 +43,11 @@ func (d *database) listen(ctx context.Context, client store.Client, beforeQuery 
 		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
 			beforeQuery()
+			if statement.Command == "CREATE DATABASE" && client.Password == "" {
+				if err := d.list(ctx, statement.Object); err != nil && ctx.Err() == nil {
+					client.Abort(err)
+				}
+			}
 			if d.spec.Scenario.NotesPolls {
 				d.polls.Note(statement.Text)
 			}
@@ -73,6 +78,7 @@ func (d *database) sessionBase() uint32 {
 // checkName aborts the run if the programs connect to the default database by two different names. They
 // then expect two databases. A name that system.yaml lists for the database is always allowed.
 func (d *database) checkName(name string, abort func(error)) {
+	d.noteName(name)
 	system := d.spec.Scenario.System
 	if system.Stores().DefaultOf(d.spec.Kind.Name) != d.spec.Name || d.spec.Places.HasDatabase(name) {
 		return

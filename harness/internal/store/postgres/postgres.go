@@ -35,6 +35,7 @@ var Kind = &store.Kind{
 		Server:      "postgres",
 		Noun:        "the database",
 		SQL:         true,
+		KeepsSetup:  true,
 		Standby:     true,
 		Superuser:   true,
 		ReadOnly:    "25006",

@@ -169,7 +169,7 @@ func TestAfterAFailoverTheEffectsAreThoseOfTheStandby(t *testing.T) {
 
 func TestEachSlotHasAServerThatIsUsedAgain(t *testing.T) {
 	b, setups := open(t, "databases: {main: {setup: [migrate], superuser: true}, other: {}}", ""), 0
-	b.RunSetup = func(_ context.Context, _ string, target store.Store) error {
+	b.Setup = func(target store.Store) error {
 		setups++
 		b.work(target, "create role reader", "create table letter (id int)")
 		return nil

@@ -191,6 +191,9 @@ const extensionHint = "install PostgreSQL with that extension, as with `apt inst
 // withSetupHint adds advice to the error of a setup program that has printed a known PostgreSQL error.
 func withSetupHint(err error, system *scenario.System) error {
 	switch lacksPrivilege := missingPrivilege.MatchString(err.Error()); {
+	case strings.HasSuffix(err.Error(), superuserHintForTry), strings.HasSuffix(err.Error(), superuserHint),
+		strings.HasSuffix(err.Error(), extensionHint): // another database of the same setup has added it
+		return err
 	case missingExtension.MatchString(err.Error()):
 		return fmt.Errorf("%w\n%s", err, extensionHint)
 	case lacksPrivilege && system.IsDraft:

@@ -1,6 +1,7 @@
-// Package redis is the store for Redis and Valkey. Each run gets a new, empty server.
+// Package redis is the store for Redis and Valkey. Each run gets a new server.
 //
 //	server.go     starts and crashes it
+//	setup.go      keeps the keys of setup programs
 //	read.go       reads facts
 //	effects.go    reads the changed keys from the append-only file
 //	protocol.go   follows a worker's connection; resp.go, commands.go and scripts.go help it
@@ -23,9 +24,9 @@ import (
 // Kind describes the Redis store.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name: "Redis", Key: scenario.RedisName, Doc: "An empty Redis server for each scenario.", Noun: "Redis",
+		Name: "Redis", Key: scenario.RedisName, Doc: "A new Redis server for each scenario.", Noun: "Redis",
 		Codes: true, ReadOnly: "READONLY", ReadFails: "BUSY", Fields: []string{"host", "port", "url"},
-		Columns: columnsOf,
+		Columns: columnsOf, KeepsSetup: true,
 	},
 	Images: []string{"dragonfly", "keydb", "redis", "redis-stack", "redis-stack-server", "valkey"},
 	Ports:  []uint16{6379, 6380}, // without TLS, and with it
@@ -52,11 +53,24 @@ type driver struct {
 
 	mutex  sync.Mutex
 	folder string // empty until a server is needed
+	// dumps has the result of dumpScript after each setup, by store.Spec.SetupKey.
+	dumps sync.Map
 }
 
 func (*driver) Prepare(context.Context, store.Spec) error { return nil }
 
 func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error) {
+	s, err := d.startEmpty(ctx, spec)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.restore(ctx, s); err != nil {
+		return nil, errors.Join(fmt.Errorf("restore the keys of the setup: %w", err), s.Close(ctx))
+	}
+	return s, nil
+}
+
+func (d *driver) startEmpty(ctx context.Context, spec store.Spec) (*Store, error) {
 	options := Options{Marker: spec.Marker, Durable: spec.Effects || spec.Scenario.Crashes(spec.Name)}
 	sandboxes, err := d.host.Sandboxes(ctx)
 	if err == nil {

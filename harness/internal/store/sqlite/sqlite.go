@@ -22,16 +22,17 @@ import (
 // Kind describes the SQLite store.
 var Kind = &store.Kind{
 	StoreKind: &scenario.StoreKind{
-		Name:     "SQLite",
-		Server:   "sqlite",
-		Schemes:  []string{"sqlite", "file:"},
-		Noun:     "the database",
-		SQL:      true,
-		Embedded: true,
+		Name:       "SQLite",
+		Server:     "sqlite",
+		Schemes:    []string{"sqlite", "file:"},
+		Noun:       "the database",
+		SQL:        true,
+		Embedded:   true,
+		KeepsSetup: true,
 	},
 	Magic:      "SQLite format 3\x00", // https://www.sqlite.org/fileformat.html
 	Companions: []string{journal, wal, shm},
-	NewDriver:  func(host store.Host) store.Driver { return &driver{host: host, setups: map[setupKey]error{}} },
+	NewDriver:  func(host store.Host) store.Driver { return &driver{host: host} },
 }
 
 // driver implements store.Driver for SQLite. It needs no template databases, because every run's sandbox already
@@ -40,43 +41,19 @@ type driver struct {
 	host store.Host
 
 	mutex  sync.Mutex
-	setups map[setupKey]error
 	folder string // for copies; empty until one is needed
 }
 
-// setupKey identifies a setup by all inputs that can affect its programs.
-type setupKey struct {
-	system, database, variant, start string
-	stores                           string // see scenario.System.Routing; set only in the key of a failed attempt
-}
-
-func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
-	system, clock := spec.Scenario.System, spec.Scenario.ClockOf()
-	if clock.IsFrozen() {
+func (*driver) Prepare(_ context.Context, spec store.Spec) error {
+	if spec.Scenario.ClockOf().IsFrozen() {
 		return fmt.Errorf("database %s: SQLite's clock can't be frozen", spec.Name)
 	}
-	key := setupKey{system: system.File, database: spec.Name, variant: spec.Variant, start: clock.Start.String()}
-	failed := key // with another store, it may succeed
-	failed.stores = system.Routing()
-	d.mutex.Lock()
-	defer d.mutex.Unlock()
-	if _, done := d.setups[key]; done || spec.Saved != "" {
-		return nil
-	} else if err := d.setups[failed]; err != nil {
-		return err
-	}
-	for _, program := range spec.Setup {
-		if err := spec.RunSetup(ctx, program.Value, &database{}); err != nil {
-			err = fmt.Errorf("database %s of system %s: program %s: %w",
-				spec.Name, system.Name.Value, program.Value, err)
-			if ctx.Err() == nil {
-				d.setups[failed] = err
-			}
-			return err
-		}
-	}
-	d.setups[key] = nil
 	return nil
+}
+
+// Seed implements store.Seeder.
+func (*driver) Seed(_ context.Context, _ store.Spec, fill func(store.Store) error) error {
+	return fill(&database{})
 }
 
 // Save implements store.Saver. It saves no data, because the database is among the setup's files.

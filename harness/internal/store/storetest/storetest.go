@@ -30,14 +30,15 @@ import (
 // the test ends.
 type Bench struct {
 	*testing.T
-	// RunSetup runs the setup programs, if the system has any.
-	RunSetup func(ctx context.Context, program string, target store.Store) error
+	// Setup stands for the setup programs, if the system has any. It is called once for each store that names one.
+	Setup func(target store.Store) error
 	// Password is the store.Client.Password of new listeners.
 	Password string
 
-	kind   *store.Kind
-	driver store.Driver
-	system *scenario.System
+	kind     *store.Kind
+	driver   store.Driver
+	system   *scenario.System
+	isSeeded bool
 }
 
 var runs atomic.Int64
@@ -96,12 +97,16 @@ func (b *Bench) Start(slot int, plan Plan) (stores map[string]store.Store, end f
 	s := &scenario.Scenario{System: b.system, Steps: []scenario.Step{{Action: plan}}}
 	s.Prepare()
 	spec := store.Spec{
-		Scenario: s, Run: fmt.Sprint(os.Getpid(), "-", runs.Add(1)), Slot: slot, Effects: true, RunSetup: b.RunSetup,
+		Scenario: s, Run: fmt.Sprint(os.Getpid(), "-", runs.Add(1)), Slot: slot, Effects: true, SetupKey: "test",
 		Time: realTime{},
 	}
 	for _, spec.Store = range b.system.Stores() {
+		if len(spec.Setup) > 0 && !b.isSeeded {
+			b.Must(b.driver.(store.Seeder).Seed(b.Context(), spec, b.Setup))
+		}
 		b.Must(b.driver.Prepare(b.Context(), spec))
 	}
+	b.isSeeded = true
 	stores = map[string]store.Store{}
 	end = func() {
 		for name, each := range stores {

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"lostreply/harness/realtime"
 )
@@ -135,6 +137,37 @@ func (s *Server) Clone(ctx context.Context, template string) (string, error) {
 		return "", fmt.Errorf("clone database %s: %w", template, err)
 	}
 	return name, nil
+}
+
+// List creates an empty database for each name that pg_database lacks.
+func (s *Server) List(ctx context.Context, names []string) error {
+	for _, name := range names {
+		err := s.createFrom(ctx, plainTemplate, name)
+		if err != nil && !isDuplicate(err) {
+			return fmt.Errorf("list database %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// isDuplicate reports whether CREATE DATABASE has failed on its name. Of two concurrent ones, the second violates an index.
+func isDuplicate(err error) bool {
+	const duplicateDatabase, uniqueViolation = "42P04", "23505"
+	pgErr, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && slices.Contains([]string{duplicateDatabase, uniqueViolation}, pgErr.Code)
+}
+
+// Unlist drops the databases with some names, apart from those that every server has.
+func (s *Server) Unlist(ctx context.Context, names []string) error {
+	for _, name := range names {
+		if slices.Contains([]string{maintenanceDB, plainTemplate, clockTemplate, "template1"}, name) {
+			continue
+		}
+		if err := s.Drop(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // sharedStateSQL lists what a program can change outside its database: roles, settings and replication slots.
