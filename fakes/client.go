@@ -39,10 +39,12 @@ type Client struct {
 	// Webhooks lists the application's webhook endpoints. A POST to one of them counts as an event delivery.
 	Webhooks []*url.URL
 
-	lastReply atomic.Value // see LastReply
-	mutex     sync.Mutex
-	requests  []*clientRequest // see history.Operation.Sending
-	last      *clientRequest   // that the worker has made
+	lastReply  atomic.Value // see LastReply
+	hasGivenUp atomic.Bool
+	retryAt    atomic.Pointer[time.Time] // see NextRetry
+	mutex      sync.Mutex
+	requests   []*clientRequest // see history.Operation.Sending
+	last       *clientRequest   // that the worker has made
 	// postponed is the spawner request that Postpone has deferred, or nil.
 	postponed *clientRequest
 	// timeout is that of the last request's first attempt, and giveUp ends that attempt at once. Both may be nil.
@@ -318,6 +320,9 @@ func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, re
 	for earlier := 0; ctx.Err() == nil; earlier++ {
 		delay, isRetried := s.Client.retryDelay(request, reply, earlier)
 		if !isRetried {
+			if _, wouldRetry := s.Client.retryDelay(request, reply, 0); wouldRetry && !request.op.Injected {
+				s.Client.hasGivenUp.Store(true)
+			}
 			return reply
 		}
 		s.Client.awaitRetry(ctx, earlier, delay)
@@ -331,12 +336,24 @@ func (s *Server) retryUntilFinal(ctx context.Context, request *clientRequest, re
 	return reply
 }
 
+// HasGivenUp reports whether one of the worker's requests has failed at all its retries. c may be nil.
+func (c *Client) HasGivenUp() bool { return c != nil && c.hasGivenUp.Load() }
+
+// NextRetry returns the time until the retry that was scheduled last, or 0 if none is pending. c may be nil.
+func (c *Client) NextRetry() time.Duration {
+	if c == nil || c.retryAt.Load() == nil {
+		return 0
+	}
+	return max(0, c.retryAt.Load().Sub(c.Now()))
+}
+
 // awaitRetry sleeps for the delay of a retry, given the number of earlier ones. The caller must have called Work.Begin.
 //
 // A reverse proxy responds for a program that is down, so Route.Dial would not block, and the client would use up its
 // retries. awaitRetry therefore also waits until all programs are up. The first of several retries does not wait: it
 // shows what a caller does while its callee is down.
 func (c *Client) awaitRetry(ctx context.Context, earlier int, delay time.Duration) {
+	c.retryAt.Store(new(c.Now().Add(delay)))
 	c.Time.Sleep(delay, ctx.Done())
 	for (earlier > 0 || c.MaxRetries == 1) && ctx.Err() == nil && c.AnyDown() {
 		c.Time.Sleep(pollInterval, ctx.Done())

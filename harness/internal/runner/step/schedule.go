@@ -168,7 +168,7 @@ func (s *Schedule) awaitExits(ctx context.Context, fx *fixture.Fixture) ([]repor
 			return entries, err
 		}
 		if slices.Contains(s.Finish.Values(), name) {
-			if err := awaitExit(ctx, worker); err != nil {
+			if err := awaitExit(ctx, fx, worker); err != nil {
 				return entries, err
 			}
 			continue

@@ -171,7 +171,7 @@ func checkExit(
 	for previous := (*fixture.Worker)(nil); worker != previous; {
 		previous = worker
 		expectExit(worker, allowed)
-		err := awaitExit(ctx, worker)
+		err := awaitExit(ctx, fx, worker)
 		if err == nil && fx.Supervisor.HasBegun() {
 			worker, err = fx.Supervisor.AwaitRestart(ctx, worker.Name)
 		}
@@ -195,8 +195,8 @@ func expectExit(worker *fixture.Worker, allowed ExitStatuses) {
 }
 
 // awaitExit waits until a worker ends, with any status.
-func awaitExit(ctx context.Context, worker *fixture.Worker) error {
-	if err := worker.AwaitExit(ctx); err != nil {
+func awaitExit(ctx context.Context, fx *fixture.Fixture, worker *fixture.Worker) error {
+	if err := fx.AwaitExit(ctx, worker); err != nil {
 		reason := fmt.Sprintf("worker %s did not end: %v", worker.Name, err)
 		if left := worker.Leftovers(); len(left) > 0 {
 			reason += "; its first process did, but its children are still running: " +
