@@ -22,6 +22,7 @@ const (
 	related              // it uses what a check reads, or what the other side of a race writes
 	novel                // only this run has it
 	checked              // a change of what a check reads that differs, or the one before it
+	cause                // an uncaught exception, or a key that two sides read and then write
 	fault                // the fault, and the operation that it hit
 )
 

@@ -311,3 +311,26 @@ func TestAReadWithManyRowsSaysThatItShowsOnlySome(t *testing.T) {
 		}
 	}), map[string]int{"status c in its first rows": 1})
 }
+
+func TestAnUncaughtExceptionIsShownHoweverLongTheStoryIs(t *testing.T) {
+	for want, output := range map[string][]string{
+		`Exception in thread "scheduler" java.lang.NullPointerException`: {
+			`Exception in thread "scheduler" java.lang.NullPointerException`, "\tat Scheduler.run(Scheduler.java:7)",
+		},
+		"Exception in thread Thread-1: KeyError: 'id'": {"Exception in thread Thread-1:", `  File "app.py", line 3`, "KeyError: 'id'"},
+	} {
+		f := failureOf(func(b *historytest.Builder, hasFault bool) {
+			worker := b.Start("worker")
+			if write := worker.Insert("jobs", 1, fields{"status": "doing"}); hasFault {
+				b.Inject("blackhole", write)
+				for _, name := range strings.Fields("a b c d e f g h i j k l m n o p q r s t") {
+					worker.Insert(name, 1, fields{"status": "new"})
+					worker.Insert("log_"+name, 1, fields{"text": "new"})
+				}
+			}
+		})
+		output = append([]string{"IOError: first", "IOError: second"}, output...)
+		f.Run.Workers[0].Output, f.Run.Workers[0].OutputAfter = output, []int{2, 2, 9, 9, 9}
+		expectTexts(t, f, map[string]int{"logs " + want: 1})
+	}
+}

@@ -16,8 +16,10 @@ var (
 	// exceptionLine matches the line of a stack trace that has the type and the message of an exception or a panic.
 	exceptionLine = regexp.MustCompile(`^(Caused by: |Exception in thread "[^"]*" )?[\w.:$]*(Error|Exception)\b( \[\w+\])?: |` +
 		`^(\w+\.)+[A-Z]\w+: |\bpanic(:| serving|ked at) `)
-	failureLine = regexp.MustCompile(`^(\S.*)?(\b[Ff]ailed:|[a-z](Error|Exception)\()`)
-	leadingTime = regexp.MustCompile(`^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z| ?[-+][\d:]{4,5})?\]?\s*`)
+	// uncaughtLine matches how the JVM, Python and Ruby report an exception that has ended a thread or a task.
+	uncaughtLine = regexp.MustCompile(`^Exception in thread |^Task exception was never retrieved|terminated with exception`)
+	failureLine  = regexp.MustCompile(`^(\S.*)?(\b[Ff]ailed:|[a-z](Error|Exception)\()`)
+	leadingTime  = regexp.MustCompile(`^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(Z| ?[-+][\d:]{4,5})?\]?\s*`)
 )
 
 // withMessages returns a history whose log lines have no terminal escapes. Of a JSON object, it keeps only the messages.
@@ -64,9 +66,11 @@ func messageAt(output []string, index int) string {
 	return history.Truncate(printable(leadingTime.ReplaceAllString(text, "")), history.MaxErrorLine)
 }
 
+// longestTrace is the number of lines within which the message of an exception is looked for.
+const longestTrace = 60
+
 // exitReason returns the message of the exception or panic with which a worker has crashed, or else one of its last lines.
 func exitReason(w history.Worker) string {
-	const longestTrace = 60 // lines
 	for i := len(w.Output) - 1; i >= max(0, len(w.Output)-longestTrace); i-- {
 		if text := messageAt(w.Output, i); exceptionLine.MatchString(text) {
 			return text
@@ -77,7 +81,8 @@ func exitReason(w history.Worker) string {
 
 // The kinds of log lines, from the most to the least telling.
 const (
-	exceptionLog = iota
+	uncaughtLog = iota
+	exceptionLog
 	errorLog
 	otherLog
 )
@@ -113,14 +118,34 @@ func withLogs(lines []Line, f Failure) []Line {
 			}
 			line := Line{WorkerID: w.WorkerID, What: "logs " + text, after: after}
 			line.rank, line.isNew, seen[shape] = logged, f.Baseline != nil, true
+			if kind == uncaughtLog {
+				message := exceptionAfter(w.Output, i)
+				seen[history.WithoutIDs(message)] = true
+				line.What, line.rank = strings.TrimSpace(line.What+" "+message), cause
+			}
 			byKind[kind] = append(byKind[kind], line)
 		}
 	}
 	return withMostTelling(lines, byKind)
 }
 
+// exceptionAfter returns the message of the exception that a line only announces, or "". Python prints it after the trace.
+func exceptionAfter(output []string, index int) string {
+	if strings.HasPrefix(messageAt(output, index), `Exception in thread "`) { // the JVM has it in that line
+		return ""
+	}
+	for i := index + 1; i < min(len(output), index+longestTrace); i++ {
+		if text := messageAt(output, i); exceptionLine.MatchString(text) {
+			return text
+		}
+	}
+	return ""
+}
+
 func kindOfLog(raw, message string) int {
 	switch {
+	case uncaughtLine.MatchString(message):
+		return uncaughtLog
 	case exceptionLine.MatchString(message):
 		return exceptionLog
 	case statesError(raw), failureLine.MatchString(raw):
@@ -134,12 +159,12 @@ func withMostTelling(lines []Line, byKind [otherLog + 1][]Line) []Line {
 	for _, logs := range byKind {
 		slices.SortStableFunc(logs, func(a, b Line) int { return a.after - b.after })
 	}
-	logs := slices.Concat(byKind[exceptionLog], byKind[errorLog])
-	if len(byKind[exceptionLog]) == 0 {
+	logs := slices.Concat(byKind[uncaughtLog], byKind[exceptionLog], byKind[errorLog])
+	if len(byKind[uncaughtLog])+len(byKind[exceptionLog]) == 0 {
 		logs = append(logs, byKind[otherLog]...)
 	}
 	for _, log := range logs[:min(len(logs), roomOf[logged].most)] {
-		isLater := func(l Line) bool { return l.after > log.after || l.after == log.after && l.rank != logged }
+		isLater := func(l Line) bool { return l.after > log.after || l.after == log.after && l.rank == unranked }
 		at := slices.IndexFunc(lines, isLater)
 		if at < 0 {
 			at = len(lines)

@@ -147,9 +147,43 @@ func (d *difference) rankRace() {
 			best[l.shape] = max(best[l.shape], l.rank)
 		}
 	}
+	d.rankContestedKeys(reads, racing)
 	for _, i := range reads { // a side whose rival commits nothing has still made the same read
 		d.raise(i, min(best[d.lines[i].shape], novel))
 	}
+}
+
+// rankContestedKeys ranks the reads and writes of a key that two sides have both read before either has written it. That is
+// a lost update, even if no check reads the key.
+func (d *difference) rankContestedKeys(reads, racing []int) {
+	writes := map[int]int{} // by a read of a key, the next write of that key by the same side
+	for _, read := range reads {
+		l := d.lines[read]
+		at := slices.IndexFunc(racing, func(i int) bool {
+			return i > read && d.lines[i].party() == l.party() && d.lines[i].writesKey(l.op.Item)
+		})
+		if at >= 0 && !d.periodic[l.shape] {
+			writes[read] = racing[at]
+		}
+	}
+	for read, write := range writes {
+		for otherRead, otherWrite := range writes {
+			own, other := d.lines[read], d.lines[otherRead]
+			overlaps := read < otherWrite && otherRead < write
+			if overlaps && own.party() != other.party() && own.op.Item == other.op.Item {
+				d.raise(read, cause)
+				d.raise(write, cause)
+			}
+		}
+	}
+}
+
+// writesKey reports whether the line writes a key. The second write of a lost update may not change its value.
+func (l Line) writesKey(key string) bool {
+	if key != "" && l.op.Item == key {
+		return !l.isQuery && l.op.HasChanged()
+	}
+	return slices.ContainsFunc(l.changes, func(c change) bool { return c.Kind == history.KeyEffect && c.Object == key })
 }
 
 // usesDataOf reports whether the line reads, locks or changes the table or the key of a query.

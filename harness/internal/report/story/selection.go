@@ -14,7 +14,8 @@ import (
 // roomOf gives, for each rank, the length up to which a story takes such lines, and how many of them at most. The limits
 // leave room for the lower ranks, and don't pad a story that is already complete.
 var roomOf = [...]struct{ upTo, most int }{
-	fault: {8, 8}, checked: {14, 10}, novel: {17, 10}, related: {19, 4}, logged: {20, 2}, repeated: {12, 3}, common: {8, 4},
+	fault: {8, 8}, cause: {14, 5}, checked: {14, 10}, novel: {17, 10}, related: {19, 4}, logged: {20, 2}, repeated: {12, 3},
+	common: {8, 4},
 }
 
 // maxMissing is how many lines of the baseline a story shows.
@@ -24,24 +25,28 @@ const maxMissing = 3
 func (d *difference) selected() (lines, omitted []Line) {
 	candidates := d.withoutRepeats()
 	var kept []int
+	causes := 0 // they take no room from the lower ranks, which show their consequences
 	for r := fault; r > unranked; r-- {
 		own := items.Filter(candidates, func(i int) bool { return d.lines[i].rank == r })
-		room := max(0, min(roomOf[r].upTo-len(kept), roomOf[r].most))
+		room := max(0, min(roomOf[r].upTo-len(kept)+causes, roomOf[r].most))
 		switch {
 		case len(own) <= room || r == checked && d.AllChanges == "":
-		case r >= checked: // how it begins, and how it ends
+		case r == checked || r == fault: // how it begins, and how it ends
 			own = slices.Concat(own[:room-room/2], own[len(own)-room/2:])
 		default:
 			slices.SortStableFunc(own, func(a, b int) int { return d.distance(a) - d.distance(b) })
 			own = own[:room]
 		}
 		kept = append(kept, own...)
+		if r == cause {
+			causes = len(own)
+		}
 	}
+	requests := d.requestsBehind(kept)
 	left := len(items.Filter(d.lines, Line.isCheckedEffect))
 	for i, l := range d.lines {
-		hasSameOperation := func(other int) bool { return d.lines[other].op == l.op }
-		isOtherHalf := l.isAction() && l.op.IsInput() && slices.ContainsFunc(kept, hasSameOperation)
-		if !isOtherHalf && !slices.Contains(kept, i) {
+		isOfShownRequest := l.isAction() && requests[l.op]
+		if !isOfShownRequest && !slices.Contains(kept, i) {
 			continue
 		}
 		if lines = append(lines, l); l.isCheckedEffect() {
@@ -52,6 +57,21 @@ func (d *difference) selected() (lines, omitted []Line) {
 		omitted = []Line{{What: fmt.Sprintf("… and %d more of the checked changes and calls: %s prints all", left, d.AllChanges)}}
 	}
 	return lines, omitted
+}
+
+// requestsBehind returns the requests and webhooks of which a story shows both the arrival and the response: those among
+// the kept lines, and those whose handlers have made the kept writes.
+func (d *difference) requestsBehind(kept []int) map[*history.Operation]bool {
+	requests := map[*history.Operation]bool{}
+	for _, i := range kept {
+		switch l := d.lines[i]; {
+		case l.isAction() && l.op.IsInput():
+			requests[l.op] = true
+		case l.request != nil && len(l.changes) > 0:
+			requests[l.request] = true
+		}
+	}
+	return requests
 }
 
 // distance orders the lines of one rank: the requests that frame the others, and then those nearest to the fault.

@@ -174,6 +174,8 @@ func (l *Line) describeChanges(all []change) {
 	case len(texts) == 0 && !l.Database && l.op.Reply.Table != nil: // a script, whose result may tell a claim from a poll
 		got := l.op.Reply.Table.Rows[0][0]
 		l.What, keys = l.What+", and gets "+valueText(got), append(keys, fmt.Sprint(got == "null"))
+	case len(texts) == 0 && l.op.Item != "" && l.op.Story == "": // such as a SET of the value that the key has
+		l.What, keys = l.What+", "+shortIDs(l.op.Item), append(keys, history.KeyPattern(l.op.Item))
 	case len(texts) == 0:
 	case l.Database:
 		l.What, keys = "saves "+strings.Join(texts, ", "), keys[1:]
