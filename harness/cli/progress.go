@@ -109,7 +109,10 @@ func describeProgress(p search.Progress) string {
 	if p.Failed > 0 {
 		text += fmt.Sprintf(", %d failed", p.Failed)
 	}
-	if p.Left > 0 {
+	switch {
+	case p.Left > 0 && p.IsAtLeast:
+		text += ", at least " + report.RoughDuration(p.Left) + " left"
+	case p.Left > 0:
 		text += ", about " + report.RoughDuration(p.Left) + " left"
 	}
 	return text

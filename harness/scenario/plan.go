@@ -750,10 +750,8 @@ func (s *Scenario) ProgramsUsed() []string {
 			used[program.Name] = true
 		}
 	}
-	for _, database := range s.System.Databases.Entries {
-		for _, program := range database.Value.Setup {
-			used[program.Value] = true
-		}
+	for _, program := range s.System.SetupPrograms() {
+		used[program] = true
 	}
 	return slices.Sorted(maps.Keys(used))
 }

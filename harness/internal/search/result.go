@@ -121,17 +121,22 @@ func (s *State) unguarded() []string {
 	if wider.Only = slices.Clone(wider.Only); len(wider.Only) == 0 {
 		wider.Only = []string{scenario.Transient}
 	}
-	before := len(wider.Only)
+	isGuarded := true
 	for _, failure := range s.failures() {
-		isGuarded := func(t *Trial) bool { return t.IsQuick || slices.Contains(wider.Only, t.Kind) }
-		if !slices.ContainsFunc(failure.trials, isGuarded) && len(s.MustFail.Titles) == 0 {
-			wider.Only = append(wider.Only, failure.example.Kind)
+		if slices.ContainsFunc(failure.trials, func(t *Trial) bool { return t.IsQuick }) || len(s.MustFail.Titles) > 0 {
+			continue
+		}
+		isGuarded = false
+		for _, name := range []string{scenario.Transient, failure.example.Kind} {
+			if !slices.Contains(wider.Only, name) {
+				wider.Only = append(wider.Only, name)
+			}
 		}
 	}
-	if len(wider.Only) == before {
+	if isGuarded {
 		return nil
 	}
-	return []string{"--quick would miss a failure. To guard its fix in pull requests, name its kind: " + wider.String()}
+	return []string{"--quick would miss a failure. To guard its fix in pull requests, name its kind beside transient: " + wider.String()}
 }
 
 // otherOutcomes counts the passed runs that have ended with another outcome of `any` than the run without a fault,

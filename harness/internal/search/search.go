@@ -234,6 +234,13 @@ func (x *search) execute(ctx context.Context) {
 	}
 }
 
+// RunWithoutFault runs a searching scenario as its search would begin, and plans nothing.
+func (r *Runner) RunWithoutFault(ctx context.Context, s *scenario.Scenario) report.Result {
+	x := r.newSearch(s)
+	x.runWithoutFault(ctx)
+	return x.baseline
+}
+
 // runWithoutFault makes the baseline. If the work of a race comes late, it makes another that waits for that.
 func (x *search) runWithoutFault(ctx context.Context) {
 	x.runBaseline(ctx, plan.WorkloadOf(x.scenario))
@@ -487,10 +494,11 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	began, done := realtime.Now(), 0
 	progress := func() Progress {
 		total, left := len(x.state.Trials), len(pending)-done
-		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left)}
+		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left), IsAtLeast: done == 0}
 		now.Failed = len(x.state.with(report.FaultFailed))
-		if done >= 2*x.limiter.Parallel() {
-			now.Left = realtime.Since(began) / time.Duration(done) * time.Duration(left)
+		if done > 0 {
+			begun := float64(min(left, x.limiter.Parallel()-1)) / 2 // the runs in progress are half done, on average
+			now.Left = time.Duration(float64(realtime.Since(began)) / (float64(done) + begun) * (float64(left) - begun))
 		}
 		return now
 	}

@@ -43,7 +43,7 @@ var Faults = completed([]Fault{
 	},
 	{
 		FaultID: "crash-after-commit", Kind: faultkind.Killed, QuickAt: everywhere,
-		At:    atWrite,
+		At:    atWrite | atSchemaChange,
 		Phase: reply, end: killed,
 		Description: "crash right after the commit",
 		TypicalBug:  "never resumes the job",

@@ -43,7 +43,9 @@ func followsRedis(pl *Plan, p Point) bool {
 	if p.PointKind == atStoreRead && !isAtRedis(pl, p) {
 		return false
 	}
-	return pl.History.Any(func(op *history.Operation) bool { return op.To == scenario.RedisName && op.ID < p.ID && isChange(op) })
+	return pl.History.Any(func(op *history.Operation) bool {
+		return op.To == scenario.RedisName && op.ID < p.ID && op.HasChanged()
+	})
 }
 
 // isLastBeforeLoss selects a point that no operation follows before which Redis loses its keys.

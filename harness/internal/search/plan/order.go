@@ -17,20 +17,42 @@ func InTableOrder(all []Planned) []Planned {
 
 // RunOrder returns the indexes of faults that are InTableOrder, in the order in which they should run.
 //
-// Those of a quick search come first. Among them and among the others, each point gets one fault before any gets two.
-// Uncommitted writes and housekeeping get their first when the other points get their second. The repeats of a statement,
-// and the kind hold, come last.
-func RunOrder(all []Planned) []int {
-	ranks, order := make([][]int, len(all)), make([]int, len(all))
-	seen := map[string]int{}
+// Those of a quick search come first. Among them and among the others, changes of the schema, the repeats of a statement and
+// the kind hold come last. Within each of these four stages, points and kinds take turns: see inTurns.
+func RunOrder(all []Planned) (order []int) {
+	var stages [4][]int
 	for i, p := range all {
-		isLast := p.isRepeat || p.Kind == faultkind.Hold
-		point := fmt.Sprintln(p.Site(), p.workload.isReversed, p.workload.after != nil, p.IsQuick(), isLast)
-		seen[point]++
-		turn := seen[point] + oneIf(p.PointKind == inTransaction || p.isHousekeeping)
-		order[i], ranks[i] = i, []int{oneIf(!p.IsQuick()), oneIf(isLast), turn}
+		isLast := p.isRepeat || p.PointKind == atSchemaChange || p.Kind == faultkind.Hold
+		stage := 2*oneIf(!p.IsQuick()) + oneIf(isLast)
+		stages[stage] = append(stages[stage], i)
 	}
-	slices.SortFunc(order, func(a, b int) int { return cmp.Or(slices.Compare(ranks[a], ranks[b]), a-b) })
+	for _, stage := range stages {
+		order = append(order, inTurns(all, stage)...)
+	}
+	return order
+}
+
+// inTurns orders the indexes of some faults. The next is at a point that has had the fewest runs, and then of the kind that
+// has had the fewest. The table decides a tie. Uncommitted writes and housekeeping count as if they had had one run.
+func inTurns(all []Planned, left []int) (order []int) {
+	points, runsOfPoint, runsOfKind := map[int]string{}, map[string]int{}, map[string]int{}
+	for _, i := range left {
+		p := all[i]
+		points[i] = fmt.Sprintln(p.Site(), p.workload.isReversed, p.workload.after != nil)
+	}
+	turnOf := func(i int) int {
+		p := &all[i]
+		return runsOfPoint[points[i]] + oneIf(p.PointKind == inTransaction || p.isHousekeeping)
+	}
+	for len(left) > 0 {
+		next := slices.MinFunc(left, func(a, b int) int {
+			return cmp.Or(turnOf(a)-turnOf(b), runsOfKind[all[a].Kind]-runsOfKind[all[b].Kind])
+		})
+		order = append(order, next)
+		left = slices.DeleteFunc(left, func(i int) bool { return i == next })
+		runsOfPoint[points[next]]++
+		runsOfKind[all[next].Kind]++
+	}
 	return order
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -18,6 +19,7 @@ type Planned struct {
 	Point
 	workload *Workload
 	rivalry  rivalry
+	isQuick  bool
 	furtherRun
 }
 
@@ -57,9 +59,25 @@ func (p Planned) Name() string {
 	return name
 }
 
-// IsQuick reports whether a quick search injects the fault: its row says so, or the scenario names its kind.
-func (p Planned) IsQuick() bool {
-	return p.QuickAt&p.PointKind != 0 || p.workload.scenario.Faults.Names(p.Kind)
+// IsQuick reports whether a quick search injects the fault: see markQuick.
+func (p Planned) IsQuick() bool { return p.isQuick }
+
+// markQuick marks the faults of the quick rows. A kind that the scenario names is quick as a whole if it has none of
+// those, as it would get no run, or if `transient` has selected it already, so that its name can mean nothing else.
+func (pl *Plan) markQuick(all []Planned) {
+	search, hasQuickFault := pl.scenario.Faults, map[string]bool{}
+	for i, p := range all {
+		if p.QuickAt&p.PointKind != 0 {
+			all[i].isQuick = true
+			hasQuickFault[p.Kind] = true
+		}
+	}
+	for i, p := range all {
+		isWantedWhole := !hasQuickFault[p.Kind] || search.Names(scenario.Transient)
+		if search.Names(p.Kind) && isWantedWhole {
+			all[i].isQuick = true
+		}
+	}
 }
 
 // Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
@@ -152,6 +170,7 @@ func (pl *Plan) Faults() (all []Planned) {
 			}
 		}
 	}
+	pl.markQuick(all)
 	return all
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"lostreply/harness/history"
 	"lostreply/harness/internal/historytest"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -111,11 +112,12 @@ func names(faults []Planned, wanted func(Planned) bool) (all []string) {
 	return all
 }
 
-func TestQuickFaultsComeFirstAndPointsTakeTurns(t *testing.T) {
+func TestQuickFaultsComeFirstAndPointsAndKindsTakeTurns(t *testing.T) {
 	faults := planOf(t, "", startsFirst, 0, sets("taken", "done")).Faults()
-	var want []string
-	for _, row := range []string{"crash-after-commit", "reset-before-commit", "reset-after-commit", "store-outage"} {
-		want = append(want, row+" at update jobs of jobs.state → taken", row+" at update jobs of jobs.state → done")
+	const taken, done = " at update jobs of jobs.state → taken", " at update jobs of jobs.state → done"
+	want := []string{
+		"crash-after-commit" + taken, "reset-before-commit" + done, "reset-after-commit" + taken, "store-outage" + done,
+		"crash-after-commit" + done, "reset-before-commit" + taken, "reset-after-commit" + done, "store-outage" + taken,
 	}
 	quick, all := names(faults, Planned.IsQuick), names(faults, func(Planned) bool { return true })
 	if !slices.Equal(quick, want) || !slices.Equal(all[:len(want)], want) || !strings.HasPrefix(all[len(all)-1], "plain-hold") {
@@ -190,5 +192,43 @@ func TestAReleaseThatIsShutDownGetsFaultsAndTakesItsRivalAlong(t *testing.T) {
 	}
 	if !slices.Equal(killed, []string{"w", "w-2"}) {
 		t.Errorf("the run ends the workers %v, want w and w-2", killed)
+	}
+}
+
+func TestASchemaChangeGetsOneCrashAndComesLast(t *testing.T) {
+	faults := planOf(t, "", startsFirst, 0, func(w *worker) {
+		create := historytest.Statement("create table", "archive", "create table archive ()")
+		create.Access = history.Changes
+		w.Do(create)
+		sets("done")(w)
+	}).Faults()
+	atSchema := names(faults, func(p Planned) bool { return p.Verb == "create table" })
+	quick := names(faults, Planned.IsQuick)
+	if len(atSchema) != 1 || !strings.HasPrefix(atSchema[0], "crash-after-commit") || quick[len(quick)-1] != atSchema[0] {
+		t.Errorf("the schema change gets %q, and the quick faults are %q", atSchema, quick)
+	}
+}
+
+func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
+	pl := planOf(t, "", startsFirst, 0, sets("done"))
+	for kinds, want := range map[string]string{
+		"killed":             "crash-after-commit",
+		"killed deadlock":    "crash-after-commit deadlock",
+		"transient deadlock": "crash-after-commit deadlock",
+		"transient killed":   "crash-after-commit crash-before-commit",
+	} {
+		pl.scenario.Faults.Only = nil
+		for kind := range strings.FieldsSeq(kinds) {
+			pl.scenario.Faults.Only = append(pl.scenario.Faults.Only, text(kind))
+		}
+		var got []string
+		for _, p := range pl.Faults() {
+			if p.IsQuick() && (p.Kind == "killed" || p.Kind == "deadlock") {
+				got = append(got, string(p.FaultID))
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("faults %s: got %q, want %s", kinds, got, want)
+		}
 	}
 }

@@ -33,6 +33,7 @@ import (
 const (
 	precedesFault       = "it precedes a fault that a step places"
 	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
+	changesSchema       = "a change of the schema gets only a crash after its commit"
 	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
 	onlyPolls           = "it only polls, and also does so when there is no work"
 	isPlainRead         = "it reads no table or key, blocks until there is work, or fails by itself"
@@ -132,6 +133,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 	calls, total := callShapes{}, map[string]int{}
 	isSearched := map[string]bool{} // by loop and updated rows
 	operations, iterations := pl.withoutLongLoops(pl.searchedOperations())
+	isSchemaChange := schemaChangesOf(pl.History)
 	for _, each := range operations {
 		p, shape := pl.pointAt(each.Operation), each.Shape
 		if p.Kind != history.Query {
@@ -143,6 +145,12 @@ func (pl *Plan) operationPoints() (points []Point) {
 				continue
 			}
 			p.PointKind = atStartUp
+		} else if isSchemaChange[p.ID] {
+			pl.reasons[p.ID] = changesSchema
+			if p.PointKind != atWrite {
+				continue
+			}
+			p.PointKind = atSchemaChange
 		}
 		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
 		if commit := pl.commits[p.ID]; commit != nil && commit.updated != "" {
@@ -200,7 +208,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	recursWithoutWork := map[string]bool{}
 	for _, op := range pl.polls.Operations {
 		if op.Request.Time > lastSearched {
-			recursWithoutWork[op.Shape()] = true
+			recursWithoutWork[op.ShapeWithKey()] = true
 		}
 	}
 	for _, op := range baseline.Operations {
@@ -213,7 +221,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 			if op.Verb != history.CommitName && pl.stepOf(beginOf(op)) >= pl.begins { // such a COMMIT has nothing to save
 				pl.reasons[op.ID] = isPlainRead
 			}
-		case isRead && op.Reply.Idle && recursWithoutWork[op.Shape()] && !pl.isInHandler(op):
+		case isRead && op.Reply.Idle && recursWithoutWork[op.ShapeWithKey()] && !pl.isInHandler(op):
 			pl.reasons[op.ID] = onlyPolls
 		case isRead, isCall:
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
@@ -275,19 +283,20 @@ func (pl *Plan) isInHandler(op *history.Operation) bool {
 }
 
 // loopOf distinguishes operations of one shape that are no loop, because the scenario has a step for each: two `send`
-// steps to one route, or two runs of a command. A call before any input does not stand in for those of the work either.
+// steps to one route, or two runs of a command. A call before any input does not stand in for those of the work, nor does
+// a command on one key for the same command on another.
 func (pl *Plan) loopOf(op *history.Operation) string {
-	at := pl.stepOf(beginOf(op))
+	at, key := pl.stepOf(beginOf(op)), history.KeyPattern(op.Item)
 	if op.Kind == history.ServiceCall && at < pl.firstInput() {
 		return " before any input"
 	}
 	if at < len(pl.steps) {
 		run, isRun := pl.steps[at].Action.(*step.Run)
 		if isRun && slices.Contains(run.As.Or(run.Program).Values(), op.Worker) || pl.isInHandler(op) {
-			return fmt.Sprint(" in step ", at)
+			return fmt.Sprint(key, " in step ", at)
 		}
 	}
-	return ""
+	return key
 }
 
 // withoutLongLoops drops the operations in the middle of a loop, which keepInLoop would drop later. A day of timer

@@ -139,7 +139,7 @@ func hasLaterEvent(pl *Plan, p Point) bool {
 func precedesWebhook(pl *Plan, p Point) bool {
 	isLaterCall := func(op *history.Operation) bool {
 		isBetween := p.ID < op.ID && op.ID < p.ClientRequest.Next.ID
-		return isBetween && op.To == p.To && isServiceChange(op)
+		return isBetween && op.To == p.To && op.HasChangedService()
 	}
 	return isFollowedByWebhook(pl, p) && !pl.History.Any(isLaterCall)
 }

@@ -106,7 +106,8 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 		at := pl.stepOf(op.Request.Sequence)
 		for _, side := range []int{r.first, r.second} { // in the baseline, the second side may have nothing left to do
 			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2 && !pl.isTimerSide(side)
-			if (at == side || at == side+1) && isLate && isChange(op) {
+			isEffect := op.HasChanged() || op.Kind == history.PeerCall && op.Replied() && op.MayChange()
+			if (at == side || at == side+1) && isLate && isEffect {
 				p.otherSideLasts = pl.quietOfSides()
 				if pl.lateWork > 0 {
 					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.maxHold))

@@ -57,7 +57,7 @@ func (pl *Plan) Work() (all []Work) {
 // periodicCalls returns the shapes of the calls that recur until the horizon.
 func (pl *Plan) periodicCalls() map[string]bool {
 	calls, periodic := occurrences{}, map[string]bool{}
-	for _, op := range pl.History.Where(isServiceChange).Operations {
+	for _, op := range pl.History.Where((*history.Operation).HasChangedService).Operations {
 		calls.add(op.Shape(), op.Request.Time)
 		periodic[op.Shape()] = calls.isPeriodic(op.Shape()) && op.Request.Time >= pl.lastTenth()
 	}

@@ -279,7 +279,7 @@ var reversedSides = Fault{
 func (w *Workload) Reversal() Planned {
 	p := wholeJobPoint(atSides, "")
 	p.Place.Names = []string{wholeJobNames[atSides]}
-	return Planned{Fault: reversedSides, Point: p, workload: w}
+	return Planned{Fault: reversedSides, Point: p, workload: w, isQuick: true}
 }
 
 // WithoutInjection returns the history of a run of Reversal or Compensation, as if the file had those steps.
