@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"lostreply/harness/internal/initialize"
 	"lostreply/harness/internal/report"
@@ -35,7 +36,7 @@ func (c *initCommand) Run(ctx context.Context) error {
 		fmt.Println(file + " has no check yet, so it can't run. Add one: see its comments")
 	}
 	for _, note := range files.Notes {
-		fmt.Println("note   " + note)
+		fmt.Println("note   " + strings.ReplaceAll(note, "\n", "\n       "))
 	}
 	run := commandName() + " run --quick"
 	if c.Out != "" {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"lostreply/harness/internal/faultkind"
+	"lostreply/harness/internal/search"
 	"lostreply/harness/internal/testinput"
 )
 
@@ -258,7 +259,8 @@ func (c benchCase) lostreply(t *testing.T, project, variable, arguments string) 
 			t.Errorf("%s has a secret", path)
 		}
 	}
-	if skippedScenario.Match(output) {
+	unselected := strings.Count(string(output), "skip "+search.NothingSelected) // drafts that `only` leaves out
+	if strings.Count(string(output), "\n  skip ") > unselected {
 		testinput.Skip(t, "lostreply has skipped a scenario")
 	}
 	verb, _, _ := strings.Cut(arguments, " ")

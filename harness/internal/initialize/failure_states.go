@@ -28,20 +28,25 @@ func (s *session) checkOutcome(job draft.Job) error {
 		anyway = append(anyway, failuresIn(job.After[len(job.After)-1].Run)...)
 	}
 	definition, _ := yaml.Get(s.system.Jobs, job.Name)
+	var phrases, flags []string
 	for _, each := range failuresIn(job.Run) {
 		state := strings.TrimSuffix(each.name+"="+each.state, "=")
+		flag := "--expect-failure '" + prefixOf(job.Name) + state + "'"
 		switch {
 		case slices.Contains(anyway, each), slices.Contains(definition.ExpectFailure, state), each.isInsertedBy(job):
 		case each.comesFrom(dataSentBy(job)):
 			s.note(fmt.Sprintf("your worker %s. The job sends that word, so this counts as its result", each))
-		default:
-			advice := cmp.Or(s.jobAdvice(job, job.Run), "\nGive a job that succeeds with --job") +
-				"\nOr is that the job's purpose? Then add:  --expect-failure '" + prefixOf(job.Name) + state + "'"
-			const format = "your worker %s, although there was no fault.%s%s"
-			return project.NeedsInputf(format, each, s.outputExcerpt(job.Run, programsOf(job)), advice)
+		case !slices.Contains(flags, flag):
+			phrases, flags = append(phrases, each.String()), append(flags, flag)
 		}
 	}
-	return nil
+	if len(flags) == 0 {
+		return nil
+	}
+	advice := cmp.Or(s.jobAdvice(job, job.Run), "\nGive a job that succeeds with --job") +
+		"\nOr is that the job's purpose? Then add:  " + strings.Join(flags, " ")
+	const format = "your worker %s, although there was no fault.%s%s"
+	return project.NeedsInputf(format, strings.Join(phrases, " and "), s.outputExcerpt(job.Run, programsOf(job)), advice)
 }
 
 // isInsertedBy reports whether the job's own SQL creates the row in that state. lostreply generates such a row for a

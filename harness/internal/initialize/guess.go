@@ -30,7 +30,7 @@ type guess struct {
 // inferJob returns the first guess that the programs process, with its run.
 func (s *session) inferJob(ctx context.Context, job draft.Job) (draft.Job, error) {
 	idle, periodic := s.idle, s.idle.restart.Heartbeats()
-	hasWork := idle.start.Any(func(op *history.Operation) bool { return isChange(op) && !periodic[op.Shape()] })
+	hasWork := idle.start.Any(func(op *history.Operation) bool { return isWork(op) && !periodic[op.Shape()] })
 	polled, err := s.findPolled(ctx, idle.embeddedGuesses)
 	if err != nil {
 		return job, err
@@ -62,7 +62,7 @@ func (s *session) inferJob(ctx context.Context, job draft.Job) (draft.Job, error
 		if job.Once { // what each start does is the job itself, and no background activity
 			s.idle = idleRun{}
 		}
-	} else if onlyPolls := problem != nil && !idle.start.Any(isServiceChange); !hasWork || onlyPolls {
+	} else if onlyPolls := problem != nil && !idle.start.Any((*history.Operation).HasChangedService); !hasWork || onlyPolls {
 		return job, cmp.Or(problem, s.askForJob())
 	}
 	job, err = s.findMode(ctx, job)

@@ -4,13 +4,13 @@
 //   - run.go executes one scenario, and repeats it until the system lacks nothing that it uses
 //   - idle.go observes the programs without a job, and guess.go infers a job from what they poll
 //   - job.go finds out how to submit each job, and work.go tells its work from background activity
+//   - drafts.go makes the further runs that the drafts need, and writes each one when it is ready
 //   - validate.go, payments.go and failure_states.go explain why a run without a fault is unusable
 //
 // Package project has the description of the system, and package draft writes the scenarios.
 package initialize
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,9 +19,6 @@ import (
 	"strings"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
-	"lostreply/harness/history"
 	"lostreply/harness/internal/initialize/draft"
 	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/runner"
@@ -62,12 +59,13 @@ type session struct {
 	isIdleKnown chan struct{}
 
 	mutex       sync.Mutex
-	notes       []string
+	result      Result
+	told        []string // see tell
 	neverCalled []string // see fixture.Fixture.NeverCalled
 }
 
-// Run writes system.yaml and the drafts, and keeps every file that exists. It returns a project.NeedsInput error, and
-// writes neither, if a job fails or if an existing system.yaml lacks what the drafts need.
+// Run writes system.yaml as soon as the jobs work, and each draft when it is ready. It keeps every file that exists. It
+// returns a project.NeedsInput error if a job fails, or if an existing system.yaml lacks what the drafts need.
 func Run(ctx context.Context, shared *prepare.Shared, options Options) (Result, error) {
 	if files := options.Flags.OpenAPI; len(files) > 0 {
 		options.Stage("reading " + strings.Join(files, " and "))
@@ -90,50 +88,72 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (Result, 
 		isIdleKnown: make(chan struct{}),
 	}
 	jobs, err := s.observe(ctx)
-	var drafts []draft.Draft
 	if err == nil {
-		drafts, err = s.draft(ctx, jobs)
+		err = s.writeDrafts(ctx, jobs)
+	}
+	if err == nil {
+		err = s.finish()
 	}
 	if errors.As(err, new(project.NeedsInput)) {
 		return Result{}, project.NeedsInputf("%s", system.Conceal(err.Error()+system.Advice()))
 	} else if err != nil {
 		return Result{}, err
 	}
-	return s.write(drafts)
+	return s.result, nil
 }
 
 // observe starts the programs once, and then runs them without a job and with each job. These runs are concurrent, so
 // that a mistyped job need not wait for the idle run, which takes two starts and two virtual days.
+//
+// The error has the problems of all jobs, since each further attempt would cost the user minutes.
 func (s *session) observe(ctx context.Context) ([]draft.Job, error) {
 	if err := s.observeStart(ctx); err != nil {
 		return nil, err
 	}
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return s.observeIdle(ctx) })
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	var idle sync.WaitGroup
+	idle.Go(func() {
+		if err := s.observeIdle(ctx); err != nil {
+			stop(err)
+		}
+	})
+	jobs, problems := s.observeJobs(ctx)
+	if ctx.Err() == nil && len(problems) > 0 {
+		stop(errors.Join(problems...))
+	}
+	idle.Wait()
+	return jobs, context.Cause(ctx)
+}
+
+// observeJobs runs each job once its predecessor has worked. It returns the jobs, and the problems of those that fail.
+func (s *session) observeJobs(ctx context.Context) ([]draft.Job, []error) {
 	names := yaml.Names(s.system.Jobs)
 	if len(names) == 0 {
 		names = []string{scenario.UnnamedJob}
 	}
-	jobs, isKnown := make([]draft.Job, len(names)), make([]chan struct{}, len(names))
+	jobs, problems := make([]draft.Job, len(names)), make([]error, len(names))
+	works, hasEnded := make([]bool, len(names)), make([]chan struct{}, len(names))
+	var running sync.WaitGroup
 	for i, name := range names {
-		isKnown[i] = make(chan struct{})
+		hasEnded[i] = make(chan struct{})
 		definition, _ := yaml.Get(s.system.Jobs, name)
-		group.Go(func() (err error) {
+		running.Go(func() {
+			defer close(hasEnded[i])
 			job := s.newJob(name, definition)
 			if before := slices.Index(names, definition.After.Value); before >= 0 {
-				if err := await(ctx, isKnown[before]); err != nil {
-					return err
+				<-hasEnded[before]
+				if !works[before] {
+					return
 				}
 				job.After = append(slices.Clone(jobs[before].After), jobs[before])
 			}
-			if jobs[i], err = s.observeJob(ctx, job); err != nil {
-				return inJob(name, err)
-			}
-			close(isKnown[i])
-			return nil
+			job, err := s.observeJob(ctx, job)
+			jobs[i], problems[i], works[i] = job, inJob(name, err), err == nil
 		})
 	}
-	return jobs, group.Wait()
+	running.Wait()
+	return jobs, slices.DeleteFunc(problems, func(err error) bool { return err == nil })
 }
 
 func await(ctx context.Context, done <-chan struct{}) error {
@@ -145,144 +165,47 @@ func await(ctx context.Context, done <-chan struct{}) error {
 	}
 }
 
-// maxDraftings limits how often the drafts are written. Only a program whose calls differ in each run reaches it.
-const maxDraftings = 3
-
-// draft returns the drafts of the jobs. Their further runs may add or rename calls, which their checks name. It then
-// starts over.
-func (s *session) draft(ctx context.Context, jobs []draft.Job) (drafts []draft.Draft, _ error) {
-	for attempt := 1; ; attempt++ {
-		for _, job := range jobs {
-			err := errors.Join(s.system.NoteJob(job.Name, job.Works, job.Database), s.system.AddClient(job.Name))
-			if err != nil {
-				return nil, err
-			}
-		}
-		system, further := s.system.Loaded(), &furtherRuns{session: s}
-		drafts, notes := draft.All(draft.Application{
-			System: system, Parameterize: s.system.Parameterize, Start: s.idle.start, Restart: s.idle.restart,
-			Observe: func(steps []scenario.Step) (history.History, bool) { return further.observe(ctx, steps) },
-			Exists:  s.Dir.Has,
-		}, jobs)
-		if err := cmp.Or(context.Cause(ctx), further.err); err != nil {
-			return nil, err
-		}
-		if attempt < maxDraftings {
-			if err := s.learnIDs(ctx, jobs, further.runs); err != nil {
-				return nil, err
-			}
-		}
-		if s.system.Loaded() == system || attempt == maxDraftings {
-			s.note(notes...)
-			return drafts, nil
-		}
+// saveSystem writes system.yaml, or makes sure that the user's file has all that the runs have used so far.
+func (s *session) saveSystem() error {
+	isNew, err := s.system.Save()
+	if isNew {
+		s.noteWritten(s.Dir.SystemFile())
 	}
+	return err
 }
 
-// furtherRuns executes the runs that the drafts ask for, and keeps them.
-type furtherRuns struct {
-	*session
-	runs []furtherRun
-	err  error // the first problem of lostreply itself
+func (s *session) noteWritten(file string) {
+	s.Log(file + " is ready")
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.result.Written = append(s.result.Written, file)
 }
 
-type furtherRun struct {
-	steps []scenario.Step
-	history.History
-}
-
-// observe implements draft.Application.Observe.
-func (f *furtherRuns) observe(ctx context.Context, steps []scenario.Step) (history.History, bool) {
-	r, err := f.run(ctx, "observing further runs for the drafts", runSpec{steps: fixed(steps...)})
-	if err == nil {
-		err = f.system.AddIgnored(r.unfaked)
-	}
-	if errors.As(err, new(project.NeedsInput)) { // the other drafts are still useful
-		f.note(err.Error())
-		return history.History{}, false
-	}
-	f.mutex.Lock()
-	defer f.mutex.Unlock()
-	if f.err = cmp.Or(f.err, err); err != nil || r.problem != "" {
-		return history.History{}, false
-	}
-	f.runs = append(f.runs, furtherRun{steps, r.History})
-	return r.History, true
-}
-
-// learnIDs merges the calls whose paths differ only in an ID between two instances of a job. That renames calls, so the
-// jobs then run again.
-func (s *session) learnIDs(ctx context.Context, jobs []draft.Job, runs []furtherRun) error {
-	hasIDs := false
-	for _, job := range jobs {
-		for _, other := range runs {
-			if !submitsSecond(other.steps, job) {
-				continue
-			}
-			found, err := s.system.LearnIDs(job.Run, other.History)
-			if err != nil {
-				return err
-			}
-			hasIDs = hasIDs || found
-		}
-	}
-	if !hasIDs {
-		return nil
-	}
-	s.Log("found an ID in the URL path of a call, so the runs are repeated")
-	group, ctx := errgroup.WithContext(ctx)
-	for i := range jobs {
-		group.Go(func() error {
-			r, err := s.runJob(ctx, jobs[i])
-			if err == nil {
-				jobs[i].Run = r.History
-			}
-			return err
-		})
-	}
-	return group.Wait()
-}
-
-// write creates the files that don't exist.
-func (s *session) write(drafts []draft.Draft) (result Result, _ error) {
+// finish completes system.yaml and the result, once all runs have ended.
+func (s *session) finish() error {
 	notes, err := s.system.AddUnusedAnswers()
 	if err != nil {
-		return result, project.NeedsInput{Reason: err}
+		return project.NeedsInput{Reason: err}
 	}
 	s.note(slices.Concat(notes, s.system.UndescribedCalls())...)
 	if len(s.neverCalled) > 0 {
 		s.note("your programs look up " + strings.Join(s.neverCalled, " and ") + ", but never connect")
 	}
-	if problems := s.system.Loaded().ValidateQueries(); len(problems) > 0 { // only now are all stores known
-		return result, project.NeedsInput{Reason: problems}
+	if s.system.HasFile() {
+		s.result.Kept = slices.Insert(s.result.Kept, 0, s.Dir.SystemFile())
 	}
-	if file := s.Dir.SystemFile(); !s.system.HasFile() {
-		if err := s.system.CreateFile(); err != nil {
-			return result, err
-		}
-		result.Written = append(result.Written, file)
-	} else if lines := s.system.MissingLines(); lines != "" {
-		const format = "the runs have used the lines below. Add or change them in %s, and run `init` again:\n\n    %s"
-		return result, project.NeedsInputf(format, file, strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n    "))
-	} else {
-		result.Kept = append(result.Kept, file)
+	s.result.Notes = slices.Compact(slices.Sorted(slices.Values(s.result.Notes))) // concurrent runs add them in any order
+	return s.saveSystem()
+}
+
+// tell logs a line once. Unlike a note, it also appears if `init` then fails.
+func (s *session) tell(line string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if !slices.Contains(s.told, line) {
+		s.told = append(s.told, line)
+		s.logf("%s", line)
 	}
-	for _, each := range drafts {
-		file := s.Dir.FileOf(each.Name)
-		if each.IsKept {
-			result.Kept = append(result.Kept, file)
-			continue
-		}
-		if err := s.Dir.CreateScenario(each.Name, each.Text); err != nil {
-			return result, fmt.Errorf("write a draft: %w", err)
-		}
-		result.Written = append(result.Written, file)
-		if !each.HasCheck {
-			result.Unchecked = append(result.Unchecked, file)
-		}
-	}
-	result.Notes = slices.Compact(slices.Sorted(slices.Values(s.notes))) // concurrent runs add them in any order
-	return result, nil
 }
 
 // note adds lines to Result.Notes.
@@ -290,7 +213,7 @@ func (s *session) note(lines ...string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for _, line := range lines {
-		s.notes = append(s.notes, s.system.Conceal(line))
+		s.result.Notes = append(s.result.Notes, s.system.Conceal(line))
 	}
 }
 

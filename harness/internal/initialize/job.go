@@ -54,7 +54,7 @@ func (s *session) observeJob(ctx context.Context, job draft.Job) (_ draft.Job, e
 	if err != nil {
 		return job, err
 	}
-	if err := cmp.Or(s.checkPayments(job), s.checkOutcome(job)); err != nil {
+	if err := errors.Join(s.checkPayments(job), s.checkOutcome(job)); err != nil {
 		return job, err
 	}
 	s.noteUnusedServers(job)
@@ -152,12 +152,12 @@ func commandDoesWork(job draft.Job, hasOthers bool) bool {
 		return false
 	}
 	followsRead := func(write *history.Operation) bool {
-		changesRow := isChange(write) && (write.Verb == "update" || write.Verb == "delete")
+		changesRow := isWork(write) && (write.Verb == "update" || write.Verb == "delete")
 		return changesRow && own.Any(func(read *history.Operation) bool {
 			return read.ID < write.ID && !read.MayChange() && read.Mentions(write.Object)
 		})
 	}
-	return own.Any(isServiceChange) || hasOthers && own.Any(followsRead)
+	return own.Any((*history.Operation).HasChangedService) || hasOthers && own.Any(followsRead)
 }
 
 // submitsSecond reports whether steps submit the second instance of a job, and no job other than its predecessors.

@@ -222,7 +222,7 @@ func (s *session) noteMissingAmounts(h history.History, name string, service sce
 // webhooks or no buyer pays.
 func (s *session) noteUntestedPayment(h history.History, name string, service scenario.Service) {
 	var offers, pays bool
-	for _, op := range h.Where(isServiceChange).Calls(name) {
+	for _, op := range h.Where((*history.Operation).HasChangedService).Calls(name) {
 		call, _ := yaml.Get(service.Calls, op.Call.Name)
 		offers = offers || call.Does == scenario.DoesOffer
 		takesMoney := call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize

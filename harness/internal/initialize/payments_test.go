@@ -58,9 +58,9 @@ func paymentAdvice(t *testing.T, dir string, h history.History, webhooks ...stri
 	t.Helper()
 	s := newSession(t, dir, project.Flags{Webhooks: webhooks})
 	if err := s.checkPayments(draft.Job{Name: "pay", Run: h}); err != nil {
-		s.notes = append(s.notes, err.Error())
+		s.result.Notes = append(s.result.Notes, err.Error())
 	}
-	return strings.Join(s.notes, "; ")
+	return strings.Join(s.result.Notes, "; ")
 }
 
 func TestAdviceAboutWebhooks(t *testing.T) {

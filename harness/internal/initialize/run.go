@@ -17,6 +17,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/store"
 	"lostreply/harness/scenario"
@@ -44,12 +45,13 @@ type run struct {
 	// unfaked lists the addresses that have refused a connection, and for which there can be no fake.
 	unfaked scenario.Places
 
-	isComplete   bool
-	hasTables    bool // false only if the main database is known to be empty
-	refused      []route.RefusedConnection
-	files        []fixture.StoreFile // embedded databases that the system lacks
-	latePorts    map[string]uint16   // see fixture.Fixture.LatePorts
-	storeFailure error
+	isComplete     bool
+	hasTables      bool // false only if the main database is known to be empty
+	refused        []route.RefusedConnection
+	files          []fixture.StoreFile // embedded databases that the system lacks
+	latePorts      map[string]uint16   // see fixture.Fixture.LatePorts
+	storeFailure   error
+	droppedBySetup []string // see prepare.Shared.DroppedBySetup
 }
 
 const (
@@ -84,10 +86,19 @@ func (s *session) run(ctx context.Context, stage string, spec runSpec) (*run, er
 		if err = cmp.Or(err, s.system.AwaitPorts(r.latePorts)); err != nil {
 			return nil, err
 		}
+		isMoved, err := s.system.MoveSetupToRedis(r.droppedBySetup)
+		if err != nil {
+			return nil, err
+		} else if isMoved {
+			continue
+		}
 		more = items.Without(more, func(each scenario.Place) bool { return slices.Contains(unfaked, each) })
 		unfaked = items.Without(append(unfaked, more...), r.isOpenedLate)
 		if len(more) == 0 && (!inDoubt || hasSeenFiles) && !r.isOutdated(used, s.system.Loaded()) {
 			s.system.ExemptSchemaNames(r.History)
+			for _, name := range r.droppedBySetup {
+				s.tell(prepare.DroppedNote(used, name))
+			}
 			r.unfaked = unfaked
 			return r, nil
 		}
@@ -143,7 +154,9 @@ var errSeenEnough = errors.New("the run has shown enough")
 
 func (s *session) runOnce(ctx context.Context, stage string, base *scenario.Scenario, steps []scenario.Step) *run {
 	defer s.limiter.Acquire()()
-	s.Stage(stage)
+	if stage != "" {
+		s.Stage(stage)
+	}
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	r := &run{}
@@ -178,6 +191,7 @@ func (s *session) runOnce(ctx context.Context, stage string, base *scenario.Scen
 	} else if call, found := s.shared.WantedBySetup(base.System); found {
 		r.refused = append(r.refused, call)
 	}
+	r.droppedBySetup = s.shared.DroppedBySetup(base)
 	r.History = result.History.WithKnownReads()
 	r.Steps = slices.DeleteFunc(r.Steps, func(each history.Step) bool { return each.Kind == probeKind })
 	r.problem = r.problemOf(result)

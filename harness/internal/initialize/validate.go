@@ -77,7 +77,7 @@ func (s *session) checkJob(job draft.Job, r *run) error {
 	}
 	isMail := func(op *history.Operation) bool { return op.To == scenario.MailName }
 	mail := r.Where(isMail)
-	if len(mail.Operations) > len(s.idle.restart.Where(isMail).Operations) && !mail.Any(isServiceChange) {
+	if len(mail.Operations) > len(s.idle.restart.Where(isMail).Operations) && !mail.Any((*history.Operation).HasChangedService) {
 		return project.NeedsInputf("your worker talks to the mail server, but sends no email.%s\nlostreply's mail server "+
 			"accepts any password. If the job lacks an address, give one with --job", s.outputExcerpt(r.History, anyWorker))
 	}
@@ -304,12 +304,16 @@ func (s *session) outputExcerpt(h history.History, wanted func(history.Worker) b
 	if whole.Len() == 0 {
 		return ""
 	}
-	output := s.system.Conceal(whole.String())
+	return shown.String() + "\nFull output: " + s.keepOutput(s.system.Conceal(whole.String()))
+}
+
+// keepOutput writes a text to the cache, and returns the path of its file, or why there is none.
+func (s *session) keepOutput(output string) string {
 	file := filepath.Join(s.shared.CacheDir(), "outputs", project.Checksum(output)+".txt")
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(output), 0o600)); err != nil {
-		file = err.Error()
+		return err.Error()
 	}
-	return shown.String() + "\nFull output: " + file
+	return file
 }
 
 // inDoubleQuotes quotes SQL as a shell argument.

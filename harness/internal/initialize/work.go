@@ -14,20 +14,10 @@ import (
 
 // This file tells a job's work from what the programs do anyway.
 
-// isChange reports whether op has succeeded, and may have modified data. A write that matched no row is no change, and
-// neither is a COMMIT, apart from its statements.
-func isChange(op *history.Operation) bool {
-	isCommit := op.Has(history.CommitName) && len(op.Then) == 0 && !op.Observed
-	reachesServer := op.Kind != history.Exit && op.Kind != history.PeerCall
-	endsTransaction := op.RollsBack || isCommit
-	if !reachesServer || endsTransaction || !op.Replied() {
-		return false
-	}
-	return !op.Reply.Idle && !op.Reply.FailedOrAwaitsSync() && op.MayChange()
-}
-
-func isServiceChange(op *history.Operation) bool {
-	return op.Kind == history.ServiceCall && isChange(op)
+// isWork reports whether op is a change, but not merely the COMMIT of earlier ones.
+func isWork(op *history.Operation) bool {
+	onlyCommits := op.Has(history.CommitName) && len(op.Then) == 0 && !op.Observed
+	return op.HasChanged() && !onlyCommits
 }
 
 // isOwn reports whether op comes after the job's predecessors.
@@ -42,7 +32,7 @@ func (s *session) changesOf(job draft.Job) []*history.Operation {
 		isOfService := op.Call != nil && op.Call.ByService
 		isOfCommand := commandOf(job)(history.Worker{Program: job.Run.ProgramOf(op.Worker)})
 		isOfWorker := isOwn(job, op) && !isOfService && !isOfCommand
-		return isOfWorker && isChange(op) && !isPeriodic(op)
+		return isOfWorker && isWork(op) && !isPeriodic(op)
 	}).Operations
 }
 
@@ -96,7 +86,7 @@ func (s *session) isProcessed(job draft.Job) bool {
 		withoutJob = s.idle.restart
 	}
 	for _, op := range withoutJob.Operations {
-		if isChange(op) && !isPeriodic(op) {
+		if isWork(op) && !isPeriodic(op) {
 			anyway[op.Shape()]++
 		}
 	}
@@ -111,8 +101,8 @@ func (s *session) isProcessed(job draft.Job) bool {
 func (i idleRun) periodicChange() (write *history.Operation) {
 	for _, op := range i.start.Operations {
 		switch {
-		case !isChange(op) || op.Request.Time <= 2*step.FirstQuiet:
-		case isServiceChange(op):
+		case !isWork(op) || op.Request.Time <= 2*step.FirstQuiet:
+		case op.HasChangedService():
 			return op
 		case write == nil:
 			write = op

@@ -4,8 +4,12 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
+
+	"golang.org/x/text/currency"
 
 	"lostreply/harness/history"
 	"lostreply/harness/scenario"
@@ -144,6 +148,9 @@ func (d *drafter) restateCalls(r *run, q quantity, value float64, mayCrash bool)
 		checks = []check{d.check(q, atLeast(value), "no money moves, so a spare one is harmless")}
 	case call.Does.IsPayment():
 		return []check{d.check(q, exactly(value), "")}
+	case call.Does == "" && slices.ContainsFunc(r.effectsOf(q.group), sendsMoney):
+		const comment = "its amount and currency suggest a payment: if a repeat is harmless, write {min: %v}"
+		return []check{d.check(q, exactly(value), fmt.Sprintf(comment, value))}
 	case method == http.MethodPut || method == http.MethodDelete:
 		checks = []check{d.check(q, atLeast(value), "a repeated "+method+" is harmless")}
 	case lacksKey && mayCrash:
@@ -168,6 +175,25 @@ func (d *drafter) noNeedlessRepeat(q quantity, value float64) check {
 		Comment: "it has no idempotency key, so some faults force a repeat", IsDisabled: d.isRoutine(q),
 	}
 }
+
+// sendsMoney reports whether a call has an amount, and a currency code of ISO 4217.
+func sendsMoney(op *history.Operation) bool {
+	fields := map[string]string{}
+	history.Flatten(fields, "", op.Call.Fields)
+	var hasAmount, hasCurrency bool
+	for name, value := range fields {
+		name = strings.ToLower(name)
+		if _, isNumber := history.Number(value); isNumber && amountField.MatchString(name) {
+			hasAmount = true
+		}
+		if _, err := currency.ParseISO(value); err == nil && strings.Contains(name, "currency") {
+			hasCurrency = true
+		}
+	}
+	return hasAmount && hasCurrency
+}
+
+var amountField = regexp.MustCompile(`amount|total|cents|price|value`)
 
 func takesMoney(call scenario.Call) bool {
 	return call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize

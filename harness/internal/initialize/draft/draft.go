@@ -21,18 +21,21 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// Application is what all jobs share.
+// Application is what all jobs share. Its functions are called concurrently.
 type Application struct {
 	System *scenario.System
 	// Parameterize replaces the secrets in a text by placeholders.
 	Parameterize func(string) string
 	// Start and Restart are the runs of the programs without a job, at their first start and at their second.
 	Start, Restart history.History
-	// Observe executes some steps without a fault, and returns false if they could not be completed. It is called
-	// concurrently.
-	Observe func([]scenario.Step) (history.History, bool)
+	// Observe executes some steps without a fault, or says why they could not be completed.
+	Observe func([]scenario.Step) (history.History, error)
 	// Exists reports whether the user has a scenario with that name. No run is made for it.
 	Exists func(name string) bool
+	// Save gets each draft as soon as it is ready. If it rejects one, it says why.
+	Save func(Draft) (whyNot string)
+	// Progress is called whenever a candidate for a draft is done.
+	Progress func(done, total int)
 }
 
 // Draft is one scenario.
@@ -42,6 +45,8 @@ type Draft struct {
 	// Text is the file's content. Without HasCheck, it is invalid until the user adds one.
 	Text     string
 	HasCheck bool
+	// ShowsBug is true if the draft is meant to fail without a fault, as the runs have shown a duplicate or a shared key.
+	ShowsBug bool
 	// IsKept is true if the scenario exists. Text is then empty.
 	IsKept bool
 }
@@ -53,51 +58,75 @@ type candidate struct {
 	write func() (_ *file, whyNot string)
 }
 
-// All returns the drafts for some jobs, and notes on those that a user may miss.
-func All(app Application, jobs []Job) (drafts []Draft, notes []string) {
-	var candidates []candidate
+// All drafts the scenarios of some jobs, and returns notes on those that a user may miss. The plain searches come first, so
+// that the user can begin with them.
+func All(app Application, jobs []Job) (notes []string) {
+	var plain, further []candidate
 	var drafters []*drafter
 	for _, job := range jobs {
 		d := newDrafter(app, job)
-		candidates = append(candidates, candidate{nameOf(job.subject(), "search"), d.oneJob})
+		plain = append(plain, candidate{nameOf(job.subject(), "search"), d.oneJob})
 		if len(d.duplicates()) > 0 { // every other draft would restate them
 			notes = append(notes, "the "+job.description()+" repeats a call without any fault. Fix that, and run init again for more drafts")
 			continue
 		}
 		drafters = append(drafters, d)
-		candidates = append(candidates,
-			candidate{nameOf(job.subject(), "two jobs"), d.twoJobs},
-			candidate{nameOf(job.subject(), "payment"), d.payment},
-			candidate{nameOf(job.subject(), "subscription"), d.subscription})
+		if job.IsAdded() && job.DiffersEachTime() {
+			further = append(further, candidate{nameOf(job.subject(), "two jobs"), d.twoJobs})
+		}
+		if d.charge().group != "" {
+			further = append(further, candidate{nameOf(job.subject(), "payment"), d.payment})
+		}
+		if len(d.first.Subscriptions()) > 0 {
+			further = append(further, candidate{nameOf(job.subject(), "subscription"), d.subscription})
+		}
 	}
-	candidates = append(candidates, racesOf(drafters)...)
+	all := withUniqueNames(slices.Concat(plain, further, racesOf(drafters)))
 
-	results, reasons := make([]Draft, len(candidates)), make([]string, len(candidates))
-	var running sync.WaitGroup
+	var mutex sync.Mutex
+	done := 0
+	app.Progress(done, len(all))
+	for _, phase := range [][]candidate{all[:len(plain)], all[len(plain):]} {
+		var running sync.WaitGroup
+		for _, c := range phase {
+			running.Go(func() {
+				whyNot := c.save(app)
+				mutex.Lock()
+				defer mutex.Unlock()
+				if whyNot != "" {
+					notes = append(notes, c.name+" is not drafted: "+whyNot)
+				}
+				done++
+				app.Progress(done, len(all))
+			})
+		}
+		running.Wait()
+	}
+	return notes
+}
+
+// withUniqueNames numbers the candidates that share a name, as for the jobs pay_a and pay-a.
+func withUniqueNames(all []candidate) []candidate {
 	uses := map[string]int{}
-	for i, c := range candidates {
-		if uses[c.name]++; uses[c.name] > 1 { // as for the jobs pay_a and pay-a
-			c.name = fmt.Sprint(c.name, "-", uses[c.name])
-		}
-		if results[i] = (Draft{Name: c.name, IsKept: app.Exists(c.name)}); results[i].IsKept {
-			continue
-		}
-		running.Go(func() {
-			var f *file
-			if f, reasons[i] = c.write(); f != nil {
-				results[i].Text, results[i].HasCheck = f.text(app, c.name), f.hasCheck()
-			}
-		})
-	}
-	running.Wait()
-	for i, each := range results {
-		if each.IsKept || each.Text != "" {
-			drafts = append(drafts, each)
-		} else if reasons[i] != "" {
-			notes = append(notes, each.Name+" is not drafted: "+reasons[i])
+	for i, c := range all {
+		uses[c.name]++
+		if uses[c.name] > 1 {
+			all[i].name = fmt.Sprint(c.name, "-", uses[c.name])
 		}
 	}
-	return drafts, notes
+	return all
+}
+
+// save writes the draft, unless the user has it. If there is none, it may say why.
+func (c candidate) save(app Application) (whyNot string) {
+	if app.Exists(c.name) {
+		return app.Save(Draft{Name: c.name, IsKept: true})
+	}
+	f, whyNot := c.write()
+	if f == nil {
+		return whyNot
+	}
+	return app.Save(Draft{Name: c.name, Text: f.text(app, c.name), HasCheck: f.hasCheck(), ShowsBug: f.showsBug()})
 }
 
 // drafter writes the drafts of one job.
@@ -106,41 +135,37 @@ type drafter struct {
 	job Job
 	// first is the job's own run, and start and restart are those of the Application.
 	first, start, restart *run
-	// withTwo returns the run with two jobs, or nil if there is none. varying returns what differs between two runs of
+	// withTwo returns the run with two jobs, or says why there is none. varying returns what differs between two runs of
 	// one job. Each makes its run only once, and only if a draft needs it.
-	withTwo func() *run
+	withTwo func() (*run, error)
 	varying func() variation
 }
 
 func newDrafter(app Application, job Job) *drafter {
 	d := &drafter{Application: app, job: job, first: newRun(job.Run), start: newRun(app.Start), restart: newRun(app.Restart)}
-	d.withTwo = sync.OnceValue(func() *run {
-		if !job.IsAdded() || !job.DiffersEachTime() {
-			return nil
-		}
-		return d.observe(job.steps(app.System, 2))
-	})
+	d.withTwo = sync.OnceValues(func() (*run, error) { return d.observe(job.steps(app.System, 2)) })
 	d.varying = sync.OnceValue(func() variation { return variationBetween(d.first, d.repeat()) })
 	return d
 }
 
-// observe runs some steps as a search would without a fault. It returns nil if they could not be completed.
-func (d *drafter) observe(steps []scenario.Step) *run {
-	h, isComplete := d.Observe(workloadOf(d.System, steps, nil).Baseline())
-	if !isComplete {
-		return nil
+// observe runs some steps as a search would without a fault.
+func (d *drafter) observe(steps []scenario.Step) (*run, error) {
+	h, err := d.Observe(workloadOf(d.System, steps, nil).Baseline())
+	if err != nil {
+		return nil, err
 	}
-	return newRun(h)
+	return newRun(h), nil
 }
 
 // repeat returns a second run of the job. The first half of the run with two jobs serves, if the job is done by then.
 func (d *drafter) repeat() *run {
-	if len(d.job.After) == 0 && d.job.Requests && !d.job.Once && d.isDoneAtEnd(d.first) {
-		if two := d.withTwo(); two != nil {
+	isFirstHalf := len(d.job.After) == 0 && d.job.Requests && !d.job.Once
+	if isFirstHalf && d.job.DiffersEachTime() && d.isDoneAtEnd(d.first) {
+		if two, err := d.withTwo(); err == nil {
 			return two.until(two.Marked(betweenMark))
 		}
 	}
-	if again := d.observe(d.job.steps(d.System, 1)); again != nil {
+	if again, err := d.observe(d.job.steps(d.System, 1)); err == nil {
 		return again
 	}
 	return d.first

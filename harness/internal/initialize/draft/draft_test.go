@@ -1,8 +1,8 @@
 package draft
 
 import (
+	"errors"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -52,7 +52,7 @@ func newApplication(t *testing.T) Application {
 	}
 	return Application{
 		System: loaded, Parameterize: strings.NewReplacer("hunter", "${env.SECRET}").Replace,
-		Observe: func([]scenario.Step) (history.History, bool) { return history.History{}, false },
+		Observe: func([]scenario.Step) (history.History, error) { return history.History{}, errors.New("no run") },
 		Exists:  func(string) bool { return false },
 	}
 }
@@ -141,6 +141,14 @@ func TestChecks(t *testing.T) {
 		"a call that takes a key, but has none": {
 			run:  makes("api.book", ""),
 			want: []string{"{journal: api.book, count: {effects: {min: 1}}}", "api.book has no needless duplicate"},
+		},
+		"an unknown call with an amount and a currency": {
+			run:  func(w *worker) { w.Call("api.notify", "", fields{"amount": 4900, "currency": "eur"}) },
+			want: []string{"{journal: api.notify, count: {effects: 1}}"},
+		},
+		"an amount alone": {
+			run:  func(w *worker) { w.Call("api.notify", "", fields{"amount": 4900, "unit": "all"}) },
+			want: []string{"{journal: api.notify, count: {effects: {min: 1}}}", "api.notify has no needless duplicate"},
 		},
 		"a model may be asked again": {
 			run: makes("openai.chat", ""), want: []string{"{journal: openai.chat, count: {effects: {min: 1}}}"},
@@ -249,7 +257,7 @@ func TestChecks(t *testing.T) {
 			app := newApplication(t)
 			app.Start, app.Restart = idleRunOf(c.start), idleRunOf(c.restart)
 			if c.repeat != nil {
-				app.Observe = func([]scenario.Step) (history.History, bool) { return runOf(c.repeat), true }
+				app.Observe = func([]scenario.Step) (history.History, error) { return runOf(c.repeat), nil }
 			}
 			text, f := searchOf(app, newJob(runOf(c.run)))
 			var got []string
@@ -310,9 +318,34 @@ func TestExistingScenariosCostNoRun(t *testing.T) {
 	var runs atomic.Int32
 	app, job := newApplication(t), newJob(runOf(makes("stripe.pay", "a")))
 	app.Exists = func(string) bool { return true }
-	app.Observe = func([]scenario.Step) (history.History, bool) { runs.Add(1); return job.Run, true }
-	drafts, _ := All(app, []Job{job})
-	if isNew := func(d Draft) bool { return !d.IsKept }; runs.Load() > 0 || slices.ContainsFunc(drafts, isNew) {
-		t.Errorf("%d runs for %v", runs.Load(), drafts)
+	app.Observe = func([]scenario.Step) (history.History, error) { runs.Add(1); return job.Run, nil }
+	app.Progress = func(int, int) {}
+	app.Save = func(d Draft) string {
+		if !d.IsKept {
+			t.Errorf("%s is not kept", d.Name)
+		}
+		return ""
+	}
+	All(app, []Job{job})
+	if runs.Load() > 0 {
+		t.Errorf("%d runs", runs.Load())
+	}
+}
+
+func TestARejectedDraftGetsANote(t *testing.T) {
+	app, job := newApplication(t), newJob(runOf(makes("stripe.pay", "a")))
+	app.Progress = func(int, int) {}
+	app.Exists = func(name string) bool { return name != "job-search" && name != "job-race" }
+	app.Save = func(d Draft) string {
+		if d.IsKept {
+			return ""
+		}
+		return "it fails"
+	}
+	notes := strings.Join(All(app, []Job{job}), "\n")
+	for _, want := range []string{"job-search is not drafted: it fails", "job-race is not drafted: when one side", "by hand"} {
+		if !strings.Contains(notes, want) {
+			t.Errorf("the notes lack %q:\n%s", want, notes)
+		}
 	}
 }

@@ -44,12 +44,22 @@ type check struct {
 	Comment string `key:"-"`
 	// IsDisabled makes the whole check a comment.
 	IsDisabled bool `key:"-"`
+	// ShowsBug is true if the check demands something other than the runs without a fault have done.
+	ShowsBug bool `key:"-"`
 }
 
 func isEnabled(c check) bool { return !c.IsDisabled }
 
 func (f *file) hasCheck() bool {
 	return slices.ContainsFunc(f.checks, isEnabled) || len(f.outcomes) > 0
+}
+
+func (f *file) showsBug() bool {
+	checks := slices.Clone(f.checks)
+	for _, each := range f.outcomes {
+		checks = append(checks, each.checks...)
+	}
+	return slices.ContainsFunc(checks, func(c check) bool { return c.ShowsBug })
 }
 
 const header = `# A draft by "lostreply init". Its checks restate runs without a fault, and must now hold after every fault.

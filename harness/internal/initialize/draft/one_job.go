@@ -30,6 +30,7 @@ func (d *drafter) oneJob() (*file, string) {
 		checks := d.restate(r, q, value-duplicates[q.group], true)
 		if duplicates[q.group] > 0 {
 			checks[0].Comment = fmt.Sprintf("the job makes %v, but some are identical", value)
+			checks[0].ShowsBug = true
 		}
 		f.checks = append(f.checks, checks...)
 	}

@@ -16,18 +16,22 @@ import (
 
 // This file drafts the searches for the kinds that change what a payment or a subscription should lead to.
 
-// payment drafts the search in which the card is declined, or the buyer pays late or never returns to the shop.
-func (d *drafter) payment() (*file, string) {
-	r, steps := d.first, d.job.steps(d.System, 1)
-	var charge quantity // the last, as a capture follows its authorization
-	for _, q := range d.own(r) {
-		if call, _ := d.System.Call(q.group); q.measure == calls && takesMoney(call) && !d.isRoutine(q) {
-			charge = q
+// charge returns the calls with which the job takes money, or the zero quantity. Of several, it returns the last, as a capture
+// follows its authorization.
+func (d *drafter) charge() (last quantity) {
+	for _, e := range d.first.Effects {
+		q := quantity{measure: calls, group: e.Place + "." + e.Object}
+		call, _ := d.System.Call(q.group)
+		if e.Kind == history.CallEffect && takesMoney(call) && !d.isRoutine(q) && d.isOwnCall(d.first, d.first.prepared(), q) {
+			last = q
 		}
 	}
-	if charge.group == "" {
-		return nil, ""
-	}
+	return last
+}
+
+// payment drafts the search in which the card is declined, or the buyer pays late or never returns to the shop.
+func (d *drafter) payment() (*file, string) {
+	r, steps, charge := d.first, d.job.steps(d.System, 1), d.charge()
 	kinds := kindsOf(d.faultsIn(r, steps, faultkind.Declined, faultkind.NoReturn, faultkind.LatePayment))
 	f := &file{
 		title: "the " + d.job.description() + " is done if it is paid, and only then", steps: steps,
@@ -133,7 +137,7 @@ func (d *drafter) subscription() (*file, string) {
 	}
 	granted := d.granted(r, r.markBefore(r.Operations[at]))
 	if len(granted) == 0 {
-		return nil, "no state in your data shows that the subscription is active"
+		return nil, "no state in your data shows that the subscription is active\nWrite its checks by hand: see docs/guides/STRIPE.md"
 	}
 	const hasEnded = "select count(*) as ended from requests where event = 'customer.subscription.deleted' having "
 	active := outcome{

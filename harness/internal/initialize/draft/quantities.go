@@ -177,11 +177,9 @@ func (d *drafter) quantities(r *run, since history.Step) (all []quantity) {
 	for _, e := range r.Effects {
 		q := quantity{measure: calls, group: e.Place + "." + e.Object}
 		call, isNamed := d.System.Call(q.group)
-		if e.Kind != history.CallEffect || !isNamed || call.IsRead() || r.value(q) == before.value(q) ||
-			d.job.IsAdded() && r.value(q) <= d.start.value(q) {
-			continue
+		if e.Kind == history.CallEffect && isNamed && !call.IsRead() && d.isOwnCall(r, before, q) {
+			all = withQuantity(all, q)
 		}
-		all = withQuantity(all, q)
 	}
 	input := d.job.input(r.History)
 	for _, e := range r.entities {
@@ -205,6 +203,12 @@ func (d *drafter) quantities(r *run, since history.Step) (all []quantity) {
 		return int(a.measure - b.measure)
 	})
 	return all
+}
+
+// isOwnCall reports whether the job makes some calls in a run, of which before is the beginning.
+func (d *drafter) isOwnCall(r, before *run, q quantity) bool {
+	isOfStart := d.job.IsAdded() && r.value(q) <= d.start.value(q)
+	return r.value(q) != before.value(q) && !isOfStart
 }
 
 func changesIn(entities []*entity.Entity) (count int) {

@@ -6,14 +6,14 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
-	"lostreply/harness/scenario/yaml"
 )
 
 // This file drafts races. A correct program ends a race like one of the two serial orders, or refuses one side with
@@ -21,6 +21,8 @@ import (
 
 // maxPairs limits the races between different jobs, whose number grows with the square of the jobs.
 const maxPairs = 10
+
+const byHand = "write the race by hand: see docs/guides/RECIPES.md#a-race"
 
 // race is a pair of jobs to run concurrently. Both are the same in the race of a job with itself.
 type race struct {
@@ -81,16 +83,15 @@ func (r *run) work() history.History {
 	return r.Where(func(op *history.Operation) bool { return op.Request.Sequence > after })
 }
 
-func isChange(op *history.Operation) bool {
-	return op.UsesServer() && op.MayChange() && op.Replied() && !op.Reply.Idle && op.Reply.ErrorCode == ""
-}
-
 // changesDataOf reports whether the job writes a table or a key that the other job uses. Two jobs that only insert into
 // a table don't conflict.
 func (d *drafter) changesDataOf(other *drafter) bool {
 	isRoutine, used := d.Restart.Heartbeats(), other.first.work()
 	return d.first.work().Any(func(op *history.Operation) bool {
-		return op.Kind == history.Query && isChange(op) && !isRoutine[op.Shape()] && used.Any(func(its *history.Operation) bool {
+		if op.Kind != history.Query || !op.HasChanged() || isRoutine[op.Shape()] {
+			return false
+		}
+		return used.Any(func(its *history.Operation) bool {
 			isShared := slices.ContainsFunc(op.Writes, its.Mentions) || op.Item != "" && its.Item == op.Item
 			return its.To == op.To && isShared && (op.Verb != "insert" || its.Verb != "insert") && !isRoutine[its.Shape()]
 		})
@@ -104,21 +105,23 @@ func (r race) isOfTwoNumbers() bool {
 // write runs the serial orders, and drafts the race.
 func (r race) write() (_ *file, whyNot string) {
 	prepare, sides := r.steps()
-	steps, orders := withSides(prepare, sides[0], sides[1]), r.observe(prepare, sides)
-	if slices.Contains(orders, nil) {
-		return nil, "its sides do not finish when one runs after the other"
+	steps := withSides(prepare, sides[0], sides[1])
+	orders, err := r.observe(prepare, sides)
+	if err != nil {
+		return nil, "when one side runs after the other, " + err.Error() +
+			"\nLet the job end even if it is refused, and not wait for a result. Or " + byHand
 	}
 	if r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed) {
 		return nil, "" // most jobs may be repeated
 	}
 	kinds := kindsOf(r.first.faultsIn(orders[0], steps, faultkind.Race, faultkind.LateCommit))
 	if !slices.Contains(kinds, faultkind.Race) {
-		return nil, "its sides only submit work, which the programs do later"
+		return nil, "its sides only submit work, which the programs do later\nTo race that work, " + byHand
 	}
 	f := &file{title: r.title(), faults: scenario.Search{Only: names(kinds...)}, steps: steps}
 	f.checks, f.outcomes = withoutCommonChecks(r.outcomes(orders, sides))
 	if !f.hasCheck() {
-		return nil, "its runs have no call or row that a draft is sure of"
+		return nil, "its runs have no call or row that a draft is sure of\nTo say what must hold, " + byHand
 	}
 	if slices.ContainsFunc(orders, (*run).hasFailedCommand) {
 		for _, side := range sides {
@@ -139,17 +142,19 @@ func withSides(prepare []scenario.Step, sides ...scenario.Step) []scenario.Step 
 }
 
 // observe runs the sides in both orders, or in one if they do the same.
-func (r race) observe(prepare, sides []scenario.Step) []*run {
+func (r race) observe(prepare, sides []scenario.Step) ([]*run, error) {
 	orders := make([]*run, 1)
 	if r.first != r.second || r.isOfTwoNumbers() && !r.first.job.Once && !reflect.DeepEqual(sides[0], sides[1]) {
 		orders = append(orders, nil)
 	}
-	var running sync.WaitGroup
+	var running errgroup.Group
 	for i := range orders {
-		running.Go(func() { orders[i] = r.first.observe(withSides(prepare, sides[i], sides[1-i])) })
+		running.Go(func() (err error) {
+			orders[i], err = r.first.observe(withSides(prepare, sides[i], sides[1-i]))
+			return err
+		})
 	}
-	running.Wait()
-	return orders
+	return orders, running.Wait()
 }
 
 func (r race) title() string {
@@ -333,7 +338,7 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 		}
 		return append(j.submit(system, 1), mark(submittedMark), mark(PreparedMark)), sides
 	}
-	prepare, servers := j.startsOfRace(system)
+	prepare = j.starts() // the search adds a second instance by itself
 	numbers := []int{1, 1}
 	if r.isOfTwoNumbers() {
 		numbers[1] = 2
@@ -345,9 +350,6 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 			if i == 1 && r.first == r.second && numbers[1] == 1 {
 				submit.As = text("again")
 			}
-			if d.job.Requests {
-				submit.To = text(servers[i])
-			}
 			if d.isClient() { // so that its first response is its last
 				submit.Retry = new(false)
 			}
@@ -355,23 +357,6 @@ func (r race) steps() (prepare, sides []scenario.Step) {
 		sides = append(sides, side)
 	}
 	return append(prepare, mark(PreparedMark)), sides
-}
-
-// startsOfRace returns the steps that start each program twice if it may be, and the instance of a server for each
-// side. Those names are empty if there is only one.
-func (j Job) startsOfRace(system *scenario.System) (steps []scenario.Step, servers []string) {
-	servers = []string{"", ""}
-	for _, program := range j.Programs {
-		start := &step.Start{Program: text(program)}
-		if allowsTwo(system, program) {
-			start.As = names(program+"-a", program+"-b")
-			if slices.Contains(j.Servers, program) && servers[0] == "" {
-				servers = start.As.Values()
-			}
-		}
-		steps = append(steps, scenario.Step{Kind: "start", Action: start})
-	}
-	return steps, servers
 }
 
 // withPredecessors appends the predecessors of the job with the number n to some steps, unless they are there.
@@ -388,11 +373,4 @@ func (d *drafter) withPredecessors(steps []scenario.Step, n int) []scenario.Step
 		}
 	}
 	return steps
-}
-
-// allowsTwo reports whether a program may run twice, so that no lock in its memory hides a race.
-func allowsTwo(system *scenario.System, program string) bool {
-	definition, _ := yaml.Get(system.Programs, program)
-	isEmbedded := func(s scenario.Store) bool { return s.Kind.Embedded }
-	return !definition.OneInstance && !slices.ContainsFunc(system.Stores(), isEmbedded)
 }

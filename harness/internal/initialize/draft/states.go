@@ -18,11 +18,13 @@ import (
 var (
 	// stateWord matches values such as paid or NOT_SENT, but no ID, token or date.
 	stateWord = regexp.MustCompile(`^([a-z]+([_-][a-z]+)*|[A-Z]+(_[A-Z]+)*)$`)
-	// smallNumber matches a balance or a stock, but no timestamp.
-	smallNumber = regexp.MustCompile(`^-?\d{1,9}(\.\d{1,4})?$`)
+	// decimal matches a balance or a stock, but no generated ID of 64 bits.
+	decimal = regexp.MustCompile(`^-?\d{1,15}(\.\d+)?$`)
+	// timestamp matches the seconds or milliseconds since 1970, from 2020 to 2039.
+	timestamp = regexp.MustCompile(`^(1[6-9]|2[01])\d{8}(\d{3})?(\.\d+)?$`)
 )
 
-func isNumber(value string) bool { return smallNumber.MatchString(value) }
+func isNumber(value string) bool { return decimal.MatchString(value) && !timestamp.MatchString(value) }
 
 // A fault delays a job by up to a day, and so moves each date that is computed from the current time.
 const dateTolerance = 2 * 24 * time.Hour

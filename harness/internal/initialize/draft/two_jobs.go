@@ -11,16 +11,20 @@ import (
 
 const refusedKind, idleKind = "refused", "idle-closed"
 
+const secondJobAdvice = "Let the setup create what the job needs when ${n} is 2, such as a second user or enough stock, " +
+	"and run init again"
+
 // twoJobs drafts the search for the bugs that only a second job shows. It leaves the other kinds to oneJob, whose runs
 // and plan are smaller.
 func (d *drafter) twoJobs() (*file, string) {
-	if !d.job.IsAdded() || !d.job.DiffersEachTime() {
-		return nil, ""
+	r, err := d.withTwo()
+	if err != nil {
+		return nil, "with a second job, " + err.Error() + "\n" + secondJobAdvice
 	}
-	r, steps := d.withTwo(), d.job.steps(d.System, 2)
-	if r == nil || r.hasFailedCommand() {
-		return nil, "a second job fails, even without a fault"
+	if r.hasFailedCommand() {
+		return nil, "the command of a second job fails, even without a fault\n" + secondJobAdvice
 	}
+	steps := d.job.steps(d.System, 2)
 	kinds := []string{refusedKind, "out-of-order", "one-fails", idleKind}
 	if len(r.requests()) == 0 { // the jobs are in one batch, or go to two workers. Requests have a race instead.
 		kinds = append(kinds, "second-worker", "unavailable", "connection-reset")
@@ -81,6 +85,7 @@ func (d *drafter) restateForTwo(r *run, q quantity, mayCrash bool) []check {
 	}
 	checks := d.restate(r, q, 2*alone, mayCrash)
 	checks[0].Comment = fmt.Sprintf("one job alone makes %v, but two made only %v: they share a key", alone, r.value(q))
+	checks[0].ShowsBug = true
 	return checks
 }
 

@@ -3,19 +3,27 @@ package project
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"lostreply/harness/internal/input"
 	"lostreply/harness/scenario"
 )
 
-// Dir is the directory of a project's system.yaml and scenarios. No file in it is ever overwritten.
+// Dir is the directory of a project's system.yaml and scenarios. Only a file that this process has written, and
+// that nobody has edited since, is ever replaced.
 type Dir struct {
 	path string
 	// file is the path of system.yaml without symlinks, and home is its directory.
 	file, home string
+
+	mutex sync.Mutex
+	// written has the content that this process has last given each of its files, by the path.
+	written map[string]string
 }
 
 // DefaultDir is the directory that lostreply creates in a project that has none.
@@ -46,7 +54,7 @@ func OpenDir(path string) (*Dir, error) {
 		}
 	}
 	file := scenario.ResolveLink(filepath.Join(path, scenario.SystemFile))
-	return &Dir{path: path, file: file, home: filepath.Dir(file)}, nil
+	return &Dir{path: path, file: file, home: filepath.Dir(file), written: map[string]string{}}, nil
 }
 
 func exists(path string) bool {
@@ -84,11 +92,59 @@ func (f *Dir) SystemFile() string { return f.file }
 // FileOf returns the path of the named scenario.
 func (f *Dir) FileOf(name string) string { return filepath.Join(f.path, name+".yaml") }
 
-// Has reports whether the named scenario's file exists.
-func (f *Dir) Has(name string) bool { return exists(f.FileOf(name)) }
+// HasUsers reports whether the named scenario's file exists, and this process has not written it as it is.
+func (f *Dir) HasUsers(name string) bool {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	return exists(f.FileOf(name)) && !f.isOwn(f.FileOf(name))
+}
 
-// CreateScenario writes the named scenario. It returns fs.ErrExist if its file exists.
-func (f *Dir) CreateScenario(name, text string) error { return createFile(f.FileOf(name), text) }
+// isOwn reports whether a file is as this process has written it. The caller holds the mutex.
+func (f *Dir) isOwn(path string) bool {
+	written, isWritten := f.written[path]
+	info, err := os.Lstat(path)
+	if !isWritten || err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	content, err := input.ReadFile(path)
+	return err == nil && string(content) == written
+}
+
+// Write creates a file, or updates one that this process has written. It reports whether the file is new, and returns
+// fs.ErrExist for anyone else's file, and for one that was edited or deleted meanwhile.
+func (f *Dir) Write(path, content string) (isNew bool, err error) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	earlier, isWritten := f.written[path]
+	switch {
+	case !isWritten:
+		err = createFile(path, content)
+	case earlier == content:
+	case f.isOwn(path):
+		err = replaceFile(path, content)
+	default:
+		err = fs.ErrExist
+	}
+	if err != nil {
+		return false, err
+	}
+	f.written[path] = content
+	return !isWritten, nil
+}
+
+// replaceFile changes a file atomically, as a search may be reading it.
+func replaceFile(path, content string) error {
+	temporary, err := os.CreateTemp(filepath.Dir(path), ".init-*")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.Remove(temporary.Name()) }() // it is gone, unless there was an error
+	_, err = temporary.WriteString(content)
+	if err := errors.Join(err, temporary.Chmod(0o644), temporary.Close()); err != nil {
+		return err
+	}
+	return os.Rename(temporary.Name(), path)
+}
 
 // Checksum returns the first 8 bytes of the SHA-256 of text, in hex.
 func Checksum(text string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(text))) }

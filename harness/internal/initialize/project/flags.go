@@ -188,6 +188,12 @@ func (s *System) applySetup(f Flags, workDir string) {
 	d, isNew := &s.described, !s.isMainUsed
 	s.isMainUsed = s.isMainUsed ||
 		len(d.Databases.Entries) > 0 && (f.Application == nil || len(f.Application.stores) > 0)
+	if programs := d.SetupPrograms(); len(d.Databases.Entries) == 0 && len(programs) > 0 { // Redis has the setup
+		if f.Setup != "" {
+			s.setCommand(programs[len(programs)-1], Program{Command: f.Setup}, workDir)
+		}
+		return
+	}
 	if len(d.Databases.Entries) == 0 && (isNew || f.Setup != "") {
 		yaml.Set(&d.Databases, mainDatabase, scenario.Database{})
 		s.isMainUsed = s.isMainUsed || f.Application != nil && len(f.Application.stores) > 0

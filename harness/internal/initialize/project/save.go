@@ -10,28 +10,59 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// This file writes system.yaml if there is none. Otherwise it compares that file with what the runs have used.
+// This file writes system.yaml if the user has none. Otherwise it compares that file with what the runs have used.
 
 const systemHeader = "# The system under test. This file is yours to edit: lostreply never changes it.\n"
 
 // HasFile reports whether system.yaml existed at the start.
 func (s *System) HasFile() bool { return s.source != nil }
 
-// CreateFile writes system.yaml. It fails if the file exists. Call it only while no run is in progress.
-func (s *System) CreateFile() error {
-	err := createFile(s.Dir.file, systemHeader+scenario.Print(s.withoutUnusedServices(), s.secrets))
-	if errors.Is(err, fs.ErrExist) {
-		return NeedsInputf("%s was created meanwhile: run the command again to use it", s.Dir.file)
-	} else if err != nil {
-		return fmt.Errorf("write %s: %w", scenario.SystemFile, err)
+// Save makes sure that system.yaml has all that the runs have used so far, and reports whether it has created that file. If
+// the file is the user's and lacks something, Save returns a NeedsInput error with the lines to add.
+func (s *System) Save() (isNew bool, _ error) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	used := s.withoutUnusedServices()
+	if s.HasFile() {
+		return false, s.require(s.missingLines(s.declared()))
 	}
-	return nil
+	text := systemHeader + scenario.Print(used, s.secrets)
+	isNew, err := s.Dir.Write(s.Dir.file, text)
+	switch {
+	case errors.Is(err, fs.ErrExist):
+		return false, s.requireInEditedFile()
+	case err != nil:
+		return false, fmt.Errorf("write %s: %w", scenario.SystemFile, err)
+	}
+	s.saved = text
+	return isNew, nil
 }
 
-// MissingLines returns, as YAML, the entries that the runs have used and that system.yaml lacks or defines otherwise.
+// requireInEditedFile returns the error for a system.yaml that the user has created or edited while `init` was running.
+func (s *System) requireInEditedFile() error {
+	if s.saved == "" {
+		return NeedsInputf("%s was created meanwhile: run the command again to use it", s.Dir.file)
+	}
+	saved, err := scenario.ReadDraft(s.Dir.home, []byte(s.saved))
+	if err != nil {
+		return err
+	}
+	return s.require(s.missingLines(*saved))
+}
+
+// require returns the error that system.yaml lacks some lines, or nil if there are none.
+func (s *System) require(lines string) error {
+	if lines == "" {
+		return nil
+	}
+	const format = "the runs have used the lines below. Add or change them in %s, and run `init` again:\n\n    %s"
+	return NeedsInputf(format, s.Dir.file, strings.ReplaceAll(strings.TrimSpace(lines), "\n", "\n    "))
+}
+
+// missingLines returns, as YAML, the entries that the runs have used and that a description lacks or defines otherwise.
 // It returns "" if there are none.
-func (s *System) MissingLines() string {
-	missing := differences(s.declared(), s.withoutUnusedServices())
+func (s *System) missingLines(declared scenario.System) string {
+	missing := differences(declared, s.withoutUnusedServices())
 	if s.lacksName {
 		missing.Name = s.described.Name
 	}

@@ -58,7 +58,7 @@ func TestWhatAFlagChanges(t *testing.T) {
 		dir := dirWith(t, shop)
 		t.Chdir(dir) // where its programs run
 		s := openWith(t, dir, c.flags)
-		if lines := s.MissingLines(); !strings.Contains(lines, c.missing) || (lines == "") != (c.missing == "") {
+		if lines := s.missingLines(s.declared()); !strings.Contains(lines, c.missing) || (lines == "") != (c.missing == "") {
 			t.Errorf("%s: want %q among the missing lines:\n%s", name, c.missing, lines)
 		}
 	}
@@ -68,7 +68,7 @@ func TestAFileThatAppearsMeanwhileIsKept(t *testing.T) {
 	t.Parallel()
 	s := openSystem(t, t.TempDir())
 	must(t, os.WriteFile(s.Dir.SystemFile(), []byte("mine"), 0o644))
-	err := s.CreateFile()
+	_, err := s.Save()
 	if text, _ := os.ReadFile(s.Dir.SystemFile()); err == nil || string(text) != "mine" {
 		t.Errorf("got %v, and the file has %q", err, text)
 	}
@@ -77,12 +77,37 @@ func TestAFileThatAppearsMeanwhileIsKept(t *testing.T) {
 func TestUnusedServicesAreFakedButNotListed(t *testing.T) {
 	t.Parallel()
 	s := openSystem(t, t.TempDir())
-	must(t, s.CreateFile())
+	_, err := s.Save()
+	must(t, err)
 	text, _ := os.ReadFile(s.Dir.SystemFile())
 	if _, isFaked := yaml.Get(s.Loaded().Services, "stripe"); !isFaked || strings.Contains(string(text), "stripe") {
 		t.Errorf("Stripe is faked: %t, and the file is:\n%s", isFaked, text)
 	}
-	if next := openWith(t, s.Dir.path, Flags{}); next.MissingLines() != "" {
-		t.Errorf("the new file lacks:\n%s", next.MissingLines())
+	_, err = openWith(t, s.Dir.path, Flags{}).Save()
+	must(t, err)
+}
+
+func TestOnlyAnUneditedFileIsUpdated(t *testing.T) {
+	t.Parallel()
+	s := openSystem(t, t.TempDir())
+	saveWith := func(host string) (string, error) {
+		must(t, s.AddIgnored(scenario.Places{{Host: host}}))
+		_, err := s.Save()
+		text, _ := os.ReadFile(s.Dir.SystemFile())
+		return string(text), err
+	}
+	_, err := saveWith("statsd")
+	must(t, err)
+	text, err := saveWith("sentry")
+	if err != nil || !strings.Contains(text, "sentry") {
+		t.Fatalf("got %v, and the file is:\n%s", err, text)
+	}
+	edited := text + "# mine\n"
+	must(t, os.WriteFile(s.Dir.SystemFile(), []byte(edited), 0o644))
+	if text, err := saveWith("sentry"); err != nil || text != edited {
+		t.Errorf("nothing is new, but got %v, and the file is:\n%s", err, text)
+	}
+	if text, err := saveWith("jaeger"); err == nil || !strings.Contains(err.Error(), "jaeger") || text != edited {
+		t.Errorf("want the missing line as an error, but got %v, and the file is:\n%s", err, text)
 	}
 }

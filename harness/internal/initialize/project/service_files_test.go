@@ -44,7 +44,8 @@ func withStub(t *testing.T, paths ...string) (*System, string) {
 		_, err := s.AddCalls(history.History{}, []route.RefusedConnection{call}, false, t.Logf)
 		must(t, err)
 	}
-	must(t, s.CreateFile())
+	_, err := s.Save()
+	must(t, err)
 	s.WriteServiceStubs(func(string) {})
 	stub, err := os.ReadFile(s.Dir.serviceFile("pay"))
 	must(t, err)

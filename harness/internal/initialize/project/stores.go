@@ -102,3 +102,18 @@ func (s *System) addStoreAddress(kind *scenario.StoreKind, address scenario.Plac
 		s.isMainUsed = s.isMainUsed || name == mainDatabase
 	}
 }
+
+// MoveSetupToRedis gives the setup to Redis if it has written there, and a new system has used no database. It reports
+// whether it has. written names the stores to which the setup has written.
+func (s *System) MoveSetupToRedis(written []string) (isMoved bool, _ error) {
+	err := s.change(func() error {
+		if s.HasFile() || s.isMainUsed || !slices.Contains(written, scenario.RedisName) {
+			return nil
+		}
+		s.described.AddServer(scenario.RedisName)
+		s.described.Servers[scenario.RedisName].Setup = s.described.Databases.Entries[0].Value.Setup
+		s.described.Databases, isMoved = yaml.Map[scenario.Database]{}, true
+		return nil
+	})
+	return isMoved, err
+}

@@ -14,7 +14,7 @@ func workersOf(system *scenario.System) (names []string) {
 		return each.Value.Default == nil && !each.Value.Optional
 	}
 	for _, each := range system.Programs.Entries {
-		isHelper := each.Value.Sidecar || each.Value.Resends != nil || slices.Contains(setupsOf(system), each.Name)
+		isHelper := each.Value.Sidecar || each.Value.Resends != nil || slices.Contains(system.SetupPrograms(), each.Name)
 		if !isHelper && !slices.ContainsFunc(each.Value.Args.Entries, isRequired) {
 			names = append(names, each.Name)
 		}
@@ -22,15 +22,8 @@ func workersOf(system *scenario.System) (names []string) {
 	return names
 }
 
-func setupsOf(system *scenario.System) (names []string) {
-	for _, each := range system.Databases.Entries {
-		names = append(names, scenario.Names(each.Value.Setup).Values()...)
-	}
-	return names
-}
-
-// HasSetup reports whether a program prepares a database.
-func (s *System) HasSetup() bool { return len(setupsOf(s.Loaded())) > 0 }
+// HasSetup reports whether a program prepares a store.
+func (s *System) HasSetup() bool { return len(s.Loaded().SetupPrograms()) > 0 }
 
 // selectJobs sets Jobs to the named jobs and their predecessors, or to all if none is named.
 func (s *System) selectJobs(names []string) {

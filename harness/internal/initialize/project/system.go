@@ -6,7 +6,7 @@
 //   - system.go, services.go, stores.go: adding addresses, fakes and stores
 //   - service_files.go: the user's service files, and stubs for unknown hosts
 //   - paths.go: detecting IDs in URL paths
-//   - files.go, save.go: writing system.yaml if there is none, and otherwise listing what it lacks
+//   - files.go, save.go: writing system.yaml if the user has none, and otherwise listing what it lacks
 package project
 
 import (
@@ -58,6 +58,7 @@ type System struct {
 	usedStubs  map[string]bool // the keys of answers that a call has matched
 	restubbed  []string        // the calls whose response an --answer has set
 	advice     string          // see Advice
+	saved      string          // the text that Save has last written
 
 	probed       scenario.Places // the addresses that have ever been in unidentified
 	unidentified scenario.Places // see scenario.System.Unidentified
