@@ -30,7 +30,7 @@ type runCommand struct {
 	Verbose     bool `short:"v" help:"Print each run in full: SQL, requests and log lines. For a search, list every fault."`
 
 	Quick    bool          `help:"Inject only the faults of a search that find most bugs, for a pull request."`
-	Only     []string      `help:"Inject only the faults of a search that have one of these kinds, and are at one of these points, programs, tables, keys or services." placeholder:"NAME"`
+	Only     []string      `help:"Inject only the faults of a search that have one of these kinds or families, and are at one of these points, programs, tables, keys or services." placeholder:"NAME"`
 	Skip     []string      `help:"Like --only, but the faults to leave out." placeholder:"NAME"`
 	Time     time.Duration `help:"End each search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
 	Continue bool          `help:"Resume the last search with the same --variant, --only, --skip and --shard. It is refused if a file has changed."`
@@ -114,6 +114,9 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	}
 	if c.Time > 0 {
 		c.searches.Deadline = realtime.Now().Add(c.Time)
+	}
+	if err := search.ValidateSelection(slices.Concat(c.Only, c.Skip)); err != nil {
+		return usageError{err}
 	}
 	isForSearch := c.DryRun || c.Continue || c.Time > 0 || len(c.Only)+len(c.Skip) > 0
 	switch {

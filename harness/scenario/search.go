@@ -3,14 +3,15 @@ package scenario
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/scenario/yaml"
 )
 
-// Transient selects every kind of fault after which a correct program can still finish its work.
-const Transient = "transient"
+// KindAtPoint joins a kind of fault and the name of a point in one word of a selection.
+const KindAtPoint = " at "
 
 // DefaultHorizon is just under the 24 hours for which payment providers remember an idempotency key.
 const DefaultHorizon = 23 * time.Hour
@@ -18,13 +19,13 @@ const DefaultHorizon = 23 * time.Hour
 // Search selects the faults that a searching scenario injects. A file may give just the value of Only.
 type Search struct {
 	At     yaml.Position `key:"-"`
-	Only   Names         `key:"only" doc:"The kinds of fault to inject, which may include transient. Default: transient."`
-	Skip   Names         `key:"skip" doc:"The kinds to leave out."`
+	Only   Names         `key:"only" doc:"The kinds of fault to inject, their families, or transient. Default: transient."`
+	Skip   Names         `key:"skip" doc:"The kinds or families to leave out."`
 	Since  yaml.Text     `key:"since" doc:"A mark among the steps. What comes before it, such as a login, gets no fault."`
-	Points Names         `key:"at" doc:"Only the points with one of these names, programs, tables, keys or services. * stands for any text."`
+	Points Names         `key:"at" doc:"Only the points with one of these names, programs, tables, keys or services, or the faults with these names, as in a .known file. * stands for any text."`
 	NotAt  Names         `key:"not_at" doc:"Like at, but the points to leave out. KIND at POINT leaves out one kind there. A commit that also writes another table stays in."`
 	Every  Names         `key:"every" doc:"Tables, keys, services or calls whose loops get faults in every iteration, and not only in the first ones."`
-	Keys   Names         `key:"keys" doc:"The keys of Redis that the kind keys-lost deletes. * stands for any text. Default: all."`
+	Keys   Names         `key:"keys" doc:"The keys of Redis that the kind redis-data-loss deletes. * stands for any text. Default: all."`
 
 	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
 	invariants Step
@@ -60,8 +61,14 @@ func (s *Search) Names(kind string) bool { return slices.Contains(s.Only.Values(
 
 // Selects reports whether the search injects a kind of fault.
 func (s *Search) Selects(kind string) bool {
-	isTransient := faultkind.IsTransient(kind) && (len(s.Only) == 0 || s.Names(Transient))
-	return (isTransient || s.Names(kind)) && !slices.Contains(s.Skip.Values(), kind)
+	selects := func(name string) bool { return faultkind.Selects(name, kind) }
+	if slices.ContainsFunc(s.Skip.Values(), selects) {
+		return false
+	}
+	if len(s.Only) == 0 {
+		return faultkind.IsTransient(kind)
+	}
+	return slices.ContainsFunc(s.Only.Values(), selects)
 }
 
 // HorizonOf returns how long each run of a search lasts, apart from its `advance` steps.
@@ -101,29 +108,31 @@ func (p *Plan) validateSearch() {
 func (p *Plan) validateSelection() {
 	s := p.Scenario
 	for _, kind := range s.Faults.Only {
-		if kind.Value != Transient {
-			p.ValidateFaultKind(kind)
-		}
+		p.validateKind(kind)
 	}
 	for _, kind := range s.Faults.Skip {
-		p.ValidateFaultKind(kind)
+		p.validateKind(kind)
 		if s.Faults.Names(kind.Value) {
 			p.Problemf(kind.At, "%s is under both only and skip: keep one", kind.Value)
 		}
 	}
 	for _, place := range slices.Concat(s.Faults.Points, s.Faults.NotAt) {
-		if slices.Contains(faultkind.All(), place.Value) || place.Value == Transient {
+		if slices.Contains(faultkind.All(), place.Value) || place.Value == faultkind.Transient {
 			p.Problemf(place.At, "%s is a kind of fault: put it under only or skip", place.Value)
+		}
+		kind, _, hasKind := strings.Cut(place.Value, KindAtPoint)
+		if err := faultkind.CheckRenamed(kind); err != nil && hasKind {
+			p.Problemf(place.At, "%s", err)
 		}
 	}
 	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {
 		p.Problemf(since.At, "no step marks %[1]s: add `mark: {as: %[1]s}` where the search should begin", since.Value)
 	}
-	if len(s.Faults.Keys) > 0 && !s.Faults.Names(faultkind.KeysLost) {
-		p.Problemf(s.Faults.Keys[0].At, "keys is for the kind keys-lost: add only: [transient, keys-lost]")
+	if len(s.Faults.Keys) > 0 && !s.Faults.Names(faultkind.RedisDataLoss) {
+		p.Problemf(s.Faults.Keys[0].At, "keys is for the kind redis-data-loss: add only: [transient, redis-data-loss]")
 	}
-	if s.Faults.Names(faultkind.KeysLost) && s.System.Servers[RedisName] == nil {
-		p.Problemf(s.Faults.At, "the kind keys-lost needs Redis, but the system has none: add redis: {} to it")
+	if s.Faults.Names(faultkind.RedisDataLoss) && s.System.Servers[RedisName] == nil {
+		p.Problemf(s.Faults.At, "the kind redis-data-loss needs Redis, but the system has none: add redis: {} to it")
 	}
 	isRace := func(step Step) bool { return step.Kind == "concurrently" }
 	if s.Faults.Names(faultkind.Race) && !slices.ContainsFunc(s.Steps, isRace) {
@@ -131,13 +140,12 @@ func (p *Plan) validateSelection() {
 	}
 }
 
-// ValidateFaultKind reports a name that is not a kind of fault.
-func (p *Plan) ValidateFaultKind(kind yaml.Text) {
-	switch {
-	case kind.Value == "crash": // the word that reports use
-		p.Problemf(kind.At, "the kind of a crash is killed")
-	case kind.Value != "" || p.Decoded:
-		p.problems.mustBeOneOf("kind of fault", kind, faultkind.All())
+// validateKind reports a name that is neither a kind of fault nor a group of kinds.
+func (p *Plan) validateKind(kind yaml.Text) {
+	if err := faultkind.CheckRenamed(kind.Value); err != nil {
+		p.Problemf(kind.At, "%s", err)
+	} else if kind.Value != "" || p.Decoded {
+		p.problems.mustBeOneOf("kind of fault", kind, append(faultkind.Groups(), faultkind.All()...))
 	}
 }
 

@@ -1,7 +1,7 @@
 scenario: SEARCH
 title: whatever crashes or loses a reply, a contract is booked exactly once
 system: outbox
-faults: [killed, lost-reply, second-worker]
+faults: [crash, lost-reply, second-worker]
 steps:
   - run: {program: accept}
   - start: {program: publish-all}

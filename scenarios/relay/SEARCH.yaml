@@ -1,7 +1,7 @@
 scenario: SEARCH
 title: whatever crashes or loses a reply, an item arrives once, and counts as acked only after its ACK
 system: relay
-faults: {only: [killed, lost-reply, unavailable], since: pushed}
+faults: {only: [crash, lost-reply, service-error], since: pushed}
 services:
   sink.send:
     - {request: 1, answer: {body: '{"acks":[]}'}}

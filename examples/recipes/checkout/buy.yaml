@@ -1,7 +1,7 @@
 scenario: buy
 title: there is one order if the buyer has paid, and none otherwise
 system: checkout
-faults: [transient, no-return, declined]
+faults: [transient, buyer-never-returns, declined-payment]
 steps:
   - start: {program: web}
   - submit: {job: buy}

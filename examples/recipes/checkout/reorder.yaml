@@ -1,7 +1,7 @@
 scenario: reorder
 title: a saved card is charged once for a reorder, and a declined one gets no goods
 system: checkout
-faults: [transient, declined]
+faults: [transient, declined-payment]
 steps:
   - start: {program: web}
   - send: {to: web, post: /reorder, form: {ref: r1}}

@@ -2,7 +2,7 @@ scenario: crash
 title: after a crash, a key's limit matches its usage log
 system: codex-lb
 tags: [slow]
-faults: {only: killed, at: [api_key_limits], since: ready}
+faults: {only: crash, at: [api_key_limits], since: ready}
 horizon: 8h # a stale reservation is released after 6 to 7 hours
 steps:
   - start: {program: gateway}

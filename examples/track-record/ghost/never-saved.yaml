@@ -2,7 +2,7 @@ scenario: never-saved
 title: if Ghost is killed while it publishes a post, the newsletter is still sent
 system: ghost
 tags: [slow]
-faults: {only: killed, since: booted, at: commit of posts}
+faults: {only: crash, since: booted, at: commit of posts}
 horizon: 30m
 steps:
   - start: {program: server}

@@ -2,86 +2,202 @@
 // loader of scenarios needs the list, and the table needs the loader.
 package faultkind
 
-import "slices"
-
-// The kinds after which a correct program can still finish its work.
-var (
-	BrokerRestart       = transient("broker-restart")
-	CallOutage          = transient("call-outage")
-	ClientDisconnect    = transient("client-disconnect")
-	ConcurrentDuplicate = transient("concurrent-duplicate")
-	ConnectionReset     = transient("connection-reset")
-	Deadlock            = transient("deadlock")
-	Deployment          = transient("deployment")
-	Duplicate           = transient("duplicate")
-	ErrorAfter          = transient("error-after")
-	Hang                = transient("hang")
-	Hold                = transient("hold")
-	HTMLReply           = transient("html-reply")
-	IdleClosed          = transient("idle-closed")
-	Killed              = transient("killed")
-	LateCommit          = transient("late-commit")
-	LateWebhook         = transient("late-webhook")
-	LockTimeout         = transient("lock-timeout")
-	LostReply           = transient("lost-reply")
-	OneFails            = transient("one-fails")
-	OutOfOrder          = transient("out-of-order")
-	Outage              = transient("outage")
-	Overlap             = transient("overlap")
-	Pause               = transient("pause")
-	Race                = transient("race")
-	RateLimit           = transient("rate-limit")
-	ReadFails           = transient("read-fails")
-	ReadOnly            = transient("read-only")
-	Rebalance           = transient("rebalance")
-	Redelivered         = transient("redelivered")
-	Reordered           = transient("reordered")
-	SecondWorker        = transient("second-worker")
-	SenderSlow          = transient("sender-slow")
-	ServiceOutage       = transient("service-outage")
-	Slow                = transient("slow")
-	SlowCallee          = transient("slow-callee")
-	SlowConnect         = transient("slow-connect")
-	SlowRequest         = transient("slow-request")
-	Timeout             = transient("timeout")
-	TruncatedStream     = transient("truncated-stream")
-	Unavailable         = transient("unavailable")
+import (
+	"fmt"
+	"slices"
 )
 
-// The kinds that change what the correct outcome is, so that a scenario must name them.
-var (
-	Abandoned     = named("abandoned")
-	Declined      = named("declined")
-	EarlyWebhook  = named("early-webhook")
-	KeysLost      = named("keys-lost")
-	LatePayment   = named("late-payment")
-	NoReturn      = named("no-return")
-	Poison        = named("poison")
-	Refused       = named("refused")
-	ReplicaLag    = named("replica-lag")
-	RetriesRunOut = named("retries-run-out")
-	SecondCard    = named("second-card")
-	StoredError   = named("stored-error")
-	Stripe        = named("stripe")
+// Transient selects the kinds of all families. After those, a correct program can still finish its work.
+const Transient = "transient"
+
+// The kinds that belong to a family.
+const (
+	Crash   = "crash"
+	SIGTERM = "sigterm"
+
+	ServiceError   = "service-error"
+	CallOutage     = "call-outage"
+	MalformedReply = "malformed-reply"
+	StoreError     = "store-error"
+	StoreOutage    = "store-outage"
+	StoreRestart   = "store-restart"
+
+	LostReply        = "lost-reply"
+	NoReply          = "no-reply"
+	ConnectionReset  = "connection-reset"
+	ClientDisconnect = "client-disconnect"
+
+	Delay      = "delay"
+	SlowJob    = "slow-job"
+	LockExpiry = "lock-expiry"
+	Pause      = "pause"
+
+	Duplicate           = "duplicate"
+	ConcurrentDuplicate = "concurrent-duplicate"
+
+	Race         = "race"
+	SecondWorker = "second-worker"
+	WebhookRace  = "webhook-race"
+	LateCommit   = "late-commit"
+	OutOfOrder   = "out-of-order"
 )
 
-var transientKinds, namedKinds []string
+// The kinds that change what the correct outcome is. They have no family, so a scenario must name them.
+const (
+	PermanentError     = "permanent-error"
+	ReplayedError      = "replayed-error"
+	RetriesRunOut      = "retries-run-out"
+	PoisonJob          = "poison-job"
+	ClientStops        = "client-stops"
+	EarlyWebhook       = "early-webhook"
+	RedisDataLoss      = "redis-data-loss"
+	ReplicaLag         = "replica-lag"
+	DeclinedPayment    = "declined-payment"
+	BuyerNeverReturns  = "buyer-never-returns"
+	LatePayment        = "late-payment"
+	SecondCard         = "second-card"
+	SubscriptionChange = "subscription-change"
+)
 
-func transient(kind string) string {
-	transientKinds = append(transientKinds, kind)
-	return kind
+// Kind is a group of rows of the fault table that users select by one name.
+type Kind struct {
+	// Family selects the kind together with similar ones. It is empty for a kind that a scenario must name.
+	Family, Name string
+	Loss         Loss
+	// Summary says what happens, for the reference.
+	Summary string
 }
 
-func named(kind string) string {
-	namedKinds = append(namedKinds, kind)
-	return kind
+// Loss says what the faults of a kind can lose. A program that makes a call and then records it can't know whether the call was
+// made if either is lost, and must make it again.
+type Loss int
+
+const (
+	// LosesNothing is the Loss of a rejected call, a duplicate request or a second worker. They excuse no repeated call.
+	LosesNothing Loss = iota
+	// LosesOnce loses the reply or the write at which the fault is injected, and can't affect a later call.
+	LosesOnce
+	// LosesLater lets a program still make its call, and only then stops it or gives its work to another.
+	LosesLater
+	// RefusesWrites lets each attempt make its call, and then fail at the write.
+	RefusesWrites
+)
+
+// Table has all kinds, in the order of the reference.
+var Table = []Kind{
+	{"crashes", Crash, LosesOnce, "The process is killed, and restarted"},
+	{"crashes", SIGTERM, LosesLater, "The process gets SIGTERM, and SIGKILL after its grace period"},
+
+	{"errors", ServiceError, LosesNothing, "One call is rejected with a transient error, such as HTTP 503 or 429"},
+	{"errors", CallOutage, LosesNothing, "A call is rejected for 30 s, which outlasts the retries of an SDK"},
+	{"errors", MalformedReply, LosesOnce, "The reply is an HTML page, or a stream without its last events"},
+	{"errors", StoreError, LosesOnce, "One statement fails, as at a deadlock or a lock timeout"},
+	{"errors", StoreOutage, RefusesWrites, "A store is down, or read-only, for 5 minutes"},
+	{"errors", StoreRestart, LosesLater, "A store closes its idle connections, or a broker loses what is not durable"},
+
+	{"network", LostReply, LosesOnce, "A call or a commit succeeds, but the program gets a reset or HTTP 504"},
+	{"network", NoReply, LosesOnce, "A call succeeds, but its connection stays open and silent"},
+	{"network", ConnectionReset, LosesOnce, "The connection breaks before a call or a commit arrives"},
+	{"network", ClientDisconnect, LosesLater, "The client of a request disconnects, or times out"},
+
+	{"delays", Delay, LosesNothing, "A call, a write or the webhooks are late, and then succeed"},
+	{"delays", SlowJob, LosesOnce, "A job outlasts its lease while its process keeps running, and a second worker gets it"},
+	{"delays", LockExpiry, LosesLater, "A request outlasts its lock, and a duplicate arrives"},
+	{"delays", Pause, LosesLater, "A worker stalls until a second worker has its job or its partition"},
+
+	{"duplicates", Duplicate, LosesNothing, "A request, a webhook or a message arrives again afterwards"},
+	{"duplicates", ConcurrentDuplicate, LosesNothing, "A request or a webhook arrives again while it is being handled"},
+
+	{"races", Race, LosesNothing, "One side of `concurrently` runs in the middle of the other"},
+	{"races", SecondWorker, LosesNothing, "A second worker runs in the middle of a job"},
+	{"races", WebhookRace, LosesNothing, "A webhook is concurrent with the request that has caused it"},
+	{"races", LateCommit, LosesNothing, "A commit comes after its message is consumed, or after a row with a higher ID"},
+	{"races", OutOfOrder, LosesNothing, "Webhooks or messages arrive in the wrong order"},
+
+	{"", PermanentError, LosesNothing, "A service rejects a call for good, with HTTP 400 or SMTP 554"},
+	{"", ReplayedError, LosesOnce, "A call succeeds, but its idempotency key gets HTTP 500 for good"},
+	{"", RetriesRunOut, LosesLater, "A call fails or gets no reply for four hours"},
+	{"", PoisonJob, LosesNothing, "Each worker that attempts one job crashes"},
+	{"", ClientStops, LosesNothing, "The client stops between two of its requests"},
+	{"", EarlyWebhook, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
+	{"", RedisDataLoss, LosesLater, "Redis loses its keys"},
+	{"", ReplicaLag, LosesNothing, "Reads at a replica are stale for 30 s"},
+	{"", DeclinedPayment, LosesNothing, "The card is declined, or the buyer does not pay"},
+	{"", BuyerNeverReturns, LosesNothing, "The buyer pays, and never returns to the shop"},
+	{"", LatePayment, LosesNothing, "The buyer pays hours later"},
+	{"", SecondCard, LosesNothing, "The buyer pays with a second card, after a decline"},
+	{"", SubscriptionChange, LosesNothing, "Stripe bills a subscription, or it is cancelled or not paid"},
 }
 
-// All returns all kinds, sorted.
-func All() []string { return slices.Sorted(slices.Values(slices.Concat(transientKinds, namedKinds))) }
+// renamed has the present names of former kinds. The changelog has the same table.
+var renamed = map[string]string{
+	"killed": Crash, "deployment": SIGTERM,
+	"unavailable": ServiceError, "rate-limit": ServiceError, "one-fails": ServiceError,
+	"html-reply": MalformedReply, "truncated-stream": MalformedReply,
+	"deadlock": StoreError, "lock-timeout": StoreError, "read-fails": StoreError,
+	"outage": StoreOutage, "read-only": StoreOutage,
+	"idle-closed": StoreRestart, "broker-restart": StoreRestart,
+	"error-after": LostReply, "service-outage": LostReply, "timeout": NoReply, "slow-callee": ClientDisconnect,
+	"hang": Delay, "hold": Delay, "slow-connect": Delay, "late-webhook": Delay,
+	"slow": SlowJob, "slow-request": LockExpiry, "rebalance": Pause,
+	"redelivered": Duplicate, "overlap": WebhookRace, "sender-slow": LateCommit, "reordered": OutOfOrder,
+	"refused": PermanentError, "stored-error": ReplayedError, "poison": PoisonJob, "abandoned": ClientStops,
+	"keys-lost": RedisDataLoss, "declined": DeclinedPayment, "no-return": BuyerNeverReturns, "stripe": SubscriptionChange,
+}
 
-// Transient returns the kinds that `faults: transient` selects.
-func Transient() []string { return slices.Clone(transientKinds) }
+// Renamed returns the kind that has the faults of a former kind. It returns any other name unchanged.
+func Renamed(name string) string {
+	if kind, isFormer := renamed[name]; isFormer {
+		return kind
+	}
+	return name
+}
 
-// IsTransient reports whether `faults: transient` selects a kind.
-func IsTransient(kind string) bool { return slices.Contains(transientKinds, kind) }
+// CheckRenamed returns an error that gives the present name if name is that of a former kind.
+func CheckRenamed(name string) error {
+	if kind, isFormer := renamed[name]; isFormer {
+		return fmt.Errorf("the faults of the former kind %s are now in %s: see docs/reference/FAULTS.md", name, kind)
+	}
+	return nil
+}
+
+// Of returns the kind with a name, or the zero Kind.
+func Of(name string) Kind {
+	for _, kind := range Table {
+		if kind.Name == name {
+			return kind
+		}
+	}
+	return Kind{}
+}
+
+// All returns the names of all kinds, sorted.
+func All() (names []string) {
+	for _, kind := range Table {
+		names = append(names, kind.Name)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Groups returns the names that select several kinds: Transient, and the families.
+func Groups() []string {
+	names := []string{Transient}
+	for _, kind := range Table {
+		if kind.Family != "" && !slices.Contains(names, kind.Family) {
+			names = append(names, kind.Family)
+		}
+	}
+	return names
+}
+
+// IsTransient reports whether Transient selects a kind.
+func IsTransient(kind string) bool { return Of(kind).Family != "" }
+
+// Selects reports whether a name selects a kind, because it is that kind, its family, or Transient.
+func Selects(name, kind string) bool {
+	if name == kind {
+		return true
+	}
+	return IsTransient(kind) && (name == Transient || name == Of(kind).Family)
+}

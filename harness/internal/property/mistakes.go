@@ -26,6 +26,9 @@ const compared = `\s*(?:==?|<>|!=|is(?:\s+not)?|(?:not\s+)?in)\s*\(?((?:\s*(?:'[
 
 var (
 	comparedColumn = regexp.MustCompile(`(?i)\b(\w+)\b` + compared + `(\|\|)?`)
+	// simpleCase matches CASE COLUMN WHEN … up to its end or to a nested CASE. literalBranch matches one of its values.
+	simpleCase    = regexp.MustCompile(`(?is)\bcase\s+(?:\w+\.)?(\w+)\s+(when\b.*?)\b(?:end|case)\b`)
+	literalBranch = regexp.MustCompile(`(?i)\bwhen\s+'([^']*)'\s+then\b`)
 	// jsonField matches the access to a field, as in new ->> 'status', and any comparison that follows.
 	jsonField = regexp.MustCompile(`(?i)\b(old|new|body|fields)\s*->>\s*'(?:\$\.)?(\w+)'(?:` + compared + `)?`)
 	literal   = regexp.MustCompile(`'([^']*)'`)
@@ -36,6 +39,13 @@ var (
 
 // textsComparedWith returns the quoted literals with which the query compares a column.
 func (q Query) textsComparedWith(column string) (texts []string) {
+	for _, expression := range simpleCase.FindAllStringSubmatch(string(q), -1) {
+		for _, branch := range literalBranch.FindAllStringSubmatch(expression[2], -1) {
+			if strings.EqualFold(expression[1], column) {
+				texts = append(texts, branch[1])
+			}
+		}
+	}
 	for _, comparison := range comparedColumn.FindAllStringSubmatch(string(q), -1) {
 		if comparison[3] != "" { // the literal is only the beginning of the value
 			continue
@@ -72,6 +82,9 @@ func (q Query) validateNames(system *scenario.System) error {
 	}
 	for _, column := range slices.Sorted(maps.Keys(valid)) {
 		for _, value := range q.textsComparedWith(column) {
+			if err := faultkind.CheckRenamed(value); err != nil && column == "kind" {
+				return err
+			}
 			if !slices.Contains(valid[column], value) {
 				return errors.New(yaml.Unknown(column, value, valid[column]))
 			}

@@ -33,7 +33,7 @@ func TestRepeatsAfter(t *testing.T) {
 			b.Inject("sever", save(w))
 			send(w)
 		}, 0},
-		{"a crash before the call", faultkind.Killed, func(b *builder, w *worker) {
+		{"a crash before the call", faultkind.Crash, func(b *builder, w *worker) {
 			w.Kill(save(w))
 			send(b.Start("worker"))
 		}, 0},
@@ -42,7 +42,7 @@ func TestRepeatsAfter(t *testing.T) {
 			send(w)
 			w.Exit(1)
 		}, 1},
-		{"a read before the call is slow", faultkind.Slow, func(b *builder, w *worker) {
+		{"a read before the call is slow", faultkind.SlowJob, func(b *builder, w *worker) {
 			read := w.Get("metrics.summary", "{}")
 			send(b.StartAs("worker-2", "worker"))
 			b.StepAt("release", read.At(history.Reply))
@@ -57,7 +57,7 @@ func TestRepeatsAfter(t *testing.T) {
 		{"a call times out while it is held", faultkind.SecondWorker, func(b *builder, w *worker) {
 			b.StepAt("release", send(w).At(history.Request)).GivenUp = true
 		}, 1},
-		{"an outage", faultkind.Outage, func(b *builder, w *worker) { b.Inject("sever", save(w)) }, math.Inf(1)},
+		{"an outage", faultkind.StoreOutage, func(b *builder, w *worker) { b.Inject("sever", save(w)) }, math.Inf(1)},
 	} {
 		b := historytest.New()
 		b.Seed("jobs", 1, historytest.Fields{"status": "new"})

@@ -50,7 +50,7 @@ type SearchedFault struct {
 	Site  string `json:"-"`
 	// Target is the store, service or program that receives the operation at the point, if there is one.
 	Target string `json:"target,omitempty"`
-	// Kind is a value of the scenario's key `faults`, such as "killed".
+	// Kind is a value of the scenario's key `faults`, such as "crash".
 	Kind string `json:"kind"`
 	// Text names the injection point and the fault, such as "worker, at POST /charges: lost reply".
 	Text    string        `json:"text"`
@@ -118,7 +118,7 @@ func (c *Cause) SetStory(lines []story.Line) {
 	c.Story = append([]string{}, story.Text(lines)...)
 }
 
-// summary counts the faults, as in "under 3 faults (killed, lost-reply) at pay.charge".
+// summary counts the faults, as in "under 3 faults (crash, lost-reply) at pay.charge".
 func (c *Cause) summary() string {
 	count := fmt.Sprint(c.Count, " faults")
 	if c.Count == 1 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
@@ -110,7 +111,7 @@ func (s *State) hintFor(g *group) string {
 		cmp.Or(alike[0].Reason, "no reason given"), describeFault(alike[0]), now)
 }
 
-// describeFault returns the fault of an entry without its point, such as `under killed (crash before the commit)`.
+// describeFault returns the fault of an entry without its point, such as `under crash (crash before the commit)`.
 func describeFault(e known.Entry) string {
 	if e.Fault == known.WithoutFault {
 		return e.Fault
@@ -184,7 +185,7 @@ func kindOf(e known.Entry) string {
 	if row, exists := plan.RowOf(plan.FaultID(e.Row())); exists {
 		return row.Kind
 	}
-	return e.Row()
+	return faultkind.Renamed(e.Row())
 }
 
 // markKnownAsQuick adds the faults of known failures to a quick search. If a whole plan lacks one, its point may only

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 )
@@ -18,6 +19,12 @@ import (
 // olderName returns the form in which files used to name the trial's fault.
 func (t *Trial) olderName() string { return t.Kind + ": " + t.Text }
 
+// hasOlderName reports whether a fault of a known entry is the trial's olderName, with the kind as it was named then.
+func (t *Trial) hasOlderName(fault string) bool {
+	kind, text, _ := strings.Cut(fault, ": ")
+	return faultkind.Renamed(kind) == t.Kind && text == t.Text
+}
+
 // point returns the trial's point as a known entry names it.
 func (t *Trial) point() string { return known.Entry{Fault: t.Name}.Point() }
 
@@ -26,7 +33,7 @@ func (t *Trial) point() string { return known.Entry{Fault: t.Name}.Point() }
 func (s *State) followKnown(all []*Trial) {
 	s.OlderNames = map[string]string{}
 	for _, e := range s.Known {
-		if at := slices.IndexFunc(all, func(t *Trial) bool { return t.olderName() == e.Fault }); at >= 0 {
+		if at := slices.IndexFunc(all, func(t *Trial) bool { return t.hasOlderName(e.Fault) }); at >= 0 {
 			s.OlderNames[e.Fault] = all[at].Name
 		}
 	}
@@ -53,7 +60,7 @@ func (s *State) followKnown(all []*Trial) {
 // the same data.
 func (t *Trial) maySucceed(e known.Entry) bool {
 	atOwnPoint := strings.Replace(e.Fault, ": "+e.Point(), ": "+t.point(), 1)
-	if atOwnPoint != t.Name && atOwnPoint != t.olderName() {
+	if atOwnPoint != t.Name && !t.hasOlderName(atOwnPoint) {
 		return false
 	}
 	program, label, _ := strings.Cut(e.Point(), ", at ")

@@ -102,7 +102,7 @@ func TestAReasonIsReusedOnlyForItsKind(t *testing.T) {
 	if add := result.Known.Add; add[0].Reason != "#1" || add[0].NeedsReason || add[1].Reason != "" || !add[1].NeedsReason {
 		t.Errorf("got %+v", add)
 	}
-	want := "known (#1) under killed (crash right after the commit); now also under race (delay while the other side runs)"
+	want := "known (#1) under crash (crash right after the commit); now also under race (delay while the other side runs)"
 	if hint := result.Entries[1].Hint; !strings.Contains(hint, want) {
 		t.Errorf("got %q, want %q", hint, want)
 	}

@@ -99,7 +99,7 @@ func (s *State) selectionWithout(missed []*Trial) (Selection, bool) {
 		isPointTested := slices.ContainsFunc(injected, func(other *Trial) bool { return other.Names[0] == t.Names[0] })
 		switch {
 		case !s.isComplete() || isKindTested && isPointTested:
-			narrower.NotAt = with(narrower.NotAt, t.Kind+kindAtPoint+t.Names[0])
+			narrower.NotAt = with(narrower.NotAt, t.Kind+scenario.KindAtPoint+t.Names[0])
 		case isKindTested:
 			narrower.NotAt = with(narrower.NotAt, t.Names[0])
 		case t.Kind == faultkind.Race:

@@ -10,7 +10,6 @@ import (
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search/plan"
-	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -119,7 +118,7 @@ func (s *State) hasEvaluated(t *Trial, id LineID) bool {
 func (s *State) unguarded() []string {
 	wider := s.Selection
 	if wider.Only = slices.Clone(wider.Only); len(wider.Only) == 0 {
-		wider.Only = []string{scenario.Transient}
+		wider.Only = []string{faultkind.Transient}
 	}
 	isGuarded := true
 	for _, failure := range s.failures() {
@@ -127,7 +126,7 @@ func (s *State) unguarded() []string {
 			continue
 		}
 		isGuarded = false
-		for _, name := range []string{scenario.Transient, failure.example.Kind} {
+		for _, name := range []string{faultkind.Transient, failure.example.Kind} {
 			if !slices.Contains(wider.Only, name) {
 				wider.Only = append(wider.Only, name)
 			}

@@ -23,19 +23,39 @@ type pattern struct {
 	match func(string) bool
 	// kind is set for a word of the form KIND at POINT.
 	kind string
+	// selectsKinds is true if the word is a kind or a group of kinds, and so no point.
+	selectsKinds bool
 }
 
-// kindAtPoint joins a kind of fault and the name of a point.
-const kindAtPoint = " at "
+// flagPatternsOf returns the patterns of --only or --skip, which take kinds as well as points.
+func flagPatternsOf(words []string) []pattern {
+	all := patternsOf(words)
+	for i, p := range all {
+		all[i].selectsKinds = slices.Contains(append(faultkind.Groups(), faultkind.All()...), p.text)
+	}
+	return all
+}
+
+// ValidateSelection returns an error if a word of --only or --skip has the name of a former kind. It would match no point, and
+// so select other faults than intended.
+func ValidateSelection(words []string) error {
+	for _, word := range words {
+		kind, _, _ := strings.Cut(word, scenario.KindAtPoint)
+		if err := faultkind.CheckRenamed(kind); err != nil && word != scenario.StripeName { // that is also a service
+			return err
+		}
+	}
+	return nil
+}
 
 func patternsOf(words []string) (all []pattern) {
 	for _, word := range words {
-		kind, name, hasKind := strings.Cut(word, kindAtPoint)
+		kind, name, hasKind := strings.Cut(word, scenario.KindAtPoint)
 		if !hasKind || !slices.Contains(faultkind.All(), kind) {
 			kind, name = "", word
 		}
 		expression := strings.ReplaceAll(regexp.QuoteMeta(pointName(name)), `\*`, ".*")
-		all = append(all, pattern{word, regexp.MustCompile("^" + expression + "$").MatchString, kind})
+		all = append(all, pattern{text: word, match: regexp.MustCompile("^" + expression + "$").MatchString, kind: kind})
 	}
 	return all
 }
@@ -45,17 +65,18 @@ func pointName(typed string) string {
 	return strings.Join(strings.Fields(strings.ReplaceAll(typed, "->", " → ")), " ")
 }
 
-func (p pattern) isKind() bool {
-	return p.text == scenario.Transient || slices.Contains(faultkind.All(), p.text)
-}
+func (p pattern) isKind() bool { return p.selectsKinds }
 
-// names reports whether the pattern is the fault's kind or ID, or the name or the program of its point.
+// names reports whether the pattern is the fault's kind, ID or name, or the name or the program of its point.
 func (p pattern) names(f plan.Planned) bool {
 	if p.isKind() {
-		return p.text == f.Kind || p.text == scenario.Transient && faultkind.IsTransient(f.Kind)
+		return faultkind.Selects(p.text, f.Kind)
 	}
 	if !p.allows(f) {
 		return false
+	}
+	if strings.HasPrefix(p.text, string(f.FaultID)+":") {
+		return p.match(pointName(f.Name()))
 	}
 	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)
 	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.Names, p.match)
@@ -155,12 +176,12 @@ func wholly(excluded, all []plan.Planned) string {
 
 // flags returns the filter of the command line.
 func (o Options) flags() filter {
-	return filter{patternsOf(o.Only), patternsOf(o.Skip), "--only", "--skip"}
+	return filter{flagPatternsOf(o.Only), flagPatternsOf(o.Skip), "--only", "--skip"}
 }
 
 // maySelect reports whether the filter may keep a fault of a kind.
 func (l filter) maySelect(kind string) bool {
-	isOwn := func(p pattern) bool { return p.text == kind || p.text == scenario.Transient }
+	isOwn := func(p pattern) bool { return faultkind.Selects(p.text, kind) }
 	kinds := items.Filter(l.only, pattern.isKind)
 	return !slices.ContainsFunc(l.skip, isOwn) && (len(kinds) == 0 || slices.ContainsFunc(kinds, isOwn))
 }

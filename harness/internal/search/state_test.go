@@ -61,46 +61,46 @@ func brief(r report.Result) string {
 }
 
 func TestResult(t *testing.T) {
-	one := []string{"killed p [a]"}
-	both := []string{"killed p [a]", "pause p [a]"}
-	narrowed, shard := stateOf(one, "killed p passed"), stateOf(one, "killed p passed")
-	named := stateOf(nil, "killed p passed")
-	variant, mended := stateOf(nil, "killed p [a]", "pause p not run"), stateOf(one, "killed p passed")
+	one := []string{"crash p [a]"}
+	both := []string{"crash p [a]", "pause p [a]"}
+	narrowed, shard := stateOf(one, "crash p passed"), stateOf(one, "crash p passed")
+	named := stateOf(nil, "crash p passed")
+	variant, mended := stateOf(nil, "crash p [a]", "pause p not run"), stateOf(one, "crash p passed")
 	variant.MustFail.Titles, mended.IsVariant = []string{"orders"}, true
-	applies, never := stateOf(nil, "killed p passed", "killed q passed"), stateOf(nil, "killed p passed")
+	applies, never := stateOf(nil, "crash p passed", "crash q passed"), stateOf(nil, "crash p passed")
 	for _, each := range []*Trial{&applies.Baseline, applies.Trials[0], &never.Baseline, never.Trials[0]} {
 		each.Vacuous = []Vacuity{{LineID{0, "orders", 1}, "orders is empty"}}
 	}
-	elsewhere := stateOf(nil, "killed p passed")
+	elsewhere := stateOf(nil, "crash p passed")
 	elsewhere.Header.Entries[0].Line.Title = "done: orders"
 	elsewhere.Baseline.Vacuous = []Vacuity{{LineID{0, "done: orders", 1}, "orders is empty"}}
 	elsewhere.Baseline.Alternatives, elsewhere.Trials[0].Alternatives = []string{"done"}, []string{"refused"}
-	control, partOfControl := stateOf(nil, "killed p passed"), stateOf(nil, "killed p [a]")
+	control, partOfControl := stateOf(nil, "crash p passed"), stateOf(nil, "crash p [a]")
 	control.MustFail.Titles, partOfControl.MustFail.Titles, partOfControl.IsNarrowed = []string{"orders"}, []string{"other"}, true
-	untested := stateOf(nil, "killed p passed", "keys-lost p impossible")
-	untested.Selection.Only = []string{"transient", "keys-lost"}
+	untested := stateOf(nil, "crash p passed", "redis-data-loss p impossible")
+	untested.Selection.Only = []string{"transient", "redis-data-loss"}
 	skipped := stateOf(one, "pause p passed")
-	skipped.UnselectedKinds = []string{"killed"}
-	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined"}
+	skipped.UnselectedKinds = []string{"crash"}
+	narrowed.IsNarrowed, shard.Shard, named.Selection.Only = true, Shard{1, 2}, []string{"declined-payment"}
 	for name, row := range map[string]struct {
 		state *State
 		want  string
 	}{
-		"holds":                {stateOf(nil, "killed p passed"), "ok orders"},
-		"two values":           {stateOf(nil, "killed p [a]", "pause p [b]", "pause q [a]"), "FAIL orders [a] ×2; FAIL orders [b] ×1"},
-		"known":                {stateOf(both, "killed p [a]", "pause p [a]"), "ok orders; known orders [a] ×2"},
-		"another value":        {stateOf(one, "killed p [b]"), "FAIL orders [b] ×1"},
-		"another point":        {stateOf(one, "killed p [a]", "killed q [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
-		"another kind":         {stateOf(one, "killed p [a]", "pause p [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
-		"renamed is not fixed": {stateOf(one, "killed q [a]"), "FAIL orders [a] ×1"},
-		"partly fixed":         {stateOf(both, "killed p passed", "pause p [a]"), "ok orders; known orders [a] ×1"},
-		"fixed":                {stateOf(both, "killed p passed"), "ok orders; FAIL this is fixed: orders was [a]"},
-		"flaky":                {stateOf([]string{"killed p [a]?"}, "killed p passed"), "ok orders"},
+		"holds":                {stateOf(nil, "crash p passed"), "ok orders"},
+		"two values":           {stateOf(nil, "crash p [a]", "pause p [b]", "pause q [a]"), "FAIL orders [a] ×2; FAIL orders [b] ×1"},
+		"known":                {stateOf(both, "crash p [a]", "pause p [a]"), "ok orders; known orders [a] ×2"},
+		"another value":        {stateOf(one, "crash p [b]"), "FAIL orders [b] ×1"},
+		"another point":        {stateOf(one, "crash p [a]", "crash q [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
+		"another kind":         {stateOf(one, "crash p [a]", "pause p [a]"), "known orders [a] ×1; FAIL orders [a] ×1"},
+		"renamed is not fixed": {stateOf(one, "crash q [a]"), "FAIL orders [a] ×1"},
+		"partly fixed":         {stateOf(both, "crash p passed", "pause p [a]"), "ok orders; known orders [a] ×1"},
+		"fixed":                {stateOf(both, "crash p passed"), "ok orders; FAIL this is fixed: orders was [a]"},
+		"flaky":                {stateOf([]string{"crash p [a]?"}, "crash p passed"), "ok orders"},
 		"missed is neither fixed nor passed": {
-			stateOf(one, "killed q passed", "pause p passed", "killed p not injected"),
+			stateOf(one, "crash q passed", "pause p passed", "crash p not injected"),
 			"ok orders; INCONCLUSIVE 1 of 3 faults could not be injected in 3 attempts",
 		},
-		"impossible": {stateOf(nil, "killed p passed", "pause p impossible"), "ok orders"},
+		"impossible": {stateOf(nil, "crash p passed", "pause p impossible"), "ok orders"},
 		"all are impossible": {
 			stateOf(nil, "pause p impossible"), "ok orders; INCONCLUSIVE every fault is impossible, so none was injected",
 		},
@@ -113,17 +113,17 @@ func TestResult(t *testing.T) {
 		"narrowed":                            {narrowed, "ok orders"},
 		"one shard":                           {shard, "ok orders"},
 		"cut short": {
-			stateOf(one, "killed p passed", "pause p not run"), "INCONCLUSIVE the search was cut short",
+			stateOf(one, "crash p passed", "pause p not run"), "INCONCLUSIVE the search was cut short",
 		},
 		"cut short after a known failure": {
-			stateOf(one, "killed p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
+			stateOf(one, "crash p [a]", "pause p not run"), "known orders [a] ×1; INCONCLUSIVE the search was cut short",
 		},
 		"a control passes":    {control, "FAIL orders"},
 		"a part of a control": {partOfControl, ""},
 		"a named kind is impossible": {
-			untested, "ok orders; INCONCLUSIVE every fault of the kind keys-lost is impossible, so it was not tested",
+			untested, "ok orders; INCONCLUSIVE every fault of the kind redis-data-loss is impossible, so it was not tested",
 		},
-		"a named kind has no point": {named, "ok orders; INCONCLUSIVE the run has no injection point for the kind declined"},
+		"a named kind has no point": {named, "ok orders; INCONCLUSIVE the run has no injection point for the kind declined-payment"},
 	} {
 		if got := brief(row.state.Result()); got != row.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, row.want)
@@ -135,11 +135,11 @@ func TestTheLineThatLeavesMissedFaultsOut(t *testing.T) {
 	for _, row := range []struct{ only, missed, want string }{
 		{"transient", "pause q", "faults: {only: [transient], not_at: [pause at q]}"},
 		{"transient", "pause r", "faults: {only: [transient], not_at: [r]}"},
-		{"transient", "slow q", "faults: {only: [transient], skip: [slow]}"},
-		{"killed pause slow", "slow q", "faults: {only: [killed, pause]}"},
+		{"transient", "slow-job q", "faults: {only: [transient], skip: [slow-job]}"},
+		{"crash pause slow-job", "slow-job q", "faults: {only: [crash, pause]}"},
 		{"transient", "race q", ""},
 	} {
-		s := stateOf(nil, "killed q passed", "pause p passed", row.missed+" not injected")
+		s := stateOf(nil, "crash q passed", "pause p passed", row.missed+" not injected")
 		s.Selection.Only = strings.Fields(row.only)
 		got := ""
 		if narrower, isLeft := s.selectionWithout(s.with(report.FaultNotInjected)); isLeft {
@@ -158,7 +158,7 @@ func TestShardsMustCoverThePlanOfOneOfThem(t *testing.T) {
 	}{{[2]string{"both", "both"}, true}, {[2]string{"both x", "both"}, true}, {[2]string{"both x", "both y"}, false}} {
 		var shards []*State
 		for i, plan := range row.plans {
-			shard := stateOf(nil, "killed p passed")
+			shard := stateOf(nil, "crash p passed")
 			shard.Shard, shard.Groups, shard.Trials[0].Group = Shard{i + 1, 2}, strings.Fields(plan), "both"
 			shards = append(shards, shard)
 		}
@@ -173,8 +173,8 @@ func TestShardsMustCoverThePlanOfOneOfThem(t *testing.T) {
 }
 
 func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
-	entries := []string{"killed p [a]", "hang p [gone]"}
-	whole := stateOf(entries, "killed p [a]", "killed q [b]", "pause p [b]", "pause q passed", "hang q [a]")
+	entries := []string{"crash p [a]", "hang p [gone]"}
+	whole := stateOf(entries, "crash p [a]", "crash q [b]", "pause p [b]", "pause q passed", "hang q [a]")
 	var shards []*State
 	for index := 3; index > 0; index-- {
 		part := *whole
@@ -213,8 +213,8 @@ func TestMergedShardsHaveTheResultOfTheWhole(t *testing.T) {
 }
 
 func TestContinueKeepsEveryFailure(t *testing.T) {
-	earlier := stateOf(nil, "race p [a]", "race q passed", "killed p passed", "killed q not injected", "pause p [b]")
-	s := stateOf(nil, "race p passed", "race q [c]", "killed p not run", "killed q not run")
+	earlier := stateOf(nil, "race p [a]", "race q passed", "crash p passed", "crash q not injected", "pause p [b]")
+	s := stateOf(nil, "race p passed", "race q [c]", "crash p not run", "crash q not run")
 	saved := map[string]*Trial{"damaged": nil}
 	for _, each := range earlier.Trials {
 		saved[each.ID] = each
@@ -322,19 +322,19 @@ func TestASavedKnownFailureHidesNoLaterTrouble(t *testing.T) {
 }
 
 func TestWhatAcceptChanges(t *testing.T) {
-	entries := []string{"killed p [a]", "killed q [a]", "killed r [a]?", "killed gone [a]"}
+	entries := []string{"crash p [a]", "crash q [a]", "crash r [a]?", "crash gone [a]"}
 	for name, row := range map[string]struct {
 		trials     []string
 		isNarrowed bool
 		want       string
 	}{
 		"complete": {
-			trials: []string{"killed p [b]", "killed q passed", "killed r passed", "pause p [b]"},
-			want:   "+killed: p [b] +pause: p [b] -killed: p [a] -killed: q [a] -killed: gone [a]",
+			trials: []string{"crash p [b]", "crash q passed", "crash r passed", "pause p [b]"},
+			want:   "+crash: p [b] +pause: p [b] -crash: p [a] -crash: q [a] -crash: gone [a]",
 		},
-		"narrowed":     {trials: []string{"killed q passed"}, isNarrowed: true, want: "-killed: q [a]"},
-		"cut short":    {trials: []string{"killed p not run", "killed q [a]"}},
-		"inconclusive": {trials: []string{"killed p inconclusive", "killed q not injected"}},
+		"narrowed":     {trials: []string{"crash q passed"}, isNarrowed: true, want: "-crash: q [a]"},
+		"cut short":    {trials: []string{"crash p not run", "crash q [a]"}},
+		"inconclusive": {trials: []string{"crash p inconclusive", "crash q not injected"}},
 	} {
 		s := stateOf(entries, row.trials...)
 		s.IsNarrowed = row.isNarrowed
@@ -354,16 +354,16 @@ func TestWhatAcceptChanges(t *testing.T) {
 func TestStoriesGoToDifferentPointsFirst(t *testing.T) {
 	var trials []string
 	for i := range maxStories + 1 {
-		trials = append(trials, fmt.Sprintf("killed p [%d]", i))
+		trials = append(trials, fmt.Sprintf("crash p [%d]", i))
 	}
-	s := stateOf(nil, append(trials, "killed p [other]", "killed q [other]")...)
+	s := stateOf(nil, append(trials, "crash p [other]", "crash q [other]")...)
 	if shown := s.shown(); len(shown) != maxStories || shown[len(shown)-1].Text != "q" {
 		t.Errorf("the last of %d stories is at %s", len(shown), shown[len(shown)-1].Text)
 	}
 }
 
 func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
-	s := stateOf([]string{"pause p [a]", "deadlock old [a]"}, "pause p not run", "pause q not run", "deadlock new not run")
+	s := stateOf([]string{"pause p [a]", "deadlock old [a]"}, "pause p not run", "pause q not run", "store-error new not run")
 	s.markKnownAsQuick(s.Trials)
 	if got := fmt.Sprint(s.Trials[0].IsQuick, s.Trials[1].IsQuick, s.Trials[2].IsQuick); got != "true false true" {
 		t.Errorf("got %s", got)
@@ -371,7 +371,7 @@ func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
 }
 
 func TestResultListsWhatIsLeftOut(t *testing.T) {
-	s := stateOf(nil, "killed excluded not run", "killed slow not run", "killed skipped not run", "killed joined passed")
+	s := stateOf(nil, "crash excluded not run", "crash slow not run", "crash skipped not run", "crash joined passed")
 	s.IsQuick, s.Trials[2].IsQuick = true, true
 	s.Excluded, s.Unselected, s.Trials = s.Trials[:1], s.Trials[1:], s.Trials[3:]
 	var got []string
@@ -385,7 +385,7 @@ func TestResultListsWhatIsLeftOut(t *testing.T) {
 }
 
 func TestFailureTakesTheStoryThatAShardHasSaved(t *testing.T) {
-	s := stateOf(nil, "killed p [a]", "killed q [a]")
+	s := stateOf(nil, "crash p [a]", "crash q [a]")
 	s.Trials[1].Explanation = &Explanation{Story: []string{"at q"}}
 	if cause := s.Result().Entries[0].Cause; cause.Text != "q" || len(cause.Story) != 1 {
 		t.Errorf("the failure shows the fault at %s, with the story %q", cause.Text, cause.Story)

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/internal/testinput"
 )
@@ -106,11 +107,39 @@ func commandsOf(t *testing.T) []string {
 var commandRow = regexp.MustCompile("(?m)^\\| `([a-z]+)(?: [^`]*)?` \\|")
 
 func TestTableOfFaults(t *testing.T) {
-	const begin, end = "<!-- faults -->\n", "<!-- end -->\n"
-	before, rest, _ := strings.Cut(read(t, "docs/reference/FAULTS.md"), begin)
+	families, named := "| family | kind | what happens |\n|---|---|---|\n", "| kind | what happens |\n|---|---|\n"
+	previous := ""
+	for _, kind := range faultkind.Table {
+		row := fmt.Sprintf("| `%s` | %s |\n", kind.Name, kind.Summary)
+		switch kind.Family {
+		case "":
+			named += row
+		case previous:
+			families += "| " + row
+		default:
+			families += "| `" + kind.Family + "` " + row
+		}
+		previous = kind.Family
+	}
+	page := withTable(read(t, "docs/reference/FAULTS.md"), "families", families)
+	page = withTable(page, "named", named)
+	generated(t, "docs/reference/FAULTS.md", []byte(withTable(page, "faults", tableOfFaults())))
+}
+
+// withTable replaces the generated part of a page that has a name.
+func withTable(page, name, table string) string {
+	begin, end := "<!-- "+name+" -->\n", "<!-- end -->\n"
+	before, rest, _ := strings.Cut(page, begin)
 	_, after, _ := strings.Cut(rest, end)
+	return before + begin + "\n" + table + "\n" + end + after
+}
+
+func tableOfFaults() string {
 	table := "| kind | quick | at | fault | typical bug | row |\n|---|---|---|---|---|---|\n"
-	for _, f := range plan.Faults {
+	byKind := func(a, b plan.Fault) int {
+		return slices.Index(faultkind.Table, faultkind.Of(a.Kind)) - slices.Index(faultkind.Table, faultkind.Of(b.Kind))
+	}
+	for _, f := range slices.SortedStableFunc(slices.Values(plan.Faults), byKind) {
 		quick := "no"
 		if f.QuickAt&f.At == f.At {
 			quick = "yes"
@@ -119,7 +148,7 @@ func TestTableOfFaults(t *testing.T) {
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s | `%s` |\n", f.Kind, quick, f.At, f.Description, f.TypicalBug, f.FaultID)
 	}
-	generated(t, "docs/reference/FAULTS.md", []byte(before+begin+"\n"+table+"\n"+end+after))
+	return table
 }
 
 var commonFlag = regexp.MustCompile(`(?m)^ +(-h, --help|--version) .*\n+`)

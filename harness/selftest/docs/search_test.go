@@ -20,11 +20,11 @@ func TestSearchRecipes(t *testing.T) {
 	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
 		text := each.text
 		if !testinput.Long() { // these kinds find the bugs
-			kinds := "faults: killed"
+			kinds := "faults: crash"
 			if strings.Contains(text, "capture") {
 				kinds = "faults: race"
 			} else if strings.Contains(text, "concurrently") {
-				kinds = "faults: [killed, race]"
+				kinds = "faults: [crash, race]"
 			}
 			text = strings.Replace(text, "faults: transient", kinds, 1)
 			text = strings.Replace(text, "[transient, declined]", "[deadlock, declined]", 1)

@@ -10,7 +10,7 @@ var checkout = design{
 	},
 	data: []datum{ofOrder("payment_page text")},
 	searches: func(p Program) []search {
-		faults := "transient, declined, no-return, late-payment"
+		faults := "transient, declined-payment, buyer-never-returns, late-payment"
 		if p.Provider == Stripe { // see onlyStripe
 			faults += ", second-card"
 		}

@@ -13,7 +13,7 @@ var outbox = design{
 	searches: func(Program) []search {
 		return []search{
 			oneOrder(chargeFaults, startWeb, startWorker, firstOrder),
-			twoOrders("[second-worker, unavailable, call-outage, refused]", startWeb, startWorker, firstOrder, secondOrder),
+			twoOrders("[second-worker, service-error, call-outage, permanent-error]", startWeb, startWorker, firstOrder, secondOrder),
 		}
 	},
 	bugs: []bug{

@@ -15,7 +15,7 @@ var payCancel = design{
 		)
 		return []search{
 			oneOrder(chargeFaults, startWeb, firstOrder, pay),
-			twoOrders("[race, unavailable, call-outage, refused]",
+			twoOrders("[race, service-error, call-outage, permanent-error]",
 				startWeb, bothOrders, "concurrently: [{"+pay+"}, {"+paySecond+"}]"),
 			{
 				Name: "cancel", Title: "whatever fails, a cancellation returns its item once",

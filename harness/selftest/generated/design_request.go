@@ -8,7 +8,7 @@ var request = design{
 	searches: func(Program) []search {
 		return []search{
 			oneOrder(chargeFaults, startWeb, firstOrder),
-			twoOrders("[race, unavailable, call-outage, refused]", startWeb, bothOrders),
+			twoOrders("[race, service-error, call-outage, permanent-error]", startWeb, bothOrders),
 		}
 	},
 	bugs: []bug{

@@ -12,7 +12,7 @@ var worker = design{
 		return []search{
 			oneOrder(chargeFaults, start, firstOrder),
 			// Only call-outage outlasts the surrounding "retries", so that the second order overtakes the first.
-			twoOrders("[second-worker, unavailable, call-outage, refused]", start, firstOrder, secondOrder),
+			twoOrders("[second-worker, service-error, call-outage, permanent-error]", start, firstOrder, secondOrder),
 		}
 	},
 	bugs: []bug{

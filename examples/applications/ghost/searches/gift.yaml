@@ -2,7 +2,7 @@ scenario: gift
 title: if Ghost is killed while it saves a gift, the buyer still gets the gift's link
 system: ghost-stripe
 tags: [slow]
-faults: {only: killed, since: booted, at: gifts}
+faults: {only: crash, since: booted, at: gifts}
 horizon: 30m
 steps:
   - start: {program: server}

@@ -2,7 +2,7 @@ scenario: capture
 title: what Stripe has captured is booked once
 system: medusa-stripe
 tags: [slow]
-faults: {only: [killed, concurrent-duplicate], since: booted, at: [stripe.capture, commit of order_transaction]}
+faults: {only: [crash, concurrent-duplicate], since: booted, at: [stripe.capture, commit of order_transaction]}
 horizon: 30m
 steps:
   - start: {program: server}

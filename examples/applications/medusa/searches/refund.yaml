@@ -2,7 +2,7 @@ scenario: refund
 title: a refund that is retried with its idempotency key is completed
 system: medusa-stripe
 tags: [slow]
-faults: {only: killed, since: booted, at: [commit of payment_collection, commit of order_credit_line]}
+faults: {only: crash, since: booted, at: [commit of payment_collection, commit of order_credit_line]}
 horizon: 30m
 steps:
   - start: {program: server}

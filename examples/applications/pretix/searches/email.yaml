@@ -2,7 +2,7 @@ scenario: email
 title: an order's confirmation is sent after a temporary error of the mail server
 system: pretix-orders
 tags: [slow]
-faults: {only: unavailable, at: smtp.send}
+faults: {only: service-error, at: smtp.send}
 horizon: 2h
 steps:
   - start: {program: web}

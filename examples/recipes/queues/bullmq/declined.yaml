@@ -1,7 +1,7 @@
 scenario: declined
 title: an order whose card is declined is not paid
 system: bullmq-shop
-faults: declined
+faults: declined-payment
 horizon: 30m
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: declined
 title: an order whose card is declined is not paid
 system: db-scheduler-shop
-faults: declined
+faults: declined-payment
 horizon: 2h # db-scheduler revives the task of a crashed worker after half an hour
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: declined
 title: an order whose card is declined is not paid
 system: river-shop
-faults: declined
+faults: declined-payment
 horizon: 3h # River rescues the job of a crashed worker after an hour
 steps:
   - start: {program: web}

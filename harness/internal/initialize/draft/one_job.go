@@ -16,12 +16,12 @@ func (d *drafter) oneJob() (*file, string) {
 	r := d.first
 	f := &file{
 		title:  "whatever fails, the " + d.job.description() + " is done",
-		faults: scenario.Search{Only: names(scenario.Transient)},
+		faults: scenario.Search{Only: names(faultkind.Transient)},
 		steps:  d.job.steps(d.System, 1),
 		checks: noRequestFails(r),
 	}
 	if d.reportsEventTwice(r, f.steps) {
-		f.faults.Only = names(scenario.Transient, faultkind.EarlyWebhook)
+		f.faults.Only = names(faultkind.Transient, faultkind.EarlyWebhook)
 	}
 	f.routine = d.routineData()
 	duplicates := d.duplicates()

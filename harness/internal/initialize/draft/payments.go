@@ -32,7 +32,7 @@ func (d *drafter) charge() (last quantity) {
 // payment drafts the search in which the card is declined, or the buyer pays late or never returns to the shop.
 func (d *drafter) payment() (*file, string) {
 	r, steps, charge := d.first, d.job.steps(d.System, 1), d.charge()
-	kinds := kindsOf(d.faultsIn(r, steps, faultkind.Declined, faultkind.NoReturn, faultkind.LatePayment))
+	kinds := kindsOf(d.faultsIn(r, steps, faultkind.DeclinedPayment, faultkind.BuyerNeverReturns, faultkind.LatePayment))
 	f := &file{
 		title: "the " + d.job.description() + " is done if it is paid, and only then", steps: steps,
 		faults: scenario.Search{Only: names(kinds...)}, checks: d.done(r, true),
@@ -40,7 +40,7 @@ func (d *drafter) payment() (*file, string) {
 	if len(kinds) == 0 {
 		return nil, ""
 	}
-	unpaidKinds := items.Without(kinds, func(kind string) bool { return kind == faultkind.NoReturn })
+	unpaidKinds := items.Without(kinds, func(kind string) bool { return kind == faultkind.BuyerNeverReturns })
 	if len(unpaidKinds) == 0 {
 		return f, ""
 	}
@@ -127,7 +127,7 @@ func (r *run) copiesWebhooks(group string) bool {
 
 // subscription drafts the search in which Stripe renews the subscription that the job starts, or ends it.
 func (d *drafter) subscription() (*file, string) {
-	const kind = "stripe"
+	const kind = faultkind.SubscriptionChange
 	r, steps := d.first, d.job.steps(d.System, 1)
 	at := slices.IndexFunc(r.Operations, func(op *history.Operation) bool {
 		return op.Call != nil && op.Call.Subscription != nil && op.Request.Sequence > r.Marked(PreparedMark).After

@@ -13,6 +13,7 @@ import (
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
 
@@ -114,7 +115,8 @@ func (r race) write() (_ *file, whyNot string) {
 	if r.isRepeat && !slices.ContainsFunc(orders[0].requests(), hasFailed) {
 		return nil, "" // most jobs may be repeated
 	}
-	kinds := kindsOf(r.first.faultsIn(orders[0], steps, faultkind.Race, faultkind.LateCommit))
+	faults := r.first.faultsIn(orders[0], steps, faultkind.Race, faultkind.LateCommit)
+	kinds := kindsOf(items.Without(faults, func(f plan.Planned) bool { return f.FaultID == "commit-after-delivery" })) // one job shows it
 	if !slices.Contains(kinds, faultkind.Race) {
 		return nil, "its sides only submit work, which the programs do later\nTo race that work, " + byHand
 	}

@@ -5,11 +5,12 @@ import (
 	"slices"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/search/plan"
 )
 
-const refusedKind, idleKind = "refused", "idle-closed"
+const refusedKind, idleKind = faultkind.PermanentError, faultkind.StoreRestart
 
 const secondJobAdvice = "Let the setup create what the job needs when ${n} is 2, such as a second user or enough stock, " +
 	"and run init again"
@@ -25,9 +26,12 @@ func (d *drafter) twoJobs() (*file, string) {
 		return nil, "the command of a second job fails, even without a fault\n" + secondJobAdvice
 	}
 	steps := d.job.steps(d.System, 2)
-	kinds := []string{refusedKind, "out-of-order", "one-fails", idleKind}
+	kinds := []string{refusedKind, faultkind.OutOfOrder, idleKind}
+	isInBatch := func(f plan.Planned) bool { return f.FaultID == "partial-batch-failure" }
 	if len(r.requests()) == 0 { // the jobs are in one batch, or go to two workers. Requests have a race instead.
-		kinds = append(kinds, "second-worker", "unavailable", "connection-reset")
+		kinds = append(kinds, faultkind.SecondWorker, faultkind.ServiceError, faultkind.ConnectionReset)
+	} else if slices.ContainsFunc(d.faultsIn(r, steps, faultkind.ServiceError), isInBatch) {
+		kinds = append(kinds, faultkind.ServiceError)
 	}
 	f := &file{title: "no " + d.job.description() + " keeps another from being done", steps: steps, checks: noRequestFails(r)}
 	for _, q := range d.own(r) {

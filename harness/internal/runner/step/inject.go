@@ -52,7 +52,6 @@ func (s *Inject) Plan(p *scenario.Plan) {
 	if p.Scenario.Faults != nil {
 		p.Problemf(s.At, "a search injects its own faults: remove `faults`, or move these steps out of inject")
 	}
-	p.ValidateFaultKind(s.Kind)
 	for _, each := range s.Steps {
 		if each.Kind == "inject" {
 			p.Problemf(each.At, "inject can't be nested: put it after this one")

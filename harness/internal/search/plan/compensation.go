@@ -17,8 +17,8 @@ import (
 // the scenario selects none of those, or if p holds an event or withholds webhooks, which would interfere with a second fault.
 func (p Planned) Compensation() (*Workload, bool) {
 	w := *p.workload
-	isTransient := faultkind.IsTransient(p.Kind)
-	if isTransient || !slices.ContainsFunc(faultkind.Transient(), w.scenario.Faults.Selects) {
+	selected := items.Filter(faultkind.All(), w.scenario.Faults.Selects)
+	if faultkind.IsTransient(p.Kind) || !slices.ContainsFunc(selected, faultkind.IsTransient) {
 		return nil, false
 	}
 	s := newScript(p.workload, p.window)

@@ -11,7 +11,7 @@ import (
 // meanwhile, and then end the hold. For example, a lost reply holds a call at its reply and then resets the connection.
 type Fault struct {
 	FaultID FaultID
-	// Kind is what a scenario, --only and --skip select, such as "killed". Several rows may share a kind.
+	// Kind is what a scenario, --only and --skip select, such as "crash". Several rows may share a kind.
 	Kind string
 	At   PointKind
 	// QuickAt has the kinds of points at which a quick search injects the fault.

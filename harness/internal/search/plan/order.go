@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"lostreply/harness/internal/faultkind"
 )
 
 // This file decides which faults run first. The order never changes the result of a search that runs to its end.
+
+// plainHold is the row that delays an operation for nobody in particular. It rarely finds what no other row finds.
+const plainHold FaultID = "plain-hold"
 
 // InTableOrder sorts faults by their row in the fault table, in which plain and frequent causes of bugs come first.
 func InTableOrder(all []Planned) []Planned {
@@ -18,11 +19,11 @@ func InTableOrder(all []Planned) []Planned {
 // RunOrder returns the indexes of faults that are InTableOrder, in the order in which they should run.
 //
 // Those of a quick search come first. Among them and among the others, changes of the schema, the repeats of a statement and
-// the kind hold come last. Within each of these four stages, points and kinds take turns: see inTurns.
+// the plain holds come last. Within each of these four stages, points and kinds take turns: see inTurns.
 func RunOrder(all []Planned) (order []int) {
 	var stages [4][]int
 	for i, p := range all {
-		isLast := p.isRepeat || p.PointKind == atSchemaChange || p.Kind == faultkind.Hold
+		isLast := p.isRepeat || p.PointKind == atSchemaChange || p.FaultID == plainHold
 		stage := 2*oneIf(!p.IsQuick()) + oneIf(isLast)
 		stages[stage] = append(stages[stage], i)
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/scenario"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -62,8 +62,8 @@ func (p Planned) Name() string {
 // IsQuick reports whether a quick search injects the fault: see markQuick.
 func (p Planned) IsQuick() bool { return p.isQuick }
 
-// markQuick marks the faults of the quick rows. A kind that the scenario names is quick as a whole if it has none of
-// those, as it would get no run, or if `transient` has selected it already, so that its name can mean nothing else.
+// markQuick marks the faults of the quick rows. A kind that the scenario names, alone or by its family, is quick as a whole if
+// it has none of those, as it would get no run, or if `transient` has selected it already.
 func (pl *Plan) markQuick(all []Planned) {
 	search, hasQuickFault := pl.scenario.Faults, map[string]bool{}
 	for i, p := range all {
@@ -73,8 +73,9 @@ func (pl *Plan) markQuick(all []Planned) {
 		}
 	}
 	for i, p := range all {
-		isWantedWhole := !hasQuickFault[p.Kind] || search.Names(scenario.Transient)
-		if search.Names(p.Kind) && isWantedWhole {
+		isWantedWhole := !hasQuickFault[p.Kind] || search.Names(faultkind.Transient)
+		isNamed := search.Names(p.Kind) || search.Names(faultkind.Of(p.Kind).Family)
+		if isNamed && isWantedWhole {
 			all[i].isQuick = true
 		}
 	}

@@ -212,10 +212,12 @@ func TestASchemaChangeGetsOneCrashAndComesLast(t *testing.T) {
 func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 	pl := planOf(t, "", startsFirst, 0, sets("done"))
 	for kinds, want := range map[string]string{
-		"killed":             "crash-after-commit",
-		"killed deadlock":    "crash-after-commit deadlock",
-		"transient deadlock": "crash-after-commit deadlock",
-		"transient killed":   "crash-after-commit crash-before-commit",
+		"crash":                 "crash-after-commit",
+		"crashes":               "crash-after-commit",
+		"crash store-error":     "crash-after-commit deadlock",
+		"transient store-error": "crash-after-commit deadlock",
+		"transient crash":       "crash-after-commit crash-before-commit",
+		"transient crashes":     "crash-after-commit crash-before-commit",
 	} {
 		pl.scenario.Faults.Only = nil
 		for kind := range strings.FieldsSeq(kinds) {
@@ -223,7 +225,7 @@ func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 		}
 		var got []string
 		for _, p := range pl.Faults() {
-			if p.IsQuick() && (p.Kind == "killed" || p.Kind == "deadlock") {
+			if p.IsQuick() && (p.Kind == "crash" || p.FaultID == "deadlock") {
 				got = append(got, string(p.FaultID))
 			}
 		}

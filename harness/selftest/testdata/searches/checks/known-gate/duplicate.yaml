@@ -1,7 +1,7 @@
 scenario: duplicate
 title: a code is credited at most once
 system: known-gate
-faults: {only: [slow-request, concurrent-duplicate], at: [users]}
+faults: {only: [lock-expiry, concurrent-duplicate], at: [users]}
 safety_only: true
 steps:
   - start: {program: web}

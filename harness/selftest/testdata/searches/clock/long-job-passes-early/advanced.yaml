@@ -1,7 +1,7 @@
 scenario: advanced
 title: the encoding is started once, however long it takes
 system: heartbeat-long-job
-faults: {only: unavailable, at: video}
+faults: {only: service-error, at: video}
 steps:
   - start: {program: worker, as: [a, b]}
   - sql: {run: insert into jobs default values}

@@ -1,7 +1,7 @@
 scenario: search
 title: the job is done within its timeout
 system: short-sleeps
-faults: {only: [killed, lost-reply], at: video}
+faults: {only: [crash, lost-reply], at: video}
 steps:
   - start: {program: worker, as: [a, b]}
   - sql: {run: insert into jobs default values}

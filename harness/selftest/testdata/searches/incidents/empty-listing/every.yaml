@@ -1,7 +1,7 @@
 scenario: every
 title: whichever listing is an HTML page, the notes are mirrored
 system: empty-listing
-faults: {only: html-reply, every: provider}
+faults: {only: malformed-reply, every: provider}
 steps:
   - start: {program: worker}
   - sql: {run: insert into syncs values (1)}

@@ -1,7 +1,7 @@
 scenario: beside-known
 title: a failure that is known without a fault spares the refund no fault
 system: saga-refund
-faults: [transient, refused]
+faults: [transient, permanent-error]
 steps:
   - start: {program: saga}
   - sql: {run: insert into bookings (cents) values (4900)}

@@ -1,7 +1,7 @@
 scenario: cut-short
 title: a failure that planning has seen counts, although the search ends before its turn
 system: saga-refund
-faults: [transient, refused]
+faults: [transient, permanent-error]
 steps:
   - start: {program: saga}
   - sql: {run: insert into bookings (cents) values (4900)}

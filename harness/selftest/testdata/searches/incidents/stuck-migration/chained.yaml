@@ -1,7 +1,7 @@
 scenario: chained
 title: the order is paid after the deployment
 system: shop
-faults: killed
+faults: crash
 horizon: 1h
 steps:
   - start: {program: release}

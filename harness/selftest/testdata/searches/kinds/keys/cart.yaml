@@ -1,7 +1,7 @@
 scenario: cart
 title: the cart is kept
 system: shop
-faults: keys-lost
+faults: redis-data-loss
 horizon: 1h
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: hash
 title: a cached order has its status
 system: shop
-faults: keys-lost
+faults: redis-data-loss
 horizon: 1h
 steps:
   - start: {program: web}

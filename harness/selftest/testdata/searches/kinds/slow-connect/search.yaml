@@ -1,7 +1,7 @@
 scenario: search
 title: the message is sent
 system: slow-connect
-faults: slow-connect
+faults: delay
 horizon: 10m
 steps:
   - run: {program: report}

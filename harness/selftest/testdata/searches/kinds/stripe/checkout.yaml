@@ -1,7 +1,7 @@
 scenario: checkout
 title: an order is paid if, and only if, the buyer has paid
 system: shop
-faults: [no-return, declined, late-payment, second-card]
+faults: [buyer-never-returns, declined-payment, late-payment, second-card]
 horizon: 25h
 steps:
   - start: {program: web}

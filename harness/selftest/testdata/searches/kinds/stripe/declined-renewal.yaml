@@ -1,7 +1,7 @@
 scenario: declined-renewal
 title: the webhooks of one billing period come together, so that they can be reordered
 system: shop
-faults: {only: reordered, since: subscribed}
+faults: {only: out-of-order, since: subscribed}
 horizon: 10m
 steps:
   - start: {program: web}

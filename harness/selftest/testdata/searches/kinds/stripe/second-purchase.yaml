@@ -1,7 +1,7 @@
 scenario: second-purchase
 title: a second purchase, after one that only prepares the test
 system: shop
-faults: {only: [transient, no-return], since: ready}
+faults: {only: [transient, buyer-never-returns], since: ready}
 horizon: 25h
 safety_only: true
 steps:

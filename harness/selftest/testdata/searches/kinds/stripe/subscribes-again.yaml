@@ -1,7 +1,7 @@
 scenario: subscribes-again
 title: the end of a cancelled subscription leaves a new one alone
 system: shop
-faults: late-webhook
+faults: delay
 horizon: 10m
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: subscription
 title: the plan ends with the subscription
 system: shop
-faults: stripe
+faults: subscription-change
 horizon: 10m
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: review
 title: an order whose charge keeps failing goes to review, and blocks no other
 system: worker
-faults: [refused, retries-run-out]
+faults: [permanent-error, retries-run-out]
 horizon: 30m
 steps:
   - sql: {run: "insert into orders (id) values ('ann'), ('bob')"}

@@ -1,7 +1,7 @@
 scenario: renewed
 title: the order that was placed last is not confirmed
 system: captured-values
-faults: [killed]
+faults: [crash]
 horizon: 10m
 steps:
   - start: {program: web}

@@ -1,7 +1,7 @@
 scenario: search
 title: an order is processed
 system: consumer-polls-rarely
-faults: sender-slow
+faults: late-commit
 horizon: 10m
 steps:
   - start: {program: metrics}

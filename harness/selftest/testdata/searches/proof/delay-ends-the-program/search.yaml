@@ -1,7 +1,7 @@
 scenario: search
 title: the visit is counted once
 system: delay-ends-the-program
-faults: [hold, hang]
+faults: [delay]
 steps:
   - run: {program: count}
 expect:

@@ -1,7 +1,7 @@
 scenario: again
 title: the first attempt of a command finds the key in use
 system: idemkey
-faults: killed
+faults: crash
 steps:
   - start: {program: web}
   - run: {program: buyer, retry: false}

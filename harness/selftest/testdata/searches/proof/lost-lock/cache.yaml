@@ -1,7 +1,7 @@
 scenario: cache
 title: the bonus is granted once
 system: lost-lock
-faults: {only: keys-lost, keys: ["cache:*"]}
+faults: {only: redis-data-loss, keys: ["cache:*"]}
 steps:
   - start: {program: web}
   - send: {to: web, post: /bonus}

@@ -1,7 +1,7 @@
 scenario: gives-up
 title: a known duplicate does not hide an error
 system: lost-lock
-faults: {only: keys-lost, keys: ["lock:*"], at: [bonuses]}
+faults: {only: redis-data-loss, keys: ["lock:*"], at: [bonuses]}
 horizon: 5m
 steps:
   - start: {program: strict}

@@ -1,7 +1,7 @@
 scenario: lock
 title: the bonus is granted once
 system: lost-lock
-faults: {only: keys-lost, keys: ["lock:*"]}
+faults: {only: redis-data-loss, keys: ["lock:*"]}
 steps:
   - start: {program: web}
   - send: {to: web, post: /bonus}

@@ -1,7 +1,7 @@
 scenario: typo
 title: the bonus is granted once
 system: lost-lock
-faults: {only: keys-lost, keys: ["cache:*", "locks:*"]}
+faults: {only: redis-data-loss, keys: ["cache:*", "locks:*"]}
 steps:
   - start: {program: web}
   - send: {to: web, post: /bonus}

@@ -1,7 +1,7 @@
 scenario: webhook
 title: the bonus is granted once
 system: lost-lock
-faults: keys-lost
+faults: redis-data-loss
 horizon: 1h
 steps:
   - start: {program: hooks}

@@ -1,7 +1,7 @@
 scenario: search
 title: the job is done within six minutes
 system: short-horizon-is-all-jumps
-faults: killed
+faults: crash
 horizon: 6m
 steps:
   - start: {program: worker}
