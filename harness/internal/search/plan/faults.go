@@ -42,8 +42,8 @@ var Faults = completed([]Fault{
 		TypicalBug:  "retries with a new idempotency key",
 	},
 	{
-		FaultID: "crash-after-commit", Kind: faultkind.Crash, QuickAt: everywhere,
-		At:    atWrite | atSchemaChange,
+		FaultID: crashAfterCommit, Kind: faultkind.Crash, QuickAt: everywhere,
+		At:    atWrite,
 		Phase: reply, end: killed,
 		Description: "crash right after the commit",
 		TypicalBug:  "never resumes the job",

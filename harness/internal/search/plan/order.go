@@ -8,8 +8,12 @@ import (
 
 // This file decides which faults run first. The order never changes the result of a search that runs to its end.
 
-// plainHold is the row that delays an operation for nobody in particular. It rarely finds what no other row finds.
-const plainHold FaultID = "plain-hold"
+const (
+	// plainHold is the row that delays an operation for nobody in particular. It rarely finds what no other row finds.
+	plainHold FaultID = "plain-hold"
+	// crashAfterCommit is the only row that is quick at a change of the schema.
+	crashAfterCommit FaultID = "crash-after-commit"
+)
 
 // InTableOrder sorts faults by their row in the fault table, in which plain and frequent causes of bugs come first.
 func InTableOrder(all []Planned) []Planned {
@@ -23,7 +27,7 @@ func InTableOrder(all []Planned) []Planned {
 func RunOrder(all []Planned) (order []int) {
 	var stages [4][]int
 	for i, p := range all {
-		isLast := p.isRepeat || p.PointKind == atSchemaChange || p.FaultID == plainHold
+		isLast := p.isRepeat || p.changesSchema || p.FaultID == plainHold
 		stage := 2*oneIf(!p.IsQuick()) + oneIf(isLast)
 		stages[stage] = append(stages[stage], i)
 	}

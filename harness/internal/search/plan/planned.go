@@ -67,6 +67,9 @@ func (p Planned) IsQuick() bool { return p.isQuick }
 func (pl *Plan) markQuick(all []Planned) {
 	search, hasQuickFault := pl.scenario.Faults, map[string]bool{}
 	for i, p := range all {
+		if p.changesSchema && p.FaultID != crashAfterCommit {
+			continue // a program may run hundreds of them at each start
+		}
 		if p.QuickAt&p.PointKind != 0 {
 			all[i].isQuick = true
 			hasQuickFault[p.Kind] = true

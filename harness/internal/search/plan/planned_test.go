@@ -195,17 +195,21 @@ func TestAReleaseThatIsShutDownGetsFaultsAndTakesItsRivalAlong(t *testing.T) {
 	}
 }
 
-func TestASchemaChangeGetsOneCrashAndComesLast(t *testing.T) {
+func TestASchemaChangeGetsOneQuickCrashAndComesLast(t *testing.T) {
 	faults := planOf(t, "", startsFirst, 0, func(w *worker) {
 		create := historytest.Statement("create table", "archive", "create table archive ()")
 		create.Access = history.Changes
 		w.Do(create)
 		sets("done")(w)
 	}).Faults()
-	atSchema := names(faults, func(p Planned) bool { return p.Verb == "create table" })
+	atSchema := names(faults, func(p Planned) bool { return p.Verb == "create table" && p.IsQuick() })
 	quick := names(faults, Planned.IsQuick)
 	if len(atSchema) != 1 || !strings.HasPrefix(atSchema[0], "crash-after-commit") || quick[len(quick)-1] != atSchema[0] {
 		t.Errorf("the schema change gets %q, and the quick faults are %q", atSchema, quick)
+	}
+	// A job may change the schema as its work, and wrongly repeat that after a lost reply.
+	if lost := names(faults, func(p Planned) bool { return p.Verb == "create table" && p.Kind == "lost-reply" }); len(lost) == 0 {
+		t.Error("a complete search does not lose the reply to a schema change")
 	}
 }
 
@@ -232,5 +236,18 @@ func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 		if strings.Join(got, " ") != want {
 			t.Errorf("faults %s: got %q, want %s", kinds, got, want)
 		}
+	}
+}
+
+func TestCommandsOnManyNamedKeysAreALoop(t *testing.T) {
+	points := func(keys int) int {
+		return len(planOf(t, "", startsFirst, 0, func(w *worker) {
+			for i := range keys {
+				w.Redis("set", "user:"+strings.Repeat("a", 1+i%10)+strings.Repeat("b", i/10), "new")
+			}
+		}).Changes)
+	}
+	if few, many := points(4), points(60); few != 4 || many != maxCallsInLoop+maxPointsPerShape {
+		t.Errorf("4 keys have %d points, and 60 keys have %d", few, many)
 	}
 }

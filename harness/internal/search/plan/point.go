@@ -24,7 +24,6 @@ const (
 	atLastRead                           // the last such call of a loop, such as the last page of a list
 	atWrite                              // a COMMIT, or a write outside a transaction
 	atStartUp                            // a committed write before a server is ready
-	atSchemaChange                       // a commit that changes only the schema
 	inTransaction                        // an uncommitted write, which a crash would roll back
 	atRequest                            // a request from the job's client to a worker
 	atSides                              // the order of the sides of a race
@@ -46,7 +45,7 @@ func (p PointKind) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "peer call", "read-only call", "read-only call",
-		"write", "write during startup", "schema change", "write", "request", "sides",
+		"write", "write during startup", "write", "request", "sides",
 		"messages", "payment", "store read", "webhooks", "subscription", "each input", "new row", "BEGIN",
 	} {
 		if p&(1<<i) != 0 {
@@ -68,6 +67,9 @@ type Point struct {
 	// Nth is its number among the worker's events of that name, from 1. It is set only for a call or a request.
 	Event string
 	Nth   int
+
+	// changesSchema is true for a statement or a commit that changes nothing but the schema.
+	changesSchema bool
 
 	provenance
 	Past   pastWork

@@ -33,7 +33,6 @@ import (
 const (
 	precedesFault       = "it precedes a fault that a step places"
 	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
-	changesSchema       = "a change of the schema gets only a crash after its commit"
 	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
 	onlyPolls           = "it only polls, and also does so when there is no work"
 	isPlainRead         = "it reads no table or key, blocks until there is work, or fails by itself"
@@ -62,6 +61,8 @@ type Plan struct {
 	commits map[int]*commitOf
 	// reasons says why an operation gets no fault, by its ID.
 	reasons map[int]string
+	// keyPatterns has the patterns that keyOf has seen, by the shape of their command.
+	keyPatterns map[string][]string
 }
 
 // New returns the plan for a workload, given the history of its run without a fault.
@@ -75,6 +76,8 @@ func New(w *Workload, baseline history.History) *Plan {
 		book:     book,
 		commits:  commitsByOperation(baseline),
 		reasons:  map[int]string{},
+
+		keyPatterns: map[string][]string{},
 	}
 	pl.Requests = pl.searchedRequests()
 	pl.points = slices.Concat(
@@ -145,13 +148,8 @@ func (pl *Plan) operationPoints() (points []Point) {
 				continue
 			}
 			p.PointKind = atStartUp
-		} else if isSchemaChange[p.ID] {
-			pl.reasons[p.ID] = changesSchema
-			if p.PointKind != atWrite {
-				continue
-			}
-			p.PointKind = atSchemaChange
 		}
+		p.changesSchema = isSchemaChange[p.ID]
 		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
 		if commit := pl.commits[p.ID]; commit != nil && commit.updated != "" {
 			if isSearched[loop+commit.updated] { // the stages of one row are no loop, even if they are numbers
@@ -286,7 +284,7 @@ func (pl *Plan) isInHandler(op *history.Operation) bool {
 // steps to one route, or two runs of a command. A call before any input does not stand in for those of the work, nor does
 // a command on one key for the same command on another.
 func (pl *Plan) loopOf(op *history.Operation) string {
-	at, key := pl.stepOf(beginOf(op)), history.KeyPattern(op.Item)
+	at, key := pl.stepOf(beginOf(op)), pl.keyOf(op)
 	if op.Kind == history.ServiceCall && at < pl.firstInput() {
 		return " before any input"
 	}
@@ -297,6 +295,24 @@ func (pl *Plan) loopOf(op *history.Operation) string {
 		}
 	}
 	return key
+}
+
+// keyOf returns the pattern of op's key. Commands of one shape have at most maxCallsInLoop patterns, and the others get "":
+// they are a loop over names, such as those of users.
+func (pl *Plan) keyOf(op *history.Operation) string {
+	if op.Item == "" {
+		return ""
+	}
+	shape := op.Shape()
+	pattern := history.KeyPattern(op.Item)
+	if slices.Contains(pl.keyPatterns[shape], pattern) {
+		return pattern
+	}
+	if len(pl.keyPatterns[shape]) == maxCallsInLoop {
+		return ""
+	}
+	pl.keyPatterns[shape] = append(pl.keyPatterns[shape], pattern)
+	return pattern
 }
 
 // withoutLongLoops drops the operations in the middle of a loop, which keepInLoop would drop later. A day of timer
