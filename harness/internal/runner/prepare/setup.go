@@ -60,7 +60,7 @@ func (shared *Shared) storeSpec(
 ) store.Spec {
 	return store.Spec{
 		Store: definition, Scenario: s, SetupKey: shared.setupKey(s), Slot: t.Slot, Clock: t.Clock, Work: t.Work,
-		Saved: shared.savedStore(ctx, s, definition), Time: timeline.ForStore{Timeline: t},
+		Saved: shared.savedStore(s, definition), Time: timeline.ForStore{Timeline: t},
 	}
 }
 
@@ -116,12 +116,22 @@ func (shared *Shared) addSetupTime(date time.Time, took time.Duration) {
 // setupKey implements store.Spec.SetupKey. It changes if `init` gives the setup another store.
 func (shared *Shared) setupKey(s *scenario.Scenario) (key string) {
 	for _, each := range storesWithSetup(s) {
-		key += fmt.Sprintln(each.Name, each.Kind.Name, scenario.Names(each.Setup).Values())
+		key += fmt.Sprintln(each.Name, each.Kind.Name, scenario.Names(each.Setup).Values(), routingOf(s, each))
 	}
 	if key == "" {
 		return ""
 	}
 	return key + fmt.Sprintln(s.System.File, shared.VariantOf(s), s.ClockOf().Start.UTC(), s.ClockOf().IsFrozen())
+}
+
+// routingOf returns the addresses of a store if they decide where a setup's writes go. With one store of a kind they don't, so
+// a slow setup need not run again when `init` finds a further address.
+func routingOf(s *scenario.Scenario, store scenario.Store) string {
+	isSibling := func(other scenario.Store) bool { return other.Kind.Name == store.Kind.Name && other.Name != store.Name }
+	if !slices.ContainsFunc(s.System.Stores(), isSibling) {
+		return ""
+	}
+	return fmt.Sprint(store.Places)
 }
 
 // setupResult is what the setup programs of a system leave behind, apart from the data in their stores.
@@ -130,6 +140,8 @@ type setupResult struct {
 	Dropped []string
 
 	files []sandbox.Layer
+	// saved is the directory of the cache that has the data of the stores, or "" if the programs have run.
+	saved string
 }
 
 // resultOfSetup returns the result of a scenario's setup programs, or false if they have not succeeded yet.
@@ -162,6 +174,9 @@ func DroppedNote(system *scenario.System, name string) string {
 	if store, _ := systemForSetup(system).StoreOf(yaml.Text{Value: name}); !store.Kind.KeepsSetup {
 		return dropped + "write it in a job or a `run` step"
 	}
-	return dropped + fmt.Sprintf("write `%s: {setup: [%s]}` in %s",
-		name, strings.Join(system.SetupPrograms(), ", "), scenario.SystemFile)
+	advice := fmt.Sprintf("write `%s: {setup: [%s]}` in %s", name, strings.Join(system.SetupPrograms(), ", "), scenario.SystemFile)
+	if system.IsDraft {
+		advice += ". If there is none yet, create one with only that line, and `init` prints the others"
+	}
+	return dropped + advice
 }

@@ -54,7 +54,6 @@ type savedSetup struct {
 	folder  string
 	inputs  inputs
 	isSaved bool // the directory has a result that is still valid
-	isTaken bool // that result is used, and the programs have not run
 }
 
 // setupEntry returns the cache entry for the results of a scenario's setup programs, or nil if caching does not apply.
@@ -85,8 +84,8 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 	if err != nil {
 		return nil, fmt.Errorf("take the setup's files from the cache (--fresh runs it again): %w", err)
 	}
-	shared.keepResultOfSetup(s, setupResult{Dropped: entry.Dropped, files: layers})
-	entry.isSaved, entry.isTaken = cache.Touch(folder), true
+	shared.keepResultOfSetup(s, setupResult{Dropped: entry.Dropped, files: layers, saved: folder})
+	entry.isSaved = cache.Touch(folder)
 	shared.remember(shared.setupOwner(s), in)
 	shared.savedSetups.Store(folder, entry)
 	shared.clocks.NoteSetupEnd(s.ClockOf().Start, entry.Ended)
@@ -100,15 +99,12 @@ func (shared *Shared) setupEntry(ctx context.Context, s *scenario.Scenario) (*sa
 }
 
 // savedStore returns the path of a store's cached state after its setup programs, or "" if no cached state is in use.
-func (shared *Shared) savedStore(ctx context.Context, s *scenario.Scenario, definition scenario.Store) string {
-	if shared.options.SetupCache == NoSetupCache || len(definition.Setup) == 0 {
+func (shared *Shared) savedStore(s *scenario.Scenario, definition scenario.Store) string {
+	result, _ := shared.resultOfSetup(s)
+	if result.saved == "" || len(definition.Setup) == 0 {
 		return ""
 	}
-	entry, found := shared.savedSetups.Load(shared.setupFolder(shared.setupInputs(ctx, s)))
-	if !found || !entry.(*savedSetup).isTaken {
-		return ""
-	}
-	return filepath.Join(entry.(*savedSetup).folder, "stores", definition.Name)
+	return filepath.Join(result.saved, "stores", definition.Name)
 }
 
 func storesWithSetup(s *scenario.Scenario) []scenario.Store {
@@ -121,7 +117,7 @@ func (shared *Shared) setupInputs(ctx context.Context, s *scenario.Scenario) inp
 	var definition strings.Builder
 	fmt.Fprintln(&definition, shared.setupOwner(s), s.System.Postgres)
 	for _, each := range storesWithSetup(s) {
-		fmt.Fprintln(&definition, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values(), each.Places)
+		fmt.Fprintln(&definition, each.Name, each.Kind.Name, each.Superuser, each.Schema.Values(), routingOf(s, each))
 		for _, name := range each.Setup {
 			fmt.Fprintln(&definition, yaml.Print(yaml.Encode(shared.programOf(s, name.Value))))
 			shared.addContainer(ctx, in, s.System, name.Value)

@@ -56,6 +56,8 @@ type setupRun struct {
 	scenario *scenario.Scenario
 	time     *timeline.Timeline
 	stores   Started
+	// used names the stores to which a program has sent a request.
+	used map[string]bool
 	setupResult
 }
 
@@ -78,7 +80,7 @@ func (shared *Shared) runSetup(ctx context.Context, s *scenario.Scenario, t *tim
 	if err != nil {
 		return err
 	}
-	run := &setupRun{scenario: s, time: t, stores: maps.Clone(started)}
+	run := &setupRun{scenario: s, time: t, stores: maps.Clone(started), used: map[string]bool{}}
 	err = seed(ctx, shared.storesFor(ctx, s, t, name, seeded), run.stores, func() error {
 		for _, program := range s.System.SetupPrograms() {
 			if err := shared.runSetupProgram(ctx, run, program); err != nil {
@@ -87,10 +89,17 @@ func (shared *Shared) runSetup(ctx context.Context, s *scenario.Scenario, t *tim
 		}
 		return nil
 	})
-	if err == nil {
-		shared.keepResultOfSetup(s, run.setupResult)
+	if err != nil {
+		return err
 	}
-	return err
+	shared.keepResultOfSetup(s, run.setupResult)
+	for _, each := range seeded {
+		if routingOf(s, each) != "" && !run.used[each.Name] && !each.Kind.Embedded {
+			shared.options.Log(fmt.Sprintf("note: the setup has not used %s. A program runs once, even if several databases name it: "+
+				"give each its own program, or let it connect to all", each.Name))
+		}
+	}
+	return nil
 }
 
 // seed adds a store to open for each template, and calls fill while all are there.
@@ -105,22 +114,26 @@ func seed(ctx context.Context, templates []Store, open Started, fill func() erro
 	})
 }
 
-// storesOf returns the stores that a program may use: those that name it, and all of other kinds. A migration then finds its
-// own database in DATABASE_URL.
+// storesOf returns the stores that a program may use: those that name it, and those of other kinds, unless they are SQL
+// databases with another setup. A migration then finds its own database in DATABASE_URL.
 func (r *setupRun) storesOf(program string) Started {
 	all := systemForSetup(r.scenario.System).Stores()
 	own := scenario.Stores(items.Filter(all, func(each scenario.Store) bool { return each.HasSetup(program) }))
 	stores := maps.Clone(r.stores)
 	for _, each := range all {
-		if own.Have(each.Kind.Name) && !each.HasSetup(program) {
+		isOfOtherSetup := each.Kind.SQL && len(each.Setup) > 0
+		if !each.HasSetup(program) && (own.Have(each.Kind.Name) || isOfOtherSetup) {
 			delete(stores, each.Name)
 		}
 	}
 	return stores
 }
 
-// noteDropped notes the temporary stores to which a program has written.
-func (r *setupRun) noteDropped(h history.History) {
+// noteStores notes the stores that a program has used, and the temporary ones to which it has written.
+func (r *setupRun) noteStores(h history.History) {
+	for _, op := range h.Operations {
+		r.used[op.To] = true
+	}
 	for _, each := range systemForSetup(r.scenario.System).Stores() {
 		isWritten := h.Any(func(op *history.Operation) bool { return op.To == each.Name && op.HasChanged() })
 		if isWritten && len(each.Setup) == 0 && !slices.Contains(r.Dropped, each.Name) {
@@ -184,7 +197,7 @@ func (shared *Shared) runSetupProgram(ctx context.Context, setup *setupRun, prog
 		shared.addSetupTime(s.ClockOf().Start, realtime.Since(began))
 		written, err := box.Save()
 		setup.files = append(setup.files, written...)
-		setup.noteDropped(client.Gate.History())
+		setup.noteStores(client.Gate.History())
 		return err
 	}
 	if full := WhyFull(box, err.Error()); full != nil {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,6 +30,8 @@ type driver struct {
 	host store.Host
 	// names has, by system file, the name by which the programs connect to the system's default database.
 	names sync.Map
+	// listed has the names that pg_database lists for a database, by its namesKey.
+	listed sync.Map
 
 	mutex    sync.Mutex
 	versions map[versionKey]*version
@@ -126,8 +127,18 @@ func (d *driver) Prepare(ctx context.Context, spec store.Spec) error {
 	if err != nil {
 		return err
 	}
-	if _, found := v.templateOf(spec); found {
-		return nil
+	if _, found := v.templateOf(spec); !found {
+		err = d.makeTemplate(ctx, v, spec)
+	}
+	made, _ := v.templateOf(spec)
+	d.noteNames(spec, made)
+	return err
+}
+
+// makeTemplate makes a template that needs no setup program, or takes one from the cache.
+func (d *driver) makeTemplate(ctx context.Context, v *version, spec store.Spec) error {
+	if spec.Saved == "" && len(spec.Setup) > 0 {
+		return fmt.Errorf("database %s has no result of its setup: run again with --fresh", spec.Name)
 	}
 	if spec.Saved == "" {
 		return d.Seed(ctx, spec, func(store.Store) error { return nil })
@@ -323,10 +334,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 		return nil, err
 	}
 	db := d.newDatabase(spec, on.server, name)
-	db.usedNames = slices.Clone(template.UsedNames)
-	if template.HasTable {
-		err = on.server.List(ctx, append(declaredNames(spec), template.UsedNames...))
-	}
+	err = on.server.List(ctx, d.namesInSystem(spec)...)
 	if err == nil && spec.Effects {
 		err = db.recordEffects(ctx)
 	}

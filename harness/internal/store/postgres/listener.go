@@ -43,8 +43,8 @@ func (d *database) listen(ctx context.Context, client store.Client, beforeQuery 
 		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
 			beforeQuery()
-			if statement.Command == "CREATE DATABASE" && client.Password == "" {
-				if err := d.list(ctx, statement.Object); err != nil && ctx.Err() == nil {
+			if client.Password == "" { // see wire.Config.Password
+				if err := d.followDatabaseDDL(ctx, statement); err != nil && ctx.Err() == nil {
 					client.Abort(err)
 				}
 			}

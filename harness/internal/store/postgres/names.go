@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"lostreply/harness/internal/store"
+	"lostreply/harness/internal/store/postgres/wire"
 )
 
 // This file makes pg_database list the names by which programs know their databases. The real ones have generated names,
@@ -26,26 +27,53 @@ func declaredNames(spec store.Spec) (names []string) {
 	return names
 }
 
-// noteName remembers a name by which a program has connected.
+// noteName remembers a name by which a program has connected. DATABASE_URL has the generated one, which differs in each run.
 func (d *database) noteName(name string) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	if !slices.Contains(d.usedNames, name) {
+	if name != d.name && !slices.Contains(d.usedNames, name) {
 		d.usedNames = append(d.usedNames, name)
 	}
 }
 
-// list adds a name to pg_database for a program's CREATE DATABASE, which the proxy does not forward.
-func (d *database) list(ctx context.Context, name string) error {
-	d.noteName(name)
-	return d.currentServer().List(ctx, []string{name})
+// followDatabaseDDL changes pg_database for a program's CREATE DATABASE or DROP DATABASE, which the proxy does not forward.
+func (d *database) followDatabaseDDL(ctx context.Context, statement wire.Statement) error {
+	switch statement.Command {
+	case "CREATE DATABASE":
+		d.noteName(statement.Object)
+		return d.currentServer().List(ctx, statement.Object)
+	case "DROP DATABASE":
+		return d.currentServer().Unlist(ctx, func(name string) bool { return name == statement.Object })
+	}
+	return nil
 }
 
-// unlist removes the database's names from pg_database, so that the next run finds the server as this one did. The alias
-// belongs to the template.
+// unlist removes all added names from pg_database, so that the next run finds the server as this one did.
 func (d *database) unlist(ctx context.Context) error {
-	names := append(declaredNames(d.spec), d.usedNames...)
-	return d.currentServer().Unlist(ctx, slices.DeleteFunc(names, func(name string) bool { return name == d.spec.Alias }))
+	return d.currentServer().Unlist(ctx, func(string) bool { return true })
+}
+
+// namesKey identifies a database of a system, with the result of its setup.
+type namesKey struct{ system, setup, database string }
+
+// noteNames remembers the names that pg_database lists for a template.
+func (d *driver) noteNames(spec store.Spec, made template) {
+	var names []string
+	if made.HasTable {
+		names = append(declaredNames(spec), made.UsedNames...)
+	}
+	d.listed.Store(namesKey{spec.Scenario.System.File, spec.SetupKey, spec.Name}, names)
+}
+
+// namesInSystem returns the names of all databases of spec's system. Each server lists them all, because the databases may be on
+// different ones, as after a setup from the cache.
+func (d *driver) namesInSystem(spec store.Spec) (all []string) {
+	for _, each := range spec.Scenario.System.Stores() {
+		if names, found := d.listed.Load(namesKey{spec.Scenario.System.File, spec.SetupKey, each.Name}); found {
+			all = append(all, names.([]string)...)
+		}
+	}
+	return all
 }
 
 // runSetup calls fill with a template. Other setups share its server, so it then removes the names that were listed.
@@ -56,7 +84,7 @@ func (d *database) runSetup(ctx context.Context, fill func(store.Store) error) (
 		err = cmp.Or(err, d.unlist(ctx))
 	}()
 	if len(d.spec.Schema) > 0 {
-		if err := d.server.List(ctx, declaredNames(d.spec)); err != nil {
+		if err := d.server.List(ctx, declaredNames(d.spec)...); err != nil {
 			return err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"lostreply/harness/internal/items"
 	"lostreply/harness/realtime"
 )
 
@@ -140,33 +141,36 @@ func (s *Server) Clone(ctx context.Context, template string) (string, error) {
 }
 
 // List creates an empty database for each name that pg_database lacks.
-func (s *Server) List(ctx context.Context, names []string) error {
+func (s *Server) List(ctx context.Context, names ...string) error {
+	s.listMutex.Lock()
+	defer s.listMutex.Unlock()
+	const duplicateDatabase = "42P04"
 	for _, name := range names {
+		if slices.Contains(s.listed, name) {
+			continue
+		}
 		err := s.createFrom(ctx, plainTemplate, name)
-		if err != nil && !isDuplicate(err) {
+		if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok && pgErr.Code == duplicateDatabase {
+			continue
+		}
+		if err != nil {
 			return fmt.Errorf("list database %s: %w", name, err)
 		}
+		s.listed = append(s.listed, name)
 	}
 	return nil
 }
 
-// isDuplicate reports whether CREATE DATABASE has failed on its name. Of two concurrent ones, the second violates an index.
-func isDuplicate(err error) bool {
-	const duplicateDatabase, uniqueViolation = "42P04", "23505"
-	pgErr, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && slices.Contains([]string{duplicateDatabase, uniqueViolation}, pgErr.Code)
-}
-
-// Unlist drops the databases with some names, apart from those that every server has.
-func (s *Server) Unlist(ctx context.Context, names []string) error {
-	for _, name := range names {
-		if slices.Contains([]string{maintenanceDB, plainTemplate, clockTemplate, "template1"}, name) {
-			continue
-		}
+// Unlist drops the databases that List has created, and whose names match. It never drops another.
+func (s *Server) Unlist(ctx context.Context, matches func(name string) bool) error {
+	s.listMutex.Lock()
+	defer s.listMutex.Unlock()
+	for _, name := range items.Filter(s.listed, matches) {
 		if err := s.Drop(ctx, name); err != nil {
 			return err
 		}
 	}
+	s.listed = items.Without(s.listed, matches)
 	return nil
 }
 

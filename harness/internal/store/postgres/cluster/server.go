@@ -56,6 +56,9 @@ type Server struct {
 	mutex      sync.Mutex // guards postmaster
 	postmaster *child     // the last one that was started, or nil
 
+	listMutex sync.Mutex // guards listed
+	listed    []string   // the databases that List has created
+
 	adminMutex sync.Mutex // is held while admin is in use
 	admin      *pgx.Conn  // a connection to maintenanceDB, or nil
 }
