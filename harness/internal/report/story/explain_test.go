@@ -334,3 +334,27 @@ func TestAnUncaughtExceptionIsShownHoweverLongTheStoryIs(t *testing.T) {
 		expectTexts(t, f, map[string]int{"logs " + want: 1})
 	}
 }
+
+func TestARowThatIsUpdatedBeforeItsCommitIsShownAsItIsSaved(t *testing.T) {
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		worker := b.Start("worker")
+		worker.Begin()
+		worker.Insert("jobs", 1, fields{"status": "blank"})
+		worker.Update("jobs", 1, fields{"status": "filled"})
+		if commit := worker.Commit(); hasFault {
+			b.Inject("kill", commit)
+		}
+	}), map[string]int{"blank": 0, "a new row in jobs (status filled)": 1})
+}
+
+func TestAChangeInALongValueIsNotShownAsARepeatedWrite(t *testing.T) {
+	long := strings.Repeat("a long text ", 5)
+	expectTexts(t, failureOf(func(b *historytest.Builder, hasFault bool) {
+		b.Seed("jobs", 1, fields{"status": "new", "usage": long + "one"})
+		worker := b.Start("worker")
+		worker.Update("jobs", 1, fields{"status": "sent"})
+		if write := worker.Update("jobs", 1, fields{"status": "sent", "usage": long + "two"}); hasFault {
+			b.Inject("kill", write)
+		}
+	}), map[string]int{"once more": 0})
+}

@@ -22,6 +22,8 @@ type change struct {
 	columns   []column
 	// hasSiblings is true if the run changes other rows of the table too, so that a reader needs the row's ID.
 	hasSiblings bool
+	// changesValue is true if a column other than a time has changed, even if a story does not show that.
+	changesValue bool
 }
 
 // column is a changed column of a row, a field of a hash, or without a name the value of a key.
@@ -44,6 +46,8 @@ func (c change) isUpdate() bool {
 	return c.Kind == history.KeyEffect || c.Before != nil && c.After != nil
 }
 
+func (c change) isInsert() bool { return c.Kind == history.RowEffect && c.Before == nil }
+
 // table returns the name of the table, or the key without its IDs.
 func (c change) table() string {
 	if c.Kind == history.KeyEffect {
@@ -64,6 +68,7 @@ func changeOf(e history.Effect, reads func(history.Effect, string) bool) change 
 		}
 		onlyMovesTime := isTime(own.old) && isTime(own.new)
 		looksSame := valueText(own.old) == valueText(own.new)
+		c.changesValue = c.changesValue || !onlyMovesTime
 		if own.isChecked || c.isUpdate() && !onlyMovesTime && !looksSame {
 			c.columns, c.isChecked = append(c.columns, own), c.isChecked || own.isChecked
 		}
@@ -129,8 +134,16 @@ func changesOf(h history.History, reads func(history.Effect, string) bool) map[i
 			continue
 		}
 		e.Operation = commit.ID
-		c, row := changeOf(e, reads), [2]string{e.Object, e.ID}
-		if last := lastOfRow[row]; len(c.columns) == 0 && c.isUpdate() && last.isUpdate() {
+		isItsInsert := func(c change) bool { return c.Object == e.Object && c.ID == e.ID && c.isInsert() }
+		if at := slices.IndexFunc(all[commit.ID], isItsInsert); at >= 0 && e.ID != "" && e.Before != nil && e.After != nil {
+			// No other session has seen the row before this update.
+			e.Before, e.Verb = nil, all[commit.ID][at].Verb
+			all[commit.ID] = slices.Delete(all[commit.ID], at, at+1)
+		}
+		c := changeOf(e, reads)
+		row := [2]string{e.Object, e.ID}
+		isNoOp := c.isUpdate() && len(c.columns) == 0 && !c.changesValue
+		if last := lastOfRow[row]; isNoOp && last.isUpdate() {
 			c.overwrite(last, commit)
 		}
 		c.hasSiblings, lastOfRow[row] = hasSiblings[e.Object], c
