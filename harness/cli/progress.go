@@ -110,8 +110,8 @@ func describeProgress(p search.Progress) string {
 		text += fmt.Sprintf(", %d failed", p.Failed)
 	}
 	switch {
-	case p.Left > 0 && p.IsAtLeast:
-		text += ", at least " + report.RoughDuration(p.Left) + " left"
+	case p.Left > 0 && p.IsFirstGuess:
+		text += ", " + report.RoughDuration(p.Left) + " left at a first guess"
 	case p.Left > 0:
 		text += ", about " + report.RoughDuration(p.Left) + " left"
 	}

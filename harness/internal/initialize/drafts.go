@@ -95,7 +95,7 @@ func (d *drafting) fail(err error) {
 
 // showProgress implements draft.Application.Progress.
 func (d *drafting) showProgress(done, total int) {
-	status := fmt.Sprintf("drafting: %d of %d scenarios done", done, total)
+	status := fmt.Sprintf("drafting: %d of %d possible scenarios tried", done, total)
 	if done > 0 && done < total {
 		left := realtime.Since(d.began) / time.Duration(done) * time.Duration(total-done)
 		status += ", about " + report.RoughDuration(left) + " left"

@@ -63,8 +63,8 @@ type Progress struct {
 	Done, Total, Failed int
 	// Left estimates the real time until the end. It is 0 if that is unknown.
 	Left time.Duration
-	// IsAtLeast is true until a run with a fault has ended. Left then assumes that each is as fast as the one without.
-	IsAtLeast bool
+	// IsFirstGuess is true until a run with a fault has ended. Left then assumes that each is as fast as the one without.
+	IsFirstGuess bool
 }
 
 // Runner runs scenarios. It is safe for concurrent use.

@@ -494,7 +494,7 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 	began, done := realtime.Now(), 0
 	progress := func() Progress {
 		total, left := len(x.state.Trials), len(pending)-done
-		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left), IsAtLeast: done == 0}
+		now := Progress{Done: total - left, Total: total, Left: x.timeFor(left), IsFirstGuess: done == 0}
 		now.Failed = len(x.state.with(report.FaultFailed))
 		if done > 0 {
 			begun := float64(min(left, x.limiter.Parallel()-1)) / 2 // the runs in progress are half done, on average

@@ -17,6 +17,7 @@ import (
 	"sync"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
 )
@@ -85,19 +86,23 @@ func All(app Application, jobs []Job) (notes []string) {
 
 	var mutex sync.Mutex
 	done := 0
-	app.Progress(done, len(all))
+	total := len(items.Without(all, func(c candidate) bool { return app.Exists(c.name) })) // a kept file takes no time
+	app.Progress(done, total)
 	for _, phase := range [][]candidate{all[:len(plain)], all[len(plain):]} {
 		var running sync.WaitGroup
 		for _, c := range phase {
 			running.Go(func() {
+				isKept := app.Exists(c.name)
 				whyNot := c.save(app)
 				mutex.Lock()
 				defer mutex.Unlock()
 				if whyNot != "" {
 					notes = append(notes, c.name+" is not drafted: "+whyNot)
 				}
-				done++
-				app.Progress(done, len(all))
+				if !isKept {
+					done++
+					app.Progress(done, total)
+				}
 			})
 		}
 		running.Wait()
