@@ -20,7 +20,7 @@ type showCommand struct {
 	selection `embed:""`
 	runFlags  `embed:""`
 	Out       string `help:"Write a diagram of the run to this file, instead of printing the trace." placeholder:"FILE.svg" type:"path" xor:"form"`
-	Scenario  bool   `help:"Print the first failing run of a search as an ordinary scenario, with its exact injection point." xor:"form"`
+	Scenario  bool   `help:"Print a copy of the search that injects only the fault of that run." xor:"form"`
 	Fault     string `help:"Show the run of this fault of a search, whatever its outcome is. A failure prints its ID, and run -v lists all." placeholder:"ID"`
 }
 
@@ -44,7 +44,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 	}
 	if s := chosen.scenarios[0]; c.Scenario && s.Faults == nil {
 		return usageError{
-			fmt.Errorf("--scenario is for a search, and %s is an ordinary scenario already", s.File),
+			fmt.Errorf("--scenario is for a search, and %s has no key `faults`", s.File),
 		}
 	}
 	if s := chosen.scenarios[0]; c.Fault != "" && s.Faults == nil {
@@ -64,7 +64,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 		return status(exitInterrupted)
 	}
 	if c.Scenario && (result.Reproduction == nil || result.Reproduction.Scenario == "") {
-		return fmt.Errorf("%s has no failing run that a scenario can express:\n%s",
+		return fmt.Errorf("%s has no fault to keep, as it passes or fails without one:\n%s",
 			result.Scenario, strings.Join(report.ShortReport(result), "\n"))
 	} else if c.Scenario {
 		fmt.Print(result.Reproduction.Scenario)

@@ -240,8 +240,6 @@ const probeKind = "probe"
 
 func probeStep(p probe) scenario.Step { return scenario.Step{Kind: probeKind, Action: &p} }
 
-func (*probe) Doc() string { return "" }
-
 func (*probe) Traits() scenario.Traits { return 0 }
 
 func (*probe) Plan(*scenario.Plan) {}

@@ -29,6 +29,10 @@ var (
 	// simpleCase matches CASE COLUMN WHEN … up to its end or to a nested CASE. literalBranch matches one of its values.
 	simpleCase    = regexp.MustCompile(`(?is)\bcase\s+(?:\w+\.)?(\w+)\s+(when\b.*?)\b(?:end|case)\b`)
 	literalBranch = regexp.MustCompile(`(?i)\bwhen\s+'([^']*)'\s+then\b`)
+	// inColumn matches a literal that is looked up in a column, as in 'crash' in (select kind from fault).
+	inColumn = regexp.MustCompile(`(?i)'([^']*)'\s+(?:not\s+)?in\s*\(\s*select\s+(?:\w+\.)?(\w+)\s+from\b`)
+	// comparedSubquery is like comparedColumn, for (select kind from fault) = 'crash'.
+	comparedSubquery = regexp.MustCompile(`(?i)\(\s*select\s+(\w+)\s+from\s+\w+\s*\)` + compared + `(\|\|)?`)
 	// jsonField matches the access to a field, as in new ->> 'status', and any comparison that follows.
 	jsonField = regexp.MustCompile(`(?i)\b(old|new|body|fields)\s*->>\s*'(?:\$\.)?(\w+)'(?:` + compared + `)?`)
 	literal   = regexp.MustCompile(`'([^']*)'`)
@@ -46,7 +50,13 @@ func (q Query) textsComparedWith(column string) (texts []string) {
 			}
 		}
 	}
-	for _, comparison := range comparedColumn.FindAllStringSubmatch(string(q), -1) {
+	for _, lookup := range inColumn.FindAllStringSubmatch(string(q), -1) {
+		if strings.EqualFold(lookup[2], column) {
+			texts = append(texts, lookup[1])
+		}
+	}
+	comparisons := comparedColumn.FindAllStringSubmatch(string(q), -1)
+	for _, comparison := range append(comparisons, comparedSubquery.FindAllStringSubmatch(string(q), -1)...) {
 		if comparison[3] != "" { // the literal is only the beginning of the value
 			continue
 		}

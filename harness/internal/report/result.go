@@ -182,7 +182,7 @@ func (r Result) Story() []story.Line {
 // Reproduction describes the failing run of a search, with secrets redacted.
 type Reproduction struct {
 	Story []story.Line
-	// Scenario is the YAML of an ordinary scenario that reproduces the failing run.
+	// Scenario is the YAML of a search that injects only the fault of this run. It is empty if the run has none.
 	Scenario string
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/runner/timeline"
@@ -34,7 +35,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 	}
 	if !x.state.passesWithoutFault() {
 		told := x.storyOf(faultRun{Result: x.baseline}, nil)
-		first.Reproduction = &report.Reproduction{Story: told.Lines, Scenario: x.print(x.workload.Baseline(), "no fault")}
+		first.Reproduction = &report.Reproduction{Story: told.Lines}
 		if x.state.Baseline.Outcome == report.FaultFailed {
 			x.state.Notes = append(x.notesOnClock(told, x.baseline.History), x.state.Notes...)
 		}
@@ -57,7 +58,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 			continue
 		}
 		told := x.storyOf(run, x.sourceLines(ctx, run))
-		run.Reproduction = &report.Reproduction{Story: told.Lines, Scenario: x.print(run.Steps(), t.Text)}
+		run.Reproduction = &report.Reproduction{Story: told.Lines, Scenario: x.print(run.Planned)}
 		var cause report.Cause
 		cause.SetStory(run.Reproduction.Story)
 		t.Explanation = &Explanation{Story: cause.Story}
@@ -112,16 +113,21 @@ func ranToTheEnd(h history.History) bool {
 	return len(exits) > 0 && !strings.HasPrefix(exits[len(exits)-1].Verb, "exit ")
 }
 
-// print returns the text of an ordinary scenario with the given steps.
-func (x *search) print(steps []scenario.Step, fault string) string {
-	s := x.scenarioOf(steps)
+// print returns the text of a copy of the scenario that injects only one fault, after those that lead to it.
+func (x *search) print(f plan.Planned) string {
+	s := *x.scenario
 	s.ID.Value += "-exact"
-	s.Title += " (" + fault + ")"
+	s.Title += " (" + f.String() + ")"
 	s.Variant, s.Matrix, s.Tags = yaml.Text{}, yaml.Map[[]yaml.Value]{}, nil
-	return printedHeader + scenario.Print(s, x.secrets)
+	// Beside transient, a named kind stays in a quick search.
+	faults := scenario.Search{Only: scenario.Names{{Value: faultkind.Transient}}, Since: s.Faults.Since, Every: s.Faults.Every}
+	for _, each := range f.WithEarlier() {
+		faults.Only = append(faults.Only, yaml.Text{Value: each.Kind})
+		faults.Points = append(faults.Points, yaml.Text{Value: each.Name()})
+	}
+	if faults.Names(faultkind.RedisDataLoss) {
+		faults.Keys = s.Faults.Keys
+	}
+	s.Faults = &faults
+	return scenario.Print(&s, x.secrets)
 }
-
-// printedHeader explains the steps that a search adds to those of the user.
-const printedHeader = `# One run of a search. An inject step that begins with a breakpoint interrupts whichever step is running when its event
-# comes, usually the one above it. The short waits keep the order of events the same in each run.
-`

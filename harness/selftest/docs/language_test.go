@@ -74,7 +74,8 @@ func TestLanguageReference(t *testing.T) {
 	}
 	writer := newReference(t)
 	page, err := template.New("language").Funcs(template.FuncMap{
-		"table": writer.named, "steps": writer.steps, "rest": writer.rest, "tables": property.Reference,
+		"table": writer.named, "steps": writer.steps, "forWorkloads": step.ForWorkloads, "forFaults": step.ForFaults,
+		"rest": writer.rest, "tables": property.Reference,
 		"columns":  func() string { return quoted(fakes.JournalColumns()) },
 		"counts":   func() string { return quoted(journalCounts()) },
 		"services": func() string { return quoted(scenario.BuiltInNames()) },
@@ -188,11 +189,11 @@ func (r *reference) rest() string {
 	return "# Other parts\n\n" + text.String()
 }
 
-// steps returns a section for each kind of step.
-func (r *reference) steps() string {
+// steps returns a section for each of some kinds of step.
+func (r *reference) steps(kinds []yaml.Kind) string {
 	var text strings.Builder
 	printed := map[string]string{} // table -> first step that has it
-	for _, kind := range step.All() {
+	for _, kind := range kinds {
 		body := reflect.TypeOf(kind.New()).Elem()
 		fmt.Fprintf(&text, "\n### `%s`\n\n%s\n", kind.Name, kind.Doc)
 		table := r.table(body)

@@ -12,11 +12,13 @@ import (
 
 // Advance is the step that moves the clock forward for all programs and stores, even while an event is held.
 type Advance struct {
-	At      yaml.Position  `key:"-"`
-	By      time.Duration  `key:"by,required" doc:"How much, such as 10m. Every timer of a running worker fires, in order."`
-	Coarse  bool           `key:"coarse" most:"pace" doc:"Move the clock in growing steps, as after a search's fault. That is the cheap way to skip hours."`
-	Pause   bool           `key:"pause" most:"pace" doc:"Make the clock jump, as on a suspended machine. Leases expire meanwhile."`
-	Restart scenario.Names `key:"restart" doc:"Workers to start again afterwards if they have exited, as cron would."`
+	At     yaml.Position `key:"-"`
+	By     time.Duration `key:"by,required" doc:"How much, such as 10m. Every timer of a running worker fires, in order."`
+	Coarse bool          `key:"coarse" most:"pace" doc:"Move the clock in growing steps, as after a search's fault. That is the cheap way to skip hours."`
+	Pause  bool          `key:"pause" most:"pace" doc:"Make the clock jump, as on a suspended machine. Leases expire meanwhile."`
+	// Restart names the workers that are started again afterwards if they have exited, as cron would do. Only a search sets
+	// it.
+	Restart scenario.Names
 }
 
 // Traits returns the step's properties.

@@ -17,17 +17,21 @@ import (
 // Breakpoint holds one event of a worker at a phase. The breakpoint is set before the worker starts. The step waits
 // until the event comes.
 type Breakpoint struct {
-	At        yaml.Position  `key:"-"`
-	Worker    scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
-	Event     yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
-	Nth       int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
-	Since     yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
-	Step      int            `key:"step" min:"1" doc:"Count only from this step on (from 1, without inject steps), over all listed workers, and only events that match statement and contains."`
-	Statement string         `key:"statement" doc:"With step: the checksum of a statement without its values, or of what a commit writes. A search prints it: see show --scenario."`
-	Phase     string         `key:"phase" enum:"request,reply,stream" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response; stream: after half of the events of a fake's streamed response."`
-	Contains  string         `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
-	Empty     bool           `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
-	Fails     string         `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
+	At     yaml.Position  `key:"-"`
+	Worker scenario.Names `key:"worker,required" doc:"The worker. With [w1, w2], whichever arrives first is held, and becomes w1."`
+	Event  yaml.Text      `key:"event,required" doc:"An event, such as stripe.pay, update orders, redis.set, commit or exit."`
+	Nth    int            `key:"nth" min:"1" doc:"Which event of that name, from 1. Queries that find nothing are not counted. Default: 1."`
+	Since  yaml.Text      `key:"since" doc:"Count only from this mark on, or from the first event of this other worker, such as a client. That leaves out what a server does while it starts."`
+	// Step makes the count of events begin at that step of the workload, from 1. It then covers all listed workers, and only
+	// the events that match Statement and Contains. Only a search sets it.
+	Step int
+	// Statement is the checksum of a statement without its values, or of what a commit writes. It needs Step. Only a search
+	// sets it.
+	Statement string
+	Phase     string `key:"phase" enum:"request,reply,stream" doc:"Required, except for exit. request: before the server receives it; reply: after the server has processed it, but before the worker gets the response; stream: after half of the events of a fake's streamed response."`
+	Contains  string `key:"contains" doc:"Hold only an SQL statement with this text: the first from nth on. At phase request, that lets the polls of the same name pass. The key times of a later step ignores it."`
+	Empty     bool   `key:"empty" doc:"Hold the first write that matches no row. With event: commit, hold the COMMIT after it."`
+	Fails     string `key:"fails" pattern:"^([0-9A-Z]{5}|ROLLBACK)$" doc:"The expected error: an SQLSTATE, or ROLLBACK for a COMMIT. Any other result is inconclusive."`
 
 	breakpoint *scenario.Breakpoint
 }

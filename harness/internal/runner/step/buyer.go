@@ -12,9 +12,11 @@ import (
 
 // Buyer is the step that changes how the simulated buyers pay, at every provider with a payment page.
 type Buyer struct {
-	At       yaml.Position `key:"-"`
-	Action   string        `key:"do,required" enum:"second-card,wait,pay" doc:"second-card: the first card of each further buyer is declined; wait: a buyer who pays after the job waits for pay."`
-	Withhold bool          `key:"withhold" doc:"With second-card, withhold the webhooks of the decline until a webhooks step sends them."`
+	At yaml.Position
+	// Action is SecondCard to decline the first card of each further buyer. Or it makes the buyer wait, and then pay.
+	Action string
+	// Withhold keeps the webhooks of the decline back until a Webhooks step sends them.
+	Withhold bool
 }
 
 // The values of Buyer.Action.
@@ -26,9 +28,6 @@ const (
 
 // Traits returns the step's properties.
 func (*Buyer) Traits() scenario.Traits { return scenario.NeedsProgress }
-
-// Doc returns the step's description for the language reference.
-func (*Buyer) Doc() string { return "Make the buyer pay late, or with a second card." }
 
 // StoryText returns the action: see history.BuyerStep.
 func (s *Buyer) StoryText() string { return s.Action }

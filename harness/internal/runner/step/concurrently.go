@@ -34,6 +34,9 @@ func (s *Concurrently) DecodeStrict(dec *yaml.Context, node *yaml.Node) {
 	dec.Decode(node, &s.Sides)
 }
 
+// Encoded returns the YAML form: the list of sides.
+func (s Concurrently) Encoded() any { return s.Sides }
+
 // StrictSchema returns the JSON Schema for a list of two steps. It leaves their keys to the loader, as a step's schema
 // can't contain itself.
 func (Concurrently) StrictSchema(*yaml.Generator) map[string]any {

@@ -13,8 +13,9 @@ import (
 
 // Disconnect is the step that closes the idle connections to a store, as its restart, a failover or a firewall does.
 type Disconnect struct {
-	At   yaml.Position `key:"-"`
-	From yaml.Text     `key:"from" doc:"The database, redis, or a broker. Default: the only one."`
+	At yaml.Position
+	// From names the store. It may be empty if there is only one.
+	From yaml.Text
 
 	store scenario.Store
 }
@@ -24,9 +25,6 @@ var ErrNoConnections = errors.New("no worker has an idle connection")
 
 // Traits returns the step's properties.
 func (*Disconnect) Traits() scenario.Traits { return 0 }
-
-// Doc returns the step's description for the language reference.
-func (*Disconnect) Doc() string { return "Close all idle connections of the workers to a store." }
 
 // StoryText says whose connections close.
 func (s *Disconnect) StoryText() string {

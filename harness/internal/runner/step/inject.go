@@ -16,20 +16,19 @@ import (
 // The other steps were written for a run without a fault. So their checks are not judged, and from the fault on, a step
 // that can't complete is skipped, a failed request is retried, and a worker that ends is restarted.
 type Inject struct {
-	At          yaml.Position   `key:"-"`
-	Kind        yaml.Text       `key:"kind,required" doc:"The kind of fault, for the table fault of a query over the run."`
-	Incarnation int             `key:"incarnation" min:"1" doc:"Which start of the breakpoint's worker to hold, from 1. Default: the last one so far."`
-	Work        time.Duration   `key:"work" doc:"How long the work takes without a fault. The clock's steps stay small for that long after each progress."`
-	Steps       []scenario.Step `key:"steps" doc:"The fault. If it begins with a breakpoint, it interrupts whichever step is running when the event comes, even an earlier one."`
+	At yaml.Position
+	// Kind is the kind of fault, for the table `fault` of a query over the run.
+	Kind yaml.Text
+	// Incarnation says which start of the breakpoint's worker is held, from 1. 0 means the last one so far.
+	Incarnation int
+	// Work is how long the work takes without a fault. The clock's steps stay small for that long after each progress.
+	Work time.Duration
+	// Steps are the fault.
+	Steps []scenario.Step
 }
 
 // Traits returns the step's properties.
 func (*Inject) Traits() scenario.Traits { return 0 }
-
-// Doc returns the step's description for the language reference.
-func (*Inject) Doc() string {
-	return "Inject a fault as a search does: `show --scenario` writes it. Only `expect` judges such a run."
-}
 
 // Trigger returns the breakpoint that starts the fault, or nil if the fault starts at the place of the step.
 func (s *Inject) Trigger() *scenario.Breakpoint {
@@ -49,21 +48,11 @@ func (s *Inject) first() *Breakpoint {
 
 // Plan validates the steps of the fault.
 func (s *Inject) Plan(p *scenario.Plan) {
-	if p.Scenario.Faults != nil {
-		p.Problemf(s.At, "a search injects its own faults: remove `faults`, or move these steps out of inject")
-	}
-	for _, each := range s.Steps {
-		if each.Kind == "inject" {
-			p.Problemf(each.At, "inject can't be nested: put it after this one")
-		}
-	}
 	fault := scenario.InjectedFault{Kind: s.Kind.Value}
 	held := ""
 	if first := s.first(); first != nil && len(first.Worker) > 0 {
 		held = first.Worker[0].Value
 		fault.Worker, fault.Event, fault.Phase = held, first.Event.Value, first.Phase
-	} else if s.Incarnation > 0 {
-		p.Problemf(s.At, "incarnation is for steps that begin with a breakpoint: leave it out")
 	}
 	p.AddFault(fault)
 	p.PlanInjected(s.Steps, held, s.Incarnation)

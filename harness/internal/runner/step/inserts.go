@@ -15,11 +15,15 @@ import (
 // Inserts is the step that keeps a new row uncommitted after it has got its ID. The row waits inside the server, since
 // no event lies between an autocommitted INSERT and its commit.
 type Inserts struct {
-	At       yaml.Position `key:"-"`
-	Action   string        `key:"do,required" enum:"hold,await,release" doc:"hold: make a coming row wait, once in a scenario; await: wait until it does; release: let it commit."`
-	Into     yaml.Text     `key:"into,required" doc:"The table."`
-	Nth      int           `key:"nth" min:"1" doc:"With hold: which of the coming rows, from 1. Default: the next one."`
-	Database yaml.Text     `key:"database" doc:"The database, which must be PostgreSQL. Default: the only one."`
+	At yaml.Position
+	// Action makes a coming row wait, waits until it does, or lets it commit. A scenario can hold one row.
+	Action string
+	// Into names the table.
+	Into yaml.Text
+	// Nth says which of the coming rows is held, from 1. 0 means the next one.
+	Nth int
+	// Database must be PostgreSQL. It may be empty if there is only one.
+	Database yaml.Text
 
 	store scenario.Store
 }
@@ -30,11 +34,6 @@ const (
 	AwaitRow   = "await"
 	ReleaseRow = "release"
 )
-
-// Doc returns the step's description for the language reference.
-func (*Inserts) Doc() string {
-	return "Keep a new row uncommitted, so that one with a higher ID can commit first."
-}
 
 // Traits returns the step's properties.
 func (*Inserts) Traits() scenario.Traits { return scenario.PlacesFault }

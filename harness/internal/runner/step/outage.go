@@ -19,13 +19,14 @@ import (
 // 503. A store closes its connections and refuses new ones, but keeps its data. The step does not wait, and held events
 // stay held.
 type Outage struct {
-	At          yaml.Position `key:"-"`
-	Of          yaml.Text     `key:"of,required" doc:"A service, one of its calls, a database, redis, or a broker."`
-	For         time.Duration `key:"for,required" min:"1" doc:"How long the outage lasts."`
-	Rejects     int           `key:"rejects" min:"1" doc:"End it early after this many rejected requests."`
-	ReadOnly    bool          `key:"read_only" doc:"The store refuses only writes, as after a failover."`
-	Unreachable bool          `key:"unreachable" doc:"Break each connection to the service, instead of responding with 503."`
-	Silent      bool          `key:"silent" doc:"The service neither handles a call nor responds, and keeps the connection open."`
+	At  yaml.Position `key:"-"`
+	Of  yaml.Text     `key:"of,required" doc:"A service, one of its calls, a database, redis, or a broker."`
+	For time.Duration `key:"for,required" min:"1" doc:"How long the outage lasts."`
+	// Rejects ends the outage early after that many rejected requests, unless it is 0. Only a search sets it.
+	Rejects     int
+	ReadOnly    bool `key:"read_only" doc:"The store refuses only writes, as after a failover."`
+	Unreachable bool `key:"unreachable" doc:"Break each connection to the service, instead of responding with 503."`
+	Silent      bool `key:"silent" doc:"The service neither handles a call nor responds, and keeps the connection open."`
 
 	kind *scenario.StoreKind // nil for a service
 }

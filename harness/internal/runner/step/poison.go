@@ -17,16 +17,13 @@ import (
 // kills the held worker, and from then on each worker that makes the held call for the same job.
 type Poison struct {
 	HeldEvent
-	Job scenario.Strings `key:"job" doc:"The fields of the call that identify its job, also (path) and (key). One equal value suffices. Default: all its words without a digit must be equal."`
+	// Job names the fields of the call that identify its job, which may be (path) and (key). One equal value suffices. Without
+	// any, all words of the call that have no digit must be equal.
+	Job scenario.Strings
 }
 
 // Traits returns the step's properties.
 func (*Poison) Traits() scenario.Traits { return scenario.PlacesFault }
-
-// Doc returns the step's description for the language reference.
-func (*Poison) Doc() string {
-	return "Kill a worker that is held at a call, and every worker that repeats that call for the same job."
-}
 
 // Plan checks that a call's request is held, and marks the worker as killed.
 func (s *Poison) Plan(p *scenario.Plan) {

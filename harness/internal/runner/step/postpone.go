@@ -20,11 +20,6 @@ type Postpone struct{ HeldEvent }
 // Traits returns the step's properties.
 func (*Postpone) Traits() scenario.Traits { return scenario.PlacesFault }
 
-// Doc returns the step's description for the language reference.
-func (*Postpone) Doc() string {
-	return "Respond 200 to a client's held request, but deliver it only after the next one with the same method."
-}
-
 // Plan checks that a request of a client is held.
 func (s *Postpone) Plan(p *scenario.Plan) {
 	planClient(p, s.Worker)

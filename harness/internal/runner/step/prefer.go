@@ -15,11 +15,6 @@ type Prefer struct{ Target }
 // Traits returns the step's properties.
 func (*Prefer) Traits() scenario.Traits { return scenario.NeedsProgress | scenario.Untraced }
 
-// Doc returns the step's description for the language reference.
-func (*Prefer) Doc() string {
-	return "Route further connections and webhooks to this instance of a server, and not to the oldest."
-}
-
 // StoryText says where the next request goes.
 func (s *Prefer) StoryText() string {
 	return "the next request goes to a second instance, " + s.Worker.Value

@@ -13,17 +13,14 @@ import (
 // Reject is the step that makes a service return a permanent error for matching calls, as a mail server does for an
 // unknown address. Other calls are unaffected. The scenario is inconclusive if no call matches.
 type Reject struct {
-	Call yaml.Text `key:"call,required" doc:"The call, such as smtp.send."`
-	With yaml.Text `key:"with" doc:"A word in the call's path or fields, such as ann@example.com. Each matching call gets 400, or 554 for an email. Default: every call matches."`
+	// Call is the name of the call, such as smtp.send.
+	Call yaml.Text
+	// With is a word in the call's path or fields, such as ann@example.com. If it is empty, every call matches.
+	With yaml.Text
 }
 
 // Traits returns the step's properties.
 func (*Reject) Traits() scenario.Traits { return 0 }
-
-// Doc returns the step's description for the language reference.
-func (*Reject) Doc() string {
-	return "Return a permanent error for each further call that contains a given word."
-}
 
 // Plan checks the call and the word.
 func (s *Reject) Plan(p *scenario.Plan) {

@@ -15,12 +15,16 @@ import (
 // redelivered webhook or, while the original is in flight, a concurrent duplicate. The step does not wait, and the
 // client never sees the response.
 type Resend struct {
-	At         yaml.Position `key:"-"`
-	Worker     yaml.Text     `key:"worker" doc:"The client. Default: the test itself, with the request of its last send."`
-	To         yaml.Text     `key:"to" doc:"For a send: the instance that gets the duplicate. Default: that of the original."`
-	Patient    bool          `key:"patient" most:"mode" doc:"Disable the 30 s timeout of the original request."`
-	Disconnect bool          `key:"disconnect" most:"mode" doc:"In inject: close the connection of the original instead, so that the client retries."`
-	InStream   bool          `key:"in_stream" doc:"First wait until the client has received a part of the response's body."`
+	At     yaml.Position `key:"-"`
+	Worker yaml.Text     `key:"worker" doc:"The client. Default: the test itself, with the request of its last send."`
+	To     yaml.Text     `key:"to" doc:"For a send: the instance that gets the duplicate. Default: that of the original."`
+	// Patient disables the 30 s timeout of the original request. Only a search sets it.
+	Patient bool
+	// Disconnect closes the connection of the original instead of sending a duplicate, so that the client retries. Only a
+	// search sets it.
+	Disconnect bool
+	// InStream first waits until the client has received a part of the response's body. Only a search sets it.
+	InStream bool
 }
 
 // TargetWorker returns the name of the client.

@@ -13,11 +13,15 @@ import (
 // Rival is the step that keeps an event held until concurrent work has got as far as it can: see history.Hold. It also
 // ends if the held worker gives up.
 type Rival struct {
-	At     yaml.Position `key:"-"`
-	Of     yaml.Text     `key:"of,required" doc:"The held worker."`
-	Worker yaml.Text     `key:"worker" most:"rival" doc:"The rival. Default: the requests and webhooks that have come since the event was held."`
-	Reader string        `key:"reader" most:"rival" enum:"any,consumer" doc:"The rival is whoever reads a table that the held event writes: any worker, or one that has taken a message."`
-	Within time.Duration `key:"within,required" min:"1" doc:"End at the latest when the event has been held this long."`
+	At yaml.Position
+	// Of names the held worker.
+	Of yaml.Text
+	// Worker names the rival. If it is empty, the rivals are the requests and webhooks that have come since the hold began.
+	Worker yaml.Text
+	// Reader makes a rival of whoever reads a table that the held event writes: any worker, or one that has taken a message.
+	Reader string
+	// Within limits how long the event is held.
+	Within time.Duration
 
 	breakpoint *scenario.Breakpoint
 }
@@ -31,11 +35,6 @@ const (
 // Traits returns the step's properties.
 func (*Rival) Traits() scenario.Traits {
 	return scenario.Passive | scenario.PlacesFault | scenario.Untraced
-}
-
-// Doc returns the step's description for the language reference.
-func (*Rival) Doc() string {
-	return "While a worker is held, wait until its rival has finished, is blocked, or has looked for the same work."
 }
 
 func (*Rival) hasOwnDeadline() bool { return true }

@@ -19,7 +19,6 @@ type Schedule struct {
 	At     yaml.Position  `key:"-"`
 	Order  Order          `key:"order" doc:"The turns: a worker's name for one query or call, or a mapping for more."`
 	Finish scenario.Names `key:"finish" doc:"Workers that then run until they exit."`
-	Exit   int            `key:"exit" min:"0" max:"255" doc:"The required exit status. Workers under finish may end with any. Default: 0."`
 
 	mustEnd []string // the workers whose last schedule step this is
 }
@@ -173,7 +172,7 @@ func (s *Schedule) awaitExits(ctx context.Context, fx *fixture.Fixture) ([]repor
 			}
 			continue
 		}
-		failures, err := checkExit(ctx, fx, worker, ExitStatuses{s.Exit}, s.At)
+		failures, err := checkExit(ctx, fx, worker, ExitStatuses{0}, s.At)
 		entries = append(entries, failures...)
 		if err != nil {
 			return entries, err

@@ -22,9 +22,11 @@ import (
 // The clock moves in the steps of a fixture.Skipper.
 type Settle struct {
 	Supervised
-	Jobs    scenario.Names `key:"jobs" doc:"Further workers, each of which is restarted only after an error."`
-	Briefly bool           `key:"briefly" doc:"Advance only a few minutes past any outage, and kill no worker."`
-	Horizon time.Duration  `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps. Default: 23h."`
+	// Jobs names further workers, each of which is restarted only after an error. Only a search sets it.
+	Jobs scenario.Names
+	// Briefly advances the clock only a few minutes past any outage, and kills no worker. Only a search sets it.
+	Briefly bool
+	Horizon time.Duration `key:"horizon" min:"1" doc:"End this long after the injected fault or else the start, apart from advance steps. Default: 23h."`
 
 	// IsIdle says that the programs have no work, so that the clock's steps may grow from the beginning.
 	IsIdle bool `key:"-"`

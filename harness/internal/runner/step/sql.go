@@ -18,12 +18,14 @@ import (
 // ends, so it can keep a lock. Steps without a session name share one connection for each database. If the last
 // INSERT, UPDATE or DELETE changes no row, the scenario is inconclusive, unless changes: 0 is given.
 type SQL struct {
-	At         yaml.Position `key:"-"`
-	Database   yaml.Text     `key:"database" doc:"The database. Default: the only one."`
-	Session    string        `key:"session" doc:"Name of a session that stays open."`
-	Run        string        `key:"run,required" min:"1" doc:"The statements."`
-	Background bool          `key:"background" doc:"Don't wait for the statements, which may need the lock of a held worker, and ignore their result."`
-	Changes    *int          `key:"changes" min:"0" doc:"How many rows the last statement must change. Default: at least 1."`
+	At       yaml.Position `key:"-"`
+	Database yaml.Text     `key:"database" doc:"The database. Default: the only one."`
+	Session  string        `key:"session" doc:"Name of a session that stays open."`
+	Run      string        `key:"run,required" min:"1" doc:"The statements."`
+	// Background lets the step end without waiting for the statements, which may need a held worker's lock. Their result is
+	// ignored. Only a search sets it.
+	Background bool
+	Changes    *int `key:"changes" min:"0" doc:"How many rows the last statement must change. Default: at least 1."`
 }
 
 // Traits returns the step's properties.

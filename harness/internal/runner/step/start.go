@@ -12,13 +12,16 @@ import (
 
 // Start starts one or more workers, and does not wait for their end.
 type Start struct {
-	At          yaml.Position        `key:"-"`
-	Program     yaml.Text            `key:"program,required" doc:"A program of the system."`
-	As          scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
-	Args        yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
-	Early       bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
-	Rival       yaml.Text            `key:"rival" doc:"The name of a further instance, which starts as soon as the others are idle. The step does not wait until it is ready, as a standby never is."`
-	RivalServes bool                 `key:"rival_serves" doc:"Also wait until the rival is ready."`
+	At      yaml.Position        `key:"-"`
+	Program yaml.Text            `key:"program,required" doc:"A program of the system."`
+	As      scenario.Names       `key:"as" doc:"The worker's name, or several. Default: the program's name."`
+	Args    yaml.Map[yaml.Value] `key:"args" doc:"Arguments of the program."`
+	Early   bool                 `key:"early" doc:"Don't wait until the worker is ready, to reach a breakpoint in its start-up."`
+	// Rival names a further instance, which starts as soon as the others are idle. The step does not wait until it is ready,
+	// as a standby never is. Only a search sets it.
+	Rival yaml.Text
+	// RivalServes makes the step wait until the rival is ready. Only a search sets it.
+	RivalServes bool
 	Client
 }
 

@@ -8,6 +8,8 @@ package step
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"lostreply/harness/check"
@@ -20,8 +22,6 @@ import (
 
 // Step is implemented by each kind of step: a struct whose fields are its YAML keys.
 type Step interface {
-	// Doc returns the step's description for the language reference.
-	Doc() string
 	// Traits returns the properties by which the runner, searches and reports treat the step.
 	Traits() scenario.Traits
 	// Plan reports the step's errors before anything runs. It also tells the plan what the step needs.
@@ -43,55 +43,61 @@ type (
 	WithHeldEvent interface{ Held() *scenario.Breakpoint }
 )
 
-// All returns the kinds of steps, sorted by name.
+// All returns the kinds of steps that a scenario file may have, sorted by name. The others in this package are only made by a
+// search, so they have no keys and no Doc.
 func All() []yaml.Kind {
+	all := slices.Concat(ForWorkloads(), ForFaults())
+	slices.SortFunc(all, func(a, b yaml.Kind) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// ForWorkloads returns the steps that give the programs work and check it, in the order of the reference. A search needs no
+// others.
+func ForWorkloads() []yaml.Kind {
 	return []yaml.Kind{
+		kind[Start]("start"),
+		kind[Submit]("submit"),
+		kind[Send]("send"),
+		kind[Run]("run"),
+		kind[SQL]("sql"),
+		kind[Stripe](history.StripeStep),
+		kind[Concurrently]("concurrently"),
 		kind[Advance]("advance"),
-		kind[Any]("any"),
+		kind[Wait]("wait"),
 		kind[Await]("await"),
+		kind[Mark](history.MarkStep),
+		kind[Capture]("capture"),
+		kind[Check]("check"),
+		kind[Any]("any"),
+		kind[Note]("note"),
+	}
+}
+
+// ForFaults returns the steps with which a user places a fault by hand.
+func ForFaults() []yaml.Kind {
+	return []yaml.Kind{
 		kind[Blackhole]("blackhole"),
 		kind[Breakpoint]("breakpoint"),
 		kind[Broker]("broker"),
-		kind[Capture]("capture"),
-		kind[Check]("check"),
-		kind[Concurrently]("concurrently"),
 		kind[Continue]("continue"),
 		kind[Database]("database"),
 		kind[Decline]("decline"),
 		kind[Delay]("delay"),
-		kind[Disconnect]("disconnect"),
+		kind[Evict]("evict"),
 		kind[Fail]("fail"),
-		kind[Inject]("inject"),
-		kind[Inserts]("inserts"),
 		kind[Kill]("kill"),
 		kind[Lag]("lag"),
-		kind[Evict]("evict"),
-		kind[Mark](history.MarkStep),
-		kind[Note]("note"),
 		kind[Outage]("outage"),
-		kind[Poison]("poison"),
-		kind[Postpone]("postpone"),
-		kind[Prefer]("prefer"),
 		kind[Refuse]("refuse"),
-		kind[Reject]("reject"),
 		kind[Release]("release"),
 		kind[Resend]("resend"),
-		kind[Rival]("rival"),
-		kind[Run]("run"),
 		kind[Schedule]("schedule"),
-		kind[Send]("send"),
 		kind[Settle]("settle"),
 		kind[Sever]("sever"),
 		kind[Signal]("signal"),
-		kind[SQL]("sql"),
-		kind[Start]("start"),
 		kind[Stop]("stop"),
-		kind[Buyer](history.BuyerStep),
-		kind[Stripe](history.StripeStep),
-		kind[Submit]("submit"),
 		kind[Takeover]("takeover"),
 		kind[Terminate]("terminate"),
-		kind[Wait]("wait"),
 		kind[Webhooks]("webhooks"),
 	}
 }
@@ -99,6 +105,8 @@ func All() []yaml.Kind {
 func kind[T any, S interface {
 	*T
 	Step
+	// Doc returns the step's description for the language reference.
+	Doc() string
 }](name string) yaml.Kind {
 	return yaml.Kind{Name: name, Doc: S(new(T)).Doc(), New: func() any { return S(new(T)) }}
 }

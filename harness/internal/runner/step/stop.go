@@ -13,7 +13,8 @@ import (
 type Stop struct {
 	Target
 	Early
-	Holds bool `key:"holds" doc:"Keep the worker's held events held."`
+	// Holds keeps the worker's held events held. Only a search sets it.
+	Holds bool
 }
 
 // Traits returns the step's properties.

@@ -18,10 +18,15 @@ import (
 // hours, or five minutes after the held worker has given up its request.
 type Takeover struct {
 	Supervised
-	Until  yaml.Text        `key:"until" doc:"The event that shows that another worker has taken over, such as stripe.pay. Default: only time ends the step."`
-	With   yaml.Map[string] `key:"with" doc:"The values that tell the held job's event from those of other jobs, by field, also (path) and (key)."`
-	Same   scenario.Strings `key:"same" doc:"The fields in which that event must equal the one that the last breakpoint has held."`
-	Renews bool             `key:"renews" doc:"Let the held worker renew its lease: keep the clock's steps small, and end after 70 minutes."`
+	Until yaml.Text `key:"until" doc:"The event that shows that another worker has taken over, such as stripe.pay. Default: only time ends the step."`
+	// With has the values that tell the held job's event from those of other jobs, by field, which may be (path) and (key).
+	// Only a search sets it.
+	With yaml.Map[string]
+	// Same names the fields in which that event must equal the one that the last breakpoint has held. Only a search sets it.
+	Same scenario.Strings
+	// Renews lets the held worker renew its lease. The clock's steps stay small, and the step ends after 70 minutes. Only a
+	// search sets it.
+	Renews bool
 
 	breakpoint *scenario.Breakpoint // the last one before this step, or nil
 }

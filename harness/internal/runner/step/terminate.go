@@ -17,8 +17,10 @@ import (
 // step does not wait for the worker's end. If an event is held, the step also releases it, after SIGTERM.
 type Terminate struct {
 	HeldEvent
-	Grace   time.Duration `key:"grace" min:"1" doc:"The time before SIGKILL. Default: the program's."`
-	HoldFor time.Duration `key:"hold_for" min:"1" doc:"Release the held event only after this time, and wait for that. If it exceeds the grace period, the event is still in flight at SIGKILL."`
+	Grace time.Duration `key:"grace" min:"1" doc:"The time before SIGKILL. Default: the program's."`
+	// HoldFor delays the release of the held event. If it exceeds the grace period, the event is still in flight at SIGKILL.
+	// Only a search sets it.
+	HoldFor time.Duration
 	Early
 }
 

@@ -44,6 +44,14 @@ func (p Planned) Compensation() (*Workload, bool) {
 	return &w, true
 }
 
+// WithEarlier returns p, preceded by the fault that has caused the compensation if p is injected into one.
+func (p Planned) WithEarlier() []Planned {
+	if p.workload.after == nil {
+		return []Planned{p}
+	}
+	return append(p.workload.after.WithEarlier(), p)
+}
+
 // FaultsBeyond returns the transient faults of a Compensation at the points that the baseline's plan lacks. A name does
 // not show that, as the work may be undone by the same statement or call that did it.
 func (pl *Plan) FaultsBeyond(baseline *Plan) []Planned {
