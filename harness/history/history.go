@@ -82,11 +82,20 @@ type Worker struct {
 func (w Worker) StillRunning() bool { return w.Ending == "" }
 
 // Succeeded reports whether the worker ended without an error.
-func (w Worker) Succeeded() bool { return w.Ending == "exit 0" }
+func (w Worker) Succeeded() bool { return w.Ending == cleanExit }
+
+// The endings of a worker that are no failure of its own. They are also the Verb of its Exit operation.
+const cleanExit, killSignal = "exit 0", "signal KILL"
+
+// IsCleanExit reports whether the operation is the end of a worker with status 0.
+func (op *Operation) IsCleanExit() bool { return op.Kind == Exit && op.Verb == cleanExit }
+
+// IsKill reports whether the operation is the end of a worker by SIGKILL, as at a fault or at the horizon.
+func (op *Operation) IsKill() bool { return op.Kind == Exit && op.Verb == killSignal }
 
 // Crashed reports whether the worker ended with an error, and not by SIGKILL.
 func (w Worker) Crashed() bool {
-	return !w.StillRunning() && !w.Succeeded() && w.Ending != "signal KILL"
+	return !w.StillRunning() && !w.Succeeded() && w.Ending != killSignal
 }
 
 // errorLine matches a line that names an error.

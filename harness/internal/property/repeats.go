@@ -38,7 +38,8 @@ func hasCallInDoubt(h history.History) bool {
 	}
 	// Another thread may make a call between the fault and the end of its process. The kill at the horizon is no crash.
 	hasCrashed := h.Of(held.WorkerID).Any(func(op *history.Operation) bool {
-		return op.Fault == "kill" || op.Kind == history.Exit && op.Verb != "exit 0" && op.Verb != "signal KILL"
+		hasFailed := op.Kind == history.Exit && !op.IsCleanExit() && !op.IsKill()
+		return hasFailed || op.Fault == "kill"
 	})
 	return h.Any(func(op *history.Operation) bool {
 		// A POST that changes nothing, such as a call to a language model, may still be billed.

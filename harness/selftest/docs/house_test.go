@@ -4,10 +4,15 @@ package docs
 
 import (
 	"bytes"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -35,4 +40,65 @@ func TestNoMachineSpecificPaths(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// The planner and the stories decide by many small conditions, so each must be readable alone. No linter has these rules.
+func TestThePlannerAndTheStoriesArePlain(t *testing.T) {
+	positions := token.NewFileSet()
+	for _, folder := range []string{"harness/internal/search/plan", "harness/internal/report/story"} {
+		files, _ := filepath.Glob(filepath.Join(moduleRoot(t), folder, "*.go"))
+		if len(files) == 0 {
+			t.Fatalf("%s has no code", folder)
+		}
+		for _, name := range files {
+			if strings.HasSuffix(name, "_test.go") {
+				continue
+			}
+			file, err := parser.ParseFile(positions, name, nil, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for node := range ast.Preorder(file) {
+				if advice := adviceOn(node); advice != "" {
+					t.Errorf("%s: %s", positions.Position(node.Pos()), advice)
+				}
+			}
+		}
+	}
+}
+
+// adviceOn says how to write a statement or an expression more plainly, or returns "".
+func adviceOn(node ast.Node) string {
+	const maxOperators = 2
+	switch node := node.(type) {
+	case *ast.AssignStmt:
+		if len(node.Rhs) > 1 {
+			return "assign each value in its own statement"
+		}
+	case *ast.IfStmt:
+		if assignment, isAssignment := node.Init.(*ast.AssignStmt); isAssignment && assignment.Tok != token.DEFINE {
+			return "move the assignment in front of the if"
+		}
+	case *ast.BinaryExpr:
+		operators := logicalOperatorsIn(node)
+		if slices.Contains(operators, token.LAND) && slices.Contains(operators, token.LOR) {
+			return "this mixes && and ||: give one part a name, or its own if"
+		}
+		if len(operators) > maxOperators {
+			return "this has more than three conditions: give some of them a name"
+		}
+	}
+	return ""
+}
+
+func logicalOperatorsIn(expression ast.Expr) []token.Token {
+	switch expression := ast.Unparen(expression).(type) {
+	case *ast.UnaryExpr:
+		return logicalOperatorsIn(expression.X)
+	case *ast.BinaryExpr:
+		if expression.Op == token.LAND || expression.Op == token.LOR {
+			return slices.Concat(logicalOperatorsIn(expression.X), []token.Token{expression.Op}, logicalOperatorsIn(expression.Y))
+		}
+	}
+	return nil
 }

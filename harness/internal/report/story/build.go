@@ -124,7 +124,8 @@ func noteLine(e history.Event, what string) Line {
 // service.
 func arrowLine(e history.Event, what string) Line {
 	line := noteLine(e, what)
-	line.To, line.Database = e.Server, e.Transactional
+	line.To = e.Server
+	line.Database = e.Transactional
 	return line
 }
 
@@ -140,9 +141,11 @@ func (t *builder) add(line Line) {
 		later.Step = "advance"
 		t.lines = append(t.lines, later)
 	}
-	line.time, line.after = t.now, t.after
+	line.time = t.now
+	line.after = t.after
 	t.lines = append(t.lines, line)
-	t.lineTime, t.advanced = t.now, 0
+	t.lineTime = t.now
+	t.advanced = 0
 }
 
 // addHeld adds the line of a request that a breakpoint holds, and that has had no effect yet.
@@ -199,7 +202,8 @@ func hasRolledBack(e history.Event) bool {
 // addClientRequest adds the line for a client's request. If a step held the request, the line is added at its release.
 func (t *builder) addClientRequest(e history.Event) {
 	release, held := t.stepAt[e.Request.Sequence]
-	line, id := t.peerLine(e, "sends "+e.Label()), fmt.Sprint(e.WorkerID, " ", e.Sending)
+	line := t.peerLine(e, "sends "+e.Label())
+	id := fmt.Sprint(e.WorkerID, " ", e.Sending)
 	if e.WorkerID == history.TestClient {
 		line.What += " to " + e.To
 	}
@@ -213,12 +217,16 @@ func (t *builder) addClientRequest(e history.Event) {
 		t.addResponse(e)
 		return
 	case t.accepted[id]:
-		line.What, line.isRetry = line.What+" again", true
+		line.What = line.What + " again"
+		line.isRetry = true
 	case t.postponed == id:
-		line.What, line.Fault = "sends the earlier "+e.Label()+" late", true
+		line.What = "sends the earlier " + e.Label() + " late"
+		line.Fault = true
 	}
-	t.accepted[id], t.hasClient = true, true
-	line.Main, line.sends = true, true
+	t.accepted[id] = true
+	t.hasClient = true
+	line.Main = true
+	line.sends = true
 	if held && release.Kind == "release" {
 		line.What += " late"
 		t.late[e.Sequence] = line
@@ -230,18 +238,21 @@ func (t *builder) addClientRequest(e history.Event) {
 // addResponse adds the response status of a client's request. It extends the request's line if that is still the last
 // one.
 func (t *builder) addResponse(e history.Event) {
-	line, status := noteLine(e, "gets "+e.StatusText()), e.StatusText()
+	line := noteLine(e, "gets "+e.StatusText())
+	status := e.StatusText()
 	if e.IsCut {
 		line.What += " with only a part of its body"
 	}
-	if line.status = status; t.isDetailed { // see withResponses
+	line.status = status
+	if t.isDetailed { // see withResponses
 		t.add(line)
 		return
 	}
 	for i, earlier := range slices.Backward(t.lines) {
 		isRequest := slices.Contains(earlier.Events, e.Request.Sequence)
 		if isRequest && earlier.sends && i == len(t.lines)-1 {
-			t.lines[i].What, t.lines[i].status = earlier.What+", and "+line.What, status
+			t.lines[i].What = earlier.What + ", and " + line.What
+			t.lines[i].status = status
 			return
 		}
 		if earlier.sends && earlier.WorkerID == e.WorkerID {
@@ -261,8 +272,11 @@ func (t *builder) addWebhook(e history.Event) {
 	if t.isDetailed {
 		line.What = fmt.Sprintf("gets %s (%s) from %s", e.Webhook.Type, e.Webhook.ID, e.Worker)
 	}
+	isAcknowledgement := e.Phase == history.Reply && e.Status < http.StatusMultipleChoices
 	switch {
-	case e.To == "" || e.Phase == history.Reply && e.Status < http.StatusMultipleChoices && !t.isDetailed:
+	case e.To == "":
+		return
+	case isAcknowledgement && !t.isDetailed:
 		return
 	case e.Phase == history.Reply:
 		line.What = fmt.Sprint("replies with ", e.Status, " to ", e.Worker)
@@ -270,7 +284,8 @@ func (t *builder) addWebhook(e history.Event) {
 			line.status = e.StatusText()
 		}
 	case t.accepted[e.Webhook.ID+e.Object]:
-		line.What, line.isRetry = line.What+" again", true
+		line.What = line.What + " again"
+		line.isRetry = true
 	}
 	t.accepted[e.Webhook.ID+e.Object] = true
 	t.add(line)
@@ -310,7 +325,8 @@ func (t *builder) addPeerCall(e history.Event) {
 	if !isAlwaysShown(e) {
 		return
 	}
-	line, last := t.peerCallLine(e), len(t.lines)-1
+	line := t.peerCallLine(e)
+	last := len(t.lines) - 1
 	switch {
 	case e.Phase == history.Reply && e.Status >= http.StatusBadRequest && e.Fault == "":
 		t.add(noteLine(e, fmt.Sprint("gets ", e.Status, " from ", e.To)))
@@ -334,11 +350,13 @@ func (t *builder) addExit(e history.Event) {
 	if at < 0 {
 		return
 	}
-	worker, line := t.workers[at], noteLine(e, "")
+	worker := t.workers[at]
+	line := noteLine(e, "")
 	mentioned := slices.ContainsFunc(t.lines, func(l Line) bool { return l.WorkerID == id })
 	switch {
 	case worker.Crashed():
-		line.What, line.Main = "ends with "+worker.Ending, true
+		line.What = "ends with " + worker.Ending
+		line.Main = true
 		line.Fault = !slices.ContainsFunc(t.lines, func(l Line) bool { return l.Fault })
 	case worker.Succeeded() && t.refused[id] && !mentioned:
 		line.What = "ends, and has saved nothing"
@@ -358,13 +376,14 @@ func (t *builder) addCall(e history.Event) {
 	_, held := t.stepAt[e.Request.Sequence]
 	atRequest := e.Phase == history.Request
 	delayed := held && e.Replied() && !isDeclined(e)
+	isUnknownCall := e.Call == nil || len(e.Names) == 0
 	switch {
 	case !e.MayChange() && !e.Generates():
 	case e.Fault == history.OutageFault:
 		line := t.callLine(e)
 		line.Refused = "it is down"
 		t.add(line)
-	case atRequest && (e.Call == nil || len(e.Names) == 0):
+	case atRequest && isUnknownCall:
 		line := t.callLine(e)
 		line.RequestLost = e.Call == nil
 		t.add(line)
@@ -396,7 +415,8 @@ const deduplicated = "deduplicated: no new effect"
 // addOutcome adds a timeline line for a call that reached a fake service, with its result, such as "charged again". A
 // declined card or a scripted lost reply gets an extra line.
 func (t *builder) addOutcome(e history.Event) {
-	call, line := e.Call, t.callLine(e)
+	call := e.Call
+	line := t.callLine(e)
 	if call.Does != "" {
 		line.What = withMoney(line.What, call)
 	}
@@ -409,11 +429,14 @@ func (t *builder) addOutcome(e history.Event) {
 	}
 	switch done := cmp.Or(call.Done, "accepted"); {
 	case call.Replayed:
-		line.Done, line.isReplay = deduplicated, true
+		line.Done = deduplicated
+		line.isReplay = true
 	case call.Accepted && t.accepted[fingerprint]:
-		line.Done, line.Again = done+" again", true
+		line.Done = done + " again"
+		line.Again = true
 	case call.Accepted:
-		line.Done, t.accepted[fingerprint] = done, true
+		line.Done = done
+		t.accepted[fingerprint] = true
 	default:
 		line.Refused = call.Refusal
 	}
@@ -507,7 +530,8 @@ func (t *builder) addCommit(e history.Event) {
 	}
 	delete(t.uncommitted, sessionOf(e))
 	_, isHeld := t.stepAt[e.Sequence]
-	seemsEmpty := len(written.tables) == 0 || t.isDetailed && written.isOpaque() && !isHeld
+	needsEffects := t.isDetailed && written.isOpaque() && !isHeld // only they show whether it has written
+	seemsEmpty := len(written.tables) == 0 || needsEffects
 	if seemsEmpty && len(t.changes[e.ID]) == 0 {
 		return
 	}
@@ -520,12 +544,15 @@ func (t *builder) addCommit(e history.Event) {
 		if t.hasClient && e.Session != t.committedBy && written.String() == t.committed.String() {
 			done += " again" // for another request
 		} else {
-			t.lines, written = t.lines[:last], t.committed.concat(written)
+			t.lines = t.lines[:last]
+			written = t.committed.concat(written)
 		}
 	}
-	t.committed, t.committedBy = written, e.Session
+	t.committed = written
+	t.committedBy = e.Session
 	line := arrowLine(e, "saves "+written.String())
-	line.Done, line.Events = done, written.events
+	line.Done = done
+	line.Events = written.events
 	t.add(line)
 }
 
@@ -545,7 +572,8 @@ func (t *builder) addChange(e history.Event) {
 	last := len(t.lines) - 1
 	switch {
 	case t.lostReplies[exactRequest(e)]:
-		line.Done, line.Again = "done again", true
+		line.Done = "done again"
+		line.Again = true
 	case t.repeatsLastLine(line):
 		t.lines[last].Events = append(t.lines[last].Events, line.Events...)
 		return
@@ -556,7 +584,8 @@ func (t *builder) addChange(e history.Event) {
 	isHeld := isReplyHeld || t.stepAt[e.Request.Sequence].Kind != ""
 	queuesJob := e.PushesTo != "" || e.Handling == history.Publishes
 	if taken >= 0 && queuesJob && !isHeld {
-		line.time, line.after = t.lines[taken].time, t.lines[taken].after
+		line.time = t.lines[taken].time
+		line.after = t.lines[taken].after
 		t.lines = slices.Insert(t.lines, taken, line)
 		return
 	}

@@ -23,7 +23,8 @@ func columnsOf(lines []Line) (c columns) {
 		if each.Fault || each.Worker == "" {
 			continue
 		}
-		c.who, c.sentence = max(c.who, width(each.Who())), max(c.sentence, width(each.sentence()))
+		c.who = max(c.who, width(each.Who()))
+		c.sentence = max(c.sentence, width(each.sentence()))
 		if each.isNew {
 			c.mark = len(newMark)
 		}
@@ -35,7 +36,8 @@ func columnsOf(lines []Line) (c columns) {
 	c.sentence = min(c.sentence, maxWidth)
 	if tooMuch := c.mark + c.who + 2 + c.sentence + c.result + c.location + 2*len(gap) - lineWidth; tooMuch > 0 {
 		shorter := min(tooMuch, max(0, c.result-usualResult))
-		c.result, c.sentence = c.result-shorter, c.sentence-(tooMuch-shorter)
+		c.result -= shorter
+		c.sentence -= tooMuch - shorter
 	}
 	return c
 }
@@ -59,7 +61,9 @@ func (c columns) format(l Line) []string {
 	if l.isNew {
 		mark = newMark
 	}
-	start, result, location := fmt.Sprintf("%s%-*s  ", mark, c.who, l.Who()), l.result(), shortLocation(l.Location)
+	start := fmt.Sprintf("%s%-*s  ", mark, c.who, l.Who())
+	result := l.result()
+	location := shortLocation(l.Location)
 	room := c.roomFor(l)
 	parts := wrap(l.sentence(), room, lineWidth-width(start))
 	text := strings.TrimRight(fmt.Sprintf("%s%-*s%s%s", start, min(c.sentence, room), parts[0], gap, result), " ")
@@ -74,7 +78,8 @@ func (c columns) format(l Line) []string {
 
 // wrap breaks a text at a space into at most two lines with the given widths. The second one is indented.
 func wrap(text string, first, second int) []string {
-	if text = printable(text); width(text) <= first {
+	text = printable(text)
+	if width(text) <= first {
 		return []string{text}
 	}
 	head := string([]rune(text)[:max(first, 1)])
@@ -120,7 +125,8 @@ func shortLocation(l history.Location) string {
 			text = text[at+len(installed):]
 		}
 	}
-	parts, kept := strings.Split(text, "/"), 1
+	parts := strings.Split(text, "/")
+	kept := 1
 	if strings.HasPrefix(text, "@") { // a package of npm with a scope
 		kept = 2
 	}

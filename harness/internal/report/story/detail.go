@@ -60,7 +60,8 @@ func newDetailer(f Failure) *detailer {
 	t := &detailer{Failure: f, columns: map[string][]string{}, tables: map[string][]string{}}
 	for _, h := range []*history.History{&f.Run, cmp.Or(f.Baseline, &history.History{})} {
 		for _, e := range items.Filter(h.Effects, isOfStore) {
-			c, known := changeOf(e, f.Reads), t.columns[e.Object]
+			c := changeOf(e, f.Reads)
+			known := t.columns[e.Object]
 			for _, column := range c.columns {
 				isTelling := c.isUpdate() || stableValue(column.name, column.new) != generated
 				if isTelling && !slices.Contains(known, column.name) {
@@ -90,17 +91,22 @@ func (t *detailer) timeline(h history.History) []Line {
 			op.Writes = []string{changesOfFunction + op.Object + "()"}
 		}
 	})
-	changes, served := changesOf(h, t.Reads), requestsServedBy(h)
+	changes := changesOf(h, t.Reads)
+	served := requestsServedBy(h)
 	sides := sidesOf(h, served)
 	b := newBuilder(h)
-	b.isDetailed, b.changes, b.abandoned = true, changes, abandonedTransactions(h)
+	b.isDetailed = true
+	b.changes = changes
+	b.abandoned = abandonedTransactions(h)
 	lines := items.Filter(b.build(), func(l Line) bool { return !l.TimePasses && l.Step != "sql" })
 	for i := range lines {
 		l := &lines[i]
 		if l.op == nil {
 			continue
 		}
-		if l.request, l.Side = served[l.op.ID], sides[l.op.ID]; l.Step != "" {
+		l.request = served[l.op.ID]
+		l.Side = sides[l.op.ID]
+		if l.Step != "" {
 			continue
 		}
 		switch {
@@ -125,20 +131,24 @@ func (t *detailer) finalStates(h history.History, unknown []change, after int) (
 	}
 	for _, c := range unknown {
 		item := [3]string{c.Place, c.Object, c.ID}
-		final, isKey := last[item], c.Kind == history.KeyEffect
-		isWorthShowing := c.isChecked || isKey && final.After != nil
+		final := last[item]
+		isKey := c.Kind == history.KeyEffect
+		isRemainingKey := isKey && final.After != nil
+		isWorthShowing := c.isChecked || isRemainingKey
 		if final.Transaction != c.Transaction || !isWorthShowing || t.Baseline == nil {
 			continue
 		}
 		delete(last, item)
 		line := Line{What: "at an unknown moment: " + c.String(), op: &history.Operation{}, after: after}
-		if line.key = c.table(); c.isChecked {
+		line.key = c.table()
+		if c.isChecked {
 			line.key = c.key()
 		}
 		if isKey {
 			line.What = "in the end, " + shortIDs(c.Object) + ": " + valueText(final.After)
 		}
-		line.shape, line.isChecked = history.WithoutIDs(line.key), c.isChecked
+		line.shape = history.WithoutIDs(line.key)
+		line.isChecked = c.isChecked
 		lines = append(lines, line)
 	}
 	return lines
@@ -146,7 +156,8 @@ func (t *detailer) finalStates(h history.History, unknown []change, after int) (
 
 // describeExchange completes the line of a call, a request, a response or an exit.
 func (t *detailer) describeExchange(l *Line) {
-	op, subject := l.op, history.PathPattern(l.op.Object)
+	op := l.op
+	subject := history.PathPattern(op.Object)
 	if op.Webhook != nil {
 		subject = op.Webhook.Type
 	} else if op.Call != nil && op.Call.Name != "" {
@@ -154,7 +165,8 @@ func (t *detailer) describeExchange(l *Line) {
 	}
 	// A request and its response both have the status, so that they differ together.
 	l.shape = fmt.Sprintln(op.Server, op.Verb, subject, op.EffectiveStatus(), l.status, l.Done, l.Refused)
-	if l.key = l.shape; op.Call != nil {
+	l.key = l.shape
+	if op.Call != nil {
 		l.key += history.WithoutIDs(op.Call.Ref) + op.Call.Money().String()
 	}
 	l.isChecked = t.Counts(op)
@@ -185,7 +197,8 @@ func (t *detailer) tablesOf(l *Line) []string {
 // abandonedTransactions returns the IDs of the statements that begin a transaction whose session then stays idle for as
 // long as a client waits. Such a worker may wait for another connection of its pool.
 func abandonedTransactions(h history.History) map[int]bool {
-	abandoned, next := map[int]bool{}, map[session]time.Duration{}
+	abandoned := map[int]bool{}
+	next := map[session]time.Duration{}
 	exits := map[history.WorkerID]time.Duration{}
 	for _, op := range slices.Backward(h.Operations) {
 		own := session{op.WorkerID, op.Session}

@@ -45,7 +45,8 @@ type difference struct {
 func compare(f Failure) *difference {
 	d := &difference{detailer: newDetailer(f), usual: map[string][]Line{}}
 	d.lines = withLogs(d.timeline(f.Run), f)
-	if d.baseline = d.lines; f.Baseline != nil {
+	d.baseline = d.lines
+	if f.Baseline != nil {
 		d.baseline = d.timeline(*f.Baseline)
 	}
 	d.baseline = items.Filter(d.baseline, Line.isAction)
@@ -75,8 +76,10 @@ func (d *difference) allowUsualDuplicates() {
 		for i := range lines {
 			if l := &lines[i]; isUsual[l.key] {
 				once := strings.TrimSuffix(l.Done, " again")
-				l.key, l.shape = strings.Replace(l.key, l.Done, once, 1), strings.Replace(l.shape, l.Done, once, 1)
-				l.Done, l.Again = once, false
+				l.key = strings.Replace(l.key, l.Done, once, 1)
+				l.shape = strings.Replace(l.shape, l.Done, once, 1)
+				l.Done = once
+				l.Again = false
 			}
 		}
 	}
@@ -84,7 +87,9 @@ func (d *difference) allowUsualDuplicates() {
 
 // subtract marks the new lines, and finds the missing ones.
 func (d *difference) subtract() {
-	count, byWorker, continues := map[string]int{}, map[[2]string]int{}, map[string]bool{}
+	count := map[string]int{}
+	byWorker := map[[2]string]int{}
+	continues := map[string]bool{}
 	diverges := 0 // the number of the baseline's events that precede the fault's point
 	for i, l := range d.lines {
 		if !l.isAction() {
@@ -121,7 +126,8 @@ func (d *difference) subtract() {
 // blameEarliestQueries moves the mark of a surplus query to the first ones after the fault. A retry makes it there, whereas
 // the last ones belong to later steps, which the baseline has too.
 func (d *difference) blameEarliestQueries() {
-	surplus, later := map[string]int{}, d.lines[d.faultAt:]
+	surplus := map[string]int{}
+	later := d.lines[d.faultAt:]
 	for _, l := range later {
 		if l.isNew && l.Side == "" {
 			surplus[l.key]++
@@ -144,13 +150,17 @@ func faultIn(lines []Line, f Failure) int {
 // periodicShapes returns the shapes that a program repeats by itself in several different minutes.
 func periodicShapes(lines []Line) map[string]bool {
 	const leastMinutes = 4
-	periodic, minutes, last := map[string]bool{}, map[string]int{}, map[string]time.Duration{}
+	periodic := map[string]bool{}
+	minutes := map[string]int{}
+	last := map[string]time.Duration{}
 	for _, l := range lines {
-		if l.request != nil || l.op.IsInput() || minutes[l.shape] > 0 && l.time < last[l.shape]+time.Minute {
+		isInSameMinute := minutes[l.shape] > 0 && l.time < last[l.shape]+time.Minute
+		if l.request != nil || l.op.IsInput() || isInSameMinute {
 			continue
 		}
 		minutes[l.shape]++
-		periodic[l.shape], last[l.shape] = minutes[l.shape] >= leastMinutes, l.time
+		periodic[l.shape] = minutes[l.shape] >= leastMinutes
+		last[l.shape] = l.time
 	}
 	return periodic
 }
@@ -178,12 +188,13 @@ func (d *difference) rankLines() {
 		d.raise(i, d.rankOf(l))
 		isLaterQuery := l.isQuery && i > d.faultAt && !d.isOfKilledWorker(l)
 		pollsForWork := d.periodic[l.shape] && d.isUnfinished
+		mayLookForWork := l.isNew || pollsForWork
 		switch {
 		case l.Fault && l.op != nil:
 			d.raise(d.lastBefore(i, func(other *Line) bool { return other.op == l.op }), fault)
 		case l.isNew && l.Done != "":
 			d.raise(d.lastBefore(i, l.follows), min(d.lines[i].rank, checked))
-		case isLaterQuery && (l.isNew || pollsForWork):
+		case isLaterQuery && mayLookForWork:
 			// This is how the programs look for the work that they never finish.
 			if slices.ContainsFunc(d.tablesOf(&l), func(table string) bool { _, isStuck := stuck[table]; return isStuck }) {
 				d.raise(i, related)
@@ -193,7 +204,10 @@ func (d *difference) rankLines() {
 	for table, isChecked := range stuck {
 		isOfTable := func(c change) bool { return c.table() == table }
 		changesIt := func(l *Line) bool { return slices.ContainsFunc(l.changes, isOfTable) }
-		mayClaim := func(l *Line) bool { return changesIt(l) && (!isChecked || !d.periodic[l.shape]) }
+		mayClaim := func(l *Line) bool {
+			isHeartbeat := isChecked && d.periodic[l.shape]
+			return changesIt(l) && !isHeartbeat
+		}
 		d.raise(d.lastBefore(d.faultAt, mayClaim), novel)
 		if isChecked {
 			d.raise(d.lastBefore(len(d.lines), func(l *Line) bool { return changesIt(l) && l.isChecked }), checked)
@@ -242,8 +256,9 @@ func (d *difference) isSuspect(l Line) bool {
 func (d *difference) rankOfEffect(l Line) rank {
 	hasFailed := l.Refused != "" || l.op.Kind == history.Exit
 	isExtraExchange := l.isNew && l.op.Kind != history.Query
+	mayBeOfFault := l.isNew || d.Baseline == nil
 	switch {
-	case l.isChecked && (l.isNew || d.Baseline == nil):
+	case l.isChecked && mayBeOfFault:
 		return checked
 	case d.isNovel(l), isExtraExchange, hasFailed && d.isSuspect(l):
 		return novel
@@ -279,14 +294,18 @@ func (l Line) follows(earlier *Line) bool {
 	if earlier.Done == "" {
 		return false
 	}
-	if call, first := l.op.Call, earlier.op.Call; call != nil && first != nil {
-		isSameRequest := !l.Again || call.Ref == first.Ref && call.Recipient == first.Recipient
+	call := l.op.Call
+	first := earlier.op.Call
+	if call != nil && first != nil {
+		hasSameSubject := call.Ref == first.Ref && call.Recipient == first.Recipient
+		isSameRequest := !l.Again || hasSameSubject
 		return l.To == earlier.To && call.Name == first.Name && isSameRequest
 	}
 	return slices.ContainsFunc(l.changes, func(own change) bool {
 		return own.isChecked == l.isChecked && slices.ContainsFunc(earlier.changes, func(other change) bool {
 			areInserts := own.Before == nil && other.Before == nil
-			return other.Object == own.Object && (other.ID == own.ID || areInserts) && other.isChecked == own.isChecked
+			mayBeSameRow := other.ID == own.ID || areInserts
+			return other.Object == own.Object && mayBeSameRow && other.isChecked == own.isChecked
 		})
 	})
 }
@@ -297,7 +316,8 @@ func (d *difference) stuckTables() map[string]bool {
 	tables := map[string]bool{}
 	for i, l := range items.Filter(d.missing, func(l Line) bool { return len(l.changes) > 0 }) {
 		for _, c := range l.changes {
-			if c.isChecked || i == 0 && d.isUnfinished {
+			isWhereWorkStops := i == 0 && d.isUnfinished
+			if c.isChecked || isWhereWorkStops {
 				tables[c.table()] = tables[c.table()] || c.isChecked
 			}
 		}

@@ -44,7 +44,8 @@ type Explanation struct {
 // and the order of threads (difference.go). That gives each line a rank, by which as many are kept as fit on a screen
 // (selection.go).
 func Explain(f Failure) Explanation {
-	if f.Run = withMessages(f.Run, f.Redact); f.Baseline != nil {
+	f.Run = withMessages(f.Run, f.Redact)
+	if f.Baseline != nil {
 		f.Baseline = new(withMessages(*f.Baseline, f.Redact))
 	}
 	d := compare(f)
@@ -98,14 +99,16 @@ func withTimes(all []Line, steps history.ClockSteps) (lines []Line) {
 
 // standstill returns the line that says how long the checked data has stayed as it is, if that is a minute or more.
 func (d *difference) standstill(shown []Line) []Line {
-	h, last := d.Run, time.Duration(0)
+	h := d.Run
+	last := time.Duration(0)
 	if h.RealTime || len(h.Steps) == 0 {
 		return nil
 	}
 	for _, l := range items.Filter(d.lines, func(l Line) bool { return l.isCheckedEffect() || l.Fault }) {
 		last = l.time
 	}
-	still, unit := h.Steps[len(h.Steps)-1].Time-last, time.Minute // the checks come last
+	still := h.Steps[len(h.Steps)-1].Time - last
+	unit := time.Minute // the checks come last
 	if still < time.Minute {
 		return nil
 	} else if still >= 2*time.Hour {

@@ -23,7 +23,8 @@ func folded(all []Line) (lines []Line) {
 			more.status = cmp.Or(each.status, more.status)
 		}
 		if all[0].sends && round == 1 && all[0].isRetry {
-			round, times = 0, times+1
+			round = 0
+			times = times + 1
 		}
 		if all[0].sends {
 			more.What = fmt.Sprintf("sends it %d more times", times)
@@ -48,7 +49,8 @@ func repeatsAt(all []Line) (round, times, end int) {
 		}
 	}
 	isSame := func(i, j int) bool {
-		a, b := all[places[i]], all[places[j]]
+		a := all[places[i]]
+		b := all[places[j]]
 		if a.Again { // each such call has its own random key
 			a.Key = b.Key
 		}
@@ -57,14 +59,18 @@ func repeatsAt(all []Line) (round, times, end int) {
 		return sameText(a, b) && !mayDiffer
 	}
 	for size := 1; size <= longestRound && !all[0].TimePasses; size++ {
-		if size > len(places) || size > 1 && all[places[size-1]].sends { // a request begins a round
+		if size > len(places) {
+			break
+		}
+		if size > 1 && all[places[size-1]].sends { // a request begins a round
 			break
 		}
 		equal := 0
 		for size+equal < len(places) && isSame(equal, size+equal) {
 			equal++
 		}
-		if times = equal / size; times > 1 {
+		times = equal / size
+		if times > 1 {
 			return places[size-1] + 1, times, places[size*(times+1)-1] + 1
 		}
 	}

@@ -189,7 +189,8 @@ func Text(lines []Line) (texts []string) {
 // EUR at Stripe, key …2fde". A service without a name, such as "the mail server", is omitted.
 func (l Line) sentence() string {
 	hasName := l.To != "" && !strings.HasPrefix(l.To, "the ")
-	if hasName && !l.Database && !strings.Contains(l.What, l.To) && len(l.changes) == 0 {
+	namesItsTarget := l.Database || strings.Contains(l.What, l.To) || len(l.changes) > 0
+	if hasName && !namesItsTarget {
 		l.What += " at " + l.To
 	}
 	return l.Request()
@@ -223,12 +224,16 @@ func condensed(all []Line) (lines []Line, omitted int) {
 	for i, each := range lines {
 		for j, earlier := range lines[:i] {
 			if each.Again && earlier.What == each.What && earlier.To == each.To {
-				lines[i].Main, lines[j].Main = true, true
+				lines[i].Main = true
+				lines[j].Main = true
 			}
 		}
 	}
 	for len(lines) > usualLines {
-		at := slices.IndexFunc(lines, func(l Line) bool { return (l.isCommit() || l.status != "") && !l.Main })
+		at := slices.IndexFunc(lines, func(l Line) bool {
+			isRoutine := l.isCommit() || l.status != ""
+			return isRoutine && !l.Main
+		})
 		if at < 0 {
 			at = farthest(lines)
 			omitted++
@@ -237,7 +242,9 @@ func condensed(all []Line) (lines []Line, omitted int) {
 		wasInside := at > 0 && at < len(lines)
 		if wasInside && lines[at-1].TimePasses && lines[at].TimePasses { // nothing is between them now
 			both := timeLine(lines[at-1].passed+lines[at].passed, max(lines[at-1].ClockStep, lines[at].ClockStep))
-			lines[at].What, lines[at].passed, lines[at].ClockStep = both.What, both.passed, both.ClockStep
+			lines[at].What = both.What
+			lines[at].passed = both.passed
+			lines[at].ClockStep = both.ClockStep
 			lines = slices.Delete(lines, at-1, at)
 		}
 	}
@@ -247,7 +254,8 @@ func condensed(all []Line) (lines []Line, omitted int) {
 // farthest returns the index of the line that is farthest from any fault. In a tie, it is the last such line. A line that
 // is Main has the distance 0.
 func farthest(lines []Line) int {
-	at, maxDistance := -1, -1
+	at := -1
+	maxDistance := -1
 	for i, each := range lines {
 		distance := len(lines)
 		for j, other := range lines {
@@ -259,7 +267,8 @@ func farthest(lines []Line) int {
 			distance = 0
 		}
 		if distance >= maxDistance {
-			at, maxDistance = i, distance
+			at = i
+			maxDistance = distance
 		}
 	}
 	return at

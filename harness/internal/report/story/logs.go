@@ -40,7 +40,8 @@ func messagesIn(line string) string {
 	if json.Unmarshal([]byte(line), &record) != nil {
 		return line
 	}
-	fields, messages := map[string]string{}, []string{}
+	fields := map[string]string{}
+	messages := []string{}
 	history.Flatten(fields, "log", record)
 	for _, name := range []string{"msg", "message", "err", "error", "err.message", "error.message"} {
 		if message := fields["log."+name]; message != "" {
@@ -89,7 +90,8 @@ const (
 
 // withLogs adds the first distinct lines that the programs print from the fault on, but not in the baseline.
 func withLogs(lines []Line, f Failure) []Line {
-	seen, since := map[string]bool{"": true}, 0
+	seen := map[string]bool{"": true}
+	since := 0
 	if f.Baseline != nil {
 		for _, w := range f.Baseline.Workers {
 			for i := range w.Output {
@@ -107,21 +109,27 @@ func withLogs(lines []Line, f Failure) []Line {
 		}
 		// A plain line may be the only sign of a timeout. But that of a new process is mostly about its start.
 		isClient := f.Run.Of(w.WorkerID).Any((*history.Operation).IsInput) // it prints responses
-		mayReact := f.Baseline != nil && w.After <= since && !w.Crashed() && !isClient
+		runsThroughFault := w.After <= since && !w.Crashed()
+		mayReact := f.Baseline != nil && runsThroughFault && !isClient
 		for i, after := range w.OutputAfter[:min(len(w.OutputAfter), len(w.Output))] {
 			text := messageAt(w.Output, i)
-			kind, shape := kindOfLog(w.Output[i], text), history.WithoutIDs(text)
+			kind := kindOfLog(w.Output[i], text)
+			shape := history.WithoutIDs(text)
 			isIndented := strings.TrimLeft(w.Output[i], " \t") != w.Output[i]
-			isNoise := kind == otherLog && (isIndented || !mayReact)
+			mayBeReaction := mayReact && !isIndented
+			isNoise := kind == otherLog && !mayBeReaction
 			if after < since || seen[shape] || isNoise {
 				continue
 			}
 			line := Line{WorkerID: w.WorkerID, What: "logs " + text, after: after}
-			line.rank, line.isNew, seen[shape] = logged, f.Baseline != nil, true
+			line.rank = logged
+			line.isNew = f.Baseline != nil
+			seen[shape] = true
 			if kind == uncaughtLog {
 				message := exceptionAfter(w.Output, i)
 				seen[history.WithoutIDs(message)] = true
-				line.What, line.rank = strings.TrimSpace(line.What+" "+message), cause
+				line.What = strings.TrimSpace(line.What + " " + message)
+				line.rank = cause
 			}
 			byKind[kind] = append(byKind[kind], line)
 		}
@@ -164,7 +172,12 @@ func withMostTelling(lines []Line, byKind [otherLog + 1][]Line) []Line {
 		logs = append(logs, byKind[otherLog]...)
 	}
 	for _, log := range logs[:min(len(logs), roomOf[logged].most)] {
-		isLater := func(l Line) bool { return l.after > log.after || l.after == log.after && l.rank == unranked }
+		isLater := func(l Line) bool {
+			if l.after == log.after {
+				return l.rank == unranked
+			}
+			return l.after > log.after
+		}
 		at := slices.IndexFunc(lines, isLater)
 		if at < 0 {
 			at = len(lines)

@@ -18,12 +18,13 @@ func (t *builder) hasQueryLine(e history.Event) bool {
 		return false
 	}
 	hasOwnLine := e.TakesJob() || e.Generates() || len(t.changes[e.ID]) > 0
+	hasNoOutcome := e.Table == nil && len(e.Edits) == 0
 	switch {
 	case hasOwnLine:
 		return false
 	case e.ErrorCode != "":
 		return e.Fault == ""
-	case e.Idle && !e.Transactional && e.Table == nil && len(e.Edits) == 0: // such as a script that Redis does not know yet
+	case e.Idle && !e.Transactional && hasNoOutcome: // such as a script that Redis does not know yet
 		return false
 	case e.Has(history.CommitName) || e.RollsBack || e.Verb == history.CommitName:
 		return false
@@ -41,9 +42,11 @@ func takesLock(op *history.Operation) bool {
 
 // describeQuery completes the line of an operation for which hasQueryLine holds.
 func (t *detailer) describeQuery(l *Line) {
-	op, got := l.op, ""
+	op := l.op
+	got := ""
 	if op.Kind == history.ServiceCall {
-		if l.What = cmp.Or(op.Story, "calls "+op.Label()); op.Call != nil {
+		l.What = cmp.Or(op.Story, "calls "+op.Label())
+		if op.Call != nil {
 			l.Refused = op.Call.Refusal
 		}
 		t.describeExchange(l)
@@ -54,17 +57,21 @@ func (t *detailer) describeQuery(l *Line) {
 	l.isChecked = slices.ContainsFunc(tables, func(table string) bool { return t.Reads(history.Effect{Object: table}, "") })
 	switch subject := subjectOf(op, tables); {
 	case op.Reply.ErrorCode != "":
-		l.What, l.Refused = QueryText(op), op.Reply.ErrorCode+errorNames[op.Reply.ErrorCode]
+		l.What = QueryText(op)
+		l.Refused = op.Reply.ErrorCode + errorNames[op.Reply.ErrorCode]
 	case op.Access == history.Begins:
 		l.What = "begins a transaction, and then leaves its connection idle"
 	case op.Reply.Idle:
-		l.What, got = emptyResultText(op, subject), "nothing"
+		l.What = emptyResultText(op, subject)
+		got = "nothing"
 	default:
-		if l.What = "reads " + subject; takesLock(op) {
+		l.What = "reads " + subject
+		if takesLock(op) {
 			l.What = "locks " + subject + conditionOf(op)
 		}
 		var values string
-		if values, got = t.valuesReadBy(op, tables); values != "" {
+		values, got = t.valuesReadBy(op, tables)
+		if values != "" {
 			l.What += ", and gets " + values
 		}
 	}
@@ -114,13 +121,15 @@ func (t *detailer) valuesReadBy(op *history.Operation, tables []string) (text, k
 	for _, row := range result.Rows {
 		var cells []string
 		for i, column := range result.Columns[:min(len(row), len(result.Columns))] {
-			isTelling := len(row) <= narrowResult || !strings.HasPrefix(row[i], "{") && isUpdated(column)
+			isState := !strings.HasPrefix(row[i], "{") && isUpdated(column)
+			isTelling := len(row) <= narrowResult || isState
 			if isTelling && row[i] != "" && len(cells) < narrowResult {
 				cells = append(cells, strings.TrimSpace(strings.TrimPrefix(column, "?column?")+" "+valueText(row[i])))
 				key += stableValue(column, row[i]) + ","
 			}
 		}
-		if key += ";"; len(cells) > 0 {
+		key += ";"
+		if len(cells) > 0 {
 			rows = append(rows, strings.Join(cells, ", "))
 		}
 	}

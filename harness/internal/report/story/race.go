@@ -40,7 +40,8 @@ func mayServe(op, request *history.Operation, h history.History) bool {
 	}
 	return slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
 		isReceiver := w.Worker == request.To || w.Program == request.To
-		return w.WorkerID == op.WorkerID && isReceiver && (request.Replied() || w.After < request.Request.Sequence)
+		mayHaveGotIt := request.Replied() || w.After < request.Request.Sequence
+		return w.WorkerID == op.WorkerID && isReceiver && mayHaveGotIt
 	})
 }
 
@@ -49,9 +50,12 @@ func mayServe(op, request *history.Operation, h history.History) bool {
 // is still open.
 func requestsServedBy(h history.History) map[int]*history.Operation {
 	requests := items.Filter(h.Operations, (*history.Operation).IsInput)
-	holds, served, bySession := holdsOf(h), map[int]*history.Operation{}, map[session]*history.Operation{}
+	holds := holdsOf(h)
+	served := map[int]*history.Operation{}
+	bySession := map[session]*history.Operation{}
 	for _, op := range h.Operations {
-		sequence, own := op.Request.Sequence, session{op.WorkerID, op.Session}
+		sequence := op.Request.Sequence
+		own := session{op.WorkerID, op.Session}
 		open := items.Filter(requests, func(r *history.Operation) bool {
 			isHeld := slices.ContainsFunc(holds, func(each hold) bool {
 				return served[each.ID] == r && each.Sequence < sequence && sequence <= each.release.After
@@ -74,12 +78,14 @@ func requestsServedBy(h history.History) map[int]*history.Operation {
 // sidesOf returns a letter for each request that overlaps with a held one, and for the operations that serve it, by
 // their IDs.
 func sidesOf(h history.History, served map[int]*history.Operation) map[int]string {
-	requests, sides := items.Filter(h.Operations, (*history.Operation).IsInput), map[int]string{}
+	requests := items.Filter(h.Operations, (*history.Operation).IsInput)
+	sides := map[int]string{}
 	for _, each := range holdsOf(h) {
 		held := served[each.ID]
 		rivals := items.Filter(requests, func(r *history.Operation) bool {
 			comesDuringHold := each.Sequence < r.Request.Sequence && r.Request.Sequence <= each.release.After
-			return held != nil && (r == held || comesDuringHold)
+			isSide := r == held || comesDuringHold
+			return held != nil && isSide
 		})
 		for _, r := range rivals {
 			if len(rivals) > 1 && sides[r.ID] == "" && len(sides) < 'Z'-'A' {
@@ -106,7 +112,10 @@ func (d *difference) racingLines(holds []hold) (racing []int) {
 		isNear := slices.ContainsFunc(holds, func(each hold) bool {
 			return l.time >= each.Time-time.Second && l.time <= each.release.Time+time.Second
 		})
-		isOfRace := l.Side != "" || !hasSides && isNear
+		isOfRace := isNear
+		if hasSides {
+			isOfRace = l.Side != ""
+		}
 		if isOfRace && l.isAction() && l.op.Kind == history.Query {
 			racing = append(racing, i)
 		}
@@ -120,7 +129,8 @@ func (d *difference) rankRace() {
 	racing := d.racingLines(holds)
 	commits := items.Filter(racing, func(i int) bool { return len(d.lines[i].changes) > 0 })
 	// The baseline runs the sides one after the other. A read whose result differs from there has missed a write.
-	differs, seen := map[string]bool{}, map[string]bool{}
+	differs := map[string]bool{}
+	seen := map[string]bool{}
 	for _, l := range d.missing {
 		differs[l.shape] = true
 	}
@@ -168,7 +178,8 @@ func (d *difference) rankContestedKeys(reads, racing []int) {
 	}
 	for read, write := range writes {
 		for otherRead, otherWrite := range writes {
-			own, other := d.lines[read], d.lines[otherRead]
+			own := d.lines[read]
+			other := d.lines[otherRead]
 			overlaps := read < otherWrite && otherRead < write
 			if overlaps && own.party() != other.party() && own.op.Item == other.op.Item {
 				d.raise(read, cause)
@@ -189,7 +200,8 @@ func (l Line) writesKey(key string) bool {
 // usesDataOf reports whether the line reads, locks or changes the table or the key of a query.
 func (l Line) usesDataOf(op *history.Operation) bool {
 	isOfTable := func(c change) bool { return c.Object == op.Object }
-	return l.op.Object == op.Object && l.op.Item == op.Item || slices.ContainsFunc(l.changes, isOfTable)
+	hasSameSubject := l.op.Object == op.Object && l.op.Item == op.Item
+	return hasSameSubject || slices.ContainsFunc(l.changes, isOfTable)
 }
 
 // putCommitsBeforeWaiters moves a commit before the lock that it has freed. The server answers both at once, so chance decides
@@ -199,7 +211,8 @@ func putCommitsBeforeWaiters(lines []Line, holds []hold) {
 		if !commit.isCommit() || !commit.op.Has(history.CommitName) {
 			continue
 		}
-		sent, to := commit.op.Request.Sequence, i
+		sent := commit.op.Request.Sequence
+		to := i
 		if at := slices.IndexFunc(holds, func(each hold) bool { return each.Sequence == sent }); at >= 0 {
 			sent = holds[at].release.After
 		}
@@ -215,7 +228,8 @@ func putCommitsBeforeWaiters(lines []Line, holds []hold) {
 
 // blocks reports whether another query has waited for the end of the hold.
 func (h hold) blocks(op *history.Operation) bool {
-	return op.ID != h.ID && !op.TakesJob() && op.Request.Sequence <= h.release.After && h.release.After < op.Reply.Sequence
+	spansRelease := op.Request.Sequence <= h.release.After && h.release.After < op.Reply.Sequence
+	return op.ID != h.ID && !op.TakesJob() && spansRelease
 }
 
 // rankSharedRead ranks a read, and the commits of other sides that change what it reads.
@@ -262,7 +276,8 @@ func (c change) mayAffect(read *history.Operation) bool {
 
 // firstReadOfTransaction returns the index of the first read in the transaction of the read at an index.
 func (d *difference) firstReadOfTransaction(index int) int {
-	read, began := d.lines[index].op, 0
+	read := d.lines[index].op
+	began := 0
 	isOfSession := func(op *history.Operation) bool {
 		return op.WorkerID == read.WorkerID && op.To == read.To && op.Session == read.Session
 	}

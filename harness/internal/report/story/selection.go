@@ -30,7 +30,8 @@ func (d *difference) selected() (lines, omitted []Line) {
 		own := items.Filter(candidates, func(i int) bool { return d.lines[i].rank == r })
 		room := max(0, min(roomOf[r].upTo-len(kept)+causes, roomOf[r].most))
 		switch {
-		case len(own) <= room || r == checked && d.AllChanges == "":
+		case len(own) <= room:
+		case r == checked && d.AllChanges == "": // no command shows the others
 		case r == checked || r == fault: // how it begins, and how it ends
 			own = slices.Concat(own[:room-room/2], own[len(own)-room/2:])
 		default:
@@ -49,7 +50,8 @@ func (d *difference) selected() (lines, omitted []Line) {
 		if !isOfShownRequest && !slices.Contains(kept, i) {
 			continue
 		}
-		if lines = append(lines, l); l.isCheckedEffect() {
+		lines = append(lines, l)
+		if l.isCheckedEffect() {
 			left -= 1 + l.Repeats
 		}
 	}
@@ -104,19 +106,25 @@ func (d *difference) withoutRepeats() (kept []int) {
 		}
 	}
 	for _, group := range groups {
-		first, last := &d.lines[group[0]], group[len(group)-1]
+		first := &d.lines[group[0]]
+		last := group[len(group)-1]
 		if len(group) == 2 && !first.isQuery {
 			kept = append(kept, group...)
 			continue
 		}
-		if first.isCheckedEffect() && first.key != d.lines[last].key || d.lines[last].rank > first.rank {
-			kept, group = append(kept, last), group[:len(group)-1]
+		endsOtherwise := first.isCheckedEffect() && first.key != d.lines[last].key
+		if endsOtherwise || d.lines[last].rank > first.rank {
+			kept = append(kept, last)
+			group = group[:len(group)-1]
 		}
 		for _, i := range group {
 			d.raise(group[0], d.lines[i].rank)
-			first.Varies = first.Varies || !first.isQuery && d.lines[i].What != first.What
+			if !first.isQuery && d.lines[i].What != first.What {
+				first.Varies = true
+			}
 		}
-		kept, first.Repeats = append(kept, group[0]), len(group)-1
+		kept = append(kept, group[0])
+		first.Repeats = len(group) - 1
 	}
 	slices.Sort(kept)
 	return kept

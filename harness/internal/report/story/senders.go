@@ -63,7 +63,10 @@ func writersOf(e change, last *history.Operation, h history.History) []*history.
 		case "update":
 			return e.Before != nil && e.After != nil
 		case "insert":
-			return e.Before == nil || e.After != nil && updatesOnConflict(op)
+			if e.Before == nil {
+				return true
+			}
+			return e.After != nil && updatesOnConflict(op)
 		}
 		return true
 	})

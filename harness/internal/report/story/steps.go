@@ -22,9 +22,11 @@ func (t *builder) addSteps(sequence int) {
 		case "advance":
 			t.advanced += step.By
 		case "database", "disconnect", "evict", "inserts", "lag", "broker", "webhooks":
-			line.What, line.Fault = step.Text, true
+			line.What = step.Text
+			line.Fault = true
 		case "outage":
-			line.What, line.Fault = step.Text+t.rejectedAfter(step), true
+			line.What = step.Text + t.rejectedAfter(step)
+			line.Fault = true
 		case history.StripeStep, history.BuyerStep:
 			line.What = atProvider[step.Text]
 			line.Fault = step.Text == "second-card"
@@ -42,14 +44,17 @@ func (t *builder) addSteps(sequence int) {
 		case "sql":
 			line.What = "the test: " + step.Text
 		case "resend", "prefer":
-			line.What, line.Fault = step.Text, true
+			line.What = step.Text
+			line.Fault = true
 		case "kill", "stop", "continue", "terminate", "signal", "sever", "blackhole":
 			if step.Event == 0 {
-				line.What, line.Incarnation = wordings[step.Kind].plain, t.incarnationAt(step)
+				line.What = wordings[step.Kind].plain
+				line.Incarnation = t.incarnationAt(step)
 				line.Fault = step.Kind != "continue"
 			}
 			if step.Kind == "kill" && step.Text != "" {
-				line.What, line.Fault = step.Text, false
+				line.What = step.Text
+				line.Fault = false
 			}
 		}
 		if line.What != "" {
@@ -227,7 +232,10 @@ func isDelayShown(e history.Event) bool {
 // refers to the line above. So if the request has no line of its own, addStepAt adds that first.
 func (t *builder) addStepAt(e history.Event, step history.Step) {
 	wording, known := wordings[step.Kind]
-	if !known || step.Kind == "release" && !isDelayShown(e) {
+	if !known {
+		return
+	}
+	if step.Kind == "release" && !isDelayShown(e) {
 		return
 	}
 	lostRequest := wording.loses && e.Phase == history.Request
@@ -238,7 +246,8 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 	if !hasLine {
 		request.RequestLost = lostRequest
 		isWaiting := e.Phase == history.Request && !lostRequest
-		if isWaiting && (canLoseChanges || changesAtOnce(e)) {
+		isWrite := canLoseChanges || changesAtOnce(e)
+		if isWaiting && isWrite {
 			request.To = "" // no arrow: it has not gone out yet
 		}
 		t.addHeld(request)
@@ -247,7 +256,8 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 		delete(t.uncommitted, sessionOf(e)) // the database rolls the transaction back
 	}
 	line := noteLine(e, wording.textAt(e, canLoseChanges))
-	line.Step, line.Fault = step.Kind, true
+	line.Step = step.Kind
+	line.Fault = true
 	switch {
 	case step.Kind == "kill" && e.Call != nil && e.Call.ByBuyer:
 		line.What = "the buyer never comes back"
@@ -263,7 +273,9 @@ func (t *builder) addStepAt(e history.Event, step history.Step) {
 		line.What += ", and the worker ends before this arrives"
 	}
 	if lostReply {
-		line.To, line.Receiver, line.Database = request.To, request.Receiver, request.Database
+		line.To = request.To
+		line.Receiver = request.Receiver
+		line.Database = request.Database
 		t.lostReplies[exactRequest(e)] = true
 	}
 	t.add(line)
@@ -288,7 +300,9 @@ func (t *builder) heldRequest(e history.Event, canLoseChanges bool) (line Line, 
 		neverCommits := e.InTransaction && e.Fault != ""
 		return line, isReply && !neverCommits
 	}
-	return arrowLine(e, t.queryText(e.Operation)), isReply && (changesAtOnce(e) && !e.Idle || len(t.changes[e.ID]) > 0)
+	seemsToWrite := changesAtOnce(e) && !e.Idle
+	hasWritten := seemsToWrite || len(t.changes[e.ID]) > 0
+	return arrowLine(e, t.queryText(e.Operation)), isReply && hasWritten
 }
 
 // rejectedAfter returns a clause with the number of requests that an outage of a search has rejected, or "".

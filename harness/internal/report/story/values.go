@@ -43,7 +43,10 @@ func isOfStore(e history.Effect) bool {
 }
 
 func (c change) isUpdate() bool {
-	return c.Kind == history.KeyEffect || c.Before != nil && c.After != nil
+	if c.Kind == history.KeyEffect {
+		return true
+	}
+	return c.Before != nil && c.After != nil
 }
 
 func (c change) isInsert() bool { return c.Kind == history.RowEffect && c.Before == nil }
@@ -60,23 +63,33 @@ func (c change) table() string {
 // update also shows its other columns, since a claim or a lock often explains why a checked one stays as it is.
 func changeOf(e history.Effect, reads func(history.Effect, string) bool) change {
 	c := change{Effect: e}
-	before, after := fieldsOf(e.Before), fieldsOf(e.After)
+	before := fieldsOf(e.Before)
+	after := fieldsOf(e.After)
+	readsWholeKey := e.Kind == history.KeyEffect && reads(e, "")
 	for _, name := range items.Keys(before, after) {
-		own := column{name, before[name], after[name], reads(e, name) || e.Kind == history.KeyEffect && reads(e, "")}
+		own := column{name, before[name], after[name], readsWholeKey || reads(e, name)}
 		if fmt.Sprint(own.old) == fmt.Sprint(own.new) {
 			continue
 		}
 		onlyMovesTime := isTime(own.old) && isTime(own.new)
 		looksSame := valueText(own.old) == valueText(own.new)
 		c.changesValue = c.changesValue || !onlyMovesTime
-		if own.isChecked || c.isUpdate() && !onlyMovesTime && !looksSame {
-			c.columns, c.isChecked = append(c.columns, own), c.isChecked || own.isChecked
+		isVisibleUpdate := c.isUpdate() && !onlyMovesTime && !looksSame
+		if own.isChecked || isVisibleUpdate {
+			c.add(own)
 		}
 	}
 	slices.SortStableFunc(c.columns, func(a, b column) int { return a.place() - b.place() })
 	c.columns = c.columns[:min(len(c.columns), maxColumns)]
-	c.isChecked = c.isChecked || !c.isUpdate() && reads(e, "")
+	if !c.isUpdate() && reads(e, "") { // the check counts the rows
+		c.isChecked = true
+	}
 	return c
+}
+
+func (c *change) add(shown column) {
+	c.columns = append(c.columns, shown)
+	c.isChecked = c.isChecked || shown.isChecked
 }
 
 // place orders the columns of a change.
@@ -92,7 +105,8 @@ func (c column) place() (place int) {
 
 // transition describes the values of an update, such as "due → paid".
 func (c column) transition() string {
-	before, after := valueText(c.old), valueText(c.new)
+	before := valueText(c.old)
+	after := valueText(c.new)
 	switch {
 	case fmt.Sprint(c.old) == fmt.Sprint(c.new):
 		return after + " once more"
@@ -117,8 +131,10 @@ func changesOf(h history.History, reads func(history.Effect, string) bool) map[i
 			return e.Verb == "del" && e.Transaction == s.Transactions[e.Place]+1
 		})
 	}
-	commits, effects := h.Commits(), items.Filter(h.Effects, isOfStore)
-	firstRow, hasSiblings := map[string]string{}, map[string]bool{}
+	commits := h.Commits()
+	effects := items.Filter(h.Effects, isOfStore)
+	firstRow := map[string]string{}
+	hasSiblings := map[string]bool{}
 	for _, e := range effects {
 		if id, exists := firstRow[e.Object]; !exists {
 			firstRow[e.Object] = e.ID
@@ -126,7 +142,8 @@ func changesOf(h history.History, reads func(history.Effect, string) bool) map[i
 			hasSiblings[e.Object] = true
 		}
 	}
-	all, lastOfRow := map[int][]change{}, map[[2]string]change{}
+	all := map[int][]change{}
+	lastOfRow := map[[2]string]change{}
 	for _, e := range effects {
 		commit := commits.Of(e.Place, e.Transaction)
 		if commit.Operation == nil {
@@ -135,9 +152,11 @@ func changesOf(h history.History, reads func(history.Effect, string) bool) map[i
 		}
 		e.Operation = commit.ID
 		isItsInsert := func(c change) bool { return c.Object == e.Object && c.ID == e.ID && c.isInsert() }
-		if at := slices.IndexFunc(all[commit.ID], isItsInsert); at >= 0 && e.ID != "" && e.Before != nil && e.After != nil {
+		updatesKnownRow := e.ID != "" && e.Before != nil && e.After != nil
+		if at := slices.IndexFunc(all[commit.ID], isItsInsert); at >= 0 && updatesKnownRow {
 			// No other session has seen the row before this update.
-			e.Before, e.Verb = nil, all[commit.ID][at].Verb
+			e.Before = nil
+			e.Verb = all[commit.ID][at].Verb
 			all[commit.ID] = slices.Delete(all[commit.ID], at, at+1)
 		}
 		c := changeOf(e, reads)
@@ -146,7 +165,8 @@ func changesOf(h history.History, reads func(history.Effect, string) bool) map[i
 		if last := lastOfRow[row]; isNoOp && last.isUpdate() {
 			c.overwrite(last, commit)
 		}
-		c.hasSiblings, lastOfRow[row] = hasSiblings[e.Object], c
+		lastOfRow[row] = c
+		c.hasSiblings = hasSiblings[e.Object]
 		all[commit.ID] = append(all[commit.ID], c)
 	}
 	return all
@@ -163,7 +183,7 @@ func (c *change) overwrite(last change, commit history.Commit) {
 		}
 		if last.Operation != c.Operation && slices.ContainsFunc(commit.Statements, writesIt) {
 			each.old = each.new
-			c.columns, c.isChecked = append(c.columns, each), c.isChecked || each.isChecked
+			c.add(each)
 		}
 	}
 }
@@ -179,19 +199,24 @@ func (l *Line) describeChanges(all []change) {
 	var texts []string
 	for _, c := range l.changes {
 		saysNothing := len(texts) > 0 && c.isUpdate() && !hasValues(c)
-		if keys = append(keys, c.key()); c.isChecked || !saysNothing && !slices.Contains(texts, c.String()) {
+		keys = append(keys, c.key())
+		addsSomething := !saysNothing && !slices.Contains(texts, c.String())
+		if c.isChecked || addsSomething {
 			texts = append(texts, c.String())
 		}
 	}
 	switch {
 	case len(texts) == 0 && !l.Database && l.op.Reply.Table != nil: // a script, whose result may tell a claim from a poll
 		got := l.op.Reply.Table.Rows[0][0]
-		l.What, keys = l.What+", and gets "+valueText(got), append(keys, fmt.Sprint(got == "null"))
+		l.What = l.What + ", and gets " + valueText(got)
+		keys = append(keys, fmt.Sprint(got == "null"))
 	case len(texts) == 0 && l.op.Item != "" && l.op.Story == "": // such as a SET of the value that the key has
-		l.What, keys = l.What+", "+shortIDs(l.op.Item), append(keys, history.KeyPattern(l.op.Item))
+		l.What += ", " + shortIDs(l.op.Item)
+		keys = append(keys, history.KeyPattern(l.op.Item))
 	case len(texts) == 0:
 	case l.Database:
-		l.What, keys = "saves "+strings.Join(texts, ", "), keys[1:]
+		l.What = "saves " + strings.Join(texts, ", ")
+		keys = keys[1:]
 	default:
 		l.What += ", " + strings.Join(texts, ", ")
 	}
@@ -228,7 +253,8 @@ func (c change) String() string {
 			texts = append(texts, each.name+" "+valueText(each.new))
 		}
 	}
-	values, row := strings.Join(texts, ", "), c.Object
+	values := strings.Join(texts, ", ")
+	row := c.Object
 	if c.hasSiblings && c.ID != "" {
 		row += "[" + valueText(c.ID) + "]"
 	}
@@ -291,7 +317,8 @@ func valueText(value any) string {
 func shortIDs(text string) string {
 	const shortestGenerated, shown = 20, 4
 	endsWord := func(r rune) bool {
-		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-'
+		isInWord := unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-'
+		return r > unicode.MaxASCII || !isInWord
 	}
 	for _, word := range strings.FieldsFunc(text, endsWord) {
 		if len(word) >= shortestGenerated && history.HasDigit(word) && !history.IsNumber(word) {

@@ -149,7 +149,8 @@ func refuse(s *script, p Point) { fail(step.Unavailable(p.To))(s, p) }
 func failQuery(s *script, p Point, code string) {
 	failure := &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: code}
 	if p.Store.SQL {
-		failure.Code, failure.SQLState = "", code
+		failure.Code = ""
+		failure.SQLState = code
 	}
 	s.add("fail", failure)
 }
@@ -173,7 +174,8 @@ func beginOutage(like step.Outage) func(*script, Point) {
 			s.waitBriefly()
 		}
 		own := like
-		own.Of, own.For = text(p.To), outageLength
+		own.Of = text(p.To)
+		own.For = outageLength
 		s.add("outage", &own)
 	}
 }

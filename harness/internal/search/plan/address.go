@@ -79,7 +79,8 @@ func (pl *Plan) addressOf(p Point, phase history.Phase) address {
 	if p.IsMadeElsewhere {
 		anchor = pl.anchorOf(pl.begins)
 	}
-	after, instances := pl.History.Steps[anchor].After, pl.instancesOf(p)
+	after := pl.History.Steps[anchor].After
+	instances := pl.instancesOf(p)
 	hasEvent := pl.matcherOf(p)
 	earlier := items.Filter(pl.book.events[after:own.Sequence], func(e history.Event) bool {
 		isOfWorker := e.Incarnation == p.Incarnation && slices.Contains(instances, e.Worker)
@@ -92,7 +93,8 @@ func (pl *Plan) addressOf(p Point, phase history.Phase) address {
 		earlier = items.Filter(earlier, func(e history.Event) bool { return pl.book.fingerprintOf(e) == a.Statement })
 		a.Contains = pl.textOf(p, phase, instances)
 	}
-	counter, numbers := fault.Counter{Phase: phase, After: after}, []int{}
+	counter := fault.Counter{Phase: phase, After: after}
+	numbers := []int{}
 	for _, e := range earlier {
 		if (fault.Address{Contains: a.Contains}).Selects(pl.book.statementsOf(e)) {
 			a.Nth = counter.Number(e)
@@ -106,15 +108,18 @@ func (pl *Plan) addressOf(p Point, phase history.Phase) address {
 // textOf returns the state that p writes, if that tells it from other executions of its statement. One statement often
 // makes all transitions of a row, such as to running and to completed, and those of several threads interleave.
 func (pl *Plan) textOf(p Point, phase history.Phase, instances []string) string {
-	own, wanted := p.At(phase), fault.Address{Contains: p.Place.state}
+	own := p.At(phase)
+	wanted := fault.Address{Contains: p.Place.state}
 	if wanted.Contains == "" || !wanted.Selects(pl.book.statementsOf(own)) {
 		return ""
 	}
 	hasEvent := pl.matcherOf(p)
 	for _, e := range pl.book.events {
-		isAlike := e.Phase == phase && slices.Contains(instances, e.Worker) && hasEvent(e.Operation) &&
-			pl.book.fingerprintOf(e) == pl.book.fingerprintOf(own)
-		if isAlike && !wanted.Selects(pl.book.statementsOf(e)) {
+		isSameEvent := e.Phase == phase && slices.Contains(instances, e.Worker) && hasEvent(e.Operation)
+		if !isSameEvent {
+			continue
+		}
+		if pl.book.fingerprintOf(e) == pl.book.fingerprintOf(own) && !wanted.Selects(pl.book.statementsOf(e)) {
 			return wanted.Contains
 		}
 	}
@@ -132,12 +137,13 @@ func (pl *Plan) instancesOf(p Point) []string {
 // locate sets the address at which a fault holds p, and reports whether a breakpoint can hold it there.
 func (pl *Plan) locate(p *Point, f Fault) bool {
 	phase := f.Phase
+	hasNoReplyToHold := !p.Replied() || p.Reply.Idle || p.Reply.AwaitsSync
 	switch {
 	case phase == "" || p.WorkerID == history.TestClient || p.PointKind == atBuyer:
 		return true
 	case phase == history.Request && pl.stepOf(p.Request.Sequence) < pl.begins:
 		return false
-	case phase == history.Reply && (!p.Replied() || p.Reply.Idle || p.Reply.AwaitsSync):
+	case phase == history.Reply && hasNoReplyToHold:
 		return false
 	case !p.isOperation(): // a client sends its requests in order
 		return true
@@ -148,7 +154,8 @@ func (pl *Plan) locate(p *Point, f Fault) bool {
 		pl.reasons[p.ID] = followsEmptyQuery
 		return false
 	}
-	p.address, p.instances = a.Address, pl.instancesOf(*p)
+	p.address = a.Address
+	p.instances = pl.instancesOf(*p)
 	p.address.InStream = f.inStream
 	if plain := *p; a.Contains != "" {
 		plain.Place.state = ""

@@ -18,7 +18,8 @@ type Change struct {
 func ChangesOf(h history.History) (changes []Change) {
 	open := map[uint32]string{} // the shapes in each session's transaction
 	for _, e := range h.Replies() {
-		earlier, shape := open[e.Session], e.Operation.Shape()
+		earlier := open[e.Session]
+		shape := e.Operation.Shape()
 		if !e.InTransaction {
 			delete(open, e.Session)
 		}
@@ -28,7 +29,8 @@ func ChangesOf(h history.History) (changes []Change) {
 		case e.Has(history.CommitName):
 			changes = append(changes, Change{e.Operation, earlier + shape})
 		default:
-			changes, earlier = append(changes, Change{e.Operation, shape}), earlier+shape
+			changes = append(changes, Change{e.Operation, shape})
+			earlier = earlier + shape
 		}
 		if e.InTransaction {
 			open[e.Session] = earlier

@@ -32,11 +32,15 @@ func (p Planned) Compensation() (*Workload, bool) {
 		p.writeActions(s)
 	}
 	s.addAll(s.later)
-	w.steps, w.races, w.after = nil, nil, &p
+	w.steps = nil
+	w.races = nil
+	w.after = &p
 	for _, each := range s.steps {
-		if each.Kind == "breakpoint" || each.Kind == "webhooks" && !each.IsOfWorkload {
+		withholdsWebhooks := each.Kind == "webhooks" && !each.IsOfWorkload
+		if each.Kind == "breakpoint" || withholdsWebhooks {
 			return nil, false
-		} else if !each.IsOfWorkload {
+		}
+		if !each.IsOfWorkload {
 			each.At = w.scenario.Faults.At
 		}
 		w.add(each)
@@ -56,7 +60,10 @@ func (p Planned) WithEarlier() []Planned {
 // not show that, as the work may be undone by the same statement or call that did it.
 func (pl *Plan) FaultsBeyond(baseline *Plan) []Planned {
 	refusal := slices.IndexFunc(pl.History.Operations, func(op *history.Operation) bool {
-		return op.Call != nil && (op.Call.Rejected || op.Call.Declined)
+		if op.Call == nil {
+			return false
+		}
+		return op.Call.Rejected || op.Call.Declined
 	})
 	return items.Filter(pl.Faults(), func(f Planned) bool {
 		isAlike := func(p Point) bool {

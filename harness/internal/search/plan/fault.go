@@ -57,6 +57,9 @@ func RowOf(id FaultID) (Fault, bool) {
 // predicate reports whether an injection point satisfies a condition of the fault table.
 type predicate func(pl *Plan, p Point) bool
 
+// holds evaluates the predicate. Nil holds everywhere.
+func (needs predicate) holds(pl *Plan, p Point) bool { return needs == nil || needs(pl, p) }
+
 func both(first, second predicate) predicate {
 	return func(pl *Plan, p Point) bool { return first(pl, p) && second(pl, p) }
 }
@@ -130,8 +133,9 @@ func (f Fault) atSecondInstance() Fault {
 	f.TypicalBug = "relies on a lock in its memory"
 	// Each such fault costs the start of a program, and most races show at a commit or a call.
 	f.QuickAt &= anyCall | atBatch | atWrite
-	needs, adjust := f.needs, f.adjust
-	f.needs = func(pl *Plan, p Point) bool { return (needs == nil || needs(pl, p)) && f.reachesSecondInstance(pl, p) }
+	needs := f.needs
+	adjust := f.adjust
+	f.needs = func(pl *Plan, p Point) bool { return needs.holds(pl, p) && f.reachesSecondInstance(pl, p) }
 	f.adjust = func(pl *Plan, p Point) Point {
 		p.Params.SecondServes = p.isServed() || pl.getsOtherSidesRequest(p)
 		if adjust != nil {
@@ -166,7 +170,7 @@ func (f Fault) appliesAt(pl *Plan, p Point) bool {
 	case p.Observed && p.PointKind != atBuyer && !fitsSQLite:
 		return false // an SQLite commit has no connection to break, and blocks all other writers while it is held
 	}
-	return (f.needs == nil || f.needs(pl, p)) && pl.canInject(f, p)
+	return f.needs.holds(pl, p) && pl.canInject(f, p)
 }
 
 // isAtWholeJob reports whether the fault targets no single operation.

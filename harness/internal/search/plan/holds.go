@@ -40,7 +40,7 @@ type rivalry struct {
 
 // crashOf describes a failed exit by its status and the process's last request. It is empty for any other operation.
 func crashOf(h history.History, exit *history.Operation) (crash string) {
-	if exit.Kind != history.Exit || exit.Verb == "exit 0" {
+	if exit.Kind != history.Exit || exit.IsCleanExit() {
 		return ""
 	}
 	crash = exit.Verb
@@ -106,16 +106,20 @@ type Review struct {
 // Review returns what the run h of p shows.
 func (p Planned) Review(h history.History) (r Review) {
 	r.Unreachable = p.whyUnreachable(h)
-	if r.Missed, r.Impossible = p.whyNoSecondWorker(h); r.Missed == "" {
+	r.Missed, r.Impossible = p.whyNoSecondWorker(h)
+	if r.Missed == "" {
 		r.Impossible = cmp.Or(r.Impossible, p.whyOnlyWaited(h), p.whyNotOvertaken(h))
 	}
 	// The other faults with a rival are about timeouts, so their responses are judged too.
 	// So are those of a side that has lost its lock, and gives up however short the hold is.
-	mayTimeOut := p.passesTime || p.losesLock && p.shortenings == MaxAttempts
+	alwaysGivesUp := p.losesLock && p.shortenings == MaxAttempts
+	mayTimeOut := p.passesTime || alwaysGivesUp
 	if release, hold, exists := h.Release(); exists && p.rival != noRival && !mayTimeOut {
-		r.ShorterHold, r.LeastHold = p.shorterHoldIn(release, hold), p.leastHoldIn(release, hold)
+		r.ShorterHold = p.shorterHoldIn(release, hold)
+		r.LeastHold = p.leastHoldIn(release, hold)
 		r.HasFailedRequest = h.Any(func(op *history.Operation) bool {
-			overlaps := op.Request.Sequence <= hold.End && (!op.Replied() || op.Reply.Sequence > hold.Sequence)
+			endedEarlier := op.Replied() && op.Reply.Sequence <= hold.Sequence
+			overlaps := op.Request.Sequence <= hold.End && !endedEarlier
 			return op.IsInput() && overlaps && p.mayBeTimeout(op)
 		})
 	}
@@ -142,7 +146,8 @@ func (p Planned) isLastAttempt() bool { return p.misses == MaxAttempts-1 }
 // shorterHoldIn returns Review.ShorterHold.
 func (p Planned) shorterHoldIn(release history.Step, hold history.Hold) (shorter time.Duration) {
 	shorten := func(to time.Duration) {
-		if to = max(to.Truncate(time.Millisecond), time.Millisecond); shorter == 0 || to < shorter {
+		to = max(to.Truncate(time.Millisecond), time.Millisecond)
+		if shorter == 0 || to < shorter {
 			shorter = to
 		}
 	}
@@ -164,7 +169,8 @@ func (p Planned) failureOf(op *history.Operation, hold history.Hold) (began time
 	case !hold.Contains(op.Reply.Sequence):
 		return 0, false
 	case op.Kind == history.Exit:
-		return hold.Time, (op.Worker == hold.Worker || op.Worker == p.rivalry.worker) && op.Verb != "exit 0"
+		isOfSide := op.Worker == hold.Worker || op.Worker == p.rivalry.worker
+		return hold.Time, isOfSide && !op.IsCleanExit()
 	}
 	return op.Request.Time, op.IsInput() && p.mayBeTimeout(op)
 }
@@ -182,15 +188,20 @@ func (p Planned) mayBeTimeout(op *history.Operation) bool {
 // leastHoldIn returns Review.LeastHold.
 func (p Planned) leastHoldIn(release history.Step, hold history.Hold) time.Duration {
 	failsAfterRelease := hold.History.Any(func(op *history.Operation) bool {
-		return op.IsInput() && op.Request.Sequence <= hold.End && hold.IsOpen(op) && p.mayBeTimeout(op)
+		if !op.IsInput() || op.Request.Sequence > hold.End {
+			return false
+		}
+		return hold.IsOpen(op) && p.mayBeTimeout(op)
 	})
-	last, seen := hold.Time, map[string]bool{}
+	last := hold.Time
+	seen := map[string]bool{}
 	for _, op := range hold.Meanwhile().Operations {
 		own := op.Worker + op.Shape()
 		if !op.Reply.Idle || !seen[own] { // a poll is no progress
 			last = max(last, op.Request.Time)
 		}
-		if seen[own] = true; op.IsInput() && !hold.IsOpen(op) {
+		seen[own] = true
+		if op.IsInput() && !hold.IsOpen(op) {
 			last = max(last, op.Reply.Time)
 		}
 	}
@@ -247,7 +258,10 @@ func NeedsSecondWorker(kind string) bool {
 // without a query, and no second instance can take it.
 func (p Planned) whyOnlyWaited(h history.History) string {
 	_, hold, exists := h.Release()
-	if !exists || !p.sendsRequest || p.rivalry.allowsSecond || p.rivalry.isUnseen {
+	if !exists || !p.sendsRequest {
+		return ""
+	}
+	if p.rivalry.allowsSecond || p.rivalry.isUnseen { // the request may have got further
 		return ""
 	}
 	meanwhile := hold.Meanwhile()
@@ -257,46 +271,85 @@ func (p Planned) whyOnlyWaited(h history.History) string {
 	return "the other request waits inside the only instance"
 }
 
-// whyNoSecondWorker returns Review.Missed and Review.Impossible for a fault whose rival is a worker.
-func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string) {
+// secondWorkerRun is what the second worker of a fault has done in its run.
+type secondWorkerRun struct {
+	// held is how long the first worker was held.
+	held time.Duration
+	// exits and earlyWork have its exits and its other operations until the hold has ended. work also has the later ones.
+	exits, earlyWork, work history.History
+	hasConnected           bool
+}
+
+// secondWorkerIn returns what the second worker has done in h, or false if h has no complete hold.
+func (p Planned) secondWorkerIn(h history.History) (secondWorkerRun, bool) {
 	begin := slices.IndexFunc(h.Steps, func(s history.Step) bool { return s.Kind == "breakpoint" })
-	endsHold := func(s history.Step) bool { return s.Kind == "release" || s.Kind == "continue" }
-	length := slices.IndexFunc(h.Steps[begin+1:], endsHold)
-	if !p.hasTwoWorkers || p.rivalry.isUnseen || begin < 0 || length < 0 {
+	if begin < 0 {
+		return secondWorkerRun{}, false
+	}
+	later := h.Steps[begin+1:]
+	end := slices.IndexFunc(later, func(s history.Step) bool { return s.Kind == "release" || s.Kind == "continue" })
+	if end < 0 {
+		return secondWorkerRun{}, false
+	}
+	release := later[end]
+	names := p.earlyRivals
+	if len(names) == 0 {
+		names = []string{p.workload.unusedName(p.Origin)}
+	}
+	own := h.Where(func(op *history.Operation) bool { return slices.Contains(names, op.Worker) })
+	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
+	return secondWorkerRun{
+		held:      release.Time - h.Steps[begin].Time,
+		exits:     own.Where(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= release.After }),
+		earlyWork: work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= release.After }),
+		work:      work,
+		hasConnected: slices.ContainsFunc(h.Workers, func(w history.Worker) bool {
+			return slices.Contains(names, w.Worker) && w.HasConnected
+		}),
+	}, true
+}
+
+// whyNoSecondWorker returns Review.Missed and Review.Impossible for a fault whose rival is a worker. Both are empty if the
+// rival has had its turn.
+func (p Planned) whyNoSecondWorker(h history.History) (missed, impossible string) {
+	if !p.hasTwoWorkers || p.rivalry.isUnseen {
 		return "", ""
 	}
-	first, last := h.Steps[begin], h.Steps[begin+1+length]
-	rivals := p.earlyRivals
-	if len(rivals) == 0 {
-		rivals = []string{p.workload.unusedName(p.Origin)}
+	second, wasHeld := p.secondWorkerIn(h)
+	if !wasHeld {
+		return "", ""
 	}
-	own := h.Where(func(op *history.Operation) bool { return slices.Contains(rivals, op.Worker) })
-	exits := own.Where(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= last.After })
-	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
-	untilRelease := work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= last.After })
-	hasFailed := func(exit *history.Operation) bool { // a crash that needs no rival is not that at a local lock
+	if len(second.earlyWork.Operations) > 0 {
+		if p.hasStoppedAtLocalLock(h, second) {
+			return fmt.Sprintf("the second worker ended (%s), although no store had refused it", second.exits.Operations[0].Verb), ""
+		}
+		return "", ""
+	}
+	if len(second.exits.Operations) > 0 {
+		return fmt.Sprintf("the second worker ended (%s) without using a store", second.exits.Operations[0].Verb), ""
+	}
+	if p.rivalry.ownsPartition && second.hasConnected { // joining a group is no event
+		return "", "the second consumer has connected, but the broker gave it no message during the hold"
+	}
+	if p.rivalry.isServer {
+		return "", "the second server got no request, and used no store"
+	}
+	// If it starts during the hold, then its start is what the fault tests, and its later work shows that it has started.
+	if len(p.earlyRivals) == 0 && len(second.work.Operations) > 0 {
+		return "", ""
+	}
+	return "the second worker used no store in " + yaml.DurationText(second.held.Round(time.Second)), ""
+}
+
+// hasStoppedAtLocalLock reports whether the second worker has crashed although its stores have answered as they answered the
+// first. It has then most likely met a lock file or a busy port, which it would not meet on another machine. Crashes that also
+// occur in the baseline are ignored: no such lock has caused them.
+func (p Planned) hasStoppedAtLocalLock(h history.History, second secondWorkerRun) bool {
+	isNewCrash := func(exit *history.Operation) bool {
 		crash := crashOf(h, exit)
 		return crash != "" && !slices.Contains(p.rivalry.crashes, crash)
 	}
-	hasConnected := func(w history.Worker) bool { return slices.Contains(rivals, w.Worker) && w.HasConnected }
-	lasted := yaml.DurationText((last.Time - first.Time).Round(time.Second))
-	switch {
-	case len(exits.Operations) > 0 && len(untilRelease.Operations) == 0:
-		return fmt.Sprintf("the second worker ended (%s) without using a store", exits.Operations[0].Verb), ""
-	case exits.Any(hasFailed) && untilRelease.OnlyRepeats(h.Of(p.WorkerID)):
-		return fmt.Sprintf("the second worker ended (%s), although no store had refused it", exits.Operations[0].Verb), ""
-	case len(untilRelease.Operations) > 0:
-		return "", ""
-	case p.rivalry.ownsPartition && slices.ContainsFunc(h.Workers, hasConnected): // joining a group is no event
-		return "", "the second consumer has connected, but the broker gave it no message during the hold"
-	case p.rivalry.isServer:
-		return "", "the second server got no request, and used no store"
-	case len(p.earlyRivals) == 0 && len(work.Operations) > 0:
-		// Its start is what this fault tests, and its later work shows that it has started. A rival that runs from the
-		// start tests its timers.
-		return "", ""
-	}
-	return "the second worker used no store in " + lasted, ""
+	return second.exits.Any(isNewCrash) && second.earlyWork.OnlyRepeats(h.Of(p.WorkerID))
 }
 
 // whyUnreachable returns Review.Unreachable.
@@ -305,11 +358,12 @@ func (p Planned) whyUnreachable(h history.History) string {
 	if p.FaultID == "webhooks-after-commit" && !isHeld && p.isLastAttempt() {
 		return "while the webhooks are delayed, no request makes that write"
 	}
-	if !p.Params.SecondServes || isHeld || len(h.Steps) == 0 || h.Steps[len(h.Steps)-1].Kind != "start" {
+	endsAtStart := len(h.Steps) > 0 && h.Steps[len(h.Steps)-1].Kind == "start"
+	if !p.Params.SecondServes || isHeld || !endsAtStart {
 		return ""
 	}
 	second := h.Where(func(op *history.Operation) bool { return op.Worker == p.workload.unusedName(p.Worker) })
-	hasCrashed := second.Any(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Verb != "signal KILL" })
+	hasCrashed := second.Any(func(op *history.Operation) bool { return op.Kind == history.Exit && !op.IsKill() })
 	if hasCrashed || !second.Any(func(op *history.Operation) bool { return op.Kind == history.Query }) {
 		return ""
 	}

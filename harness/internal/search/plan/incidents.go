@@ -73,7 +73,10 @@ func isDeclaredCall(pl *Plan, p Point) bool {
 // getsDocument selects a call to a service whose successful reply is JSON or XML. A program can tell an HTML page from
 // that, but not from a page or a text that it has asked for.
 func getsDocument(pl *Plan, p Point) bool {
-	if p.Call == nil || !scenario.IsSuccess(p.Call.Status) || !speaksHTTP(pl, p) || p.Contains("Content-Type: application/grpc") {
+	if p.Call == nil || !scenario.IsSuccess(p.Call.Status) {
+		return false
+	}
+	if !speaksHTTP(pl, p) || p.Contains("Content-Type: application/grpc") {
 		return false
 	}
 	return isDocument(p.Call.Reply)
@@ -141,14 +144,18 @@ func closeConnectionsEarly(s *script, p Point) {
 // mayBePoisoned selects the calls of a job that can be told from the other jobs. A job's queries are left out: no
 // program survives a crash at each attempt to count the attempts, or to give up.
 func mayBePoisoned(pl *Plan, p Point) bool {
+	if !isDeclaredCall(pl, p) || p.isAwaited() {
+		return false
+	}
 	isOnlyCall := len(pl.History.Calls(p.Event)) == 1
-	return isDeclaredCall(pl, p) && !p.isAwaited() && (isOnlyCall || len(withJobFields(pl, p).Params.JobFields) > 0)
+	return isOnlyCall || len(withJobFields(pl, p).Params.JobFields) > 0
 }
 
 // withJobFields adjusts p with the fields in which its call differs from all others of that name. Their values may be
 // generated anew in each run.
 func withJobFields(pl *Plan, p Point) Point {
-	own, others := p.CallValues(), 0
+	own := p.CallValues()
+	others := 0
 	for _, other := range pl.History.Calls(p.Event) {
 		if other.ID != p.ID {
 			values := other.CallValues()

@@ -30,13 +30,13 @@ type lateRow struct {
 // daemon polls that table.
 func (pl *Plan) insertPoints() (points []Point) {
 	commits := pl.History.Commits()
+	movesClock := func(side int) bool { return pl.isTimerSide(side) || skipsHours(pl.steps[side]) }
 	for _, r := range pl.races {
-		movesClock := pl.isTimerSide(r.first) || pl.isTimerSide(r.second) ||
-			skipsHours(pl.steps[r.first]) || skipsHours(pl.steps[r.second])
-		if r.first < pl.begins || movesClock {
+		if r.first < pl.begins || movesClock(r.first) || movesClock(r.second) {
 			continue
 		}
-		others, seen := pl.newRowsOf(r.second), map[[2]string]int{}
+		others := pl.newRowsOf(r.second)
+		seen := map[[2]string]int{}
 		for _, e := range pl.newRowsOf(r.first) {
 			table := [2]string{e.Place, e.Object}
 			seen[table]++
@@ -51,15 +51,18 @@ func (pl *Plan) insertPoints() (points []Point) {
 			}
 			otherTakes := pl.timeOf(others[other]) - pl.History.Steps[r.second].Time
 			p := wholeJobPoint(atInsert, "")
-			p.before, p.step = r.first+1, pl.stepUpTo(r.first)
-			p.To, p.Event = e.Place, fmt.Sprint(e.Object, " ", seen[table])
+			p.before = r.first + 1
+			p.step = pl.stepUpTo(r.first)
+			p.To = e.Place
+			p.Event = fmt.Sprint(e.Object, " ", seen[table])
 			p.row = lateRow{
 				table: e.Object, nth: seen[table], poll: poll,
 				delay: (poll.Request.Time - pl.timeOf(e) - otherTakes - briefRace).Truncate(time.Millisecond),
 				lasts: (otherTakes + 2*briefRace).Truncate(time.Millisecond),
 			}
 			if commit != nil {
-				p.WorkerID, p.Origin = commit.WorkerID, commit.Worker
+				p.WorkerID = commit.WorkerID
+				p.Origin = commit.Worker
 				p.ClientRequest, p.InRequest = causeOf(commit, pl.Requests)
 			}
 			points = append(points, p)
@@ -72,11 +75,16 @@ func (pl *Plan) timeOf(e history.Effect) time.Duration { return e.Committed.Sub(
 
 // newRowsOf returns the rows that a side adds to the stores that can hold one.
 func (pl *Plan) newRowsOf(side int) []history.Effect {
-	from, to := pl.History.Steps[side].Time, pl.History.Steps[side+2].Time
+	from := pl.History.Steps[side].Time
+	to := pl.History.Steps[side+2].Time
 	return items.Filter(pl.History.Effects, func(e history.Effect) bool {
 		store, found := pl.scenario.System.StoreOf(text(e.Place))
 		isNewRow := e.Kind == history.RowEffect && e.Before == nil
-		return isNewRow && found && store.Kind.HoldInsert != nil && from < pl.timeOf(e) && pl.timeOf(e) <= to
+		canBeHeld := found && store.Kind.HoldInsert != nil
+		if !isNewRow || !canBeHeld {
+			return false
+		}
+		return from < pl.timeOf(e) && pl.timeOf(e) <= to
 	})
 }
 
@@ -91,7 +99,8 @@ func (pl *Plan) firstPollFor(row history.Effect, commit *history.Operation) *his
 		isOfWriter := commit != nil && op.WorkerID == commit.WorkerID && op.Session == commit.Session
 		isOfDaemon := slices.Contains(daemons.Values(), op.Worker) && !pl.isInHandler(op)
 		addsToIt := op.Verb == "insert" && op.Object == table
-		findsRows := op.Replied() && !op.Reply.Idle && op.Mentions(table) && !addsToIt
+		hasResult := op.Replied() && !op.Reply.Idle
+		findsRows := hasResult && op.Mentions(table) && !addsToIt
 		if isOfDaemon && !isOfWriter && findsRows {
 			return op
 		}

@@ -40,7 +40,9 @@ func RunOrder(all []Planned) (order []int) {
 // inTurns orders the indexes of some faults. The next is at a point that has had the fewest runs, and then of the kind that
 // has had the fewest. The table decides a tie. Uncommitted writes and housekeeping count as if they had had one run.
 func inTurns(all []Planned, left []int) (order []int) {
-	points, runsOfPoint, runsOfKind := map[int]string{}, map[string]int{}, map[string]int{}
+	points := map[int]string{}
+	runsOfPoint := map[string]int{}
+	runsOfKind := map[string]int{}
 	for _, i := range left {
 		p := all[i]
 		points[i] = fmt.Sprintln(p.Site(), p.workload.isReversed, p.workload.after != nil)

@@ -32,7 +32,9 @@ func (o occurrences) isPeriodic(key string) bool { return key != "" && len(o[key
 // A queue's worker claims and finishes the workload's job with the same statements as its own periodic jobs. Those
 // executions are not periodic: see Plan.rowsOfWorkload.
 func (pl *Plan) periodicOperations() map[int]bool {
-	statements, goesOn, periodic := occurrences{}, map[string]bool{}, map[int]bool{}
+	statements := occurrences{}
+	goesOn := map[string]bool{}
+	periodic := map[int]bool{}
 	replies := items.Filter(pl.book.events, func(e history.Event) bool {
 		return e.Phase == history.Reply && e.Kind == history.Query
 	})
@@ -71,13 +73,17 @@ func rowOf(e history.Effect) string { return fmt.Sprintln(e.Place, e.Object, e.I
 // rowsOfWorkload returns the rows that a step or a request has added, and those that neither keep changing nor come from
 // a periodic statement.
 func (pl *Plan) rowsOfWorkload(commits history.Commits, periodic map[int]bool) map[string]bool {
-	changes, isInput, isRoutine := occurrences{}, map[string]bool{}, map[string]bool{}
+	changes := occurrences{}
+	isInput := map[string]bool{}
+	isRoutine := map[string]bool{}
 	for _, e := range pl.History.Effects {
 		commit := commits.Of(e.Place, e.Transaction).Operation
 		switch {
 		case e.Kind != history.RowEffect:
 			continue
-		case e.Before == nil && (commit == nil || pl.isInHandler(commit)):
+		case e.Before == nil && commit == nil: // a step has added the row
+			isInput[rowOf(e)] = true
+		case e.Before == nil && pl.isInHandler(commit):
 			isInput[rowOf(e)] = true
 		case e.Before == nil && periodic[commit.ID]:
 			isRoutine[rowOf(e)] = true
@@ -88,7 +94,8 @@ func (pl *Plan) rowsOfWorkload(commits history.Commits, periodic map[int]bool) m
 	}
 	rows := map[string]bool{}
 	for row := range changes {
-		rows[row] = isInput[row] || !isRoutine[row] && !changes.isPeriodic(row)
+		recurs := isRoutine[row] || changes.isPeriodic(row)
+		rows[row] = isInput[row] || !recurs
 	}
 	return rows
 }
@@ -96,9 +103,12 @@ func (pl *Plan) rowsOfWorkload(commits history.Commits, periodic map[int]bool) m
 // markHousekeeping marks the points that are unlikely to be about the workload: those before the programs get work,
 // periodic statements, and reads of data that nothing changes. It also marks the repeats of a statement.
 func (pl *Plan) markHousekeeping(points []Point) {
-	periodic, changed, seen := pl.periodicOperations(), map[string]bool{}, map[string]bool{}
+	periodic := pl.periodicOperations()
+	changed := map[string]bool{}
+	seen := map[string]bool{}
 	for _, e := range pl.History.Effects {
-		changed[e.Object], changed[history.KeyPattern(e.Object)] = true, true
+		changed[e.Object] = true
+		changed[history.KeyPattern(e.Object)] = true
 	}
 	for i, p := range points {
 		if !p.isOperation() || p.Kind != history.Query {
@@ -107,9 +117,11 @@ func (pl *Plan) markHousekeeping(points []Point) {
 		isChanged := func(name string) bool { return changed[name] }
 		readsConstants := p.isRead() && !slices.ContainsFunc(p.Place.Data, isChanged)
 		points[i].isPeriodic = periodic[p.ID] && !p.isServed()
-		points[i].isHousekeeping = p.isStartUp() || p.before <= pl.firstInput() || points[i].isPeriodic || readsConstants
+		precedesWork := p.isStartUp() || p.before <= pl.firstInput()
+		points[i].isHousekeeping = precedesWork || points[i].isPeriodic || readsConstants
 		statement := fmt.Sprintln(pl.statementOf(p), p.Place.Names[0], p.step)
-		points[i].isRepeat, seen[statement] = seen[statement], true
+		points[i].isRepeat = seen[statement]
+		seen[statement] = true
 	}
 }
 

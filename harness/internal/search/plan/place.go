@@ -79,14 +79,16 @@ type commitOf struct {
 // not: which of them change is often chance, as in a heartbeat.
 func (c *commitOf) isTelling(own change) bool {
 	isRival := func(other change) bool {
-		return other != own && other.table == own.table && toOther <= other.kind && other.kind <= own.kind
+		ranksAsHigh := toOther <= other.kind && other.kind <= own.kind
+		return other != own && other.table == own.table && ranksAsHigh
 	}
 	return own.kind < toOther || !slices.ContainsFunc(c.changes, isRival)
 }
 
 // commitsByOperation returns the transaction of each write and commit, by the operation's ID.
 func commitsByOperation(h history.History) map[int]*commitOf {
-	all, commits := map[int]*commitOf{}, h.Commits()
+	all := map[int]*commitOf{}
+	commits := h.Commits()
 	for _, e := range h.Effects {
 		commit := commits.Of(e.Place, e.Transaction)
 		if e.Kind != history.RowEffect || commit.Operation == nil {
@@ -127,15 +129,18 @@ func changesIn(e history.Effect) (all []change) {
 	}
 	for _, column := range slices.Sorted(maps.Keys(after)) {
 		own := change{kind: toOther, table: e.Object, column: column}
-		old, value := fmt.Sprint(before[column]), fmt.Sprint(after[column])
+		old := fmt.Sprint(before[column])
+		value := fmt.Sprint(after[column])
 		_, isFlag := after[column].(bool)
 		switch {
 		case old == value:
 			continue
 		case isFlag:
-			own.kind, own.value = toFlag, value
+			own.kind = toFlag
+			own.value = value
 		case history.IsPlainWord(old) && history.IsPlainWord(value):
-			own.kind, own.value = toWord, value
+			own.kind = toWord
+			own.value = value
 		case !history.DateOf(value).IsZero():
 			own.kind = toDate
 		}
@@ -159,11 +164,14 @@ func (pl *Plan) placeOf(p Point) Place {
 	switch {
 	case p.PointKind == atRequest:
 		route := labelOf(p.Operation)
-		place.Program, place.Names = p.To, []string{"request " + route, route}
+		place.Program = p.To
+		place.Names = []string{"request " + route, route}
 	case p.Kind == history.PeerCall:
-		place.Names, place.Data = []string{labelOf(p.Operation)}, []string{p.To}
+		place.Names = []string{labelOf(p.Operation)}
+		place.Data = []string{p.To}
 	case p.Kind == history.ServiceCall:
-		place.Names, place.Data = []string{p.Event, labelOf(p.Operation)}, []string{p.To}
+		place.Names = []string{p.Event, labelOf(p.Operation)}
+		place.Data = []string{p.To}
 		if _, isDeclared := pl.scenario.System.Call(p.Event); !isDeclared {
 			slices.Reverse(place.Names) // the name stands for several routes
 		}
@@ -201,7 +209,8 @@ func (pl *Plan) nameBegin(place *Place, p Point) {
 	}
 	if op := pl.firstDuring(p.Operation, hasTable); op != nil {
 		first := mainCommandOf(op)
-		place.Names, place.Data = []string{"begin before " + first.Label()}, []string{first.Object}
+		place.Names = []string{"begin before " + first.Label()}
+		place.Data = []string{first.Object}
 	}
 	place.Names = append(place.Names, "begin")
 }
@@ -223,8 +232,11 @@ func (pl *Plan) nameQuery(place *Place, p Point) {
 	} else if commit != nil && p.MayChange() {
 		for _, each := range items.Filter(commit.changes, func(c change) bool { return c.column != "" && commit.isTelling(c) }) {
 			hasWord := each.kind == toWord && p.Contains(each.value)
-			isNamed := each.table == main.Object && p.Mentions(each.column) && (each.kind != toWord || hasWord)
-			isOnlyWrite := each.value != "" && !p.Reply.InTransaction || len(p.Writes) == 0 && hasWord
+			hasValue := each.kind != toWord || hasWord
+			isNamed := each.table == main.Object && p.Mentions(each.column) && hasValue
+			commitsAtOnce := each.value != "" && !p.Reply.InTransaction
+			writesIndirectly := len(p.Writes) == 0 && hasWord
+			isOnlyWrite := commitsAtOnce || writesIndirectly
 			if isNamed {
 				place.add(main.Verb+" ", each)
 			} else if isOnlyWrite { // a function or a trigger makes the change
@@ -260,7 +272,8 @@ func qualifyPlaces(points []Point) {
 		for _, name := range p.Place.Names {
 			qualified = append(qualified, name+" in "+p.Place.Program)
 		}
-		if points[i].Place.Names = slices.Concat(p.Place.Names, qualified); len(programs[p.Place.Names[0]]) > 1 {
+		points[i].Place.Names = slices.Concat(p.Place.Names, qualified)
+		if len(programs[p.Place.Names[0]]) > 1 {
 			points[i].Place.Names = slices.Concat(qualified, p.Place.Names)
 		}
 	}
@@ -335,10 +348,12 @@ func (pl *Plan) wordOnlyIn(p *Point, all []*Point) string {
 	}
 	own := wordsOf(p)
 	isKeyword := func(word string) bool { return word == "" || slices.Contains(keywords, strings.ToLower(word)) }
-	left, hasOthers := items.Without(own, isKeyword), false
+	left := items.Without(own, isKeyword)
+	hasOthers := false
 	for _, other := range all {
 		if words := wordsOf(other); !slices.Equal(words, own) {
-			left, hasOthers = items.Without(left, func(word string) bool { return slices.Contains(words, word) }), true
+			left = items.Without(left, func(word string) bool { return slices.Contains(words, word) })
+			hasOthers = true
 		}
 	}
 	if !hasOthers || len(left) == 0 {

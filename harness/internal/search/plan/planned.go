@@ -65,7 +65,8 @@ func (p Planned) IsQuick() bool { return p.isQuick }
 // markQuick marks the faults of the quick rows. A kind that the scenario names, alone or by its family, is quick as a whole if
 // it has none of those, as it would get no run, or if `transient` has selected it already.
 func (pl *Plan) markQuick(all []Planned) {
-	search, hasQuickFault := pl.scenario.Faults, map[string]bool{}
+	search := pl.scenario.Faults
+	hasQuickFault := map[string]bool{}
 	for i, p := range all {
 		if p.changesSchema && p.FaultID != crashAfterCommit {
 			continue // a program may run hundreds of them at each start
@@ -101,7 +102,9 @@ func (p Planned) Site() string {
 func (p Planned) StepText() string {
 	source := p.workload.scenario.Source
 	for _, each := range p.workload.steps {
-		if line := each.At.Line; line > 0 && line <= len(source) && each.Kind != "wait" && p.workload.stepAt(each.At) == p.step {
+		line := each.At.Line
+		isInFile := line > 0 && line <= len(source)
+		if isInFile && each.Kind != "wait" && p.workload.stepAt(each.At) == p.step {
 			return fmt.Sprintf("%s (%s)", p.step, strings.Trim(source[line-1], " -:"))
 		}
 	}
@@ -144,7 +147,10 @@ func checksum(parts ...any) string {
 // Faults combines each fault that the scenario selects with each point where it applies, in the order of the table.
 func (pl *Plan) Faults() (all []Planned) {
 	for _, fault := range Faults {
-		if !pl.scenario.Faults.Selects(fault.Kind) || pl.isReversed && fault.rival != otherSide {
+		if !pl.scenario.Faults.Selects(fault.Kind) {
+			continue
+		}
+		if pl.isReversed && fault.rival != otherSide { // the first order has had the other faults
 			continue
 		}
 		seen := map[string]bool{}
@@ -184,10 +190,13 @@ func (pl *Plan) canInject(f Fault, p Point) bool {
 	if f.hasTwoWorkers && !slices.Contains(daemons.Values(), p.Origin) {
 		return false // a second run of a command is another job: `concurrently` races those
 	}
-	isLaterRequest := func(r *ClientRequest) bool {
-		return p.InRequest && r.WorkerID == p.ClientRequest.WorkerID && p.ClientRequest.ID < r.ID && r.ID < p.ID
+	if !f.actsOnRequest || !p.InRequest {
+		return true
 	}
-	return !f.actsOnRequest || !slices.ContainsFunc(pl.Requests, isLaterRequest)
+	isLaterRequest := func(r *ClientRequest) bool {
+		return r.WorkerID == p.ClientRequest.WorkerID && p.ClientRequest.ID < r.ID && r.ID < p.ID
+	}
+	return !slices.ContainsFunc(pl.Requests, isLaterRequest)
 }
 
 // asFirstInstance attributes p to the first of its rivals, whose name the held worker takes.
@@ -195,7 +204,8 @@ func (p Point) asFirstInstance() Point {
 	if len(p.instances) > 1 {
 		op := *p.Operation
 		op.Worker = p.instances[0]
-		p.Operation, p.Origin = &op, op.Worker
+		p.Operation = &op
+		p.Origin = op.Worker
 	}
 	return p
 }

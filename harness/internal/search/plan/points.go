@@ -108,7 +108,8 @@ func (pl *Plan) stepOf(sequence int) int {
 // beginOf returns the sequence number from which op is part of the workload. A consumer's request may wait long before
 // its message exists.
 func beginOf(op *history.Operation) int {
-	if op.Replied() && (op.Blocking || op.Handling == history.Receives) {
+	waitsForWork := op.Blocking || op.Handling == history.Receives
+	if op.Replied() && waitsForWork {
 		return op.Reply.Sequence
 	}
 	return op.Request.Sequence
@@ -133,12 +134,14 @@ func (pl *Plan) windowAt(index int) window {
 func (pl *Plan) operationPoints() (points []Point) {
 	var all []*Point
 	var loops []string
-	calls, total := callShapes{}, map[string]int{}
+	calls := callShapes{}
+	total := map[string]int{}
 	isSearched := map[string]bool{} // by loop and updated rows
 	operations, iterations := pl.withoutLongLoops(pl.searchedOperations())
 	isSchemaChange := schemaChangesOf(pl.History)
 	for _, each := range operations {
-		p, shape := pl.pointAt(each.Operation), each.Shape
+		p := pl.pointAt(each.Operation)
+		shape := each.Shape
 		if p.Kind != history.Query {
 			shape = calls.shapeOf(p)
 		}
@@ -158,7 +161,8 @@ func (pl *Plan) operationPoints() (points []Point) {
 				isSearched[loop+commit.updated] = true
 			}
 		}
-		all, loops = append(all, &p), append(loops, loop)
+		all = append(all, &p)
+		loops = append(loops, loop)
 		total[loop]++
 	}
 	findsData := func(op *history.Operation) bool { return isStoreRead(op) && !op.Reply.Idle }
@@ -167,14 +171,16 @@ func (pl *Plan) operationPoints() (points []Point) {
 	for i, each := range all {
 		p := *each
 		if seen[loops[i]]++; !pl.wantsEvery(p.Operation) && !p.keepInLoop(seen[loops[i]], total[loops[i]]) {
-			if pl.reasons[p.ID] = isInLoop; !pl.isLastRead(p, all[i+1:]) {
+			pl.reasons[p.ID] = isInLoop
+			if !pl.isLastRead(p, all[i+1:]) {
 				continue
 			}
 			p.PointKind = atLastRead
 		}
 		pl.place(&p)
 		p.iteration = iterations[p.ID]
-		if points = append(points, p); p.PointKind&(atStoreRead|atLastRead|atBegin) == 0 {
+		points = append(points, p)
+		if p.PointKind&(atStoreRead|atLastRead|atBegin) == 0 {
 			pl.Changes = append(pl.Changes, p)
 		}
 	}
@@ -182,8 +188,17 @@ func (pl *Plan) operationPoints() (points []Point) {
 	return points
 }
 
+// isSimulated reports whether op is an action of a fake or of the simulated buyer, and not a call of the user's programs.
+func isSimulated(op *history.Operation) bool {
+	if op.Call == nil {
+		return false
+	}
+	return op.Call.ByService || op.Call.ByBuyer
+}
+
 func isStoreRead(op *history.Operation) bool {
-	return op.Kind == history.Query && op.Replied() && (op.Access == history.Reads || op.Access == history.Locks)
+	changesNothing := op.Access == history.Reads || op.Access == history.Locks
+	return op.Kind == history.Query && op.Replied() && changesNothing
 }
 
 // searchedRequests returns the requests of `send` steps and of clients, without their retries and duplicates.
@@ -210,16 +225,17 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		}
 	}
 	for _, op := range baseline.Operations {
-		isOfService := op.Webhook != nil || op.Call != nil && (op.Call.ByService || op.Call.ByBuyer)
-		isOfProgram := op.Sending == 0 && !isOfService
-		isCall := (op.Kind == history.ServiceCall || op.IsRouted()) && len(op.Names) > 0 && isOfProgram
+		isOfProgram := op.Sending == 0 && op.Webhook == nil && !isSimulated(op)
+		leavesProgram := op.Kind == history.ServiceCall || op.IsRouted()
+		isCall := leavesProgram && len(op.Names) > 0 && isOfProgram
+		isPoll := op.Reply.Idle && recursWithoutWork[op.ShapeWithKey()]
 		isRead := isStoreRead(op) || op.Reply.EmptyWrite
 		switch {
 		case isRead && !pl.mayFail(op):
 			if op.Verb != history.CommitName && pl.stepOf(beginOf(op)) >= pl.begins { // such a COMMIT has nothing to save
 				pl.reasons[op.ID] = isPlainRead
 			}
-		case isRead && op.Reply.Idle && recursWithoutWork[op.ShapeWithKey()] && !pl.isInHandler(op):
+		case isRead && isPoll && !pl.isInHandler(op):
 			pl.reasons[op.ID] = onlyPolls
 		case isRead, isCall:
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
@@ -284,13 +300,15 @@ func (pl *Plan) isInHandler(op *history.Operation) bool {
 // steps to one route, or two runs of a command. A call before any input does not stand in for those of the work, nor does
 // a command on one key for the same command on another.
 func (pl *Plan) loopOf(op *history.Operation) string {
-	at, key := pl.stepOf(beginOf(op)), pl.keyOf(op)
+	at := pl.stepOf(beginOf(op))
+	key := pl.keyOf(op)
 	if op.Kind == history.ServiceCall && at < pl.firstInput() {
 		return " before any input"
 	}
 	if at < len(pl.steps) {
 		run, isRun := pl.steps[at].Action.(*step.Run)
-		if isRun && slices.Contains(run.As.Or(run.Program).Values(), op.Worker) || pl.isInHandler(op) {
+		isOfCommand := isRun && slices.Contains(run.As.Or(run.Program).Values(), op.Worker)
+		if isOfCommand || pl.isInHandler(op) {
 			return fmt.Sprint(key, " in step ", at)
 		}
 	}
@@ -318,7 +336,8 @@ func (pl *Plan) keyOf(op *history.Operation) string {
 // withoutLongLoops drops the operations in the middle of a loop, which keepInLoop would drop later. A day of timer
 // work can have too many to look at each. It also returns the iteration of each operation, by its ID.
 func (pl *Plan) withoutLongLoops(all []Change) (_ []Change, iterations map[int]int) {
-	total, iterations := map[string]int{}, map[int]int{}
+	total := map[string]int{}
+	iterations = map[int]int{}
 	loopOf := func(c Change) string {
 		worker := append(pl.rivalsOf(c.Worker), c.Worker)[0]
 		return fmt.Sprintln(worker, c.To, c.Shape, pl.loopOf(c.Operation))
@@ -381,7 +400,8 @@ func (pl *Plan) isStartingUp(op *history.Operation) bool {
 // place sets the position of p's fault among the workload's steps: right after the step that it interrupts.
 func (pl *Plan) place(p *Point) {
 	at := pl.stepOf(beginOf(p.Operation))
-	p.before, p.window = min(at+1, len(pl.steps)), pl.windowAt(at)
+	p.before = min(at+1, len(pl.steps))
+	p.window = pl.windowAt(at)
 	p.step = pl.stepUpTo(at)
 }
 
@@ -438,12 +458,16 @@ func (pl *Plan) inputPoints() (points []Point) {
 		for _, store := range pl.scenario.System.Stores() {
 			isUsed := pl.History.Any(func(op *history.Operation) bool {
 				isEarlier := op.Request.Sequence <= pl.History.Steps[at].After
-				return op.To == store.Name && !op.Observed && isEarlier && slices.Contains(daemons.Values(), op.Worker)
+				isAtStore := op.To == store.Name && !op.Observed
+				return isAtStore && isEarlier && slices.Contains(daemons.Values(), op.Worker)
 			})
 			// A pool may have opened a connection without a query.
-			if isUsed || len(daemons) > 0 && store.Kind.SQL && !store.Kind.Embedded {
+			mayHavePool := len(daemons) > 0 && store.Kind.SQL && !store.Kind.Embedded
+			if isUsed || mayHavePool {
 				p := wholeJobPoint(atInput, "")
-				p.To, p.before, p.step = store.Name, at, pl.stepAt(pl.steps[at].At)
+				p.To = store.Name
+				p.before = at
+				p.step = pl.stepAt(pl.steps[at].At)
 				points = append(points, p)
 			}
 		}
@@ -496,7 +520,8 @@ func (pl *Plan) paymentPoints() (points []Point) {
 // in the form "operation, operation: reason". Call Faults first, which notes further reasons.
 func (pl *Plan) Omitted() (lines []string) {
 	const shown = 5
-	labels, hasPoint := map[string]map[string]bool{}, map[string]bool{}
+	labels := map[string]map[string]bool{}
+	hasPoint := map[string]bool{}
 	for _, p := range pl.points {
 		hasPoint[p.LabelWithoutIDs()] = true
 	}

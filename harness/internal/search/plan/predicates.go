@@ -74,7 +74,10 @@ func mayFollowCheck(_ *Plan, p Point) bool {
 	if p.isCall() {
 		return p.Past.HasFreshRead
 	}
-	return !p.isCommit() && (p.Past.EndsWithCommit || p.Past.HasFreshRead)
+	if p.isCommit() {
+		return false
+	}
+	return p.Past.EndsWithCommit || p.Past.HasFreshRead
 }
 
 func keepsRunning(pl *Plan, p Point) bool { return !pl.exitsByItself(p.WorkerID) }
@@ -98,11 +101,16 @@ func mayDeadlock(_ *Plan, p Point) bool {
 func mayFollowPush(pl *Plan, p Point) bool {
 	mayBePush := func(other Point) bool {
 		isEarlierWrite := other.PointKind == atWrite && other.ID < p.ID
-		return p.sharesWorkWith(&other) && isEarlierWrite && other.To != p.To && !other.consumesMessage()
+		if !isEarlierWrite || !p.sharesWorkWith(&other) {
+			return false
+		}
+		return other.To != p.To && !other.consumesMessage()
 	}
-	followsPush := slices.ContainsFunc(pl.Changes, mayBePush)
+	if p.CommitsAfterPush {
+		return true
+	}
 	movesMessage := p.Handling != "" || p.PushesTo != "" || p.Pops
-	return p.CommitsAfterPush || followsPush && !movesMessage
+	return !movesMessage && slices.ContainsFunc(pl.Changes, mayBePush)
 }
 
 func (p Point) consumesMessage() bool { return p.TakesJob() || p.Handling == history.Acknowledges }

@@ -34,11 +34,13 @@ func (w callShapes) shapeOf(call Point) string {
 // pointAt returns the injection point at an operation of the baseline.
 func (pl *Plan) pointAt(op *history.Operation) Point {
 	p := Point{Operation: op, PointKind: atWrite, Event: pl.eventOf(op), provenance: provenance{Origin: op.Worker}}
+	isFreeToRepeat := !op.MayChange() && !op.Generates()
 	switch {
 	case op.Kind == history.PeerCall:
 		p.PointKind = kindOfPeerCall(op)
-	case op.Kind == history.ServiceCall && (op.MayChange() || op.Generates()):
-		p.PointKind, p.Nth = atCall, op.At(history.Request).Nth(p.Event)
+	case op.Kind == history.ServiceCall && !isFreeToRepeat:
+		p.PointKind = atCall
+		p.Nth = op.At(history.Request).Nth(p.Event)
 	case op.Kind == history.ServiceCall:
 		p.PointKind = atRead
 	case onlyBegins(op):
@@ -77,7 +79,8 @@ func (pl *Plan) relate(points []*Point, reads []*history.Operation) {
 		if p.isStartUp() {
 			continue
 		}
-		earlier, later := items.Filter(points[:i], p.sharesWorkWith), items.Filter(points[i+1:], p.sharesWorkWith)
+		earlier := items.Filter(points[:i], p.sharesWorkWith)
+		later := items.Filter(points[i+1:], p.sharesWorkWith)
 		p.lookBack(earlier, reads)
 		p.lookAhead(later)
 		p.findCause(originOf(p.Operation, points), pl.Requests, deliveries)
@@ -90,7 +93,8 @@ func (pl *Plan) relate(points []*Point, reads []*history.Operation) {
 	for _, p := range slices.Backward(points) {
 		if p.PointKind == atWrite {
 			isLastOfRequest := !seen[p.ClientRequest]
-			p.MayFollowReply = p.followsArrival() && (isLastOfRequest || !p.isServed())
+			mayBeLate := isLastOfRequest || !p.isServed()
+			p.MayFollowReply = p.followsArrival() && mayBeLate
 			seen[p.ClientRequest] = true
 		}
 	}
@@ -134,7 +138,8 @@ func (p *Point) lookBack(earlier []*Point, reads []*history.Operation) {
 	since := 0
 	if len(earlier) > 0 {
 		previous := earlier[len(earlier)-1]
-		since, p.Past.EndsWithObserved = previous.Reply.Sequence, previous.Observed
+		since = previous.Reply.Sequence
+		p.Past.EndsWithObserved = previous.Observed
 		p.Past.EndsWithCommit = previous.PointKind != inTransaction && !previous.BypassesBreakpoints() && !previous.OneWay
 	}
 	p.CommitsAfterPush = p.isCommit() && queuesBefore(*p, earlier)
@@ -150,10 +155,12 @@ func (p *Point) lookBack(earlier []*Point, reads []*history.Operation) {
 // findCause sets p.provenance to the worker of origin, and the client request or webhook that caused origin.
 func (p *Point) findCause(origin *history.Operation, requests []*ClientRequest, deliveries []*history.Operation) {
 	p.Origin = origin.Worker
-	if p.ClientRequest, p.InRequest = causeOf(origin, requests); p.InRequest {
+	p.ClientRequest, p.InRequest = causeOf(origin, requests)
+	if p.InRequest {
 		return
 	}
-	if p.Delivery, p.InDelivery = deliveryOf(origin, p.ClientRequest, deliveries); p.Delivery != nil {
+	p.Delivery, p.InDelivery = deliveryOf(origin, p.ClientRequest, deliveries)
+	if p.Delivery != nil {
 		p.ClientRequest = nil
 	}
 }
@@ -167,8 +174,12 @@ func queuesBefore(commit Point, earlier []*Point) (hasQueued bool) {
 		}
 		isScript := p.Kind == history.Query && !p.Transactional && p.Access == history.Unknown
 		commitsApart := p.PointKind == atWrite && p.To == commit.To && p.Session != commit.Session // the queue may be a table
-		mayQueue := p.Handling == history.Publishes || p.PushesTo != "" || isScript || commitsApart
-		hasQueued = isOpen && (hasQueued || mayQueue)
+		sendsMessage := p.Handling == history.Publishes || p.PushesTo != ""
+		if !isOpen {
+			hasQueued = false
+		} else if sendsMessage || isScript || commitsApart {
+			hasQueued = true
+		}
 	}
 	return hasQueued
 }
@@ -179,7 +190,8 @@ func (pl *Plan) mayFail(read *history.Operation) bool {
 	if read.Kind != history.Query || store.Kind == nil || store.Kind.ReadFails == "" {
 		return false
 	}
-	namesTarget, canBeHeld := read.Object+read.Item != "", !read.Observed && !read.Blocking
+	namesTarget := read.Object+read.Item != ""
+	canBeHeld := !read.Observed && !read.Blocking
 	return namesTarget && canBeHeld && read.Reply.ErrorCode == ""
 }
 
@@ -195,7 +207,9 @@ func (pl *Plan) matcherOf(p Point) func(*history.Operation) bool {
 	}
 	main := mainCommandOf(p.Operation)
 	return func(op *history.Operation) bool {
-		return (op.Command == main || slices.Contains(op.Then, main)) && (p.Event == main.Label() || op.To == p.To)
+		hasCommand := op.Command == main || slices.Contains(op.Then, main)
+		fitsStore := p.Event == main.Label() || op.To == p.To
+		return hasCommand && fitsStore
 	}
 }
 

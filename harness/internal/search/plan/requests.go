@@ -21,7 +21,8 @@ type ClientRequest struct {
 func addRequest(requests []*ClientRequest, op *history.Operation, baseline history.History) []*ClientRequest {
 	r := &ClientRequest{Operation: op}
 	r.Reaches = baseline.Any(func(other *history.Operation) bool {
-		return r.Spans(other) && (other.Kind == history.Query || other.Kind == history.ServiceCall)
+		leavesProgram := other.Kind == history.Query || other.Kind == history.ServiceCall
+		return leavesProgram && r.Spans(other)
 	})
 	for _, earlier := range requests {
 		if earlier.Next == nil && r.Reaches {
@@ -53,7 +54,9 @@ func causeOf(op *history.Operation, requests []*ClientRequest) (cause *ClientReq
 		switch {
 		case r.Spans(op) && r.To == op.Worker:
 			return r, true
-		case r.Request.Sequence < op.Request.Sequence && (cause == nil || r.Verb != http.MethodGet):
+		case r.Request.Sequence >= op.Request.Sequence:
+			continue
+		case cause == nil || r.Verb != http.MethodGet:
 			cause = r
 		}
 	}
@@ -66,7 +69,10 @@ func isInRequest(_ *Plan, p Point) bool { return p.InRequest }
 
 // mayBeDuplicated selects the points in the handler of a webhook, or of a request that changes something.
 func mayBeDuplicated(_ *Plan, p Point) bool {
-	return p.InRequest && p.ClientRequest.Changes || p.InDelivery
+	if p.InDelivery {
+		return true
+	}
+	return p.InRequest && p.ClientRequest.Changes
 }
 
 // lockLastsAt returns how long to hold p so that the locks taken earlier in its handler expire, or 0 if that is
@@ -131,7 +137,10 @@ func (pl *Plan) overtaker(r *ClientRequest) *ClientRequest {
 // hasLaterEvent selects a webhook that can be reordered with the next one.
 func hasLaterEvent(pl *Plan, p Point) bool {
 	next := pl.overtaker(p.ClientRequest)
-	return next != nil && p.Sent.IsEvent && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
+	if next == nil {
+		return false
+	}
+	return p.Sent.IsEvent && next.Sent.IsEvent && next.WorkerID == p.ClientRequest.WorkerID
 }
 
 // precedesWebhook selects the last call to a service before the job sends a webhook on that service's behalf. Earlier

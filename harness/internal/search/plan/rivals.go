@@ -88,7 +88,8 @@ func awaitLateConsumer(s *script, p Point) {
 func (pl *Plan) setMaxHolds(points []*Point, commits func() history.Commits) {
 	expiries := map[history.WorkerID][]time.Duration{}
 	for _, p := range points {
-		limit, now := maxHold, p.Request.Time
+		limit := maxHold
+		now := p.Request.Time
 		if arrival := p.arrival(); arrival != nil {
 			limit = maxClientWait - 2*(arrival.Reply.Time-arrival.Request.Time) // the rival may queue behind it
 		} else if p.isCalled() || pl.hasEmbeddedStore() { // a rival's reads of SQLite are invisible
@@ -158,7 +159,7 @@ func (pl *Plan) getsOtherSidesRequest(p Point) bool {
 	}
 	return pl.History.Any(func(op *history.Operation) bool {
 		at := pl.stepOf(op.Request.Sequence)
-		return (at == r.second || at == r.second+1) && pl.History.IsInputOf(op, p.Worker)
+		return isOfSide(at, r.second) && pl.History.IsInputOf(op, p.Worker)
 	})
 }
 
@@ -168,7 +169,8 @@ func (pl *Plan) withSecondInstance(p Point) Point {
 	if !pl.allowsEarlyRival(p) {
 		return p
 	}
-	p.earlyRivals, p.addsEarlyRival = []string{pl.unusedName(p.Worker)}, true
+	p.earlyRivals = []string{pl.unusedName(p.Worker)}
+	p.addsEarlyRival = true
 	if !p.isServed() { // either may get the job, whereas a request goes to the first
 		p.instances = []string{p.Worker, p.earlyRivals[0]}
 	}
@@ -225,7 +227,8 @@ func (pl *Plan) allowsEarlyRival(p Point) bool {
 	// Such a step may need what only the worker that gets the job does.
 	dependsOnWorker := func(each scenario.Step) bool {
 		wait, isWait := each.Action.(*step.Wait)
-		return each.Has(scenario.PlacesFault) || isWait && slices.Contains(wait.Worker.Values(), p.Worker)
+		waitsForIt := isWait && slices.Contains(wait.Worker.Values(), p.Worker)
+		return waitsForIt || each.Has(scenario.PlacesFault)
 	}
 	comesAtStart := !p.isServed() && max(p.Request.Time, p.Reply.Time)-pl.History.Steps[at].Time < step.BriefQuiet
 	return !comesAtStart && !slices.ContainsFunc(pl.steps[at:], dependsOnWorker)
@@ -244,7 +247,8 @@ func startOf(steps []scenario.Step, worker string) int {
 func (s *script) addEarlyRival(p Point) {
 	if p.addsEarlyRival {
 		start := s.steps[startOf(s.steps, p.Worker)].Action.(*step.Start)
-		start.Rival, start.RivalServes = text(p.earlyRivals[0]), p.Params.SecondServes
+		start.Rival = text(p.earlyRivals[0])
+		start.RivalServes = p.Params.SecondServes
 	}
 }
 
@@ -274,7 +278,10 @@ func (s *script) retireRivals() {
 		rival := s.secondOf(kill.Worker.Value)[0]
 		startsRival := func(each scenario.Step) bool {
 			start, isStart := each.Action.(*step.Start)
-			return isStart && (start.Rival.Value == rival.Value || nameOf(start) == rival.Value)
+			if !isStart {
+				return false
+			}
+			return start.Rival.Value == rival.Value || nameOf(start) == rival.Value
 		}
 		if slices.ContainsFunc(s.steps[:i], startsRival) {
 			second := s.steps[i].Clone()

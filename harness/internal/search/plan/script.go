@@ -137,7 +137,8 @@ func (p Planned) Steps() []scenario.Step {
 	s.addAll(s.later)
 	s.awaitResponses()
 	s.retireRivals()
-	s.steps, s.later = inInjectSteps(s.steps, p), nil
+	s.steps = inInjectSteps(s.steps, p)
+	s.later = nil
 	return s.toHorizon()
 }
 
@@ -187,7 +188,8 @@ func inInjectSteps(steps []scenario.Step, p Planned) (all []scenario.Step) {
 	var open *step.Inject
 	for _, each := range steps {
 		if each.IsOfWorkload {
-			all, open = append(all, each), nil
+			all = append(all, each)
+			open = nil
 			continue
 		}
 		each.At = at
@@ -242,15 +244,20 @@ func (s *script) begin(index int, held Point) {
 		if start.To.Value == held.Worker {
 			start.To = cmp.Or(s.secondServer, start.To)
 		}
-		start.Early, wait.Worker, wait.Exit = true, start.As.Or(start.Program), action.Exit
+		start.Early = true
+		wait.Worker = start.As.Or(start.Program)
+		wait.Exit = action.Exit
 		s.add("start", start)
 	case *step.SQL:
 		early := *action
 		early.Session = fmt.Sprint("step ", index+1) // both sides may be in the background
-		early.Background, wait.Rest, wait.Quiet = true, true, step.BriefQuiet
+		early.Background = true
+		wait.Rest = true
+		wait.Quiet = step.BriefQuiet
 		s.add("sql", &early)
 	default:
-		wait.Rest, wait.Quiet = true, step.BriefQuiet
+		wait.Rest = true
+		wait.Quiet = step.BriefQuiet
 		s.add(own.Kind, action)
 	}
 	s.later[at] = waitStep(own.At, wait)

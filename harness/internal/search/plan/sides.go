@@ -73,8 +73,17 @@ func (pl *Plan) beginsInRaces(statements []Change) (begins []Change) {
 
 // onlyBegins reports whether op begins a transaction, and at most configures it, as with SET LOCAL.
 func onlyBegins(op *history.Operation) bool {
-	return op.Kind == history.Query && (op.Access == history.Begins || op.Access == history.Configures && op.Verb == "begin")
+	if op.Kind != history.Query {
+		return false
+	}
+	if op.Access == history.Configures {
+		return op.Verb == "begin"
+	}
+	return op.Access == history.Begins
 }
+
+// isOfSide reports whether the step with the index at is a side of a race, or the wait that follows that side.
+func isOfSide(at, side int) bool { return at == side || at == side+1 }
 
 // firstDuring returns the first matching query that a worker sends to a store while the transaction of a BEGIN is open, or nil.
 func (pl *Plan) firstDuring(begin *history.Operation, matches func(*history.Operation) bool) *history.Operation {
@@ -106,8 +115,9 @@ func waitsForOtherSide(pl *Plan, p Point) Point {
 		at := pl.stepOf(op.Request.Sequence)
 		for _, side := range []int{r.first, r.second} { // in the baseline, the second side may have nothing left to do
 			isLate := op.Request.Time-pl.History.Steps[side].Time > briefRace/2 && !pl.isTimerSide(side)
-			isEffect := op.HasChanged() || op.Kind == history.PeerCall && op.Replied() && op.MayChange()
-			if (at == side || at == side+1) && isLate && isEffect {
+			changesPeer := op.Kind == history.PeerCall && op.Replied() && op.MayChange()
+			isEffect := op.HasChanged() || changesPeer
+			if isOfSide(at, side) && isLate && isEffect {
 				p.otherSideLasts = pl.quietOfSides()
 				if pl.lateWork > 0 {
 					p.otherSideLasts = max(briefRace, min(pl.lateWork, p.Params.maxHold))
@@ -135,13 +145,15 @@ func (pl *Plan) WithLateWork() (*Workload, bool) {
 			began = pl.History.Steps[r.second].Time
 		}
 		for _, p := range work {
-			at, delay := pl.stepOf(beginOf(p.Operation)), p.Request.Time-began
+			at := pl.stepOf(beginOf(p.Operation))
+			delay := p.Request.Time - began
 			lastInTime := r.second + 1
 			if !pl.isTimerSide(r.first) && mayBeLateWork(p, ofFirst) {
 				lastInTime = r.second
 			}
 			isBeforeNextInput := next < 0 || at <= r.second+next
-			if r.first >= pl.begins && at > lastInTime && isBeforeNextInput && delay <= pl.scenario.QuietPeriod() {
+			isLateWork := at > lastInTime && isBeforeNextInput
+			if r.first >= pl.begins && isLateWork && delay <= pl.scenario.QuietPeriod() {
 				latest = max(latest, delay.Truncate(time.Second)+step.FirstQuiet)
 			}
 		}
@@ -184,10 +196,12 @@ func (pl *Plan) NotesOnRaces() (notes []string) {
 		if r.first < pl.begins || hasSQL || pl.hasEmbeddedStore() { // those queries are no operations
 			continue
 		}
-		first, second := pl.dataOfSide(r.first), pl.dataOfSide(r.second)
+		first := pl.dataOfSide(r.first)
+		second := pl.dataOfSide(r.second)
 		isShared := func(name string) bool {
 			otherChanges, isTouched := second[name]
-			return isTouched && (first[name] || otherChanges)
+			eitherChanges := first[name] || otherChanges
+			return isTouched && eitherChanges
 		}
 		if !slices.ContainsFunc(slices.Collect(maps.Keys(first)), isShared) {
 			notes = append(notes, fmt.Sprintf(
@@ -201,7 +215,7 @@ func (pl *Plan) NotesOnRaces() (notes []string) {
 func (pl *Plan) dataOfSide(index int) map[string]bool {
 	data := map[string]bool{}
 	for _, op := range pl.History.Operations {
-		if at := pl.stepOf(beginOf(op)); !op.UsesServer() || at != index && at != index+1 {
+		if !op.UsesServer() || !isOfSide(pl.stepOf(beginOf(op)), index) {
 			continue
 		}
 		names := append(slices.Clone(op.Writes), cmp.Or(op.Item, mainCommandOf(op).Object))
@@ -213,7 +227,8 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 		}
 		if op.Transactional { // a join reads further tables, and a WITH query may change them
 			for _, word := range op.Skeleton() {
-				data[word] = data[word] || op.MayChange() && strings.HasPrefix(op.Verb, "with") && pl.isChanged(word)
+				mayChange := op.MayChange() && strings.HasPrefix(op.Verb, "with") && pl.isChanged(word)
+				data[word] = data[word] || mayChange
 			}
 		}
 	}
@@ -248,7 +263,8 @@ func (pl *Plan) canMove(r, other *ClientRequest) bool {
 	if r.WorkerID != history.TestClient {
 		return true
 	}
-	from, to := pl.sendOf(other), pl.sendOf(r)
+	from := pl.sendOf(other)
+	to := pl.sendOf(r)
 	return from >= 0 && to >= 0 && pl.windowAt(from) == pl.windowAt(to)
 }
 
@@ -288,7 +304,8 @@ func postpone(s *script, p Point) {
 		s.add("postpone", &step.Postpone{HeldEvent: held(p)})
 		return
 	}
-	last, between := len(s.steps)-1, p.otherSend+1-p.before
+	last := len(s.steps) - 1
+	between := p.otherSend + 1 - p.before
 	own := s.steps[last]
 	s.steps = s.steps[:last]
 	s.changeWorkload()
@@ -319,7 +336,8 @@ func (s *script) dropLaterRequests(p Point) {
 			names = append(names, send.As.Value)
 		}
 		wait, isWait := each.Action.(*step.Wait)
-		if i > 0 && !isDropped && (!isWait || !slices.Contains(names, wait.Reply.Value)) {
+		awaitsDropped := isWait && slices.Contains(names, wait.Reply.Value)
+		if i > 0 && !isDropped && !awaitsDropped {
 			kept = append(kept, each)
 		}
 	}

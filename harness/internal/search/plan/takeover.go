@@ -61,7 +61,8 @@ func withTakeover(pl *Plan, p Point) Point {
 	switch {
 	case !isDistinct: // only time ends the hold
 	case next.ID == p.ID: // the values of the fault's own run are better, as some are generated anew
-		wait.Until, wait.Same = text(next.Event), fields
+		wait.Until = text(next.Event)
+		wait.Same = fields
 	default:
 		wait.Until = text(next.Event)
 		for _, name := range fields {

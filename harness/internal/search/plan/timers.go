@@ -25,16 +25,21 @@ func (w *Workload) isTimerSide(index int) bool { return w.steps[index].Kind == "
 
 // timersOf returns the timers of a race's first side. Changes in quick succession belong to one timer.
 func (pl *Plan) timersOf(r race) (timers []timer) {
-	began, last := pl.History.Steps[r.first].Time, time.Duration(0)
+	began := pl.History.Steps[r.first].Time
+	last := time.Duration(0)
 	for _, p := range pl.points {
-		if own, _ := raceOf(pl.Workload, p); own != r || !p.isOperation() || p.isRead() || p.isPeriodic {
+		if own, _ := raceOf(pl.Workload, p); own != r {
+			continue
+		}
+		if !p.isOperation() || p.isRead() || p.isPeriodic {
 			continue
 		}
 		now := p.Reply.Time
 		if len(timers) == 0 || now-last > briefRace {
 			t := timer{nth: len(timers) + 1, due: now - began}
 			for _, op := range pl.History.Of(p.WorkerID).Operations {
-				if op.Replied() && !op.Reply.Idle && op.Reply.Time <= now && now-op.Reply.Time <= briefRace {
+				isRecent := op.Reply.Time <= now && now-op.Reply.Time <= briefRace
+				if op.Replied() && !op.Reply.Idle && isRecent {
 					t.shapes = append(t.shapes, op.Shape())
 				}
 			}
@@ -91,10 +96,12 @@ func awaitTimer(s *script, p Point) {
 
 // whyNotOvertaken says why the timer or the poll for which p is held has not come meanwhile in the run h, or returns "".
 func (p Planned) whyNotOvertaken(h history.History) string {
-	shapes, why := p.workload.timer.shapes, "the timer does not run during the hold"
+	shapes := p.workload.timer.shapes
+	why := "the timer does not run during the hold"
 	_, hold, exists := h.Release()
 	if p.PointKind == atInsert {
-		shapes, why = []string{p.row.poll.Shape()}, "nothing polls the table while the row is held"
+		shapes = []string{p.row.poll.Shape()}
+		why = "nothing polls the table while the row is held"
 		hold, exists = p.holdOfRow(h)
 	}
 	if !exists || len(shapes) == 0 || p.rivalry.isUnseen {

@@ -22,7 +22,8 @@ type Work struct {
 // Work returns the writes and calls from the first input on, in the order of their replies. It leaves out what precedes
 // `since`, start-up, periodic work, and the commands that only submit a job.
 func (pl *Plan) Work() (all []Work) {
-	commits, effects := pl.History.Commits(), map[int][]history.Effect{}
+	commits := pl.History.Commits()
+	effects := map[int][]history.Effect{}
 	for _, e := range pl.History.Effects {
 		if e.Kind == history.CallEffect {
 			effects[e.Operation] = append(effects[e.Operation], e)
@@ -30,7 +31,8 @@ func (pl *Plan) Work() (all []Work) {
 			effects[commit.ID] = append(effects[commit.ID], e)
 		}
 	}
-	periodic, periodicCalls := pl.periodicOperations(), pl.periodicCalls()
+	periodic := pl.periodicOperations()
+	periodicCalls := pl.periodicCalls()
 	changes := ChangesOf(pl.History)
 	isLate := map[string]bool{}
 	for _, c := range changes {
@@ -41,7 +43,7 @@ func (pl *Plan) Work() (all []Work) {
 		isStarted := slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker })
 		switch {
 		case !isStarted, pl.isOfClientJob(c.Worker):
-		case c.Call != nil && (c.Call.ByBuyer || c.Call.ByService):
+		case isSimulated(c.Operation):
 		case at < pl.firstInput(), at < pl.since, pl.isStartingUp(c.Operation):
 		case periodic[c.ID], periodicCalls[c.Shape]:
 		case c.BypassesBreakpoints():
@@ -56,7 +58,8 @@ func (pl *Plan) Work() (all []Work) {
 
 // periodicCalls returns the shapes of the calls that recur until the horizon.
 func (pl *Plan) periodicCalls() map[string]bool {
-	calls, periodic := occurrences{}, map[string]bool{}
+	calls := occurrences{}
+	periodic := map[string]bool{}
 	for _, op := range pl.History.Where((*history.Operation).HasChangedService).Operations {
 		calls.add(op.Shape(), op.Request.Time)
 		periodic[op.Shape()] = calls.isPeriodic(op.Shape()) && op.Request.Time >= pl.lastTenth()

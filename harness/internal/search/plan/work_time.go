@@ -27,14 +27,16 @@ func (pl *Plan) MeasureWork() {
 // timesOfWork returns the times of the writes and calls that are not periodic, in order. They include the heartbeats of
 // a job, which end with it.
 func (pl *Plan) timesOfWork() (times []time.Duration) {
-	periodic, goesOn := pl.periodicOperations(), map[string]bool{}
+	periodic := pl.periodicOperations()
+	goesOn := map[string]bool{}
 	for _, op := range pl.History.Operations {
 		if op.Kind != history.Query && op.Reply.Time >= pl.lastTenth() {
 			goesOn[op.Shape()] = true
 		}
 	}
 	for _, e := range pl.History.Replies() {
-		if e.Idle || !e.MayChange() || e.Kind == history.Exit || periodic[e.ID] {
+		changesNothing := e.Idle || !e.MayChange() || e.Kind == history.Exit
+		if changesNothing || periodic[e.ID] {
 			continue
 		}
 		if e.Kind == history.Query || !goesOn[e.Shape()] {

@@ -99,8 +99,10 @@ func waitStep(at yaml.Position, wait *step.Wait) scenario.Step {
 
 // skipsHours reports whether a step moves the clock so far that a fault before it must have ended.
 func skipsHours(s scenario.Step) bool {
-	advance, isAdvance := s.Action.(*step.Advance)
-	return s.Kind == history.StripeStep || isAdvance && advance.By > time.Hour
+	if advance, isAdvance := s.Action.(*step.Advance); isAdvance {
+		return advance.By > time.Hour
+	}
+	return s.Kind == history.StripeStep
 }
 
 // addWait appends a wait for quiescence, unless nothing runs yet or the last step is such a wait.
@@ -109,7 +111,8 @@ func (w *Workload) addWait(wait *step.Wait, at yaml.Position) {
 		return
 	}
 	if last, isWait := w.steps[len(w.steps)-1].Action.(*step.Wait); isWait && last.Rest && len(last.Worker) == 0 {
-		if last.Quiet == 0 || wait.Quiet > 0 && last.Quiet >= wait.Quiet {
+		isAsLong := wait.Quiet > 0 && last.Quiet >= wait.Quiet
+		if last.Quiet == 0 || isAsLong {
 			return
 		}
 	}
@@ -119,7 +122,8 @@ func (w *Workload) addWait(wait *step.Wait, at yaml.Position) {
 
 // addRace appends the sides of a `concurrently` step one after the other.
 func (w *Workload) addRace(both *step.Concurrently) {
-	first, second := both.Sides[0], both.Sides[1]
+	first := both.Sides[0]
+	second := both.Sides[1]
 	r := race{at: both.At, first: len(w.steps), second: len(w.steps) + 2}
 	r.isSymmetric = yaml.Print(yaml.Encode(first)) == yaml.Print(yaml.Encode(second))
 	if run, isRun := second.Action.(*step.Run); isRun && first.Kind == second.Kind {
@@ -182,8 +186,11 @@ func (pl *Plan) Reversals() (all []*Workload) {
 
 func (w *Workload) reversed(r race) *Workload {
 	reversed := *w
-	reversed.steps, reversed.races, reversed.isReversed = slices.Clone(w.steps), []race{r}, true
-	reversed.steps[r.first], reversed.steps[r.second] = w.steps[r.second], w.steps[r.first]
+	reversed.steps = slices.Clone(w.steps)
+	reversed.races = []race{r}
+	reversed.isReversed = true
+	reversed.steps[r.first] = w.steps[r.second]
+	reversed.steps[r.second] = w.steps[r.first]
 	return &reversed
 }
 
@@ -210,7 +217,8 @@ func supervised(steps []scenario.Step) (daemons, jobs scenario.Names) {
 	move := func(names scenario.Names, to *scenario.Names) {
 		for _, name := range names {
 			isSame := func(other yaml.Text) bool { return other.Value == name.Value }
-			daemons, jobs = slices.DeleteFunc(daemons, isSame), slices.DeleteFunc(jobs, isSame)
+			daemons = slices.DeleteFunc(daemons, isSame)
+			jobs = slices.DeleteFunc(jobs, isSame)
 			*to = append(*to, text(name.Value))
 		}
 	}
