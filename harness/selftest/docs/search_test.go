@@ -27,8 +27,9 @@ func TestSearchRecipes(t *testing.T) {
 				kinds = "faults: [crash, race]"
 			}
 			text = strings.Replace(text, "faults: transient", kinds, 1)
-			text = strings.Replace(text, "[transient, declined]", "[deadlock, declined]", 1)
-			text = strings.Replace(text, "[transient, poison, retries-run-out]", "poison", 1)
+			text = strings.Replace(text, "[transient, declined-payment]",
+				`{only: [store-error, declined-payment], not_at: ["failed-read: *", "lock-timeout: *"]}`, 1)
+			text = strings.Replace(text, "[transient, poison-job, retries-run-out]", "poison-job", 1)
 		}
 		write(t, filepath.Join(project, fmt.Sprintf("example-%d.yaml", i)), text)
 	}
