@@ -112,8 +112,10 @@ func (p *Plan) validateSelection() {
 	}
 	for _, kind := range s.Faults.Skip {
 		p.validateKind(kind)
-		if s.Faults.Names(kind.Value) {
-			p.Problemf(kind.At, "%s is under both only and skip: keep one", kind.Value)
+		for _, wanted := range s.Faults.Only.Values() {
+			if faultkind.Selects(kind.Value, wanted) {
+				p.Problemf(kind.At, "%s is under both only and skip: keep one", wanted)
+			}
 		}
 	}
 	for _, place := range slices.Concat(s.Faults.Points, s.Faults.NotAt) {
@@ -123,6 +125,9 @@ func (p *Plan) validateSelection() {
 		kind, _, hasKind := strings.Cut(place.Value, KindAtPoint)
 		if err := faultkind.CheckRenamed(kind); err != nil && hasKind {
 			p.Problemf(place.At, "%s", err)
+		}
+		if hasKind && slices.Contains(faultkind.Groups(), kind) {
+			p.Problemf(place.At, "%s selects several kinds, but only one may stand before `at`: list each", kind)
 		}
 	}
 	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {

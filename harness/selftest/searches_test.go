@@ -50,6 +50,9 @@ type searchCase struct {
 	lines []searchLine
 }
 
+// argument matches a word of a line, or several in single quotes.
+var argument = regexp.MustCompile(`'[^']*'|\S+`)
+
 // searchLine is one command of a case, with its right result.
 type searchLine struct {
 	statuses  []int
@@ -119,7 +122,10 @@ func parseSearchCase(text string) (c searchCase, err error) {
 }
 
 func (c *searchCase) addLine(statuses, arguments string) error {
-	line := searchLine{arguments: strings.Fields(arguments)}
+	line := searchLine{}
+	for _, each := range argument.FindAllString(arguments, -1) {
+		line.arguments = append(line.arguments, strings.Trim(each, "'"))
+	}
 	for each := range strings.SplitSeq(statuses, ",") {
 		status, err := strconv.Atoi(each)
 		if err != nil || len(line.arguments) == 0 {

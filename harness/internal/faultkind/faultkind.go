@@ -45,11 +45,11 @@ const (
 // The kinds that change what the correct outcome is. They have no family, so a scenario must name them.
 const (
 	PermanentError     = "permanent-error"
-	ReplayedError      = "replayed-error"
+	ErrorAfterSuccess  = "error-after-success"
 	RetriesRunOut      = "retries-run-out"
 	PoisonJob          = "poison-job"
-	ClientStops        = "client-stops"
-	EarlyWebhook       = "early-webhook"
+	AbandonedFlow      = "abandoned-flow"
+	OvertakingWebhook  = "overtaking-webhook"
 	RedisDataLoss      = "redis-data-loss"
 	ReplicaLag         = "replica-lag"
 	DeclinedPayment    = "declined-payment"
@@ -115,11 +115,11 @@ var Table = []Kind{
 	{"races", OutOfOrder, LosesNothing, "Webhooks or messages arrive in the wrong order"},
 
 	{"", PermanentError, LosesNothing, "A service rejects a call for good, with HTTP 400 or SMTP 554"},
-	{"", ReplayedError, LosesOnce, "A call succeeds, but its idempotency key gets HTTP 500 for good"},
+	{"", ErrorAfterSuccess, LosesOnce, "A call succeeds, but its idempotency key gets HTTP 500 for good"},
 	{"", RetriesRunOut, LosesLater, "A call fails or gets no reply for four hours"},
 	{"", PoisonJob, LosesNothing, "Each worker that attempts one job crashes"},
-	{"", ClientStops, LosesNothing, "The client stops between two of its requests"},
-	{"", EarlyWebhook, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
+	{"", AbandonedFlow, LosesNothing, "The client stops between two of its requests"},
+	{"", OvertakingWebhook, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
 	{"", RedisDataLoss, LosesLater, "Redis loses its keys"},
 	{"", ReplicaLag, LosesNothing, "Reads at a replica are stale for 30 s"},
 	{"", DeclinedPayment, LosesNothing, "The card is declined, or the buyer does not pay"},
@@ -141,8 +141,9 @@ var renamed = map[string]string{
 	"hang": Delay, "hold": Delay, "slow-connect": Delay, "late-webhook": Delay,
 	"slow": SlowJob, "slow-request": LockExpiry, "rebalance": Pause,
 	"redelivered": Duplicate, "overlap": WebhookRace, "sender-slow": LateCommit, "reordered": OutOfOrder,
-	"refused": PermanentError, "stored-error": ReplayedError, "poison": PoisonJob, "abandoned": ClientStops,
-	"keys-lost": RedisDataLoss, "declined": DeclinedPayment, "no-return": BuyerNeverReturns, "stripe": SubscriptionChange,
+	"refused": PermanentError, "stored-error": ErrorAfterSuccess, "poison": PoisonJob, "abandoned": AbandonedFlow,
+	"early-webhook": OvertakingWebhook,
+	"keys-lost":     RedisDataLoss, "declined": DeclinedPayment, "no-return": BuyerNeverReturns, "stripe": SubscriptionChange,
 }
 
 // Renamed returns the kind that has the faults of a former kind. It returns any other name unchanged.
@@ -156,7 +157,8 @@ func Renamed(name string) string {
 // CheckRenamed returns an error that gives the present name if name is that of a former kind.
 func CheckRenamed(name string) error {
 	if kind, isFormer := renamed[name]; isFormer {
-		return fmt.Errorf("the faults of the former kind %s are now in %s: see docs/reference/FAULTS.md", name, kind)
+		return fmt.Errorf("the faults of the former kind %s are now in %s, which may have others too: "+
+			"docs/reference/FAULTS.md lists its rows, and how to select or leave out one", name, kind)
 	}
 	return nil
 }
@@ -181,8 +183,10 @@ func All() (names []string) {
 }
 
 // Groups returns the names that select several kinds: Transient, and the families.
-func Groups() []string {
-	names := []string{Transient}
+func Groups() []string { return append([]string{Transient}, Families()...) }
+
+// Families returns the names of the families.
+func Families() (names []string) {
 	for _, kind := range Table {
 		if kind.Family != "" && !slices.Contains(names, kind.Family) {
 			names = append(names, kind.Family)

@@ -247,6 +247,13 @@ func (s *State) gaps() (entries []report.Entry) {
 			add("every fault of the kind "+kind+" is impossible, so it was not tested", "remove it from faults, or add steps")
 		}
 	}
+	for _, family := range faultkind.Families() {
+		isOfFamily := func(t *Trial) bool { return faultkind.Selects(family, t.Kind) }
+		if slices.Contains(s.Selection.Only, family) && !s.IsNarrowed && !slices.ContainsFunc(trials, isOfFamily) {
+			add("no fault of the family "+family+" was injected",
+				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
+		}
+	}
 	for _, race := range s.Races {
 		holdsSide := func(t *Trial) bool { return t.Race == race }
 		if !s.IsNarrowed && !slices.ContainsFunc(slices.Concat(trials, s.Excluded), holdsSide) {

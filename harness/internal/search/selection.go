@@ -75,7 +75,7 @@ func (p pattern) names(f plan.Planned) bool {
 	if !p.allows(f) {
 		return false
 	}
-	if strings.HasPrefix(p.text, string(f.FaultID)+":") {
+	if strings.HasPrefix(p.text, string(f.FaultID)+": ") { // without the space, it may be a key such as rate-limit:*
 		return p.match(pointName(f.Name()))
 	}
 	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)

@@ -143,7 +143,7 @@ func tableOfFaults() string {
 		quick := "no"
 		if f.QuickAt&f.At == f.At {
 			quick = "yes"
-		} else if f.QuickAt != 0 {
+		} else if f.QuickAt&f.At != 0 {
 			quick = "not at a " + (f.At &^ f.QuickAt).String()
 		}
 		table += fmt.Sprintf("| `%s` | %s | %s | %s | %s | `%s` |\n", f.Kind, quick, f.At, f.Description, f.TypicalBug, f.FaultID)

@@ -107,8 +107,8 @@ func (d *difference) standstill(shown []Line) []Line {
 	for _, l := range items.Filter(d.lines, func(l Line) bool { return l.isCheckedEffect() || l.Fault }) {
 		last = l.time
 	}
-	still := h.Steps[len(h.Steps)-1].Time - last
-	unit := time.Minute // the checks come last
+	still := h.Steps[len(h.Steps)-1].Time - last // the checks come last
+	unit := time.Minute
 	if still < time.Minute {
 		return nil
 	} else if still >= 2*time.Hour {

@@ -91,7 +91,6 @@ func (s *Breakpoint) Plan(p *scenario.Plan) {
 	if s.Since.Value != "" {
 		s.planSince(p)
 	}
-	s.planStep(p)
 	if s.Contains != "" && s.Step == 0 && (len(s.Worker) > 1 || s.Empty) {
 		p.Problemf(s.At, "contains is for the numbered events of one worker: leave it out")
 	}
@@ -121,18 +120,6 @@ func (s *Breakpoint) planCommit(p *scenario.Plan) {
 			strings.Join(databases, ", "),
 			databases[0],
 		)
-	}
-}
-
-// planStep reports wrong uses of `step` and `statement`.
-func (s *Breakpoint) planStep(p *scenario.Plan) {
-	switch {
-	case s.Step == 0 && s.Statement != "":
-		p.Problemf(s.At, "statement needs step: add `step: 1` to count from the beginning")
-	case s.Step > 0 && (s.Empty || s.Since.Value != ""):
-		p.Problemf(s.At, "step can't be combined with since or empty: keep one")
-	case s.Step > len(p.Scenario.Steps):
-		p.Problemf(s.At, "there is no step %d: the scenario has %d", s.Step, len(p.Scenario.Steps))
 	}
 }
 

@@ -41,9 +41,6 @@ func (s *Buyer) Plan(p *scenario.Plan) {
 	if !slices.ContainsFunc(p.System.CallNames(), isPage) {
 		p.Problemf(s.At, "no service has a payment page: add one to system.yaml, such as stripe: {}")
 	}
-	if s.Withhold && s.Action != SecondCard {
-		p.Problemf(s.At, "withhold applies only to second-card: use a webhooks step instead")
-	}
 }
 
 // Do applies the action to each fake service.

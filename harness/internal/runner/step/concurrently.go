@@ -72,8 +72,8 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 				p.Problemf(side.At, "a side is one worker: give as a single name")
 			}
 		case *SQL:
-			if action.Session != "" || action.Background {
-				p.Problemf(side.At, "a side has a session of its own, and waits for its result: leave out session and background")
+			if action.Session != "" {
+				p.Problemf(side.At, "a side has a session of its own, and waits for its result: leave out session")
 			}
 		case *Advance:
 			if i > 0 {

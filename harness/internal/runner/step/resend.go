@@ -55,7 +55,7 @@ func (s *Resend) Plan(p *scenario.Plan) {
 		p.LiveWorker(s.To)
 	case s.Worker.Value == "":
 	case s.To.Value != "":
-		p.Problemf(s.At, "to is for a send: to route a client's duplicate, put a prefer step before this one")
+		p.Problemf(s.At, "to is only for the duplicate of a send: remove it, or remove worker")
 	default:
 		planClient(p, s.Worker)
 	}

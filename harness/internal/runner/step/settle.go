@@ -70,11 +70,8 @@ func (s *Settle) Plan(p *scenario.Plan) {
 			p.LiveWorker(name) // which reports it
 		}
 	}
-	if s.Horizon > 0 && s.Briefly {
-		p.Problemf(s.At, "briefly and horizon can't be combined: keep one")
-	}
 	if p.Scenario.Faults != nil && !s.Briefly {
-		p.Problemf(s.At, "every run of a search ends like settle anyway: remove this step, or add briefly: true")
+		p.Problemf(s.At, "every run of a search ends like settle anyway: remove this step")
 	}
 	for _, name := range p.WorkerNames() {
 		if worker := p.Worker(name); len(worker.Held) > 0 || worker.Stopped || worker.Scheduled && worker.Alive {

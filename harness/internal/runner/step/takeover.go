@@ -49,9 +49,6 @@ func (s *Takeover) Plan(p *scenario.Plan) {
 		p.ValidateEvent(s.Until)
 	}
 	s.breakpoint = p.LastBreakpoint()
-	if s.breakpoint == nil && len(s.Same) > 0 {
-		p.Problemf(s.At, "same needs a held event: put a breakpoint before this step")
-	}
 	for _, name := range s.Worker {
 		if worker := p.Worker(name.Value); worker != nil && (len(worker.Held) > 0 || worker.Stopped) {
 			p.Problemf(name.At, "worker %s is held or stopped, so it can't take over: name only the others", name.Value)

@@ -46,8 +46,6 @@ func (s *Terminate) Plan(p *scenario.Plan) {
 	worker.Grace = s.Grace
 	if len(worker.Held) > 0 || s.Event.Value != "" {
 		s.HeldEvent.Plan(p)
-	} else if s.HoldFor > 0 {
-		p.Problemf(s.At, "hold_for needs a held event: put a breakpoint before this step")
 	}
 }
 

@@ -231,7 +231,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "drops a webhook for an order that does not exist yet",
 	},
 	{
-		FaultID: "next-webhook-before-commit", Kind: faultkind.EarlyWebhook,
+		FaultID: "next-webhook-before-commit", Kind: faultkind.OvertakingWebhook,
 		At: atWrite, needs: both(isFollowedByWebhook, canMoveNextRequest), adjust: movesNextRequest,
 		Phase: request, meanwhile: during(nextWebhook), end: released,
 		Description: "next webhook delivered before the commit",
@@ -252,7 +252,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "checks for a duplicate without a lock",
 	},
 	{
-		FaultID: "stored-error", Kind: faultkind.ReplayedError,
+		FaultID: "stored-error", Kind: faultkind.ErrorAfterSuccess,
 		At: atCall, needs: keepsErrors,
 		Phase: reply, end: errorIsKept,
 		Description: "HTTP 500 although the call succeeded, replayed for the same key",
@@ -602,7 +602,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "has already cancelled the order",
 	},
 	{
-		FaultID: "client-stops", Kind: faultkind.ClientStops,
+		FaultID: "client-stops", Kind: faultkind.AbandonedFlow,
 		At: atRequest, needs: both(isNoWebhook, followsChange), adjust: dropsLaterRequests,
 		Phase: request, end: clientStops,
 		Description: "client that stops between two requests",

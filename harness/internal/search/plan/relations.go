@@ -206,9 +206,10 @@ func (pl *Plan) matcherOf(p Point) func(*history.Operation) bool {
 		return func(op *history.Operation) bool { return op.Has(p.Event) }
 	}
 	main := mainCommandOf(p.Operation)
+	isAtAnyStore := p.Event == main.Label()
 	return func(op *history.Operation) bool {
 		hasCommand := op.Command == main || slices.Contains(op.Then, main)
-		fitsStore := p.Event == main.Label() || op.To == p.To
+		fitsStore := isAtAnyStore || op.To == p.To
 		return hasCommand && fitsStore
 	}
 }

@@ -1,7 +1,7 @@
 scenario: receipt
 title: a top-up is credited even if the client never asks for its receipt
 system: requests
-faults: client-stops
+faults: abandoned-flow
 horizon: 10m
 steps:
   - start: {program: ledger}
