@@ -247,12 +247,9 @@ func (s *State) gaps() (entries []report.Entry) {
 			add("every fault of the kind "+kind+" is impossible, so it was not tested", "remove it from faults, or add steps")
 		}
 	}
-	for _, family := range faultkind.Families() {
-		isOfFamily := func(t *Trial) bool { return faultkind.Selects(family, t.Kind) }
-		if slices.Contains(s.Selection.Only, family) && !s.IsNarrowed && !slices.ContainsFunc(trials, isOfFamily) {
-			add("no fault of the family "+family+" was injected",
-				"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
-		}
+	for _, family := range items.Filter(faultkind.Families(), s.lacksFamily) {
+		add("no fault of the family "+family+" was injected",
+			"remove it from faults, or add the steps that it needs: see docs/reference/FAULTS.md")
 	}
 	for _, race := range s.Races {
 		holdsSide := func(t *Trial) bool { return t.Race == race }
@@ -272,6 +269,12 @@ func (s *State) gaps() (entries []report.Entry) {
 			"lostreply saw no write and no call of your programs. `lostreply show` prints what they did")
 	}
 	return entries
+}
+
+// lacksFamily reports whether the scenario names a family of which a whole search has no fault.
+func (s *State) lacksFamily(family string) bool {
+	isOfFamily := func(t *Trial) bool { return faultkind.Selects(family, t.Kind) }
+	return slices.Contains(s.Selection.Only, family) && !s.IsNarrowed && !slices.ContainsFunc(s.Trials, isOfFamily)
 }
 
 // isUntested reports whether a kind that a scenario must name has had no effect in a search that has run all its faults.

@@ -116,7 +116,8 @@ func (r race) write() (_ *file, whyNot string) {
 		return nil, "" // most jobs may be repeated
 	}
 	faults := r.first.faultsIn(orders[0], steps, faultkind.Race, faultkind.LateCommit)
-	kinds := kindsOf(items.Without(faults, func(f plan.Planned) bool { return f.FaultID == "commit-after-delivery" })) // one job shows it
+	needsOneJob := func(f plan.Planned) bool { return f.FaultID == "commit-after-delivery" }
+	kinds := kindsOf(items.Without(faults, needsOneJob))
 	if !slices.Contains(kinds, faultkind.Race) {
 		return nil, "its sides only submit work, which the programs do later\nTo race that work, " + byHand
 	}

@@ -298,9 +298,10 @@ func (p Planned) secondWorkerIn(h history.History) (secondWorkerRun, bool) {
 	}
 	own := h.Where(func(op *history.Operation) bool { return slices.Contains(names, op.Worker) })
 	work := own.Where(func(op *history.Operation) bool { return op.Kind != history.Exit })
+	isEarlyExit := func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= release.After }
 	return secondWorkerRun{
 		held:      release.Time - h.Steps[begin].Time,
-		exits:     own.Where(func(op *history.Operation) bool { return op.Kind == history.Exit && op.Reply.Sequence <= release.After }),
+		exits:     own.Where(isEarlyExit),
 		earlyWork: work.Where(func(op *history.Operation) bool { return op.Request.Sequence <= release.After }),
 		work:      work,
 		hasConnected: slices.ContainsFunc(h.Workers, func(w history.Worker) bool {

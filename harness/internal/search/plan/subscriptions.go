@@ -7,8 +7,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// The actions of the kind subscription-change. They inject no failure, but take a subscription through its life cycle to find out whether the
-// application's state diverges from Stripe's.
+// The actions of the kind subscription-change. They inject no failure, but take a subscription through its life cycle to
+// find out whether the application's state diverges from Stripe's.
 var (
 	billsAfterJob      = stripeActs(stripe.EndPeriod)
 	endsByCancellation = stripeActs(stripe.Cancel, stripe.EndPeriod)
